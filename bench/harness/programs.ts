@@ -20,6 +20,7 @@ const CLASSES = {
   'consumer-perf-test': 'org.apache.kafka.tools.ConsumerPerformance',
   'share-consumer-perf-test': 'org.apache.kafka.tools.ShareConsumerPerformance',
   'dump-log': 'org.apache.kafka.tools.DumpLogSegments',
+  'connect-distributed': 'org.apache.kafka.connect.cli.ConnectDistributed',
 } as const;
 export type KafkaTool = keyof typeof CLASSES;
 
@@ -35,6 +36,7 @@ const HEAPS: Readonly<Record<KafkaTool, readonly string[]>> = {
   'consumer-perf-test': ['-Xmx512M'],
   'share-consumer-perf-test': ['-Xmx512M'],
   'dump-log': ['-Xmx256M'],
+  'connect-distributed': ['-Xms256M', '-Xmx2G'],
 };
 const JVM = [
   ...['-server', '-XX:+UseG1GC', '-XX:MaxGCPauseMillis=20', '-XX:InitiatingHeapOccupancyPercent=35'],
@@ -128,6 +130,12 @@ export function mainThreadCpuSeconds(pid: number): number {
 
 export function residentMegabytes(pid: number): number {
   const line = /^VmRSS:\s+(\d+) kB/m.exec(fs.readFileSync(`/proc/${pid}/status`, 'latin1'));
+  return Number(line?.[1]) / 1024;
+}
+
+/** Returns the highest resident memory since the process started. */
+export function peakMegabytes(pid: number): number {
+  const line = /^VmHWM:\s+(\d+) kB/m.exec(fs.readFileSync(`/proc/${pid}/status`, 'latin1'));
   return Number(line?.[1]) / 1024;
 }
 

@@ -161,6 +161,19 @@ export const TABLES: Readonly<Record<string, string>> = {
 | The same, until the first remote record | {tiered-segments.first} ms |
 | Peak memory until then | {tiered-segments.memory} MB |
 `,
+  connect: `
+| Measurement | kts | Java |
+| Process start to a working REST API | {connect-start.kts} ms | {connect-start.rival} ms |
+| Snapshot of 1 million rows | {connect-snapshot.kts} rows/s | {connect-snapshot.rival} rows/s |
+| The worker's CPU time for that snapshot | {connect-snapshot-cpu.kts} s | {connect-snapshot-cpu.rival} s |
+| Stream of 1 million inserts | {connect-stream.kts} rows/s | {connect-stream.rival} rows/s |
+| The worker's CPU time for that stream | {connect-stream-cpu.kts} s | {connect-stream-cpu.rival} s |
+| Commit to readable record, when idle: median | {connect-idle-median.kts} ms | {connect-idle-median.rival} ms |
+| The same: p99 | {connect-idle-p99.kts} ms | {connect-idle-p99.rival} ms |
+| Peak memory during these loads | {connect-memory.kts} MB | {connect-memory.rival} MB |
+| Peak memory for the snapshot of 5 million rows | {connect-large-table.kts} MB | |
+| Peak memory for one transaction of 5 million rows | {connect-large-transaction.kts} MB | |
+`,
   testing: `
 | Measurement | Median | Slowest |
 | Importing \`kts/testing\` | {testing-import.median} ms | {testing-import.slowest} ms |

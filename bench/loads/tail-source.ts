@@ -7,7 +7,7 @@ import { fetchFlume } from '../../scripts/foreign-programs.ts';
 import { type Client, connect } from '../../src/entry/client.ts';
 import type { Broker } from '../harness/broker.ts';
 import { kts, ownBroker } from '../harness/contest.ts';
-import { cleanEnvironment, cpuSeconds, settleDisk, sleep } from '../harness/programs.ts';
+import { cleanEnvironment, cpuSeconds, peakMegabytes, settleDisk, sleep } from '../harness/programs.ts';
 import { median, type Row } from '../harness/rows.ts';
 import type { Session } from '../harness/session.ts';
 
@@ -60,10 +60,6 @@ function flume(heap: readonly string[], more: readonly string[]): Program {
     const main = ['org.apache.flume.node.Application', '-n', 'a', '-f', `${directory}.conf`];
     return ['java', ...heap, '-cp', path.join(fetchFlume(), '*'), ...main];
   };
-}
-
-function peakMegabytes(pid: number): number {
-  return Number(/^VmHWM:\s+(\d+)/m.exec(fs.readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1]) / 1_024;
 }
 
 interface Running extends Job {

@@ -24,7 +24,7 @@ import {
 } from '../../src/storage/remote/segment-objects.ts';
 import { range } from '../harness/offsets.ts';
 import { batchesFrame, produceFirst, produceInTurn } from '../harness/producing.ts';
-import { settleDisk } from '../harness/programs.ts';
+import { peakMegabytes, settleDisk } from '../harness/programs.ts';
 import type { Figures } from '../harness/results.ts';
 import { median } from '../harness/rows.ts';
 import { WireConnection } from '../harness/wire.ts';
@@ -110,8 +110,7 @@ export async function measureManySegments(count: number): Promise<Figures> {
     });
     const offset = Math.floor(count / 2);
     const read = await millisecondsOf(() => broker.read(TOPIC, offset, offset + 1));
-    const peak = /^VmHWM:\s+(\d+) kB/m.exec(fs.readFileSync(`/proc/${node.pid}/status`, 'latin1'));
-    runs.push({ start, first: start + read, memory: Number(peak?.[1]) / 1_024 });
+    runs.push({ start, first: start + read, memory: peakMegabytes(node.pid) });
     await node.stop();
   }
   const medianOf = (key: keyof (typeof runs)[number]) => median(runs.map((run) => run[key]));
