@@ -37,7 +37,7 @@ function encodeHeader(header: Header): EncodedHeader {
   const { key, value } = header ?? {};
   if (typeof key !== 'string') throw new TypeError(`the key of a header is ${describeValue(key)}; it must be a string`);
   if (typeof value === 'string') return { key: encodeKey(key), value: Buffer.from(value) };
-  if (value === null || value instanceof Uint8Array) return { key: encodeKey(key), value };
+  if (value === null || Buffer.isBuffer(value)) return { key: encodeKey(key), value };
   if (ArrayBuffer.isView(value)) {
     return { key: encodeKey(key), value: new Uint8Array(value.buffer, value.byteOffset, value.byteLength) };
   }
