@@ -88,6 +88,17 @@ function connectOf(settings: ReadonlyMap<string, string>): ImportedCluster['conn
   return { url, userInfo: user && `${user}:${settings.get('KAFKACONNECT0PASSWORD') ?? ''}` };
 }
 
+/** An unusable Connect cluster is left out, so that these variables neither stop the start nor require a token. */
+function withUsableConnect(cluster: ImportedCluster, hasSignIn: boolean, notices: string[]): ImportedCluster {
+  if (cluster.connect === undefined) return cluster;
+  const { url, userInfo } = cluster.connect;
+  const isUrl = /^https?:\/\/[^\s,?#]+$/i.test(url) && URL.canParse(url);
+  if (isUrl && (hasSignIn || !(userInfo || url.includes('@')))) return cluster;
+  const reason = isUrl ? 'its password needs AUTH_TYPE=LOGIN_FORM' : 'its address must be one http:// or https:// URL';
+  notices.push(`the Connect cluster of '${cluster.name}' is not shown: ${reason}`);
+  return { ...cluster, connect: undefined };
+}
+
 function clusterOf(prefix: string, variables: Variables): ImportedCluster {
   const settings = compacted(variables);
   const properties = propertiesOf(settings, TLS_SETTINGS);
@@ -154,5 +165,7 @@ export function kafkaUiSetup(env: NodeJS.ProcessEnv, port: number): ImportedSetu
     configuredAccount: accountOf(settings),
     publicUrl: prefix === '' ? undefined : `http://localhost:${port}/${prefix}`,
   };
-  return { clusters: groups.map(([name, own]) => clusterOf(name, own)), options, notices };
+  const hasSignIn = options.configuredAccount !== undefined;
+  const clusters = groups.map(([name, own]) => withUsableConnect(clusterOf(name, own), hasSignIn, notices));
+  return { clusters, options, notices };
 }

@@ -72,3 +72,12 @@ it("gives an HTTPS registry its credentials, its key store and the cluster's tru
   expect(clusters[0]?.schemaRegistry).toEqual({ url: 'https://registry:8085', properties });
   expect(notices).toEqual([]);
 });
+
+it.each([
+  [{ ADDRESS: 'connect:8083' }, 'must be one http'],
+  [{ ADDRESS: 'http://c:8083', USERNAME: 'ann', PASSWORD: 'pw' }, 'needs AUTH_TYPE=LOGIN_FORM'],
+])('starts without the Connect cluster %o', (variables, reason) => {
+  const named = Object.entries(variables).map(([name, value]) => [`KAFKA_CLUSTERS_0_KAFKACONNECT_0_${name}`, value]);
+  const { clusters, notices } = kafkaUiSetup({ ...CLUSTER, ...Object.fromEntries(named) }, 8080);
+  expect([clusters[0]?.connect, notices]).toEqual([undefined, [expect.stringContaining(reason)]]);
+});
