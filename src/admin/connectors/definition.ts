@@ -41,6 +41,7 @@ function checkConfig(config: Readonly<Record<string, unknown>>): ConnectorConfig
 /** `given` names a connector whose text has no name. All names that are present must agree. */
 export function parseDefinition(text: string, given?: string): ConnectorDefinition {
   if (text.length > MAX_LENGTH) throw invalid('the config is larger than the limit of 1 MiB');
+  if (/^\s*\/[/*]/.test(text)) throw invalid('the config is not valid JSON', 'remove the comment');
   const isJson = text.trimStart().startsWith('{');
   const root = isJson ? parseJson(text.trimStart()) : Object.fromEntries(parseProperties(text));
   const wrapper = isObject(root['config']) ? root : { config: root };

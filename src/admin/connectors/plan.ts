@@ -83,6 +83,8 @@ export async function planConnector(
     return problems;
   };
   const problems = changed.length > 0 ? await validate() : [];
+  // A mistyped key may hold a password.
+  for (const { key, message } of problems) if (message.startsWith('Unknown configuration ')) passwords.add(key);
   const maskOf = (key: string) => (before.get(key) === after.get(key) ? HIDDEN : NEW_SECRET);
   return {
     name,

@@ -11,6 +11,7 @@ it.each([
 });
 
 it.each([
+  ['// comment\n{"connector.class": "A"}', /^the config is not valid JSON$/],
   ['{"password": secret}', /^the config is not valid JSON$/],
   ['{"name": "a", "connector.class": "C", "topics": ["x"]}', /topics must be a string/],
   ['{"name": "a", "config": {"name": "b", "connector.class": "C"}}', /two names/],
