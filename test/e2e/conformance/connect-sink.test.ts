@@ -76,6 +76,14 @@ describe.skipIf(!HAS_POSTGRES)('the JDBC sink', () => {
     expect(await items()).toEqual(['1|NULL|1', '2|z|7', '3|NULL |NULL']);
   });
 
+  it('leaves existing rows NULL if the default of an added column may be made up', async () => {
+    const { put } = await sink();
+    const seen = { ...logical('string', 'time.ZonedTimestamp'), optional: false, defaultValue: '1970-01-01T00:00:00Z' };
+    await put(row(1));
+    await put(row(2, { seen: [seen, 'infinity'] }));
+    expect(await items()).toEqual(['1|NULL', '2|infinity']);
+  });
+
   it('inserts, updates and truncates', async () => {
     const inserter = await sink({ 'insert.mode': 'insert', 'truncate.enabled': 'true' });
     await inserter.put(row(1, { a: 'old' }), envelope('t', record(null, null)), envelope('c', row(1, { a: 'x' })));
@@ -279,6 +287,11 @@ describe.skipIf(!HAS_POSTGRES)('the JDBC sink', () => {
     const mysql = { ...config, 'connection.url': 'jdbc:mysql://127.0.0.1/shop?password=hunter2' };
     const response = JSON.stringify(await worker.call('PUT', '/connectors/sink/config', mysql));
     expect(response).toMatch(/400.*only to PostgreSQL/);
+    await sql("CREATE ROLE writer LOGIN PASSWORD 'right'");
+    const denied = { ...config, 'connection.url': `${url()}&user=writer`, 'connection.password': 'hunter2' };
+    expect(JSON.stringify(await worker.call('PUT', '/connectors/sink/config', denied))).toMatch(
+      /400.*password authentication failed/,
+    );
     await using client = connect({ bootstrapServers: broker.bootstrapServers });
     const producer = client.producer();
     for (const value of ['1', 'two', '3']) await producer.send({ topic: 'items', value });

@@ -31,7 +31,13 @@ export const COORDINATE_FIELDS: readonly Field[] = [
   { name: '__connect_offset', schema: { type: 'int64', optional: false } },
 ];
 const TOMBSTONE: RecordEvent = { kind: 'delete', row: EMPTY_TUPLE, source: null };
-const NEEDS_SCHEMA = 'use a converter with schemas, such as JsonConverter with schemas.enable=true';
+
+/** A change to the sink's converter alone cannot help, because the schema is not in the topic. */
+function missingSchema(part: 'key' | 'value'): DataError {
+  return new DataError(
+    `the ${part} has no schema, which the sink needs for column types; write the topic with schemas, by setting ${part}.converter.schemas.enable=true on both the source connector and the sink, or by using a schema registry`,
+  );
+}
 
 function tupleOf({ schema, values }: Struct): Tuple {
   return { fields: schema.fields, values };
@@ -59,7 +65,12 @@ export function readEvent({ value, valueSchema }: SinkRecord, settings: SinkSett
     const fields = [{ name: settings.stringColumn, schema: valueSchema }];
     return { kind: 'write', row: { fields, values: [value] }, source: null };
   }
-  if (!(value instanceof Struct)) throw new DataError(`the value is not a struct; ${NEEDS_SCHEMA}`);
+  if (valueSchema === null) throw missingSchema('value');
+  if (!(value instanceof Struct)) {
+    throw new DataError(
+      "the value is not a struct; set value.converter to the topic's format, or use the HoistField transform",
+    );
+  }
   if (settings.flavor === 'debezium') {
     const name = value.schema.name ?? '';
     if (name.includes('SchemaChangeValue') || name.endsWith('CloudEvents.Envelope')) {
@@ -74,7 +85,7 @@ function recordKey({ key, keySchema }: SinkRecord, { flavor, keyFields }: SinkSe
   if (key instanceof Struct) return tupleOf(key);
   const names = KEY_NAMES[flavor];
   if (key === null) throw new DataError(`the record has no key, which ${names.keyMode}=record_key requires`);
-  if (keySchema === null) throw new DataError(`the key has no schema; ${NEEDS_SCHEMA}`);
+  if (keySchema === null) throw missingSchema('key');
   const [name] = keyFields;
   if (name === undefined || keyFields.length > 1) {
     throw new DataError(`the key is not a struct; name its one column in ${names.keyFields}`);

@@ -2,6 +2,7 @@
 import { DataError } from '../../data/data-error.ts';
 import { quoteLiteral, quoteName } from '../database/sql-text.ts';
 import { shownName, shownTable, type TableName } from './names.ts';
+import { mayBePlaceholder } from './placeholder-default.ts';
 import type { Column, RowLayout } from './row-layout.ts';
 import { KEY_NAMES, type SinkSettings } from './sink-settings.ts';
 import { createFormatter } from './value-text.ts';
@@ -16,6 +17,11 @@ export interface Table extends TableName {
 }
 
 const NUMBER_TYPE = /^(?:smallint|integer|bigint|real|double precision|numeric(?:\([\d,]+\))?)$/;
+const SERIAL_TYPES = new Map([
+  ['smallserial', 'smallint'],
+  ['serial', 'integer'],
+  ['bigserial', 'bigint'],
+]);
 
 function defaultClause({ field, type }: Column, settings: SinkSettings): string {
   const value = field.schema.defaultValue ?? null;
@@ -29,6 +35,14 @@ function columnDefinition(column: Column, settings: SinkSettings): string {
   // Confluent's sink leaves a column with a default nullable.
   const isNullable = column.field.schema.optional || (settings.flavor === 'confluent' && withDefault !== '');
   return `${quoteName(column.name)} ${column.type}${withDefault}${isNullable && !column.isKey ? '' : ' NOT NULL'}`;
+}
+
+/** The existing rows receive the default of an added column, so they stay NULL if the default may be made up. */
+function addedColumnDefinition(column: Column, settings: SinkSettings): string {
+  const isUnknown = mayBePlaceholder(column.field.schema.defaultValue ?? null);
+  if (!isUnknown) return columnDefinition(column, settings);
+  // A serial column would number the existing rows.
+  return `${quoteName(column.name)} ${SERIAL_TYPES.get(column.type) ?? column.type}`;
 }
 
 export function createTableSql(schema: string, name: string, { declared }: RowLayout, settings: SinkSettings): string {
@@ -50,6 +64,6 @@ export function alterTableSql(table: Table, { declared }: RowLayout, settings: S
     }
   }
   if (missing.length === 0) return null;
-  const additions = missing.map((column) => `ADD COLUMN ${columnDefinition(column, settings)}`);
+  const additions = missing.map((column) => `ADD COLUMN ${addedColumnDefinition(column, settings)}`);
   return `ALTER TABLE ${quoteName(table.schema, table.name)} ${additions.join(', ')}`;
 }

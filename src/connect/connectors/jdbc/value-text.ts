@@ -17,8 +17,25 @@ import { clockText, dateText, isoText, timestampText } from './time-text.ts';
 export type Formatter = (value: Value) => string;
 
 const MS_NS = 1_000_000n;
-/** The microseconds that Debezium sends for an infinite timestamp. */
-const [MIN_MICROS, MAX_MICROS] = [-9_223_372_036_832_400_000n, 9_223_372_036_825_200_000n];
+/** The numbers that Debezium sends for infinity. They differ between its versions and precision modes. */
+const INFINITE_DAYS = new Map([
+  [2_146_033_979n, 'infinity'],
+  [-2_147_472_692n, 'infinity'],
+  [-2_147_472_691n, '-infinity'],
+]);
+const INFINITE_TIMESTAMPS = new Map([
+  [2n ** 63n - 1n, 'infinity'],
+  [-(2n ** 63n), '-infinity'],
+  [9_223_372_036_825_200_000n, 'infinity'],
+  [-9_223_372_036_832_400_000n, '-infinity'],
+]);
+const INFINITE_MILLIS = new Map([
+  ...INFINITE_TIMESTAMPS,
+  [9_223_372_036_825_200n, 'infinity'],
+  [-9_223_372_036_832_400n, '-infinity'],
+]);
+/** PostgreSQL's dates reach from 4714 BC to the year 5874897. */
+const [MIN_DAYS, MAX_DAYS] = [-2_440_588n, 2_145_042_905n];
 const TEMPORAL_TYPE = /^(?:date|interval|time(?:stamp)?(?:tz)?)\b/;
 const NUMBER_TYPE = /^(?:smallint|integer|bigint|numeric|real|double precision)\b/;
 const MAX_BITS = 83_886_080;
@@ -97,12 +114,18 @@ function bitsFormatter(schema: Schema): Formatter {
   };
 }
 
-/** `negative` and `positive` are the numbers that Debezium sends for infinity. */
-function withInfinity(negative: bigint, positive: bigint, format: (value: bigint) => string): Formatter {
+function withInfinity(infinite: ReadonlyMap<bigint, string>, format: (value: bigint) => string): Formatter {
   return (value) => {
     const number = integer(value);
-    return number === negative ? '-infinity' : number === positive ? 'infinity' : format(number);
+    return infinite.get(number) ?? format(number);
   };
+}
+
+/** PostgreSQL's own error would not name the column. */
+function daysText(days: bigint): string {
+  return days < MIN_DAYS || days > MAX_DAYS
+    ? mismatch("within the range of PostgreSQL's dates")
+    : dateText(Number(days));
 }
 
 function clockFormatter(unitNs: bigint): Formatter {
@@ -110,17 +133,14 @@ function clockFormatter(unitNs: bigint): Formatter {
 }
 
 const DEBEZIUM_TIMES = new Map<string | undefined, Formatter>([
-  ['io.debezium.time.Date', withInfinity(-2_147_472_691n, -2_147_472_692n, (days) => dateText(Number(days)))],
+  ['io.debezium.time.Date', withInfinity(INFINITE_DAYS, daysText)],
   ['io.debezium.time.Time', clockFormatter(MS_NS)],
   ['io.debezium.time.MicroTime', clockFormatter(1000n)],
   ['io.debezium.time.NanoTime', clockFormatter(1n)],
   ['io.debezium.time.MicroDuration', clockFormatter(1000n)],
-  [
-    'io.debezium.time.Timestamp',
-    withInfinity(MIN_MICROS / 1000n, MAX_MICROS / 1000n, (ms) => timestampText(ms * MS_NS)),
-  ],
-  ['io.debezium.time.MicroTimestamp', withInfinity(MIN_MICROS, MAX_MICROS, (micros) => timestampText(micros * 1000n))],
-  ['io.debezium.time.NanoTimestamp', withInfinity(-(2n ** 63n), 2n ** 63n - 1n, timestampText)],
+  ['io.debezium.time.Timestamp', withInfinity(INFINITE_MILLIS, (ms) => timestampText(ms * MS_NS))],
+  ['io.debezium.time.MicroTimestamp', withInfinity(INFINITE_TIMESTAMPS, (micros) => timestampText(micros * 1000n))],
+  ['io.debezium.time.NanoTimestamp', withInfinity(INFINITE_TIMESTAMPS, timestampText)],
   ...['ZonedTimestamp', 'IsoDate', 'IsoTimestamp'].map(
     (name) => [`io.debezium.time.${name}`, (value: Value) => isoText(scalarText(value))] as const,
   ),

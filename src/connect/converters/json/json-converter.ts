@@ -115,7 +115,7 @@ class JsonConverter implements Converter {
     const envelope = parseJson(bytes.toString());
     if (!(envelope instanceof Map && envelope.size === 2 && envelope.has('schema') && envelope.has('payload'))) {
       throw new DataError(
-        'JsonConverter with schemas.enable requires "schema" and "payload" fields and may not contain additional fields; to read plain JSON, set schemas.enable=false',
+        'JsonConverter with schemas.enable requires "schema" and "payload" fields and may not contain additional fields; the record was written without a schema, so set schemas.enable=false here or, if the sink needs schemas as the JDBC sink does, schemas.enable=true on the source connector',
       );
     }
     const { schema, read } = this.#decodingOf(envelope.get('schema') as Json);

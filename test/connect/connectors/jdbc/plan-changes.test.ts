@@ -119,3 +119,10 @@ it.each([
     `CREATE TABLE "s"."t" (${columns}, PRIMARY KEY ("id"))`,
   ]);
 });
+
+it('says that a topic without schemas must be written again with them', () => {
+  const schemaless = record(null, null, { value: new Map([['id', 1]]) });
+  expect(() => new ChangePlanner(settingsOf('debezium')).plan(schemaless)).toThrow(
+    /the value has no schema.*on both the source connector and the sink/,
+  );
+});

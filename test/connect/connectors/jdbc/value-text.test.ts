@@ -1,7 +1,10 @@
 import { expect, it } from 'vitest';
 import { columnType } from '../../../../src/connect/connectors/jdbc/column-types.ts';
+import { mayBePlaceholder } from '../../../../src/connect/connectors/jdbc/placeholder-default.ts';
 import { placeholderTest } from '../../../../src/connect/connectors/jdbc/toast-placeholder.ts';
 import { createFormatter } from '../../../../src/connect/connectors/jdbc/value-text.ts';
+import { defaultValue } from '../../../../src/connect/connectors/postgres/types/defaults.ts';
+import { columnType as sourceType } from '../../../../src/connect/connectors/postgres/types/type-mapping.ts';
 import type { Schema } from '../../../../src/connect/data/schema.ts';
 import { decimalSchema, OPTIONAL } from '../../../../src/connect/data/schema-builders.ts';
 import { Decimal, type Value } from '../../../../src/connect/data/value.ts';
@@ -75,4 +78,41 @@ it('recognizes the TOAST placeholder in each of its forms', () => {
   expect(forms.filter((form) => !isPlaceholder(form))).toEqual([]);
   expect([`${PLACEHOLDER} `, [PLACEHOLDER, 'a'], [], '', 1].filter(isPlaceholder)).toEqual([]);
   expect(placeholderTest('hex:00ff')(Uint8Array.of(0, 255))).toBe(true);
+});
+
+function sourceColumn(name: string, time: string, modifier: number, mode = 'precise') {
+  const type = { name, isStandard: true, modifier: -1, isDomain: false, element: undefined, scale: 2 };
+  const others = { hstore: 'json', binary: 'bytes', moneyScale: 2, includesUnknown: false };
+  const settings = { ...others, time, decimal: mode, interval: mode, placeholder: Buffer.from(PLACEHOLDER) };
+  const mapped = sourceType(type, modifier, true, settings);
+  if (mapped === null) throw new Error(`the source has no type ${name}`);
+  return { type, mapped };
+}
+
+const TIME_MODES = ['adaptive', 'adaptive_time_microseconds', 'isostring', 'microseconds', 'nanoseconds'];
+
+it.each(TIME_MODES)("writes back the source's infinity in the mode %s", (time) => {
+  for (const name of ['date', 'timestamp', 'timestamptz']) {
+    for (const { schema, parse } of [3, 6].map((precision) => sourceColumn(name, time, precision).mapped)) {
+      const format = createFormatter(schema, name, settingsOf('debezium'));
+      expect([format(parse('infinity')), format(parse('-infinity'))], name).toEqual(['infinity', '-infinity']);
+    }
+  }
+});
+
+it("rejects a date beyond PostgreSQL's range", () => {
+  const format = createFormatter(logical('int32', 'time.Date'), 'date', settingsOf('debezium'));
+  expect(format(2_145_042_905)).toBe('5874897-12-31');
+  expect(() => format(2_145_042_906)).toThrow('range');
+});
+
+it.each([...TIME_MODES, 'connect'])('recognizes every default that the source makes up in the mode %s', (time) => {
+  const names = 'bit varbit bool text numeric float8 int4 int8 jsonb xml uuid date time timestamp timestamptz interval';
+  for (const name of names.split(' ')) {
+    for (const mode of ['precise', 'string']) {
+      const { type, mapped } = sourceColumn(name, time, name === 'numeric' ? (9 << 16) + 6 : 6, mode);
+      expect(mayBePlaceholder(defaultValue('f()', type, mapped) ?? null), name).toBe(true);
+    }
+  }
+  expect([null, 1, true, 'a', '2020-01-01Z'].filter(mayBePlaceholder)).toEqual([]);
 });
