@@ -30,10 +30,10 @@ function distance(a: string, b: string, limit: number): number {
 }
 
 /**
- * Returns undefined if no word is close enough. At most a third of the word, and at most four characters, may differ.
+ * Returns undefined if no word is close enough. At most a third of the word, and at most `maxEdits` characters, may differ.
  */
-export function nearestWord(word: string, known: Iterable<string>): string | undefined {
-  const limit = Math.min(4, Math.floor(word.length / 3));
+export function nearestWord(word: string, known: Iterable<string>, maxEdits = 4): string | undefined {
+  const limit = Math.min(maxEdits, Math.floor(word.length / 3));
   let found: string | undefined;
   let fewest = limit + 1;
   for (const candidate of known) {

@@ -494,15 +494,20 @@ export async function deleteGroup(
   return code === 0 ? null : toKafkaError(code);
 }
 
-/** Removes static members from a group by instance id, or by default all members. */
+/** Removes members from a group by instance id or by member id, or by default all members. */
 export async function removeMembers(
   cluster: ClusterClient,
   coordinators: Coordinators,
   group: string,
-  options: { readonly instanceIds?: readonly string[]; readonly reason?: string } = {},
+  options: {
+    readonly instanceIds?: readonly string[];
+    readonly memberIds?: readonly string[];
+    readonly reason?: string;
+  } = {},
 ): Promise<void> {
   const members =
     options.instanceIds?.map((groupInstanceId) => ({ memberId: '', groupInstanceId })) ??
+    options.memberIds?.map((memberId) => ({ memberId, groupInstanceId: null })) ??
     (await describeGroup(cluster, coordinators, group)).members.map(({ memberId, instanceId }) => {
       return { memberId: instanceId === null ? memberId : '', groupInstanceId: instanceId };
     });

@@ -76,16 +76,23 @@ function toPlugin(value: unknown): Plugin {
 
 /** A module without a default export is a helper of other modules. */
 async function importPlugins(path: string): Promise<Plugin[]> {
-  const [{ allowTypeScript, provideModule }, { importUserModule }, { nodeFollowedFiles }, { PLUGIN_API }] =
-    await Promise.all([
-      import('../../runtime/modules/provided-module.ts'),
-      import('../../runtime/modules/user-module.ts'),
-      import('../../runtime/files/followed-files.ts'),
-      import('./api.ts'),
-    ]);
+  const [
+    { allowTypeScript, provideModule, syntaxErrorPlace },
+    { importUserModule },
+    { nodeFollowedFiles },
+    { PLUGIN_API },
+  ] = await Promise.all([
+    import('../../runtime/modules/provided-module.ts'),
+    import('../../runtime/modules/user-module.ts'),
+    import('../../runtime/files/followed-files.ts'),
+    import('./api.ts'),
+  ]);
   provideModule('kts/connect', PLUGIN_API);
   allowTypeScript(dirname(nodeFollowedFiles.realPath(path)));
-  const exported = await importUserModule(path);
+  const exported = await importUserModule(path).catch((error: unknown) => {
+    const place = syntaxErrorPlace(error, path);
+    throw place === undefined ? error : new Error(`syntax error at ${place}: ${causeText(error)}`);
+  });
   return exported === undefined ? [] : [exported].flat().map(toPlugin);
 }
 

@@ -39,6 +39,8 @@ interface PluginBase {
 interface ConnectorBase extends PluginBase {
   /** Makes the checks that involve several keys or the external system. */
   validate?(config: Properties, context: PluginContext): Promise<readonly ConfigProblem[]>;
+  /** Returns the id of a resource that two connectors must not share, with the key that selects it. */
+  exclusiveResource?(config: Properties): { readonly key: string; readonly id: string } | undefined;
   /** Returns the config of each task. By default, a source has one task and a sink has `maxTasks`. */
   taskConfigs?(config: Properties, maxTasks: number): readonly Properties[];
 }

@@ -98,7 +98,7 @@ async function listPlugins(request: RestRequest, { host }: RouteDeps): Promise<R
   return { body: await Promise.all(described) };
 }
 
-async function validate(request: RestRequest, { host }: RouteDeps): Promise<Reply> {
+async function validate(request: RestRequest, { host, store }: RouteDeps): Promise<Reply> {
   const config = flatConfig(await request.object());
   const [included, { name }] = [config['connector.class'], request];
   const isSame = (other: string): boolean =>
@@ -109,7 +109,7 @@ async function validate(request: RestRequest, { host }: RouteDeps): Promise<Repl
       `Included connector type ${excerpt(included, 200)} does not match request type ${name}`,
     );
   }
-  return { body: await validateConnector(host, config) };
+  return { body: await validateConnector(host, config, store.configs.connectors) };
 }
 
 export const ROUTES: Readonly<Record<string, Readonly<Partial<Record<Method, Handler>>>>> = {

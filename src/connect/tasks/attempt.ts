@@ -2,6 +2,7 @@
 import { asError } from '../../base/as-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { ClientValues } from '../../client/config/client-config.ts';
+import type { ClientSettings } from '../../client/settings.ts';
 import { waitAtMost } from '../../client/wait-at-most.ts';
 import type { Timers } from '../../runtime/runtime.ts';
 import type { Properties, TaskContext } from '../plugin/plugin.ts';
@@ -129,8 +130,13 @@ export class Attempt {
   }
 
   /** `role` is the part of Java's client id, such as `producer` or `adminclient`. */
-  cluster(values: ClientValues, role: string): ClusterClient {
-    const cluster = openCluster(this.host, values, `connector-${role}-${this.context.connector}-${this.context.task}`);
+  cluster(values: ClientValues, role: string, defaults: Partial<ClientSettings> = {}): ClusterClient {
+    const cluster = openCluster(
+      this.host,
+      values,
+      `connector-${role}-${this.context.connector}-${this.context.task}`,
+      defaults,
+    );
     this.defer(() => cluster.close());
     return cluster;
   }

@@ -5,6 +5,7 @@ import type { ConnectRecord, Header, SinkRecord, TypedValue } from '../data/reco
 import { getBoolean, parseConfig, subConfig } from '../plugin/config.ts';
 import type { Converter, Properties, Transform } from '../plugin/plugin.ts';
 import { type ConverterRole, converterUse, type PluginUse, predicateUse, transformUses } from './config/plugin-uses.ts';
+import { checkTransformed } from './plugin-checks.ts';
 import type { TaskHost } from './task.ts';
 
 /** Where a record is being processed, in the terms of Connect's error reports. */
@@ -57,8 +58,7 @@ export class Pipeline {
       this.step = step;
       const next = step.transform(current);
       if (next === null) return null;
-      if (typeof next?.topic !== 'string')
-        throw new TypeError('a transform must return a record or null, synchronously');
+      checkTransformed(step.className, next);
       current = next;
     }
     return current;

@@ -1,6 +1,7 @@
 /** Runs one task until it is stopped or fails, and restarts it from its committed offsets after an outage. */
 import { backoffMs } from '../../base/backoff.ts';
 import { microtask } from '../../base/microtask.ts';
+import { withStrayErrorReport } from '../../runtime/process/stray-errors.ts';
 import { parseConfig } from '../plugin/config.ts';
 import { Attempt, sleep, type TaskControl, unlessAborted } from './attempt.ts';
 import { prepareConnector } from './config/check-connector.ts';
@@ -88,17 +89,27 @@ class Task implements RunningTask, TaskControl {
     });
   }
 
+  /** Unlike the worker, the task knows which secrets the message may quote. */
+  #logStrayError(error: unknown): void {
+    const frame = error instanceof Error ? /^\s+(at .*)$/m.exec(error.stack ?? '')?.[1] : undefined;
+    const plugin = `${this.options.connectorConfig['connector.class']} or one of its transforms or converters`;
+    this.host.logger.error(
+      `uncaught error in ${plugin}: ${errorLine(error)}${frame ? ` ${frame}` : ''}; the task continues`,
+    );
+  }
+
   /** Rejects if the task is stopped while it waits. */
   async #run(): Promise<void> {
     const { runtime, logger } = this.host;
     const { signal } = this.#stopping;
+    const logStrayError = (error: unknown) => this.#logStrayError(error);
     for (let failures = 0; ; failures++) {
       await unlessAborted(this.resumed, signal);
       signal.throwIfAborted();
       const startMs = runtime.clock.monotonicMs();
       const attempt = new Attempt(this);
       this.#attempt = attempt;
-      await attempt.run(() => this.#runAttempt(attempt));
+      await attempt.run(() => withStrayErrorReport(logStrayError, () => this.#runAttempt(attempt)));
       this.onPauseChange = undefined;
       const { failure } = attempt;
       if (failure === undefined || signal.aborted) return;

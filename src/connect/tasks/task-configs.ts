@@ -4,13 +4,16 @@ import { getBoolean, getNumber } from '../plugin/config.ts';
 import type { Properties } from '../plugin/plugin.ts';
 import { prepareConnector } from './config/check-connector.ts';
 import { hasReference, Secrets } from './config/secrets.ts';
+import { unknownKeys } from './config/unknown-keys.ts';
 import { errorLine } from './failures.ts';
 import type { TaskHost } from './task.ts';
 
 /** The task configs are stored, so they keep the provider references instead of their values. */
 export async function planTasks(host: TaskHost, stored: Properties): Promise<Properties[]> {
   const secrets = new Secrets(host);
-  const { connector, config } = await prepareConnector(host, stored, secrets);
+  const { connector, config, groups } = await prepareConnector(host, stored, secrets);
+  // Only validation rejects a typo, so that a config that a Java worker has stored keeps running.
+  for (const { message } of unknownKeys(host.plugins, stored, groups)) host.logger.warn(`[${stored.name}] ${message}`);
   const maxTasks = getNumber(config, 'tasks.max');
   let configs: readonly Properties[];
   try {

@@ -4,6 +4,8 @@ import type { ConfigKey, ConfigProblem, Connector, Properties } from '../plugin/
 import { CONNECTOR_GROUP, checkConnector, loadConnector } from './config/check-connector.ts';
 import { defineKey } from './config/connector-keys.ts';
 import { HIDDEN, hasReference, isSecretKey, Secrets } from './config/secrets.ts';
+import { type StoredConnectors, sharedResourceProblems } from './config/shared-resources.ts';
+import { unknownKeys } from './config/unknown-keys.ts';
 import { errorLine } from './failures.ts';
 import type { TaskHost } from './task.ts';
 
@@ -80,7 +82,11 @@ async function externalProblems(
 }
 
 /** Rejects with a ConfigError if `connector.class` is missing or unknown. The result never has a provider's value. */
-export async function validateConnector(worker: TaskHost, stored: Properties): Promise<ConfigInfos> {
+export async function validateConnector(
+  worker: TaskHost,
+  stored: Properties,
+  connectors: StoredConnectors = new Map(),
+): Promise<ConfigInfos> {
   const secrets = new Secrets(worker);
   const host = { ...worker, logger: secrets.logger(`[${stored.name ?? 'validation'}]`) };
   const connector = await loadConnector(host, stored);
@@ -93,10 +99,17 @@ export async function validateConnector(worker: TaskHost, stored: Properties): P
       return [key, value];
     }
   });
-  const checked = await checkConnector(host, connector, Object.fromEntries(resolved), secrets);
-  const problems = [...unresolved, ...checked.problems.filter(({ key }) => !unresolved.some((one) => one.key === key))];
+  const given: Properties = Object.fromEntries(resolved);
+  const checked = await checkConnector(host, connector, given, secrets);
+  const typos = unknownKeys(host.plugins, given, checked.groups).filter(({ isTypo }) => isTypo);
+  const problems = [
+    ...typos,
+    ...unresolved,
+    ...checked.problems.filter(({ key }) => !unresolved.some((one) => one.key === key)),
+  ];
   const isOwn = ({ key }: ConfigProblem) => connector.config.some(({ name }) => name === key);
-  if (unresolved.length === 0 && !problems.some(isOwn))
+  if (problems.length === 0) problems.push(...sharedResourceProblems(host, connector, checked.config, connectors));
+  if (typos.length === 0 && unresolved.length === 0 && !problems.some(isOwn))
     problems.push(...(await externalProblems(host, connector, checked.config)));
 
   const rows = new Map<string, { key: ConfigKey; definition: KeyDefinition }>();
@@ -109,14 +122,16 @@ export async function validateConnector(worker: TaskHost, stored: Properties): P
       else addRow(key, group, index + 1);
     }
   }
+  // A mistyped key may hold a password.
+  for (const { key } of typos) addRow(defineKey(key, 'password', null, ''), null, -1);
   for (const { key } of problems) addRow(defineKey(key, 'string', null, ''), null, -1);
 
   const configs = [...rows.values()].map(({ key: { name, type, defaultValue, choices }, definition }) => {
-    const given = stored[name];
-    const isLiteral = given !== undefined && !hasReference(given);
+    const text = stored[name];
+    const isLiteral = text !== undefined && !hasReference(text);
     const isSecret = isLiteral && (type === 'password' || isSecretKey(name));
     const errors = problems.filter(({ key }) => key === name).map((problem) => secrets.redactProblem(problem, stored));
-    const value = isSecret ? HIDDEN : (given ?? defaultValue ?? null);
+    const value = isSecret ? HIDDEN : (text ?? defaultValue ?? null);
     return { definition, value: { name, value, recommended_values: choices ?? [], errors, visible: true } };
   });
   const groups = [...new Set(configs.flatMap(({ definition }) => definition.group ?? []))];

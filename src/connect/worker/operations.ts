@@ -119,7 +119,9 @@ export class Operations {
       throw new RequestError(409, `Connector ${name} already exists`);
     };
     checkIsNew();
-    const errors = (await validateConnector(host, config)).configs.flatMap(({ value }) => value.errors);
+    const errors = (await validateConnector(host, config, store.configs.connectors)).configs.flatMap(
+      ({ value }) => value.errors,
+    );
     if (errors.length > 0) {
       const lines = [
         `Connector configuration is invalid and contains the following ${errors.length} error(s):`,

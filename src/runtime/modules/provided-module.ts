@@ -21,6 +21,24 @@ export function provideModule(specifier: string, exports: object): void {
   });
 }
 
+function withoutTypes(path: string): string {
+  const sourceUrl = pathToFileURL(path).href;
+  return withoutWarnings(() => stripTypeScriptTypes(readFileSync(path, 'utf8'), { sourceUrl }));
+}
+
+/** Returns the file and line of a syntax error that importing `path` has caused, if they can be found. */
+export function syntaxErrorPlace(error: unknown, path: string): string | undefined {
+  const placeOf = (one: unknown) => (one instanceof SyntaxError ? /^(.*:\d+)\n/.exec(one.stack ?? '')?.[1] : undefined);
+  if (!(error instanceof SyntaxError) || placeOf(error) !== undefined) return placeOf(error);
+  // V8's error for a JavaScript module has no position, but the TypeScript parser's has.
+  try {
+    withoutTypes(path);
+    return undefined;
+  } catch (parseError) {
+    return placeOf(parseError);
+  }
+}
+
 /** Loads the TypeScript files below a real path as ES modules, also where Node does not: before 22.18, and in node_modules. */
 export function allowTypeScript(directory: string): void {
   const prefix = pathToFileURL(`${directory}/`).href;
@@ -29,8 +47,7 @@ export function allowTypeScript(directory: string): void {
   registerHooks({
     load(url, context, next) {
       if (!url.startsWith(prefix) || !/\.m?ts$/.test(url)) return next(url, context);
-      const source = withoutWarnings(() => stripTypeScriptTypes(readFileSync(fileURLToPath(url), 'utf8')));
-      return { format: 'module', source, shortCircuit: true };
+      return { format: 'module', source: withoutTypes(fileURLToPath(url)), shortCircuit: true };
     },
   });
 }

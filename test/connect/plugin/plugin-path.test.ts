@@ -37,6 +37,7 @@ it('loads the example beside jars and broken modules, from a folder without kts'
     'connect-file.jar': 'PK',
     'helper.mjs': 'export const one = 1;',
     'a-syntax.ts': 'export default {',
+    'a-typo.mjs': 'const a = 1;\nexport default { a b };',
     'b-shape.mjs': 'export default { className: "Broken", type: "sink", config: [] };',
     'z-twice.mjs': 'export default { className: "example.KeepEven", type: "predicate", config: [], create() {} };',
   }))
@@ -50,7 +51,8 @@ it('loads the example beside jars and broken modules, from a folder without kts'
   ]);
   expect(stderr).toBe('');
   expect(stdout.trim().split('\n')).toEqual([
-    expect.stringMatching(/^cannot load .*a-syntax.ts from plugin.path: /),
+    expect.stringMatching(/^cannot load .*a-syntax.ts from plugin.path: syntax error at .*a-syntax.ts:1: /),
+    expect.stringMatching(/syntax error at .*a-typo.mjs:2: Unexpected identifier 'b'$/),
     expect.stringMatching(/b-shape.mjs from plugin.path: Broken has no function start$/),
     expect.stringMatching(/z-twice.mjs from plugin.path: another plugin has the className example.KeepEven$/),
     '42',

@@ -1,6 +1,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { postgresSource } from '../../../src/connect/connectors/postgres/postgres-source.ts';
 import type { Properties, SourceConnector } from '../../../src/connect/plugin/plugin.ts';
 import { connectorClient } from '../../../src/connect/tasks/config/clients.ts';
 import { planTasks } from '../../../src/connect/tasks/task-configs.ts';
@@ -10,6 +11,15 @@ import { temporaryFolder, testHost } from './support/host.ts';
 
 const SOURCE = { name: 'a', 'connector.class': 'FileStreamSource', file: 'in', topic: 't' };
 const SINK = { name: 'a', 'connector.class': 'FileStreamSink', topics: 't' };
+const POSTGRES = {
+  ...{ name: 'a', 'connector.class': 'PostgresConnector', 'topic.prefix': 'shop' },
+  ...{ 'database.hostname': 'db.invalid', 'database.user': 'u', 'database.dbname': 'd' },
+};
+const JDBC = {
+  ...SINK,
+  'connector.class': 'io.debezium.connector.jdbc.JdbcSinkConnector',
+  'connection.url': 'jdbc:postgresql://db.invalid/d?user=u',
+};
 const PROVIDER = 'org.apache.kafka.common.config.provider';
 const ENV = { 'config.providers': 'env', 'config.providers.env.class': `${PROVIDER}.EnvVarConfigProvider` };
 const reference = (text: string) => `\${${text}}`;
@@ -70,10 +80,60 @@ it.each<[Properties, string]>([
   [{ ...SOURCE, 'producer.override.partitioner.class': 'com.acme.P' }, 'Class com.acme.P could not be found'],
   [{ ...SOURCE, 'producer.override.interceptor.classes': 'com.acme.I' }, 'kts cannot run Java classes'],
   [{ ...SOURCE, 'producer.override.value.serializer': 'com.acme.S' }, 'set key.converter or value.converter'],
+  [{ ...SOURCE, topic: 'sp # my topic' }, 'a topic name has 1 to 249'],
+  [{ ...SOURCE, 'batch.sze': '1' }, 'Unknown configuration batch.sze; did you mean batch.size?'],
+  [{ ...SOURCE, ERRORS_TOLERANCE: 'all' }, 'did you mean errors.tolerance?'],
+  [{ ...POSTGRES, 'table.include.lst': 'a' }, 'did you mean table.include.list?'],
+  [{ ...POSTGRES, 'colum.exclude.list': 'a' }, 'did you mean column.exclude.list?'],
+  [{ ...JDBC, 'insert.mod': 'upsert' }, 'did you mean insert.mode?'],
+  [
+    { ...SOURCE, transforms: 'x', 'transforms.x.type': 'ReplaceField$Value', 'transforms.x.exclud': 'a' },
+    'did you mean transforms.x.exclude?',
+  ],
   [{ ...SINK, topics: '', 'topics.regex': 'a)(b' }, 'topics.regex: Invalid value'],
   [{ ...SINK, 'errors.deadletterqueue.topic.name': 't' }, "topics: The dead-letter topic 't' may not be consumed"],
 ])('reports one problem for %j', async (config, error) => {
   expect(await errorsOf(config)).toEqual([expect.stringContaining(error)]);
+});
+
+it('rejects a mistyped password key without showing its value', async () => {
+  const config = { ...POSTGRES, 'database.password': 'right', 'database.pasword': 'Typ0Secret' };
+  const result = JSON.stringify(await validateConnector(testHost([]), config));
+  expect(result).toContain('did you mean database.password?');
+  expect(result).not.toContain('Typ0Secret');
+});
+
+it("rejects another connector's replication slot", async () => {
+  const validate = vi.spyOn(postgresSource, 'validate').mockResolvedValue([]);
+  onTestFinished(() => validate.mockRestore());
+  const stored = new Map([['first', { config: { ...POSTGRES, name: 'first', 'slot.name': 'debezium' } }]]);
+  const errors = async (more: Properties) =>
+    (await validateConnector(testHost([]), { ...POSTGRES, ...more }, stored)).configs.flatMap(
+      ({ value }) => value.errors,
+    );
+  expect(await errors({})).toEqual([expect.stringContaining("the connector 'first' already uses this slot.name")]);
+  const others: Properties[] = [
+    { name: 'first' },
+    { 'slot.name': 'b' },
+    { 'database.port': '1' },
+    { 'snapshot.mode': 'initial_only' },
+  ];
+  for (const more of others) expect(await errors(more)).toEqual([]);
+});
+
+it('warns once of each other unknown key', async () => {
+  const extra = [
+    ...['database.server.name', 'database.server.id', 'database.history.kafka.topic', 'database.username'],
+    ...['database.name', 'include.schema.changes', 'offset.storage.topic', 'transforms.unused.negate'],
+  ];
+  const read = {
+    ...{ transforms: 'x', 'transforms.x.type': 'ExtractNewRecordState', 'transforms.x.drop.tombstones': 'false' },
+    ...{ 'producer.override.linger.ms': '1', 'snapshot.select.statement.overrides.public.a': 'SELECT 1' },
+  };
+  const host = testHost([]);
+  await planTasks(host, { ...POSTGRES, ...read, ...Object.fromEntries(extra.map((key) => [key, 'x'])) });
+  expect(host.log).toEqual(extra.map((key) => expect.stringContaining(`configuration ${key} has no effect`)));
+  expect(await errorsOf({ ...SINK, topic: 't', comment: 'x' })).toEqual([]);
 });
 
 it('requires exactly one of topics and topics.regex', async () => {

@@ -21,8 +21,9 @@ import { runTool } from '../../support/run-tool.ts';
 const STRINGS = 'org.apache.kafka.connect.storage.StringConverter';
 const STRAY_PLUGIN = `export default {
   className: 'Stray', type: 'sink', config: [],
-  async start() {
-    setTimeout(() => { throw new Error('hunter2'); });
+  async start({ password }) {
+    setTimeout(() => { throw new Error('thrown ' + password); });
+    Promise.reject(new Error('rejected ' + password));
     return { put: async () => {}, stop: async () => {} };
   },
 };`;
@@ -105,8 +106,9 @@ it('runs beside a node, and survives a plugin that throws from a timer', async (
   fs.writeFileSync(path.join(folder, 'stray.mjs'), STRAY_PLUGIN);
   const args = [KTS, 'server-start', '--connect', '--port', String(await freePort()), '--data-dir', temporaryFolder()];
   const node = await spawnWorker(process.execPath, args, { CONNECT_REST_PORT: '0', CONNECT_PLUGIN_PATH: folder });
-  await node.put('stray', { 'connector.class': 'Stray', topics: 'stray' });
-  await expect.poll(node.output, WAIT).toContain('a plugin has thrown an uncaught Error');
+  await node.put('stray', { 'connector.class': 'Stray', topics: 'stray', password: 'hunter2' });
+  await expect.poll(node.output, WAIT).toMatch(/uncaught error in Stray.*: thrown \[hidden\]/);
+  expect(node.output()).toMatch(/uncaught error in Stray.*: rejected \[hidden\]/);
   await node.untilStates('stray', 'RUNNING', 'RUNNING');
   expect(node.output()).not.toContain('hunter2');
   expect(await node.stop()).toBe(0);

@@ -390,10 +390,11 @@ describe.skipIf(!HAS_POSTGRES)('the PostgreSQL source', () => {
         parseConfig(postgresSource.config, { ...database.config, ...more }),
         CONTEXT,
       );
-      return found?.map(({ message }) => message).join();
+      return found?.map(({ key, message }) => `${key}: ${message}`).join();
     };
+    expect(await problems({ 'database.dbname': 'none', 'database.user': 'postgres' })).toMatch(/^database.dbname: /);
     expect(await problems({ 'database.password': 'wrong' })).toMatch(
-      /password authentication failed for user "reader"$/,
+      /^database.password: .*password authentication failed for user "reader"$/,
     );
     expect(await problems()).toContain('needs CONNECT and REPLICATION');
     await database.run('ALTER USER reader REPLICATION');

@@ -2,6 +2,7 @@
 import { basename, dirname } from 'node:path';
 import { KtsError } from '../../../base/kts-error.ts';
 import { causeText } from '../../../base/logger.ts';
+import { isTopicName } from '../../../client/topic-name.ts';
 import { waitAtMost } from '../../../client/wait-at-most.ts';
 import { nodeFollowedFiles } from '../../../runtime/files/followed-files.ts';
 import { compressionOf } from '../../../sources/tail/rotated-names.ts';
@@ -96,7 +97,8 @@ export const fileSource: SourceConnector = {
       name: 'topic',
       type: 'string',
       documentation: 'The topic that receives the lines.',
-      check: (topic) => (topic === '' ? 'String must be non-empty' : undefined),
+      check: (topic) =>
+        isTopicName(topic) ? undefined : "a topic name has 1 to 249 letters, digits, '.', '_' and '-'",
     },
     {
       name: 'batch.size',

@@ -10,6 +10,7 @@ import type {
   SourceContext,
   SourceTask,
 } from '../../plugin/plugin.ts';
+import { RetriableError } from '../../plugin/plugin.ts';
 import { Database, INSUFFICIENT_PRIVILEGE, SqlError } from '../database/database.ts';
 import { Capture } from './capture.ts';
 import { SUPPORTED_KEYS } from './config/keys.ts';
@@ -22,6 +23,19 @@ import { Session } from './session.ts';
 
 const VALIDATION_TIMEOUT_MS = 10_000;
 const EMPTY: SourceBatch = { records: [] };
+const KEYS_BY_STATE = new Map([
+  ['28P01', 'database.password'],
+  ['28000', 'database.user'],
+  ['3D000', 'database.dbname'],
+]);
+
+/** A setting of the server, such as wal_level, concerns the connector as a whole. */
+function keyOfFailure(error: unknown, isConnected: boolean): string {
+  if (error instanceof RetriableError) return 'database.hostname';
+  if (error instanceof SqlError) return KEYS_BY_STATE.get(error.code) ?? 'connector.class';
+  if (isConnected) return 'connector.class';
+  return /SASL/.test(causeText(error)) ? 'database.password' : 'database.sslmode';
+}
 
 async function validate(config: Properties, { runtime }: PluginContext): Promise<readonly ConfigProblem[]> {
   const problems = crossKeyProblems(config);
@@ -38,7 +52,7 @@ async function validate(config: Properties, { runtime }: PluginContext): Promise
     return [];
   } catch (error) {
     if (!(error instanceof SqlError && error.code === INSUFFICIENT_PRIVILEGE)) {
-      return [{ key: 'database.hostname', message: causeText(error) }];
+      return [{ key: keyOfFailure(error, database !== undefined), message: causeText(error) }];
     }
     return [{ key: 'database.user', message: `${error.message}; the user needs CONNECT and REPLICATION` }];
   } finally {
@@ -84,6 +98,12 @@ export const postgresSource: SourceConnector = {
   version: DEBEZIUM_VERSION,
   config: [...SUPPORTED_KEYS, ...OTHER_KEYS],
   validate,
+  // The names of slots are unique in a server, not in a database.
+  exclusiveResource(config) {
+    const { database, slot, snapshotMode } = readSettings(config);
+    if (snapshotMode === 'initial_only') return undefined;
+    return { key: 'slot.name', id: `${database.host.toLowerCase()}:${database.port}/${slot}` };
+  },
   supportsExactlyOnce: () => true,
   checkOffset(config, partition, offset) {
     if (offset === null) return;

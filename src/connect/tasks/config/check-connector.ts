@@ -151,13 +151,14 @@ export async function prepareConnector(
   host: TaskHost,
   stored: Properties,
   secrets: Secrets,
-): Promise<{ readonly connector: Connector; readonly config: Properties }> {
+): Promise<{ readonly connector: Connector; readonly config: Properties; readonly groups: KeyGroups }> {
   const resolved = secrets.resolve(stored);
   const connector = await loadConnector(host, resolved);
   const {
     problems: [problem],
     config,
+    groups,
   } = await checkConnector(host, connector, resolved, secrets);
   if (problem !== undefined) throw new ConfigError(secrets.redactProblem(problem, stored));
-  return { connector, config };
+  return { connector, config, groups };
 }

@@ -3,6 +3,7 @@ import { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { type ClientValues, clientSettings, clientValues, pluginReport } from '../../../client/config/client-config.ts';
 import { consumerSettings } from '../../../client/config/consumer-config.ts';
 import { producerSettings } from '../../../client/config/producer-config.ts';
+import type { ClientSettings } from '../../../client/settings.ts';
 import { ConfigError } from '../../../config/config-error.ts';
 import { getList, subConfig } from '../../plugin/config.ts';
 import type { ConfigProblem, Properties } from '../../plugin/plugin.ts';
@@ -13,7 +14,7 @@ const KINDS = ['producer', 'consumer', 'admin'] as const;
 type ClientKind = (typeof KINDS)[number];
 
 const POLICY_KEY = 'connector.client.config.override.policy';
-const SECURITY_KEY = /^(?:security|sasl|ssl)\./;
+const SECURITY_KEY = /^(?:security|sasl|ssl|kts\.ssl)\./;
 /** The worker decides these itself. */
 const FIXED_KEY = /^(?:(?:key|value)\.(?:de)?serializer|transactional\.id|enable\.auto\.commit)$/;
 const PRINCIPAL_KEYS = ['security.protocol', 'sasl.mechanism', 'sasl.jaas.config'];
@@ -45,10 +46,19 @@ export function sinkGroupOf(worker: Properties, config: Properties, connector: s
 }
 
 /** The client connects on first use. The caller closes it. */
-export function openCluster(context: WorkerContext, values: ClientValues, clientId: string): ClusterClient {
+export function openCluster(
+  context: WorkerContext,
+  values: ClientValues,
+  clientId: string,
+  defaults: Partial<ClientSettings> = {},
+): ClusterClient {
   const { runtime, logger, env } = context;
   for (const line of pluginReport(values)) logger.warn(line);
-  return new ClusterClient({ runtime, logger, settings: { clientId, ...clientSettings(values, env.KAFKA_OPTS) } });
+  return new ClusterClient({
+    runtime,
+    logger,
+    settings: { clientId, ...defaults, ...clientSettings(values, env.KAFKA_OPTS) },
+  });
 }
 
 /** Returns why the worker's policy forbids overriding a client property. */

@@ -15,10 +15,14 @@ import { topicRegex } from '../config/connector-keys.ts';
 import { ErrorPolicy } from '../error-policy.ts';
 import { errorLine, isOutage } from '../failures.ts';
 import type { Step } from '../pipeline.ts';
+import { checkTask } from '../plugin-checks.ts';
 import { DeadLetters } from './dead-letters.ts';
+import { removeDeadMembers } from './dead-members.ts';
 
 /** Lower than Java's 50 MB, because all tasks share the worker's memory. */
 const FETCH_MAX_BYTES = 8 << 20;
+/** How soon `topics.regex` finds a new topic. The client's default is five minutes. */
+const REGEX_METADATA_AGE_MS = 10_000;
 const MIN_POLL_MS = 10;
 const DENIED_CODES: readonly number[] = [ErrorCode.GROUP_AUTHORIZATION_FAILED, ErrorCode.TOPIC_AUTHORIZATION_FAILED];
 
@@ -26,14 +30,22 @@ function describe({ topic, partition, offset }: SinkRecord['origin']): string {
   return `offset ${offset} of ${topic}-${partition}`;
 }
 
-function createConsumer({ attempt, config }: TaskPlan): Consumer {
+/** `prepareGroup` never rejects, because its failure only delays the first rebalance. */
+function createConsumer({ attempt, config }: TaskPlan): { consumer: Consumer; prepareGroup: () => Promise<void> } {
   const { worker } = attempt.host;
   const values = connectorClient(worker, config, 'consumer');
   const groupId = sinkGroupOf(worker, config, attempt.context.connector);
   const settings = { offsetReset: 'earliest', fetchMaxBytes: FETCH_MAX_BYTES, ...consumerSettings(values) } as const;
-  const consumer = new Consumer(attempt.cluster(values, 'consumer'), { ...settings, groupId, autoCommit: false });
+  const defaults = config['topics.regex'] ? { metadataMaxAgeMs: REGEX_METADATA_AGE_MS } : {};
+  const cluster = attempt.cluster(values, 'consumer', defaults);
+  const consumer = new Consumer(cluster, { ...settings, groupId, autoCommit: false });
   attempt.defer(() => consumer.abort());
-  return consumer;
+  const prepareGroup = async () => {
+    // All tasks share a configured client id.
+    if (values.has('client.id')) return;
+    await unlessAborted(removeDeadMembers(cluster, groupId), attempt.signal).catch(() => undefined);
+  };
+  return { consumer, prepareGroup };
 }
 
 class SinkRunner {
@@ -58,12 +70,15 @@ class SinkRunner {
     const { attempt, taskConfig } = this.#plan;
     const { host, signal } = attempt;
     if (this.#deadLetters !== undefined) await unlessAborted(this.#deadLetters.create(), signal);
-    const consumer = createConsumer(this.#plan);
+    const { consumer, prepareGroup } = createConsumer(this.#plan);
     const report = (record: SinkRecord, error: Error) => this.#report(record, error);
     const task = await this.#connector.start(taskConfig, { ...attempt.context, report });
+    checkTask(this.#connector.className, task, ['put', 'stop']);
     const stopTask = attempt.own(task);
     if (signal.aborted) return stopTask();
     attempt.control.started();
+    await prepareGroup();
+    if (signal.aborted) return stopTask();
     await this.#consume(consumer, task).catch(attempt.fail);
     const warn = (error: unknown) => host.logger.warn(`the task did not stop cleanly: ${errorLine(error)}`);
     await this.#commit(consumer, task).catch(warn);

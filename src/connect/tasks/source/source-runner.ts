@@ -10,6 +10,7 @@ import { connectorClient } from '../config/clients.ts';
 import { errorLine } from '../failures.ts';
 import { partitionId } from '../offsets/offset-json.ts';
 import { SourceOffsets } from '../offsets/source-offsets.ts';
+import { checkBatch, checkTask } from '../plugin-checks.ts';
 import { BatchSender } from './batch-sender.ts';
 import { atLeastOnce, type Delivery, exactlyOnce } from './delivery.ts';
 import { isExactlyOnce, transactionalIdOf } from './fencing.ts';
@@ -82,6 +83,7 @@ export async function runSource(connector: SourceConnector, plan: TaskPlan): Pro
     ...attempt.context,
     offset: async (partition) => committed.get(partitionId(partition))?.offset ?? null,
   });
+  checkTask(connector.className, task, ['poll', 'stop']);
   const stopTask = attempt.own(task);
   if (signal.aborted) return stopTask();
   control.started();
@@ -109,6 +111,7 @@ export async function runSource(connector: SourceConnector, plan: TaskPlan): Pro
       signal.throwIfAborted();
       polling = Promise.resolve(task.poll());
       const polled = await unlessAborted(polling, signal);
+      checkBatch(connector.className, polled);
       const batch = pending.open(latestOffsets(polled));
       if (control.isPaused) await unlessAborted(control.resumed, signal);
       const isEmpty = batch.offsets.size === 0;

@@ -2,12 +2,14 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Admin } from '../../../../src/client/admin/admin.ts';
+import { ClusterClient } from '../../../../src/client/cluster/cluster-client.ts';
 import { Consumer } from '../../../../src/client/consumer/consumer.ts';
 import { Producer } from '../../../../src/client/producer/producer.ts';
 import type { TopicRecord } from '../../../../src/client/producer/record.ts';
 import type { SinkRecord } from '../../../../src/connect/data/record.ts';
 import { type Properties, RetriableError, type SinkConnector } from '../../../../src/connect/plugin/plugin.ts';
 import { alterOffsets, readOffsets, resetOffsets } from '../../../../src/connect/tasks/offsets/connector-offsets.ts';
+import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
 import { sharedBroker } from '../support/broker.ts';
 import { temporaryFolder, testHost, testTask, WAIT } from '../support/host.ts';
 
@@ -239,4 +241,29 @@ it.each([
 ])('fails a %s whose file is a directory', async (className, reason) => {
   const config = { name: 'folder', 'connector.class': className, file: temporaryFolder(), topic: 'a', topics: 'a' };
   expect(await testTask(testHost([], broker.worker()), config).until('FAILED')).toContain(reason);
+});
+
+it('does not wait for the session of a predecessor that could not leave the group', async () => {
+  await produce('evicted', 'a');
+  const settings = { bootstrapServers: broker.worker()['bootstrap.servers'], clientId: 'connector-consumer-evicted-0' };
+  const cluster = new ClusterClient({ runtime: nodeRuntime, settings });
+  const group = { groupId: 'connect-evicted', sessionTimeoutMs: 600_000, autoCommit: false };
+  const predecessor = new Consumer(cluster, { ...group, offsetReset: 'earliest' });
+  predecessor.subscribe(['evicted']);
+  await predecessor.poll(WAIT.timeout);
+  cluster.close();
+  predecessor.abort();
+  const { host, config, received } = setUp('evicted');
+  testTask(host, config);
+  await expect.poll(() => received.length, WAIT).toBe(1);
+});
+
+it('checks for new topics that match topics.regex more often than other clients', async () => {
+  const refresh = vi.spyOn(ClusterClient.prototype, 'refresh');
+  onTestFinished(() => void vi.restoreAllMocks());
+  const { host, config } = setUp('regex', { topics: '', 'topics.regex': 'regex.*' });
+  testTask(host, config);
+  const settings = () => refresh.mock.contexts.map((cluster) => (cluster as ClusterClient).settings);
+  const own = () => settings().find(({ clientId }) => clientId === 'connector-consumer-regex-0');
+  await expect.poll(() => own()?.metadataMaxAgeMs, WAIT).toBe(10_000);
 });
