@@ -3,6 +3,7 @@
  * which lines of those files to edit.
  */
 import type { ShimFile } from '../../console/shim-files.ts';
+import { CONNECT_CONFIGS } from './connect-configs.ts';
 
 const ADVERTISED = `# The address that clients and other brokers connect to. The default is this machine's host name.`;
 
@@ -173,6 +174,7 @@ group.id=test-consumer-group
 /** The names are relative to the Kafka home. */
 export const SAMPLE_CONFIGS: readonly ShimFile[] = [
   { name: 'conf/zoo_sample.cfg', text: ZOO },
+  ...CONNECT_CONFIGS,
   { name: 'config/consumer.properties', text: CONSUMER },
   { name: 'config/producer.properties', text: PRODUCER },
   { name: 'config/server.properties', text: SERVER },

@@ -9,6 +9,10 @@ import { SAMPLE_CONFIGS } from '../../../src/commands/shims/sample-configs.ts';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
 import { configReport } from '../../../src/config/config-report.ts';
 import { parseProperties } from '../../../src/config/sources/properties.ts';
+import { validateConnector } from '../../../src/connect/tasks/validate.ts';
+import { workerConfig } from '../../../src/connect/worker/config.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
+import { testHost } from '../../connect/tasks/support/host.ts';
 import { KTS_SOURCE } from '../../support/kts-source.ts';
 import { KTS } from '../../support/process-isolation.ts';
 
@@ -60,6 +64,19 @@ describe.skipIf(process.platform === 'win32')('kts shims', () => {
     const properties = parseProperties(Buffer.from(text));
     expect(configReport(BrokerConfig.from(properties), properties).warnings).toEqual([]);
   });
+
+  it.each(SAMPLE_CONFIGS.filter(({ name }) => name.includes('connect-')))(
+    'has a valid $name',
+    async ({ name, text }) => {
+      const properties = Object.fromEntries(parseProperties(Buffer.from(text)));
+      const mode = (['standalone', 'distributed'] as const).find((one) => name.includes(one));
+      if (mode === undefined) expect((await validateConnector(testHost([]), properties)).error_count).toBe(0);
+      else
+        await expect(
+          workerConfig(new Map(Object.entries(properties)), mode, { env: {}, files: nodeRuntime.files }),
+        ).resolves.toBeDefined();
+    },
+  );
 
   it("warns if a controller's key is changed in the sample of a broker", () => {
     const { text = '' } = SAMPLE_CONFIGS.find(({ name }) => name.endsWith('broker.properties')) ?? {};
