@@ -32,6 +32,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   mirror: [...SPEAKING, 'client', 'admin', 'schemas', 'object-store'],
   sources: [...SPEAKING, 'http', 'client', 'admin'],
   registry: [...SPEAKING, 'http', 'client', 'admin', 'schemas'],
+  connect: [...SPEAKING, 'http', 'client', 'admin', 'schemas', 'sources'],
   kafkajs: [...SPEAKING, 'client', 'admin'],
   web: [...SPEAKING, 'http', 'client', 'admin', 'schemas', 'mirror'],
   console: [...SPEAKING, 'client', 'admin', 'schemas'],
@@ -46,6 +47,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'sources',
     'mirror',
     'registry',
+    'connect',
     'web',
     'console',
     'zookeeper',
@@ -67,12 +69,13 @@ export const BEYOND: Readonly<Record<string, readonly string[]>> = {
 export const TOP_FILES: Readonly<Record<string, readonly string[]>> = {
   'start.ts': [...LOWER, 'console', 'commands'],
   'client.ts': [...SPEAKING, 'client', 'admin', 'sources', 'mirror'],
-  'broker.ts': [...SPEAKING, 'admin', 'server', 'web', 'registry'],
+  'broker.ts': [...SPEAKING, 'admin', 'server', 'web', 'registry', 'connect'],
   'kafkajs.ts': ['runtime'],
   'kafkajs-api.ts': ['base', 'kafkajs'],
   'schemas.ts': ['runtime', 'schemas'],
   'testing.ts': ['runtime', 'testing'],
   'plugin.ts': ['runtime', 'console'],
+  'connect.ts': ['connect'],
   'deprecated.ts': ['client', 'admin'],
   'index.ts': [],
 };
@@ -120,6 +123,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   zod: ['web', 'testing'],
   'openid-client': ['web'],
   nodemailer: ['runtime'],
+  pg: ['connect'],
   // Bundled into the dashboard's browser code.
   preact: ['web'],
   'preact/hooks': ['web'],

@@ -39,6 +39,7 @@ const KNOWN = [
   'SCHEMAREGISTRY',
   'SCHEMAREGISTRYAUTHUSERNAME',
   'SCHEMAREGISTRYAUTHPASSWORD',
+  ...['NAME', 'ADDRESS', 'USERNAME', 'PASSWORD'].map((name) => `KAFKACONNECT0${name}`),
   ...Object.keys(TLS_SETTINGS),
   ...Object.keys(REGISTRY_TLS_SETTINGS),
 ];
@@ -80,6 +81,24 @@ function registryOf(settings: ReadonlyMap<string, string>): ImportedCluster['sch
   return { url, properties };
 }
 
+/** kafka-ui allows several Connect clusters for one cluster. The dashboard shows the first. */
+function connectOf(settings: ReadonlyMap<string, string>): ImportedCluster['connect'] {
+  const [url, user] = [settings.get('KAFKACONNECT0ADDRESS'), settings.get('KAFKACONNECT0USERNAME')];
+  if (url === undefined) return undefined;
+  return { url, userInfo: user && `${user}:${settings.get('KAFKACONNECT0PASSWORD') ?? ''}` };
+}
+
+/** An unusable Connect cluster is left out, so that these variables neither stop the start nor require a token. */
+function withUsableConnect(cluster: ImportedCluster, hasSignIn: boolean, notices: string[]): ImportedCluster {
+  if (cluster.connect === undefined) return cluster;
+  const { url, userInfo } = cluster.connect;
+  const isUrl = /^https?:\/\/[^\s,?#]+$/i.test(url) && URL.canParse(url);
+  if (isUrl && (hasSignIn || !(userInfo || url.includes('@')))) return cluster;
+  const reason = isUrl ? 'its password needs AUTH_TYPE=LOGIN_FORM' : 'its address must be one http:// or https:// URL';
+  notices.push(`the Connect cluster of '${cluster.name}' is not shown: ${reason}`);
+  return { ...cluster, connect: undefined };
+}
+
 function clusterOf(prefix: string, variables: Variables): ImportedCluster {
   const settings = compacted(variables);
   const properties = propertiesOf(settings, TLS_SETTINGS);
@@ -91,7 +110,13 @@ function clusterOf(prefix: string, variables: Variables): ImportedCluster {
     kafkaUiMaskRules(`${prefix}_${rule}`, compacted(ofRule)),
   );
   const name = (settings.get('NAME') ?? prefix.replace('KAFKA_CLUSTERS_', 'cluster')).replaceAll('/', '-');
-  const cluster = { name, properties, policy: { masks }, schemaRegistry: registryOf(settings) };
+  const cluster = {
+    name,
+    properties,
+    policy: { masks },
+    schemaRegistry: registryOf(settings),
+    connect: connectOf(settings),
+  };
   const [servers, zookeeper] = [settings.get('BOOTSTRAPSERVERS'), settings.get('ZOOKEEPER')];
   if (servers !== undefined) return { ...cluster, servers };
   const remedy = `set ${prefix}_BOOTSTRAPSERVERS`;
@@ -140,5 +165,7 @@ export function kafkaUiSetup(env: NodeJS.ProcessEnv, port: number): ImportedSetu
     configuredAccount: accountOf(settings),
     publicUrl: prefix === '' ? undefined : `http://localhost:${port}/${prefix}`,
   };
-  return { clusters: groups.map(([name, own]) => clusterOf(name, own)), options, notices };
+  const hasSignIn = options.configuredAccount !== undefined;
+  const clusters = groups.map(([name, own]) => withUsableConnect(clusterOf(name, own), hasSignIn, notices));
+  return { clusters, options, notices };
 }

@@ -27,10 +27,11 @@ const JOIN_GROUP = api(joinGroupRequest, joinGroupResponse);
 const SYNC_GROUP = api(syncGroupRequest, syncGroupResponse);
 const HEARTBEAT = api(heartbeatRequest, heartbeatResponse);
 const LEAVE_GROUP = api(leaveGroupRequest, leaveGroupResponse);
-const PROTOCOL_TYPE = 'consumer';
 const LEAVE_TIMEOUT_MS = 3_000;
 /** The additional time that the coordinator gets beyond the rebalance timeout. */
 const SLACK_MS = 5_000;
+
+const renewsSession = (code: number): boolean => code === 0 || code === ErrorCode.REBALANCE_IN_PROGRESS;
 
 export interface GroupMemberOptions {
   readonly cluster: ClusterClient;
@@ -38,6 +39,10 @@ export interface GroupMemberOptions {
   readonly settings: ConsumerSettings;
   readonly assignors: readonly GroupAssignor[];
   readonly groupId: string;
+  /** Defaults to `consumer`. */
+  readonly protocolType?: string;
+  /** Called when the coordinator has renewed the session, with the monotonic time at which the request was sent. */
+  readonly onRenewed?: (sentAtMs: number) => void;
   /** The current topics, requested at each join. */
   readonly topics: () => Promise<readonly string[]>;
   /** The currently owned partitions. */
@@ -167,6 +172,15 @@ export class ClassicMember implements Membership {
     this.rejoin();
   }
 
+  /**
+   * Sends an extra heartbeat on the connection for `purpose`, where it does not wait behind a JoinGroup request.
+   * Resolves to whether the coordinator has renewed the session.
+   */
+  async confirm(purpose: string): Promise<boolean> {
+    const { identity } = this;
+    return identity !== undefined && this.#sendHeartbeat(identity, purpose).then(renewsSession, () => false);
+  }
+
   stop(): void {
     this.#stopped = true;
     this.#heartbeat?.cancel();
@@ -247,7 +261,7 @@ export class ClassicMember implements Membership {
         rebalanceTimeoutMs,
         memberId: this.#memberId,
         groupInstanceId: settings.groupInstanceId ?? null,
-        protocolType: PROTOCOL_TYPE,
+        protocolType: this.#options.protocolType ?? 'consumer',
         protocols: assignors.map((assignor) => ({ name: assignor.name, metadata: encodeSubscription(assignor, own) })),
       },
       {
@@ -290,6 +304,7 @@ export class ClassicMember implements Membership {
     if (assignor === undefined) throw toKafkaError(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
     const leads = joined.leader === this.#memberId;
     this.#counts = undefined;
+    const sentAtMs = this.#now();
     const response = await coordinators.call(
       groupId,
       SYNC_GROUP,
@@ -298,7 +313,7 @@ export class ClassicMember implements Membership {
         generationId: this.#generation,
         memberId: this.#memberId,
         groupInstanceId: settings.groupInstanceId ?? null,
-        protocolType: PROTOCOL_TYPE,
+        protocolType: this.#options.protocolType ?? 'consumer',
         protocolName: joined.protocolName,
         assignments: leads ? await this.#assignAll(joined, assignor) : [],
       },
@@ -314,6 +329,7 @@ export class ClassicMember implements Membership {
       return false;
     }
     this.problem = undefined;
+    this.#options.onRenewed?.(sentAtMs);
     this.#joined = { partitions: decodeAssignment(response.assignment), isCooperative: this.isCooperative };
     this.#scheduleHeartbeat(settings.heartbeatIntervalMs);
     return true;
@@ -362,7 +378,7 @@ export class ClassicMember implements Membership {
     this.#isBeating = true;
     let nextMs = settings.heartbeatIntervalMs;
     try {
-      const code = await this.#sendHeartbeat(identity);
+      const code = await this.#sendHeartbeat(identity, this.#purpose);
       this.problem = isCoordinatorGone(code) ? toKafkaError(code) : undefined;
       // Ignore the response if the member has started to rejoin, because it refers to the previous generation.
       if (identity.generation === this.#generation && !this.#isJoining && code !== 0) this.#handleHeartbeatError(code);
@@ -376,9 +392,10 @@ export class ClassicMember implements Membership {
     }
   }
 
-  async #sendHeartbeat({ memberId, generation, instanceId }: MemberIdentity): Promise<number> {
+  async #sendHeartbeat({ memberId, generation, instanceId }: MemberIdentity, purpose: string): Promise<number> {
     const { cluster, settings, groupId, coordinators } = this.#options;
     const timeoutMs = Math.min(settings.sessionTimeoutMs, cluster.settings.requestTimeoutMs);
+    const sentAtMs = this.#now();
     const response = await coordinators.call(
       groupId,
       HEARTBEAT,
@@ -387,11 +404,12 @@ export class ClassicMember implements Membership {
         codeOf: (r) => r.errorCode,
         deadline: cluster.deadline(settings.sessionTimeoutMs),
         timeoutMs,
-        purpose: this.#purpose,
+        purpose,
         operation: 'heartbeat',
         once: true,
       },
     );
+    if (renewsSession(response.errorCode)) this.#options.onRenewed?.(sentAtMs);
     return response.errorCode;
   }
 

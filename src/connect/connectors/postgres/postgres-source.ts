@@ -1,0 +1,116 @@
+/** Debezium's PostgreSQL connector: a snapshot of the captured tables, and then their changes from a replication slot. */
+import { causeText } from '../../../base/logger.ts';
+import { ConfigError } from '../../../config/config-error.ts';
+import type {
+  ConfigProblem,
+  PluginContext,
+  Properties,
+  SourceBatch,
+  SourceConnector,
+  SourceContext,
+  SourceTask,
+} from '../../plugin/plugin.ts';
+import { RetriableError } from '../../plugin/plugin.ts';
+import { Database, INSUFFICIENT_PRIVILEGE, SqlError } from '../database/database.ts';
+import { Capture } from './capture.ts';
+import { SUPPORTED_KEYS } from './config/keys.ts';
+import { crossKeyProblems, OTHER_KEYS } from './config/other-keys.ts';
+import { readSettings } from './config/settings.ts';
+import { DEBEZIUM_VERSION } from './events/event-schemas.ts';
+import { confirmableLsn, resumePoint } from './offset.ts';
+import { readServerSettings } from './replication/slot.ts';
+import { Session } from './session.ts';
+
+const VALIDATION_TIMEOUT_MS = 10_000;
+const EMPTY: SourceBatch = { records: [] };
+const KEYS_BY_STATE = new Map([
+  ['28P01', 'database.password'],
+  ['28000', 'database.user'],
+  ['3D000', 'database.dbname'],
+]);
+
+/** A setting of the server, such as wal_level, concerns the connector as a whole. */
+function keyOfFailure(error: unknown, isConnected: boolean): string {
+  if (error instanceof RetriableError) return 'database.hostname';
+  if (error instanceof SqlError) return KEYS_BY_STATE.get(error.code) ?? 'connector.class';
+  if (isConnected) return 'connector.class';
+  return /SASL/.test(causeText(error)) ? 'database.password' : 'database.sslmode';
+}
+
+async function validate(config: Properties, { runtime }: PluginContext): Promise<readonly ConfigProblem[]> {
+  const problems = crossKeyProblems(config);
+  if (problems.length > 0) return problems;
+  const settings = readSettings(config);
+  const isReplication = settings.snapshotMode !== 'initial_only';
+  let database: Database | undefined;
+  try {
+    database = await Database.connect(
+      { ...settings.database, isReplication, connectTimeoutMs: VALIDATION_TIMEOUT_MS },
+      runtime,
+    );
+    if (isReplication) await readServerSettings(database);
+    return [];
+  } catch (error) {
+    if (!(error instanceof SqlError && error.code === INSUFFICIENT_PRIVILEGE)) {
+      return [{ key: keyOfFailure(error, database !== undefined), message: causeText(error) }];
+    }
+    return [{ key: 'database.user', message: `${error.message}; the user needs CONNECT and REPLICATION` }];
+  } finally {
+    await database?.close();
+  }
+}
+
+async function start(config: Properties, context: SourceContext): Promise<SourceTask> {
+  const [problem] = crossKeyProblems(config);
+  if (problem !== undefined) throw new ConfigError(problem.message);
+  const session = new Session(readSettings(config), context);
+  const capture = new Capture(session);
+  const stored = await context.offset(session.events.partition);
+  const batches = await capture.start(stored).catch(async (error: unknown) => {
+    await capture.close();
+    throw error;
+  });
+  const { signal } = context;
+  return {
+    poll: () =>
+      new Promise((resolve, reject) => {
+        const onAbort = (): void => resolve(EMPTY);
+        if (signal.aborted) return onAbort();
+        signal.addEventListener('abort', onAbort, { once: true });
+        // After the last batch, the task stays idle until it is stopped.
+        const deliver = ({ done, value }: IteratorResult<SourceBatch>): void => {
+          if (done) return;
+          signal.removeEventListener('abort', onAbort);
+          resolve(value);
+        };
+        batches.next().then(deliver, reject);
+      }),
+    committed(offsets) {
+      for (const { offset } of offsets) capture.confirm(confirmableLsn(offset) ?? 0n);
+    },
+    stop: () => capture.close(),
+  };
+}
+
+export const postgresSource: SourceConnector = {
+  type: 'source',
+  className: 'io.debezium.connector.postgresql.PostgresConnector',
+  version: DEBEZIUM_VERSION,
+  config: [...SUPPORTED_KEYS, ...OTHER_KEYS],
+  validate,
+  // The names of slots are unique in a server, not in a database.
+  exclusiveResource(config) {
+    const { database, slot, snapshotMode } = readSettings(config);
+    if (snapshotMode === 'initial_only') return undefined;
+    return { key: 'slot.name', id: `${database.host.toLowerCase()}:${database.port}/${slot}` };
+  },
+  supportsExactlyOnce: () => true,
+  checkOffset(config, partition, offset) {
+    if (offset === null) return;
+    if (Object.keys(partition).length !== 1 || partition['server'] !== config['topic.prefix']) {
+      throw new ConfigError(`invalid source partition; this connector uses {"server":"${config['topic.prefix']}"}`);
+    }
+    resumePoint(offset);
+  },
+  start,
+};

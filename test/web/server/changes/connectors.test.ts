@@ -1,0 +1,88 @@
+/** The permissions, previews and audit entries of the connector routes. */
+import { expect, it } from 'vitest';
+import { startBroker } from '../../../../src/entry/broker.ts';
+import { runTool } from '../../../support/run-tool.ts';
+import { FAILED_CONNECTOR, startStubWorker } from '../../../support/stub-worker.ts';
+import { startSite } from '../access/support.ts';
+
+const C = '/clusters/test';
+
+it('shows and changes a connector according to the role, and never reveals a secret', async () => {
+  const worker = await startStubWorker(FAILED_CONNECTOR);
+  await using absent = await startSite({});
+  expect((await absent.caller().call(`GET ${C}/connectors`)).json).toMatchObject({ connectUrl: null });
+  const settings = { bootstrapServers: absent.bootstrapServers };
+  const cluster = { name: 'test', settings, connect: { url: worker.url } };
+  await using site = await startSite({ hasAccounts: true, clusters: [cluster] });
+  await site.command('set-role local --allow admin --clusters test');
+  await site.command('set-role shop --allow change --topics shop*');
+  const as = async (role: string) => {
+    const { stdout } = await site.command(`add-token ${role} --role ${role}`);
+    return site.caller({ authorization: `Bearer ${stdout.trim()}` });
+  };
+  const [admin, local, operator] = [await as('admin'), await as('local'), await as('operator')];
+  const [viewer, shop] = [await as('viewer'), await as('shop')];
+
+  expect(await shop.status(`GET ${C}/connectors`)).toBe(403);
+  expect((await viewer.call(`GET ${C}/connectors`)).json).toMatchObject({ failed: 1, rows: [{ health: 'failed' }] });
+  expect((await viewer.call(`GET ${C}/connectors/db`)).text).not.toContain('Caused by');
+  const shown = await operator.call(`GET ${C}/connectors/db`);
+  expect(shown.text).toContain('Caused by: bad [hidden]');
+
+  const pause = { name: 'db', kind: 'pause' };
+  expect(await viewer.status(`POST ${C}/changes/control-connector`, pause)).toBe(403);
+  expect(await operator.status(`POST ${C}/changes/control-connector`, pause)).toBe(200);
+  expect(await operator.status(`POST ${C}/changes/reset-connector-offsets?confirm=db`, { name: 'db' })).toBe(409);
+  expect(await operator.status(`POST ${C}/changes/delete-connector?confirm=db`, { name: 'db' })).toBe(403);
+  expect(await admin.status(`POST ${C}/changes/delete-connector`, { name: 'db' })).toBe(400);
+
+  const edit = { name: 'db', config: JSON.stringify({ ...shown.json.config, pin: 's3cr3t-3' }) };
+  for (const caller of [operator, local]) {
+    expect(await caller.status(`POST ${C}/changes/update-connector?dryRun=true`, edit)).toBe(403);
+    expect(await caller.status(`POST ${C}/changes/create-connector?dryRun=true`, edit)).toBe(403);
+  }
+  const saved = await admin.call(`POST ${C}/changes/update-connector`, edit);
+  const stored = JSON.parse(worker.requests.at(-1)?.body ?? '');
+  expect(stored).toMatchObject({ pin: 's3cr3t-3', url: expect.stringContaining('s3cr3t-2') });
+  const audit = await admin.call('GET /audit-log');
+  expect(audit.json.rows[0]).toMatchObject({ action: 'update-connector', target: 'db', outcome: 'applied' });
+  expect([shown.text, saved.text, audit.text, ...site.log].join()).not.toContain('s3cr3t');
+
+  const [{ args, stdin }] = saved.json.commands;
+  expect((await runTool(args, { stdin })).stderr).toContain('pin contains the placeholder [new secret]');
+  expect((await runTool(args, { stdin: stdin.replace('[new secret]', 's3cr3t-3') })).exitCode).toBe(0);
+  expect(JSON.parse(worker.requests.at(-1)?.body ?? '')).toEqual(stored);
+});
+
+it("masks Connect's config records in a topic of any name, and lets only an administrator produce them", async () => {
+  await using broker = await startBroker();
+  const { bootstrapServers } = broker;
+  const settings = { bootstrapServers, requestTimeoutMs: 60_000, apiTimeoutMs: 60_000, bootstrapTimeoutMs: 60_000 };
+  const clusters = [
+    { name: 'test', settings, connect: { url: (await startStubWorker(FAILED_CONNECTOR)).url } },
+    { name: 'plain', settings },
+  ];
+  await using site = await startSite({ hasAccounts: true, clusters });
+  const as = async (role: string) => {
+    const { stdout } = await site.command(`add-token ${role} --role ${role}`);
+    return site.caller({ authorization: `Bearer ${stdout.trim()}` });
+  };
+  const [admin, operator] = [await as('admin'), await as('operator')];
+  await admin.call(`POST ${C}/changes/create-topic`, { topic: 'state', partitions: 1 });
+  const messages = `${C}/topics/state/messages`;
+  const config = { key: 'connector-db', value: '{"properties":{"password":"s3cr3t"}}' };
+  expect(await operator.status(`POST ${messages}`, config)).toBe(403);
+  expect(await admin.status(`POST ${messages}`, config)).toBe(200);
+  expect(await operator.status(`POST ${messages}`, { key: 'connector-7', value: 'round' })).toBe(200);
+
+  const search = async (body: object, path = messages) => {
+    const { json } = await admin.call(`POST ${path}/search`, { order: 'oldest', ...body });
+    return json.messages.map(({ value }: { value: { text: string } }) => value.text);
+  };
+  expect(await search({})).toEqual(['***', 'round']);
+  expect(await search({ keyDecoder: 'hex', valueDecoder: 'hex' })).toEqual(['***', '726f756e64']);
+  expect(await search({ where: 's3cr3t' })).toEqual([]);
+  expect((await admin.call(`GET ${messages}/0/0?valueDecoder=hex`)).json.value).toMatchObject({ base64: btoa('***') });
+  expect((await admin.call(`GET ${messages}/export`)).text).toContain('"value":"***"');
+  expect(await search({}, '/clusters/plain/topics/state/messages')).toEqual([config.value, 'round']);
+});
