@@ -343,7 +343,7 @@ export async function fetchOffsets(
     for (const topic of result.topics) {
       for (const p of topic.partitions) {
         if (p.errorCode === ErrorCode.UNSTABLE_OFFSET_COMMIT) unstable = true;
-        else if (p.errorCode !== 0) throw toKafkaError(p.errorCode);
+        else if (p.errorCode !== 0) throw toKafkaError(p.errorCode, null, { topic: topic.name });
         if (p.committedOffset < 0) continue;
         const key = partitionKey(topic.name, p.partitionIndex);
         offsets.set(key, {
@@ -438,10 +438,10 @@ function outcomes(
   const found: PartitionOutcomes = new Map();
   for (const topic of topics) {
     for (const p of topic.partitions) {
-      found.set(partitionKey(topic.name, p.partitionIndex), {
-        partition: { topic: topic.name, partition: p.partitionIndex },
-        error: p.errorCode === 0 ? null : toKafkaError(p.errorCode === UNKNOWN_TOPIC_ID ? MISSING_TOPIC : p.errorCode),
-      });
+      const partition = { topic: topic.name, partition: p.partitionIndex };
+      const code = p.errorCode === UNKNOWN_TOPIC_ID ? MISSING_TOPIC : p.errorCode;
+      const error = code === 0 ? null : toKafkaError(code, null, partition);
+      found.set(partitionKey(topic.name, p.partitionIndex), { partition, error });
     }
   }
   return found;

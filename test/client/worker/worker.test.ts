@@ -356,6 +356,10 @@ describe('a missing permission', () => {
     await eventually(() => client.admin.describeAcls()).toHaveLength(2);
     const worker = client.worker({ groupId: 'g', topics: ['t'], deadLetterTopic: true, handler: () => {} });
     await expect(worker.done).rejects.toThrow(text);
+    if (name !== 't') return;
+    // The worker's first commit races with its first fetch, so both errors must name the topic.
+    const outcomes = await client.admin.alterGroupOffsets('other', [{ topic: 't', partition: 0, offset: 0 }]);
+    expect(outcomes.get('t-0')?.error).toMatchObject({ errorName: 'TOPIC_AUTHORIZATION_FAILED', topic: 't' });
   });
 });
 

@@ -129,7 +129,7 @@ describe('--profile', () => {
     ]);
     for (const { name, options } of commands) {
       const names = options.map((row) => row.names[0]);
-      const connects = names.includes('--bootstrap-server') || names.includes('--schema-registry');
+      const connects = ['--bootstrap-server', '--schema-registry', '--connect-url'].some((one) => names.includes(one));
       const isNode = name === 'server-start';
       expect(names.includes('--profile'), name).toBe(connects && !isNode);
     }

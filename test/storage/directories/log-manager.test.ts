@@ -1,64 +1,15 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { AssertionFailure } from '../../../src/base/assert.ts';
-import { UNASSIGNED_DIR } from '../../../src/base/uuid.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { LogManager } from '../../../src/storage/directories/log-manager.ts';
-import type { DirectoryFailure, LogManagerOptions } from '../../../src/storage/directories/log-manager-options.ts';
-import { writeMetaProperties } from '../../../src/storage/directories/meta-properties.ts';
 import { encodePartitionMetadata } from '../../../src/storage/log/partition-metadata.ts';
 import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import { FaultyFiles } from '../faulty-files.ts';
-import { batch, logConfig, readAll, removeDirectory, TOPIC_ID, temporaryDirectory, testContext } from '../support.ts';
+import { batch, logConfig, readAll, TOPIC_ID } from '../support.ts';
+import { a, b, DIR_A, DIR_B, open, request, useDirectories } from './managers.ts';
 
-const DIR_A = 'AAAAAAAAAAAAAAAAAAAAaA';
-const DIR_B = 'BBBBBBBBBBBBBBBBBBBBBA';
-
-let root: string;
-let a: string;
-let b: string;
-beforeEach(() => {
-  root = temporaryDirectory();
-  a = join(root, 'a');
-  b = join(root, 'b');
-  for (const [path, directoryId] of [
-    [a, DIR_A],
-    [b, DIR_B],
-  ] as const) {
-    fs.mkdirSync(path);
-    writeMetaProperties(testContext().files, path, { clusterId: 'c', nodeId: 1, directoryId });
-  }
-});
-afterEach(() => removeDirectory(root));
-
-async function open(overrides: Partial<LogManagerOptions> = {}) {
-  const { clock, timers, random, logger, files } = testContext();
-  const failures: DirectoryFailure[] = [];
-  const manager = await LogManager.open({
-    directories: [a, b],
-    files,
-    clock,
-    timers,
-    random,
-    logger,
-    configOf: () => logConfig(),
-    onDirectoryFailure: (failure) => failures.push(failure),
-    onBug: (failure) => {
-      throw failure;
-    },
-    ...overrides,
-  });
-  return { manager, clock, timers, logger, failures };
-}
-
-const request = (topic: string, partition = 0, more = {}) => ({
-  topic,
-  partition,
-  topicId: TOPIC_ID,
-  config: logConfig({ fileDeleteDelayMs: 1000 }),
-  ...more,
-});
+useDirectories();
 
 describe('LogManager', () => {
   it("rejects appends to a new log until the checkpoint has lost its deleted predecessor's start", async () => {
@@ -526,75 +477,6 @@ describe('LogManager', () => {
     expect(logger.matching(/ERROR Found directory .*lost\+found/)).toHaveLength(1);
     manager.abandon();
   });
-
-  async function openWithDuplicate(prepare = () => {}): Promise<LogManager> {
-    const first = await open();
-    const log = first.manager.getOrCreateLog(request('t'));
-    log.appendAsLeader(batch({ records: 1 }), 0);
-    await first.manager.shutdown();
-    fs.cpSync(log.path, join(log.directory === a ? b : a, 't-0'), { recursive: true });
-    prepare();
-    return (await open()).manager;
-  }
-
-  it('rejects two directories with the same partition if the cluster has assigned neither', async () => {
-    const manager = await openWithDuplicate();
-    expect(() => manager.renameStrays(() => UNASSIGNED_DIR)).toThrow(/Duplicate log directories for t-0/);
-    expect([a, b].map((path) => fs.existsSync(join(path, 't-0')))).toEqual([true, true]);
-    manager.abandon();
-  });
-
-  it('does not serve a copy in place of the assigned one that cannot be opened', async () => {
-    const manager = await openWithDuplicate(() => fs.writeFileSync(join(b, 't-0', 'partition.metadata'), 'garbage'));
-    expect(() => manager.renameStrays(() => DIR_B)).toThrow(/Duplicate log directories for t-0/);
-    manager.abandon();
-  });
-
-  it.each([DIR_A, DIR_B])('serves the one of two copies that is in the assigned directory %s', async (assigned) => {
-    const manager = await openWithDuplicate();
-    expect(manager.renameStrays(() => assigned)).toBe(1);
-    expect(manager.getLog('t', 0)?.directoryId).toBe(assigned);
-    expect(fs.globSync('t-0.*-stray', { cwd: assigned === DIR_A ? b : a })).toHaveLength(1);
-    manager.abandon();
-  });
-
-  it.each(['first', 'second'])(
-    'serves the %s of two same-named topics, as the cluster says, when an offline disk returns',
-    async (present) => {
-      const ids = ['xxxxxxxxxxxxxxxxxxxxxA', 'yyyyyyyyyyyyyyyyyyyyyA'];
-      for (const [i, directory] of [a, b].entries()) {
-        const { manager } = await open({ directories: [directory] });
-        manager.getOrCreateLog(request('t', 0, { topicId: ids[i] })).appendAsLeader(batch({ records: i + 1 }), 0);
-        await manager.shutdown();
-      }
-      const { manager } = await open();
-      const wanted = present === 'first' ? 0 : 1;
-      expect(manager.renameStrays(({ topicId }) => (topicId === ids[wanted] ? DIR_A : null))).toBe(1);
-      const log = manager.getLog('t', 0);
-      expect([log?.topicId, log?.logEndOffset, log?.directory]).toEqual([ids[wanted], wanted + 1, [a, b][wanted]]);
-      expect(fs.readdirSync([b, a][wanted] as string)).toContainEqual(expect.stringMatching(/^t-0\..*-stray$/));
-      await manager.shutdown();
-    },
-  );
-
-  it.each(['first', 'second'])(
-    'drops the %s of two directories of one partition if it never held a record',
-    async (empty) => {
-      const first = await open();
-      const log = first.manager.getOrCreateLog(request('t'));
-      log.appendAsLeader(batch({ records: 3 }), 0);
-      await first.manager.shutdown();
-      const [kept, dropped] = empty === 'first' ? [b, a] : [a, b];
-      if (log.directory !== kept) fs.renameSync(log.path, join(kept, 't-0'));
-      fs.mkdirSync(join(dropped, 't-0'));
-      if (empty === 'first')
-        fs.copyFileSync(join(kept, 't-0', 'partition.metadata'), join(dropped, 't-0', 'partition.metadata'));
-      const { manager } = await open();
-      expect(manager.getLog('t', 0)).toMatchObject({ directory: kept, logEndOffset: 3 });
-      expect(fs.existsSync(join(dropped, 't-0'))).toBe(false);
-      manager.abandon();
-    },
-  );
 
   it('retries after a disk error interrupted log creation, even if the topic was recreated since', async () => {
     const { manager } = await open();

@@ -96,7 +96,8 @@ export class PositionFinder {
       } else if (result.errorCode === ErrorCode.CORRUPT_MESSAGE) {
         const text = `The broker cannot search ${key} by time, because a segment or remote object is missing or corrupt`;
         throw toKafkaError(result.errorCode, text, { topic: state.topic, partition: state.partition });
-      } else if (!errorRow(result.errorCode).retriable) throw toKafkaError(result.errorCode);
+      } else if (!errorRow(result.errorCode).retriable)
+        throw toKafkaError(result.errorCode, null, { topic: state.topic, partition: state.partition });
     }
   }
 

@@ -57,7 +57,8 @@ export async function checkPositions(
       const entry = asked.get(partitionKey(topic.topic, result.partition));
       if (entry === undefined) continue;
       // The response is stale if the position has moved in the meantime.
-      const verdict = entry.state.position === entry.position ? compareEndOffset(result, entry.position) : 'again';
+      const verdict =
+        entry.state.position === entry.position ? compareEndOffset(topic.topic, result, entry.position) : 'again';
       verdicts.set(entry.state, { verdict, epoch: entry.epoch });
     }
   }
@@ -66,10 +67,10 @@ export async function checkPositions(
 
 type EpochEndOffset = OffsetForLeaderEpochResponse['topics'][number]['partitions'][number];
 
-function compareEndOffset(result: EpochEndOffset, position: OffsetAndEpoch): Verdict {
+function compareEndOffset(topic: string, result: EpochEndOffset, position: OffsetAndEpoch): Verdict {
   if (result.errorCode !== 0) {
     if (errorRow(result.errorCode).retriable) return 'again';
-    throw toKafkaError(result.errorCode);
+    throw toKafkaError(result.errorCode, null, { topic, partition: result.partition });
   }
   if (result.endOffset < 0 || result.leaderEpoch < 0) return { cutAt: undefined };
   if (result.endOffset >= position.offset) return 'valid';
