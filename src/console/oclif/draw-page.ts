@@ -4,7 +4,7 @@
 import type { ToolTable } from '../options/table.ts';
 import { loadCommandTree } from './command-tree.ts';
 import { type HelpSettings, KtsHelp } from './help.ts';
-import { PAGE_COLUMNS, pageName } from './pages.ts';
+import { PAGE_COLUMNS } from './pages.ts';
 
 export async function drawPage(
   tables: readonly ToolTable[],
@@ -25,9 +25,7 @@ export async function drawPages(tables: readonly ToolTable[]): Promise<Record<st
   const pages: Record<string, string> = {};
   const commands = tables.flatMap(({ name, subcommands }) => [[name], ...subcommands.map((sub) => [name, sub.name])]);
   for (const words of [[], ...commands]) {
-    for (const colour of [false, true]) {
-      pages[pageName(words, colour)] = await drawPage(tables, words, { columns: PAGE_COLUMNS, colour });
-    }
+    pages[words.join(' ')] = await drawPage(tables, words, { columns: PAGE_COLUMNS, colour: true });
   }
   return pages;
 }

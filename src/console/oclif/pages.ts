@@ -10,9 +10,5 @@ export function helpColumns({ output, terminal }: CommandContext): number {
   return Math.max(MIN_COLUMNS, Math.min(PAGE_COLUMNS, available));
 }
 
+/** The coloured pages, by the arguments after `kts`. Plain copies would double their share of the package. */
 export const PAGES: Readonly<Record<string, string>> = {};
-
-/** Returns the key of a page: the arguments after `kts`, followed by a star for the coloured version. */
-export function pageName(words: readonly string[], colour: boolean): string {
-  return [...words, ...(colour ? ['*'] : [])].join(' ');
-}

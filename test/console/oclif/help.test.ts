@@ -39,13 +39,11 @@ describe('the command tree', () => {
 });
 
 describe('the pages rendered at build time', () => {
-  it('equal those rendered at run time, and have the same text in colour', async () => {
+  it('equal those rendered at run time, apart from their colours', async () => {
     const pages = await drawPages(ALL_TABLES);
-    expect(Object.keys(pages)).toEqual(expect.arrayContaining(['', '*', ...Object.keys(COMMANDS), 'storage format *']));
-    expect(pages['topics']).toBe(await pageOf('topics'));
-    expect(pages['']).toBe(await pageOf());
+    expect(Object.keys(pages)).toEqual(expect.arrayContaining(['', ...Object.keys(COMMANDS), 'storage format']));
     for (const [name, page] of Object.entries(pages)) {
-      expect(stripVTControlCharacters(pages[`${name} *`.trim()] ?? page)).toBe(stripVTControlCharacters(page));
+      expect(stripVTControlCharacters(page), name).toBe(await pageOf(...name.split(' ').filter(Boolean)));
     }
   });
 });
