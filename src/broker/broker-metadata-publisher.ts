@@ -24,6 +24,7 @@ import type { Timers } from '../runtime/runtime.ts';
 import { unlessLate } from '../runtime/scheduling/deadline.ts';
 import { TimeSlicer } from '../runtime/scheduling/time-slicer.ts';
 import type { LogManager } from '../storage/directories/log-manager.ts';
+import { partitionDirectory } from '../storage/file-names.ts';
 import type { LogConfig } from '../storage/log/log-config.ts';
 import { isShortage } from '../storage/log/log-context.ts';
 import type { UnifiedLog } from '../storage/log/unified-log.ts';
@@ -70,6 +71,7 @@ export interface BrokerMetadataPublisherOptions {
 
 /** How long to wait before retrying log creation that failed because the disk was full. */
 const FULL_DISK_RETRY_MS = 10_000;
+/** How long a recreated topic may delay metadata updates while its predecessor is removed from the checkpoints. */
 const CHECKPOINT_WAIT_MS = 2000;
 /** Logs are created or deleted in time slices of at most this many, between which clients are served. */
 const LOGS_PER_TURN = 16;
@@ -120,7 +122,9 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
     const directories = logs.liveDirectories.filter(({ hasStaleStarts }) => hasStaleStarts);
     if (directories.length === 0) return undefined;
     const created = delta.topics.values().filter(({ before }) => before === null);
-    const names = created.flatMap(({ name, partitions }) => partitions.keys().map((id) => `${name}-${id}`));
+    const names = created.flatMap(({ name, partitions }) =>
+      partitions.keys().map((id) => partitionDirectory(name, id)),
+    );
     if (!names.some((name) => directories.some((directory) => directory.hasStaleStart(name)))) return undefined;
     return unlessLate(this.#options, CHECKPOINT_WAIT_MS, logs.tasks.rewriteCheckpoints(), null);
   }

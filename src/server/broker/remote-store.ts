@@ -1,8 +1,8 @@
 /**
  * Opens the store of tiered storage before the node writes anything, and stops the start if it is the wrong one or holds
  * segments that kts cannot read. A store that has passed once is noted in the log directories, so that its outage does
- * not keep the node from restarting. Each node also leaves a marker object there, which distinguishes it from an empty mount point or a
- * bucket with the same name at another endpoint.
+ * not keep the node from restarting. Each node also leaves a marker object there, which distinguishes the store from
+ * an empty mount point or a bucket with the same name at another endpoint.
  */
 import { basename, join } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
