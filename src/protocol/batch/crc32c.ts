@@ -28,15 +28,16 @@ function buildTables(): Int32Array {
   return table;
 }
 
-/** Returns the checksum of bytes[start, end) as an unsigned number. */
-export function crc32c(bytes: Uint8Array, start = 0, end = bytes.length): number {
-  if (end - start < NATIVE_FROM_BYTES) return crc32cWithTables(bytes, start, end);
+/** Returns the checksum of bytes[start, end) as an unsigned number. `previous` is that of any preceding bytes. */
+export function crc32c(bytes: Uint8Array, start = 0, end = bytes.length, previous = 0): number {
+  if (end - start < NATIVE_FROM_BYTES) return crc32cWithTables(bytes, start, end, previous);
   if (bytesForTables > 0) {
     bytesForTables -= end - start;
-    return crc32cWithTables(bytes, start, end);
+    return crc32cWithTables(bytes, start, end, previous);
   }
   const native = nativeCrc();
-  return native === null ? crc32cWithTables(bytes, start, end) : native.crc32c(bytes.subarray(start, end));
+  if (native === null) return crc32cWithTables(bytes, start, end, previous);
+  return native.crc32c(bytes.subarray(start, end), previous);
 }
 
 /** Loads the native package and uses it from now on. Intended for long-running processes. */
@@ -46,9 +47,9 @@ export function useNativeCrc(): void {
 }
 
 /** The pure TypeScript implementation, for any size. */
-export function crc32cWithTables(bytes: Uint8Array, start: number, end: number): number {
+export function crc32cWithTables(bytes: Uint8Array, start: number, end: number, previous = 0): number {
   const t = TABLE;
-  let crc = -1;
+  let crc = ~previous;
   let i = start;
   for (const last = end - LANES; i <= last; i += LANES) {
     crc =

@@ -7,7 +7,7 @@
 import { installedPackages } from '../../runtime/modules/installed-files.ts';
 
 export interface NativeCrc {
-  crc32c(input: Uint8Array): number;
+  crc32c(input: Uint8Array, previous?: number): number;
 }
 
 export interface NativeSnappy {

@@ -46,14 +46,23 @@ export class ChunkBuffers {
   readonly #size: number;
   readonly #spare = new Set<Buffer>();
 
-  /** Only buffers of this size are reused. */
+  /** Buffers of this size are reused, also for chunks that fill more than half of one. */
   constructor(size: number) {
     this.#size = size;
   }
 
+  /** Returns the size of the buffer that `take` uses for a chunk. */
+  allocationFor(size: number): number {
+    return 2 * size > this.#size ? this.#size : size;
+  }
+
   /** The caller must lease the buffer. */
   take(size: number): Buffer {
-    if (size !== this.#size) return Buffer.allocUnsafeSlow(size);
+    if (size === this.#size) return this.#takeReusable();
+    return this.allocationFor(size) === size ? Buffer.allocUnsafeSlow(size) : this.#takeReusable().subarray(0, size);
+  }
+
+  #takeReusable(): Buffer {
     for (const buffer of this.#spare) {
       this.#spare.delete(buffer);
       const usage = usages.get(buffer.buffer) as Usage;
@@ -61,7 +70,7 @@ export class ChunkBuffers {
       usage.generation++;
       return buffer;
     }
-    const buffer = Buffer.allocUnsafeSlow(size);
+    const buffer = Buffer.allocUnsafeSlow(this.#size);
     const onUnused = (): void => void (this.#spare.size < MAX_SPARE && this.#spare.add(buffer));
     usages.set(buffer.buffer, { leases: 0, generation: 0, onUnused });
     return buffer;

@@ -8,6 +8,7 @@
 import type { ObjectStore } from '../../object-store/object-store.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
+import { viewsOf } from './buffer-views.ts';
 import { BufferLease, ChunkBuffers } from './chunk-buffers.ts';
 import { type Attempt, FAILURE_MS } from './load-cache.ts';
 
@@ -65,19 +66,19 @@ export class ChunkCache {
     return this.#sizeInBytes;
   }
 
-  /** Returns the bytes if they are in memory, and starts no request. */
-  peek(object: RemoteObject, position: number, length: number): Buffer | null {
+  /** Returns views of the bytes if they are in memory, and starts no request. */
+  peek(object: RemoteObject, position: number, length: number): Buffer[] | null {
     const parts: Buffer[] = [];
     for (const index of indexesOf(position, length)) {
       const content = this.#chunks.get(idOf(object, index))?.content;
       if (!(content instanceof Uint8Array)) return null;
       parts.push(content);
     }
-    return cut(parts, position, length);
+    return viewsOf(parts, position % CHUNK_BYTES, length);
   }
 
-  /** Returns the bytes, or loads them. They are kept until the caller calls `release`. */
-  get(object: RemoteObject, position: number, length: number): Attempt<Buffer> {
+  /** Returns views of the bytes, or loads them. They are kept until the caller calls `release`. */
+  get(object: RemoteObject, position: number, length: number): Attempt<Buffer[]> {
     const parts: Buffer[] = [];
     let waiting: Promise<void> | null = null;
     let need: Need = 'start';
@@ -89,7 +90,7 @@ export class ChunkCache {
       else throw content.error;
       need = 'rest';
     }
-    return waiting ?? cut(parts, position, length);
+    return waiting ?? viewsOf(parts, position % CHUNK_BYTES, length);
   }
 
   /** Starts to load the bytes. Returns false if there is no room for all of them. */
@@ -153,7 +154,7 @@ export class ChunkCache {
       return known;
     }
     const size = Math.min(CHUNK_BYTES, object.size - index * CHUNK_BYTES);
-    const charge = Math.max(size, MIN_CHARGE_BYTES);
+    const charge = Math.max(this.#buffers.allocationFor(size), MIN_CHARGE_BYTES);
     if (!this.#makeRoom(charge, need) && !(need === 'rest' && this.#mayOverdraw(object))) return null;
     const bytes = this.#buffers.take(size);
     const settle = (content: Chunk['content']): void => {
@@ -218,12 +219,4 @@ function indexesOf(position: number, length: number): number[] {
   const first = Math.floor(position / CHUNK_BYTES);
   const count = length <= 0 ? 0 : Math.ceil((position + length) / CHUNK_BYTES) - first;
   return Array.from({ length: count }, (_, i) => first + i);
-}
-
-/** Returns a view of a single chunk, and a copy of bytes that span several. */
-function cut(chunks: readonly Buffer[], position: number, length: number): Buffer {
-  const start = position % CHUNK_BYTES;
-  const [first = Buffer.alloc(0), ...others] = chunks;
-  if (others.length === 0) return first.subarray(start, start + length);
-  return Buffer.concat([first.subarray(start), ...others], length);
 }

@@ -1,13 +1,14 @@
 /** Records from remote storage, in the form of a slice of a local segment. After `copyTo`, it lasts only until the next `await`. */
-import { batchSizeAt } from '../../protocol/batch/batch.ts';
+import { BATCH_HEADER_BYTES, batchSizeAt } from '../../protocol/batch/batch.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { FetchSlice } from '../log/fetch-slice.ts';
+import { joinViews, viewsOf } from './buffer-views.ts';
 import { BufferLease } from './chunk-buffers.ts';
 
 export class MemorySlice extends FetchSlice {
   readonly isInMemory = true;
-  /** Each part consists of complete batches. */
+  /** A batch may span several parts. */
   readonly #parts: readonly Buffer[];
   readonly #lease: BufferLease;
 
@@ -33,23 +34,16 @@ export class MemorySlice extends FetchSlice {
   }
 
   override walkHeaders(visit: (bytes: Buffer, at: number, position: number, size: number) => boolean): void {
-    let position = 0;
-    for (const part of this.parts) {
-      for (let at = 0; at < part.length; at += batchSizeAt(part, at)) {
-        if (!visit(part, at, position + at, batchSizeAt(part, at))) return;
-      }
-      position += part.length;
+    const { parts } = this;
+    for (let position = 0; position < this.sizeInBytes; ) {
+      const header = joinViews(viewsOf(parts, position, BATCH_HEADER_BYTES));
+      const size = batchSizeAt(header, 0);
+      if (!visit(header, 0, position, size)) return;
+      position += size;
     }
   }
 
   override part(position: number, sizeInBytes: number): FetchSlice {
-    const parts: Buffer[] = [];
-    let start = position;
-    for (const part of this.parts) {
-      const wanted = part.subarray(Math.max(0, start), Math.max(0, start + sizeInBytes));
-      if (wanted.length > 0) parts.push(wanted);
-      start -= part.length;
-    }
-    return new MemorySlice(parts);
+    return new MemorySlice(viewsOf(this.parts, position, sizeInBytes));
   }
 }

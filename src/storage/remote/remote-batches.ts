@@ -6,13 +6,18 @@
  */
 import type { ObjectStore, ObjectStoreError } from '../../object-store/object-store.ts';
 import {
+  ATTRIBUTES_AT,
   BATCH_HEADER_BYTES,
   baseOffsetAt,
-  batchIntegrity,
   batchSizeAt,
+  crcAt,
   isTransactionalAt,
+  MAGIC_V2,
+  magicAt,
   nextOffsetAt,
 } from '../../protocol/batch/batch.ts';
+import { crc32c } from '../../protocol/batch/crc32c.ts';
+import { joinViews, viewsOf } from './buffer-views.ts';
 import { CHUNK_BYTES, type ChunkCache, type RemoteObject } from './chunk-cache.ts';
 import { type Attempt, whenLoaded } from './load-cache.ts';
 import type { RemoteSegment } from './remote-segments.ts';
@@ -101,18 +106,18 @@ class BatchWalk {
       const size = batchSizeAt(header, 0);
       const isWanted = nextOffsetAt(header, 0) > startOffset;
       if (isWanted && this.#sizeInBytes + size > maxBytes && !(isFirst && minOneBatch)) break;
-      const batch = this.#bytes(this.#position, size);
+      const batch = this.#views(this.#position, size);
       if (batch instanceof Promise) return batch;
       if (batch === null) break;
       // The checksum also covers the offset delta by which a batch is skipped.
-      if (batchIntegrity(batch, 0, size) !== size) {
+      if (!isIntact(header, batch)) {
         if (isFirst) throw this.#corrupt(size, 'fails its checksum');
         break;
       }
-      if (isWanted) this.#take(batch);
-      hasTransactions ||= isWanted && isTransactionalAt(batch, 0);
+      if (isWanted) for (const view of batch) this.#take(view);
+      hasTransactions ||= isWanted && isTransactionalAt(header, 0);
       this.#position += size;
-      this.#offset = nextOffsetAt(batch, 0);
+      this.#offset = nextOffsetAt(header, 0);
       if (!isWanted) start = { position: this.#position, offset: this.#offset };
     }
     this.#cache.release(object, from.position, this.#position);
@@ -126,8 +131,9 @@ class BatchWalk {
     const position = this.#position;
     const leftBytes = object.size - position;
     if (leftBytes < BATCH_HEADER_BYTES) return this.#invalid('is incomplete');
-    const header = this.#bytes(position, BATCH_HEADER_BYTES);
-    if (header === null || header instanceof Promise) return header;
+    const views = this.#views(position, BATCH_HEADER_BYTES);
+    if (views === null || views instanceof Promise) return views;
+    const header = joinViews(views);
     const [size, baseOffset, nextOffset] = [batchSizeAt(header, 0), baseOffsetAt(header, 0), nextOffsetAt(header, 0)];
     if (size < BATCH_HEADER_BYTES || size > leftBytes) return this.#invalid(`has the invalid size ${size}`);
     if (baseOffset === this.#offset && nextOffset <= segment.endOffset + 1) return header;
@@ -137,31 +143,32 @@ class BatchWalk {
     if (!isInRange || (this.#offset < 0 && baseOffset > startOffset)) return this.#invalid(misplaced);
     if (leftBytes - size < BATCH_HEADER_BYTES) return header;
     // A topic that was once compacted has real gaps. Those leave the following batch in order.
-    const both = this.#bytes(position, size + BATCH_HEADER_BYTES);
+    const both = this.#views(position, size + BATCH_HEADER_BYTES);
     if (both === null || both instanceof Promise) return both;
-    return baseOffsetAt(both, size) >= nextOffset ? header : this.#invalid(misplaced);
+    const following = joinViews(viewsOf(both, size, BATCH_HEADER_BYTES));
+    return baseOffsetAt(following, 0) >= nextOffset ? header : this.#invalid(misplaced);
   }
 
   /** Returns null for bytes after the first batch that are not in memory. */
-  #bytes(position: number, length: number): Attempt<Buffer | null> {
+  #views(position: number, length: number): Attempt<Buffer[] | null> {
     const at = position - this.#windowStart;
-    if (at + length <= this.#window.length) return this.#window.subarray(at, at + length);
+    if (at + length <= this.#window.length) return [this.#window.subarray(at, at + length)];
     const { object } = this.#request;
     const chunkEnd = Math.min((Math.floor(position / CHUNK_BYTES) + 1) * CHUNK_BYTES, object.size);
     const wanted = Math.max(length, chunkEnd - position);
     const cache = this.#cache;
-    const bytes = this.#sizeInBytes === 0 ? cache.get(object, position, wanted) : cache.peek(object, position, wanted);
-    if (bytes === null || bytes instanceof Promise) return bytes;
-    this.#window = bytes;
+    const views = this.#sizeInBytes === 0 ? cache.get(object, position, wanted) : cache.peek(object, position, wanted);
+    if (views === null || views instanceof Promise) return views;
+    this.#window = views[0] as Buffer;
     this.#windowStart = position;
-    return bytes.subarray(0, length);
+    return viewsOf(views, 0, length);
   }
 
-  #take(batch: Buffer): void {
-    this.#sizeInBytes += batch.length;
+  #take(view: Buffer): void {
+    this.#sizeInBytes += view.length;
     const last = this.#parts.at(-1);
-    if (last?.buffer !== batch.buffer || last.byteOffset + last.length !== batch.byteOffset) this.#parts.push(batch);
-    else this.#parts[this.#parts.length - 1] = Buffer.from(last.buffer, last.byteOffset, last.length + batch.length);
+    if (last?.buffer !== view.buffer || last.byteOffset + last.length !== view.byteOffset) this.#parts.push(view);
+    else this.#parts[this.#parts.length - 1] = Buffer.from(last.buffer, last.byteOffset, last.length + view.length);
   }
 
   /** The batches before a corrupt one are returned first. */
@@ -175,4 +182,14 @@ class BatchWalk {
     this.#cache.forget(object, from.position, this.#position + size - from.position);
     return corruptObject(this.#store, object.key, `the batch at position ${this.#position} ${problem}`);
   }
+}
+
+function isIntact(header: Buffer, batch: readonly Buffer[]): boolean {
+  let crc = 0;
+  let start = ATTRIBUTES_AT;
+  for (const view of batch) {
+    if (start < view.length) crc = crc32c(view, start, view.length, crc);
+    start = Math.max(0, start - view.length);
+  }
+  return magicAt(header, 0) === MAGIC_V2 && crc === crcAt(header, 0);
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { crc32c, crc32cWithTables } from '../../../src/protocol/batch/crc32c.ts';
+import { crc32c, crc32cWithTables, useNativeCrc } from '../../../src/protocol/batch/crc32c.ts';
 import { nativeCrc } from '../../../src/protocol/compression/native.ts';
 import { fc } from '../../support/fast-check.ts';
 
@@ -42,6 +42,14 @@ describe('crc32c', () => {
       for (let length = 370; length < 400; length++) {
         expect(crc32c(bytes, start, start + length)).toBe(bitByBit(bytes.subarray(start, start + length)));
       }
+    }
+  });
+
+  it('continues from the checksum of the preceding bytes', () => {
+    useNativeCrc();
+    const bytes = Uint8Array.from({ length: 1200 }, (_, i) => (i * 7919) >>> 3);
+    for (const split of [0, 1, 17, 500, 1100, 1200]) {
+      expect(crc32c(bytes, split, bytes.length, crc32c(bytes, 0, split))).toBe(bitByBit(bytes));
     }
   });
 

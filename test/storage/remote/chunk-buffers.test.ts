@@ -21,6 +21,14 @@ it('reuses a buffer only after its slice has been copied', () => {
   expect(buffers.take(SIZE)).toBe(chunk);
 });
 
+it('reuses a buffer for the shorter last chunk of an object, unless that wastes half of it', () => {
+  const { buffers, chunk, slice } = evictedSlice();
+  slice.toBuffer();
+  expect(buffers.take(SIZE / 2).buffer).not.toBe(chunk.buffer);
+  const last = buffers.take(SIZE - 1);
+  expect([last.buffer === chunk.buffer, last.length]).toEqual([true, SIZE - 1]);
+});
+
 it('fails a slice whose buffer has been reused', () => {
   const { buffers, slice } = evictedSlice();
   expect(slice.toBuffer()).toEqual(slice.toBuffer());

@@ -49,7 +49,7 @@ it("does not evict a slow reader's chunk to read ahead for a fast one", async ()
     await wait();
     cache.release(fast, position, position + CHUNK_BYTES);
   }
-  expect(cache.get(slow, 10, 10)).toHaveLength(10);
+  expect(cache.get(slow, 10, 10)).toMatchObject([{ length: 10 }]);
   expect(new Set(reads).size).toBe(reads.length);
 });
 
@@ -64,7 +64,7 @@ it('reports a failure for a while, then tries again, and finally frees its memor
   await wait(FAILURE_MS);
   void get();
   await wait();
-  expect(get()).toHaveLength(10);
+  expect(get()).toMatchObject([{ length: 10 }]);
   await wait(60_000);
   cache.sweep();
   expect(cache.sizeInBytes).toBe(0);

@@ -6,6 +6,7 @@ import { encodeEndTxnMarker } from '../../../src/protocol/batch/control-batch.ts
 import { SegmentState } from '../../../src/protocol/records/remote-log-events.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { TimeSlicer } from '../../../src/runtime/scheduling/time-slicer.ts';
+import { CHUNK_BYTES } from '../../../src/storage/remote/chunk-cache.ts';
 import { whenLoaded } from '../../../src/storage/remote/load-cache.ts';
 import type { RemoteLog } from '../../../src/storage/remote/remote-log.ts';
 import type { RemoteSegment } from '../../../src/storage/remote/remote-segments.ts';
@@ -123,6 +124,20 @@ describe('a remote segment', () => {
       sizes.push(slice.sizeInBytes);
     }
     expect(sizes[2]).toBeGreaterThan(9_000_000);
+  });
+
+  it.each([5, 19, 21, 60, 61, 500])('is read and checked if a chunk ends %i bytes into a batch', async (bytes) => {
+    logs = new OffloadedLog();
+    const overhead = batch({ valueBytes: 1_000_000 }).length - 1_000_000;
+    for (const valueBytes of [CHUNK_BYTES - bytes - overhead, 1_000, 10]) logs.append(batch({ valueBytes }));
+    logs.log.roll();
+    await logs.offload();
+    const path = logs.pathOf(segmentAt(0), '.log');
+    const object = readFileSync(path);
+    expect(object.readBigInt64BE(CHUNK_BYTES - bytes)).toBe(1n);
+    expect(await consumeRemote(1)).toEqual(await consumeTwin(1));
+    writeFileSync(path, object.fill('!', CHUNK_BYTES + 200, CHUNK_BYTES + 201));
+    await expect(consumeRemote(1)).rejects.toThrow(`position ${CHUNK_BYTES - bytes} fails its checksum`);
   });
 
   it('returns nothing if its first batch exceeds the limit and need not be sent', async () => {
