@@ -10,7 +10,7 @@ import { type Cursor, checkedBytesBefore, crc32, FINGERPRINT_BYTES, headOf, star
 import { type LineFormats, markOf } from './line-format.ts';
 import type { OpenFiles } from './open-files.ts';
 import { isDenied } from './rotation-plan.ts';
-import type { Settings } from './settings.ts';
+import type { FollowSettings, Settings } from './settings.ts';
 import type { TrackedFile } from './tracked-file.ts';
 
 export const CHUNK_BYTES = 512 * 1024;
@@ -29,6 +29,10 @@ export interface ReaderOptions {
   readonly openFiles: OpenFiles;
 }
 
+type ChunkReaderOptions = Pick<ReaderOptions, 'clock' | 'tracker' | 'openFiles'> & {
+  readonly settings: FollowSettings;
+};
+
 /** The bytes of a file in the buffer. */
 export interface Chunk {
   readonly start: number;
@@ -42,9 +46,9 @@ export interface Chunk {
 export class ChunkReader {
   buffer = Buffer.alloc(0);
   newlines = new Newlines(this.buffer);
-  readonly #options: ReaderOptions;
+  readonly #options: ChunkReaderOptions;
 
-  constructor(options: ReaderOptions) {
+  constructor(options: ChunkReaderOptions) {
     this.#options = options;
   }
 

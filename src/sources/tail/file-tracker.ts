@@ -14,7 +14,7 @@ import type { OpenFiles } from './open-files.ts';
 import type { PositionStore } from './position-store.ts';
 import { compressionOf, hasPortNumber } from './rotated-names.ts';
 import { ChangedMeanwhileError, type NewFile, type Place, planRotation, type RotationPlan } from './rotation-plan.ts';
-import type { Settings } from './settings.ts';
+import type { FollowSettings } from './settings.ts';
 import { StartPositions } from './start-positions.ts';
 import { type Candidate, Survey } from './survey.ts';
 import { type FileState, type Log, TrackedFile } from './tracked-file.ts';
@@ -23,7 +23,7 @@ export interface TrackerOptions {
   readonly runtime: Runtime;
   readonly files: FollowedFiles;
   readonly openFiles: OpenFiles;
-  readonly settings: Settings;
+  readonly settings: FollowSettings;
   readonly store: Pick<PositionStore, 'sinceMs' | 'targetsSinceMs' | 'ignored' | 'formats'>;
   readonly onEvent: (() => void) | undefined;
 }
@@ -84,7 +84,8 @@ export class FileTracker {
   constructor(options: TrackerOptions) {
     const { files, settings, onEvent } = options;
     this.#options = options;
-    const ownFiles = new Set(['', '.tmp', '.kts', '.kts.tmp', '.lock'].map((suffix) => settings.positionFile + suffix));
+    const suffixes = settings.positionFile === undefined ? [] : ['', '.tmp', '.kts', '.kts.tmp', '.lock'];
+    const ownFiles = new Set(suffixes.map((suffix) => settings.positionFile + suffix));
     this.directories = new Directories({
       files,
       groups: settings.groups,

@@ -8,6 +8,7 @@ import { checkEncoding } from './line-format.ts';
 import type { CollectorOptions, LongLinePolicy } from './options.ts';
 
 export const MIN_LINE_BYTES = 16;
+export const DEFAULT_IDLE_TIMEOUT_MS = 120_000;
 
 export interface Settings extends CollectorOptions {
   readonly groups: readonly Group[];
@@ -22,6 +23,12 @@ export interface Settings extends CollectorOptions {
   readonly warn: (message: string) => void;
   readonly info: (message: string) => void;
 }
+
+/** The settings that following and reading files needs. Connect's file source has no others, and no position file. */
+export type FollowSettings = Pick<
+  Settings,
+  'groups' | 'isExcluded' | 'rotatedDirectories' | 'idleTimeoutMs' | 'once' | 'warn' | 'info'
+> & { readonly positionFile?: string };
 
 function invalid(name: string, value: unknown, expected: string): KtsError {
   return new KtsError(`${name} is ${describeValue(value)}; it must be ${expected}`, { exitCode: EXIT.usage });
@@ -59,7 +66,7 @@ export function settingsOf(options: CollectorOptions): Settings {
     positionTopic: topicName('positionTopic', options.positionTopic ?? '_kts-tail-positions'),
     groups: files.map(compileGroup),
     isExcluded: compileExclusions(exclude),
-    idleTimeoutMs: atLeast('idleTimeoutMs', options.idleTimeoutMs, 0) ?? 120_000,
+    idleTimeoutMs: atLeast('idleTimeoutMs', options.idleTimeoutMs, 0) ?? DEFAULT_IDLE_TIMEOUT_MS,
     batchSize: atLeast('batchSize', options.batchSize, 1) ?? Number.POSITIVE_INFINITY,
     multilineTimeoutMs: atLeast('multilineTimeoutMs', options.multilineTimeoutMs, 0) ?? 1_000,
     maxLineBytes: atLeast('maxLineBytes', options.maxLineBytes, MIN_LINE_BYTES) ?? Number.POSITIVE_INFINITY,

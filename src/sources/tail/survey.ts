@@ -7,7 +7,7 @@ import type { FollowedFiles, FollowedStat } from '../../runtime/files/followed-f
 import type { Directories, Listing } from './directories.ts';
 import { familyOf, placesOf } from './link-targets.ts';
 import { originalNames, type Rotation, rotationOf } from './rotated-names.ts';
-import type { Settings } from './settings.ts';
+import type { FollowSettings } from './settings.ts';
 import type { Log } from './tracked-file.ts';
 
 export interface Candidate {
@@ -27,7 +27,7 @@ type Unexamined = Omit<Candidate, 'stat'>;
 export interface SurveyOptions {
   readonly files: FollowedFiles;
   readonly directories: Directories;
-  readonly settings: Settings;
+  readonly settings: FollowSettings;
   /** Returns the target that a log's link had at its last examination. */
   readonly lastTargetOf: (log: string) => string | undefined;
   readonly onUnlistable: (directory: string, error: unknown) => void;

@@ -29,13 +29,15 @@ const SOURCE = 'org.apache.kafka.connect.file.FileStreamSourceConnector';
 /** CONNECT_EXACTLY_ONCE=1 runs both workers with exactly-once support. */
 const EXTRA = { 'exactly.once.source.support': process.env['CONNECT_EXACTLY_ONCE'] ? 'enabled' : 'disabled' };
 
-/** Replaces the values that name a worker or a release. */
+/** Replaces the values that name a worker or a release, and removes what kts adds to the file source's offset. */
 function normalized(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(normalized);
   if (!isObject(value)) return value;
   const isOwn = (key: string) => ['worker_id', 'version', 'commit'].includes(key);
   return Object.fromEntries(
-    Object.entries(value).map(([key, item]) => [key, isOwn(key) ? typeof item : normalized(item)]),
+    Object.entries(value)
+      .filter(([key]) => key !== 'kts_files_v1')
+      .map(([key, item]) => [key, isOwn(key) ? typeof item : normalized(item)]),
   );
 }
 

@@ -1,26 +1,19 @@
-/** FileStreamSource: sends each line of a file as a string, with Java's offsets. */
-import { basename, dirname } from 'node:path';
+/** FileStreamSource: sends each line of a file as a string, with offsets that Java's connector can continue from. */
 import { KtsError } from '../../../base/kts-error.ts';
 import { causeText } from '../../../base/logger.ts';
 import { isTopicName } from '../../../client/topic-name.ts';
 import { waitAtMost } from '../../../client/wait-at-most.ts';
 import { nodeFollowedFiles } from '../../../runtime/files/followed-files.ts';
 import { compressionOf } from '../../../sources/tail/rotated-names.ts';
-import type { SourcePosition, SourceRecord } from '../../data/record.ts';
+import type { SourceRecord } from '../../data/record.ts';
 import { REQUIRED } from '../../data/schema-builders.ts';
 import { atLeast, getNumber, getString } from '../../plugin/config.ts';
 import type { Properties, SourceConnector, SourceContext, SourceTask } from '../../plugin/plugin.ts';
+import { formatOffset, parseOffset } from './file-offset.ts';
 import { FollowedLines } from './followed-lines.ts';
 
 /** The interval for file systems that report no changes. */
 const POLL_MS = 250;
-
-function positionOf(offset: SourcePosition | null): number {
-  if (offset === null) return 0;
-  const { position } = offset;
-  if (typeof position === 'bigint' && position >= 0n && position <= Number.MAX_SAFE_INTEGER) return Number(position);
-  throw new KtsError("the offset must be null, or have the field 'position' with an integer that is not negative");
-}
 
 function checkFile(path: string): string | undefined {
   if (path === '') return 'kts does not read standard input here; name a file, or use kts console-producer';
@@ -34,36 +27,50 @@ async function start(config: Properties, { runtime, logger, signal, offset }: So
     getNumber(config, 'batch.size'),
   ];
   const sourcePartition = { filename: path };
-  const file = new FollowedLines(nodeFollowedFiles, path, positionOf(await offset(sourcePartition)), (line) =>
-    logger.warn(line),
-  );
+  const committed = await offset(sourcePartition);
   let change = Promise.withResolvers<void>();
   let hasWarned = false;
-  const unwatch = nodeFollowedFiles.watch(dirname(path), (name) => name === basename(path) && change.resolve());
+  let lastState = '';
+  const file = new FollowedLines({
+    runtime,
+    files: nodeFollowedFiles,
+    path,
+    offset: committed === null ? undefined : parseOffset(committed),
+    onEvent: () => change.resolve(),
+    warn: (message) => logger.warn(message),
+    info: (message) => logger.info(message),
+  });
   signal.addEventListener('abort', () => change.resolve());
 
-  const checkMissing = () => {
+  const checkPath = () => {
     const stat = runtime.files.statSync(path);
     if (stat?.isDirectory || stat?.isSpecial)
       throw new KtsError(`${path} is not a regular file`, { hint: "check the key 'file'" });
-    if (!hasWarned) logger.warn(`${path} does not exist; waiting for it`);
+    if (stat || hasWarned) return;
+    logger.warn(`${path} does not exist; waiting for it`);
     hasWarned = true;
+  };
+  const read = async () => {
+    const lines = await file.read(maxLines);
+    if (lines.length === 0) checkPath();
+    return lines;
   };
   return {
     async poll() {
       change = Promise.withResolvers();
-      const before = file.position;
-      const lines = await file.read(maxLines).catch((error) => {
+      const lines = await read().catch((error) => {
         throw error instanceof KtsError
           ? error
           : new KtsError(`cannot read ${path}: ${causeText(error)}`, { hint: "check the key 'file'" });
       });
-      if (!file.isOpen) checkMissing();
-      // The offset of a truncated file must not outlive it, or a restart would skip the start of its new content.
-      if (lines.length === 0 && file.position !== before) {
-        return { records: [], offsets: [{ partition: sourcePartition, offset: { position: file.position } }] };
+      const { state } = file;
+      const stateText = JSON.stringify(state);
+      // The start and each rotation change the offset even without a line.
+      if (stateText === lastState) {
+        if (!signal.aborted) await waitAtMost(runtime.timers, POLL_MS, change.promise);
+        return { records: [] };
       }
-      if (lines.length === 0 && !signal.aborted) await waitAtMost(runtime.timers, POLL_MS, change.promise);
+      lastState = stateText;
       const timestampMs = runtime.clock.nowMs();
       const records = lines.map(
         ({ text, end }): SourceRecord => ({
@@ -79,12 +86,10 @@ async function start(config: Properties, { runtime, logger, signal, offset }: So
           headers: [],
         }),
       );
-      return { records };
+      // The worker commits whole batches, and this offset replaces those of the records.
+      return { records, offsets: [{ partition: sourcePartition, offset: formatOffset(state) }] };
     },
-    async stop() {
-      unwatch();
-      file.close();
-    },
+    stop: async () => file.close(),
   };
 }
 
@@ -113,7 +118,7 @@ export const fileSource: SourceConnector = {
     // Any offset may be deleted.
     if (offset === null) return;
     if (typeof partition.filename !== 'string') throw new KtsError("the partition must have the field 'filename'");
-    positionOf(offset);
+    parseOffset(offset);
   },
   start,
 };

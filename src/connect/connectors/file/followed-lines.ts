@@ -1,18 +1,24 @@
 /**
- * Reads the lines of one growing file with the log collector's file access and fingerprints. It follows a rotation by
- * rename or by truncation while it runs. Java's offset is only a position, so a restart can verify no more than that.
+ * Reads the lines of one file across its rotations. The log collector's tracker finds the generations and reports what
+ * is lost, and its chunk reader verifies every read. Only the line endings and the starting position are Java's.
  */
+import { basename, dirname, resolve } from 'node:path';
 import { KtsError } from '../../../base/kts-error.ts';
 import type { FollowedFiles } from '../../../runtime/files/followed-files.ts';
-import { type Content, openContent, readBytes } from '../../../sources/tail/content.ts';
-import {
-  cursorAt,
-  FINGERPRINT_BYTES,
-  type Fingerprint,
-  findOrigin,
-  headOf,
-  matchContent,
-} from '../../../sources/tail/fingerprint.ts';
+import type { Runtime } from '../../../runtime/runtime.ts';
+import { ChunkReader } from '../../../sources/tail/chunk-reader.ts';
+import { openContent, readBytes } from '../../../sources/tail/content.ts';
+import { compileGroup } from '../../../sources/tail/file-groups.ts';
+import { FileTracker, type TrackerOptions } from '../../../sources/tail/file-tracker.ts';
+import { LineFormats } from '../../../sources/tail/line-format.ts';
+import { OpenFiles } from '../../../sources/tail/open-files.ts';
+import type { FlumePosition } from '../../../sources/tail/position-file.ts';
+import { originalNames } from '../../../sources/tail/rotated-names.ts';
+import { isDenied } from '../../../sources/tail/rotation-plan.ts';
+import { DEFAULT_IDLE_TIMEOUT_MS, type FollowSettings } from '../../../sources/tail/settings.ts';
+import { StartPositions } from '../../../sources/tail/start-positions.ts';
+import type { TrackedFile } from '../../../sources/tail/tracked-file.ts';
+import type { FileOffset, FollowState } from './file-offset.ts';
 
 const CHUNK_BYTES = 256 * 1024;
 const MAX_LINE_BYTES = 16 << 20;
@@ -20,8 +26,17 @@ const [LF, CR] = [10, 13];
 
 export interface Line {
   readonly text: string;
-  /** The position after the line's terminator. */
+  /** The position after the line's terminator, in the generation that has the line. */
   readonly end: number;
+}
+
+export interface FollowOptions extends Pick<FollowSettings, 'warn' | 'info'> {
+  readonly runtime: Runtime;
+  readonly files: FollowedFiles;
+  readonly path: string;
+  readonly offset: FileOffset | undefined;
+  /** Called when the file system reports a change. */
+  readonly onEvent: (() => void) | undefined;
 }
 
 /** As in Java, a line ends with LF, CR LF or CR. A final CR waits for the next byte unless the file is complete. */
@@ -47,110 +62,156 @@ function splitLines(bytes: Buffer, position: number, maxLines: number, isComplet
   return lines;
 }
 
+/** A file may be readable in a directory that is not. The tracker then sees only that file. */
+function withListingOf(path: string, { files, warn }: FollowOptions): FollowedFiles {
+  let hasWarned = false;
+  const list = (directory: string): string[] | undefined => {
+    try {
+      return files.list(directory);
+    } catch (error) {
+      if (directory !== dirname(path) || !isDenied(error)) throw error;
+      if (!hasWarned) warn(`cannot list ${directory}; files that are rotated there may be missed`);
+      hasWarned = true;
+      return files.stat(path) === undefined ? [] : [basename(path)];
+    }
+  };
+  return { ...files, list };
+}
+
 export class FollowedLines {
-  /** Where the next line starts. */
-  position: number;
+  readonly #options: FollowOptions;
   readonly #files: FollowedFiles;
   readonly #path: string;
-  readonly #warn: (message: string) => void;
-  #content: Content | undefined;
-  #fingerprint: Fingerprint | undefined;
+  readonly #saved: FollowState | undefined;
+  readonly #sinceMs: number;
+  readonly #store: TrackerOptions['store'];
+  readonly #openFiles: OpenFiles;
+  readonly #tracker: FileTracker;
+  readonly #chunks: ChunkReader;
+  #isStarted = false;
 
-  constructor(files: FollowedFiles, path: string, position: number, warn: (message: string) => void) {
+  constructor(options: FollowOptions) {
+    const { runtime, offset, onEvent, warn, info } = options;
+    const path = resolve(options.path);
+    const files = withListingOf(path, options);
+    const group = compileGroup({ directory: dirname(path), matches: (name) => name === basename(path) }, 0);
+    const settings: FollowSettings = {
+      groups: [group],
+      isExcluded: () => false,
+      rotatedDirectories: [],
+      idleTimeoutMs: DEFAULT_IDLE_TIMEOUT_MS,
+      warn,
+      info,
+    };
+    this.#options = options;
     this.#files = files;
     this.#path = path;
-    this.position = position;
-    this.#warn = warn;
+    this.#saved = offset?.state?.path === path ? offset.state : undefined;
+    this.#sinceMs = this.#saved?.sinceMs ?? runtime.clock.nowMs() + 1;
+    this.#store = {
+      sinceMs: { [group.key]: this.#sinceMs },
+      targetsSinceMs: 0,
+      ignored: new Map([[path, this.#saved?.ignored ?? []]]),
+      formats: new LineFormats('bytes', false),
+    };
+    const openFiles = new OpenFiles(runtime, files, settings.idleTimeoutMs);
+    this.#openFiles = openFiles;
+    this.#tracker = new FileTracker({ runtime, files, openFiles, settings, store: this.#store, onEvent });
+    this.#chunks = new ChunkReader({ settings, clock: runtime.clock, tracker: this.#tracker, openFiles });
   }
 
-  get isOpen(): boolean {
-    return this.#content !== undefined;
+  /** The state after the lines that `read` has returned. */
+  get state(): FollowState {
+    const files = Array.from(this.#tracker.files, (file) => file.stateAt(file.cursor));
+    return { path: this.#path, files, sinceMs: this.#sinceMs, ignored: this.#store.ignored.get(this.#path) ?? [] };
   }
 
-  /** Returns no lines if the file is missing or has no complete line after the position. */
+  /** Returns the next lines of the oldest generation that has any, or no lines if it has to wait. */
   async read(maxLines: number): Promise<Line[]> {
-    const content = this.#content ?? (await this.#open());
-    if (content === undefined) return [];
-    const current = this.#files.stat(this.#path);
-    // The writer may append to a renamed file until it has written to the new one.
-    const isReplaced = current !== undefined && current.size > 0 && current.inode !== content.file.stat().inode;
-    if (this.position === 0) this.position = await findOrigin(content, 1);
-    const lines = await this.#readLines(content, maxLines, isReplaced);
-    const last = lines.at(-1);
-    const next = last && (await this.#fingerprintAt(content, last.end));
-    // Verifying after all reads also covers a truncation during them.
-    if (this.#fingerprint !== undefined && (await matchContent(content, this.#fingerprint)) !== 'full') {
-      this.#warn(`${this.#path} was truncated or overwritten; reading it from its start`);
-      return this.#restart(maxLines);
+    const tracker = this.#tracker;
+    if (!this.#isStarted) await this.#start();
+    await tracker.update();
+    tracker.unread.clear();
+    tracker.forgotten.clear();
+    // The tracker only warns. Opening the file throws the reason, which fails the task.
+    if (tracker.unreadable.has(this.#path) && this.#files.stat(this.#path) !== undefined)
+      this.#files.open(this.#path).close();
+    // A log has no group while its directory is missing.
+    const files = [...tracker.files].filter(({ log }) => log.group !== undefined);
+    const ends = this.#chunks.ends(files);
+    for (const [index, file] of files.entries()) {
+      const isReadable = file.hasUnreadBytes && !file.isMisplaced;
+      const lines = isReadable ? await this.#readLines(file, ends[index] as number, maxLines) : [];
+      if (lines.length > 0 || file.isMisplaced) return lines;
+      const next = files[index + 1];
+      if (file.hasUnreadBytes && next !== undefined && this.#chunks.holdsBack(file, next)) break;
     }
-    if (next === undefined) return isReplaced ? this.#restart(maxLines) : [];
-    this.#moveTo(next);
-    return lines;
+    return [];
   }
 
-  #restart(maxLines: number): Promise<Line[]> {
-    this.close();
-    this.position = 0;
-    this.#fingerprint = undefined;
-    return this.read(maxLines);
-  }
-
-  async #fingerprintAt(content: Content, position: number): Promise<Fingerprint> {
-    const origin = this.#fingerprint?.head.origin ?? Math.min(position, await findOrigin(content, 1));
-    const head = headOf(await readBytes(content, origin, Math.min(FINGERPRINT_BYTES, position - origin)), origin);
-    return { head, cursor: await cursorAt(content, head, position) };
-  }
-
-  #moveTo(fingerprint: Fingerprint): void {
-    this.#fingerprint = fingerprint;
-    this.position = fingerprint.cursor.position;
-  }
-
-  async #readLines(content: Content, maxLines: number, isReplaced: boolean): Promise<Line[]> {
-    const unreadBytes = Math.max(0, (await content.size()) - this.position);
-    for (let length = CHUNK_BYTES; ; length *= 4) {
-      const bytes = await readBytes(content, this.position, Math.min(length, unreadBytes));
-      const isAtEnd = length >= unreadBytes;
-      const lines = splitLines(bytes, this.position, maxLines, isReplaced && isAtEnd);
-      if (lines.length > 0 || isAtEnd) return lines;
-      if (length >= MAX_LINE_BYTES) {
-        throw new KtsError(
-          `the line at position ${this.position} of ${this.#path} is longer than ${MAX_LINE_BYTES} bytes`,
-          {
-            hint: "stop the connector and set its offset to the next line's position",
-          },
-        );
+  async #readLines(file: TrackedFile, end: number, maxLines: number): Promise<Line[]> {
+    const chunks = this.#chunks;
+    const { position } = file.cursor;
+    try {
+      for (let length = CHUNK_BYTES; length <= MAX_LINE_BYTES; length *= 4) {
+        chunks.reserve(length / 2);
+        const chunk = await chunks.read(file, file.cursor, end, length);
+        if (chunk === undefined) return [];
+        const bytes = chunks.buffer.subarray(chunk.start, chunk.end);
+        const lines = splitLines(bytes, position, maxLines, chunk.isAtEnd && chunks.isFinished(file));
+        const last = lines.at(-1);
+        if (last !== undefined) file.cursor = chunks.cursorAt(file, chunk, last.end - chunk.base, false);
+        // The worker commits the offset. A restart from an earlier one reports a generation that is gone by then.
+        file.committed = file.cursor;
+        if (last !== undefined || chunk.isAtEnd) return lines;
       }
+    } finally {
+      chunks.release(file);
     }
+    const problem = `the line at position ${position} of ${file.path || file.name} is longer than ${MAX_LINE_BYTES} bytes`;
+    throw new KtsError(problem, { hint: `stop the connector and set its offset to a later line of ${this.#path}` });
   }
 
-  async #open(): Promise<Content | undefined> {
-    if (this.#files.stat(this.#path) === undefined) return undefined;
-    const content = openContent(this.#files, this.#path);
-    this.#content = content;
-    if (this.position > (await content.size())) {
-      this.#warn(`${this.#path} is shorter than its offset ${this.position}; reading it from its start`);
-      this.position = 0;
-    }
-    if (this.position > 0) this.#moveTo(await this.#fingerprintAt(content, await this.#lineStart(content)));
-    return content;
+  async #start(): Promise<void> {
+    const position = this.#saved === undefined ? (this.#options.offset?.position ?? 0) : 0;
+    const positions = position === 0 ? [] : await this.#barePosition(position);
+    await this.#tracker.start(this.#saved?.files ?? [], new StartPositions(this.#store.formats, positions));
+    // Losses are reported before the next offset replaces the evidence.
+    if (!this.#tracker.isBehind) this.#tracker.forgetMissing(0);
+    this.#isStarted = true;
   }
 
-  /** Java's worker counts characters instead of bytes, so its offset in a file that is not ASCII may be inside a line. */
-  async #lineStart(content: Content): Promise<number> {
-    let end = this.position;
-    for (let found = -1; end > 0 && found < 0; ) {
-      const from = Math.max(0, end - CHUNK_BYTES);
-      found = (await readBytes(content, from, end - from)).findLastIndex((byte) => byte === LF || byte === CR);
-      end = from + found + 1;
+  /** Java's worker counts characters instead of bytes, so its position in a file that is not ASCII may be inside a line. */
+  async #barePosition(position: number): Promise<FlumePosition[]> {
+    const { warn, info } = this.#options;
+    const [files, path] = [this.#files, this.#path];
+    const stat = files.stat(path);
+    if (stat === undefined || stat.size < position) {
+      const consequence = 'reading it from its start, without any lines that remain in a rotated file';
+      warn(`${path} is missing or shorter than its offset ${position}; ${consequence}`);
+      return [];
     }
-    if (end < this.position)
-      this.#warn(`the offset ${this.position} is inside a line of ${this.#path}; reading from position ${end}`);
-    return end;
+    const content = openContent(files, path);
+    let end = position;
+    try {
+      for (let found = -1; end > 0 && found < 0; ) {
+        const from = Math.max(0, end - CHUNK_BYTES);
+        found = (await readBytes(content, from, end - from)).findLastIndex((byte) => byte === LF || byte === CR);
+        end = from + found + 1;
+      }
+    } finally {
+      content.close();
+    }
+    const hasRotated = this.#files.list(dirname(path))?.some((name) => originalNames(name).includes(basename(path)));
+    const doubt = `the offset ${position} does not identify a file, so lines are skipped if ${path} was rotated after it`;
+    if (end < position) warn(`${doubt}; it is inside a line, so reading from position ${end}`);
+    else (hasRotated ? warn : info)(doubt);
+    return [{ inode: stat.inode, pos: end, file: path }];
   }
 
   close(): void {
-    this.#content?.close();
-    this.#content = undefined;
+    this.#tracker.close();
+    this.#openFiles.closeAll();
+    this.#tracker.forgetMissing(0);
   }
 }
