@@ -87,7 +87,7 @@ export interface SourceConnector extends ConnectorBase {
 }
 
 export interface SinkContext extends TaskContext {
-  /** Sends a record to the dead-letter topic. Rejects with `error` unless `errors.tolerance` is `all`. */
+  /** Sends a record to the dead-letter topic, and then rejects with `error` unless `errors.tolerance` is `all`. */
   report(record: SinkRecord, error: Error): Promise<void>;
 }
 

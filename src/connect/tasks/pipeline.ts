@@ -5,6 +5,7 @@ import type { ConnectRecord, Header, SinkRecord, TypedValue } from '../data/reco
 import { getBoolean, parseConfig, subConfig } from '../plugin/config.ts';
 import type { Converter, Properties, Transform } from '../plugin/plugin.ts';
 import { type ConverterRole, converterUse, type PluginUse, predicateUse, transformUses } from './config/plugin-uses.ts';
+import { resembledKey } from './config/unknown-keys.ts';
 import { checkTransformed } from './plugin-checks.ts';
 import type { TaskHost } from './task.ts';
 
@@ -187,6 +188,13 @@ export async function createPipeline(host: TaskHost, config: Properties): Promis
       logger.warn(`${use.prefix}${ignored[0]} has no effect, because the connector does not set ${use.key}`);
     }
     const { plugin, own } = await load(use, 'converter');
+    const declared = plugin.config.map(({ name }) => name);
+    // The validation of a connector does not cover the worker's keys.
+    for (const key of config[use.key] === undefined ? Object.keys(use.config) : []) {
+      const meant = resembledKey(key, declared);
+      if (meant === undefined || meant in use.config) continue;
+      logger.warn(`the worker's ${use.prefix}${key} has no effect; did you mean ${use.prefix}${meant}?`);
+    }
     return { stage, className: plugin.className, converter: plugin.create(own, { ...context, role }) };
   };
   const converters = {

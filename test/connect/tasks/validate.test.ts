@@ -20,6 +20,7 @@ const JDBC = {
   'connector.class': 'io.debezium.connector.jdbc.JdbcSinkConnector',
   'connection.url': 'jdbc:postgresql://db.invalid/d?user=u',
 };
+const AVRO = { 'value.converter': 'AvroConverter', 'value.converter.schema.registry.url': 'http://registry.invalid' };
 const PROVIDER = 'org.apache.kafka.common.config.provider';
 const ENV = { 'config.providers': 'env', 'config.providers.env.class': `${PROVIDER}.EnvVarConfigProvider` };
 const reference = (text: string) => `\${${text}}`;
@@ -82,6 +83,14 @@ it.each<[Properties, string]>([
   [{ ...SOURCE, 'producer.override.value.serializer': 'com.acme.S' }, 'set key.converter or value.converter'],
   [{ ...SOURCE, topic: 'sp # my topic' }, 'a topic name has 1 to 249'],
   [{ ...SOURCE, 'batch.sze': '1' }, 'Unknown configuration batch.sze; did you mean batch.size?'],
+  [
+    { ...SOURCE, 'value.converter': 'JsonConverter', 'value.converter.schema.enable': 'false' },
+    'did you mean value.converter.schemas.enable?',
+  ],
+  [
+    { ...SOURCE, ...AVRO, 'value.converter.auto.register.schema': 'false' },
+    'did you mean value.converter.auto.register.schemas?',
+  ],
   [{ ...SOURCE, ERRORS_TOLERANCE: 'all' }, 'did you mean errors.tolerance?'],
   [{ ...POSTGRES, 'table.include.lst': 'a' }, 'did you mean table.include.list?'],
   [{ ...POSTGRES, 'colum.exclude.list': 'a' }, 'did you mean column.exclude.list?'],
@@ -134,6 +143,22 @@ it('warns once of each other unknown key', async () => {
   await planTasks(host, { ...POSTGRES, ...read, ...Object.fromEntries(extra.map((key) => [key, 'x'])) });
   expect(host.log).toEqual(extra.map((key) => expect.stringContaining(`configuration ${key} has no effect`)));
   expect(await errorsOf({ ...SINK, topic: 't', comment: 'x' })).toEqual([]);
+});
+
+it.each<[Properties, string | undefined]>([
+  [{ ...AVRO, 'value.converter': 'JsonConverter' }, 'value.converter.schema.registry.url'],
+  [{ 'key.converter': 'StringConverter', 'key.converter.schemas.enable': 'false' }, 'key.converter.schemas.enable'],
+  [{ ...AVRO, 'value.converter.schemas.enable': 'true' }, 'value.converter.schemas.enable'],
+  [{ 'key.converter': 'JsonConverter', 'key.converter.schema.enable': 'true' }, 'key.converter.schema.enable'],
+  [
+    { ...AVRO, 'value.converter.schema.registry.ssl.truststore.type': 'PEM', 'value.converter.max.retries': '1' },
+    undefined,
+  ],
+])('accepts the harmless converter keys %j, and warns of %s', async (keys, ignored) => {
+  const host = testHost([]);
+  await planTasks(host, { ...SOURCE, ...keys });
+  expect(await errorsOf({ ...SOURCE, ...keys })).toEqual([]);
+  expect(host.log).toEqual(ignored ? [expect.stringContaining(`${ignored} has no effect`)] : []);
 });
 
 it('requires exactly one of topics and topics.regex', async () => {

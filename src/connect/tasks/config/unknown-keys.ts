@@ -1,6 +1,6 @@
 /**
- * Finds the keys that a built-in connector, transform or predicate does not read. A mistyped key silently selects the
- * default, such as capturing every table, so validation rejects it. Other keys are common in real configs, and harmless.
+ * Finds the keys that a built-in connector, converter, transform or predicate does not read. A mistyped key silently selects
+ * the default, such as capturing every table, so validation rejects it. Other keys are common in real configs, and harmless.
  */
 import { excerpt } from '../../../base/excerpt.ts';
 import { nearestWord } from '../../../base/nearest.ts';
@@ -20,11 +20,14 @@ const MAX_TYPO_EDITS = 2;
 /** Keys that are read or rejected without being declared. */
 const UNDECLARED: readonly RegExp[] = [
   /^(?:producer|consumer|admin)\.override\./,
-  /^(?:(?:key|value|header)\.converter|topic\.creation|hibernate)\./,
+  /^(?:topic\.creation|hibernate)\./,
   /^(?:snapshot\.select\.statement\.overrides|column\.mask)\./,
   /^transforms\..+\.(?:delete\.handling\.mode|drop\.tombstones)$/,
   /\.plugin\.version$|^task\.class$/,
 ];
+const CONVERTER_KEY = /^((?:key|value|header)\.converter)\.(.*)$/s;
+/** A converter's registry client reads these keys, and reports those that it does not use. */
+const REGISTRY_CLIENT_KEY = /^(?:schema\.registry|basic\.auth|bearer\.auth|http|proxy|retries)\.|^max\.retries$/;
 /** These resemble a connector's key, but belong to the worker or to an early version of Debezium. */
 const LOOKALIKES = ['offset.storage.topic', 'slot.drop_on_stop'];
 
@@ -38,6 +41,11 @@ function isBuiltIn(plugins: PluginRegistry, className: string | undefined, kind:
   }
 }
 
+/** Returns the declared key that `name` was probably meant to be. */
+export function resembledKey(name: string, declared: readonly string[]): string | undefined {
+  return nearestWord(name.toLowerCase().replace(/[_-]/g, '.'), declared, MAX_TYPO_EDITS);
+}
+
 /** `groups` has the declared keys of the worker, the connector and the plugins that `config` names. */
 export function unknownKeys(plugins: PluginRegistry, config: Properties, groups: KeyGroups): UnknownKey[] {
   if (!isBuiltIn(plugins, config['connector.class'], 'connector')) return [];
@@ -47,18 +55,23 @@ export function unknownKeys(plugins: PluginRegistry, config: Properties, groups:
   const prefixOf = (key: string): string => useOf(key)?.prefix ?? '';
   return Object.keys(config).flatMap((key) => {
     if (declared.has(key) || UNDECLARED.some((pattern) => pattern.test(key))) return [];
+    const [, converter, converterKey = ''] = CONVERTER_KEY.exec(key) ?? [];
+    // The task warns of the keys of a converter that the connector does not name.
+    if (converter !== undefined && !isBuiltIn(plugins, config[converter]?.trim(), 'converter')) return [];
     const prefix = prefixOf(key);
     const kind = prefix.startsWith('transforms.') ? 'transformation' : 'predicate';
     if (prefix !== '' && !isBuiltIn(plugins, useOf(key)?.className, kind)) return [];
     const candidates = [...declared.keys()].filter((name) => prefixOf(name) === prefix);
-    const nearest = nearestWord(
-      key.slice(prefix.length).toLowerCase().replace(/[_-]/g, '.'),
+    const nearest = resembledKey(
+      key.slice(prefix.length),
       candidates.map((name) => name.slice(prefix.length)),
-      MAX_TYPO_EDITS,
     );
     const meant = nearest === undefined || LOOKALIKES.includes(key) ? undefined : declared.get(prefix + nearest);
-    // A key beside the one that it resembles changes nothing, but a mistyped password key would not be masked.
-    const isTypo = meant !== undefined && (config[meant.name] === undefined || meant.type === 'password');
+    const changesNothing = meant === undefined || meant.name in config || config[key]?.trim() === meant.defaultValue;
+    // A mistyped password key would not be masked.
+    const isTypo = meant !== undefined && (!changesNothing || meant.type === 'password');
+    if (!isTypo && declared.has(`${converter}.schema.registry.url`) && REGISTRY_CLIENT_KEY.test(converterKey))
+      return [];
     const shown = excerpt(key, 200);
     const message = isTypo
       ? `Unknown configuration ${shown}; did you mean ${meant.name}?`

@@ -12,7 +12,7 @@ import type { SinkConnector, SinkTask } from '../../plugin/plugin.ts';
 import { type TaskPlan, unlessAborted } from '../attempt.ts';
 import { connectorClient, sinkGroupOf } from '../config/clients.ts';
 import { topicRegex } from '../config/connector-keys.ts';
-import { ErrorPolicy } from '../error-policy.ts';
+import { type BadRecord, ErrorPolicy } from '../error-policy.ts';
 import { errorLine, isOutage } from '../failures.ts';
 import type { Step } from '../pipeline.ts';
 import { checkTask } from '../plugin-checks.ts';
@@ -166,20 +166,32 @@ class SinkRunner {
     const outcome = await this.#errors.retry(error, () => pipeline.decode(raw));
     if ('result' in outcome) return outcome.result;
     const bad = { step: pipeline.step, error: outcome.error, where: describe(raw) };
+    await this.#forward(raw, bad);
     this.#errors.tolerate(bad);
-    this.#deadLetters?.send(raw, bad);
     return null;
   }
 
   async #report({ origin }: SinkRecord, error: Error): Promise<void> {
-    if (!this.#errors.isTolerant || isOutage(error)) throw error;
+    if (isOutage(error)) throw error;
     const step: Step = { stage: 'TASK_PUT', className: this.#connector.className };
     const bad = { step, error, where: describe(origin) };
-    this.#errors.tolerate(bad);
-    if (this.#deadLetters === undefined) return;
     const raw = this.#originals.get(origin);
-    if (raw === undefined) throw new TypeError('report() needs a record with the origin object that put() received');
-    this.#deadLetters.send(raw, bad);
+    if (raw !== undefined) await this.#forward(raw, bad);
+    else if (this.#deadLetters !== undefined)
+      throw new TypeError('report() needs a record with the origin object that put() received');
+    if (!this.#errors.isTolerant) throw error;
+    this.#errors.tolerate(bad);
+  }
+
+  /** As in Java, a record that fails the task also becomes a dead letter. The record's error stays the task's failure. */
+  async #forward(raw: ConsumerRecord, bad: BadRecord): Promise<void> {
+    const { host, signal } = this.#plan.attempt;
+    this.#deadLetters?.send(raw, bad);
+    if (this.#deadLetters === undefined || this.#errors.isTolerant) return;
+    await unlessAborted(
+      this.#deadLetters.flush().catch((error) => host.logger.warn(errorLine(error))),
+      signal,
+    );
   }
 
   async #commit(consumer: Consumer, task: SinkTask): Promise<void> {

@@ -124,10 +124,15 @@ it('delivers nothing while it is paused', async () => {
   await expect.poll(committed, WAIT).toEqual([2]);
 });
 
-it('fails at a bad record, and does not commit it', async () => {
+it('fails at a bad record without committing it, and points out a mistyped key of the worker', async () => {
   await produce('strict', '{');
-  const { host, config, committed } = setUp('strict', JSON_VALUES);
+  const { host, config, committed } = setUp(
+    'strict',
+    {},
+    { 'value.converter': 'JsonConverter', 'value.converter.schema.enable': 'false' },
+  );
   expect(await testTask(host, config).until('FAILED')).toContain('in stage VALUE_CONVERTER for offset 0 of strict-0');
+  expect(host.log.join()).toContain("the worker's value.converter.schema.enable has no effect; did you mean");
   expect(await committed()).toEqual([]);
 });
 
@@ -178,6 +183,16 @@ it("forwards bad records unchanged, with Java's context headers", async () => {
   });
 });
 
+it.each([
+  ['converter', '{', 'in stage VALUE_CONVERTER'],
+  ['put', '"rejected"', 'constraint violated'],
+])('forwards the record that fails the task in its %s, as Java does', async (name, value, reason) => {
+  await Promise.all([produce(name, value, value), broker.create(`${name}-dead`)]);
+  const { host, config, committed } = setUp(name, { ...deadLetters(`${name}-dead`), 'errors.tolerance': 'none' });
+  expect(await testTask(host, config).until('FAILED')).toContain(reason);
+  expect([await broker.values(`${name}-dead`), await committed()]).toEqual([[value], []]);
+});
+
 it('fails instead of losing a record that the dead-letter topic rejects', async () => {
   await Promise.all([produce('lost', '{'), broker.create('tiny', 1, { 'max.message.bytes': '100' })]);
   const { host, config, committed } = setUp('lost', deadLetters('tiny'));
@@ -216,7 +231,7 @@ it('alters and resets the offsets of a stopped sink only', async () => {
   expect(await committed()).toEqual([]);
 });
 
-it('copies a file through the file connectors, and continues after a restart', async () => {
+it('copies a file through the file connectors, and continues after a restart and a rotation', async () => {
   const folder = temporaryFolder();
   const [input, output] = [path.join(folder, 'in'), path.join(folder, 'out')];
   await broker.create('files');
@@ -228,10 +243,12 @@ it('copies a file through the file connectors, and continues after a restart', a
   fs.writeFileSync(input, 'é\r\ntwo\nthr');
   await expect.poll(() => fs.readFileSync(output, 'utf8'), WAIT).toBe('é\ntwo\n');
   await first.task.stop();
-  expect(await host.offsets.read('in')).toEqual([{ partition: { filename: input }, offset: { position: 8n } }]);
+  expect(await host.offsets.read('in')).toMatchObject([{ partition: { filename: input }, offset: { position: 8n } }]);
   fs.appendFileSync(input, 'ee\n');
+  fs.renameSync(input, `${input}.1`);
+  fs.writeFileSync(input, 'after the rotation\n');
   testTask(host, source);
-  await expect.poll(() => fs.readFileSync(output, 'utf8'), WAIT).toBe('é\ntwo\nthree\n');
+  await expect.poll(() => fs.readFileSync(output, 'utf8'), WAIT).toBe('é\ntwo\nthree\nafter the rotation\n');
   expect((await broker.values('files'))[1]).toBe('{"schema":{"type":"string","optional":false},"payload":"two"}');
 });
 
