@@ -28,6 +28,8 @@ function listOf<T>(json: unknown, parse: (item: unknown) => T | undefined): T[] 
   return items?.includes(undefined) ? undefined : (items as T[] | undefined);
 }
 
+const taskIdOf = (value: unknown): number | undefined => (Number.isInteger(value) ? (value as number) : undefined);
+
 export function parseNames(json: unknown): string[] | undefined {
   return listOf(json, (item) => textOf(item) ?? undefined)?.sort();
 }
@@ -35,21 +37,22 @@ export function parseNames(json: unknown): string[] | undefined {
 export function parseInfo(json: unknown): ConnectorInfo | undefined {
   const config = field(json, 'config');
   if (!isObject(config) || Object.values(config).some((value) => value !== textOf(value))) return undefined;
-  const tasks = listOf(field(json, 'tasks'), (id) => Number(field(id, 'task'))) ?? [];
+  const tasks = listOf(field(json, 'tasks') ?? [], (id) => taskIdOf(field(id, 'task')));
+  if (tasks === undefined) return undefined;
   const type = textOf(field(json, 'type'));
   return { config: config as ConnectorConfig, type: type === 'unknown' ? null : type, tasks };
 }
 
-function parseInstance(json: unknown, task: number | null): ConnectorInstance | undefined {
+function parseInstance(json: unknown, task: number | null | undefined): ConnectorInstance | undefined {
   const state = textOf(field(json, 'state'));
-  if (state === null) return undefined;
+  if (state === null || task === undefined) return undefined;
   return { task, state, worker: textOf(field(json, 'worker_id')) || null, trace: textOf(field(json, 'trace')) };
 }
 
 /** Java's worker omits a task that has not started yet, so the tasks of the config are added as unassigned. */
 export function parseInstances(json: unknown, configured: readonly number[]): ConnectorInstance[] | undefined {
   const connector = parseInstance(field(json, 'connector'), null);
-  const tasks = listOf(field(json, 'tasks'), (task) => parseInstance(task, Number(field(task, 'id'))));
+  const tasks = listOf(field(json, 'tasks'), (task) => parseInstance(task, taskIdOf(field(task, 'id'))));
   if (connector === undefined || tasks === undefined) return undefined;
   const reported = new Set(tasks.map(({ task }) => task));
   for (const task of configured) {

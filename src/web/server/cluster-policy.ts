@@ -1,5 +1,5 @@
 /** The restrictions that apply to one cluster for every user of the dashboard, including administrators. */
-import { holdsConnectSecrets } from '../../admin/connectors/internal-records.ts';
+import { secretPartOf } from '../../admin/connectors/internal-records.ts';
 import type { RecordRewriter } from '../../admin/records/browser.ts';
 import { isSameSecret } from './access/credentials.ts';
 import { HttpError } from './http-error.ts';
@@ -9,8 +9,6 @@ export interface ClusterPolicy {
   /** Topics that are neither listed, read nor changed. */
   readonly hiddenTopics?: readonly string[] | undefined;
   readonly masks?: readonly MaskRule[] | undefined;
-  /** In any topic, the records in which Connect stores configs are masked, and only an administrator produces them. */
-  readonly protectsConnectConfigs?: boolean | undefined;
   /** The secret that a request must present to delete, empty or recreate a topic. */
   readonly deleteToken?: string | undefined;
   /** The number of rows that a SQL query may return. */
@@ -20,16 +18,18 @@ export interface ClusterPolicy {
 }
 
 const WHOLE_VALUE: MaskRule = { appliesTo: () => true, part: 'value' };
+const TRACE: MaskRule = { ...WHOLE_VALUE, fields: [{ kind: 'name', name: 'trace' }] };
 
-/** Returns the function that masks the topic's records, if a rule applies. Throws if the topic is hidden. */
-export function rewriterOf(policy: ClusterPolicy, topic: string): RecordRewriter | undefined {
-  const { hiddenTopics, masks = [], protectsConnectConfigs } = policy;
+/** Returns the function that applies the topic's masks, and hides Connect's secrets. Throws if the topic is hidden. */
+export function rewriterOf({ hiddenTopics, masks = [] }: ClusterPolicy, topic: string): RecordRewriter {
   if (hiddenTopics?.includes(topic)) throw new HttpError(404, `topic '${topic}' does not exist`);
-  const mask = recordMasker(masks, topic);
-  if (!protectsConnectConfigs) return mask;
-  const maskConfig = recordMasker([...masks, WHOLE_VALUE], topic);
+  const maskers = {
+    none: recordMasker(masks, topic),
+    value: recordMasker([...masks, WHOLE_VALUE], topic),
+    trace: recordMasker([...masks, TRACE], topic),
+  };
   // A chosen decoder must not change the outcome, so the stored bytes decide.
-  return (record) => (holdsConnectSecrets(record.stored ?? record) ? maskConfig : mask)?.(record) ?? record;
+  return (record) => maskers[secretPartOf(record.stored ?? record) ?? 'none']?.(record) ?? record;
 }
 
 export function checkDeleteToken({ deleteToken }: ClusterPolicy, given = ''): void {

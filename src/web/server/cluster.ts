@@ -81,7 +81,7 @@ export class Cluster {
   ) {
     this.name = name;
     this.connectors = connect && new ConnectorAdmin(connect, runtime);
-    this.policy = connect ? { ...policy, protectsConnectConfigs: true } : policy;
+    this.policy = policy;
     this.commandArguments = commandArguments ?? ['--bootstrap-server', settings.bootstrapServers];
     this.client = new ClusterClient({
       runtime,

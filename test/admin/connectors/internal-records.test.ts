@@ -1,5 +1,9 @@
 import { expect, it } from 'vitest';
-import { holdsConnectSecrets, internalTopicKind } from '../../../src/admin/connectors/internal-records.ts';
+import {
+  internalTopicKind,
+  mayConfigureConnect,
+  secretPartOf,
+} from '../../../src/admin/connectors/internal-records.ts';
 
 it.each([
   ['connector-db', '{"properties":{"a":"b"}}', 'config', true],
@@ -17,6 +21,20 @@ it.each([
   ['session-key', '{"user":"ann"}', undefined, false],
   ['["a","b"]', '{}', undefined, false],
   [null, '{"properties":{}}', undefined, false],
-])('classifies the key %s with the value %s', (key, value, kind, isSecret) => {
-  expect([internalTopicKind({ key, value }), holdsConnectSecrets({ key, value })]).toEqual([kind, isSecret]);
+])('classifies the key %s with the value %s', (key, value, kind, isConfig) => {
+  expect([internalTopicKind({ key, value }), mayConfigureConnect({ key, value })]).toEqual([kind, isConfig]);
+});
+
+it.each([
+  ['connector-db', '{"properties":{"connector.class":"Db"}}', 'value'],
+  ['task-db-0', '{"schema":{},"payload":{"properties":{"task.class":"DbTask"}}}', 'value'],
+  ['session-key', '{"key":"a2V5","algorithm":"HmacSHA256","creation-timestamp":1}', 'value'],
+  ['status-task-db-0', '{"state":"FAILED","trace":"x","worker_id":"h:8083","generation":1}', 'trace'],
+  ['status-connector-db', '{"state":"RUNNING","trace":null,"worker_id":"h:8083","generation":1}', undefined],
+  ['connector-7', '{"type":"Feature","properties":{"plug":"CCS"}}', undefined],
+  ['task-build-7', '{"properties":{"owner":"ann"}}', undefined],
+  ['session-key', '{"algorithm":"RSA"}', undefined],
+  ['status-task-7', '{"state":"FAILED","trace":"x","worker_id":"ann"}', undefined],
+])('finds the secrets of the key %s with the value %s', (key, value, part) => {
+  expect(secretPartOf({ key: Buffer.from(key), value: Buffer.from(value) })).toBe(part);
 });

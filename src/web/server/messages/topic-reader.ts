@@ -86,8 +86,11 @@ export async function openTopic(cluster: Cluster, selection: Selection, readComm
   const rewrite = rewriterOf(policy, topic);
   const decoder = chosenDecoder(decoderChoiceOf(cluster, selection), decoderOf(cluster));
   const compiled = where?.trim() ? boundedFilter(compileFilter(where, nowMs, zone), client.runtime) : undefined;
-  // The batch check reads the stored bytes, so it would miss decoded text and reveal masked text.
-  const filter = compiled && (rewrite || decoder) ? { ...compiled, batchCheck: () => undefined } : compiled;
+  // The batch check reads the stored bytes, so it would miss decoded text and reveal masked text. Hiding Connect's secrets
+  // adds only asterisks, so without one in the filter, a record that matches also passes the check.
+  const seesOtherText =
+    decoder || maskedParts(policy.masks ?? [], topic).length > 0 || compiled?.terms.some((term) => term.includes('*'));
+  const filter = compiled && seesOtherText ? { ...compiled, batchCheck: () => undefined } : compiled;
   const from = boundOf('from', selection.from, nowMs, zone);
   const to = boundOf('to', selection.to, nowMs, zone) ?? { kind: 'latest' };
   const browser = await RecordBrowser.open(client, {

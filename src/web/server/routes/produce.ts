@@ -1,7 +1,7 @@
 /** Producing a message to a topic, and the schemas that the message must fit. */
 
 import { z } from 'zod';
-import { holdsConnectSecrets } from '../../../admin/connectors/internal-records.ts';
+import { mayConfigureConnect } from '../../../admin/connectors/internal-records.ts';
 import { Producer } from '../../../client/producer/producer.ts';
 import type { SchemaPart } from '../../../schemas/wire-format.ts';
 import { positionSchema, topicSchema as topic } from '../messages/message.ts';
@@ -58,7 +58,7 @@ export const produceRoutes = [
       };
       const data = { key: await encoded('key'), value: await encoded('value') };
       // In the config topic, such a record creates or edits a connector.
-      if (cluster.policy.protectsConnectConfigs && holdsConnectSecrets(data)) access.require('admin', EVERYTHING);
+      if (cluster.connectors && mayConfigureConnect(data)) access.require('admin', EVERYTHING);
       const producer = new Producer(cluster.client, PRODUCER_SETTINGS);
       try {
         const headers = body.headers.map(({ key, value }) => ({ key, value: bytesOf(value) }));

@@ -54,7 +54,7 @@ it('shows and changes a connector according to the role, and never reveals a sec
   expect(JSON.parse(worker.requests.at(-1)?.body ?? '')).toEqual(stored);
 });
 
-it("masks Connect's config records in a topic of any name, and lets only an administrator produce them", async () => {
+it("masks Connect's secrets in any topic without a Connect URL, and lets only an administrator produce a config", async () => {
   await using broker = await startBroker();
   const { bootstrapServers } = broker;
   const settings = { bootstrapServers, requestTimeoutMs: 60_000, apiTimeoutMs: 60_000, bootstrapTimeoutMs: 60_000 };
@@ -70,19 +70,47 @@ it("masks Connect's config records in a topic of any name, and lets only an admi
   const [admin, operator] = [await as('admin'), await as('operator')];
   await admin.call(`POST ${C}/changes/create-topic`, { topic: 'state', partitions: 1 });
   const messages = `${C}/topics/state/messages`;
-  const config = { key: 'connector-db', value: '{"properties":{"password":"s3cr3t"}}' };
+  const config = { key: 'connector-db', value: '{"properties":{"connector.class":"Db","password":"s3cr3t"}}' };
   expect(await operator.status(`POST ${messages}`, config)).toBe(403);
   expect(await admin.status(`POST ${messages}`, config)).toBe(200);
   expect(await operator.status(`POST ${messages}`, { key: 'connector-7', value: 'round' })).toBe(200);
+  const status = (trace: string) => JSON.stringify({ state: 'FAILED', trace, worker_id: 'w:1', generation: 1 });
+  await admin.call(`POST ${messages}`, { key: 'status-task-db-0', value: status('bad s3cr3t') });
 
-  const search = async (body: object, path = messages) => {
-    const { json } = await admin.call(`POST ${path}/search`, { order: 'oldest', ...body });
-    return json.messages.map(({ value }: { value: { text: string } }) => value.text);
+  const plain = '/clusters/plain/topics/state/messages';
+  const search = async (body: object, route = 'search') => {
+    const { json } = await admin.call(`POST ${plain}/${route}`, body);
+    return json.messages.map(({ value }: { value: { text: string } }) => value.text).sort();
   };
-  expect(await search({})).toEqual(['***', 'round']);
-  expect(await search({ keyDecoder: 'hex', valueDecoder: 'hex' })).toEqual(['***', '726f756e64']);
+  expect(await search({})).toEqual(['***', 'round', status('***')]);
+  expect(await search({}, 'tail')).toEqual(await search({}));
+  expect(await search({ keyDecoder: 'hex', valueDecoder: 'hex' })).toEqual(['***', '***', '726f756e64']);
   expect(await search({ where: 's3cr3t' })).toEqual([]);
-  expect((await admin.call(`GET ${messages}/0/0?valueDecoder=hex`)).json.value).toMatchObject({ base64: btoa('***') });
-  expect((await admin.call(`GET ${messages}/export`)).text).toContain('"value":"***"');
-  expect(await search({}, '/clusters/plain/topics/state/messages')).toEqual([config.value, 'round']);
+  // If batches were skipped by their stored bytes, these two results would differ and confirm the guess.
+  expect(await search({ where: '"***" or "wrong"' })).toEqual(await search({ where: '"***" or "s3cr3t"' }));
+  expect((await admin.call(`GET ${plain}/0/0?valueDecoder=hex`)).json.value).toMatchObject({ base64: btoa('***') });
+  const exported = (await admin.call(`GET ${plain}/export`)).text;
+  expect([exported.includes('"value":"***"'), exported.includes('s3cr3t')]).toEqual([true, false]);
+});
+
+it("reports a worker's failure as an error or an unknown state, never as an empty or healthy list", async () => {
+  const routes = { ...FAILED_CONNECTOR };
+  const { url } = await startStubWorker(routes);
+  await using absent = await startSite({});
+  const settings = { bootstrapServers: absent.bootstrapServers };
+  await using site = await startSite({ clusters: [{ name: 'test', settings, connect: { url } }] });
+  const get = (path: string) => site.caller().call(`GET ${C}/connectors${path}`);
+  routes['GET /connectors/db/status'] = [200, { connector: { state: 'RUNNING' }, tasks: [{ state: 'RUNNING' }] }];
+  expect((await get('')).json.rows).toMatchObject([{ health: 'unknown' }]);
+  expect((await get('/db')).json).toMatchObject({ health: 'unknown', instances: { unknown: expect.any(String) } });
+  for (const reply of [
+    [401, ''],
+    [200, '<html>'],
+    [503, ''],
+  ] as const) {
+    routes['GET /connectors'] = reply;
+    const { status, json } = await get('');
+    // Status 401 would send the dashboard's own user to the sign-in page.
+    expect([Number(status) >= 400 && status !== 401, json.error]).toEqual([true, expect.stringContaining(url)]);
+  }
 });
