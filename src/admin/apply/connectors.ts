@@ -131,9 +131,13 @@ export async function executeConnectors(
 
 /** Returns the connectors for an exported file, with their secrets hidden. */
 export async function readConnectors(admin: ConnectorAdmin): Promise<ConnectorState[]> {
-  return mapConcurrently(await admin.list(), async (summary) => ({
-    name: summary.name,
-    state: TARGETS.find((target) => target !== 'running' && target === stateOf(summary)),
-    config: await admin.config(summary.name),
-  }));
+  return mapConcurrently(await admin.list(), async (summary) => {
+    const { name, instances } = summary;
+    // A file without the state would start a connector that is paused.
+    if ('unknown' in instances) {
+      throw new KtsError(printable(`cannot export connector ${name}, whose state is unknown: ${instances.unknown}`));
+    }
+    const state = TARGETS.find((target) => target !== 'running' && target === stateOf(summary));
+    return { name, state, config: await admin.config(name) };
+  });
 }

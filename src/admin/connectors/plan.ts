@@ -24,15 +24,20 @@ export async function passwordKeys(transport: ConnectTransport, config: Connecto
     const match = PLUGIN_KEY.exec(key);
     return match !== null && className && /\w/.test(className) ? [{ className, prefix: match[1] ?? match[2] }] : [];
   });
+  const parse = (json: unknown): string[] => {
+    const names = parsePasswordKeys(json);
+    if (names === undefined) throw transport.unexpected();
+    return names;
+  };
   const keys = await mapConcurrently(plugins, async ({ className, prefix }) => {
     const path = pluginPath(className);
-    let json = await transport.send('GET', path).catch(ignoreMissingPlugin);
-    if (json === undefined && prefix === undefined) {
+    let names = await transport.send('GET', path).then(parse, ignoreMissingPlugin);
+    if (names === undefined && prefix === undefined) {
       // Before Kafka 3.2, only a validation returns the definitions. A sink is rejected without its topics.
       const body = { 'connector.class': className, topics: 'topic' };
-      json = await transport.send('PUT', `${path}/validate`, { body }).catch(ignoreMissingPlugin);
+      names = await transport.send('PUT', `${path}/validate`, { body }).then(parse, ignoreMissingPlugin);
     }
-    return (parsePasswordKeys(json) ?? []).map((key) => (prefix === undefined ? key : `${prefix}.${key}`));
+    return (names ?? []).map((key) => (prefix === undefined ? key : `${prefix}.${key}`));
   });
   return new Set(keys.flat());
 }

@@ -59,6 +59,8 @@ it("asks an old worker's validation for the password keys, and shows no config i
   expect(await old.admin.config('db')).toMatchObject({ pin: '[hidden]' });
   const failing = await start({ 'GET /connector-plugins/Db/config': [500, { message: 'Request timed out' }] });
   await expect(failing.admin.config('db')).rejects.toThrow('Request timed out');
+  const garbled = await start({ 'GET /connector-plugins/Db/config': [200, '<html>'] });
+  await expect(garbled.admin.config('db')).rejects.toThrow('did not respond like');
 });
 
 it('keeps the secrets of an edited config, and hides a new one in the plan and in errors', async () => {

@@ -73,6 +73,15 @@ it('exits with 1 for a failed task, and with 6 for a status that is unknown', as
     stderr: 'kts: cannot read the status of db: Request timed out\n',
     exitCode: 6,
   });
+  const exported = await runTool([
+    'apply',
+    '--export',
+    '--bootstrap-server',
+    broker.bootstrapServers,
+    '--connect-url',
+    url,
+  ]);
+  expect(exported).toMatchObject({ stdout: '', stderr: expect.stringContaining('state is unknown'), exitCode: 1 });
 });
 
 it("sends a profile's credentials only to the profile's own worker", async () => {
