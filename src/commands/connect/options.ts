@@ -1,8 +1,8 @@
 /** The options of `kts connect`. */
-import { BROKERS, COMMAND_CONFIG, flag, tool, VERSION, value } from '../../console/options/table.ts';
+import { SERVICE_HOST, SERVICE_OPTIONS } from '../../console/options/services.ts';
+import { tool, value } from '../../console/options/table.ts';
 
 const KTS_ONLY = { ktsOnly: true } as const;
-const FILE = { ktsOnly: true, type: 'file' } as const;
 
 export const connectTable = tool({
   name: 'connect',
@@ -17,21 +17,10 @@ export const connectTable = tool({
       ktsOnly: true,
       type: 'int32',
     }),
-    value('--host', 'ADDRESS', 'the address to listen on (default: 127.0.0.1)', KTS_ONLY),
+    SERVICE_HOST,
     value('--group', 'NAME', 'the group of workers that share the connectors (default: connect-cluster)', KTS_ONLY),
     value('--plugin-path', 'DIRECTORY', 'load TypeScript plugins from this directory', KTS_ONLY),
-    value('--users', 'FILE', 'require basic authentication; each line of the file is USER: PASSWORD', FILE),
-    value('--tls-cert', 'FILE', 'serve HTTPS with this certificate chain in PEM format', FILE),
-    value('--tls-key', 'FILE', 'the private key of --tls-cert, in PEM format', FILE),
-    value('--override', 'KEY=VALUE', 'set a property of the configuration; may be repeated', {
-      ktsOnly: true,
-      many: true,
-    }),
-    flag('-daemon', 'run in the background', { ktsOnly: 'wrapper' }),
-    BROKERS,
-    COMMAND_CONFIG,
-    flag('--help', 'show this help', { ktsOnly: 'wrapper' }),
-    VERSION,
+    ...SERVICE_OPTIONS,
   ],
   examples: [
     { what: 'serve the local broker at http://127.0.0.1:8083', line: 'kts connect' },

@@ -1,8 +1,8 @@
 /** The options of `kts schema-registry`. */
-import { BROKERS, COMMAND_CONFIG, flag, tool, VERSION, value } from '../../console/options/table.ts';
+import { SERVICE_HOST, SERVICE_OPTIONS } from '../../console/options/services.ts';
+import { tool, value } from '../../console/options/table.ts';
 
 const KTS_ONLY = { ktsOnly: true } as const;
-const FILE = { ktsOnly: true, type: 'file' } as const;
 
 export const schemaRegistryTable = tool({
   name: 'schema-registry',
@@ -14,20 +14,9 @@ export const schemaRegistryTable = tool({
   },
   options: [
     value('--port', 'PORT', 'the port; 0 picks a free port (default: 8081)', { ktsOnly: true, type: 'int32' }),
-    value('--host', 'ADDRESS', 'the address to listen on (default: 127.0.0.1)', KTS_ONLY),
+    SERVICE_HOST,
     value('--topic', 'NAME', 'the topic that stores the schemas (default: _schemas)', KTS_ONLY),
-    value('--users', 'FILE', 'require basic authentication; each line of the file is USER: PASSWORD', FILE),
-    value('--tls-cert', 'FILE', 'serve HTTPS with this certificate chain in PEM format', FILE),
-    value('--tls-key', 'FILE', 'the private key of --tls-cert, in PEM format', FILE),
-    value('--override', 'KEY=VALUE', 'set a property of the configuration; may be repeated', {
-      ktsOnly: true,
-      many: true,
-    }),
-    flag('-daemon', 'run in the background', { ktsOnly: 'wrapper' }),
-    BROKERS,
-    COMMAND_CONFIG,
-    flag('--help', 'show this help', { ktsOnly: 'wrapper' }),
-    VERSION,
+    ...SERVICE_OPTIONS,
   ],
   examples: [
     { what: 'serve the local broker at http://127.0.0.1:8081', line: 'kts schema-registry' },
