@@ -335,12 +335,13 @@ export class BrokerHarness {
   }
 
   /** Applies one committed metadata batch. */
-  apply(...records: MetadataRecord[]): void {
+  apply(...records: MetadataRecord[]): MetadataDelta {
     const delta = new MetadataDelta(this.image);
     let offset = this.image.offset;
     for (const record of records) delta.replay(record, ++offset);
     this.image = delta.apply({ offset, epoch: 1, timestampMs: 1 });
     this.metadataPublisher.onMetadataUpdate(delta, this.image);
+    return delta;
   }
 
   /** Registers and unfences this broker, and creates topics that it leads. */

@@ -18,9 +18,13 @@ export class ReplicaManager {
   }
 
   get(topic: string, partition: number): Partition | undefined {
-    const hosted = this.#byTopic.get(topic)?.[partition];
+    const hosted = this.hosted(topic, partition);
     if (hosted !== undefined) return hosted;
     this.deferred?.hostRequested(topic, partition);
+    return this.hosted(topic, partition);
+  }
+
+  hosted(topic: string, partition: number): Partition | undefined {
     return this.#byTopic.get(topic)?.[partition];
   }
 

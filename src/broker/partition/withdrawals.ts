@@ -34,7 +34,7 @@ const MAX_STAY_MS = 64 * FIRST_STAY_MS;
 
 export interface WithdrawalsOptions {
   readonly nodeId: number;
-  readonly replicas: Pick<ReplicaManager, 'all'>;
+  readonly replicas: Pick<ReplicaManager, 'all' | 'hosted'>;
   readonly directories: readonly LogDirectory[];
   readonly followers: Followers;
   readonly runtime: Pick<Runtime, 'clock' | 'timers'>;
@@ -95,9 +95,21 @@ export class Withdrawals {
     this.#timer = null;
   }
 
-  /** A topic may have become tiered. */
-  onMetadataUpdate({ configs }: Pick<MetadataDelta, 'configs'>): void {
+  /**
+   * A topic may have become tiered. Its replicas outside the ISR withdraw at once, as after a restart, because they
+   * could rejoin before the next check and replace the leader.
+   */
+  onMetadataUpdate({ configs, topics }: Pick<MetadataDelta, 'configs' | 'topics'>): void {
     this.#needsScan ||= configs.size > 0;
+    const { nodeId, replicas, canAssignDirectories } = this.#options;
+    for (const { name, partitions } of topics.values()) {
+      for (const { partitionId, isr, leader } of partitions.values()) {
+        if (isr.includes(nodeId) || leader === NO_LEADER) continue;
+        const partition = replicas.hosted(name, partitionId);
+        if (partition === undefined || partition.isClosed || partition.withdrawal !== null) continue;
+        if (partition.settings().lacksRemoteStorage && canAssignDirectories()) this.#leave(partition, 'tiered');
+      }
+    }
   }
 
   #check(): void {
@@ -213,8 +225,8 @@ export class Withdrawals {
     this.#needsScan = true;
     partition.withdrawal = null;
     if (partition.isClosed) return;
-    // In the other cases, DirectoryMoves has reported the real directory as soon as the replica had left.
-    if (withdrawal === 'stalled') assignDirectory(log.topicId, id, log.directoryId);
+    // On a full disk, DirectoryMoves has reported the real directory as soon as the replica had left the ISR.
+    if (withdrawal !== 'full') assignDirectory(log.topicId, id, log.directoryId);
     if (leader !== nodeId && leader !== NO_LEADER) followers.follow(partition, leader, leaderEpoch);
   }
 }

@@ -44,6 +44,7 @@ beforeEach(async () => {
         scans++;
         return broker.replicas.all();
       },
+      hosted: (topic, id) => broker.replicas.hosted(topic, id),
     },
     directories: broker.logs.directories,
     followers: {
@@ -254,8 +255,7 @@ describe('a replica on a stalled disk', () => {
 
 describe('a replica of a tiered topic', () => {
   function setTiered(value: string): void {
-    broker.apply(configRecord(TOPIC, 't', 'remote.storage.enable', value));
-    withdrawals.onMetadataUpdate({ configs: new Map([['t', new Map()]]) });
+    withdrawals.onMetadataUpdate(broker.apply(configRecord(TOPIC, 't', 'remote.storage.enable', value)));
     broker.time.advance(500);
   }
 
@@ -270,6 +270,15 @@ describe('a replica of a tiered topic', () => {
     setTiered('false');
     expect([...broker.followed.keys()]).toEqual(['t-0', 't-1']);
     expect(reported()).toHaveLength(1);
+  });
+
+  it('stops fetching as soon as an update has it outside the ISR, so that it cannot rejoin after a restart', () => {
+    broker.withTopics({ t: { ...THREE, ...HAS_LEFT }, plain: { ...THREE, ...HAS_LEFT } });
+    broker.apply(configRecord(TOPIC, 't', 'remote.storage.enable', 'true'));
+    withdrawals.onMetadataUpdate(broker.apply(...[0, 1].map((n) => partitionChange(topicId(n), 0, HAS_LEFT))));
+    expect([[...broker.followed.keys()], reported().at(-1)]).toEqual([['plain-0'], LOST_DIR]);
+    setTiered('false');
+    expect([broker.followed.has('t-0'), reported()]).toEqual([true, [broker.partition('t').log.directoryId]]);
   });
 
   it('keeps its records, and serves them until another replica can', () => {

@@ -17,12 +17,11 @@ it.skipIf(KAFKA_JARS === undefined)('declines new replicas and hands over existi
   const { probe } = cluster;
   const until = (topic: string, leader: number, isr: string) =>
     probe.until(`${topic} is led by ${leader}`, ([one]) => one?.leader === leader && String(one.isr) === isr, [topic]);
-  const warnings = () =>
+  const warnings = (id: number) =>
     cluster
-      .node(1)
+      .node(id)
       .log()
-      .match(/Topic old now uses tiered storage, which is not enabled on this broker/g);
-  const untilWithdrawn = (times: number) => expect.poll(warnings, { timeout: 60_000 }).toHaveLength(times);
+      .match(/Topic old now uses tiered storage, which is not enabled on this broker/g) ?? [];
   const alter = async (configs: string) => {
     const target = ['--bootstrap-server', cluster.bootstrap().join(','), '--topic', 'old'];
     expect(await kts(['configs', '--alter', ...target, '--add-config', configs])).toMatchObject({ code: 0 });
@@ -35,14 +34,25 @@ it.skipIf(KAFKA_JARS === undefined)('declines new replicas and hands over existi
   expect(fs.existsSync(path.join(cluster.node(1).data, 'new-0'))).toBe(false);
   // A broker that learns of the topic and of the change together would decline the replica instead.
   await until('old', 1, '1,2');
-  await expect.poll(() => fs.existsSync(path.join(cluster.node(1).data, 'old-0')), { timeout: 60_000 }).toBe(true);
+  const hasLog = ({ id }: { id: number }) => fs.existsSync(path.join(cluster.node(id).data, 'old-0'));
+  await expect.poll(() => brokers.every(hasLog), { timeout: 60_000 }).toBe(true);
   await alter('remote.storage.enable=true');
-  await untilWithdrawn(1);
-  await until('old', 2, '2');
-  await cluster.node(1).stop();
+  // The leader goes first, unless it learns of the change much later than its follower.
+  let last = -1;
+  await probe.until(
+    'one replica of old has left',
+    ([one]) => {
+      last = one?.leader ?? -1;
+      return last !== -1 && one?.isr.length === 1;
+    },
+    ['old'],
+  );
+  const gone = 3 - last;
+  await cluster.node(gone).stop();
+  expect(warnings(gone)).toHaveLength(1);
   await cluster.startAll();
-  await untilWithdrawn(2);
-  await until('old', 2, '2');
+  await expect.poll(() => warnings(gone), { timeout: 60_000 }).toHaveLength(2);
+  await until('old', last, `${last}`);
   await alter('remote.storage.enable=false,remote.log.delete.on.disable=true');
-  await until('old', 2, '2,1');
+  await probe.until('old has both replicas again', ([one]) => one?.isr.length === 2, ['old']);
 });
