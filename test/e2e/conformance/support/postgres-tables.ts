@@ -22,7 +22,9 @@ const arrayOf =
     return `{${Array.from({ length: random.int(4) }, quoted).join(',')}}`;
   };
 
-const text = oneOf('', 'NULL', ' a ', 'it\'s "{a,b}" \\N \\ 茶😀', 'a\tb\nc\r\u0001', (random) => digits(random, 5));
+const text = oneOf('', 'NULL', ' a ', '\uFEFFa', 'it\'s "{a,b}" \\N \\ 茶😀', 'a\tb\nc\r\u0001', (random) =>
+  digits(random, 5),
+);
 const date: Generator = (random) => `${1700 + random.int(500)}-${1 + random.int(12)}-${1 + random.int(28)}`;
 const time: Generator = (random) =>
   `${random.int(23)}:${random.int(60)}:${random.int(60)}${random.pick(['', '.5', `.${digits(random, 6)}`])}`;

@@ -17,6 +17,12 @@ it('distinguishes null from an unchanged TOAST value', () => {
   expect(decodeMessage(UPDATE)).toEqual({ type: 'UPDATE', lsn: 42n, relationOid: 9, ...tuples });
 });
 
+it('keeps a byte order mark at the start of a value', () => {
+  expect(decodeMessage(frame('I', OID, 'N', [0, 1], 't', [0, 0, 0, 4], '\uFEFFa'))).toMatchObject({
+    after: ['\uFEFFa'],
+  });
+});
+
 it('decodes a relation', () => {
   const columns = [{ name: 'id', isIdentity: true, typeOid: 23, modifier: -1 }];
   expect(decodeMessage(RELATION)).toMatchObject({ relation: { oid: 9, schema: 'public', name: 't', columns } });
