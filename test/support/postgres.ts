@@ -22,6 +22,7 @@ const SETTINGS = {
   wal_level: 'logical',
   max_replication_slots: '100',
   max_wal_senders: '40',
+  password_encryption: 'scram-sha-256',
   fsync: 'off',
   autovacuum: 'off',
 };

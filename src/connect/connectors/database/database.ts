@@ -7,6 +7,7 @@ import { causeText } from '../../../base/logger.ts';
 import type { Runtime } from '../../../runtime/runtime.ts';
 import { unlessLate } from '../../../runtime/scheduling/deadline.ts';
 import { RetriableError } from '../../plugin/plugin.ts';
+import { setStatement } from './sql-text.ts';
 
 /** The values of libpq's `sslmode`. */
 export const SSL_MODES = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'] as const;
@@ -47,14 +48,14 @@ export class SqlError extends Error {
 
 export const INSUFFICIENT_PRIVILEGE = '42501';
 
-const SESSION_SETTINGS = [
-  "DateStyle = 'ISO, MDY'",
-  "IntervalStyle = 'postgres'",
-  "TimeZone = 'UTC'",
-  "bytea_output = 'hex'",
-  'extra_float_digits = 3',
-  'standard_conforming_strings = on',
-];
+const SESSION_SETTINGS = {
+  DateStyle: 'ISO, MDY',
+  IntervalStyle: 'postgres',
+  TimeZone: 'UTC',
+  bytea_output: 'hex',
+  extra_float_digits: '3',
+  standard_conforming_strings: 'on',
+};
 const CONNECT_TIMEOUT_MS = 30_000;
 const KEEPALIVE_DELAY_MS = 30_000;
 const CLOSE_TIMEOUT_MS = 2000;
@@ -105,7 +106,7 @@ export class Database {
       signal?.addEventListener('abort', destroy);
       try {
         await database.client.connect();
-        await database.client.query(SESSION_SETTINGS.map((setting) => `SET ${setting}`).join(';'));
+        await database.client.query(setStatement(SESSION_SETTINGS));
         return database;
       } catch (error) {
         destroy();

@@ -14,3 +14,11 @@ export function quoteName(...parts: readonly string[]): string {
 export function quoteLiteral(text: string): string {
   return `'${checked(text).replaceAll("'", "''")}'`;
 }
+
+/** Returns a single statement, because a replication connection to an old minor version rejects a list of `SET`s. */
+export function setStatement(settings: Readonly<Record<string, string>>): string {
+  const calls = Object.entries(settings).map(
+    ([name, value]) => `pg_catalog.set_config(${quoteLiteral(name)}, ${quoteLiteral(value)}, false)`,
+  );
+  return `SELECT ${calls.join(', ')}`;
+}

@@ -1,13 +1,14 @@
 /** What the parts of one running task share. Closing the session closes every connection that it has opened. */
 import type { SourceContext } from '../../plugin/plugin.ts';
 import { Database } from '../database/database.ts';
+import { setStatement } from '../database/sql-text.ts';
 import type { TableDefinition } from './catalog.ts';
 import type { Settings } from './config/settings.ts';
 import { EventBuilder } from './events/event-builder.ts';
 import { Table } from './events/table.ts';
 
 /** A snapshot may take hours, and must fail rather than silently miss the rows that a policy hides. */
-const SESSION_SQL = 'SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0; SET row_security = off';
+const SESSION_SETTINGS = { statement_timeout: '0', idle_in_transaction_session_timeout: '0', row_security: 'off' };
 const MAX_WARNINGS = 10_000;
 
 export class Session {
@@ -35,7 +36,7 @@ export class Session {
       signal.removeEventListener('abort', destroy);
     });
     signal.throwIfAborted();
-    await database.query(SESSION_SQL);
+    await database.query(setStatement(SESSION_SETTINGS));
     return database;
   }
 
