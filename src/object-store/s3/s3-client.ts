@@ -1,7 +1,7 @@
 /** Sends signed requests to one bucket. It retries them, and adapts to the bucket's region and the service's clock. */
 import { AwsV4Signer } from 'aws4fetch';
 import { backoffMs } from '../../base/backoff.ts';
-import { HttpPool, type ResponseHead } from '../../runtime/net/http-pool.ts';
+import { HttpPool, type PooledRequest, type ResponseHead, StallError } from '../../runtime/net/http-pool.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { ObjectStoreError } from '../object-store.ts';
 import { closedError } from '../store-calls.ts';
@@ -10,6 +10,7 @@ import { type AwsEnvironment, AwsSettings, awsEndpoint, rejected } from './aws-s
 import { CredentialCache } from './credential-cache.ts';
 import { type Credentials, credentialsOf, findCredentials } from './credential-sources.ts';
 import { type Action, hasBadCredentials, isThrottled, networkError, responseError, S3Error } from './s3-errors.ts';
+import { UploadTimeout } from './upload-timeout.ts';
 import { textOf, type Xml, xmlOf } from './xml.ts';
 
 export interface S3Request {
@@ -69,6 +70,7 @@ export class S3Client {
   readonly #runtime: Runtime;
   readonly #options: S3Options;
   readonly #credentials: CredentialCache;
+  readonly #uploadTimeout: UploadTimeout;
   readonly #signingKeys = new Map<string, ArrayBuffer>();
   readonly #closing = new AbortController();
   readonly #pauses = new Set<() => void>();
@@ -79,6 +81,7 @@ export class S3Client {
     this.#location = location;
     this.#runtime = runtime;
     this.#options = options;
+    this.#uploadTimeout = new UploadTimeout(options.stallMs);
     const clock = { ...runtime.clock, nowMs: () => this.#nowMs() };
     this.#credentials = new CredentialCache((previous) => this.#findCredentials(previous), clock);
   }
@@ -138,12 +141,19 @@ export class S3Client {
       chunks.push(chunk);
     };
     const receive = (head: ResponseHead) => (head.status < 300 && request.receive?.(head)) || collect;
-    const head = await route.pool
-      .send({ url, method, headers, body, proxy, receive, ...this.#timeouts(request) })
-      .catch((error: unknown) => {
-        if (error instanceof ObjectStoreError) throw error;
-        throw networkError(attempt, error, proxy ? ` through the proxy ${proxy.host}:${proxy.port}` : '');
-      });
+    const sending = this.#transfer(route.pool, {
+      url,
+      method,
+      headers,
+      body,
+      proxy,
+      receive,
+      ...this.#timeouts(request),
+    });
+    const head = await sending.catch((error: unknown) => {
+      if (error instanceof ObjectStoreError) throw error;
+      throw networkError(attempt, error, proxy ? ` through the proxy ${proxy.host}:${proxy.port}` : '');
+    });
     const xml = size === 0 ? undefined : xmlOf(Buffer.concat(chunks).toString());
     const isExpected = result === undefined ? xml?.name !== 'Error' : xml?.name === result;
     if (head.status < 300 && isExpected) return { ...head, xml };
@@ -162,11 +172,26 @@ export class S3Client {
     return undefined;
   }
 
+  async #transfer(pool: HttpPool, request: PooledRequest): Promise<ResponseHead> {
+    const { clock } = this.#runtime;
+    const [bodyBytes, startMs] = [request.body?.length ?? 0, clock.monotonicMs()];
+    try {
+      const head = await pool.send(request);
+      this.#uploadTimeout.onResponse(bodyBytes, clock.monotonicMs() - startMs);
+      return head;
+    } catch (error) {
+      if (error instanceof StallError) this.#uploadTimeout.onStall(bodyBytes, request.stallMs);
+      throw error;
+    }
+  }
+
   #timeouts({ pace, body, responseBytes = 0 }: S3Request): { stallMs: number; timeoutMs: number } {
     const { stallMs } = this.#options;
     if (pace === 'slow') return { stallMs: 1.5 * stallMs, timeoutMs: SLOW_TIMEOUT_MS };
-    const timeoutMs = 3 * stallMs + ((body?.length ?? 0) + responseBytes) / MIN_BYTES_PER_MS;
-    return { stallMs: pace === 'brief' ? stallMs / 2 : stallMs, timeoutMs };
+    const bodyBytes = body?.length ?? 0;
+    const timeoutMs = Math.ceil(3 * stallMs + (bodyBytes + responseBytes) / MIN_BYTES_PER_MS);
+    if (pace === 'brief') return { stallMs: stallMs / 2, timeoutMs };
+    return { stallMs: Math.min(this.#uploadTimeout.stallMs(bodyBytes), timeoutMs), timeoutMs };
   }
 
   /** The payload is not signed. The signature covers Content-MD5, which the service compares with the payload. */

@@ -35,6 +35,9 @@ const AGENT_OPTIONS = { keepAlive: true, timeout: 15_000, maxFreeSockets: 128, n
 const CHUNK_BYTES = 256 * 1024;
 const TUNNEL_TIMEOUT_MS = 10_000;
 
+/** No byte was sent or received for a request's `stallMs`. */
+export class StallError extends Error {}
+
 export class HttpPool {
   readonly #ca: string | undefined;
   readonly #agents = new Map<string, http.Agent>();
@@ -67,7 +70,7 @@ export class HttpPool {
       const watch = (): void => {
         const nowMs = nodeClock.monotonicMs();
         const leftMs = progressMs + stallMs - nowMs;
-        if (leftMs <= 0) fail(new Error(`no response within ${stallMs / 1000} s`));
+        if (leftMs <= 0) fail(new StallError(`no response within ${stallMs / 1000} s`));
         else if (nowMs - startMs > timeoutMs) fail(new Error(`not finished within ${Math.round(timeoutMs / 1000)} s`));
         else timer = nodeTimers.after(leftMs, watch);
       };

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import http from 'node:http';
 import net, { type AddressInfo } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { checkStore } from '../../../src/object-store/check-store.ts';
 import { nodeClock, nodeRandom } from '../../../src/runtime/node/node-time.ts';
@@ -73,6 +74,12 @@ describe('retries', () => {
       /^unavailable: cannot read s3:\/\/bucket\/a at http.*no response within/,
     );
     expect(mock.requests.length).toBeLessThanOrEqual(2);
+  });
+
+  it('completes an upload whose progress a slow link hides for longer than the timeout', async () => {
+    const { mock, store } = await start({ stallMs: 10 });
+    mock.fault = () => sleep(100, undefined);
+    await expect(store.put('a', LARGE.subarray(0, MIB))).resolves.toBeUndefined();
   });
 
   it('rejects a request that hangs when the store closes', async () => {
