@@ -82,6 +82,11 @@ export function parseOffsets(json: unknown, redact: (text: string) => string): C
   return offsets?.sort((a, b) => compare(a.partition, b.partition));
 }
 
+/** Shortens the encoded state that a kts connector keeps beside Java's fields, which tells a reader nothing. */
+export function briefOffset(offset: string): string {
+  return offset.replace(/("kts_\w+":")[\w-]{65,}/g, '$1…');
+}
+
 export function parsePlugins(json: unknown): ConnectorPlugin[] | undefined {
   return listOf(json, (item) => {
     const [className, type] = [textOf(field(item, 'class')), textOf(field(item, 'type')) ?? 'unknown'];

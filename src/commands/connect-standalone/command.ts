@@ -1,9 +1,10 @@
 /** `connect-standalone.sh`: runs a worker that keeps its connectors in memory, and starts it with the given files. */
+import { isJsonDefinition } from '../../admin/connectors/definition.ts';
 import { isObject } from '../../base/is-object.ts';
+import { KtsError } from '../../base/kts-error.ts';
 import { flatConfig, type NewConnector, newConnector, parseObject } from '../../connect/worker/connector-request.ts';
-import { RequestError } from '../../connect/worker/request-error.ts';
 import { Command } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
+import { CommandError, usageError } from '../../console/command-error.ts';
 import { readPropertiesFile } from '../../console/files/properties-file.ts';
 import { readText } from '../../console/files/text-file.ts';
 import { CONNECT_STANDALONE_CLASS } from '../../console/java-classes.ts';
@@ -33,16 +34,17 @@ export default class ConnectStandalone extends Command<void> {
 
   /** As in Kafka, the content decides: properties, a flat JSON object, or the body of `POST /connectors`. */
   async #readConnector(path: string): Promise<NewConnector> {
-    const text = (await readText(this.context, path)).trim();
+    const text = await readText(this.context, path);
     try {
-      const object = text.startsWith('{')
-        ? parseObject(text)
+      const object = isJsonDefinition(text)
+        ? parseObject(text.trim())
         : Object.fromEntries(await readPropertiesFile(this.context, path));
       if (isObject(object['config'])) return newConnector(object);
       const { name, ...config } = flatConfig(object);
       return newConnector({ name, config });
     } catch (error) {
-      throw error instanceof RequestError ? usageError(`${path}: ${error.message}`) : error;
+      const lacksPath = error instanceof KtsError && !(error instanceof CommandError);
+      throw lacksPath ? usageError(`${path}: ${error.message}`, error.hint) : error;
     }
   }
 

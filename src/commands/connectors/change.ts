@@ -1,18 +1,30 @@
 /** The subcommands of `kts connectors` that change a connector. */
 import { diffLines } from '../../admin/apply/diff-text.ts';
 import { TARGET_VERBS } from '../../admin/connectors/connector-admin.ts';
-import { parseDefinition } from '../../admin/connectors/definition.ts';
+import { isJsonDefinition, parseDefinition } from '../../admin/connectors/definition.ts';
 import { problemText } from '../../admin/connectors/plan.ts';
 import type { ConnectorTarget } from '../../admin/connectors/types.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
+import { parseJson } from '../../console/files/json-file.ts';
+import { warnAboutLiterals } from '../../console/files/properties-file.ts';
 import { readText } from '../../console/files/text-file.ts';
 import { canPrompt, confirm } from '../../console/prompt.ts';
 import { type Invocation, type Result, wordOf } from './invocation.ts';
 
 export async function save({ context, options, admin }: Invocation, action: 'create' | 'update'): Promise<Result> {
-  const definition = parseDefinition(await readText(context, wordOf(options, 'config file')), options.value('name'));
-  const { name, settings, problems, apply } = await admin.plan(definition, action === 'create' ? 'new' : 'existing');
+  const path = wordOf(options, 'config file');
+  const text = await readText(context, path);
+  const isJson = isJsonDefinition(text);
+  // This parser's error has the position and a hint.
+  if (isJson) parseJson(context, text, path);
+  const definition = parseDefinition(text, options.value('name'));
+  const { name, config, settings, problems, apply } = await admin.plan(
+    definition,
+    action === 'create' ? 'new' : 'existing',
+  );
+  if (!isJson)
+    await warnAboutLiterals(context, path, new Map(Object.entries(config).map(([key, value]) => [key, value ?? ''])));
   const dryRun = options.has('dry-run');
   const data = { name, action, dryRun, settings, problems };
   const subject = `connector ${name}`;

@@ -1,4 +1,5 @@
 /** The subcommands of `kts connectors` that change nothing: list, describe, config and plugins. */
+import { briefOffset } from '../../admin/connectors/responses.ts';
 import type { ConnectorHealth, ConnectorSummary, ConnectorUnknown } from '../../admin/connectors/types.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
@@ -77,7 +78,7 @@ export async function describe(invocation: Invocation): Promise<Result> {
     {
       title: 'Offsets',
       columns: [column('partition'), column('offset')],
-      rows: known(offsets).map(({ partition, offset }) => [partition, offset]),
+      rows: known(offsets).map(({ partition, offset }) => [partition, briefOffset(offset)]),
     },
     ...traces,
   ];

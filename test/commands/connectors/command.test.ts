@@ -1,5 +1,7 @@
 /** `kts connectors`, and connectors in `kts apply`, against a real worker. */
+import { once } from 'node:events';
 import fs from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
@@ -28,6 +30,7 @@ it('takes a connector with an odd name from its creation to its deletion', async
   expect((await kts(['create', '-'], JSON.stringify(config))).exitCode).toBe(0);
   expect((await kts(['create', '-'], JSON.stringify(config))).exitCode).toBe(4);
   await until({ health: 'running', topics: ['lines'], offsets: [{}] });
+  expect((await kts(['describe', name])).stdout).toContain('"kts_files_v1":"…"');
   expect(await kts(['list'])).toMatchObject({
     stdout: `${name}\trunning\t1/1\tsource\tFileStreamSource\n`,
     exitCode: 0,
@@ -82,6 +85,23 @@ it('exits with 1 for a failed task, and with 6 for a status that is unknown', as
     url,
   ]);
   expect(exported).toMatchObject({ stdout: '', stderr: expect.stringContaining('state is unknown'), exitCode: 1 });
+});
+
+it('names the mistake in a connector file', async () => {
+  const { url } = await startStubWorker(FAILED_CONNECTOR);
+  const create = async (stdin: string) =>
+    (await runTool(['connectors', 'create', '-', '--dry-run', '--connect-url', url], { stdin })).stderr;
+  expect(await create('```json\n{"connector.class": "Db"}\n```')).toContain('text before its JSON');
+  expect(await create('{"connector.class": "Db",}')).toContain('remove the trailing comma');
+  const warnings = await create('name=a\nconnector.class=Db\nfile=in.txt # input\npin="s3cr3t"');
+  expect(warnings).toMatch(/^kts: .*'# input' is part of the value.*\n$/);
+});
+
+it('exits with 5 and prints no list if the worker drops the connection', async () => {
+  await using down = createServer((socket) => socket.destroy());
+  await once(down.listen(0, '127.0.0.1'), 'listening');
+  const url = `127.0.0.1:${(down.address() as AddressInfo).port}`;
+  expect(await runTool(['connectors', 'list', '--connect-url', url])).toMatchObject({ stdout: '', exitCode: 5 });
 });
 
 it("sends a profile's credentials only to the profile's own worker", async () => {

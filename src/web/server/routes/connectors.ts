@@ -1,6 +1,7 @@
 /** The routes that show a cluster's connectors. A connector can use any topic, so they need a role for the whole cluster. */
 import { z } from 'zod';
 import type { ConnectorAdmin } from '../../../admin/connectors/connector-admin.ts';
+import { briefOffset } from '../../../admin/connectors/responses.ts';
 import type { ConnectorUnknown } from '../../../admin/connectors/types.ts';
 import type { Cluster } from '../cluster.ts';
 import { HttpError } from '../http-error.ts';
@@ -79,7 +80,9 @@ export const connectorRoutes = [
         showsTraces,
         instances: mapKnown(instances, (one) => [showsTraces ? one : { ...one, trace: null }]),
         topics: mapKnown(topics, (topic) => (hiddenTopics.includes(topic) ? [] : [topic])),
-        offsets: mapKnown(offsets, (one) => (isHidden(one.partition) ? [] : [one])),
+        offsets: mapKnown(offsets, (one) =>
+          isHidden(one.partition) ? [] : [{ ...one, offset: briefOffset(one.offset) }],
+        ),
       };
     },
   }),

@@ -174,6 +174,9 @@ export const OTHER_ERRORS = {
   'update it, or choose another name': '请更新它，或换一个名称',
   "the connector has two names, '{}' and '{}'": '连接器有两个名称：“{1}”和“{2}”',
   'the config is not valid JSON{}': '配置不是有效的 JSON{1}',
+  'the config has text before its JSON, which starts in line {}': '配置的 JSON 从第 {1} 行开始，其前面有其他文本',
+  'keep only the JSON object, without a comment, a command or a Markdown code fence':
+    '请只保留 JSON 对象，去掉注释、命令或 Markdown 代码围栏',
   'the config has no connector.class': '配置缺少 connector.class',
   'the value of {} contains the placeholder {}': '{1} 的值含有占位符 {2}',
   "write the secret or a config provider's reference in its place": '请在该处填写密钥或 Config Provider 引用',
