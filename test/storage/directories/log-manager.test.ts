@@ -12,26 +12,6 @@ import { a, b, DIR_A, DIR_B, open, request, useDirectories } from './managers.ts
 useDirectories();
 
 describe('LogManager', () => {
-  it("rejects appends to a new log until the checkpoint has lost its deleted predecessor's start", async () => {
-    const { manager } = await open({ directories: [a] });
-    const old = manager.getOrCreateLog(request('t'));
-    for (let i = 0; i < 3; i++) old.appendAsLeader(batch(), 0);
-    old.updateHighWatermark(3);
-    old.deleteRecordsBefore(2);
-    await manager.tasks.checkpointOffsets();
-    manager.deleteLog(old);
-    const log = manager.getOrCreateLog(request('t', 0, { topicId: DIR_B }));
-    const notYet = expect.objectContaining({ code: ErrorCode.NOT_LEADER_OR_FOLLOWER });
-    expect(() => log.appendAsLeader(batch(), 0)).toThrow(notYet);
-
-    await manager.tasks.rewriteCheckpoints();
-    log.appendAsLeader(batch(), 0);
-    manager.abandon();
-    const reopened = (await open({ directories: [a] })).manager;
-    expect(reopened.getLog('t', 0)).toMatchObject({ logStartOffset: 0, logEndOffset: 1 });
-    reopened.abandon();
-  });
-
   it('keeps the uncopied segments and the epochs before the start of a tiered log until that is checkpointed', async () => {
     const { manager } = await open();
     const log = manager.getOrCreateLog(request('t', 0, { config: logConfig({ isTiered: true }) }));

@@ -1,0 +1,66 @@
+/** A new log must not inherit the checkpointed start offset of a removed log with its name, which would hide records. */
+import { expect, it, vi } from 'vitest';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import type { LogDirectory } from '../../../src/storage/directories/log-directory.ts';
+import type { LogManager } from '../../../src/storage/directories/log-manager.ts';
+import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
+import { FaultyFiles } from '../faulty-files.ts';
+import { batch } from '../support.ts';
+import { a, DIR_A, DIR_B, open, request, useDirectories } from './managers.ts';
+
+useDirectories();
+
+const NOT_YET = expect.objectContaining({ code: ErrorCode.NOT_LEADER_OR_FOLLOWER });
+
+async function checkpointStart(manager: LogManager, log: UnifiedLog): Promise<void> {
+  for (let i = 0; i < 3; i++) log.appendAsLeader(batch(), 0);
+  log.updateHighWatermark(3);
+  log.deleteRecordsBefore(2);
+  await manager.tasks.checkpointOffsets();
+}
+
+/** Appends as soon as that is allowed, kills the manager, and checks that the record is readable after a restart. */
+async function expectOwnStart(manager: LogManager, log: UnifiedLog): Promise<void> {
+  await vi.waitFor(() => log.appendAsLeader(batch(), 0), { timeout: 30_000, interval: 5 });
+  manager.abandon();
+  const reopened = (await open()).manager;
+  expect(reopened.getLog('t', 0)).toMatchObject({ logStartOffset: 0, logEndOffset: 1 });
+  reopened.abandon();
+}
+
+it("rejects appends until the checkpoint has lost the deleted predecessor's start", async () => {
+  const { manager } = await open({ directories: [a] });
+  const old = manager.getOrCreateLog(request('t'));
+  await checkpointStart(manager, old);
+  manager.deleteLog(old);
+  const log = manager.getOrCreateLog(request('t', 0, { topicId: DIR_B }));
+  expect(() => log.appendAsLeader(batch(), 0)).toThrow(NOT_YET);
+  await expectOwnStart(manager, log);
+});
+
+it('rewrites the checkpoint again after the disk was full', async () => {
+  const files = new FaultyFiles();
+  const { manager, timers } = await open({ directories: [a], files });
+  const old = manager.getOrCreateLog(request('t'));
+  await checkpointStart(manager, old);
+  files.failWith({ operation: 'replace', path: /log-start-offset-checkpoint/, code: 'ENOSPC' });
+  manager.deleteLog(old);
+  await manager.tasks.rewriteCheckpoints();
+  const log = manager.getOrCreateLog(request('t', 0, { topicId: DIR_B }));
+  expect(() => log.appendAsLeader(batch(), 0)).toThrow(NOT_YET);
+  files.heal();
+  timers.advance(1000);
+  await expectOwnStart(manager, log);
+});
+
+it('forgets the start of a future log that was dropped', async () => {
+  const { manager } = await open();
+  const old = manager.getOrCreateLog(request('t', 0, { directoryId: DIR_A }));
+  const future = manager.futures.create(old, manager.directories[1] as LogDirectory);
+  await checkpointStart(manager, future);
+  manager.futures.drop(future);
+  manager.deleteLog(old);
+  const log = manager.getOrCreateLog(request('t', 0, { topicId: DIR_B, directoryId: DIR_B }));
+  expect(() => log.appendAsLeader(batch(), 0)).toThrow(NOT_YET);
+  await expectOwnStart(manager, log);
+});
