@@ -62,3 +62,7 @@ export class ObjectStoreError extends Error {
 export function isMissingObject(error: unknown): boolean {
   return error instanceof ObjectStoreError && error.failure === 'missing';
 }
+
+export function isMissingOrCorrupt(error: unknown): boolean {
+  return error instanceof ObjectStoreError && (error.failure === 'missing' || error.failure === 'corrupt');
+}

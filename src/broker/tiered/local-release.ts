@@ -4,11 +4,13 @@
  * Invariant: a segment is released only if the metadata records a finished copy, this broker has just found that copy in
  * its store, and everything that the log would otherwise rebuild from the segment is durable.
  */
+
+import { isMissingOrCorrupt } from '../../object-store/object-store.ts';
 import { planRetention } from '../../storage/log/log-retention.ts';
 import type { UnifiedLog } from '../../storage/log/unified-log.ts';
 import { snapshotPath } from '../../storage/producers/producer-loading.ts';
 import { readSnapshotBefore } from '../../storage/remote/boundary-snapshot.ts';
-import { isMissingOrCorrupt, verifyObjects } from '../../storage/remote/segment-objects.ts';
+import { verifyObjects } from '../../storage/remote/segment-objects.ts';
 import type { TieredLog } from './tiered-log.ts';
 
 export async function releaseLocalSegments(tiered: TieredLog): Promise<void> {

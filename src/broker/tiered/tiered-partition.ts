@@ -1,6 +1,6 @@
 /** The periodic work of one tiered partition, and its reads with their quota, metrics and errors. */
 import { causeText } from '../../base/logger.ts';
-import { isMissingObject } from '../../object-store/object-store.ts';
+import { isMissingObject, isMissingOrCorrupt } from '../../object-store/object-store.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
@@ -13,7 +13,6 @@ import { MissingSegmentError, RemoteLog } from '../../storage/remote/remote-log.
 import { planDeletions, planLogStart } from '../../storage/remote/remote-retention.ts';
 import type { RemoteSegment } from '../../storage/remote/remote-segments.ts';
 import { findByTimestamp, findMaxTimestamp } from '../../storage/remote/remote-timestamps.ts';
-import { isMissingOrCorrupt } from '../../storage/remote/segment-objects.ts';
 import type { ReadOptions } from '../../storage/segment/segment-read.ts';
 import { wakeAll } from '../fetch/delayed-fetch.ts';
 import type { RestoredFollower } from '../partition/remote-tier.ts';

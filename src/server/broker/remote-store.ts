@@ -10,13 +10,17 @@ import { causeText } from '../../base/logger.ts';
 import { type TieredSettings, tieredSettings } from '../../broker/tiered/settings.ts';
 import { type TieredHost, TieredStorage } from '../../broker/tiered/tiered-storage.ts';
 import { checkStore } from '../../object-store/check-store.ts';
-import { isMissingObject, type ObjectStore, ObjectStoreError } from '../../object-store/object-store.ts';
+import {
+  isMissingObject,
+  isMissingOrCorrupt,
+  type ObjectStore,
+  ObjectStoreError,
+} from '../../object-store/object-store.ts';
 import { openObjectStore } from '../../object-store/open-store.ts';
 import { unlessLate } from '../../runtime/scheduling/deadline.ts';
 import { PARTITION_METADATA, parsePartitionDirectory, REMOTE_STORE_FILE } from '../../storage/file-names.ts';
 import { readPartitionMetadata } from '../../storage/log/partition-metadata.ts';
 import {
-  isMissingOrCorrupt,
   MANIFEST_OBJECT,
   partitionPrefix,
   readManifestAt,

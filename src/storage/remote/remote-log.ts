@@ -2,6 +2,8 @@
  * Reads the records of one log that are only in remote storage, and reads ahead for sequential readers. A read never
  * waits: it returns what is in memory, or a promise after which to repeat it.
  */
+
+import { isMissingOrCorrupt } from '../../object-store/object-store.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
@@ -14,7 +16,6 @@ import { MemorySlice } from './memory-slice.ts';
 import { type BatchPosition, type BatchRequest, type RemoteBatches, readBatches } from './remote-batches.ts';
 import { logObject, type RemoteAbort, type RemoteFiles } from './remote-files.ts';
 import { matchingEnd, type RemoteSegment, type RemoteSegments } from './remote-segments.ts';
-import { isMissingOrCorrupt } from './segment-objects.ts';
 
 /** More readers of one partition look up their position in the index. */
 const MAX_CURSORS = 64;

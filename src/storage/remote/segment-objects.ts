@@ -107,10 +107,6 @@ export function corruptObject(store: ObjectStore, key: string, problem: string):
   return new ObjectStoreError('corrupt', `${key} in ${store.location} is corrupt: ${problem}`);
 }
 
-export function isMissingOrCorrupt(error: unknown): boolean {
-  return error instanceof ObjectStoreError && (error.failure === 'missing' || error.failure === 'corrupt');
-}
-
 export async function readManifestAt(store: ObjectStore, key: string): Promise<Manifest> {
   const manifest = parseJson((await store.get(key, MAX_MANIFEST_BYTES)).toString());
   if (!isObject(manifest)) throw corruptObject(store, key, 'it is not a JSON object');

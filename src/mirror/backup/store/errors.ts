@@ -1,6 +1,6 @@
 /** The errors of a directory or a bucket of backups. */
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
-import { ObjectStoreError } from '../../../object-store/object-store.ts';
+import { isMissingOrCorrupt, ObjectStoreError } from '../../../object-store/object-store.ts';
 
 const DISK_FULL = 'free some space, for example with kts backup prune; the earlier backups are unchanged';
 const PERMISSIONS = 'check the permissions; backups are private to the user who made them';
@@ -32,7 +32,7 @@ export async function explained<Result>(call: Promise<Result>): Promise<Result> 
     return await call;
   } catch (cause) {
     if (!(cause instanceof ObjectStoreError)) throw cause;
-    if (cause.failure === 'missing' || cause.failure === 'corrupt') throw new CorruptBackupError(cause.message);
+    if (isMissingOrCorrupt(cause)) throw new CorruptBackupError(cause.message);
     if (cause.failure === 'rejected') throw new KtsError(cause.message, { cause });
     const hint = 'try again when the store is available';
     throw new KtsError(cause.message, { hint, exitCode: EXIT.unreachable, cause });
