@@ -66,6 +66,10 @@ describe.skipIf(!HAS_POSTGRES)('the PostgreSQL source', () => {
 
   const isLast = (record: SourceRecord): boolean => valueAtPath(record, 'after.id') === 99;
   const summaries = (records: readonly SourceRecord[]): string[] => records.map(summary);
+  const briefly = (records: readonly SourceRecord[]): string =>
+    summaries(records)
+      .join(' ')
+      .replace(/Struct|id=/g, '');
 
   it.for(['false', 'true'])('resumes exactly after every record, with transaction metadata %s', async (metadata) => {
     const settings = {
@@ -136,11 +140,7 @@ describe.skipIf(!HAS_POSTGRES)('the PostgreSQL source', () => {
       const source = await database.start(stored);
       await database.run('INSERT INTO t VALUES (99)');
       const records = await source.until(isLast);
-      expect(
-        summaries(records)
-          .join(' ')
-          .replace(/Struct|id=/g, ''),
-      ).toBe('d {1} tombstone {1} d {2} tombstone {2} r {3} r {4} c {99}');
+      expect(briefly(records)).toBe('d {1} tombstone {1} d {2} tombstone {2} r {3} r {4} c {99}');
       expect(records.map(({ sourceOffset }) => 'snapshot' in sourceOffset)).toEqual([
         true,
         true,
@@ -252,8 +252,95 @@ describe.skipIf(!HAS_POSTGRES)('the PostgreSQL source', () => {
     await expect(database.start(null, { 'publication.autocreate.mode': 'disabled' })).rejects.toThrow('does not exist');
     await (await database.start(null, { ...filtered, 'table.include.list': 'public.t' })).stop();
     await database.run('DELETE FROM log; ALTER TABLE log REPLICA IDENTITY FULL');
-    await (await database.start(null, { ...filtered, 'table.include.list': 'public.log' })).stop();
-    expect(await database.run('SELECT tablename FROM pg_publication_tables')).toEqual([['log']]);
+    const second = await database.start(null, { ...filtered, 'table.include.list': 'public.log' });
+    expect(second.warnings).toEqual([expect.stringContaining('also has public.t;')]);
+    expect(await database.run('SELECT tablename FROM pg_publication_tables ORDER BY 1')).toEqual([['log'], ['t']]);
+  });
+
+  it('fails if the publication was missing for a change', async () => {
+    const database = await setUp();
+    const source = await database.streaming();
+    await database.run('DROP PUBLICATION dbz_publication');
+    await database.run('INSERT INTO t VALUES (1)');
+    await database.run('CREATE PUBLICATION dbz_publication FOR ALL TABLES');
+    await database.run('INSERT INTO t VALUES (99)');
+    await expect(source.until(isLast)).rejects.toThrow(/publication .dbz_publication. (?:no longer|does not) exist/);
+  });
+
+  it('needs no permission for the published tables that it does not capture', async () => {
+    const database = await setUp(`${TABLE} INSERT INTO t VALUES (1); CREATE SCHEMA hr; CREATE TABLE hr.pay (id int);
+      CREATE USER capture REPLICATION PASSWORD 'x'; GRANT SELECT ON t TO capture;
+      CREATE PUBLICATION dbz_publication FOR ALL TABLES`);
+    const user = { 'database.user': 'capture', 'database.password': 'x' };
+    const source = await database.start(null, { ...user, 'table.include.list': 'public.t' });
+    expect(summaries(await source.take(1))).toEqual(['r Struct{id=1}']);
+  });
+
+  it("warns that a snapshot ignores the publication's row filter", async () => {
+    const database = await setUp(`${TABLE} CREATE PUBLICATION dbz_publication FOR TABLE t WHERE (id > 10)`);
+    expect((await database.start()).warnings).toEqual([expect.stringContaining('ignores the row filter')]);
+  });
+
+  it("reads a child table's rows only under the child's name", async () => {
+    const database = await setUp(`${TABLE} CREATE TABLE child (PRIMARY KEY (id)) INHERITS (t);
+      INSERT INTO child VALUES (1); INSERT INTO t VALUES (99)`);
+    const topics = (await (await database.start()).until(isLast)).map(({ topic }) => topic.split('.').at(-1));
+    expect(topics).toEqual(['child', 't']);
+  });
+
+  it('keeps every change of a table that a later snapshot leaves out', async () => {
+    const database = await setUp(`${TABLE} CREATE TABLE u (id int PRIMARY KEY); INSERT INTO u VALUES (1)`);
+    const offset = await stopped(database);
+    await database.run('DELETE FROM u; INSERT INTO u VALUES (1), (2); INSERT INTO t VALUES (99)');
+    const settings = { 'snapshot.mode': 'always', 'snapshot.include.collection.list': 'public.t' };
+    expect(briefly(await (await database.start(offset, settings)).until(isLast))).toBe(
+      'd {1} tombstone {1} c {1} c {2} r {99}',
+    );
+  });
+
+  it('repeats a failed snapshot once the bad values are corrected or deleted', async () => {
+    const database = await setUp(`CREATE TABLE t (id int PRIMARY KEY, n numeric(5, 2) NOT NULL);
+      ALTER TABLE t REPLICA IDENTITY FULL; INSERT INTO t VALUES (1, 'NaN'), (99, 'NaN')`);
+    const first = await database.start();
+    await expect(first.until(isLast)).rejects.toThrow('cannot convert a value of public.t.n');
+    await first.stop();
+    await database.run('DELETE FROM t WHERE id = 1; UPDATE t SET n = 1');
+    expect(briefly(await (await database.start()).until(isLast))).toBe('d {1} tombstone {1} r {99}');
+  });
+
+  it('makes up no key if the replica identity lacks it', async () => {
+    const database = await setUp(`CREATE TABLE t (id int PRIMARY KEY, v text NOT NULL UNIQUE);
+      ALTER TABLE t REPLICA IDENTITY USING INDEX t_v_key`);
+    const source = await database.streaming();
+    await database.run("INSERT INTO t VALUES (5, 'a'); UPDATE t SET v = 'b'; DELETE FROM t");
+    expect(briefly(await source.take(4))).toBe('c {5} u {5} d null tombstone null');
+    expect(source.warnings).toEqual([expect.stringContaining("outside the table's replica identity")]);
+  });
+
+  it('fails if PostgreSQL does not send a column of the primary key, until another key is chosen', async () => {
+    const database = await setUp(
+      'CREATE TABLE t (id int, v text, k text GENERATED ALWAYS AS (lower(v)) STORED, PRIMARY KEY (id, k))',
+    );
+    const offset = await stopped(database);
+    await database.run("INSERT INTO t VALUES (99, 'A')");
+    const first = await database.start(offset);
+    await expect(first.until(isLast)).rejects.toThrow('has a generated column in its primary key');
+    await first.stop();
+    const second = await database.start(offset, { 'message.key.columns': 'public.t:id,v' });
+    expect(briefly(await second.until(isLast))).toBe('c {99,v=A}');
+  });
+
+  it('warns about a key that is not unique or no longer known', async () => {
+    const database = await setUp(`${TABLE} ALTER TABLE t REPLICA IDENTITY FULL;
+      CREATE TABLE u (id int, b bool); CREATE UNIQUE INDEX ON u (id) WHERE b; ALTER TABLE u REPLICA IDENTITY FULL`);
+    const offset = await stopped(database);
+    await database.run('INSERT INTO t VALUES (1); INSERT INTO u VALUES (99); ALTER TABLE t RENAME id TO t_id');
+    const source = await database.start(offset);
+    await source.until(isLast);
+    expect(source.warnings).toEqual([
+      expect.stringContaining('public.t has changes without a key'),
+      expect.stringContaining('public.u has a partial unique index'),
+    ]);
   });
 
   it('fails if the publication is lost', async () => {

@@ -6,7 +6,8 @@ import type { SourcePosition } from '../../data/record.ts';
 import type { SourceBatch } from '../../plugin/plugin.ts';
 import type { Database } from '../database/database.ts';
 import { Catalog } from './catalog.ts';
-import { ChangeReader } from './events/change-reader.ts';
+import { tableId } from './config/settings.ts';
+import { ChangeReader, type NextSnapshot } from './events/change-reader.ts';
 import { commitOffset, resumePoint, snapshotOffset } from './offset.ts';
 import { preparePublication } from './replication/publication.ts';
 import { ReplicationStream, type ServerSettings } from './replication/replication-stream.ts';
@@ -110,7 +111,9 @@ export class Capture {
     if (server !== null && snapshot !== null && backlog !== null) {
       // An earlier snapshot may have written rows that are gone by now. Only the slot knows about their deletion.
       const sourceOffset = snapshotOffset(snapshot.lsn, snapshot.origin.timeUs);
-      for await (const { records } of this.#changes(server, backlog, snapshot.lsn)) {
+      const { snapshotQueries } = this.#session.settings;
+      const wholeTables = new Set(snapshot.tables.map(tableId).filter((id) => !snapshotQueries.get(id)));
+      for await (const { records } of this.#changes(server, backlog, { lsn: snapshot.lsn, wholeTables })) {
         yield { records: records.map((record) => ({ ...record, sourceOffset })) };
       }
     }
@@ -130,12 +133,12 @@ export class Capture {
     return this.#stream;
   }
 
-  /** Streams from an offset, until `endLsn` if there is one. */
-  async *#changes(server: Server, start: SourcePosition, endLsn: bigint | null): AsyncGenerator<SourceBatch> {
+  /** Streams from an offset, until the next snapshot if there is one. */
+  async *#changes(server: Server, start: SourcePosition, snapshot: NextSnapshot | null): AsyncGenerator<SourceBatch> {
     const { settings, events, context } = this.#session;
     const catalog = new Catalog(server.database);
-    const heartbeatIntervalMs = endLsn === null ? settings.heartbeatIntervalMs : 0;
-    let reader = new ChangeReader(this.#session, catalog, start, endLsn);
+    const heartbeatIntervalMs = snapshot === null ? settings.heartbeatIntervalMs : 0;
+    let reader = new ChangeReader(this.#session, catalog, start, snapshot);
     let stream = await this.#open(server, start);
     let reported: SourcePosition | null = null;
     let [nextOffsetMs, nextHeartbeatMs] = [0, 0];
@@ -144,7 +147,7 @@ export class Capture {
       const messages = reported === null ? [] : await stream.read();
       if (messages === null) {
         stream = await this.#open(server, reader.offset);
-        reader = new ChangeReader(this.#session, catalog, reader.offset, endLsn);
+        reader = new ChangeReader(this.#session, catalog, reader.offset, snapshot);
         continue;
       }
       const records = await reader.read(messages);

@@ -22,6 +22,20 @@ export interface TableDefinition extends TableName {
   readonly columns: readonly Column[];
   /** The columns of the primary key, or else of the first unique index. */
   readonly key: readonly string[];
+  /** Why `key` may not identify a row. */
+  readonly keyProblem?: KeyProblem | undefined;
+}
+
+/**
+ * `partial`: its index is unique among only some rows. `generated`: the primary key has a column that pgoutput does not
+ * send. `unknown`: the catalog no longer has the key that applied to a change.
+ */
+export type KeyProblem = 'partial' | 'generated' | 'unknown';
+
+interface Key {
+  readonly names: readonly string[];
+  readonly isPrimary: boolean;
+  readonly isPartial: boolean;
 }
 
 /** A table as pgoutput describes it at the time of a change. */
@@ -46,8 +60,8 @@ const COLUMNS = `
     LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
   WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum`;
 const KEY = `
-  SELECT a.attname FROM (
-    SELECT i.indkey, i.indnkeyatts FROM pg_index i JOIN pg_class c ON c.oid = i.indexrelid
+  SELECT a.attname, i.indisprimary, i.indpred IS NOT NULL FROM (
+    SELECT i.* FROM pg_index i JOIN pg_class c ON c.oid = i.indexrelid
     WHERE i.indrelid = $1 AND i.indisunique AND i.indexprs IS NULL ORDER BY i.indisprimary DESC, c.relname LIMIT 1
   ) i CROSS JOIN unnest(i.indkey::int2[]) WITH ORDINALITY k(attnum, position)
     JOIN pg_attribute a ON a.attrelid = $1 AND a.attnum = k.attnum
@@ -85,7 +99,8 @@ export class Catalog {
   async describeTable({ oid, schema, name }: CatalogTable): Promise<TableDefinition> {
     const columns: Column[] = [];
     for (const column of await this.#columns(oid)) columns.push({ ...column, type: await this.#type(column.typeOid) });
-    return { schema, name, columns, key: await this.#key(oid) };
+    const { names, isPartial } = await this.#key(oid);
+    return { schema, name, columns, key: names, keyProblem: isPartial ? 'partial' : undefined };
   }
 
   /**
@@ -105,12 +120,8 @@ export class Catalog {
         defaultExpression: known?.typeOid === typeOid ? known.defaultExpression : null,
       });
     }
-    const currentKey = await this.#key(relation.oid);
-    const identity = relation.columns.filter((column) => column.isIdentity).map((column) => column.name);
-    const isSame = identity.length === currentKey.length && identity.every((name) => currentKey.includes(name));
-    const isPresent = currentKey.every((name) => columns.some((column) => column.name === name));
-    const key = relation.identity === 'd' && identity.length > 0 && !isSame ? identity : isPresent ? currentKey : [];
-    return { schema: relation.schema, name: relation.name, columns, key };
+    const key = keyOfRelation(relation, await this.#key(relation.oid), current);
+    return { schema: relation.schema, name: relation.name, columns, ...key };
   }
 
   /** A transaction is decoded once its commit is in the WAL, which is just before other sessions see its changes. */
@@ -127,11 +138,14 @@ export class Catalog {
       modifier: Number(modifier),
       isOptional: isOptional === 't',
       defaultExpression: isGenerated === 't' ? null : expression,
+      isGenerated: isGenerated === 't',
     }));
   }
 
-  async #key(oid: number): Promise<string[]> {
-    return (await this.#database.query(KEY, [String(oid)])).map(([name]) => name ?? '');
+  async #key(oid: number): Promise<Key> {
+    const rows = await this.#database.query(KEY, [String(oid)]);
+    const [, isPrimary, isPartial] = rows[0] ?? [];
+    return { names: rows.map(([name]) => name ?? ''), isPrimary: isPrimary === 't', isPartial: isPartial === 't' };
   }
 
   async #type(oid: number): Promise<PostgresType> {
@@ -156,4 +170,19 @@ export class Catalog {
     if (oid < FIRST_USER_OID) this.#builtInTypes.set(oid, type);
     return type;
   }
+}
+
+/** `current` is empty if the table has been dropped. */
+function keyOfRelation(
+  relation: Relation,
+  { names, isPrimary, isPartial }: Key,
+  current: ReadonlyMap<string, { readonly isGenerated: boolean }>,
+): Pick<TableDefinition, 'key' | 'keyProblem'> {
+  const absent = names.filter((name) => !relation.columns.some((column) => column.name === name));
+  if (isPrimary && absent.some((name) => current.get(name)?.isGenerated)) return { key: [], keyProblem: 'generated' };
+  const identity = relation.columns.filter((column) => column.isIdentity).map((column) => column.name);
+  const isSame = identity.length === names.length && identity.every((name) => names.includes(name));
+  if (relation.identity === 'd' && identity.length > 0 && !isSame) return { key: identity };
+  if (absent.length > 0 || current.size === 0) return { key: [], keyProblem: 'unknown' };
+  return { key: names, keyProblem: isPartial ? 'partial' : undefined };
 }

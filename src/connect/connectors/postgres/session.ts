@@ -7,8 +7,16 @@ import type { Settings } from './config/settings.ts';
 import { EventBuilder } from './events/event-builder.ts';
 import { Table } from './events/table.ts';
 
-/** A snapshot may take hours, and must fail rather than silently miss the rows that a policy hides. */
-const SESSION_SETTINGS = { statement_timeout: '0', idle_in_transaction_session_timeout: '0', row_security: 'off' };
+/**
+ * A snapshot may take hours, and must fail rather than silently miss the rows that a policy hides. The stream relies on a
+ * warning about a missing publication.
+ */
+const SESSION_SETTINGS = {
+  statement_timeout: '0',
+  idle_in_transaction_session_timeout: '0',
+  row_security: 'off',
+  client_min_messages: 'warning',
+};
 const MAX_WARNINGS = 10_000;
 
 export class Session {

@@ -63,11 +63,13 @@ export async function openSnapshot(session: Session, exported: ExportedSnapshot 
 }
 
 /** Columns that no record needs are selected as NULL, so that they need no permission and keep their positions. */
-function copyStatement(table: Table, override: string | undefined): string {
+function copyStatement(table: Table, { isPartitioned }: CatalogTable, override: string | undefined): string {
   const columns = table.definition.columns.map(({ name }, i) =>
     table.usedIndexes.includes(i) ? quoteName(name) : 'NULL',
   );
-  const source = override ? `(${override.trim().replace(/;$/, '')}\n) AS query` : quoteName(table.schema, table.name);
+  // The rows of a table that inherits from this one are streamed under that table's name.
+  const name = `${isPartitioned ? '' : 'ONLY '}${quoteName(table.schema, table.name)}`;
+  const source = override ? `(${override.trim().replace(/;$/, '')}\n) AS query` : name;
   return `COPY (SELECT ${columns.join(', ')} FROM ${source}) TO STDOUT`;
 }
 
@@ -93,9 +95,13 @@ export async function* readSnapshot(session: Session, snapshot: OpenSnapshot): A
   // An unsupported column fails the snapshot before it has written anything.
   const tables: Table[] = [];
   for (const entry of snapshot.tables) tables.push(session.table(await catalog.describeTable(entry)));
-  for (const table of tables) {
+  for (const [i, table] of tables.entries()) {
     context.logger.info(`Taking the snapshot of ${table.id}`);
-    const sql = copyStatement(table, session.settings.snapshotQueries.get(table.id));
+    const sql = copyStatement(
+      table,
+      snapshot.tables[i] as CatalogTable,
+      session.settings.snapshotQueries.get(table.id),
+    );
     const copy = new CopyStream(database, sql, (frame) => frame.toString('utf8', 0, frame.length - 1));
     for (let lines = await copy.take(); lines !== null; lines = await copy.take()) {
       const records: SourceRecord[] = [];

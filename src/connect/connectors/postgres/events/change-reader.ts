@@ -11,12 +11,28 @@ import type { Message, RowMessage } from '../replication/pgoutput.ts';
 import type { Session } from '../session.ts';
 import { type Event, Origin, type RowChange } from './event-builder.ts';
 import { Relations } from './relations.ts';
-import type { Table } from './table.ts';
+import type { Table, Tuple } from './table.ts';
 
 const OPERATIONS = { INSERT: 'c', UPDATE: 'u', DELETE: 'd' } as const;
 
 function keyHeader(name: string, key: Struct): Header {
   return { key: `__debezium.${name}`, schema: key.schema, value: key };
+}
+
+/** A snapshot that follows the changes. */
+export interface NextSnapshot {
+  readonly lsn: bigint;
+  /** The ids of the tables that the snapshot reads completely. */
+  readonly wholeTables: ReadonlySet<string>;
+}
+
+/** A value that has been corrected since must not fail the way to the snapshot. */
+function rowIfConvertible(table: Table, tuple: Tuple): Struct | null {
+  try {
+    return table.row(tuple);
+  } catch {
+    return null;
+  }
 }
 
 export class ChangeReader {
@@ -27,6 +43,7 @@ export class ChangeReader {
   readonly #session: Session;
   readonly #relations: Relations;
   readonly #endLsn: bigint | null;
+  readonly #wholeTables: ReadonlySet<string>;
   #records: SourceRecord[] = [];
   /** The position before the current transaction. */
   #commitLsn: bigint;
@@ -36,13 +53,14 @@ export class ChangeReader {
   #changeLsn = 0n;
   #ordinal = 0;
 
-  /** With `endLsn`, the reader prepares for a snapshot at that LSN: it stops there, and keeps only what removes rows. */
-  constructor(session: Session, catalog: Catalog, offset: SourcePosition, endLsn: bigint | null) {
+  /** Before a snapshot, the reader stops at its LSN, and keeps only what removes rows from its whole tables. */
+  constructor(session: Session, catalog: Catalog, offset: SourcePosition, snapshot: NextSnapshot | null) {
     const point = resumePoint(offset);
     this.offset = offset;
     this.#session = session;
     this.#relations = new Relations(session, catalog);
-    this.#endLsn = endLsn;
+    this.#endLsn = snapshot?.lsn ?? null;
+    this.#wholeTables = snapshot?.wholeTables ?? new Set();
     this.#commitLsn = confirmableLsn(offset) ?? point.lsn;
     this.#partial = point.partial;
     this.#writtenRecords = point.writtenRecords;
@@ -123,18 +141,20 @@ export class ChangeReader {
   #readRow(message: RowMessage): void {
     const table = this.#relations.table(message.relationOid);
     if (table === null) return;
-    // Before a snapshot, a change that removes no row is not converted, so a value that has been corrected cannot fail it.
-    const isSuperseded = this.#endLsn !== null && message.before === null;
+    const isSuperseded = message.before === null && this.#wholeTables.has(table.id);
     const isSkipped = isSuperseded || this.#session.settings.skippedOperations.has(OPERATIONS[message.type]);
     this.#emitRows(table, isSkipped ? [] : this.#changesOf(table, message), message);
   }
 
-  #changesOf(table: Table, { type, before: old, after: sent }: RowMessage): RowChange[] {
+  #changesOf(table: Table, { type, relationOid, before: old, after: sent }: RowMessage): RowChange[] {
     // The old row has an unchanged TOAST value if the column is part of the replica identity.
     const tuple = old && sent ? sent.map((text, i) => (text === undefined ? (old[i] ?? undefined) : text)) : sent;
-    const [before, oldKey] = old ? [table.row(old), table.key(old)] : [null, null];
+    const isReplaced = this.#wholeTables.has(table.id);
+    const before = old && (isReplaced ? rowIfConvertible(table, old) : table.row(old));
+    // A made-up key could be that of another row.
+    const oldKey = old && this.#relations.hasOldKey(relationOid) ? table.key(old) : null;
     if (tuple === null) return [{ op: 'd', key: oldKey, before, after: null }];
-    const [after, key] = [table.row(tuple), table.key(tuple)];
+    const [after, key] = [isReplaced ? null : table.row(tuple), table.key(tuple)];
     if (oldKey !== null && key !== null && !valuesEqual(oldKey, key)) {
       return [
         { op: 'd', key: oldKey, before, after: null, header: keyHeader('newkey', key) },
@@ -151,7 +171,7 @@ export class ChangeReader {
     this.#changeLsn = lsn;
     const records: Event[] = [];
     for (const change of changes) {
-      if (this.#endLsn !== null && change.after !== null) continue;
+      if ((change.op === 'c' || change.op === 'u') && this.#wholeTables.has(table.id)) continue;
       const event = events.change(table, change, this.#current(), lsn);
       records.push(event);
       if (change.op === 'd' && settings.hasTombstones) records.push(events.tombstone(event));

@@ -7,6 +7,8 @@ import type { Table, Tuple } from './table.ts';
 interface Entry {
   readonly relation: Relation;
   readonly table: Table;
+  /** Whether the replica identity includes the key. */
+  readonly hasOldKey: boolean;
   readonly requiredIndexes: readonly number[];
   /** The labels that each enum column is known to have. */
   readonly enums: readonly { readonly index: number; readonly labels: ReadonlySet<string | null | undefined> }[];
@@ -31,6 +33,11 @@ export class Relations {
     const entry = this.#entries.get(oid);
     if (entry === undefined) throw new Error(`pgoutput sent a change of the table ${oid} without describing it`);
     return entry?.table ?? null;
+  }
+
+  /** Whether the old row of an update or a delete has the values of the key. */
+  hasOldKey(oid: number): boolean {
+    return this.#entries.get(oid)?.hasOldKey ?? false;
   }
 
   async describe(relation: Relation, transactionId: number): Promise<void> {
@@ -70,12 +77,12 @@ export class Relations {
         : [];
     });
     const requiredIndexes = columns.flatMap((column, index) => (column.isOptional ? [] : index));
-    this.#entries.set(relation.oid, { relation, table, requiredIndexes, enums });
     const missing = table.keyIndexes.find((index) => !relation.columns[index]?.isIdentity);
+    this.#entries.set(relation.oid, { relation, table, hasOldKey: missing === undefined, requiredIndexes, enums });
     if (missing !== undefined) {
       this.#session.warnOnce(
         `the key column ${table.id}.${columns[missing]?.name} is outside the table's replica identity, so deletes have ` +
-          'no usable key; set REPLICA IDENTITY FULL',
+          'no key and a key change looks like an update; set REPLICA IDENTITY FULL',
       );
     }
   }

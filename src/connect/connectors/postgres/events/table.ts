@@ -3,7 +3,7 @@ import { causeText } from '../../../../base/logger.ts';
 import type { Field, StructSchema } from '../../../data/schema.ts';
 import { structSchema } from '../../../data/schema-builders.ts';
 import { Struct, type Value } from '../../../data/value.ts';
-import type { Column, TableDefinition } from '../catalog.ts';
+import type { Column, KeyProblem, TableDefinition } from '../catalog.ts';
 import { type Settings, type TableName, tableId } from '../config/settings.ts';
 import type { ColumnType } from '../types/column-type.ts';
 import { defaultValue } from '../types/defaults.ts';
@@ -18,6 +18,12 @@ interface MappedColumn extends Field {
   readonly index: number;
   readonly type: ColumnType;
 }
+
+const KEY_PROBLEMS: Readonly<Record<KeyProblem, string>> = {
+  partial: 'has a partial unique index as its key, so different rows can have the same key',
+  generated: 'has a generated column in its primary key, and PostgreSQL does not send that column',
+  unknown: 'has changes without a key, because the table was dropped or the changes lack a column of its current key',
+};
 
 export class Table implements TableName {
   readonly schema: string;
@@ -49,6 +55,7 @@ export class Table implements TableName {
     const { columns } = definition;
     const idOf = (column: Column): string => `${this.id}.${column.name}`;
     const custom = settings.keyColumns.flatMap((pattern) => columns.filter((column) => pattern.test(idOf(column))));
+    if (custom.length === 0 && definition.keyProblem !== undefined) this.#reportKey(definition.keyProblem);
     const primary = definition.key.flatMap((key) => columns.filter((column) => column.name === key));
     this.#keyColumns = [...new Set(custom.length > 0 ? custom : primary)].flatMap((column) => this.#map(column, true));
     this.#valueColumns = columns
@@ -70,6 +77,12 @@ export class Table implements TableName {
 
   row(tuple: Tuple): Struct {
     return new Struct(this.#rowSchema, this.#values(this.#valueColumns, tuple));
+  }
+
+  #reportKey(problem: KeyProblem): void {
+    const message = `table ${this.id} ${KEY_PROBLEMS[problem]}; choose the key with message.key.columns`;
+    if (problem === 'generated') throw new Error(message);
+    this.#warn(message);
   }
 
   #map(column: Column, isKey: boolean): MappedColumn[] {

@@ -1,4 +1,5 @@
 /** Creates or updates the publication, without ever making the application's own statements fail. */
+import { RetriableError } from '../../../plugin/plugin.ts';
 import { type Database, INSUFFICIENT_PRIVILEGE, SqlError } from '../../database/database.ts';
 import { quoteName } from '../../database/sql-text.ts';
 import { Catalog, type CatalogTable } from '../catalog.ts';
@@ -6,10 +7,17 @@ import { tableId } from '../config/settings.ts';
 import type { Session } from '../session.ts';
 
 const MAX_NAMES = 5;
+/** A cast to regclass would need the permission to use each schema. */
 const PUBLISHED = `
-  SELECT format('%I.%I', schemaname, tablename)::regclass::oid FROM pg_publication_tables WHERE pubname = $1`;
+  SELECT c.oid FROM pg_publication_tables JOIN pg_namespace n ON n.nspname = schemaname
+    JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = tablename
+  WHERE pubname = $1`;
 const LISTED = 'SELECT prrelid FROM pg_publication_rel r JOIN pg_publication p ON p.oid = r.prpubid WHERE pubname = $1';
+/** Row filters and column lists exist since version 15. */
+const RESTRICTED = `${LISTED} AND coalesce(to_jsonb(r) ->> 'prqual', to_jsonb(r) ->> 'prattrs') IS NOT NULL`;
 const PARTITIONS = 'SELECT relid::oid FROM unnest($1::oid[]) root, pg_partition_tree(root)';
+/** Another connector has made the same change at the same time. */
+const DUPLICATE_STATES = ['42710', '23505'];
 
 function names(tables: readonly CatalogTable[]): string {
   const more = tables.length > MAX_NAMES ? ` and ${tables.length - MAX_NAMES} more` : '';
@@ -38,6 +46,31 @@ async function checkIdentities(database: Database, all: readonly CatalogTable[],
   );
 }
 
+export function lostPublication(name: string): Error {
+  return new Error(
+    `publication '${name}' no longer exists or was created again, so changes are lost; reset the connector's offsets`,
+  );
+}
+
+/** Warns about the captured tables whose changes arrive only in part or not at all. */
+async function checkCoverage(database: Database, session: Session, captured: readonly CatalogTable[]): Promise<void> {
+  const { publication, snapshotMode, isInSnapshot, snapshotQueries } = session.settings;
+  if (captured.length === 0) session.warnOnce('no table matches the include and exclude lists yet');
+  const published = await oids(database, PUBLISHED, publication);
+  const silent = captured.filter(({ oid }) => !published.has(oid));
+  if (silent.length > 0) {
+    session.warnOnce(`publication '${publication}' sends no changes under the names ${names(silent)}`);
+  }
+  const restricted = await oids(database, RESTRICTED, publication);
+  const isReadWhole = (id: string): boolean => isInSnapshot(id) && !snapshotQueries.get(id);
+  const unfiltered = captured.filter((table) => restricted.has(table.oid) && isReadWhole(tableId(table)));
+  if (unfiltered.length === 0 || snapshotMode === 'no_data') return;
+  session.warnOnce(
+    `a snapshot ignores the row filter or column list of ${names(unfiltered)} in publication '${publication}'; ` +
+      'repeat them in snapshot.select.statement.overrides and column.exclude.list',
+  );
+}
+
 /** Returns whether the publication is new. `mayCreate` is false once an offset is stored. */
 export async function preparePublication(database: Database, session: Session, mayCreate: boolean): Promise<boolean> {
   const { publication, publicationMode: mode, publishesViaRoot, isCaptured } = session.settings;
@@ -46,7 +79,9 @@ export async function preparePublication(database: Database, session: Session, m
   const captured = all.filter(isCaptured);
   const run = (verb: string, rest: string) =>
     database.query(`${verb} PUBLICATION ${quoteName(publication)} ${rest}`).catch((error: unknown) => {
-      if (!(error instanceof SqlError && error.code === INSUFFICIENT_PRIVILEGE)) throw error;
+      if (!(error instanceof SqlError)) throw error;
+      if (DUPLICATE_STATES.includes(error.code)) throw new RetriableError(error.message);
+      if (error.code !== INSUFFICIENT_PRIVILEGE) throw error;
       const advice = `have an owner set up the publication '${publication}', and set publication.autocreate.mode=disabled`;
       throw new Error(`${error.message}; ${advice}`);
     });
@@ -56,11 +91,7 @@ export async function preparePublication(database: Database, session: Session, m
     );
   }
   if (existing === undefined) {
-    if (!mayCreate) {
-      throw new Error(
-        `publication '${publication}' no longer exists, so changes are lost; reset the connector's offsets`,
-      );
-    }
+    if (!mayCreate) throw lostPublication(publication);
     if (mode === 'disabled') {
       throw new Error(`publication '${publication}' does not exist; create it, or change publication.autocreate.mode`);
     }
@@ -69,19 +100,18 @@ export async function preparePublication(database: Database, session: Session, m
       mode === 'all_tables' ? 'FOR ALL TABLES' : mode === 'filtered' ? `FOR TABLE ${tableList(captured)}` : '';
     await run('CREATE', `${target} ${publishesViaRoot ? 'WITH (publish_via_partition_root = true)' : ''}`);
   } else if (mode === 'filtered' && existing[0] === 'f') {
-    // ADD and DROP keep the row filters and column lists of the other tables, which SET TABLE would discard.
+    // No table is removed, because another connector may use the same publication and would silently lose its changes.
     const listed = await oids(database, LISTED, publication);
     const added = captured.filter(({ oid }) => !listed.has(oid));
-    const dropped = all.filter((table) => listed.has(table.oid) && !isCaptured(table));
+    const others = all.filter((table) => listed.has(table.oid) && !isCaptured(table));
     await checkIdentities(database, all, added);
     if (added.length > 0) await run('ALTER', `ADD TABLE ${tableList(added)}`);
-    if (dropped.length > 0) await run('ALTER', `DROP TABLE ${tableList(dropped)}`);
+    if (others.length > 0) {
+      session.warnOnce(
+        `publication '${publication}' also has ${names(others)}; unless another connector needs that, use ALTER PUBLICATION … DROP TABLE`,
+      );
+    }
   }
-  const published = await oids(database, PUBLISHED, publication);
-  const silent = captured.filter(({ oid }) => !published.has(oid));
-  if (silent.length > 0) {
-    session.warnOnce(`publication '${publication}' sends no changes under the names ${names(silent)}`);
-  }
-  if (captured.length === 0) session.warnOnce('no table matches the include and exclude lists yet');
+  await checkCoverage(database, session, captured);
   return existing === undefined;
 }

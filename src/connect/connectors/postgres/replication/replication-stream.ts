@@ -10,12 +10,14 @@ import type { Settings } from '../config/settings.ts';
 import { lsnText } from '../offset.ts';
 import { CopyStream } from './copy-stream.ts';
 import { decodeMessage, type Message, POSTGRES_EPOCH_US } from './pgoutput.ts';
+import { lostPublication } from './publication.ts';
 
 const KEEPALIVE = 'k'.charCodeAt(0);
 const STATUS_UPDATE = 'r'.charCodeAt(0);
 const MAX_TICK_MS = 1000;
 const DEFAULT_TIMEOUT_MS = 60_000;
 const FIRST_VERSION_WITH_MESSAGES = 140_000;
+const NOT_IN_PREREQUISITE_STATE = '55000';
 
 export interface ServerSettings {
   readonly version: number;
@@ -48,6 +50,11 @@ export class ReplicationStream {
     const sql = `START_REPLICATION SLOT ${quoteName(settings.slot)} LOGICAL ${lsnText(startLsn)} (${options.join(', ')})`;
     this.#copy = new CopyStream(database, sql, (frame) => this.#decode(frame));
     this.#timer = runtime.timers.after(this.#tickMs, () => this.#tick(server.senderTimeoutMs > 0));
+    // Since version 18, PostgreSQL skips the changes for which the publication did not exist, and only warns.
+    database.client.on('notice', ({ code, message }) => {
+      if (code !== NOT_IN_PREREQUISITE_STATE || !message?.includes(settings.publication)) return;
+      this.#copy.fail(lostPublication(settings.publication));
+    });
     database.client.once('end', () => this.#timer.cancel());
   }
 
