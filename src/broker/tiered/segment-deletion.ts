@@ -23,7 +23,7 @@ export async function deleteSegments(
   const isWaiting = (segment: RemoteSegment): boolean =>
     clock.monotonicMs() - (abandoned.get(segment) ?? Number.NEGATIVE_INFINITY) < LATE_REQUEST_MS;
   const due = segments.filter((segment) => !isWaiting(segment));
-  for (let from = 0; from < due.length && (await isWanted()); from += SEGMENTS_PER_STEP) {
+  for (let from = 0; from < due.length; from += SEGMENTS_PER_STEP) {
     const step = due
       .slice(from, from + SEGMENTS_PER_STEP)
       .filter(({ state }) => state !== SegmentState.DELETE_FINISHED);
@@ -31,6 +31,8 @@ export async function deleteSegments(
     if (first === undefined) continue;
     // Another store would report the objects as removed.
     await context.checkStore();
+    // The check can take long, and nothing fences the write of a broker that has lost its leadership.
+    if (!(await isWanted())) return;
     const { topic, partition } = first.owner;
     const metrics = services.replicas.partitionsOf(topic)[0]?.metrics ?? services.replicas.topicMetrics.elsewhere;
     const complete = new Set(step.filter(({ state }) => state === SegmentState.COPY_FINISHED));

@@ -68,7 +68,9 @@ export class UploadRemains {
 }
 
 /** The objects of a segment that is deleted only later are removed then. */
-async function removeRemains({ metadata, store }: TieredContext, segment: RemoteSegment): Promise<void> {
+async function removeRemains(context: TieredContext, segment: RemoteSegment): Promise<void> {
+  const { metadata, store } = context;
+  await context.checkStore();
   await store.abortUploads(objectKey(segment, ''));
   await metadata.sync(segment.owner);
   const isDeleted = segment.state === SegmentState.DELETE_STARTED || segment.state === SegmentState.DELETE_FINISHED;

@@ -138,7 +138,7 @@ export class RemoteStore {
     return (await Promise.all(paths.map(hasManifest))).includes(true);
   }
 
-  /** A known store is only read. A directory that is missing may be an unmounted disk, and a probe would create it. */
+  /** A store with a marker is only read. A missing directory may be an unmounted disk, and a probe would create it. */
   async #checkStore(): Promise<void> {
     const { config, runtime } = this.#options;
     const store = this.#store;

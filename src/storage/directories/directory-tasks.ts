@@ -2,6 +2,7 @@
  * The background work on a node's logs: retention, flushing, checkpoints and producer expiry. Each log directory has its
  * own timers and waits only for its own disk, so a disk that hangs does not delay the work on the others.
  */
+import { backoffMs } from '../../base/backoff.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
 import { inSlices } from '../../runtime/scheduling/time-slicer.ts';
@@ -23,12 +24,13 @@ export interface DirectoryTasksOptions {
 }
 
 /** A new log may be waiting for a rewrite that has lacked space or descriptors. */
-const REWRITE_RETRY_MS = 1000;
+const REWRITE_BACKOFF = { firstMs: 1000, maxMs: 30_000 };
 
 /** Without a `path`, each method works on all online directories. */
 export class DirectoryTasks {
   readonly #options: DirectoryTasksOptions;
   #nextRewrite: Promise<unknown> | null = null;
+  #failedRewrites = 0;
   #retry: TimerHandle | null = null;
 
   constructor(options: DirectoryTasksOptions) {
@@ -99,12 +101,14 @@ export class DirectoryTasks {
         await directory.writeOffsetCheckpoints();
         await directory.writeHighWatermarks();
       });
+      if (isComplete) this.#failedRewrites = 0;
       if (isComplete || this.#retry !== null || !this.#online().some(({ hasStaleStarts }) => hasStaleStarts)) return;
       const retry = (): void => {
         this.#retry = null;
         void this.rewriteCheckpoints();
       };
-      this.#retry = this.#options.runtime.timers.after(REWRITE_RETRY_MS, retry, { unref: true });
+      const delayMs = backoffMs(REWRITE_BACKOFF, this.#failedRewrites++);
+      this.#retry = this.#options.runtime.timers.after(delayMs, retry, { unref: true });
     });
     return this.#nextRewrite;
   }

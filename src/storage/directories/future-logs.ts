@@ -1,7 +1,7 @@
 /**
  * Future logs, which replace a partition's current log in a different log directory (KIP-113). A future log has a
  * `-future` name until it has caught up. Then the current log is renamed away first, and the future log takes its name
- * last. Start-up could not tell which of two current logs is complete, whereas it promotes a future log that is
+ * last. Start-up could not determine which of two current logs is complete, whereas it promotes a future log that is
  * left on its own.
  */
 import { join } from 'node:path';

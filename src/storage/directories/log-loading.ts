@@ -113,6 +113,7 @@ export class LogLoading {
       configOf: this.#options.configOf,
       defersLogs: this.#options.defersLogs === true,
       loaded: (name) => this.find(name),
+      isBroken: (name) => this.#table.unusable.has(name),
       onNeverUsed: (found) => this.#discard(found),
       onLog: (log) => this.#table.add(directory, log),
       onDuplicate: (log) => this.#table.addDuplicate(log),

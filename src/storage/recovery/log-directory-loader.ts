@@ -31,6 +31,8 @@ export interface DirectoryLoad {
   readonly defersLogs: boolean;
   /** Returns the log of that name in another directory, if there is one. */
   readonly loaded: (name: string) => UnifiedLog | undefined;
+  /** Whether the log of that name in another directory could not be opened. */
+  readonly isBroken: (name: string) => boolean;
   readonly onLog: (log: UnifiedLog) => void;
   /** Called for a log that has the same name as a log in a different directory. */
   readonly onDuplicate: (log: UnifiedLog) => void;
@@ -93,7 +95,8 @@ export async function loadDirectory(load: DirectoryLoad): Promise<void> {
  */
 function mayDefer(load: DirectoryLoad, { name, recoveryPoint }: FoundLog, path: string): boolean {
   const { files, directory } = load;
-  if (!load.defersLogs || load.loaded(name) !== undefined) return false;
+  // The copies of a partition are compared only if they are open.
+  if (!load.defersLogs || load.loaded(name) !== undefined || load.isBroken(name)) return false;
   if (directory.cleanShutdown !== null) return directory.cleanShutdown.isByKts;
   if (files.statSync(childPath(path, offsetName(recoveryPoint) + LOG_SUFFIX))?.size !== 0) return false;
   return recoveryPoint === 0 || files.listSync(path).filter((file) => file.endsWith(LOG_SUFFIX)).length === 1;

@@ -8,9 +8,14 @@ import { LOG_OBJECT, objectKey } from '../../../src/storage/remote/segment-objec
 function setUp(state: number) {
   const owner = { topic: 't', topicId: 'id', partition: 0 };
   const segment = { owner, id: 'segment', startOffset: 0, endOffset: 9, state } as RemoteSegment;
-  const world = { nowMs: 0, objects: new Set([objectKey(segment, LOG_OBJECT)]) };
+  const world = {
+    nowMs: 0,
+    isLeading: true,
+    duringCheck: () => {},
+    objects: new Set([objectKey(segment, LOG_OBJECT)]),
+  };
   const context = {
-    checkStore: async () => {},
+    checkStore: async () => world.duringCheck(),
     store: { remove: async (key: string) => world.objects.delete(key), abortUploads: async () => {} },
     metadata: {
       write: async (segments: readonly RemoteSegment[], next: number) => {
@@ -24,7 +29,7 @@ function setUp(state: number) {
     },
     logger: { info: () => {} },
   } as unknown as TieredContext;
-  return { segment, world, run: () => deleteSegments(context, [segment], () => true) };
+  return { segment, world, run: () => deleteSegments(context, [segment], () => world.isLeading) };
 }
 
 it('deletes a complete copy in one run', async () => {
@@ -42,4 +47,11 @@ it('removes an object of an abandoned upload that the store creates after the fi
   world.nowMs += 10_000;
   await run();
   expect([segment.state, world.objects.size]).toEqual([SegmentState.DELETE_FINISHED, 0]);
+});
+
+it('deletes nothing if the leadership moves while the store is checked', async () => {
+  const { segment, world, run } = setUp(SegmentState.COPY_FINISHED);
+  world.duringCheck = () => void Object.assign(world, { isLeading: false });
+  await run();
+  expect([segment.state, world.objects.size]).toEqual([SegmentState.COPY_FINISHED, 1]);
 });

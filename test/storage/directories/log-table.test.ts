@@ -9,13 +9,12 @@ import { a, b, DIR_A, DIR_B, open, request, useDirectories } from './managers.ts
 useDirectories();
 
 describe('a partition in two log directories', () => {
-  async function openWithDuplicate(prepare = () => {}): Promise<LogManager> {
+  async function openWithDuplicate(): Promise<LogManager> {
     const first = await open();
     const log = first.manager.getOrCreateLog(request('t'));
     log.appendAsLeader(batch({ records: 1 }), 0);
     await first.manager.shutdown();
     fs.cpSync(log.path, join(log.directory === a ? b : a, 't-0'), { recursive: true });
-    prepare();
     return (await open()).manager;
   }
 
@@ -26,9 +25,20 @@ describe('a partition in two log directories', () => {
     manager.abandon();
   });
 
-  it('does not serve a copy in place of the assigned one that cannot be opened', async () => {
-    const manager = await openWithDuplicate(() => fs.writeFileSync(join(b, 't-0', 'partition.metadata'), 'garbage'));
-    expect(() => manager.renameStrays(() => DIR_B)).toThrow(/Duplicate log directories for t-0/);
+  it.each([
+    [DIR_A, false],
+    [DIR_A, true],
+    [DIR_B, false],
+    [DIR_B, true],
+  ])('serves no copy in place of the broken one in the assigned %s, with defersLogs %s', async (id, defersLogs) => {
+    for (const directory of [a, b]) {
+      const { manager } = await open({ directories: [directory] });
+      manager.getOrCreateLog(request('t')).appendAsLeader(batch(), 0);
+      await manager.shutdown();
+    }
+    fs.writeFileSync(join(id === DIR_A ? a : b, 't-0', 'partition.metadata'), 'garbage');
+    const { manager } = await open({ defersLogs });
+    expect(() => manager.renameStrays(() => id)).toThrow(/Duplicate log directories for t-0/);
     manager.abandon();
   });
 

@@ -1,4 +1,6 @@
 /** A new log must not inherit the checkpointed start offset of a removed log with its name, which would hide records. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import type { LogDirectory } from '../../../src/storage/directories/log-directory.ts';
@@ -12,20 +14,24 @@ useDirectories();
 
 const NOT_YET = expect.objectContaining({ code: ErrorCode.NOT_LEADER_OR_FOLLOWER });
 
+const startsOf = (log: UnifiedLog) => readFileSync(join(log.directory, 'log-start-offset-checkpoint'), 'utf8');
+
 async function checkpointStart(manager: LogManager, log: UnifiedLog): Promise<void> {
   for (let i = 0; i < 3; i++) log.appendAsLeader(batch(), 0);
   log.updateHighWatermark(3);
   log.deleteRecordsBefore(2);
   await manager.tasks.checkpointOffsets();
+  expect(startsOf(log)).toContain('t 0 2');
 }
 
-/** Appends as soon as that is allowed, kills the manager, and checks that the record is readable after a restart. */
+/** Appends as soon as that is allowed, and checks that a crash at that moment would not hide the record. */
 async function expectOwnStart(manager: LogManager, log: UnifiedLog): Promise<void> {
-  await vi.waitFor(() => log.appendAsLeader(batch(), 0), { timeout: 30_000, interval: 5 });
-  manager.abandon();
-  const reopened = (await open()).manager;
-  expect(reopened.getLog('t', 0)).toMatchObject({ logStartOffset: 0, logEndOffset: 1 });
-  reopened.abandon();
+  const append = () => {
+    log.appendAsLeader(batch(), 0);
+    return startsOf(log);
+  };
+  expect(await vi.waitFor(append, { timeout: 30_000, interval: 5 })).not.toContain('t 0 2');
+  await manager.shutdown();
 }
 
 it("rejects appends until the checkpoint has lost the deleted predecessor's start", async () => {
