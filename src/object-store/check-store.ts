@@ -1,4 +1,5 @@
 /** Checks that a store does everything that its users rely on, before any data depends on it. */
+import { randomHex } from '../base/random-hex.ts';
 import type { Random } from '../runtime/runtime.ts';
 import { isMissingObject, type ObjectStore, ObjectStoreError } from './object-store.ts';
 
@@ -10,7 +11,7 @@ const RANGE_END = 48;
 /** Writes, reads, lists and removes a probe object. Rejects with an ObjectStoreError that says what to do. */
 export async function checkStore(store: ObjectStore, random: Random): Promise<void> {
   // Each probe has its own key, because the nodes of a cluster may start at the same time.
-  const key = `${PROBE_PREFIX}${Buffer.from(random.bytes(8)).toString('hex')}`;
+  const key = `${PROBE_PREFIX}${randomHex(random, 8)}`;
   await store.prepare?.();
   const content = random.bytes(PROBE_BYTES);
   await store.put(key, content);

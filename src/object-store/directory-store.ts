@@ -2,8 +2,10 @@
  * An object store in a directory, with the paths of Aiven's FileSystemStorage: the root followed by the key. An object is
  * written under a temporary name, synced and renamed, so it is visible completely or not at all.
  */
+
 import { dirname, join, resolve } from 'node:path';
 import { asError } from '../base/as-error.ts';
+import { randomHex } from '../base/random-hex.ts';
 import type { FileHandle, Files, OpenMode, PooledFileCalls, Runtime } from '../runtime/runtime.ts';
 import { type ObjectSource, type ObjectStore, ObjectStoreError, type StoredObject } from './object-store.ts';
 import { asSource, checkedKey, closedError, endsEarlyError, tooLargeError } from './store-calls.ts';
@@ -55,7 +57,7 @@ export class DirectoryStore implements ObjectStore {
   async put(key: string, content: ObjectSource | Uint8Array): Promise<void> {
     const path = this.#pathOf(key);
     const source = asSource(content);
-    const temporary = `${path}.${Buffer.from(this.#runtime.random.bytes(8)).toString('hex')}.kts-upload`;
+    const temporary = `${path}.${randomHex(this.#runtime.random, 8)}.kts-upload`;
     let isSourceError = false;
     try {
       const file = await this.#create(temporary);

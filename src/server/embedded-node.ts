@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import type { Logger } from '../base/logger.ts';
+import { randomHex } from '../base/random-hex.ts';
 import { BrokerConfig } from '../config/broker-config.ts';
 import { configReport } from '../config/config-report.ts';
 import { CONTROLLER_ONLY_KEYS } from '../config/keys/controller-keys.ts';
@@ -105,7 +106,7 @@ async function hasIpv6Loopback(runtime: Runtime): Promise<boolean> {
 
 /** Creates a directory for a node whose data is removed when it stops. */
 export function makeTemporaryDataDirectory({ random, files }: Runtime): string {
-  const path = join(nodeProcesses.temporaryDirectory, `kts-${Buffer.from(random.bytes(8)).toString('hex')}`);
+  const path = join(nodeProcesses.temporaryDirectory, `kts-${randomHex(random, 8)}`);
   files.makeDirectorySync(path);
   return path;
 }

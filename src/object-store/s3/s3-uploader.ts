@@ -2,7 +2,9 @@
  * Uploads objects, in parts if they are large. Every request carries Content-MD5, which S3 and compatible services
  * verify. All uploads of a store share a few part buffers, which bound their memory.
  */
+
 import { createHash } from 'node:crypto';
+import { randomHex } from '../../base/random-hex.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { nextTurn } from '../../runtime/scheduling/deadline.ts';
 import { type ObjectSource, ObjectStoreError } from '../object-store.ts';
@@ -83,7 +85,7 @@ export class S3Uploader {
     const url = this.#client.urlOf(key);
     const count = Math.ceil(source.size / PART_BYTES);
     if (count > MAX_PARTS) throw new ObjectStoreError('rejected', `${url} exceeds ${MAX_PARTS * PART_BYTES} bytes`);
-    const mark = Buffer.from(this.#runtime.random.bytes(16)).toString('hex');
+    const mark = randomHex(this.#runtime.random, 16);
     const { xml, wasRetried } = await this.#client.send({
       ...{ action: 'PutObject', method: 'POST', key, query: { uploads: '' }, body: new Uint8Array(0) },
       ...{ headers: { ...BINARY, [UPLOAD_HEADER]: mark }, result: 'InitiateMultipartUploadResult' },

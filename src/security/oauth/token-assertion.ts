@@ -1,6 +1,7 @@
 /**
  * The signed assertion with which a client authenticates to an identity provider (RFC 7523), built from Kafka's keys.
  */
+import { randomHex } from '../../base/random-hex.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { cryptoModule } from '../../runtime/modules/builtin-modules.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
@@ -27,7 +28,7 @@ export function assertion(value: Values, { files, clock, random }: Runtime): str
     iat: now,
     exp: now + Number(of('claim.exp.seconds') ?? 300),
     nbf: now - Number(of('claim.nbf.seconds') ?? 60),
-    ...(of('claim.jti.include') === 'true' ? { jti: Buffer.from(random.bytes(16)).toString('hex') } : {}),
+    ...(of('claim.jti.include') === 'true' ? { jti: randomHex(random, 16) } : {}),
     ...Object.fromEntries(CLAIMS.flatMap((name) => (of(`claim.${name}`) ? [[name, of(`claim.${name}`)]] : []))),
   };
   const header = { typ: 'JWT', ...template.header, alg: algorithm };

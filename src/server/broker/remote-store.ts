@@ -4,9 +4,11 @@
  * not keep the node from restarting. Each node also leaves a marker object there, which distinguishes the store from
  * an empty mount point or a bucket with the same name at another endpoint.
  */
+
 import { basename, join } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
 import { causeText } from '../../base/logger.ts';
+import { randomHex } from '../../base/random-hex.ts';
 import { type TieredSettings, tieredSettings } from '../../broker/tiered/settings.ts';
 import { type TieredHost, TieredStorage } from '../../broker/tiered/tiered-storage.ts';
 import { checkStore } from '../../object-store/check-store.ts';
@@ -151,7 +153,7 @@ export class RemoteStore {
       return;
     }
     await checkStore(store, runtime.random);
-    const marker = `${MARKER_PREFIX}${config.nodeId}-${Buffer.from(runtime.random.bytes(8)).toString('hex')}`;
+    const marker = `${MARKER_PREFIX}${config.nodeId}-${randomHex(runtime.random, 8)}`;
     await store.put(marker, Buffer.from(`${JSON.stringify({ version: FILE_VERSION })}\n`));
     this.#marker ??= marker;
   }

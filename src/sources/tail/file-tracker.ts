@@ -2,8 +2,10 @@
  * Keeps the tracked files in step with the file system. It runs independently of the sending, so that during an outage
  * it still follows rotations, and opens new files before they can be deleted.
  */
+
 import { basename, dirname } from 'node:path';
 import { causeText } from '../../base/logger.ts';
+import { randomHex } from '../../base/random-hex.ts';
 import type { FollowedFiles, FollowedStat } from '../../runtime/files/followed-files.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { IncompleteArchiveError } from './content.ts';
@@ -384,7 +386,7 @@ export class FileTracker {
   #add(log: Log, { path, stat, isSelected, size, head, cursor, target = log.target }: NewFile): void {
     const { runtime, settings } = this.#options;
     const { inode, birthMs, modifiedMs } = stat;
-    const id = Buffer.from(runtime.random.bytes(8)).toString('hex');
+    const id = randomHex(runtime.random, 8);
     const name = isSelected ? path : log.path;
     const identity = { id, order: this.#nextOrder, log: log.path, name, target, path, inode, birthMs };
     this.#track({ ...identity, modifiedMs, storedBytes: stat.size, size, head, cursor }, log);

@@ -6,9 +6,11 @@
  * The state file has the checksums of the position files that the collector wrote. Any other complete position file
  * was written by Flume or by a person, and takes precedence.
  */
+
 import { dirname } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
 import { causeText } from '../../base/logger.ts';
+import { randomHex } from '../../base/random-hex.ts';
 import { decodeText } from '../../base/text-encoding.ts';
 import type { FileLock, Runtime } from '../../runtime/runtime.ts';
 import { crc32 } from './fingerprint.ts';
@@ -111,7 +113,7 @@ export class PositionStore {
   }
 
   #newId(): string {
-    return Buffer.from(this.#runtime.random.bytes(8)).toString('hex');
+    return randomHex(this.#runtime.random, 8);
   }
 
   #read(path: string): string | undefined {

@@ -2,10 +2,12 @@
  * Commits lines and positions together, and recovers from failures. A file's committed cursor advances only when the
  * transaction is known to be committed; otherwise its cursor is moved back and the lines are read again.
  */
+
 import { AddressError } from '../../base/address-error.ts';
 import { backoffMs, jittered } from '../../base/backoff.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { causeText } from '../../base/logger.ts';
+import { randomHex } from '../../base/random-hex.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { ProducerSettings } from '../../client/producer/settings.ts';
 import { isUnreachable } from '../../client/unreachable-error.ts';
@@ -99,7 +101,7 @@ export class Sender {
 
   constructor(options: SenderOptions) {
     this.#options = options;
-    this.#run = Buffer.from(options.runtime.random.bytes(6)).toString('hex');
+    this.#run = randomHex(options.runtime.random, 6);
     this.#usesTransactions = options.settings.delivery !== 'at-least-once';
   }
 

@@ -1,4 +1,5 @@
 /** Creates a test's topics, and writes its records. */
+import { randomHex } from '../../base/random-hex.ts';
 import { createTopics as create } from '../../client/admin/topics.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import type { Data, TopicRecord } from '../../client/producer/record.ts';
@@ -61,7 +62,7 @@ export async function produce(
   const records = inputs.map((input) => toRecord(input, encoding));
   nodes.topic(topic);
   for (const { partition = 0 } of records) nodes.partition(topic, partition);
-  const newId = () => `${TRANSACTION_PREFIX}${Buffer.from(nodes.runtime.random.bytes(4)).toString('hex')}`;
+  const newId = () => `${TRANSACTION_PREFIX}${randomHex(nodes.runtime.random, 4)}`;
   const transactionalId = transaction && (options.transactionalId ?? newId());
   const { timeoutMs } = nodes;
   const limits = { deliveryTimeoutMs: timeoutMs, requestTimeoutMs: timeoutMs, maxBlockMs: timeoutMs, lingerMs: 0 };

@@ -1,4 +1,5 @@
 /** Turns the short options for TLS, SASL and ACLs into broker properties, and into client settings that match them. */
+import { randomHex } from '../../base/random-hex.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { ClientSettings, ClusterOptions, SaslCredentials, TlsCredentials } from '../api/cluster-types.ts';
 import { listText, notFoundError } from '../errors.ts';
@@ -31,7 +32,7 @@ export class Security {
 
   static async create(options: SecurityOptions, runtime: Runtime): Promise<Security> {
     const { users = [], tls } = options;
-    const random = (name: string) => [name, Buffer.from(runtime.random.bytes(12)).toString('hex')] as const;
+    const random = (name: string) => [name, randomHex(runtime.random, 12)] as const;
     const given = Array.isArray(users) ? users.map(random) : Object.entries(users as Record<string, string>);
     const passwords = new Map([random(ADMIN), ...given]);
     const certificates = tls ? await issueCertificates(tls === 'mutual' ? [...passwords.keys()] : [], runtime) : null;

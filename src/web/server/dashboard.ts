@@ -2,6 +2,7 @@
 
 import { getRequestListener } from '@hono/node-server';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { randomHex } from '../../base/random-hex.ts';
 import { serveHttp } from '../../http/server.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
@@ -74,7 +75,7 @@ export async function startDashboard(options: DashboardOptions): Promise<Dashboa
   checkAccessOptions(options);
   const isProxied = publicUrl !== undefined || allowedHosts.length + trustedProxies.length > 0;
   const needsToken = !requiresSignIn(options) && (isProxied || options.clusters.some(holdsCredentials));
-  const token = options.token ?? (needsToken ? Buffer.from(runtime.random.bytes(24)).toString('hex') : undefined);
+  const token = options.token ?? (needsToken ? randomHex(runtime.random, 24) : undefined);
   const clusters = new Map(options.clusters.map((cluster) => [cluster.name, new Cluster(runtime, cluster)]));
   const storage = openStorage(runtime, options, log);
   const authenticator = await setUpAccess(options, token, log).catch((error) => {

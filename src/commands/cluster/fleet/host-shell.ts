@@ -6,7 +6,9 @@
  * profile has been read, and when the script has finished. The exit code of ssh is never trusted, because a profile that
  * calls `exit` or a dropped connection can produce any code, including 0.
  */
+
 import { EXIT } from '../../../base/kts-error.ts';
+import { randomHex } from '../../../base/random-hex.ts';
 import type { CommandContext } from '../../../console/command.ts';
 import { shellQuoted } from '../../../console/shell-words.ts';
 import { programPaths } from '../../../runtime/node/node-children.ts';
@@ -156,7 +158,7 @@ export async function runOnHost(
   { timeoutMs, onLine, isDetached = false, keepsInput = false }: RunOptions = {},
 ): Promise<HostResult> {
   // The marker is random so that no log line or command output can contain it.
-  const marker = `kts-${Buffer.from(context.runtime.random.bytes(8)).toString('hex')}-`;
+  const marker = `kts-${randomHex(context.runtime.random, 8)}-`;
   const output = new HostOutput(marker, onLine);
   const [file, args] = commandOf(node);
   try {

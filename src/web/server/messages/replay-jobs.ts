@@ -2,11 +2,13 @@
  * The replays of a cluster. They run in the dashboard's process, so they outlast the request and the page that started
  * them. Each run has one entry in the audit log, which is updated after every commit.
  */
+
 import { z } from 'zod';
 import type { Gap } from '../../../admin/completeness/gap.ts';
 import { summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
 import { Replay } from '../../../admin/records/copy/replay.ts';
 import { offsetCount } from '../../../admin/records/message-page.ts';
+import { randomHex } from '../../../base/random-hex.ts';
 import { waitAtMost } from '../../../client/wait-at-most.ts';
 import type { AuditTrail } from '../access/audit-trail.ts';
 import type { Cluster } from '../cluster.ts';
@@ -68,7 +70,7 @@ export class ReplayJob {
 
   constructor(cluster: Cluster, request: ReplayRequest, user: string) {
     const { random, clock } = cluster.client.runtime;
-    this.id = Buffer.from(random.bytes(8)).toString('hex');
+    this.id = randomHex(random, 8);
     this.request = request;
     this.#cluster = cluster;
     this.#origin = { user, startedAtMs: clock.nowMs() };

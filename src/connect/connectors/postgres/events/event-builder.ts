@@ -1,5 +1,7 @@
 /** Builds Debezium's records: change events, tombstones, transaction boundaries, messages and heartbeats. */
+
 import { inMapOrder } from '../../../../base/java/order.ts';
+import { randomHex } from '../../../../base/random-hex.ts';
 import type { Runtime } from '../../../../runtime/runtime.ts';
 import type { Header, SourcePosition, SourceRecord } from '../../../data/record.ts';
 import type { Schema } from '../../../data/schema.ts';
@@ -61,7 +63,7 @@ export class EventBuilder {
     this.#settings = settings;
     this.#runtime = runtime;
     this.#messageSchemas = schemas.messageSchemas(binaryFormat(settings.types)[0]);
-    const random = Buffer.from(runtime.random.bytes(16)).toString('hex');
+    const random = randomHex(runtime.random, 16);
     const runId = random.replace(/^(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-8$4-');
     const context = { connectorLogicalName: settings.prefix, taskId: '0', connectorName: 'postgresql', runId };
     this.#headers = Object.entries(settings.hasContextHeaders ? context : {}).map(([name, value]) => {

@@ -1,4 +1,5 @@
 /** Inspects and creates the replication slot, and checks that it still holds every change after a position. */
+import { randomHex } from '../../../../base/random-hex.ts';
 import { pause } from '../../../../runtime/scheduling/deadline.ts';
 import { RetriableError } from '../../../plugin/plugin.ts';
 import type { Database } from '../../database/database.ts';
@@ -93,7 +94,7 @@ export async function createSlot(
   isTemporary: boolean,
 ): Promise<ExportedSnapshot> {
   const { slot, isFailoverSlot } = session.settings;
-  const suffix = Buffer.from(session.context.runtime.random.bytes(8)).toString('hex');
+  const suffix = randomHex(session.context.runtime.random, 8);
   const name = isTemporary ? `kts_snapshot_${suffix} TEMPORARY` : quoteName(slot);
   const hasFailover = isFailoverSlot && !isTemporary && server.version >= FIRST_VERSION_WITH_FAILOVER;
   const options = hasFailover ? "(SNAPSHOT 'export', FAILOVER)" : 'EXPORT_SNAPSHOT';
