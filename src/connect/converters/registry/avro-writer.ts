@@ -1,4 +1,5 @@
 /** Maps a Connect schema to Avro as Confluent's AvroData does, and writes its values. */
+import { isDeepStrictEqual } from 'node:util';
 import { javaDoubleText, javaFloatText } from '../../../base/java/double.ts';
 import { inSetOrder } from '../../../base/java/order.ts';
 import { type Json, JsonNumber, type JsonObject, printJson } from '../../../schemas/json.ts';
@@ -8,6 +9,7 @@ import { schemaScale } from '../../data/decimal.ts';
 import { valueAt } from '../../data/fields.ts';
 import { kindOf, toPrimitive } from '../../data/logical-types.ts';
 import type { MapSchema, Schema, StructSchema } from '../../data/schema.ts';
+import { structSchema } from '../../data/schema-builders.ts';
 import { schemasEqual } from '../../data/validation.ts';
 import type { Struct, Value } from '../../data/value.ts';
 import { getBoolean } from '../../plugin/config.ts';
@@ -33,6 +35,16 @@ const hasDefault = (schema: Schema): boolean => (schema.defaultValue ?? null) !=
 const isAvroMap = ({ keys }: MapSchema): boolean => keys.type === 'string' && !keys.optional;
 /** A union's default has the type of its first branch. */
 const isNullFirst = (schema: Schema): boolean => schema.type === 'struct' || !hasDefault(schema);
+/** The uses of one record may differ in their own annotations, as Debezium's do when it propagates column types. */
+const withoutAnnotations = (schema: Schema): Schema =>
+  schema.type === 'struct' ? structSchema(schema.fields) : schema;
+
+/** Whether Avro accepts the default for a field. Any other default is kept only in `connect.default`. */
+function isValidDefault(schema: Schema, value: Value): boolean {
+  if (schema.type === 'map' && !isAvroMap(schema)) return (value as Map<Value, Value>).size === 0;
+  // NaN and the infinities are strings, which a union's first branch does not accept.
+  return !schema.optional || !(isNullFirst(schema) || (typeof value === 'number' && !Number.isFinite(value)));
+}
 
 function jsonObject(members: Readonly<Record<string, Json | undefined>>): JsonObject {
   return new Map(Object.entries(members).filter((entry): entry is [string, Json] => entry[1] !== undefined));
@@ -77,7 +89,7 @@ class SchemaMapper {
   /** Declares a record, or returns its name if it has been declared. */
   #record(fullName: string, schema: Schema, members: () => JsonObject): Json {
     const known = this.#records.get(fullName);
-    if (known !== undefined && schemasEqual(known, schema)) return fullName;
+    if (known !== undefined && schemasEqual(withoutAnnotations(known), withoutAnnotations(schema))) return fullName;
     if (known !== undefined) throw new DataError(`Avro cannot have two different records named '${fullName}'`);
     this.#records.set(fullName, schema);
     const dot = fullName.lastIndexOf('.');
@@ -105,14 +117,22 @@ class SchemaMapper {
   }
 
   #field(name: string, schema: Schema, doc?: string): Json {
-    const isNullDefault = schema.optional && !hasDefault(schema);
-    // Avro has no valid default for these, which keep theirs only in `connect.default`.
-    const isValid =
-      !(schema.optional && isNullFirst(schema)) &&
-      !(schema.type === 'map' && !isAvroMap(schema)) &&
-      (typeof schema.defaultValue !== 'number' || Number.isFinite(schema.defaultValue));
-    const defaultJson = hasDefault(schema) && isValid ? this.#literal(schema, schema.defaultValue as Value) : undefined;
-    return jsonObject({ name, type: this.type(schema), doc, default: isNullDefault ? null : defaultJson });
+    const value = schema.defaultValue ?? null;
+    const isDeclared = value === null ? schema.optional : isValidDefault(schema, value);
+    return jsonObject({
+      name,
+      type: this.type(schema),
+      doc,
+      default: isDeclared ? this.#literal(schema, value) : undefined,
+      'connect.parameters': this.#ownParameters(schema),
+    });
+  }
+
+  /** Returns the parameters of a struct if they differ from those with which its record was declared. */
+  #ownParameters({ type, name, parameters }: Schema): Json | undefined {
+    if (!this.#hasMetadata || type !== 'struct' || name === undefined || parameters === undefined) return undefined;
+    const declared = this.#records.get(this.#fullName(name))?.parameters;
+    return isDeepStrictEqual({ ...declared }, { ...parameters }) ? undefined : new Map(Object.entries(parameters));
   }
 
   #shape(schema: Schema): JsonObject {

@@ -1,4 +1,9 @@
-/** Confluent's JsonSchemaConverter, with the mapping from a Connect schema to JSON Schema. */
+/**
+ * Confluent's JsonSchemaConverter, with the mapping from a Connect schema to JSON Schema. A registry identifies a schema by
+ * its text, so the members have the order of the hash maps from which Confluent prints them.
+ */
+import { inJavaOrder, inMapOrder, inSetOrder, inSizedMapOrder } from '../../../base/java/order.ts';
+import { type Json, JsonNumber, parseSchemaJson, printJson } from '../../../schemas/json.ts';
 import { kindOf } from '../../data/logical-types.ts';
 import type { Schema } from '../../data/schema.ts';
 import { getBoolean } from '../../plugin/config.ts';
@@ -16,6 +21,16 @@ function objectJson(members: Iterable<readonly [string, string | undefined]>): s
   return `{${[...members].flatMap(([name, json]) => (json === undefined ? [] : `${jsonString(name)}:${json}`)).join(',')}}`;
 }
 
+const nameOf = ([name]: readonly [string, unknown]): string => name;
+
+/** Prints a default value as Confluent does, which drops the trailing zeros of a fraction. */
+function defaultJson(json: Json): string {
+  if (json instanceof JsonNumber) return printJson(json).replace(/(\.\d*[1-9])0+$|\.0+$/, '$1');
+  if (Array.isArray(json)) return `[${json.map(defaultJson).join(',')}]`;
+  if (!(json instanceof Map)) return printJson(json);
+  return objectJson(inSetOrder([...json], nameOf).map(([name, member]) => [name, defaultJson(member)]));
+}
+
 function jsonSchemaWriter(root: Schema, config: Properties): FormatWriter {
   const settings: PrintSettings = {
     hasNumericDecimals: config['decimal.format'] === 'NUMERIC',
@@ -23,18 +38,24 @@ function jsonSchemaWriter(root: Schema, config: Properties): FormatWriter {
     hasEntryObjects: true,
   };
   const propertiesOf = (schemas: readonly (readonly [string, Schema])[]): string =>
-    objectJson(schemas.map(([name, schema], index) => [name, typeJson(schema, String(index))]));
+    objectJson(
+      inSetOrder(
+        schemas.map(([name, schema], index) => [name, typeJson(schema, String(index))] as const),
+        nameOf,
+      ),
+    );
 
   function shapeOf(schema: Schema): Members {
     const { type } = schema;
     const connectType = `"${type}"`;
     if (type === 'array') return { type: connectType, items: typeJson(schema.items) };
     if (type === 'struct') {
-      const additionalProperties = getBoolean(config, 'object.additional.properties') ? undefined : 'false';
       return {
         type: '"object"',
-        properties: propertiesOf(schema.fields.map(({ name, schema }) => [name, schema])),
-        additionalProperties,
+        properties:
+          schema.fields.length === 0
+            ? undefined
+            : propertiesOf(schema.fields.map(({ name, schema }) => [name, schema])),
       };
     }
     if (type === 'map') {
@@ -61,18 +82,28 @@ function jsonSchemaWriter(root: Schema, config: Properties): FormatWriter {
     }
     const { name, doc, version, defaultValue = null } = schema;
     const parameters = Object.entries(schema.parameters ?? {}).map(([key, value]) => [key, jsonString(value)] as const);
-    const { type, ...shape } = shapeOf(schema);
-    const members: Members = {
-      type,
+    const { type, 'connect.type': connectType, ...shape } = shapeOf(schema);
+    const extensions = Object.entries({
+      'connect.type': connectType,
+      'connect.version': version?.toString(),
+      'connect.parameters':
+        parameters.length === 0 ? undefined : objectJson(inJavaOrder(inSetOrder(parameters, nameOf), nameOf)),
+      'connect.index': index,
+    }).filter(([, json]) => json !== undefined);
+    const isClosed = schema.type === 'struct' && !getBoolean(config, 'object.additional.properties');
+    const annotations: Members = {
+      ...(isClosed && { additionalProperties: 'false' }),
       title: name === undefined ? undefined : jsonString(name),
       description: doc === undefined ? undefined : jsonString(doc),
-      default: defaultValue === null ? undefined : compilePrinter(schema, settings)(defaultValue),
-      'connect.index': index,
-      'connect.version': version?.toString(),
-      'connect.parameters': parameters.length === 0 ? undefined : objectJson(parameters),
-      ...shape,
+      default:
+        defaultValue === null
+          ? undefined
+          : defaultJson(parseSchemaJson(compilePrinter(schema, settings)(defaultValue))),
+      ...Object.fromEntries(inSizedMapOrder(inMapOrder(new Map(extensions)), Math.ceil(extensions.length / 0.75))),
     };
-    return objectJson(Object.entries(members));
+    return objectJson(
+      Object.entries(schema.type === 'boolean' ? { ...annotations, type } : { type, ...annotations, ...shape }),
+    );
   }
 
   const print = compilePrinter(root, settings);

@@ -7,10 +7,11 @@ import { excerpt } from '../../../base/excerpt.ts';
 import { type Json, JsonNumber, type JsonObject, parseSchemaJson, printJson } from '../../../schemas/json.ts';
 import { percentDecoded } from '../../../schemas/registry-transport.ts';
 import { DataError } from '../../data/data-error.ts';
+import { schemaScale } from '../../data/decimal.ts';
 import { fieldSchema } from '../../data/fields.ts';
 import type { Field, Schema, StructSchema } from '../../data/schema.ts';
 import { OPTIONAL, REQUIRED, structSchema } from '../../data/schema-builders.ts';
-import { Struct, type Value } from '../../data/value.ts';
+import { Decimal, Struct, type Value } from '../../data/value.ts';
 import { getBoolean } from '../../plugin/config.ts';
 import type { Properties } from '../../plugin/plugin.ts';
 import { compileReader, objectMap, parseJson, type Reader, Reading, unexpectedJson } from '../json/value-reader.ts';
@@ -132,12 +133,27 @@ class SchemaMapper {
 /** Returns the alternatives of a schema that has some. */
 function choicesOf(keywords: JsonObject): Json[] | undefined {
   const type = keywords.get('type');
-  if (Array.isArray(type)) return type.map((each) => new Map([...keywords, ['type', each]]));
+  if (Array.isArray(type)) {
+    // As in Confluent's converter, the default does not take the place of a null that the list allows.
+    const shared = [...keywords].filter(([name]) => name !== 'default' || !type.includes('null'));
+    return type.map((each) => new Map([...shared, ['type', each]]));
+  }
   const allOf = keywords.get('allOf');
   const choices =
     keywords.get('oneOf') ?? keywords.get('anyOf') ?? (Array.isArray(allOf) && allOf.length === 1 ? allOf : undefined);
   // Beside properties, alternatives only validate.
   return Array.isArray(choices) && !keywords.has('properties') ? choices : undefined;
+}
+
+/** Restores the trailing zeros that a numeric default has lost, because the other formats need a decimal's exact scale. */
+function withSchemaScale(schema: Schema, value: Value): Value {
+  if (schema.type === 'array' && Array.isArray(value)) return value.map((item) => withSchemaScale(schema.items, item));
+  if (schema.type === 'map' && value instanceof Map) {
+    return new Map([...value].map(([key, item]) => [key, withSchemaScale(schema.values, item)]));
+  }
+  if (!(value instanceof Decimal)) return value;
+  const scale = Math.max(schemaScale(schema), value.scale);
+  return new Decimal(value.unscaled * 10n ** BigInt(scale - value.scale), scale);
 }
 
 function annotated(keywords: JsonObject, plain: Schema, optional: boolean): Schema {
@@ -155,7 +171,7 @@ function annotated(keywords: JsonObject, plain: Schema, optional: boolean): Sche
   const json = keywords.get('default') ?? null;
   if (json === null || schema.type === 'struct') return schema;
   try {
-    return { ...schema, defaultValue: valueReader(schema, new Reading(true))(json) };
+    return { ...schema, defaultValue: withSchemaScale(schema, valueReader(schema, new Reading(true))(json)) };
   } catch (error) {
     // JSON Schema does not require a default to fit its type.
     if (error instanceof DataError) return schema;

@@ -1,6 +1,6 @@
 /**
- * Maps a Connect schema to proto3 as Confluent's ProtobufData does, and writes its values. Unlike Confluent, kts does not
- * declare default values, which proto3 forbids.
+ * Maps a Connect schema to proto3 as Confluent's ProtobufData does, and writes its values. Unlike Confluent, kts gives
+ * a map's keys and values the label `optional` too, so that their nulls are preserved.
  */
 import { inMapOrder } from '../../../base/java/order.ts';
 import { DAY_MS } from '../../../base/time-zone.ts';
@@ -137,7 +137,12 @@ const LOGICAL_MESSAGES: Readonly<Record<LogicalKind, KnownMessage>> = {
   timestamp: {
     name: 'google.protobuf.Timestamp',
     file: 'google/protobuf/timestamp.proto',
-    parts: (value: Date) => [Math.floor(value.getTime() / 1000), value.getUTCMilliseconds() * 1e6],
+    parts(value: Date) {
+      const year = value.getUTCFullYear();
+      if (year < 1 || year > 9999)
+        throw new DataError('google.protobuf.Timestamp cannot hold a year outside 1 to 9999');
+      return [Math.floor(value.getTime() / 1000), value.getUTCMilliseconds() * 1e6];
+    },
   },
 };
 
@@ -148,9 +153,11 @@ function fieldOptions(schema: Schema): string {
   const params = Object.entries({ precision, scale, 'connect.type': connectType }).filter(
     ([, value]) => value !== undefined,
   );
-  const items = [...inMapOrder(new Map(params))].map(
-    ([key, value]) => `{ key: "${key}", value: ${JSON.stringify(value)} }`,
-  );
+  const items = [...inMapOrder(new Map(params))].map(([key, value]) => {
+    const members = [`key: "${key}"`, `value: ${JSON.stringify(value)}`];
+    // Confluent prints a decimal's values before their keys, and to a registry another order is another schema.
+    return `{ ${(key === 'connect.type' ? members : members.reverse()).join(', ')} }`;
+  });
   return items.length === 0 ? '' : ` [(confluent.field_meta) = { params: [${items.join(', ')}] }]`;
 }
 
@@ -275,7 +282,8 @@ function wrapperWriter(schema: Schema): Pick<FormatWriter, 'text' | 'name' | 'me
     throw new DataError(`Protobuf cannot have a ${kindOf(schema)} outside a struct; use HoistField`);
   const file = builtInImport(WRAPPERS_FILE);
   return {
-    text: printProto(file),
+    // Confluent prints the file from its compiled descriptor, which has the JSON names.
+    text: printProto(file).replaceAll('value = 1;', 'value = 1 [json_name = "value"];'),
     name: `google.protobuf.${scalar.wrapper}`,
     messageIndexes: [file.messages.findIndex(({ name }) => name === scalar.wrapper)],
     body: (out, value) => writeField(out, 1, scalar, value),

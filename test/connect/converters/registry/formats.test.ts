@@ -1,4 +1,4 @@
-/** Confluent's converters are not available to the tests, so the expected mappings come from their source code. */
+/** The expected schemas are those that Confluent's converters 8.3.1 register, unless a test names a difference. */
 import { describe, expect, it } from 'vitest';
 import { Seeded } from '../../../../src/base/seeded.ts';
 import { avroReader } from '../../../../src/connect/converters/registry/avro-reader.ts';
@@ -171,6 +171,31 @@ describe('AvroConverter', () => {
     checkValue(read.schema as Schema, read.value);
   });
 
+  it('writes two uses of a record that differ in their parameters, and keeps the parameters of each', async () => {
+    const use = (column: string, scale: Schema = REQUIRED.int32) =>
+      structWith({ scale }, { name: 'N', optional: true, parameters: { column } });
+    const schema = structWith({ a: use('a'), b: use('b'), c: use('a') }, { name: 'R', version: 1 });
+    const { read, text } = await roundTrip('Avro', { schema, value: structOf(schema, {}) });
+    expect(read.schema).toEqual(schema);
+    expect(JSON.parse(text).fields.slice(1)).toEqual([
+      // Confluent 8.3.1 omits this property, and so gives b the parameters of a.
+      { name: 'b', type: ['null', 'N'], default: null, 'connect.parameters': { column: 'b' } },
+      { name: 'c', type: ['null', 'N'], default: null },
+    ]);
+    const conflict = structWith({ a: use('a'), b: use('b', REQUIRED.string) });
+    expect(() => avroWriter(conflict, {})).toThrow("two different records named 'N'");
+  });
+
+  it('declares an empty map and a required NaN as defaults', () => {
+    const schema = structWith({
+      map: { type: 'map', optional: false, keys: REQUIRED.int32, values: REQUIRED.int32, defaultValue: new Map() },
+      required: { ...REQUIRED.float64, defaultValue: Number.NaN },
+      optional: { ...OPTIONAL.float64, defaultValue: Number.NaN },
+    });
+    const { fields } = JSON.parse(avroWriter(schema, {}).text);
+    expect(fields.map((field: { default?: unknown }) => field.default)).toEqual([[], 'NaN', undefined]);
+  });
+
   it('rejects a recursive schema, and a record that expands without bound', async () => {
     const node = '{"type":"record","name":"Node","fields":[{"name":"next","type":["null","Node"]}]}';
     await expect(readForeign('Avro', { type: 'AVRO', schema: node }, { next: null })).rejects.toThrow(
@@ -188,14 +213,13 @@ describe('AvroConverter', () => {
 describe('ProtobufConverter', () => {
   it("maps Connect's types and annotations", async () => {
     const { read, text } = await roundTrip('Protobuf', EVENT);
-    const meta = (key: string, value: string) =>
-      `[(confluent.field_meta) = { params: [ { key: "${key}", value: "${value}" } ] }]`;
+    const meta = (entry: string) => `[(confluent.field_meta) = { params: [ { ${entry} } ] }]`;
     expect(text.trim().replace(/\s+/g, ' ')).toBe(
       [
         'syntax = "proto3"; package db.t; import "confluent/type/decimal.proto"; import "google/protobuf/timestamp.proto";',
         'message Envelope { Value before = 1; Value after = 2;',
-        `message Value { int32 id = 1 ${meta('connect.type', 'int16')};`,
-        `confluent.type.Decimal price = 2 ${meta('scale', '2')};`,
+        `message Value { int32 id = 1 ${meta('key: "connect.type", value: "int16"')};`,
+        `confluent.type.Decimal price = 2 ${meta('value: "2", key: "scale"')};`,
         'string note = 3; google.protobuf.Timestamp at = 4; } }',
       ].join(' '),
     );
@@ -203,10 +227,16 @@ describe('ProtobufConverter', () => {
   });
 
   it('writes a single value as a wrapper message', async () => {
-    expect((await roundTrip('Protobuf', { schema: REQUIRED.string, value: 'k' })).read).toMatchObject({
-      schema: { type: 'string' },
-      value: 'k',
-    });
+    const { read, text } = await roundTrip('Protobuf', { schema: REQUIRED.string, value: 'k' });
+    expect(read).toMatchObject({ schema: { type: 'string' }, value: 'k' });
+    expect(text).toContain('string value = 1 [json_name = "value"];');
+  });
+
+  it("rejects a timestamp outside the years 1 to 9999, which Protobuf's libraries cannot read", () => {
+    const schema = structWith({ at: REQUIRED.timestamp });
+    const write = (iso: string) => () => protobufWriter(schema, {}).write(new Struct(schema, [new Date(iso)]));
+    for (const iso of ['0001-01-01T00:00:00Z', '9999-12-31T23:59:59.999Z']) expect(write(iso)).not.toThrow();
+    for (const iso of ['0000-12-31T23:59:59.999Z', '+010000-01-01T00:00:00Z']) expect(write(iso)).toThrow('1 to 9999');
   });
 
   it('rejects a struct that has the name of a scalar type', () => {
@@ -244,6 +274,30 @@ describe('JsonSchemaConverter', () => {
     expect(textOf(read)).toBe(ROW_TEXT);
   });
 
+  it("registers Confluent's text, so that a registry finds the version of a Java worker", async () => {
+    const schema = structWith(
+      {
+        price: { ...decimalSchema(2), defaultValue: new Decimal(150n, 2) },
+        flag: { ...REQUIRED.boolean, doc: 'd', parameters: { z: '1', a: '2' } },
+        empty: structWith({}),
+        count: { ...OPTIONAL.float64, defaultValue: 1 },
+      },
+      { name: 'R' },
+    );
+    const value = structOf(schema, { flag: true, empty: new Struct(structWith({}), []) });
+    const config = { 'decimal.format': 'NUMERIC', 'object.additional.properties': 'false' };
+    expect((await roundTrip('JsonSchema', { schema, value }, config)).text).toBe(
+      [
+        '{"type":"object","additionalProperties":false,"title":"R","properties":{"flag":{"description":"d",',
+        '"connect.index":1,"connect.parameters":{"a":"2","z":"1"},"type":"boolean"},"price":{"type":"number",',
+        '"title":"org.apache.kafka.connect.data.Decimal","default":1.5,"connect.index":0,"connect.version":1,',
+        '"connect.type":"bytes","connect.parameters":{"scale":"2"}},"count":{"connect.index":3,',
+        '"oneOf":[{"type":"null"},{"type":"number","default":1,"connect.type":"float64"}]},"empty":{"type":"object",',
+        '"additionalProperties":false,"connect.index":2}}}',
+      ].join(''),
+    );
+  });
+
   it('reads back generated values with their schemas', async () => {
     const { url } = await startMemoryRegistry();
     const converter = await createConverter('JsonSchema', { 'schema.registry.url': url });
@@ -268,6 +322,12 @@ describe('JsonSchemaConverter', () => {
     expect(text.replaceAll('io.confluent.connect.json.OneOf.', '')).toBe(
       '{"a":null,"b":1,"c":{"field.0":2,"field.1":null}}',
     );
+  });
+
+  it('reads a null of a type list as null, also if the property has a default', async () => {
+    const properties = { a: { type: ['string', 'null'], default: 'x' } };
+    const schema = { type: 'JSON', schema: JSON.stringify({ type: 'object', properties }) } as const;
+    expect(textOf(await readForeign('JsonSchema', schema, { a: null }))).toBe('{"a":null}');
   });
 
   it('limits the absent properties of a record', async () => {
