@@ -3,6 +3,7 @@
  * worker's time zone.
  */
 import { Buffer } from 'node:buffer';
+import { javaFloatText } from '../../../base/java/double.ts';
 import { DAY_MS, offsetText } from '../../../base/time-zone.ts';
 import { DataError } from '../../data/data-error.ts';
 import { decimalFromBytes, decimalPlainText } from '../../data/decimal.ts';
@@ -149,11 +150,17 @@ const DEBEZIUM_TIMES = new Map<string | undefined, Formatter>([
 function logicalFormatter(schema: Schema, type: string, { timeZone, dateZone }: SinkSettings): Formatter | undefined {
   switch (schema.name) {
     case LogicalType.date:
-      return (value) => dateText(Math.floor((epochMs(value) + dateZone(epochMs(value))) / DAY_MS));
+      return (value) => {
+        const offsetMs = dateZone(epochMs(value));
+        const midnight = type === 'timestamp with time zone' ? ` 00:00:00${offsetText(offsetMs)}` : '';
+        return dateText(Math.floor((epochMs(value) + offsetMs) / DAY_MS), midnight);
+      };
     case LogicalType.time:
       return (value) => {
-        const ms = epochMs(value) + timeZone(epochMs(value));
-        return clockText(BigInt(((ms % DAY_MS) + DAY_MS) % DAY_MS) * MS_NS);
+        const offsetMs = timeZone(epochMs(value));
+        const ms = epochMs(value) + offsetMs;
+        const offset = type === 'time with time zone' ? offsetText(offsetMs) : '';
+        return clockText(BigInt(((ms % DAY_MS) + DAY_MS) % DAY_MS) * MS_NS) + offset;
       };
     case LogicalType.timestamp:
       // A column without a time zone ignores the offset, and so gets the time on the zone's clocks.
@@ -185,6 +192,10 @@ export function createFormatter(schema: Schema, type: string, settings: SinkSett
     return /^jsonb?$/.test(type) ? (value) => JSON.stringify(Object.fromEntries(textEntries(value))) : hstoreText;
   }
   if (schema.type === 'boolean' && /^"?bit\b/.test(type)) return (value) => (value ? '1' : '0');
+  // These columns would keep the digits that a float32 gains as a double, such as 0.10000000149011612 for 0.1.
+  if (schema.type === 'float32' && /^(?:numeric|text|character)\b/.test(type)) {
+    return (value) => scalarText(typeof value === 'number' ? Number(javaFloatText(Math.fround(value))) : value);
+  }
   if (schema.type !== 'array') return scalarText;
   const format = createFormatter(schema.items, type.replace(/\[\]$/, ''), settings);
   if (/\b(?:vector|halfvec)\b/.test(type)) return (value) => `[${items(value).map(format).join(',')}]`;

@@ -63,6 +63,21 @@ it("writes Connect's times in db.timezone", () => {
   expect(text(OPTIONAL.date, datesInUtc)).toBe('1970-01-01');
 });
 
+it('keeps the offset of db.timezone in a column with a time zone', () => {
+  const settings = settingsOf('confluent', { 'db.timezone': 'Asia/Tokyo' });
+  const text = (schema: Schema, type: string): string => createFormatter(schema, type, settings)(new Date(0));
+  expect(text(OPTIONAL.time, 'time with time zone')).toBe('09:00:00.000000000+09:00');
+  expect(text(OPTIONAL.date, 'timestamp with time zone')).toBe('1970-01-01 00:00:00+09:00');
+});
+
+it.each([
+  ['numeric', '0.1'],
+  ['text', '0.1'],
+  ['double precision', '0.10000000149011612'],
+])('writes the float32 0.1 to a %s column as %s', (type, text) => {
+  expect(createFormatter(OPTIONAL.float32, type, settingsOf('confluent'))(Math.fround(0.1))).toBe(text);
+});
+
 it.each(['a\0', '\ud800'])('rejects the text %j', (text) => {
   expect(() => createFormatter(OPTIONAL.string, 'text', settingsOf('debezium'))(text)).toThrow('cannot store');
 });
