@@ -82,7 +82,7 @@ export function parseOffsets(json: unknown, redact: (text: string) => string): C
   return offsets?.sort((a, b) => compare(a.partition, b.partition));
 }
 
-/** Shortens the encoded state that a kts connector keeps beside Java's fields, which tells a reader nothing. */
+/** Shortens the encoded state that a kts connector keeps beside Java's fields, which is not human-readable. */
 export function briefOffset(offset: string): string {
   return offset.replace(/("kts_\w+":")[\w-]{65,}/g, '$1…');
 }

@@ -290,8 +290,13 @@ describe.skipIf(!HAS_POSTGRES)('the PostgreSQL source', () => {
 
   it('keeps every change of a table that a later snapshot leaves out', async () => {
     const database = await setUp(`${TABLE} CREATE TABLE u (id int PRIMARY KEY); INSERT INTO u VALUES (1)`);
-    const offset = await stopped(database);
-    await database.run('DELETE FROM u; INSERT INTO u VALUES (1), (2); INSERT INTO t VALUES (99)');
+    const first = await database.streaming();
+    await database.run('INSERT INTO u VALUES (7)');
+    // Kafka has this record, but the slot has not advanced yet.
+    const offset = (await first.take(2))[1]?.sourceOffset ?? null;
+    await first.stop();
+    await database.untilActive(false);
+    await database.run('DELETE FROM u WHERE id = 1; INSERT INTO u VALUES (1), (2); INSERT INTO t VALUES (99)');
     const settings = { 'snapshot.mode': 'always', 'snapshot.include.collection.list': 'public.t' };
     expect(briefly(await (await database.start(offset, settings)).until(isLast))).toBe(
       'd {1} tombstone {1} c {1} c {2} r {99}',
@@ -313,7 +318,10 @@ describe.skipIf(!HAS_POSTGRES)('the PostgreSQL source', () => {
       ALTER TABLE t REPLICA IDENTITY USING INDEX t_v_key`);
     const source = await database.streaming();
     await database.run("INSERT INTO t VALUES (5, 'a'); UPDATE t SET v = 'b'; DELETE FROM t");
-    expect(briefly(await source.take(4))).toBe('c {5} u {5} d null tombstone null');
+    const records = await source.take(4);
+    expect(briefly(records)).toBe('c {5} u {5} d null tombstone null');
+    // A converter rejects null for a required schema.
+    expect(records.slice(2).map(({ keySchema }) => keySchema)).toEqual([null, null]);
     expect(source.warnings).toEqual([expect.stringContaining("outside the table's replica identity")]);
   });
 
@@ -326,6 +334,7 @@ describe.skipIf(!HAS_POSTGRES)('the PostgreSQL source', () => {
     const first = await database.start(offset);
     await expect(first.until(isLast)).rejects.toThrow('has a generated column in its primary key');
     await first.stop();
+    await database.untilActive(false);
     const second = await database.start(offset, { 'message.key.columns': 'public.t:id,v' });
     expect(briefly(await second.until(isLast))).toBe('c {99,v=A}');
   });

@@ -66,7 +66,7 @@ async function start(config: Properties, { runtime, logger, signal, offset }: So
       const { state } = file;
       const stateText = JSON.stringify(state);
       // The start and each rotation change the offset even without a line.
-      if (stateText === lastState) {
+      if (state === undefined || stateText === lastState) {
         if (!signal.aborted) await waitAtMost(runtime.timers, POLL_MS, change.promise);
         return { records: [] };
       }

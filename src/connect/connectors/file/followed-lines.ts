@@ -83,8 +83,8 @@ export class FollowedLines {
   readonly #files: FollowedFiles;
   readonly #path: string;
   readonly #saved: FollowState | undefined;
-  readonly #sinceMs: number;
-  readonly #store: TrackerOptions['store'];
+  readonly #groupKey: string;
+  readonly #store: TrackerOptions['store'] & { readonly sinceMs: Record<string, number> };
   readonly #openFiles: OpenFiles;
   readonly #tracker: FileTracker;
   readonly #chunks: ChunkReader;
@@ -107,9 +107,9 @@ export class FollowedLines {
     this.#files = files;
     this.#path = path;
     this.#saved = offset?.state?.path === path ? offset.state : undefined;
-    this.#sinceMs = this.#saved?.sinceMs ?? runtime.clock.nowMs() + 1;
+    this.#groupKey = group.key;
     this.#store = {
-      sinceMs: { [group.key]: this.#sinceMs },
+      sinceMs: {},
       targetsSinceMs: 0,
       ignored: new Map([[path, this.#saved?.ignored ?? []]]),
       formats: new LineFormats('bytes', false),
@@ -120,16 +120,21 @@ export class FollowedLines {
     this.#chunks = new ChunkReader({ settings, clock: runtime.clock, tracker: this.#tracker, openFiles });
   }
 
-  /** The state after the lines that `read` has returned. */
-  get state(): FollowState {
+  /** The state after the lines that `read` has returned, or undefined while the stored offset still applies. */
+  get state(): FollowState | undefined {
+    const sinceMs = this.#store.sinceMs[this.#groupKey];
+    if (sinceMs === undefined) return undefined;
     const files = Array.from(this.#tracker.files, (file) => file.stateAt(file.cursor));
-    return { path: this.#path, files, sinceMs: this.#sinceMs, ignored: this.#store.ignored.get(this.#path) ?? [] };
+    return { path: this.#path, files, sinceMs, ignored: this.#store.ignored.get(this.#path) ?? [] };
   }
 
   /** Returns the next lines of the oldest generation that has any, or no lines if it has to wait. */
   async read(maxLines: number): Promise<Line[]> {
     const tracker = this.#tracker;
-    if (!this.#isStarted) await this.#start();
+    if (!this.#isStarted) {
+      if (!this.#isPresent()) return [];
+      await this.#start();
+    }
     await tracker.update();
     tracker.unread.clear();
     tracker.forgotten.clear();
@@ -172,7 +177,18 @@ export class FollowedLines {
     throw new KtsError(problem, { hint: `stop the connector and set its offset to a later line of ${this.#path}` });
   }
 
+  /** The offset must survive a start on a worker that lacks the file, or before its disk is mounted. */
+  #isPresent(): boolean {
+    return this.#files.stat(this.#path) !== undefined || (this.#saved !== undefined && this.#hasRotatedFiles());
+  }
+
+  #hasRotatedFiles(): boolean {
+    const names = this.#files.list(dirname(this.#path)) ?? [];
+    return names.some((name) => originalNames(name).includes(basename(this.#path)));
+  }
+
   async #start(): Promise<void> {
+    this.#store.sinceMs[this.#groupKey] = this.#saved?.sinceMs ?? this.#options.runtime.clock.nowMs() + 1;
     const position = this.#saved === undefined ? (this.#options.offset?.position ?? 0) : 0;
     const positions = position === 0 ? [] : await this.#barePosition(position);
     await this.#tracker.start(this.#saved?.files ?? [], new StartPositions(this.#store.formats, positions));
@@ -202,10 +218,9 @@ export class FollowedLines {
     } finally {
       content.close();
     }
-    const hasRotated = this.#files.list(dirname(path))?.some((name) => originalNames(name).includes(basename(path)));
     const doubt = `the offset ${position} does not identify a file, so lines are skipped if ${path} was rotated after it`;
     if (end < position) warn(`${doubt}; it is inside a line, so reading from position ${end}`);
-    else (hasRotated ? warn : info)(doubt);
+    else (this.#hasRotatedFiles() ? warn : info)(doubt);
     return [{ inode: stat.inode, pos: end, file: path }];
   }
 

@@ -66,14 +66,13 @@ export class Capture {
       await this.#discardBacklog(database, slot, needsSnapshot);
       slot = await readSlot(database, session);
     }
-    if (slot !== null && !needsSnapshot) {
-      const start = point !== null && point.lsn >= slot.confirmedLsn ? stored : this.#at(slot.confirmedLsn);
-      return this.#run(server, null, null, start);
-    }
+    const resumes = slot !== null && continues && !point.isInSnapshot && point.lsn >= slot.confirmedLsn;
+    const backlog = resumes ? stored : slot && this.#at(slot.confirmedLsn);
+    if (slot !== null && !needsSnapshot) return this.#run(server, null, null, backlog);
     const exported = await createSlot(session, server, slot !== null);
     const snapshot = needsSnapshot ? await openSnapshot(session, exported) : null;
     await exported.connection.close();
-    return this.#run(server, snapshot, slot && this.#at(slot.confirmedLsn), this.#at(exported.lsn));
+    return this.#run(server, snapshot, backlog, this.#at(exported.lsn));
   }
 
   confirm(lsn: bigint): void {

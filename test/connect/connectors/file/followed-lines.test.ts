@@ -36,8 +36,8 @@ class Source extends LogDirectory {
     });
     this.#nowMs += 1_000;
     const lines = await this.#lines.read(maxLines);
-    const offset = formatOffset(this.#lines.state);
-    this.offset = { ...offset, position: BigInt(offset.position as number) };
+    const offset = this.#lines.state && formatOffset(this.#lines.state);
+    if (offset) this.offset = { ...offset, position: BigInt(offset.position as number) };
     return lines.map(({ text, end }) => `${text}@${end}`);
   }
 
@@ -178,6 +178,36 @@ it.each([
   source.append(`${LOG}.1`, 'old\n', Date.now() - 60_000);
   expect(await source.read()).toEqual(expected);
   expect(source.warnings).toEqual([expect.stringContaining(warning)]);
+});
+
+it.each(['Java', 'kts'])('keeps an offset of %s across starts without the file', async (writer) => {
+  const source = new Source('a\n', writer === 'Java' ? 2n : undefined);
+  if (writer === 'kts') await source.read();
+  source.stop();
+  source.rename(LOG, 'unmounted');
+  expect(await source.read()).toEqual([]);
+  source.stop();
+  source.rename('unmounted', LOG);
+  source.append(LOG, 'b\n');
+  expect(await source.read()).toEqual(['b@4']);
+  expect(source.warnings).toEqual([]);
+});
+
+it('finishes a file that was rotated away while it was stopped, even if no new file exists yet', async () => {
+  const source = new Source('a\n');
+  await source.read();
+  source.stop();
+  source.append(LOG, 'b\n');
+  source.rename(LOG, `${LOG}.1`);
+  expect(await source.read()).toEqual(['b@4']);
+});
+
+it('takes no other file for a rotation of a file that has never existed', async () => {
+  const source = new Source('');
+  fs.rmSync(source.at(LOG));
+  await source.poll();
+  source.append('app_20261229.log', 'other\n', Date.now() + 60_000);
+  expect(await source.read()).toEqual([]);
 });
 
 it('obeys a position that was edited in a copy of its offset, and rejects an edited state', async () => {

@@ -78,7 +78,7 @@ export class EventBuilder {
     const block = change.op === 'r' ? null : this.#transactionBlock(table.id, origin, lsn);
     const value = new Struct(table.envelopeSchema, [change.before, change.after, source, block, change.op, ms, us, ns]);
     const headers = change.header === undefined ? this.#headers : [change.header, ...this.#headers];
-    return this.#event(table.topic, change.op === 't' ? null : table.keySchema, change.key, value, headers);
+    return this.#event(table.topic, change.key?.schema ?? null, change.key, value, headers);
   }
 
   tombstone(deletion: Event): Event {

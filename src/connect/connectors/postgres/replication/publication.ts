@@ -48,7 +48,7 @@ async function checkIdentities(database: Database, all: readonly CatalogTable[],
 
 export function lostPublication(name: string): Error {
   return new Error(
-    `publication '${name}' no longer exists or was created again, so changes are lost; reset the connector's offsets`,
+    `publication '${name}' no longer exists or was created again, so changes are lost; reset the connector's offsets, and drop its replication slot`,
   );
 }
 
