@@ -160,6 +160,12 @@ export class ConnectTransport {
         exitCode: EXIT.refused,
       });
     }
+    if (status === 400 && given?.includes('must be in the STOPPED state')) {
+      return new WorkerError(status, 'only the offsets of a stopped connector can be changed', {
+        hint: 'run kts connectors stop first',
+        exitCode: EXIT.refused,
+      });
+    }
     const missingClass = MISSING_CLASS.exec(given ?? '')?.[1];
     if (missingClass !== undefined) {
       // Java's worker reports this mistake with status 400 or 500, and lists every plugin.

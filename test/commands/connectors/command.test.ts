@@ -42,7 +42,8 @@ it('takes a connector with an odd name from its creation to its deletion', async
   expect(await worker.get(`/connectors/${encodeURIComponent(name)}/config`)).toEqual({ ...config, topic: 'other' });
 
   expect((await kts(['restart', name, '--failed'])).exitCode).toBe(0);
-  expect((await kts(['reset-offsets', name])).exitCode).toBe(4);
+  const refusal = { exitCode: 4, stderr: expect.stringContaining('kts connectors stop') };
+  expect(await kts(['reset-offsets', name])).toMatchObject(refusal);
   for (const [verb, health] of Object.entries({ pause: 'paused', resume: 'running', stop: 'stopped' })) {
     await kts([verb, name]);
     await until({ health });

@@ -8,30 +8,18 @@ import type { Runtime } from '../../../runtime/runtime.ts';
 import { unlessLate } from '../../../runtime/scheduling/deadline.ts';
 import { RetriableError } from '../../plugin/plugin.ts';
 import { setStatement } from './sql-text.ts';
+import { type ConnectionOptions, type TlsSettings, tlsOptions } from './tls-options.ts';
 
-/** The values of libpq's `sslmode`. */
-export const SSL_MODES = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'] as const;
-export type SslMode = (typeof SSL_MODES)[number];
-
-export interface DatabaseOptions {
-  readonly host: string;
+export interface DatabaseOptions extends TlsSettings {
   readonly port: number;
   readonly database: string;
   readonly user: string;
   readonly password: string;
-  readonly sslMode: SslMode;
-  /** The paths of PEM files. Without `sslRootCert`, `verify-full` uses the CAs that Node trusts. */
-  readonly sslRootCert?: string | undefined;
-  readonly sslCert?: string | undefined;
-  readonly sslKey?: string | undefined;
-  readonly sslPassword?: string | undefined;
   readonly applicationName: string;
   readonly connectTimeoutMs?: number | undefined;
   /** Whether the connection also accepts replication commands. It then takes no query parameters. */
   readonly isReplication?: boolean | undefined;
 }
-
-type ConnectionOptions = Exclude<pg.ClientConfig['ssl'], boolean | undefined>;
 
 export type Row = readonly (string | null)[];
 
@@ -59,7 +47,6 @@ const SESSION_SETTINGS = {
 const CONNECT_TIMEOUT_MS = 30_000;
 const KEEPALIVE_DELAY_MS = 30_000;
 const CLOSE_TIMEOUT_MS = 2000;
-const MAX_PEM_BYTES = 1 << 20;
 /** Connection failures, conflicts between transactions, exhausted resources, shutdowns, and objects in use. */
 const RETRIABLE_STATE = /^(?:08(?!P01)|40|53|57P0[1235]|55006|55P03|25P03)/;
 /** The errors of pg and Node that a retry would not repair. pg says "an SSL connection" if the server cannot fork. */
@@ -166,35 +153,4 @@ export class Database {
 function rejectsTransport(error: unknown): boolean {
   if (error instanceof SqlError) return error.code === INVALID_AUTHORIZATION;
   return causeText(error).endsWith('does not support SSL connections');
-}
-
-function readPem(path: string | undefined, { files }: Runtime): Buffer | undefined {
-  if (!path) return undefined;
-  let content: Buffer;
-  try {
-    content = files.readFileSync(path, MAX_PEM_BYTES);
-  } catch (error) {
-    throw new Error(`cannot read the TLS file '${path}': ${causeText(error)}`);
-  }
-  if (!content.includes('-----BEGIN ')) throw new Error(`the TLS file '${path}' is not PEM; convert it with openssl`);
-  return content;
-}
-
-function tlsOptions(options: DatabaseOptions, runtime: Runtime): ConnectionOptions {
-  const { sslMode } = options;
-  const ca = readPem(options.sslRootCert, runtime);
-  // Anyone can get a certificate from a public CA, so those CAs prove nothing unless the host name is checked.
-  if (sslMode === 'verify-ca' && ca === undefined) {
-    throw new Error("sslmode=verify-ca needs sslrootcert; name the server's CA, or use verify-full");
-  }
-  return {
-    ca,
-    cert: readPem(options.sslCert, runtime),
-    key: readPem(options.sslKey, runtime),
-    passphrase: options.sslPassword,
-    host: options.host,
-    // As in libpq, `require` with a CA means `verify-ca`.
-    rejectUnauthorized: sslMode === 'verify-full' || sslMode === 'verify-ca' || (sslMode === 'require' && !!ca),
-    ...(sslMode === 'verify-full' ? {} : { checkServerIdentity: () => undefined }),
-  };
 }

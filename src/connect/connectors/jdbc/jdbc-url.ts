@@ -1,7 +1,8 @@
 /** Parses the URLs of PostgreSQL's JDBC driver. A URL may hold a password, so no message repeats its values. */
 import { excerpt } from '../../../base/excerpt.ts';
 import { ConfigError } from '../../../config/config-error.ts';
-import { type DatabaseOptions, SSL_MODES, type SslMode } from '../database/database.ts';
+import type { DatabaseOptions } from '../database/database.ts';
+import { SSL_MODES, type SslMode } from '../database/tls-options.ts';
 
 export interface JdbcConnection extends DatabaseOptions {
   /** The `search_path`. Absent for the user's default. */

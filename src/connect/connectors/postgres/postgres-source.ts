@@ -12,6 +12,7 @@ import type {
 } from '../../plugin/plugin.ts';
 import { RetriableError } from '../../plugin/plugin.ts';
 import { Database, INSUFFICIENT_PRIVILEGE, SqlError } from '../database/database.ts';
+import { TlsSettingError } from '../database/tls-options.ts';
 import { Capture } from './capture.ts';
 import { SUPPORTED_KEYS } from './config/keys.ts';
 import { crossKeyProblems, OTHER_KEYS } from './config/other-keys.ts';
@@ -32,6 +33,7 @@ const KEYS_BY_STATE = new Map([
 /** A setting of the server, such as wal_level, concerns the connector as a whole. */
 function keyOfFailure(error: unknown, isConnected: boolean): string {
   if (error instanceof RetriableError) return 'database.hostname';
+  if (error instanceof TlsSettingError) return `database.${error.parameter}`;
   if (error instanceof SqlError) return KEYS_BY_STATE.get(error.code) ?? 'connector.class';
   if (isConnected) return 'connector.class';
   return /SASL/.test(causeText(error)) ? 'database.password' : 'database.sslmode';

@@ -1,4 +1,5 @@
 /** Source offsets in a compacted topic, which is read on demand. */
+
 import { KtsError } from '../../../base/kts-error.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { Consumer } from '../../../client/consumer/consumer.ts';
@@ -9,6 +10,7 @@ import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { getString } from '../../plugin/config.ts';
 import { RetriableError, type SourceOffset } from '../../plugin/plugin.ts';
 import { openCluster, workerClient } from '../config/clients.ts';
+import { errorLine, isOutage } from '../failures.ts';
 import type { WorkerContext } from '../task.ts';
 import type { OffsetChange, OffsetStore } from './offset-store.ts';
 import { type OffsetRecord, OffsetTable } from './offset-table.ts';
@@ -109,7 +111,10 @@ export class OffsetTopic implements OffsetStore {
 
   async write(connector: string, changes: readonly OffsetChange[]): Promise<void> {
     this.#producer ??= new Producer(this.#writer, { lingerMs: 0, allowAutoCreate: false });
-    await this.#producer.sendAll(this.topic, this.records(connector, changes));
+    await this.#producer.sendAll(this.topic, this.records(connector, changes)).catch((cause: unknown) => {
+      if (isOutage(cause)) throw cause;
+      throw new KtsError(`cannot write to the offset topic ${this.topic}: ${errorLine(cause)}`, { cause });
+    });
   }
 
   async close(): Promise<void> {

@@ -11,6 +11,7 @@ import { certificate, certificatePath, PASSWORD } from '../../../support/certifi
 const SSL_REQUEST_BYTES = 8;
 const CA = { sslRootCert: certificatePath('authority.pem') };
 const OTHER_CA = { sslRootCert: certificatePath('stranger.pem') };
+const KEY = certificatePath('client.key');
 const CLIENT = { sslCert: certificatePath('node.pem'), sslKey: certificatePath('node-encrypted.key') };
 
 async function serverOptions(serve: (socket: net.Socket) => void): Promise<DatabaseOptions> {
@@ -79,9 +80,19 @@ it.for<[string, string | null, Partial<DatabaseOptions>, string]>([
   ['verify-full rejects another name', 'elsewhere', { sslMode: 'verify-full', ...CA }, 'does not match'],
   ['verify-full rejects an unknown CA', 'node', { sslMode: 'verify-full' }, 'unable to verify'],
   ['an encrypted key works', 'node', { sslMode: 'require', ...CLIENT, sslPassword: PASSWORD }, 'and a certificate'],
-  ['a missing file is named', 'node', { sslMode: 'require', sslRootCert: 'missing.pem' }, "TLS file 'missing.pem'"],
+  [
+    'a missing file is named',
+    'node',
+    { sslMode: 'require', sslRootCert: 'missing.pem' },
+    "sslrootcert file 'missing.pem'",
+  ],
   ['a key store is rejected', 'node', { sslMode: 'require', sslKey: certificatePath('openssl3.p12') }, 'is not PEM'],
-  ['a certificate is not a key', 'node', { sslMode: 'require', sslKey: CLIENT.sslCert }, 'unsupported'],
+  ['a certificate is not a key', 'node', { sslMode: 'require', sslKey: CLIENT.sslCert }, 'no valid private key'],
+  ['a key is not a certificate', 'node', { sslMode: 'require', sslKey: KEY, sslCert: KEY }, 'no valid certificate'],
+  ['a key must match', 'node', { sslMode: 'require', ...CLIENT, sslKey: KEY }, 'key of another certificate'],
+  ['a key needs its password', 'node', { sslMode: 'require', ...CLIENT }, 'set sslpassword'],
+  ['a key needs a certificate', 'node', { sslMode: 'require', sslKey: KEY }, 'sslkey needs sslcert'],
+  ['a certificate needs a key', 'node', { sslMode: 'require', sslCert: CLIENT.sslCert }, 'sslcert needs sslkey'],
 ])('TLS: %s', async ([, name, options, message]) => {
   const error = await outcome(name, options);
   expect(error.message).toContain(message);

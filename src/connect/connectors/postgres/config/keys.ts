@@ -2,7 +2,7 @@
 import { causeText } from '../../../../base/logger.ts';
 import { atLeast } from '../../../plugin/config.ts';
 import type { ConfigKey } from '../../../plugin/plugin.ts';
-import { SSL_MODES } from '../../database/database.ts';
+import { SSL_MODES } from '../../database/tls-options.ts';
 import { keyColumnPatterns, namePatterns } from './name-patterns.ts';
 
 type Check = NonNullable<ConfigKey['check']>;

@@ -1,7 +1,8 @@
 /** A checked config in the form that the connector uses. */
 import { getBoolean, getList, getNumber, getString } from '../../../plugin/config.ts';
 import type { Properties } from '../../../plugin/plugin.ts';
-import type { DatabaseOptions, SslMode } from '../../database/database.ts';
+import type { DatabaseOptions } from '../../database/database.ts';
+import type { SslMode } from '../../database/tls-options.ts';
 import { keyColumnPatterns, nameFilter } from './name-patterns.ts';
 
 export interface TableName {

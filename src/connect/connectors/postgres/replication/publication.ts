@@ -59,7 +59,9 @@ async function checkCoverage(database: Database, session: Session, captured: rea
   const published = await oids(database, PUBLISHED, publication);
   const silent = captured.filter(({ oid }) => !published.has(oid));
   if (silent.length > 0) {
-    session.warnOnce(`publication '${publication}' sends no changes under the names ${names(silent)}`);
+    session.warnOnce(
+      `publication '${publication}' sends no changes under the names ${names(silent)}; use ALTER PUBLICATION … ADD TABLE, or leave the tables out`,
+    );
   }
   const restricted = await oids(database, RESTRICTED, publication);
   const isReadWhole = (id: string): boolean => isInSnapshot(id) && !snapshotQueries.get(id);
