@@ -67,7 +67,10 @@ export abstract class JobRunner {
 
   report(state: string, trace?: string): void {
     const { host, statusWriter, workerId } = this.context;
-    if (state === this.#status?.state && trace === undefined) return;
+    if (state === this.#status?.state && trace === undefined) {
+      this.repairStatus();
+      return;
+    }
     host.logger.info(`${jobName(this.job)} is ${state}`);
     const shortTrace = trace?.slice(0, MAX_TRACE_LENGTH) ?? null;
     const status = { state, trace: shortTrace, worker_id: workerId, generation: this.context.generation() };
@@ -75,11 +78,16 @@ export abstract class JobRunner {
     statusWriter.write(statusRecords.job(this.job, this.#status));
   }
 
-  /** Writes the status again if a delayed write of the job's previous owner has replaced it. */
+  /**
+   * Writes the status again if a delayed write of the job's previous owner has replaced it, or if it was removed while
+   * the job briefly did not exist.
+   */
   repairStatus(): void {
     const { store, statusWriter } = this.context;
     const [own, stored] = [this.#status, store.statuses.status(this.job)];
-    if (own && stored && stored.generation < own.generation) statusWriter.write(statusRecords.job(this.job, own));
+    if (own === undefined) return;
+    const isLost = stored === undefined ? store.exists(this.job) : stored.generation < own.generation;
+    if (isLost) statusWriter.write(statusRecords.job(this.job, own));
   }
 
   /**

@@ -50,9 +50,9 @@ function newGroup(overrides: Record<string, string> = {}) {
   return { group, file, config: { 'connector.class': 'Journal', file }, start: () => startTestWorker(properties) };
 }
 
-async function append(topic: string, key: string, value: object): Promise<void> {
+async function append(topic: string, key: string, value: object | null): Promise<void> {
   const producer = new Producer(cluster);
-  await producer.send({ topic, key, value: JSON.stringify(value) });
+  await producer.send({ topic, key, value: value && JSON.stringify(value) });
   await producer.close();
 }
 
@@ -174,6 +174,20 @@ describe('a group of workers', () => {
     await b.untilStates('c', 'RUNNING', 'FAILED');
     await append(`${group}-status`, 'status-task-c-0', { state: 'RUNNING', worker_id: 'previous:1', generation: 0 });
     await b.untilStates('c', 'RUNNING', 'FAILED');
+  });
+
+  it('writes the status of a running task again if it has been removed', async () => {
+    const { group, config, start } = newGroup({ 'status.storage.partitions': '1' });
+    const api = await start();
+    await api.put('c', config);
+    await api.untilStates('c', 'RUNNING', 'RUNNING');
+    await append(`${group}-status`, 'status-task-c-0', null);
+    const storedStatus = async () => {
+      const place = { topic: `${group}-status`, partition: 0 };
+      const records = await Array.fromAsync(readRange(cluster, place, 0, await boundOf(cluster, place, 'stable')));
+      return String(records.flat().findLast(({ key }) => String(key) === 'status-task-c-0')?.value);
+    };
+    await expect.poll(storedStatus, WAIT).toContain('"RUNNING"');
   });
 
   it('reports a stored connector whose class it lacks, and skips invalid records', async () => {

@@ -124,6 +124,22 @@ export class KafkaGroup implements Group {
       this.#endLease();
       await this.#listener.onLost();
     }
+    // Heartbeats succeed until the coordinator evicts a member that is late for a rebalance, so the lease does not help.
+    const { rebalanceTimeoutMs, heartbeatIntervalMs } = this.#settings;
+    const limitMs = Math.max(rebalanceTimeoutMs / 2, rebalanceTimeoutMs - 2 * heartbeatIntervalMs);
+    const limit = this.#cluster.runtime.timers.after(limitMs, () => this.#missRebalance(), { unref: true });
+    await this.#untilReadyToJoin().finally(() => limit.cancel());
+  }
+
+  #missRebalance(): void {
+    if (this.#hasEnded || this.#listener.ownedJobs().length === 0) return;
+    this.#logger.warn(
+      `cannot join the group ${this.#settings.groupId} within rebalance.timeout.ms; stopping all tasks`,
+    );
+    void this.#listener.onLost();
+  }
+
+  async #untilReadyToJoin(): Promise<void> {
     for (let attempt = 0; !this.#hasEnded; attempt++) {
       try {
         this.#round = await this.#listener.beforeJoin();

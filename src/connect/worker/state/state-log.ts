@@ -54,6 +54,7 @@ export class TopicLog implements StateLog {
   /** The offset of the next record to replay, by partition. */
   readonly #positions: number[];
   #readFailure: string | undefined;
+  #failedReads = 0;
 
   constructor(options: TopicLogOptions, replay: Replay) {
     const { cluster, topic, partitions } = options;
@@ -108,9 +109,10 @@ export class TopicLog implements StateLog {
   }
 
   async #readTo(ends: readonly Position[]): Promise<void> {
-    if (await this.#progress.until(() => this.#hasRead(ends) || this.#readFailure !== undefined, STORE_TIMEOUT_MS)) {
-      if (this.#hasRead(ends)) return;
-    }
+    // The cause of an earlier failure may be gone.
+    const failedReads = this.#failedReads;
+    await this.#progress.until(() => this.#hasRead(ends) || this.#failedReads > failedReads, STORE_TIMEOUT_MS);
+    if (this.#hasRead(ends)) return;
     throw new Error(`cannot read the topic ${this.#options.topic}: ${this.#readFailure ?? 'timed out'}`);
   }
 
@@ -127,6 +129,7 @@ export class TopicLog implements StateLog {
         const failure = causeText(error);
         if (failure !== this.#readFailure) logger.warn(`cannot read the topic ${topic}: ${failure}`);
         this.#readFailure = failure;
+        this.#failedReads++;
         this.#progress.notify();
         for (const [partition, offset] of this.#positions.entries()) this.#consumer.seek(topic, partition, offset);
         await pause(cluster.runtime, RETRY_MS, { unref: true });

@@ -32,18 +32,23 @@ function join(network: SimNetwork, name: string, bootstrapServers: string) {
   return Object.assign(worker, { group });
 }
 
+/** The worker `a` has the job. */
+function twoWorkers() {
+  const world = new World('1');
+  const network = new SimNetwork(world);
+  const { nodes, bootstrapServers } = buildCluster(network, 'one', world.random.fork('cluster'));
+  for (const node of nodes) node.start();
+  world.run(60_000, () => nodes.every(({ state }) => state === 'running'));
+  const a = join(network, 'a', bootstrapServers);
+  world.run(world.nowMs + 60_000, () => a.jobs.length > 0);
+  const b = join(network, 'b', bootstrapServers);
+  world.run(world.nowMs + 10_000);
+  return { world, network, nodes, a, b };
+}
+
 it('keeps its jobs during a long rebalance, and stops them in time if it is cut off while it joins', () =>
   outside(() => {
-    const world = new World('1');
-    const network = new SimNetwork(world);
-    const { nodes, bootstrapServers } = buildCluster(network, 'one', world.random.fork('cluster'));
-    for (const node of nodes) node.start();
-    world.run(60_000, () => nodes.every(({ state }) => state === 'running'));
-    const a = join(network, 'a', bootstrapServers);
-    world.run(world.nowMs + 60_000, () => a.jobs.length > 0);
-    const b = join(network, 'b', bootstrapServers);
-    world.run(world.nowMs + 10_000);
-
+    const { world, network, nodes, a, b } = twoWorkers();
     const slowJoin = Promise.withResolvers<number>();
     b.ready = slowJoin.promise;
     a.group.rejoin();
@@ -56,5 +61,14 @@ it('keeps its jobs during a long rebalance, and stops them in time if it is cut 
     }
     slowJoin.resolve(0);
     world.run(world.nowMs + 120_000, () => b.jobs.length > 0);
+    expect([a.jobs, b.jobs, world.failure]).toEqual([[], JOBS, null]);
+  }));
+
+it('stops its jobs before it is evicted for being late for a rebalance', () =>
+  outside(() => {
+    const { world, a, b } = twoWorkers();
+    a.ready = Promise.withResolvers<number>().promise;
+    b.group.rejoin();
+    world.run(world.nowMs + 2 * SETTINGS.rebalanceTimeoutMs, () => b.jobs.length > 0);
     expect([a.jobs, b.jobs, world.failure]).toEqual([[], JOBS, null]);
   }));
