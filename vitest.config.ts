@@ -7,6 +7,8 @@ import { longestFirst } from './test/support/longest-first.ts';
 
 /** Slow tests that rarely fail. `npm run test:long` runs them, so that `npm test` stays short. */
 const LONG_TESTS = [
+  'test/base/json-escapes.test.ts',
+  'test/broker/replication/cluster.test.ts',
   'test/broker/replication/replication-guarantees.test.ts',
   'test/broker/tiered/tiered-failures.test.ts',
   'test/client/consumer/loop-in-group.test.ts',
@@ -28,6 +30,8 @@ const LONG_TESTS = [
   'test/commands/mirror/command.test.ts',
   'test/commands/mirror-maker/command.test.ts',
   'test/commands/queries.test.ts',
+  'test/commands/reading-records.test.ts',
+  'test/commands/record-files.test.ts',
   'test/commands/record-options.test.ts',
   'test/commands/schema-records.test.ts',
   'test/commands/schemas/command.test.ts',
@@ -40,6 +44,8 @@ const LONG_TESTS = [
   'test/connect/plugin/plugin-path.test.ts',
   'test/connect/tasks/sink/sink-runner.test.ts',
   'test/connect/tasks/source/source-runner.test.ts',
+  'test/console/oclif/help.test.ts',
+  'test/console/oclif/lines.test.ts',
   'test/console/plugins/plugins.test.ts',
   'test/controller/cluster.property.test.ts',
   'test/controller/replay.property.test.ts',
@@ -89,6 +95,7 @@ const LONG_TESTS = [
   'test/security/aws/msk-iam-login.test.ts',
   'test/server/corruption.test.ts',
   'test/server/security-migration.test.ts',
+  'test/server/zero-copy.test.ts',
   'test/simulation/backup/backup.test.ts',
   'test/simulation/canaries.test.ts',
   'test/simulation/collector/collector.test.ts',
@@ -131,6 +138,7 @@ const LONG_TESTS = [
   'test/web/server/messages/schemas.test.ts',
   'test/web/server/routes/mirrors.test.ts',
   'test/web/server/routes/replays.test.ts',
+  'test/zookeeper/broker-settings.test.ts',
   'test/zookeeper/secured-cluster.test.ts',
 ];
 

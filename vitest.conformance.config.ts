@@ -10,6 +10,7 @@ const ALONE = ['clients', 'hostile', 'secured-clients', 'terminal'].map(
 );
 const LONGEST = [
   ...['tool-parity', 'transcripts', 'streams', 'transactions', 'share-consumer', 'kafka-tools', 'compacted', 'soak'],
+  ...['tiered-exchange', 'tiered-s3', 'flume', 'mirror-maker', 's3-store', 'test-cluster', 'tracers', 'bad-disks'],
   ...['directory', 'disk-full', 'mixed-group', 'transactions-directory'],
 ].map((name) => `/conformance/${name}.test.ts`);
 
