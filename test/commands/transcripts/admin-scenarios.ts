@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { runTool } from '../../support/run-tool.ts';
 import type { TranscriptCase } from '../../support/transcripts.ts';
 import type { Scenario } from './scenarios.ts';
-import { runKts, type World } from './world.ts';
+import { deleteTopics, runKts, type World } from './world.ts';
 
 const MAX_ATTEMPTS = 100;
 const RETRY_DELAY_MS = 500;
@@ -11,7 +11,7 @@ const RETRY_DELAY_MS = 500;
 /** Leaves the broker with only these topics and __consumer_offsets, and with no groups. */
 async function setUp(world: World, topics: readonly string[]): Promise<void> {
   const { bootstrap } = world;
-  await runKts(bootstrap, ['topics', '--delete', '--if-exists', '--topic', '(?!__consumer_offsets$).*']);
+  await deleteTopics(world);
   for (const topic of topics) await runKts(bootstrap, ['topics', '--create', topic]);
   await runTool(['consumer-groups', '--describe', '--group', 'nobody', '--bootstrap-server', bootstrap]);
   // A member that has just left may still be counted, and until then its group cannot be deleted.

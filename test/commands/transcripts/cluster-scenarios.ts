@@ -2,15 +2,16 @@
 import { connect } from '../../../src/entry/client.ts';
 import type { TranscriptCase } from '../../support/transcripts.ts';
 import type { Scenario } from './scenarios.ts';
-import { runKts, type World } from './world.ts';
+import { deleteTopics, runKts, type World } from './world.ts';
 
 const NEWEST = 2;
 /** The `cluster` runs are replayed in cluster-tool.test.ts. */
 const NEW_IN = new Set(['features', 'storage', 'configs', 'metadata-quorum']);
 
 /** Creates d1 with ten records, of which the third has the latest timestamp, and d2 with six and four records. */
-export async function prepareOffsets({ bootstrap }: World): Promise<void> {
-  await runKts(bootstrap, ['topics', '--delete', '--if-exists', '--topic', '(?!__consumer_offsets$).*']);
+export async function prepareOffsets(world: World): Promise<void> {
+  const { bootstrap } = world;
+  await deleteTopics(world);
   await runKts(bootstrap, ['topics', '--create', 'd1']);
   await runKts(bootstrap, ['topics', '--create', 'd2', '--partitions', '2']);
   await using client = connect({ bootstrapServers: bootstrap });

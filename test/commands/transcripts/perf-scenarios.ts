@@ -2,7 +2,7 @@
 import type { TranscriptCase } from '../../support/transcripts.ts';
 import type { Scenario } from './scenarios.ts';
 import { beginAt, prepareShareGroups } from './tool-scenarios.ts';
-import { runKts, type World } from './world.ts';
+import { deleteTopics, runKts, type World } from './world.ts';
 
 /** The tools by their script names. */
 export const PERF_TOOLS = [
@@ -40,8 +40,8 @@ function onOneLine(test: TranscriptCase): TranscriptCase {
 }
 
 /** The recorded run created the topic itself. */
-async function prepareNumbers({ bootstrap }: World): Promise<void> {
-  await runKts(bootstrap, ['topics', '--delete', '--if-exists', '--topic', 'vp']);
+async function prepareNumbers(world: World): Promise<void> {
+  await deleteTopics(world, 'vp');
 }
 
 /** Removes argparse4j's suggestion for an unknown option. kts makes suggestions only in default mode. */

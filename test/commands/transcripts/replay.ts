@@ -101,7 +101,7 @@ export async function replay(test: TranscriptCase, values: Substitutions): Promi
   const found = difference(test, await play(test, values), values);
   const at = test.argv.indexOf(String(SHORT_TIMEOUT_MS));
   const lacks = found?.stdout !== undefined && found.stdout.actual.length < found.stdout.expected.length;
-  if (test.argv[at - 1] !== '--timeout-ms' || !lacks) return found;
+  if (test.argv[at - 1] !== '--timeout-ms' || !(lacks || found?.exitCode !== undefined)) return found;
   // On a busy machine the timeout may expire before the first record arrives, so retry with a long timeout.
   const retried = { ...test, argv: test.argv.with(at, String(RETRY_TIMEOUT_MS)) };
   return difference(test, await play(retried, values), values);

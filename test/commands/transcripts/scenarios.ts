@@ -16,7 +16,7 @@ import { PERF_TOOLS, perfScenarios } from './perf-scenarios.ts';
 import { SHORT_TIMEOUT_MS } from './replay.ts';
 import { shellScenarios } from './shell-scenarios.ts';
 import { SMALL_TOOLS, toolScenarios } from './tool-scenarios.ts';
-import { runKts, type World } from './world.ts';
+import { deleteTopics, runKts, type World } from './world.ts';
 
 export interface Scenario {
   readonly title: string;
@@ -65,11 +65,6 @@ export function isPlayed({ argv }: TranscriptCase, { isKafka }: Pick<World, 'isK
   return !isKafka || !argv.includes('<NO_AUTHORIZER>');
 }
 
-async function deleteEverything(world: World): Promise<void> {
-  const exclude = ['--if-exists', '--topic', '(?!__consumer_offsets$).*'];
-  await runKts(world.bootstrap, ['topics', '--delete', ...exclude]);
-}
-
 /** Substitutes the actual topic id, which the recordings do not contain. */
 async function withTopicId(test: TranscriptCase, world: World): Promise<TranscriptCase> {
   if (!test.id.endsWith('topic-id') || !test.argv.includes('<TOPIC_ID>')) return test;
@@ -100,7 +95,7 @@ const producer: Scenario = {
   cases: casesOf('console-producer'),
   adapt: withoutSideEffects,
   prepare: async (world) => {
-    await deleteEverything(world);
+    await deleteTopics(world);
     for (const topic of ['p-plain', 'p-kv', 'p-hdr']) await runKts(world.bootstrap, ['topics', '--create', topic]);
     await runKts(world.bootstrap, ['topics', '--create', 'empty', '--config', 'max.message.bytes=100']);
   },
@@ -204,7 +199,7 @@ const groups: Scenario = {
   file: 'consumer-groups',
   cases: casesOf('consumer-groups'),
   prepare: async (world) => {
-    await deleteEverything(world);
+    await deleteTopics(world);
     await runKts(world.bootstrap, ['consumer-groups', '--delete', '--all-groups']);
   },
   before: stageGroups,
@@ -260,7 +255,7 @@ const serverStart: Scenario = {
 
 async function prepareConsumer(world: World): Promise<void> {
   const { bootstrap } = world;
-  await deleteEverything(world);
+  await deleteTopics(world);
   for (const topic of ['c1', 'empty']) await runKts(bootstrap, ['topics', '--create', topic]);
   await runKts(bootstrap, ['topics', '--create', 'c3', '--partitions', '3']);
   const produce = (topic: string, properties: string, stdin: string) => {
@@ -308,7 +303,7 @@ const extra: Scenario = {
   file: 'extra',
   cases: casesOf('extra'),
   prepare: async (world) => {
-    await deleteEverything(world);
+    await deleteTopics(world);
     await runKts(world.bootstrap, ['topics', '--create', 'd1']);
     const noAuto = world.values['NO_AUTO'];
     if (noAuto !== undefined) await runKts(noAuto, ['topics', '--create', 'keep']);

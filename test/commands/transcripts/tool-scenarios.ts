@@ -5,7 +5,7 @@
 import type { TranscriptCase } from '../../support/transcripts.ts';
 import { prepareOffsets } from './cluster-scenarios.ts';
 import type { Scenario } from './scenarios.ts';
-import { runKts, type World } from './world.ts';
+import { deleteTopics, runKts, type World } from './world.ts';
 
 /** The tools by their script names. */
 export const SMALL_TOOLS = [
@@ -36,8 +36,9 @@ async function prepareGroup(world: World): Promise<void> {
 
 // ---- transactions ----
 
-async function prepareProducer({ bootstrap }: World): Promise<void> {
-  await runKts(bootstrap, ['topics', '--delete', '--if-exists', '--topic', 'd1']);
+async function prepareProducer(world: World): Promise<void> {
+  const { bootstrap } = world;
+  await deleteTopics(world, 'd1');
   await runKts(bootstrap, ['topics', '--create', 'd1']);
   await runKts(bootstrap, ['console-producer', 'd1'], 'value\n'.repeat(10));
 }

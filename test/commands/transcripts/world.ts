@@ -17,6 +17,8 @@ export interface World extends AsyncDisposable {
   readonly scratch: string;
   /** Whether the broker is Apache Kafka. */
   readonly isKafka: boolean;
+  /** Resolves once the broker has applied every change that the controller has acknowledged. */
+  untilMetadataApplied?(): Promise<void>;
   /** Starts a producer that leaves its transaction open. Resolves with a function that stops the producer. */
   openTransaction(transactionalId: string, topic: string): Promise<() => Promise<void>>;
   /** Starts a group member that uses the consumer protocol. Resolves with a function that stops it. */
@@ -105,4 +107,10 @@ export async function runKts(bootstrap: string, words: readonly string[], stdin 
   const run = await runTool([...words, '--bootstrap-server', bootstrap], { stdin });
   if (run.exitCode !== 0) throw new Error(`${words.join(' ')}: ${run.stderr}`);
   return run.stdout;
+}
+
+/** Deletes the matching topics, by default all but __consumer_offsets. A later write cannot reach the old topics. */
+export async function deleteTopics(world: World, pattern = '(?!__consumer_offsets$).*'): Promise<void> {
+  await runKts(world.bootstrap, ['topics', '--delete', '--if-exists', '--topic', pattern]);
+  await world.untilMetadataApplied?.();
 }

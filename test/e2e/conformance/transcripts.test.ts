@@ -2,7 +2,8 @@
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { connect } from '../../../src/entry/client.ts';
 import { DIFFERENT, TIMING_DEPENDENT } from '../../commands/transcripts/known-differences.ts';
 import { replay } from '../../commands/transcripts/replay.ts';
 import { reasonIn, SCENARIOS } from '../../commands/transcripts/scenarios.ts';
@@ -14,6 +15,7 @@ import {
   worldValues,
 } from '../../commands/transcripts/world.ts';
 import type { TranscriptCase } from '../../support/transcripts.ts';
+import { untilMetadataApplied } from './support/metadata-barrier.ts';
 import { makeHome, startNode } from './support/node.ts';
 import { javaArguments, KAFKA_JARS } from './support/tools.ts';
 
@@ -44,8 +46,10 @@ async function openTransaction(bootstrap: string, id: string, topic: string) {
 }
 
 async function kafkaWorld(): Promise<World> {
-  const home = await makeHome(AUTHORIZER, 'kafka', 'static');
+  // The default linger would add 50 ms to the barrier after each case.
+  const home = await makeHome({ ...AUTHORIZER, 'controller.quorum.append.linger.ms': '0' }, 'kafka', 'static');
   const node = await startNode(home, 'kafka');
+  const client = connect({ bootstrapServers: home.bootstrap });
   const scratch = scratchDirectory();
   const named = { ...(await freshAddresses()), CONTROLLER: home.controller };
   return {
@@ -53,9 +57,11 @@ async function kafkaWorld(): Promise<World> {
     values: worldValues(home.bootstrap, named, scratch),
     scratch,
     isKafka: true,
+    untilMetadataApplied: () => untilMetadataApplied(client.admin),
     openTransaction: (id, topic) => openTransaction(home.bootstrap, id, topic),
     newGroupMember: (group, topic, clientId) => newGroupMember(home.bootstrap, group, topic, clientId),
     [Symbol.asyncDispose]: async () => {
+      await client.close();
       await node.stop();
       home.remove();
       fs.rmSync(scratch, { recursive: true, force: true });
@@ -63,7 +69,7 @@ async function kafkaWorld(): Promise<World> {
   };
 }
 
-/** Kafka's broker learns of a change shortly after the controller responds, so read-only cases are retried. */
+/** Groups, transactions and offsets also change shortly after a response, so read-only cases are retried. */
 const LOOKS = 20;
 const BETWEEN_LOOKS_MS = 100;
 
@@ -85,6 +91,7 @@ describe.runIf(KAFKA_JARS !== undefined)('the recorded runs, with Apache Kafka a
 
   beforeAll(async () => {
     world = await kafkaWorld();
+    await world.untilMetadataApplied?.();
   });
 
   afterAll(async () => {
@@ -92,11 +99,18 @@ describe.runIf(KAFKA_JARS !== undefined)('the recorded runs, with Apache Kafka a
   });
 
   describe.each(SCENARIOS.filter((scenario) => scenario.isLocal !== true))('$title', (scenario) => {
-    beforeAll(() => scenario.prepare?.(world));
+    beforeAll(async () => {
+      await scenario.prepare?.(world);
+      await world.untilMetadataApplied?.();
+    });
+    afterEach(() => world.untilMetadataApplied?.());
     afterAll(() => scenario.after?.());
 
     it.each(scenario.cases.filter(isPlayable).map((test) => [test.id, test] as const))('%s', async (_, test) => {
-      await scenario.before?.(world, test);
+      if (scenario.before !== undefined) {
+        await scenario.before(world, test);
+        await world.untilMetadataApplied?.();
+      }
       const adapted = (await scenario.adapt?.(test, world)) ?? test;
       const isIntentional = reasonIn(DIFFERENT, scenario.file, test.id) !== undefined;
       const difference = isIntentional ? await replay(adapted, world.values) : await replayed(adapted, world);
