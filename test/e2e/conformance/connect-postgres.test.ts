@@ -2,7 +2,6 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { SILENT_LOGGER } from '../../../src/base/logger.ts';
 import { postgresSource } from '../../../src/connect/connectors/postgres/postgres-source.ts';
-import { jsonConverter } from '../../../src/connect/converters/json/json-converter.ts';
 import type { SourcePosition, SourceRecord } from '../../../src/connect/data/record.ts';
 import { valueText } from '../../../src/connect/data/value-text.ts';
 import { parseConfig } from '../../../src/connect/plugin/config.ts';
@@ -10,11 +9,10 @@ import { type Properties, RetriableError } from '../../../src/connect/plugin/plu
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { certificate, certificatePath } from '../../support/certificates/certificates.ts';
 import { HAS_POSTGRES, Postgres } from '../../support/postgres.ts';
-import { sourceConfig, startSource, summary, valueAtPath } from './support/postgres-source.ts';
+import { briefly, createDatabase, isLast, stopped, summaries, TABLE, WAIT } from './support/captured-database.ts';
+import { summary, valueAtPath } from './support/postgres-source.ts';
 
-const WAIT = { timeout: 120_000, interval: 20 };
 const CONTEXT = { runtime: nodeRuntime, logger: SILENT_LOGGER };
-const TABLE = 'CREATE TABLE t (id int PRIMARY KEY, v text);';
 /** Far more than the socket's buffers hold. */
 const FLOOD = "INSERT INTO t SELECT i, repeat('x', 1000) FROM generate_series(1, 30000) i";
 
@@ -28,48 +26,7 @@ describe.skipIf(!HAS_POSTGRES)('the PostgreSQL source', () => {
   });
   afterAll(() => postgres.close());
 
-  async function setUp(tables = TABLE, settings: Properties = {}) {
-    const name = await postgres.createDatabase();
-    const run = (sql: string) => postgres.query(sql, name);
-    await run(tables);
-    const config = { ...sourceConfig(postgres, name), ...settings };
-    const slot = async (column: string) =>
-      (await run(`SELECT ${column} FROM pg_replication_slots WHERE slot_name = '${name}'`))[0]?.[0];
-    const start = (stored: SourcePosition | null = null, more: Properties = {}) =>
-      startSource({ ...config, ...more }, stored);
-    const untilActive = (isActive: boolean) => expect.poll(() => slot('active'), WAIT).toBe(isActive ? 't' : 'f');
-    return {
-      name,
-      run,
-      config,
-      start,
-      confirmedLsn: async () => BigInt((await slot("confirmed_flush_lsn - '0/0'")) ?? 0),
-      untilActive,
-      /** Returns a source whose snapshot is finished. */
-      async streaming() {
-        const source = await start();
-        while (source.offset?.['lsn_commit'] === undefined) await source.poll();
-        await source.poll();
-        await untilActive(true);
-        return source;
-      },
-    };
-  }
-
-  /** Returns the offset of a connector that has stopped after its snapshot. */
-  async function stopped(database: Awaited<ReturnType<typeof setUp>>): Promise<SourcePosition | null> {
-    const source = await database.streaming();
-    await source.stop();
-    await database.untilActive(false);
-    return source.offset;
-  }
-
-  const isLast = (record: SourceRecord): boolean => valueAtPath(record, 'after.id') === 99;
-  const summaries = (records: readonly SourceRecord[]): string[] => records.map(summary);
-  const briefly = (records: readonly SourceRecord[]): string =>
-    summaries(records)
-      .join(' ')
-      .replace(/Struct|id=/g, '');
+  const setUp = (tables?: string, settings?: Properties) => createDatabase(postgres, tables, settings);
 
   it.for(['false', 'true'])('resumes exactly after every record, with transaction metadata %s', async (metadata) => {
     const settings = {
@@ -281,13 +238,6 @@ describe.skipIf(!HAS_POSTGRES)('the PostgreSQL source', () => {
     expect((await database.start()).warnings).toEqual([expect.stringContaining('ignores the row filter')]);
   });
 
-  it("reads a child table's rows only under the child's name", async () => {
-    const database = await setUp(`${TABLE} CREATE TABLE child (PRIMARY KEY (id)) INHERITS (t);
-      INSERT INTO child VALUES (1); INSERT INTO t VALUES (99)`);
-    const topics = (await (await database.start()).until(isLast)).map(({ topic }) => topic.split('.').at(-1));
-    expect(topics).toEqual(['child', 't']);
-  });
-
   it('keeps every change of a table that a later snapshot leaves out', async () => {
     const database = await setUp(`${TABLE} CREATE TABLE u (id int PRIMARY KEY); INSERT INTO u VALUES (1)`);
     const first = await database.streaming();
@@ -313,140 +263,11 @@ describe.skipIf(!HAS_POSTGRES)('the PostgreSQL source', () => {
     expect(briefly(await (await database.start()).until(isLast))).toBe('d {1} tombstone {1} r {99}');
   });
 
-  it('makes up no key if the replica identity lacks it', async () => {
-    const database = await setUp(`CREATE TABLE t (id int PRIMARY KEY, v text NOT NULL UNIQUE);
-      ALTER TABLE t REPLICA IDENTITY USING INDEX t_v_key`);
-    const source = await database.streaming();
-    await database.run("INSERT INTO t VALUES (5, 'a'); UPDATE t SET v = 'b'; DELETE FROM t");
-    const records = await source.take(4);
-    expect(briefly(records)).toBe('c {5} u {5} d null tombstone null');
-    // A converter rejects null for a required schema.
-    expect(records.slice(2).map(({ keySchema }) => keySchema)).toEqual([null, null]);
-    expect(source.warnings).toEqual([expect.stringContaining("outside the table's replica identity")]);
-  });
-
-  it('fails if PostgreSQL does not send a column of the primary key, until another key is chosen', async () => {
-    const database = await setUp(
-      'CREATE TABLE t (id int, v text, k text GENERATED ALWAYS AS (lower(v)) STORED, PRIMARY KEY (id, k))',
-    );
-    const offset = await stopped(database);
-    await database.run("INSERT INTO t VALUES (99, 'A')");
-    const first = await database.start(offset);
-    await expect(first.until(isLast)).rejects.toThrow('has a generated column in its primary key');
-    await first.stop();
-    await database.untilActive(false);
-    const second = await database.start(offset, { 'message.key.columns': 'public.t:id,v' });
-    expect(briefly(await second.until(isLast))).toBe('c {99,v=A}');
-  });
-
-  it('warns about a key that is not unique or no longer known', async () => {
-    const database = await setUp(`${TABLE} ALTER TABLE t REPLICA IDENTITY FULL;
-      CREATE TABLE u (id int, b bool); CREATE UNIQUE INDEX ON u (id) WHERE b; ALTER TABLE u REPLICA IDENTITY FULL`);
-    const offset = await stopped(database);
-    await database.run('INSERT INTO t VALUES (1); INSERT INTO u VALUES (99); ALTER TABLE t RENAME id TO t_id');
-    const source = await database.start(offset);
-    await source.until(isLast);
-    expect(source.warnings).toEqual([
-      expect.stringContaining('public.t has changes without a key'),
-      expect.stringContaining('public.u has a partial unique index'),
-    ]);
-  });
-
   it('fails if the publication is lost', async () => {
     const database = await setUp();
     const offset = await stopped(database);
     await database.run('DROP PUBLICATION dbz_publication');
     await expect(database.start(offset)).rejects.toThrow("publication 'dbz_publication' no longer exists");
-  });
-
-  it('keeps NULL in a column with a default, and marks an unchanged TOAST value', async () => {
-    const database = await setUp(
-      "CREATE TABLE t (id int PRIMARY KEY, v text DEFAULT 'd', big text); ALTER TABLE t ALTER big SET STORAGE EXTERNAL",
-    );
-    const source = await database.streaming();
-    await database.run("INSERT INTO t VALUES (1, NULL, repeat('x', 9000)); UPDATE t SET v = NULL");
-    await database.run('ALTER TABLE t REPLICA IDENTITY FULL; UPDATE t SET v = NULL');
-    const [, update, full] = (await source.take(3)) as [SourceRecord, SourceRecord, SourceRecord];
-    const config = parseConfig(jsonConverter.config, { 'replace.null.with.default': 'false' });
-    const json = await jsonConverter
-      .create(config, { ...CONTEXT, role: 'value' })
-      .encode('', { schema: update.valueSchema, value: update.value });
-    expect(JSON.parse(String(json)).payload.after).toEqual({ id: 1, v: null, big: '__debezium_unavailable_value' });
-    expect(valueAtPath(full, 'after.big')).toBe('x'.repeat(9000));
-  });
-
-  it('fails instead of writing null for an unchanged TOAST value whose type has no placeholder', async () => {
-    const database = await setUp(
-      'CREATE TABLE t (id int PRIMARY KEY, n numeric[]); ALTER TABLE t ALTER n SET STORAGE EXTERNAL',
-    );
-    const source = await database.streaming();
-    await database.run('INSERT INTO t VALUES (1, array_fill(1.5, ARRAY[900])); UPDATE t SET id = id');
-    await expect(source.take(2)).rejects.toThrow('unchanged TOAST value of public.t.n');
-    await source.stop();
-    // After a reset of the offsets, the update is still in the slot.
-    expect(summaries(await (await database.start()).take(1))).toEqual(['r Struct{id=1}']);
-  });
-
-  it('uses the definition that a table had at the time of each change', async () => {
-    const database = await setUp(
-      "CREATE TYPE e AS ENUM ('a'); CREATE TABLE t (id int PRIMARY KEY, v text, e e); CREATE TABLE gone (id int PRIMARY KEY)",
-    );
-    const offset = await stopped(database);
-    await database.run('INSERT INTO t VALUES (1); INSERT INTO gone VALUES (2); DROP TABLE gone');
-    await database.run(
-      "UPDATE t SET v = 'v'; ALTER TABLE t ALTER v SET NOT NULL, DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (v)",
-    );
-    await database.run("INSERT INTO t VALUES (3, 'w')");
-    const source = await database.start(offset);
-    const records = await source.take(4);
-    expect(summaries(records)).toEqual(['c Struct{id=1}', 'c Struct{id=2}', 'u Struct{id=1}', 'c Struct{v=w}']);
-    expect(valueAtPath(records[0] as SourceRecord, 'after.v')).toBeNull();
-    await database.run("ALTER TYPE e ADD VALUE 'b'");
-    await database.run("INSERT INTO t VALUES (4, 'x', 'b')");
-    expect(JSON.stringify((await source.take(1))[0]?.valueSchema)).toContain('"allowed":"a,b"');
-  });
-
-  it("does not depend on the database's output formats", async () => {
-    const database = await setUp(
-      'CREATE TABLE t (id int PRIMARY KEY, z timestamptz, d date, i interval, b bytea, f float8)',
-    );
-    const formats = [
-      "DateStyle = 'German'",
-      "TimeZone = 'Asia/Kathmandu'",
-      "IntervalStyle = 'sql_standard'",
-      "bytea_output = 'escape'",
-      'extra_float_digits = -10',
-    ];
-    for (const format of formats) await database.run(`ALTER DATABASE ${database.name} SET ${format}`);
-    await database.run(
-      "INSERT INTO t VALUES (1, '2026-01-02 03:04:05.678901Z', '2026-01-02', '1 day -0.000249s', '\\x00ff', 0.1234567890123)",
-    );
-    const source = await database.start();
-    await database.run('UPDATE t SET id = id');
-    for (const record of await source.take(2)) {
-      const values = ['z', 'd', 'i', 'b', 'f'].map((name) => valueAtPath(record, `after.${name}`));
-      expect(values).toEqual([
-        '2026-01-02T03:04:05.678901Z',
-        20_455,
-        86_399_999_751n,
-        Buffer.of(0, 255),
-        0.1234567890123,
-      ]);
-    }
-  });
-
-  it('reports values and types that the schema cannot hold', async () => {
-    const database = await setUp(
-      "CREATE TABLE t (id int PRIMARY KEY, n numeric, b box); INSERT INTO t VALUES (1, 'NaN')",
-      { 'snapshot.mode': 'initial_only' },
-    );
-    await expect((await database.start()).take(1)).rejects.toThrow('column public.t.b has the type box');
-    const excluded = { 'column.exclude.list': 'public.t.b' };
-    const source = await database.start(null, excluded);
-    expect(valueAtPath((await source.take(1))[0] as SourceRecord, 'after.n')).toBeNull();
-    expect(source.warnings).toEqual([expect.stringContaining('public.t.n: NaN needs decimal.handling.mode=string')]);
-    const strict = await database.start(null, { ...excluded, 'event.converting.failure.handling.mode': 'fail' });
-    await expect(strict.take(1)).rejects.toThrow('cannot convert a value of public.t.n');
   });
 
   it('follows the snapshot modes and overrides', async () => {
@@ -497,6 +318,8 @@ describe.skipIf(!HAS_POSTGRES)('the PostgreSQL source', () => {
     expect(await problems({ 'database.sslmode': 'verify-full' })).toContain('certificate');
     const ca = { 'database.sslrootcert': certificatePath('authority.pem') };
     expect(await problems({ ...ca, 'database.sslmode': 'verify-full' })).toBe('');
+    const missingCa = { 'database.sslrootcert': certificatePath('missing.pem'), 'database.sslmode': 'verify-full' };
+    expect(await problems(missingCa)).toMatch(/^database.sslrootcert: cannot read .*missing.pem/);
     await expect(database.start()).rejects.toThrow('have an owner set up the publication');
     await database.run('CREATE PUBLICATION dbz_publication FOR TABLE t');
     await expect(database.start()).rejects.toThrow('permission denied for table t');

@@ -24,6 +24,8 @@ export interface TableDefinition extends TableName {
   readonly key: readonly string[];
   /** Why `key` may not identify a row. */
   readonly keyProblem?: KeyProblem | undefined;
+  /** The columns that the table has now, but that its changes lack. */
+  readonly absentColumns?: readonly { readonly name: string; readonly isGenerated: boolean }[];
 }
 
 /**
@@ -121,7 +123,8 @@ export class Catalog {
       });
     }
     const key = keyOfRelation(relation, await this.#key(relation.oid), current);
-    return { schema: relation.schema, name: relation.name, columns, ...key };
+    const absentColumns = [...current.values()].filter(({ name }) => !columns.some((column) => column.name === name));
+    return { schema: relation.schema, name: relation.name, columns, absentColumns, ...key };
   }
 
   /** A transaction is decoded once its commit is in the WAL, which is just before other sessions see its changes. */

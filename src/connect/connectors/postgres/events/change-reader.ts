@@ -152,7 +152,7 @@ export class ChangeReader {
     const isReplaced = this.#wholeTables.has(table.id);
     const before = old && (isReplaced ? rowIfConvertible(table, old) : table.row(old));
     // A made-up key could be that of another row.
-    const oldKey = old && this.#relations.hasOldKey(relationOid) ? table.key(old) : null;
+    const oldKey = old && this.#relations.hasOldKey(relationOid, old) ? table.key(old) : null;
     if (tuple === null) return [{ op: 'd', key: oldKey, before, after: null }];
     const [after, key] = [isReplaced ? null : table.row(tuple), table.key(tuple)];
     if (oldKey !== null && key !== null && !valuesEqual(oldKey, key)) {

@@ -7,8 +7,6 @@ import type { Table, Tuple } from './table.ts';
 interface Entry {
   readonly relation: Relation;
   readonly table: Table;
-  /** Whether the replica identity includes the key. */
-  readonly hasOldKey: boolean;
   readonly requiredIndexes: readonly number[];
   /** The labels that each enum column is known to have. */
   readonly enums: readonly { readonly index: number; readonly labels: ReadonlySet<string | null | undefined> }[];
@@ -35,9 +33,19 @@ export class Relations {
     return entry?.table ?? null;
   }
 
-  /** Whether the old row of an update or a delete has the values of the key. */
-  hasOldKey(oid: number): boolean {
-    return this.#entries.get(oid)?.hasOldKey ?? false;
+  /**
+   * Whether the old row of an update or a delete has the values of the key. Columns outside the replica identity are
+   * null. The row decides, because a partition that is published as its root may have another replica identity.
+   */
+  hasOldKey(oid: number, old: Tuple): boolean {
+    const entry = this.#entries.get(oid);
+    if (!entry) return false;
+    const { relation, table, requiredIndexes } = entry;
+    const missing = table.keyIndexes.find(
+      (index) => old[index] === null && (requiredIndexes.includes(index) || !relation.columns[index]?.isIdentity),
+    );
+    if (missing !== undefined) this.#warnOfIdentity(table, missing);
+    return missing === undefined;
   }
 
   async describe(relation: Relation, transactionId: number): Promise<void> {
@@ -77,13 +85,15 @@ export class Relations {
         : [];
     });
     const requiredIndexes = columns.flatMap((column, index) => (column.isOptional ? [] : index));
+    this.#entries.set(relation.oid, { relation, table, requiredIndexes, enums });
     const missing = table.keyIndexes.find((index) => !relation.columns[index]?.isIdentity);
-    this.#entries.set(relation.oid, { relation, table, hasOldKey: missing === undefined, requiredIndexes, enums });
-    if (missing !== undefined) {
-      this.#session.warnOnce(
-        `the key column ${table.id}.${columns[missing]?.name} is outside the table's replica identity, so deletes have ` +
-          'no key and a key change looks like an update; set REPLICA IDENTITY FULL',
-      );
-    }
+    if (missing !== undefined) this.#warnOfIdentity(table, missing);
+  }
+
+  #warnOfIdentity({ id, definition }: Table, index: number): void {
+    this.#session.warnOnce(
+      `the key column ${id}.${definition.columns[index]?.name} is outside the table's replica identity, so deletes have ` +
+        'no key and a key change looks like an update; set REPLICA IDENTITY FULL on the table and on any partitions',
+    );
   }
 }

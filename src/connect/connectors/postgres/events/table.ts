@@ -53,8 +53,12 @@ export class Table implements TableName {
     this.#settings = settings;
     this.#warn = warn;
     const { columns } = definition;
-    const idOf = (column: Column): string => `${this.id}.${column.name}`;
+    const idOf = (column: Pick<Column, 'name'>): string => `${this.id}.${column.name}`;
     const custom = settings.keyColumns.flatMap((pattern) => columns.filter((column) => pattern.test(idOf(column))));
+    for (const column of definition.absentColumns ?? []) {
+      if (settings.keyColumns.some((pattern) => pattern.test(idOf(column))))
+        this.#reportAbsentKeyColumn(idOf(column), column.isGenerated);
+    }
     if (custom.length === 0 && definition.keyProblem !== undefined) this.#reportKey(definition.keyProblem);
     const primary = definition.key.flatMap((key) => columns.filter((column) => column.name === key));
     this.#keyColumns = [...new Set(custom.length > 0 ? custom : primary)].flatMap((column) => this.#map(column, true));
@@ -83,6 +87,13 @@ export class Table implements TableName {
     const message = `table ${this.id} ${KEY_PROBLEMS[problem]}; choose the key with message.key.columns`;
     if (problem === 'generated') throw new Error(message);
     this.#warn(message);
+  }
+
+  /** A column that is not generated may just be newer than the change. */
+  #reportAbsentKeyColumn(id: string, isGenerated: boolean): void {
+    const problem = `message.key.columns selects ${id}, but PostgreSQL does not send that column`;
+    if (isGenerated) throw new Error(`${problem} because it is generated; select the columns that it is computed from`);
+    this.#warn(`${problem}, so different rows can have the same key; check the publication's column list`);
   }
 
   #map(column: Column, isKey: boolean): MappedColumn[] {

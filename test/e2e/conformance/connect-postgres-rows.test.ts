@@ -1,0 +1,190 @@
+/** The PostgreSQL source against a real server: the keys, values and schemas of rows. */
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { SILENT_LOGGER } from '../../../src/base/logger.ts';
+import { jsonConverter } from '../../../src/connect/converters/json/json-converter.ts';
+import type { SourceRecord } from '../../../src/connect/data/record.ts';
+import { parseConfig } from '../../../src/connect/plugin/config.ts';
+import type { Properties } from '../../../src/connect/plugin/plugin.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
+import { HAS_POSTGRES, Postgres } from '../../support/postgres.ts';
+import { briefly, createDatabase, isLast, stopped, summaries, TABLE } from './support/captured-database.ts';
+import { valueAtPath } from './support/postgres-source.ts';
+
+const CONTEXT = { runtime: nodeRuntime, logger: SILENT_LOGGER };
+
+describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
+  let postgres: Postgres;
+
+  beforeAll(async () => {
+    postgres = await Postgres.start({ shared_buffers: '16MB' });
+  });
+  afterAll(() => postgres.close());
+
+  const setUp = (tables?: string, settings?: Properties) => createDatabase(postgres, tables, settings);
+
+  it("reads a child table's rows only under the child's name", async () => {
+    const database = await setUp(`${TABLE} CREATE TABLE child (PRIMARY KEY (id)) INHERITS (t);
+      INSERT INTO child VALUES (1); INSERT INTO t VALUES (99)`);
+    const topics = (await (await database.start()).until(isLast)).map(({ topic }) => topic.split('.').at(-1));
+    expect(topics).toEqual(['child', 't']);
+  });
+
+  it('makes up no key if the replica identity lacks it', async () => {
+    const database = await setUp(`CREATE TABLE t (id int PRIMARY KEY, v text NOT NULL UNIQUE);
+      ALTER TABLE t REPLICA IDENTITY USING INDEX t_v_key`);
+    const source = await database.streaming();
+    await database.run("INSERT INTO t VALUES (5, 'a'); UPDATE t SET v = 'b'; DELETE FROM t");
+    const records = await source.take(4);
+    expect(briefly(records)).toBe('c {5} u {5} d null tombstone null');
+    // A converter rejects null for a required schema.
+    expect(records.slice(2).map(({ keySchema }) => keySchema)).toEqual([null, null]);
+    expect(source.warnings).toEqual([expect.stringContaining("outside the table's replica identity")]);
+  });
+
+  it.for([
+    { full: 'part', deleted: 'd {k=7} tombstone {k=7}' },
+    { full: 't', deleted: 'd null tombstone null' },
+  ])("takes a delete's key from the partition's row if only $full has the full identity", async ({ full, deleted }) => {
+    const database = await setUp(
+      `CREATE TABLE t (id int PRIMARY KEY, k int NOT NULL) PARTITION BY RANGE (id);
+      CREATE TABLE part PARTITION OF t DEFAULT; ALTER TABLE ${full} REPLICA IDENTITY FULL`,
+      { 'publish.via.partition.root': 'true', 'table.include.list': 'public.t', 'message.key.columns': 'public.t:k' },
+    );
+    const source = await database.streaming();
+    await database.run('INSERT INTO t VALUES (1, 7); DELETE FROM t');
+    expect(briefly(await source.take(3))).toBe(`c {k=7} ${deleted}`);
+    expect(source.warnings).toContainEqual(expect.stringContaining('on the table and on any partitions'));
+  });
+
+  it('warns if the publication leaves out a chosen key column', async () => {
+    const database = await setUp(`${TABLE} CREATE PUBLICATION dbz_publication FOR TABLE t (id)`, {
+      'message.key.columns': 'public.t:id,v',
+    });
+    const source = await database.streaming();
+    await database.run("INSERT INTO t VALUES (99, 'a')");
+    await source.until(isLast);
+    expect(source.warnings).toContainEqual(expect.stringContaining('message.key.columns selects public.t.v'));
+  });
+
+  it('fails if PostgreSQL does not send a column of the primary key, until another key is chosen', async () => {
+    const database = await setUp(
+      'CREATE TABLE t (id int, v text, k text GENERATED ALWAYS AS (lower(v)) STORED, PRIMARY KEY (id, k))',
+    );
+    const offset = await stopped(database);
+    await database.run("INSERT INTO t VALUES (99, 'A')");
+    for (const [settings, message] of [
+      [{}, 'has a generated column in its primary key'],
+      [{ 'message.key.columns': 'public.t:id,k' }, 'message.key.columns selects public.t.k'],
+    ] as const) {
+      const failing = await database.start(offset, settings);
+      await expect(failing.until(isLast)).rejects.toThrow(message);
+      await failing.stop();
+      await database.untilActive(false);
+    }
+    const second = await database.start(offset, { 'message.key.columns': 'public.t:id,v' });
+    expect(briefly(await second.until(isLast))).toBe('c {99,v=A}');
+  });
+
+  it('warns about a key that is not unique or no longer known', async () => {
+    const database = await setUp(`${TABLE} ALTER TABLE t REPLICA IDENTITY FULL;
+      CREATE TABLE u (id int, b bool); CREATE UNIQUE INDEX ON u (id) WHERE b; ALTER TABLE u REPLICA IDENTITY FULL`);
+    const offset = await stopped(database);
+    await database.run('INSERT INTO t VALUES (1); INSERT INTO u VALUES (99); ALTER TABLE t RENAME id TO t_id');
+    const source = await database.start(offset);
+    await source.until(isLast);
+    expect(source.warnings).toEqual([
+      expect.stringContaining('public.t has changes without a key'),
+      expect.stringContaining('public.u has a partial unique index'),
+    ]);
+  });
+
+  it('keeps NULL in a column with a default, and marks an unchanged TOAST value', async () => {
+    const database = await setUp(
+      "CREATE TABLE t (id int PRIMARY KEY, v text DEFAULT 'd', big text); ALTER TABLE t ALTER big SET STORAGE EXTERNAL",
+    );
+    const source = await database.streaming();
+    await database.run("INSERT INTO t VALUES (1, NULL, repeat('x', 9000)); UPDATE t SET v = NULL");
+    await database.run('ALTER TABLE t REPLICA IDENTITY FULL; UPDATE t SET v = NULL');
+    const [, update, full] = (await source.take(3)) as [SourceRecord, SourceRecord, SourceRecord];
+    const config = parseConfig(jsonConverter.config, { 'replace.null.with.default': 'false' });
+    const json = await jsonConverter
+      .create(config, { ...CONTEXT, role: 'value' })
+      .encode('', { schema: update.valueSchema, value: update.value });
+    expect(JSON.parse(String(json)).payload.after).toEqual({ id: 1, v: null, big: '__debezium_unavailable_value' });
+    expect(valueAtPath(full, 'after.big')).toBe('x'.repeat(9000));
+  });
+
+  it('fails instead of writing null for an unchanged TOAST value whose type has no placeholder', async () => {
+    const database = await setUp(
+      'CREATE TABLE t (id int PRIMARY KEY, n numeric[]); ALTER TABLE t ALTER n SET STORAGE EXTERNAL',
+    );
+    const source = await database.streaming();
+    await database.run('INSERT INTO t VALUES (1, array_fill(1.5, ARRAY[900])); UPDATE t SET id = id');
+    await expect(source.take(2)).rejects.toThrow('unchanged TOAST value of public.t.n');
+    await source.stop();
+    // After a reset of the offsets, the update is still in the slot.
+    expect(summaries(await (await database.start()).take(1))).toEqual(['r Struct{id=1}']);
+  });
+
+  it('uses the definition that a table had at the time of each change', async () => {
+    const database = await setUp(
+      "CREATE TYPE e AS ENUM ('a'); CREATE TABLE t (id int PRIMARY KEY, v text, e e); CREATE TABLE gone (id int PRIMARY KEY)",
+    );
+    const offset = await stopped(database);
+    await database.run('INSERT INTO t VALUES (1); INSERT INTO gone VALUES (2); DROP TABLE gone');
+    await database.run(
+      "UPDATE t SET v = 'v'; ALTER TABLE t ALTER v SET NOT NULL, DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (v)",
+    );
+    await database.run("INSERT INTO t VALUES (3, 'w')");
+    const source = await database.start(offset);
+    const records = await source.take(4);
+    expect(summaries(records)).toEqual(['c Struct{id=1}', 'c Struct{id=2}', 'u Struct{id=1}', 'c Struct{v=w}']);
+    expect(valueAtPath(records[0] as SourceRecord, 'after.v')).toBeNull();
+    await database.run("ALTER TYPE e ADD VALUE 'b'");
+    await database.run("INSERT INTO t VALUES (4, 'x', 'b')");
+    expect(JSON.stringify((await source.take(1))[0]?.valueSchema)).toContain('"allowed":"a,b"');
+  });
+
+  it("does not depend on the database's output formats", async () => {
+    const database = await setUp(
+      'CREATE TABLE t (id int PRIMARY KEY, z timestamptz, d date, i interval, b bytea, f float8)',
+    );
+    const formats = [
+      "DateStyle = 'German'",
+      "TimeZone = 'Asia/Kathmandu'",
+      "IntervalStyle = 'sql_standard'",
+      "bytea_output = 'escape'",
+      'extra_float_digits = -10',
+    ];
+    for (const format of formats) await database.run(`ALTER DATABASE ${database.name} SET ${format}`);
+    await database.run(
+      "INSERT INTO t VALUES (1, '2026-01-02 03:04:05.678901Z', '2026-01-02', '1 day -0.000249s', '\\x00ff', 0.1234567890123)",
+    );
+    const source = await database.start();
+    await database.run('UPDATE t SET id = id');
+    for (const record of await source.take(2)) {
+      const values = ['z', 'd', 'i', 'b', 'f'].map((name) => valueAtPath(record, `after.${name}`));
+      expect(values).toEqual([
+        '2026-01-02T03:04:05.678901Z',
+        20_455,
+        86_399_999_751n,
+        Buffer.of(0, 255),
+        0.1234567890123,
+      ]);
+    }
+  });
+
+  it('reports values and types that the schema cannot hold', async () => {
+    const database = await setUp(
+      "CREATE TABLE t (id int PRIMARY KEY, n numeric, b box); INSERT INTO t VALUES (1, 'NaN')",
+      { 'snapshot.mode': 'initial_only' },
+    );
+    await expect((await database.start()).take(1)).rejects.toThrow('column public.t.b has the type box');
+    const excluded = { 'column.exclude.list': 'public.t.b' };
+    const source = await database.start(null, excluded);
+    expect(valueAtPath((await source.take(1))[0] as SourceRecord, 'after.n')).toBeNull();
+    expect(source.warnings).toEqual([expect.stringContaining('public.t.n: NaN needs decimal.handling.mode=string')]);
+    const strict = await database.start(null, { ...excluded, 'event.converting.failure.handling.mode': 'fail' });
+    await expect(strict.take(1)).rejects.toThrow('cannot convert a value of public.t.n');
+  });
+});
