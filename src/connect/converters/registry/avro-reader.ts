@@ -190,6 +190,8 @@ class TypeMapper {
     const { properties } = type;
     const name = textOf(properties.get('connect.name')) ?? plain.name ?? (isNamed(type) ? type.fullName : undefined);
     const given = this.#hasMetadata ? [properties.get('connect.parameters'), fieldParameters] : [];
+    // A record is declared once, with the parameters of its first use.
+    if (type.kind === 'record' && fieldParameters !== undefined) given.shift();
     const parameters = [
       ...given.flatMap((each) => (each instanceof Map ? [...each] : [])),
       ...[...properties].filter(([key]) => key.startsWith('avro')),

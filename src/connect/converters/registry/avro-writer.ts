@@ -129,8 +129,8 @@ class SchemaMapper {
   }
 
   /** Returns the parameters of a struct if they differ from those with which its record was declared. */
-  #ownParameters({ type, name, parameters }: Schema): Json | undefined {
-    if (!this.#hasMetadata || type !== 'struct' || name === undefined || parameters === undefined) return undefined;
+  #ownParameters({ type, name, parameters = {} }: Schema): Json | undefined {
+    if (!this.#hasMetadata || type !== 'struct' || name === undefined) return undefined;
     const declared = this.#records.get(this.#fullName(name))?.parameters;
     return isDeepStrictEqual({ ...declared }, { ...parameters }) ? undefined : new Map(Object.entries(parameters));
   }

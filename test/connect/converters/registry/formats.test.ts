@@ -174,13 +174,15 @@ describe('AvroConverter', () => {
   it('writes two uses of a record that differ in their parameters, and keeps the parameters of each', async () => {
     const use = (column: string, scale: Schema = REQUIRED.int32) =>
       structWith({ scale }, { name: 'N', optional: true, parameters: { column } });
-    const schema = structWith({ a: use('a'), b: use('b'), c: use('a') }, { name: 'R', version: 1 });
+    const plain = structWith({ scale: REQUIRED.int32 }, { name: 'N', optional: true });
+    const schema = structWith({ a: use('a'), b: use('b'), c: use('a'), d: plain }, { name: 'R', version: 1 });
     const { read, text } = await roundTrip('Avro', { schema, value: structOf(schema, {}) });
     expect(read.schema).toEqual(schema);
     expect(JSON.parse(text).fields.slice(1)).toEqual([
       // Confluent 8.3.1 omits this property, and so gives b the parameters of a.
       { name: 'b', type: ['null', 'N'], default: null, 'connect.parameters': { column: 'b' } },
       { name: 'c', type: ['null', 'N'], default: null },
+      { name: 'd', type: ['null', 'N'], default: null, 'connect.parameters': {} },
     ]);
     const conflict = structWith({ a: use('a'), b: use('b', REQUIRED.string) });
     expect(() => avroWriter(conflict, {})).toThrow("two different records named 'N'");
