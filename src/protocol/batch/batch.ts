@@ -223,6 +223,17 @@ export function crcMatches(bytes: Uint8Array, at: number): boolean {
   return crc32c(bytes, at + ATTRIBUTES_AT, at + batchSizeAt(bytes, at)) === crcAt(bytes, at);
 }
 
+/** Checks the magic and the checksum of a whole batch that is split into `parts`. `header` is contiguous. */
+export function isIntactInParts(header: Uint8Array, parts: readonly Uint8Array[]): boolean {
+  let crc = 0;
+  let start = ATTRIBUTES_AT;
+  for (const part of parts) {
+    if (start < part.length) crc = crc32c(part, start, part.length, crc);
+    start = Math.max(0, start - part.length);
+  }
+  return magicAt(header, 0) === MAGIC_V2 && crc === crcAt(header, 0);
+}
+
 /**
  * Calls `visit(bytes, at, size)` for every complete batch in bytes[start, end) until `visit` returns false. Returns the
  * position after the last visited batch, which is before `end` if the remainder is truncated or corrupt. Does not

@@ -6,17 +6,13 @@
  */
 import type { ObjectStore, ObjectStoreError } from '../../object-store/object-store.ts';
 import {
-  ATTRIBUTES_AT,
   BATCH_HEADER_BYTES,
   baseOffsetAt,
   batchSizeAt,
-  crcAt,
+  isIntactInParts,
   isTransactionalAt,
-  MAGIC_V2,
-  magicAt,
   nextOffsetAt,
 } from '../../protocol/batch/batch.ts';
-import { crc32c } from '../../protocol/batch/crc32c.ts';
 import { joinViews, viewsOf } from './buffer-views.ts';
 import { CHUNK_BYTES, type ChunkCache, type RemoteObject } from './chunk-cache.ts';
 import { type Attempt, whenLoaded } from './load-cache.ts';
@@ -110,7 +106,7 @@ class BatchWalk {
       if (batch instanceof Promise) return batch;
       if (batch === null) break;
       // The checksum also covers the offset delta by which a batch is skipped.
-      if (!isIntact(header, batch)) {
+      if (!isIntactInParts(header, batch)) {
         if (isFirst) throw this.#corrupt(size, 'fails its checksum');
         break;
       }
@@ -182,14 +178,4 @@ class BatchWalk {
     this.#cache.forget(object, from.position, this.#position + size - from.position);
     return corruptObject(this.#store, object.key, `the batch at position ${this.#position} ${problem}`);
   }
-}
-
-function isIntact(header: Buffer, batch: readonly Buffer[]): boolean {
-  let crc = 0;
-  let start = ATTRIBUTES_AT;
-  for (const view of batch) {
-    if (start < view.length) crc = crc32c(view, start, view.length, crc);
-    start = Math.max(0, start - view.length);
-  }
-  return magicAt(header, 0) === MAGIC_V2 && crc === crcAt(header, 0);
 }
