@@ -1,5 +1,4 @@
 /** Source offsets in a compacted topic, which is read on demand. */
-
 import { KtsError } from '../../../base/kts-error.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { Consumer } from '../../../client/consumer/consumer.ts';
