@@ -122,8 +122,8 @@ export function storeContract(open: () => Promise<ObjectStore>): void {
     const resume = Promise.withResolvers<void>();
     const start = async (key: string) => {
       const paused = Promise.withResolvers<void>();
-      const read = async (_: Uint8Array, position: number) => {
-        if (position < 8 * MIB) return;
+      // No part is in flight during the abort, because SeaweedFS would create the upload again for it.
+      const read = async () => {
         paused.resolve();
         await resume.promise;
       };

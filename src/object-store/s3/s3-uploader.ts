@@ -29,7 +29,7 @@ export class S3Uploader {
   readonly #runtime: Runtime;
   readonly #abortAll: (key: string) => Promise<void>;
   /** The references are weak, so that an idle store holds no buffers. */
-  readonly #freeBuffers: WeakRef<Buffer>[] = [];
+  readonly #freeBuffers: WeakRef<ArrayBuffer>[] = [];
   readonly #waiting: (() => void)[] = [];
   #buffersInUse = 0;
 
@@ -147,11 +147,11 @@ export class S3Uploader {
   async #withBuffer<T>(use: (buffer: Buffer) => Promise<T>): Promise<T> {
     if (this.#buffersInUse < PART_BUFFERS) this.#buffersInUse++;
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));
-    const buffer = this.#freeBuffers.pop()?.deref() ?? Buffer.allocUnsafeSlow(PART_BYTES);
+    const memory = this.#freeBuffers.pop()?.deref() ?? Buffer.allocUnsafeSlow(PART_BYTES).buffer;
     try {
-      return await use(buffer);
+      return await use(Buffer.from(memory));
     } finally {
-      this.#freeBuffers.push(new WeakRef(buffer));
+      this.#freeBuffers.push(new WeakRef(memory));
       const resume = this.#waiting.shift();
       if (resume === undefined) this.#buffersInUse--;
       else resume();

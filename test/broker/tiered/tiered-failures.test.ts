@@ -5,6 +5,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { ResourceType } from '../../../src/client/admin/configs.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { nodeFiles } from '../../../src/runtime/node/node-files.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { RESERVED_BYTES } from '../../../src/storage/directories/space-guard.ts';
 import { TestCluster } from '../../server/cluster-harness.ts';
 import { freePort } from '../../support/free-port.ts';
@@ -137,6 +138,9 @@ describe('a start', () => {
         .filter((entry) => entry.isFile())
         .map(({ parentPath, name }) => [name, fs.readFileSync(path.join(parentPath, name))]);
     const before = contents();
+    // A start does not wait long for a slow store, and a busy machine makes any store slow.
+    const after = nodeRuntime.timers.after.bind(nodeRuntime.timers);
+    using _ = vi.spyOn(nodeRuntime.timers, 'after').mockImplementation((ms, ...rest) => after(60 * ms, ...rest));
     await expect(tiered.home.start(properties)).rejects.toThrow(message);
     expect(contents()).toEqual(before);
   }

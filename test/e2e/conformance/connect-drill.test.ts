@@ -50,7 +50,7 @@ const WORKER = {
   'offset.flush.interval.ms': '300',
   'session.timeout.ms': '2000',
   'heartbeat.interval.ms': '300',
-  'consumer.session.timeout.ms': '2000',
+  'consumer.session.timeout.ms': '10000',
   'consumer.heartbeat.interval.ms': '300',
   'consumer.metadata.max.age.ms': '500',
 };

@@ -1,6 +1,6 @@
 /** Sends the same valid and invalid SASL exchanges to kts and Apache Kafka, and expects identical responses. */
 import fs from 'node:fs';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { metadataRequest, metadataResponse } from '../../../src/protocol/messages/metadata.ts';
 import { saslAuthenticateRequest, saslAuthenticateResponse } from '../../../src/protocol/messages/sasl-authenticate.ts';
 import { saslHandshakeRequest, saslHandshakeResponse } from '../../../src/protocol/messages/sasl-handshake.ts';
@@ -28,6 +28,8 @@ async function start(engine: Engine): Promise<void> {
   const text = fs.readFileSync(home.properties, 'utf8');
   fs.writeFileSync(home.properties, text.replace(/^listeners=.*$/m, `$&,USERS://${users}`));
   started.push({ home, node: await startNode(home, engine), users });
+  // Kafka accepts connections shortly before it lists itself as a broker.
+  await vi.waitUntil(async () => (await answers(home.bootstrap, [['metadata']]))[0] === 1, { timeout: 60_000 });
 }
 
 beforeAll(async () => {

@@ -59,7 +59,7 @@ describe.skipIf(KAFKA_JARS === undefined)('a share group in a directory', () => 
         const { state, groupEpoch } = await describeShareGroup(cluster, coordinators, 'workers');
         expect(state).toBe('Empty');
         expect(groupEpoch).toBeGreaterThan(turn);
-        expect(await lag()).toBe(EACH * (TURNS.length - turn));
+        await expect.poll(lag, { timeout: 30_000 }).toBe(EACH * (TURNS.length - turn));
       }
       expect(await work(cluster)).toEqual(Array.from({ length: EACH }, (_, i) => EACH * turn + i));
       await expect.poll(lag, { timeout: 30_000 }).toBe(EACH * (TURNS.length - turn - 1));

@@ -29,7 +29,7 @@ function expectation(one: Case): Outcome {
 }
 
 /** If a topic is deleted during a fetch, timing decides whether the client logs this warning. */
-const BY_CHANCE = /^.*Received unknown topic ID error in fetch for partition .*\n/gm;
+const BY_CHANCE = /^.*Received unknown topic (?:ID|or partition) error in fetch for partition .*\n/gm;
 
 function atAnyInstant(printed: Outcome): Outcome {
   return { ...printed, stderr: printed.stderr.replace(BY_CHANCE, '') };
@@ -80,7 +80,7 @@ describe.skipIf(!available)("Kafka's tools, case by case", () => {
 
     it.each(script.cases.map((one) => [one.id, one] as const))('%s', async (_, one) => {
       if (RECORD) return record(one, runner);
-      const expected = expectation(one);
+      const expected = atAnyInstant(expectation(one));
       const printed = atAnyInstant(await runner.run(one, expected));
       // A tool's log line is sometimes lost in the shared JVM. The case is then repeated once.
       const isLost = printed.stderr === '' && expected.stderr !== '' && printed.stdout === expected.stdout;

@@ -61,9 +61,7 @@ describe.skipIf(KAFKA_JARS === undefined).each<[Engine, Engine]>([
     const found: [string | null, string | null][] = [];
     for (let quiet = 0; quiet < 3; ) {
       const records = await consumer.poll(500);
-      // A node that has just started needs a moment for its first response.
-      const isAnswered = consumer.currentLag(topic, 0) !== undefined;
-      quiet = records.length > 0 || !isAnswered ? 0 : quiet + 1;
+      quiet = records.length === 0 && consumer.currentLag(topic, 0) === 0 ? quiet + 1 : 0;
       for (const { key, value } of records) found.push([key && String(key), value && String(value)]);
     }
     return found;

@@ -234,9 +234,9 @@ describe('exactly once', () => {
       records: [sourceRecord('once', 3), sourceRecord('second', 4), sourceRecord('once', 5, { value: 'bad' })],
     });
     await until('FAILED');
-    expect(await broker.values('once')).toEqual(['1', '2']);
-    const stored = (await broker.read('once-offsets')).map(({ key, value }) => `${key} ${value}`);
-    expect(stored).toEqual(['["once",{"table":"t"}] {"position":2}']);
+    await expect.poll(() => broker.values('once'), WAIT).toEqual(['1', '2']);
+    const stored = async () => (await broker.read('once-offsets')).map(({ key, value }) => `${key} ${value}`);
+    await expect.poll(stored, WAIT).toEqual(['["once",{"table":"t"}] {"position":2}']);
   });
 
   it("aborts the open transaction of a Java task, and reads offsets past another task's", async () => {

@@ -11,9 +11,13 @@ const UNTIL_TIMEOUT_MS = 60_000;
 /** A change can become visible shortly after its response, in Kafka too. */
 const SETTLE_TIMEOUT_MS = 30_000;
 const POLL_MS = 50;
-/** Matches read-only cases, which may be repeated. */
-const ASKS =
-  /--(describe|list|status|replication)\b|^get-offsets|^features .*describe|^console-consumer (?!.*--group )/;
+/** The cases that change nothing, and may therefore be repeated. */
+const READ_ONLY = [
+  /--(describe|list|status|replication)\b/,
+  /^get-offsets|^(features|transactions) .*\b(describe|list)\b/,
+  /^console-consumer (?!.*--group )/,
+  /--topic nowhere\b/,
+];
 
 export class ScriptRunner {
   readonly #tools: ToolLoop;
@@ -36,7 +40,8 @@ export class ScriptRunner {
       const argv = one.fields.get('argv') ?? '';
       // On a busy machine a consumer can time out before its first record, without having committed anything.
       const isLate = argv.startsWith('console-consumer ') && outcome.stdout === '';
-      if (settled || !(isLate || ASKS.test(argv)) || Date.now() > deadline) return outcome;
+      const mayRepeat = isLate || READ_ONLY.some((pattern) => pattern.test(argv));
+      if (settled || !mayRepeat || Date.now() > deadline) return outcome;
       await sleep(POLL_MS);
     }
   }
