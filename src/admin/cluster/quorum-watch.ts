@@ -52,8 +52,24 @@ export class QuorumWatch {
 
   async #describe(): Promise<void> {
     const cluster = this.#cluster;
-    const { brokers } = cluster.metadata;
     const deadline = cluster.deadline(Math.min(TIMEOUT_MS, cluster.settings.apiTimeoutMs));
+    try {
+      let sample = await this.#ask(deadline);
+      // A stopping broker or a controller that has just resigned rejects the request, although the quorum works.
+      for (let attempt = 0; controllerGaps(sample).length > 0; attempt++) {
+        await cluster.pause(attempt, deadline);
+        if (deadline.passed) break;
+        sample = await this.#ask(deadline);
+      }
+      this.#latest = sample;
+    } finally {
+      this.#pending = undefined;
+    }
+  }
+
+  async #ask(deadline: Deadline): Promise<QuorumSample> {
+    const cluster = this.#cluster;
+    const { brokers } = cluster.metadata;
     const broker = brokers[this.#turn % brokers.length]?.id;
     try {
       // A separate connection keeps a slow response from delaying the other requests.
@@ -63,12 +79,10 @@ export class QuorumWatch {
         deadline,
       });
       this.#isAbsent = false;
-      this.#latest = { leaderId, voterIds: voters.map(({ replicaId }) => replicaId) };
+      return { leaderId, voterIds: voters.map(({ replicaId }) => replicaId) };
     } catch (error) {
       this.#turn++;
-      this.#latest = this.#failure(error, broker);
-    } finally {
-      this.#pending = undefined;
+      return this.#failure(error, broker);
     }
   }
 

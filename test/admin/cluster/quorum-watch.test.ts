@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { QuorumWatch } from '../../../src/admin/cluster/quorum-watch.ts';
 import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import type { Runtime } from '../../../src/runtime/runtime.ts';
 import { FakeCluster } from '../../client/support/fake-cluster.ts';
 
@@ -25,4 +26,21 @@ it('reports a lost quorum without waiting for the default API timeout', async ()
   await fake.until(cluster.refresh([]));
   const sample = new QuorumWatch(cluster).sample(2 * cluster.settings.apiTimeoutMs);
   expect(await fake.until(sample, 12_000, 50)).toEqual({ what: 'quorum', reason: 'no-controller' });
+});
+
+it.for([
+  { rejections: 2, sample: { leaderId: 2, voterIds: [] } },
+  { rejections: Number.POSITIVE_INFINITY, sample: { what: 'quorum', reason: 'no-controller' } },
+])('takes $rejections rejected requests for a lost quorum only if they outlast an election', async (row) => {
+  const fake = new FakeCluster();
+  let requests = 0;
+  fake.answers.set('DescribeQuorum', () => {
+    const errorCode = requests++ < row.rejections ? ErrorCode.NOT_LEADER_OR_FOLLOWER : 0;
+    const state = { leaderId: 2, leaderEpoch: 1, highWatermark: 0, currentVoters: [], observers: [] };
+    const partitions = [{ partitionIndex: 0, errorCode, errorMessage: null, ...state }];
+    return { errorCode: 0, errorMessage: null, topics: [{ topicName: '__cluster_metadata', partitions }] };
+  });
+  const cluster = fake.view();
+  await fake.until(cluster.refresh([]));
+  expect(await fake.until(new QuorumWatch(cluster).sample(10_000), 12_000, 50)).toEqual(row.sample);
 });
