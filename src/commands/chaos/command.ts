@@ -12,7 +12,7 @@ import { chaosOptions } from '../../testing/api/input-schemas.ts';
 import { parse } from '../../testing/api/parse.ts';
 import { eventText } from '../../testing/chaos/report.ts';
 import { newSeed, runChaos } from '../../testing/chaos/run.ts';
-import { Cluster } from '../../testing/cluster.ts';
+import { Cluster, DEFAULT_TIMEOUT_MS } from '../../testing/cluster.ts';
 import { readClusterOptions } from '../cluster-options-file.ts';
 import { chaosTable } from './options.ts';
 
@@ -46,8 +46,10 @@ export default class Chaos extends Command<ChaosReport | null> {
     let cluster: Cluster | undefined;
     try {
       const brokers = given.brokers ?? Math.max(DEFAULT_BROKERS, given.racks?.length ?? 0);
+      // On a slow machine, a node's restart needs as much time as the program's recovery.
+      const timeoutMs = given.timeoutMs ?? Math.max(DEFAULT_TIMEOUT_MS, chaos.timeoutMs ?? 0);
       cluster = await Cluster.start(
-        { ...given, brokers },
+        { ...given, brokers, timeoutMs },
         { runtime: context.runtime, onFatal: (cause) => controller.abort(cause) },
       );
       context.output.err(`kts: the cluster is at ${cluster.bootstrapServers}, and the seed is ${chaos.seed}\n`);
