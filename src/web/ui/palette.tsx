@@ -3,7 +3,7 @@
  * broker asks for it in a second step.
  */
 
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
 import { type Output, useData } from './api.ts';
 import { Dialog } from './components/dialog.tsx';
 import { ACTIONS, type Action, visiblePages } from './features.ts';
@@ -140,7 +140,7 @@ export function Palette({ hasButton = true }) {
     setOpen(false);
     setAction(undefined);
   };
-  useEffect(() => {
+  useLayoutEffect(() => {
     const onKey = (event: KeyboardEvent) => {
       if (event.key !== 'k' || !(event.ctrlKey || event.metaKey)) return;
       event.preventDefault();
