@@ -198,6 +198,7 @@ export default defineConfig({
     maxConcurrency: 20,
     testTimeout: timeoutMs,
     hookTimeout: timeoutMs,
+    expect: { poll: { timeout: timeoutMs / 2 } },
     reporters: ['default'],
     passWithNoTests: true,
   },

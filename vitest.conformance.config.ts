@@ -21,6 +21,7 @@ export default defineConfig({
     // One test may start several JVMs while another file does the same.
     testTimeout: 300_000,
     hookTimeout: 300_000,
+    expect: { poll: { timeout: 60_000 } },
     reporters: ['default'],
     passWithNoTests: true,
     sequence: { sequencer: longestFirst(LONGEST) },

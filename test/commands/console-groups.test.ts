@@ -22,18 +22,22 @@ function run(line: string, options: Parameters<typeof runTool>[1] = {}) {
   return runTool([...line.split(' '), '--bootstrap-server', broker.bootstrapServers], options);
 }
 
-/** A consumer that runs until `during` is through. */
+/** Runs a consumer until `during` has finished and the three records are printed. */
 async function whileReading(line: string, during: () => Promise<void>, mode: 'strict' | 'default' = 'default') {
   let stop: (why: StopReason) => void = () => undefined;
   const reading = Promise.withResolvers<void>();
+  let printed = '';
   const ended = run(line, {
     mode,
     onStart: (given) => {
       stop = given;
     },
-    onOutput: () => reading.resolve(),
+    onOutput: (text) => {
+      printed += text;
+      if (printed.split('\n').length > 3) reading.resolve();
+    },
   });
-  await during().finally(() => stop('SIGINT'));
+  await Promise.all([during(), reading.promise]).finally(() => stop('SIGINT'));
   return ended;
 }
 

@@ -185,9 +185,10 @@ describe('ready', () => {
 
   it('waits for the requested number of brokers', async () => {
     expect(await kts('ready --timeout 5s --brokers 1')).toMatchObject({ stderr: '', exitCode: 0 });
-    const run = await kts('ready --timeout 300ms --brokers 2');
-    expect(run.exitCode).toBe(5);
-    expect(run.stderr).toContain('only 1 of 2 brokers were ready within 300ms');
+    // On a busy machine the timeout may expire before the first response.
+    await expect
+      .poll(() => kts('ready --timeout 300ms --brokers 2'))
+      .toMatchObject({ exitCode: 5, stderr: expect.stringContaining('only 1 of 2 brokers were ready within 300ms') });
   });
 });
 

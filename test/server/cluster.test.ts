@@ -173,7 +173,11 @@ describe('a killed broker', () => {
   });
 
   it('is not fenced immediately when only sessions detect failures', async () => {
-    const properties = { 'kts.fast.failure.detection': 'false', 'broker.session.timeout.ms': '1500' };
+    const properties = {
+      'kts.fast.failure.detection': 'false',
+      'broker.session.timeout.ms': '1500',
+      'broker.heartbeat.interval.ms': '100',
+    };
     const cluster = await makeCluster({ 1: ['broker'], 2: ['broker'], 100: ['controller'] }, properties);
     await cluster.start();
     const client = cluster.client();

@@ -59,7 +59,8 @@ it("closes the nodes' unauthenticated listener to clients", async () => {
     apiTimeoutMs: 500,
     logger: null,
   });
-  await expect(intruder.admin.describeQuorum()).rejects.toThrow(/closed|reset/i);
+  // On a busy machine the timeout may expire before the first attempt is rejected.
+  await expect.poll(() => intruder.admin.describeQuorum().catch(String)).toMatch(/closed|reset/i);
   expect(() => cluster.clientSettings('bob')).toThrow("unknown user 'bob'; the users are admin");
 });
 

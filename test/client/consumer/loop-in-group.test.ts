@@ -1,7 +1,9 @@
 /** Group membership and commits of programs that read record by record, against a real broker. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
+import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
-import { type Client, type Consumer, type ConsumerOptions, connect } from '../../../src/entry/client.ts';
+import { type Client, type ConsumerOptions, connect } from '../../../src/entry/client.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 
 let broker: Broker;
@@ -40,7 +42,13 @@ const work = (ms: number) => new Promise<void>((resolve) => nodeRuntime.timers.a
 describe('a loop in a group', () => {
   it('polls with each record: a slow handler keeps its partitions, and its commits are made', async () => {
     const topic = await newTopic(40);
-    const consumer = member(topic, { maxPollIntervalMs: 300, autoCommitIntervalMs: 50 });
+    // Only the handler's work advances the consumer's clock, so a busy machine cannot exceed the poll interval.
+    let nowMs = 0;
+    const runtime = { ...nodeRuntime, clock: { ...nodeRuntime.clock, monotonicMs: () => nowMs } };
+    const cluster = new ClusterClient({ runtime, settings: { bootstrapServers: broker.bootstrapServers } });
+    onTestFinished(() => cluster.close());
+    const intervals = { heartbeatIntervalMs: 30, maxPollIntervalMs: 300, autoCommitIntervalMs: 50 };
+    const consumer = new Consumer(cluster, { groupId: topic, offsetReset: 'earliest', ...intervals });
     const lost: number[] = [];
     consumer.subscribe([topic], { onRevoked: (partitions) => void lost.push(partitions.length) });
     const seen: number[] = [];
@@ -51,6 +59,7 @@ describe('a loop in a group', () => {
         early = await committed(topic);
         break;
       }
+      nowMs += 15;
       await work(15);
     }
     expect(seen).toEqual(Array.from({ length: 40 }, (_, i) => i));

@@ -8,8 +8,10 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { connect } from '../../../src/entry/client.ts';
 import { TestCluster } from '../../e2e/cluster/support/nodes.ts';
 import { KTS_SOURCE } from '../../support/kts-source.ts';
+import { untilMetadataApplied } from '../../support/metadata-barrier.ts';
 import { runTool } from '../../support/run-tool.ts';
 import { readTranscript, type Substitutions, type TranscriptCase } from '../../support/transcripts.ts';
 import { replay } from './replay.ts';
@@ -35,7 +37,7 @@ beforeAll(async () => {
   scratch = mkdtempSync(join(tmpdir(), 'kts-three-'));
   cluster = await TestCluster.make({
     nodes: [1, 2, 3].map((id) => ({ id, engine: 'kts' as const, dataDirectory: join(scratch, `c${id}`) })),
-    properties: { 'broker.session.timeout.ms': '3000', 'broker.heartbeat.interval.ms': '200' },
+    properties: { 'broker.heartbeat.interval.ms': '200' },
   });
   for (const node of cluster.nodes) cluster.writeProperties(node, { 'broker.rack': `r${node.id}` });
   await cluster.startAll();
@@ -62,6 +64,11 @@ async function until(condition: () => Promise<boolean>): Promise<void> {
   while (!(await condition())) await sleep(50);
 }
 
+async function untilBrokersAgree(): Promise<void> {
+  await using client = connect({ bootstrapServers: cluster.node(1).brokerAddress });
+  await untilMetadataApplied(client.admin, cluster.bootstrap());
+}
+
 /** Recreates the state that each recorded run waited for. */
 async function setUp({ id, argv }: TranscriptCase): Promise<void> {
   const node = cluster.node(3);
@@ -75,6 +82,7 @@ async function setUp({ id, argv }: TranscriptCase): Promise<void> {
     await node.untilReady();
     await until(async () => (await runKts('topics', '--describe', '--under-replicated-partitions')) === '');
   } else if (argv[0] === 'reassign-partitions' || argv.includes('--describe')) await until(noneMoves);
+  await untilBrokersAgree();
 }
 
 const TRACE = /^\t|^Caused by: |^ at \[Source|^(?:[a-z]+\.)+[A-Z]\w+(?:Exception|Error): /;
@@ -108,12 +116,14 @@ describe('three nodes', () => {
 
   it('elects the preferred leader of every partition', async () => {
     await runKts('leader-election', '--all-topic-partitions');
+    await untilBrokersAgree();
     expect(await runKts('leader-election', '--all-topic-partitions')).toBe('');
     expect(await runKts('topics', '--describe', '--topic', 'r3')).toMatch(/Partition: 2\tLeader: 3/);
   });
 
   it('replaces a dead broker under a throttle, in default mode', async () => {
     await runKts('topics', '--create', '--topic', 'left', '--replica-assignment', '1:3');
+    await untilBrokersAgree();
     await cluster.node(3).kill();
     await until(async () => !/Isr: [\d,]*3/.test(await runKts('topics', '--describe', '--topic', 'left')));
     const server = ['--bootstrap-server', cluster.node(1).brokerAddress];
@@ -125,6 +135,7 @@ describe('three nodes', () => {
       stderr: 'kts: broker 3 is unavailable, so no throttle was set there\n',
     });
     expect(started.stdout).toContain('Successfully started partition reassignment for left-0\n');
+    await untilBrokersAgree();
     const look = () => runTool(['reassign-partitions', '--verify', '--output', 'json', ...plan], { stdin });
     await until(async () => JSON.parse((await look()).stdout).partitions[0].state === 'complete');
     expect(JSON.parse((await look()).stdout)).toMatchObject({ throttles: 'cleared' });

@@ -73,7 +73,7 @@ describe.skipIf(!available)("Kafka's tools, case by case", () => {
     afterAll(async () => {
       if (RECORD) fs.writeFileSync(file, printScript(script));
       // A Kafka node with an internal failure does not stop by itself.
-      if (RECORD) await node?.kill();
+      if (TARGET === 'kafka') await node?.kill();
       await node?.stop();
       home?.remove();
     });

@@ -14,8 +14,8 @@ import {
   type World,
   worldValues,
 } from '../../commands/transcripts/world.ts';
+import { untilMetadataApplied } from '../../support/metadata-barrier.ts';
 import type { TranscriptCase } from '../../support/transcripts.ts';
-import { untilMetadataApplied } from './support/metadata-barrier.ts';
 import { makeHome, startNode } from './support/node.ts';
 import { javaArguments, KAFKA_JARS } from './support/tools.ts';
 
@@ -57,7 +57,7 @@ async function kafkaWorld(): Promise<World> {
     values: worldValues(home.bootstrap, named, scratch),
     scratch,
     isKafka: true,
-    untilMetadataApplied: () => untilMetadataApplied(client.admin),
+    untilMetadataApplied: () => untilMetadataApplied(client.admin, [home.bootstrap]),
     openTransaction: (id, topic) => openTransaction(home.bootstrap, id, topic),
     newGroupMember: (group, topic, clientId) => newGroupMember(home.bootstrap, group, topic, clientId),
     [Symbol.asyncDispose]: async () => {

@@ -14,6 +14,7 @@ import {
   OffsetSpec,
 } from '../../../src/entry/client.ts';
 import { KTS_SOURCE } from '../../support/kts-source.ts';
+import { DESCRIBE_CLUSTER } from '../cluster/support/apis.ts';
 import { type Engine, type Roles, TestCluster } from '../cluster/support/nodes.ts';
 
 export const ENGINE = (process.env['KTS_DEGRADED_ENGINE'] ?? 'kts') as Engine;
@@ -144,6 +145,11 @@ async function degrade(state: State, client: Client, cluster: TestCluster): Prom
   }
   if (state === 'lost quorum' || state === 'lost quorum and broker') {
     await cluster.nodes.at(-1)?.kill();
+    // A leader that has lost its majority still responds for a few seconds.
+    const { controllerAddress } = cluster.node(1);
+    const request = { includeClusterAuthorizedOperations: false, endpointType: 2 };
+    const controller = () => cluster.probe.ask(controllerAddress, DESCRIBE_CLUSTER, request);
+    await until(async () => (await controller()).controllerId !== 1);
     await using impatient = connect({
       bootstrapServers: cluster.node(1).brokerAddress,
       apiTimeoutMs: 1_000,

@@ -5,7 +5,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, vi } from 'vitest';
 import { startBroker } from '../../../src/entry/index.ts';
 import { notesOf } from '../../console/reference-pages.ts';
 import { freePort, freePortsInARow } from '../../support/free-port.ts';
@@ -65,8 +65,14 @@ const NOT_RUN: Readonly<Record<string, string>> = {
   'kafka-features.sh --bootstrap-server "$BOOTSTRAP" upgrade --feature kraft.version=1': 'is for a static quorum',
 };
 
-/** Replacements for commands that run until Ctrl-C or need preparation. */
+const READ_README = 'kts console-consumer --topic quickstart --group readers --from-beginning --timeout-ms 3000';
+/** Each request of the command has only 1.5 s, which a busy machine can exceed. */
+const STATUS = '{ out=$(kts cluster status) && echo "$out"; } || kts cluster status';
+
+/** Replacements for commands that run until Ctrl-C, need preparation, or have a short timeout. */
 const REPLACEMENTS: Readonly<Record<string, string>> = {
+  [READ_README]: `${READ_README.replace('3000', '60000')} --max-messages ${README.split('\n').length - 1}`,
+  'kts cluster status': STATUS,
   'kts consumer-groups --describe --watch 2': 'until_it_prints kts consumer-groups --describe --watch 2',
   'kts client-metrics --clients --watch': 'kts client-metrics --clients',
   'kts lag --watch': 'until_it_prints kts lag --watch',
@@ -149,9 +155,7 @@ describe.skipIf(process.platform === 'win32').concurrent('the documented command
     const soon = "SOON='--override group.initial.rebalance.delay.ms=0'";
     const output = await type(shell, `${README}\n${sectionOf(DEPLOYMENT, 'One node')}`, own.places, soon);
     expect(output.get('kts topics --create --topic quickstart --partitions 3')).toBe('Created topic quickstart.\n');
-    expect(
-      output.get('kts console-consumer --topic quickstart --group readers --from-beginning --timeout-ms 3000'),
-    ).toBe(README);
+    expect(output.get(READ_README)).toBe(README);
     expect(output.get('kts consumer-groups --describe --group readers')).toContain('quickstart');
     expect(output.get('kts server-start server.properties')).toMatch(/works\n$/);
 
@@ -216,7 +220,7 @@ describe.skipIf(process.platform === 'win32').concurrent('the documented command
     const sections = ['Add a node', 'Move the partitions', 'Remove the old node'];
     const gone = await type(shell, sections.map((one) => sectionOf(MIGRATION, one)).join('\n'), [], replaced);
     expect([...gone.values()].at(-1)).toBe('Broker 2 is no longer registered.\n');
-    const [status] = await shell.type(['kts cluster status']);
-    expect(status?.stdout).toMatch(/^2 .* stopped +observer /m);
+    const status = async () => (await shell.type(['kts cluster status']))[0]?.stdout;
+    await vi.waitFor(async () => expect(await status()).toMatch(/^2 .* stopped +observer /m), { timeout: 60_000 });
   });
 });

@@ -30,7 +30,7 @@ $bin/kafka-topics.sh --delete --topic plain --bootstrap-server hadoop102:9092 2>
 step files
 ls @ROOT@/hadoop102/kafka/logs/first-? | sed -n 's/^0*\.//p' | sort -u
 step log
-node_log @ROOT@/hadoop102/kafka/logs/server.log | grep -i "error\|warn" | grep -Ev 'did not (answer|respond) in time' | sed 's/^[^]]*] //' | cut -c1-60
+node_log @ROOT@/hadoop102/kafka/logs/server.log | grep -i "error\|warn" | sed 's/^[^]]*] //' | cut -c1-60
 step ids
 cat @ROOT@/hadoop10?/kafka/logs/meta.properties | grep node.id
 cat @ROOT@/hadoop10?/*/logs/meta.properties @ROOT@/hadoop10?/*/zkData/kraft/meta.properties 2>/dev/null | grep -c "$(grep cluster.id @ROOT@/hadoop102/kafka/logs/meta.properties)"

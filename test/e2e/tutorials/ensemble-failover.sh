@@ -25,9 +25,8 @@ step brokers
 /usr/local/kafka2/bin/kafka-server-start.sh -daemon /usr/local/kafka2/config/server.properties
 /usr/local/kafka3/bin/kafka-server-start.sh -daemon /usr/local/kafka3/config/server.properties
 ready 9092 9093 9094
-# Timeout warnings are filtered out, because a busy machine causes them.
 step warnings
-node_log /usr/local/kafka/logs/server.log | sed 's/^[^]]*] //; s/ (kafka.*//' | grep WARN | grep -Ev 'did not (answer|respond) in time' | cut -c1-100
+node_log /usr/local/kafka/logs/server.log | sed 's/^[^]]*] //; s/ (kafka.*//' | grep WARN | cut -c1-100
 step create
 kafka-topics.sh --create --bootstrap-server localhost:9092 --replication-factor 3 --partitions 3 --topic topic
 in_sync 9092 0,1,2
@@ -49,7 +48,7 @@ step kill-broker-0
 kill -9 $(pid_of kafka/config/server.properties)
 in_sync 9093 1,2
 step broker-0-returns
-/usr/local/kafka/bin/kafka-server-start.sh -daemon /usr/local/kafka/config/server.properties
+quietly /usr/local/kafka/bin/kafka-server-start.sh -daemon /usr/local/kafka/config/server.properties
 ready 9092
 in_sync 9094 0,1,2
 step kill-zookeeper
@@ -79,7 +78,7 @@ wait $producer; echo "producer: exit $?"
 for _ in $(seq 300); do [ "$(grep -o 'record [0-9]*' watched.out | sort -u | grep -c '')" -ge 1500 ] && break; sleep 0.1; done
 kill -INT $watcher; wait $watcher
 echo "read by the watcher: $(grep -o 'record [0-9]*' watched.out | sort -u | grep -c '')"
-kafka-console-consumer.sh --bootstrap-server $brokers --topic topic --from-beginning --timeout-ms 3000 2>/dev/null >all.out
+kts console-consumer --bootstrap-server $brokers --topic topic --to latest 2>/dev/null >all.out
 echo "in the log: $(grep -o 'record [0-9]*' all.out | sort -u | grep -c '') of $(grep -c record all.out)"
 grep -c 'one is enough' all.out
 step shared-group

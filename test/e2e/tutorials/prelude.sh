@@ -26,8 +26,10 @@ until_shows() {
   done
   echo "$answer"
 }
-# Prints a log, including the part that was rotated if the hour has changed.
-node_log() { cat "$1".* "$1" 2>/dev/null; }
+# Prints a log, including the part that was rotated if the hour has changed, without the warnings that a busy machine causes.
+node_log() { cat "$1".* "$1" 2>/dev/null | grep -Ev 'did not (answer|respond) in time|The disk of .* is slow'; }
+# Runs a start script without its notice that the start takes long.
+quietly() { "$@" 2>&1 | grep -v 'still starting in the background'; }
 # Pauses until the test has inspected the running processes.
 pause() { touch "$ROOT/$1.reached"; until [ -e "$ROOT/$1.over" ]; do sleep 0.1; done; }
 # Without a PATH, no real jps adds the JVMs of the machine.

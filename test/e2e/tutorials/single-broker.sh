@@ -21,9 +21,11 @@ printf 'hello,kafka\nthis is kafka\n' | bin/kafka-console-producer.sh --broker-l
 step consume
 until_lines 2 bin/kafka-console-consumer.sh --bootstrap-server localhost:9092 --topic topic1 --from-beginning
 step old-consumer
-(sleep 1; echo later | bin/kafka-console-producer.sh --broker-list localhost:9092 --topic topic1) >/dev/null 2>&1 &
-until_lines 1 bin/kafka-console-consumer.sh --zookeeper localhost:2181 --topic topic1
-wait $!
+# The consumer starts at the end of the log, so the record is repeated until one has arrived.
+(until [ -e arrived ]; do echo later; sleep 0.2; done) |
+  bin/kafka-console-producer.sh --broker-list localhost:9092 --topic topic1 >/dev/null 2>&1 &
+until_lines 1 bin/kafka-console-consumer.sh --zookeeper localhost:2181 --topic topic1 | uniq
+touch arrived; wait $!
 step hints
 bin/kafka-topics.sh --list --zookeeper localhost:2181 2>&1 >/dev/null
 step zkCli

@@ -34,9 +34,9 @@ bin/zkServer.sh status
 kill -INT $!; wait $!; echo "exit $?"
 grep -c 'kts does not use ZooKeeper' foreground.out
 step background
-./bin/zookeeper-server-start.sh -daemon conf/zoo.cfg 2>&1
+quietly ./bin/zookeeper-server-start.sh -daemon conf/zoo.cfg
 for _ in $(seq 100); do bin/zkServer.sh status >/dev/null && break; sleep 0.1; done
-./bin/kafka-server-start.sh -daemon conf/server.properties 2>&1
+quietly ./bin/kafka-server-start.sh -daemon conf/server.properties
 for _ in $(seq 100); do own_jps | grep -q Kafka && break; sleep 0.1; done
 ./bin/kafka-server-stop.sh
 for _ in $(seq 100); do own_jps | grep -q Kafka || break; sleep 0.1; done

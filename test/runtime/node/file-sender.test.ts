@@ -89,7 +89,7 @@ describe.runIf(HAS_KERNEL_CALLS)('a connection that sends files', () => {
     const { handle, range } = file('a', CONTENT);
     const reads = vi.spyOn(handle, 'readSync');
     void send(range());
-    await vi.waitUntil(() => reads.mock.calls.length > 0);
+    await expect.poll(() => reads).toHaveBeenCalled();
     expect(connection.bufferedBytes).toBeGreaterThan(1 << 20);
     connection.onDrain(() => connection.bufferedBytes === 0 && connection.end());
     expect((await received()).equals(CONTENT)).toBe(true);
