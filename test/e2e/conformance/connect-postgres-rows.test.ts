@@ -42,18 +42,19 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
   });
 
   it.for([
-    { full: 'part', deleted: 'd {k=7} tombstone {k=7}' },
-    { full: 't', deleted: 'd null tombstone null' },
-  ])("takes a delete's key from the partition's row if only $full has the full identity", async ({ full, deleted }) => {
+    { full: ['part'], k: 7, deleted: 'd {k=7} tombstone {k=7}' },
+    { full: ['t'], k: 7, deleted: 'd null tombstone null' },
+    { full: ['t', 'part'], k: null, deleted: 'd {} tombstone {}' },
+  ])("takes a delete's key from the partition's row, with the full identity on $full", async ({ full, k, deleted }) => {
     const database = await setUp(
-      `CREATE TABLE t (id int PRIMARY KEY, k int NOT NULL) PARTITION BY RANGE (id);
-      CREATE TABLE part PARTITION OF t DEFAULT; ALTER TABLE ${full} REPLICA IDENTITY FULL`,
+      `CREATE TABLE t (id int PRIMARY KEY, k int) PARTITION BY RANGE (id); CREATE TABLE part PARTITION OF t DEFAULT;
+      ${full.map((table) => `ALTER TABLE ${table} REPLICA IDENTITY FULL`).join(';')}`,
       { 'publish.via.partition.root': 'true', 'table.include.list': 'public.t', 'message.key.columns': 'public.t:k' },
     );
     const source = await database.streaming();
-    await database.run('INSERT INTO t VALUES (1, 7); DELETE FROM t');
-    expect(briefly(await source.take(3))).toBe(`c {k=7} ${deleted}`);
-    expect(source.warnings).toContainEqual(expect.stringContaining('on the table and on any partitions'));
+    await database.run(`INSERT INTO t VALUES (1, ${k}); DELETE FROM t`);
+    expect(briefly((await source.take(3)).slice(1))).toBe(deleted);
+    expect(source.warnings.join().includes('on the table and on any partitions')).toBe(full.length === 1);
   });
 
   it('warns if the publication leaves out a chosen key column', async () => {
@@ -96,6 +97,15 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
       expect.stringContaining('public.t has changes without a key'),
       expect.stringContaining('public.u has a partial unique index'),
     ]);
+  });
+
+  it('reads the changes of a dropped table with the full replica identity', async () => {
+    const database = await setUp(`${TABLE} ALTER TABLE t REPLICA IDENTITY FULL`, {
+      'message.key.columns': 'public.t:id',
+    });
+    const offset = await stopped(database);
+    await database.run('INSERT INTO t VALUES (1); DELETE FROM t; DROP TABLE t');
+    expect(briefly(await (await database.start(offset)).take(2))).toBe('c {1} d {1}');
   });
 
   it('keeps NULL in a column with a default, and marks an unchanged TOAST value', async () => {

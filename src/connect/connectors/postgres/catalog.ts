@@ -68,6 +68,8 @@ const KEY = `
   ) i CROSS JOIN unnest(i.indkey::int2[]) WITH ORDINALITY k(attnum, position)
     JOIN pg_attribute a ON a.attrelid = $1 AND a.attnum = k.attnum
   WHERE k.position <= i.indnkeyatts ORDER BY k.position`;
+const NARROW_PARTITIONS = `
+  SELECT FROM pg_partition_tree($1::oid) t JOIN pg_class c ON c.oid = t.relid WHERE t.isleaf AND c.relreplident <> 'f' LIMIT 1`;
 const TYPE = `
   SELECT t.typname, t.typtype, t.typbasetype, t.typtypmod, CASE WHEN t.typinput = 'array_in'::regproc THEN t.typelem END,
     t.typnamespace = 'pg_catalog'::regnamespace OR EXISTS (
@@ -125,6 +127,11 @@ export class Catalog {
     const key = keyOfRelation(relation, await this.#key(relation.oid), current);
     const absentColumns = [...current.values()].filter(({ name }) => !columns.some((column) => column.name === name));
     return { schema: relation.schema, name: relation.name, columns, absentColumns, ...key };
+  }
+
+  /** Whether old rows have all columns. A partition that is published as its root keeps its own replica identity. */
+  async sendsWholeRows({ oid, identity }: Relation): Promise<boolean> {
+    return identity === 'f' && (await this.#database.query(NARROW_PARTITIONS, [String(oid)])).length === 0;
   }
 
   /** A transaction is decoded once its commit is in the WAL, which is just before other sessions see its changes. */

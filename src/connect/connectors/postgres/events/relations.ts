@@ -7,6 +7,7 @@ import type { Table, Tuple } from './table.ts';
 interface Entry {
   readonly relation: Relation;
   readonly table: Table;
+  readonly sendsWholeRows: boolean;
   readonly requiredIndexes: readonly number[];
   /** The labels that each enum column is known to have. */
   readonly enums: readonly { readonly index: number; readonly labels: ReadonlySet<string | null | undefined> }[];
@@ -35,14 +36,14 @@ export class Relations {
 
   /**
    * Whether the old row of an update or a delete has the values of the key. Columns outside the replica identity are
-   * null. The row decides, because a partition that is published as its root may have another replica identity.
+   * null, and an index that serves as the replica identity has no nullable column.
    */
   hasOldKey(oid: number, old: Tuple): boolean {
     const entry = this.#entries.get(oid);
     if (!entry) return false;
-    const { relation, table, requiredIndexes } = entry;
+    const { table, sendsWholeRows, requiredIndexes } = entry;
     const missing = table.keyIndexes.find(
-      (index) => old[index] === null && (requiredIndexes.includes(index) || !relation.columns[index]?.isIdentity),
+      (index) => old[index] === null && (!sendsWholeRows || requiredIndexes.includes(index)),
     );
     if (missing !== undefined) this.#warnOfIdentity(table, missing);
     return missing === undefined;
@@ -85,7 +86,8 @@ export class Relations {
         : [];
     });
     const requiredIndexes = columns.flatMap((column, index) => (column.isOptional ? [] : index));
-    this.#entries.set(relation.oid, { relation, table, requiredIndexes, enums });
+    const sendsWholeRows = await this.#catalog.sendsWholeRows(relation);
+    this.#entries.set(relation.oid, { relation, table, sendsWholeRows, requiredIndexes, enums });
     const missing = table.keyIndexes.find((index) => !relation.columns[index]?.isIdentity);
     if (missing !== undefined) this.#warnOfIdentity(table, missing);
   }
