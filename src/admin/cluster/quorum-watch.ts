@@ -53,13 +53,15 @@ export class QuorumWatch {
   async #describe(): Promise<void> {
     const cluster = this.#cluster;
     const deadline = cluster.deadline(Math.min(TIMEOUT_MS, cluster.settings.apiTimeoutMs));
+    const { brokers } = cluster.metadata;
     try {
-      let sample = await this.#ask(deadline);
+      let sample = await this.#ask(brokers[this.#turn % brokers.length]?.id, deadline);
       // A stopping broker or a controller that has just resigned rejects the request, although the quorum works.
       for (let attempt = 0; controllerGaps(sample).length > 0; attempt++) {
         await cluster.pause(attempt, deadline);
         if (deadline.passed) break;
-        sample = await this.#ask(deadline);
+        // The next broker in turn could be down, which says nothing about the quorum.
+        sample = await this.#ask(undefined, deadline);
       }
       this.#latest = sample;
     } finally {
@@ -67,13 +69,11 @@ export class QuorumWatch {
     }
   }
 
-  async #ask(deadline: Deadline): Promise<QuorumSample> {
-    const cluster = this.#cluster;
-    const { brokers } = cluster.metadata;
-    const broker = brokers[this.#turn % brokers.length]?.id;
+  /** Without a `broker`, asks any broker that can be reached. */
+  async #ask(broker: number | undefined, deadline: Deadline): Promise<QuorumSample> {
     try {
       // A separate connection keeps a slow response from delaying the other requests.
-      const { leaderId, voters } = await describeQuorum(cluster, {
+      const { leaderId, voters } = await describeQuorum(this.#cluster, {
         node: broker ?? 'any',
         purpose: 'quorum ',
         deadline,
