@@ -39,11 +39,13 @@ export default class Chaos extends Command<ChaosReport | null> {
     if (path !== undefined) context.runtime.files.writeFileSync(path, '');
     const controller = new AbortController();
     let stopReason: StopReason | undefined;
+    let cluster: Cluster | undefined;
     const release = context.onStop((reason) => {
       stopReason = reason;
       controller.abort();
+      // A wait for the cluster does not watch the signal.
+      cluster?.nodes.close();
     });
-    let cluster: Cluster | undefined;
     try {
       const brokers = given.brokers ?? Math.max(DEFAULT_BROKERS, given.racks?.length ?? 0);
       // On a slow machine, a node's restart needs as much time as the program's recovery.

@@ -27,9 +27,14 @@ export const chaosTable = tool({
     value('--rounds', 'N', 'apply every fault N times', { type: 'int32', default: '1' }),
     value('--faults', 'NAME,…', 'apply only these faults, such as kill-broker,crash'),
     value('--instances', 'N', 'run N copies of the program', { type: 'int32', default: '1' }),
-    value('--timeout', 'DURATION', 'how long the program may take to start, and to make progress after a fault', {
-      default: '60s',
-    }),
+    value(
+      '--timeout',
+      'DURATION',
+      'how long the program or the cluster may take to start, and to recover from a fault',
+      {
+        default: '60s',
+      },
+    ),
     value('--brokers', 'N', 'the number of brokers (default: 3)', { type: 'int32' }),
     value('--port', 'PORT', 'the port of the first broker, for a program with a fixed address (default: a free port)', {
       type: 'int32',
