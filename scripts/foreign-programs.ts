@@ -174,7 +174,11 @@ export function fetchConfluentPython(): string {
 
 /** Returns an interpreter that has pytest and confluent-kafka, or null. */
 export function fetchPytestPython(): string | null {
-  return fetchPython(`pytest-${CONFLUENT_PYTHON_VERSION}`, `confluent-kafka==${CONFLUENT_PYTHON_VERSION}`, 'pytest>=8');
+  return fetchPython(
+    `pytest-${CONFLUENT_PYTHON_VERSION}`,
+    `confluent-kafka==${CONFLUENT_PYTHON_VERSION}`,
+    'pytest==9.2.0',
+  );
 }
 
 /** Returns an interpreter that has Google's protobuf, protoc, jsonschema and Confluent's serializers, or null. */

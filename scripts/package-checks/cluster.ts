@@ -2,25 +2,19 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
-import net from 'node:net';
 import path from 'node:path';
 import process from 'node:process';
+import { freePort } from '../../test/support/free-port.ts';
 import { ROOT, writeFile } from '../build/files.ts';
 import { env, run, work } from './harness.ts';
 
 const pem = (name: string): string => fs.readFileSync(path.join(ROOT, 'test/support/certificates', name), 'utf8');
 
-async function freeAddresses(count: number): Promise<string[]> {
-  const servers = Array.from({ length: count }, () => net.createServer().listen(0, '127.0.0.1'));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  const addresses = servers.map((server) => `127.0.0.1:${(server.address() as net.AddressInfo).port}`);
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
-  return addresses;
-}
+const freeAddress = async (): Promise<string> => `127.0.0.1:${await freePort()}`;
 
 /** `kts` is the path of bin/kts.js. While `body` runs, the variable CLUSTER holds the addresses and the CA. */
 export async function withCluster(kts: string, body: () => void): Promise<void> {
-  const [broker, secureBroker, controller, registry] = await freeAddresses(4);
+  const [broker, secureBroker, controller, registry] = await Array.fromAsync({ length: 4 }, freeAddress);
   writeFile(path.join(work, 'node.pem'), pem('node.key') + pem('node.pem'));
   const properties = `
     process.roles=broker,controller

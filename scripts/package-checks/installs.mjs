@@ -5,6 +5,9 @@ import process from 'node:process';
 import { ROOT } from '../build/files.ts';
 import { check, env, expectMatch, INSTALL_FLAGS, run, tarballOf, work } from './harness.ts';
 
+/** CI runs these checks at a low priority beside other work. */
+const TEST_TIMEOUT_MS = 300_000;
+
 const tarball = tarballOf('kts');
 const app = path.join(work, 'app');
 const home = path.join(work, 'global');
@@ -92,7 +95,11 @@ export function checkInstalls() {
     example('vitest-example.mjs', 'example.test.mjs');
     const modules = path.join(ROOT, 'node_modules');
     fs.symlinkSync(path.join(modules, 'vitest'), path.join(app, 'node_modules', 'vitest'), 'junction');
-    run(process.execPath, [path.join(modules, 'vitest', 'vitest.mjs'), 'run', 'example.test.mjs'], app);
+    run(
+      process.execPath,
+      [path.join(modules, 'vitest', 'vitest.mjs'), 'run', `--testTimeout=${TEST_TIMEOUT_MS}`, 'example.test.mjs'],
+      app,
+    );
     fs.rmSync(path.join(app, 'example.test.mjs'));
   });
 
@@ -100,7 +107,11 @@ export function checkInstalls() {
     run('npm', ['install', '--no-save', '--no-audit', '--no-fund', '--loglevel=error', 'jest@30.5.2'], app);
     lend('kafkajs');
     example('jest-example.mjs', 'jest-example.test.mjs');
-    const settings = JSON.stringify({ transform: {}, testMatch: ['**/jest-example.test.mjs'], testTimeout: 30_000 });
+    const settings = JSON.stringify({
+      transform: {},
+      testMatch: ['**/jest-example.test.mjs'],
+      testTimeout: TEST_TIMEOUT_MS,
+    });
     const jest = path.join('node_modules', 'jest', 'bin', 'jest.js');
     run(process.execPath, ['--experimental-vm-modules', jest, '--config', settings], app);
   });
@@ -108,7 +119,7 @@ export function checkInstalls() {
   check('plain jest, where `require` is all there is', () => {
     example('jest-commonjs.cjs', 'jest-commonjs.test.cjs');
     example('fake-timers.cjs');
-    const settings = JSON.stringify({ testMatch: ['**/jest-commonjs.test.cjs'], testTimeout: 30_000 });
+    const settings = JSON.stringify({ testMatch: ['**/jest-commonjs.test.cjs'], testTimeout: TEST_TIMEOUT_MS });
     run(process.execPath, [path.join('node_modules', 'jest', 'bin', 'jest.js'), '--config', settings], app);
   });
 

@@ -446,7 +446,7 @@ describe('after a read that missed the page cache', () => {
     const read = vi.spyOn(broker.partition('t').log.segments[0]?.log.get() as FileHandle, 'read');
     read.mockReturnValue(hanging.promise);
     const asked = ask([{}, { topic: 'u' }], { maxWaitMs: 500 });
-    await vi.waitUntil(() => read.mock.calls.length > 0);
+    await expect.poll(() => read).toHaveBeenCalled();
     broker.time.advance(500);
     const { responses } = await asked.answer;
     expect([0, 1].map((at) => values(responses[at].partitions[0]))).toEqual([[], ['recent']]);

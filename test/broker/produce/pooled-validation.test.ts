@@ -158,7 +158,7 @@ it('lets few acks=0 requests wait, and appends one per turn when the connection 
   expect([log.logEndOffset, tasks.size]).toEqual([400, 8]);
   first?.closeConnection();
   expect([log.logEndOffset, tasks.size]).toEqual([600, 7]);
-  await vi.waitUntil(() => tasks.size === 0, { interval: 1 });
+  await expect.poll(() => tasks.size, { interval: 1 }).toBe(0);
   expect(log.logEndOffset).toBe(2000);
 });
 

@@ -42,9 +42,10 @@ const work = (ms: number) => new Promise<void>((resolve) => nodeRuntime.timers.a
 describe('a loop in a group', () => {
   it('polls with each record: a slow handler keeps its partitions, and its commits are made', async () => {
     const topic = await newTopic(40);
-    // Only the handler's work advances the consumer's clock, so a busy machine cannot exceed the poll interval.
-    let nowMs = 0;
-    const runtime = { ...nodeRuntime, clock: { ...nodeRuntime.clock, monotonicMs: () => nowMs } };
+    // From the first record on, only the work advances the clock, so a busy machine cannot exceed the poll interval.
+    let nowMs: number | undefined;
+    const monotonicMs = () => nowMs ?? nodeRuntime.clock.monotonicMs();
+    const runtime = { ...nodeRuntime, clock: { ...nodeRuntime.clock, monotonicMs } };
     const cluster = new ClusterClient({ runtime, settings: { bootstrapServers: broker.bootstrapServers } });
     onTestFinished(() => cluster.close());
     const intervals = { heartbeatIntervalMs: 30, maxPollIntervalMs: 300, autoCommitIntervalMs: 50 };
@@ -59,7 +60,7 @@ describe('a loop in a group', () => {
         early = await committed(topic);
         break;
       }
-      nowMs += 15;
+      nowMs = monotonicMs() + 15;
       await work(15);
     }
     expect(seen).toEqual(Array.from({ length: 40 }, (_, i) => i));

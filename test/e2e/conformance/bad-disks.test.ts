@@ -6,7 +6,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { AckedProducers } from '../cluster/support/acked-producer.ts';
-import { type ClusterNode, type ClusterPlan, TestCluster } from '../cluster/support/nodes.ts';
+import { type ClusterPlan, TestCluster } from '../cluster/support/nodes.ts';
 import { verifyAcknowledged } from '../cluster/support/read-back.ts';
 import { SmallDisk } from '../cluster/support/small-disk.ts';
 import { Stalls } from '../cluster/support/stalls.ts';
@@ -43,7 +43,6 @@ async function produce({ probe }: TestCluster, topic: { readonly name: string; r
   return producers;
 }
 
-const untilLogged = (node: ClusterNode, text: RegExp) => expect.poll(() => node.log(), POLL).toMatch(text);
 const untilLeft = ({ probe }: TestCluster, id: number) =>
   probe.until(`broker ${id} has left`, (all) => all.every(({ isr, leader }) => leader >= 0 && !isr.includes(id)), [
     't',
@@ -68,12 +67,20 @@ describe.skipIf(typeof stalls === 'string')('a disk that hangs', () => {
     }
     await probe.createTopics([TOPIC]);
     const producers = await produce(cluster, TOPIC);
-    const hang = async () => {
-      const from = sick.log().length;
-      disks.begin('slow-writes', sick.data);
+    // Only changes are logged, and a busy machine can make a disk slow before the fault does.
+    const untilDisksAre = async (state: 'slow' | 'no longer slow') => {
       for (const log of ['data', '__cluster_metadata-0']) {
-        await expect.poll(() => sick.log().slice(from), POLL).toContain(`${log} is slow`);
+        const latest = () =>
+          sick
+            .log()
+            .match(new RegExp(`(?<=${log} is )(?:no longer )?slow`, 'g'))
+            ?.at(-1);
+        await expect.poll(latest, POLL).toBe(state);
       }
+    };
+    const hang = async () => {
+      disks.begin('slow-writes', sick.data);
+      await untilDisksAre('slow');
       disks.begin('hung-writes', sick.data);
       await untilLeft(cluster, 1);
       await producers.progress(20);
@@ -82,8 +89,7 @@ describe.skipIf(typeof stalls === 'string')('a disk that hangs', () => {
     expect(sick.log()).toMatch(/has not responded for \d+ ms .* t-0 is giving up leadership/);
     disks.endAll();
     await probe.untilHealthy(3);
-    await untilLogged(sick, /data is no longer slow/);
-    await untilLogged(sick, /__cluster_metadata-0 is no longer slow/);
+    await untilDisksAre('no longer slow');
     await hang();
     expect(await sick.stop(120_000)).toBe(true);
     expect(sick.log()).toContain('does not respond. Its logs are not closed');

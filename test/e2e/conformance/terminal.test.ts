@@ -254,8 +254,14 @@ describe.runIf(HAS_TMUX)('in a terminal', () => {
         await one.until(/^ready\n\S/m);
         one.keys('kts topics --descr', 'Tab');
         await one.until('kts topics --describe');
-        one.keys('chin', 'Tab');
-        await one.until('kts topics --describe chinese');
+        one.keys('chin');
+        // Completion gives up on a broker that is slow to respond, so Tab may be needed again.
+        const complete = () => {
+          if (one.screen().includes('kts topics --describe chinese')) return true;
+          one.keys('Tab');
+          return false;
+        };
+        await expect.poll(complete, { interval: 1_000 }).toBe(true);
       },
     );
   });

@@ -20,11 +20,14 @@ from steps import BOOTSTRAP, PREFIX, expect, step, until
 
 IS_OLD = int(kafka.__version__.split(".")[0]) < 3
 # Version 3 forgets an assignment that arrives after its poll has timed out, and a subscriber's second join begins 100 ms after
-# the first: a poll of 100 ms sometimes hits this, and the member then never gets partitions.
+# the first: the member then never gets partitions. A member that expects records therefore waits for them in one poll.
+FIRST_POLL_MS = 30_000
 POLL_MS = 1000
+# Version 2 gives up on a broker that has not responded to its version probe within two seconds.
+CONNECTION = {"bootstrap_servers": BOOTSTRAP, **({"api_version_auto_timeout_ms": 30_000} if IS_OLD else {})}
 TOPICS = [f"{PREFIX}-{name}" for name in ("a", "b", "c")]
 GROUP = f"{PREFIX}-group"
-admin = KafkaAdminClient(bootstrap_servers=BOOTSTRAP)
+admin = KafkaAdminClient(**CONNECTION)
 
 
 def make_topics():
@@ -33,7 +36,7 @@ def make_topics():
 
 
 def list_everything():
-    consumer = KafkaConsumer(bootstrap_servers=BOOTSTRAP)
+    consumer = KafkaConsumer(**CONNECTION)
 
     def are_listed():
         consumer.topics()
@@ -52,21 +55,22 @@ def describe():
 
 def reading(group, *topics):
     return KafkaConsumer(
-        *topics, bootstrap_servers=BOOTSTRAP, group_id=group, auto_offset_reset="earliest", enable_auto_commit=False
+        *topics, **CONNECTION, group_id=group, auto_offset_reset="earliest", enable_auto_commit=False
     )
 
 
 class Member(Thread):
     """Reads and commits until it is stopped: a member that joins waits for the others, which must poll meanwhile."""
 
-    def __init__(self, consumer):
+    def __init__(self, consumer, first_poll_ms=FIRST_POLL_MS):
         super().__init__(daemon=True)
         self.consumer, self.records, self.assigned, self.stopping = consumer, [], 0, False
+        self.first_poll_ms = first_poll_ms
         self.start()
 
     def run(self):
         while not self.stopping:
-            polled = self.consumer.poll(POLL_MS)
+            polled = self.consumer.poll(POLL_MS if self.records else self.first_poll_ms)
             self.assigned = len(self.consumer.assignment())
             # Commit before counting records as read, because a rebalance may start at any time.
             if polled and self.consumer.config["group_id"]:
@@ -94,7 +98,7 @@ def read(consumer, count):
 def all_codecs():
     codecs = (None, "gzip", "snappy", "lz4", "zstd")
     for codec in codecs:
-        producer = KafkaProducer(bootstrap_servers=BOOTSTRAP, compression_type=codec, linger_ms=20, acks="all")
+        producer = KafkaProducer(**CONNECTION, compression_type=codec, linger_ms=20, acks="all")
         for i in range(100):
             headers = [("codec", str(codec).encode())]
             producer.send(TOPICS[1], f"{codec} {i} ".encode() * 10, str(i).encode(), headers, partition=0)
@@ -108,7 +112,7 @@ def all_codecs():
 
 
 def regular_expression():
-    producer = KafkaProducer(bootstrap_servers=BOOTSTRAP)
+    producer = KafkaProducer(**CONNECTION)
     for name in (TOPICS[0], TOPICS[2]):
         producer.send(name, b"x").get(20)
     producer.close()
@@ -125,13 +129,13 @@ def rebalance():
         return len(first.records) == 1
 
     until(has_begun)
-    second = Member(reading(GROUP, TOPICS[0]))
+    second = Member(reading(GROUP, TOPICS[0]), POLL_MS)
 
     def is_shared():
         return [first.assigned, second.assigned] == [2, 2]
 
     until(is_shared)
-    producer = KafkaProducer(bootstrap_servers=BOOTSTRAP)
+    producer = KafkaProducer(**CONNECTION)
     for i in range(80):
         producer.send(TOPICS[0], str(i).encode(), partition=i % 4)
     producer.close()

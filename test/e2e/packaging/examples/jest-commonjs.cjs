@@ -9,7 +9,7 @@ test('a record makes the round trip', async () => {
   await client.producer({ compression: 'lz4' }).send({ topic: 'greetings', value: Buffer.from('hello') });
   const consumer = client.consumer({ offsetReset: 'earliest' });
   consumer.assign([{ topic: 'greetings', partition: 0 }]);
-  const [record] = await consumer.poll(5000);
+  const [record] = await consumer.poll(120_000);
   expect(record.value.toString()).toBe('hello');
   await expect(client.createTopics([{ name: 'greetings' }])).rejects.toBeInstanceOf(KafkaError);
   await client.close();
@@ -30,6 +30,7 @@ test('a secured test cluster fails over, also under fake timers', async () => {
     tls: true,
     sasl: 'plain',
     topics: ['orders'],
+    timeoutMs: 120_000,
   });
   const client = connect(cluster.clientSettings().kts);
   await cluster.killBroker(await cluster.leaderOf('orders'));

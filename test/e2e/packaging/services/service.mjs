@@ -72,7 +72,7 @@ export async function serve() {
   const { secureBroker, registryUrl, ca } = JSON.parse(process.env.CLUSTER);
   const topic = `orders-${crypto.randomUUID()}`;
   const sasl = { mechanism: 'scram-sha-256', username: 'service', password: 'secret' };
-  const client = connect({ bootstrapServers: secureBroker, tls: { ca }, sasl });
+  const client = connect({ bootstrapServers: secureBroker, tls: { ca }, sasl, logger: null });
   await useSchemas(registryUrl, topic);
   await useClient(client, topic).finally(() => client.close());
   const plain = { ...sasl, mechanism: 'plain' };
