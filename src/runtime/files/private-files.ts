@@ -1,5 +1,5 @@
 /** Files that contain secrets. They are readable only by their owner from the moment they have content. */
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { Files } from '../runtime.ts';
 
 const OWNER_READS_AND_WRITES = 0o600;
@@ -26,6 +26,14 @@ export function makePrivateDirectory(files: Files, path: string): void {
   if (files.statSync(path) !== null) return;
   files.makeDirectorySync(path);
   restrictToOwner(files, path, OWNER_ONLY);
+}
+
+/** Creates an empty file if there is none. A file that another process creates at the same time is never replaced. */
+export function makePrivateFile(files: Files, path: string): void {
+  if (files.statSync(path) !== null) return;
+  makePrivateDirectory(files, dirname(path));
+  files.openSync(path, 'create').close();
+  restrictToOwner(files, path, OWNER_READS_AND_WRITES);
 }
 
 /** Replaces the file atomically. A node that watches the file sees either the old or the new content. */

@@ -2,9 +2,8 @@
  * A SQLite file of the dashboard. The file has a format version, and each feature migrates its own tables. One dashboard
  * holds the data file exclusively, because two would each send every alert.
  */
-import { dirname } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
-import { makePrivateDirectory, writePrivateFile } from '../../runtime/files/private-files.ts';
+import { makePrivateFile } from '../../runtime/files/private-files.ts';
 import { openSqlite, type Sqlite } from '../../runtime/files/sqlite.ts';
 import type { Files } from '../../runtime/runtime.ts';
 
@@ -123,10 +122,7 @@ export function openDatabase<T>(
 ): T {
   let database: Database | undefined;
   try {
-    if (files.statSync(path) === null) {
-      makePrivateDirectory(files, dirname(path));
-      writePrivateFile(files, path, '');
-    }
+    makePrivateFile(files, path);
     database = new Database(path, options);
     return use(database);
   } catch (error) {

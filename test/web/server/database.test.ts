@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, expect, it, vi } from 'vitest';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { openDatabase } from '../../../src/web/server/database.ts';
 import { openStorage } from '../../../src/web/server/storage.ts';
@@ -27,6 +27,15 @@ it('creates a private file, applies each migration once and rolls back a failed 
   expect(() => migrated('new/a.db', [CREATE, 'DELETE FROM notes; invalid'])).toThrow('syntax error');
   expect(migrated('new/a.db', [CREATE, 'ALTER TABLE notes ADD tag'])).toEqual([{ text: 1, tag: null }]);
   expect(() => migrated('new/a.db', [CREATE])).toThrow('written by a newer version');
+});
+
+it('keeps the file of a dashboard that has started at the same time', () => {
+  migrated('race.db', [CREATE]);
+  const path = join(folder, 'race.db');
+  using _ = vi.spyOn(nodeRuntime.files, 'statSync').mockReturnValueOnce(null);
+  const database = openDatabase(nodeRuntime.files, path, (opened) => opened);
+  expect(database.all('SELECT * FROM notes')).toEqual([{ text: 1 }]);
+  database.close();
 });
 
 it('leaves the files of other programs unchanged', () => {
