@@ -1,16 +1,20 @@
 /** `export` and `import` against the embedded broker: exported records are restored, and nothing is lost silently. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
+import { open, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import process from 'node:process';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { type Broker, startBroker } from '../../src/entry/broker.ts';
 import { type Client, connect } from '../../src/entry/client.ts';
+import { KTS_SOURCE } from '../support/kts-source.ts';
 import { runTool, type ToolOptions } from '../support/run-tool.ts';
 
+const BIN = join(import.meta.dirname, '../../bin/kts.js');
 const NOW = Date.now();
 
 let broker: Broker;
@@ -331,6 +335,21 @@ describe('restore', () => {
     const running = kts(['import', '--topic', 'pipes', pipe, '/dev/stdin'], { stdin: keys });
     await writeFile(pipe, gzipSync(keys));
     expect((await running).stderr).toContain('stored 60 records');
+  });
+
+  it('reads a named pipe in a process of its own, and stops at Ctrl-C while the pipe is idle', async () => {
+    const pipe = join(folder, 'idle');
+    execFileSync('mkfifo', [pipe]);
+    const child = spawn(process.execPath, [BIN, 'import', '--topic', 'idle-pipe', pipe], {
+      env: { ...process.env, ...env, KTS_SOURCE },
+      stdio: 'ignore',
+    });
+    onTestFinished(() => void child.kill('SIGKILL'));
+    await using writer = await open(pipe, 'w');
+    await writer.write(keys);
+    await expect.poll(async () => (await kts(['get-offsets', '--topic', 'idle-pipe'])).stdout).toMatch(/\b30\b/);
+    child.kill('SIGINT');
+    expect(await once(child, 'exit')).toEqual([130, null]);
   });
 
   it('stops at a newer format version', async () => {
