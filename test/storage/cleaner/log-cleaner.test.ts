@@ -1,6 +1,6 @@
 import { closeSync, openSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import type { Thread } from '../../../src/runtime/runtime.ts';
 import { DEFAULT_CLEANER_SETTINGS } from '../../../src/storage/cleaner/cleaner-settings.ts';
@@ -54,6 +54,14 @@ function write(log: UnifiedLog, records: readonly Keyed[]): void {
 
 const updates = (count: number, keys: number, word = 'v'): Keyed[] =>
   Array.from({ length: count }, (_, i) => ({ key: `k${i % keys}`, value: `${word}${i}` }));
+
+/** With the clock stopped, the search for a dirty log fits into one slice, so the cleaning starts at once. */
+function startCleaning(manager: LogManager, log: UnifiedLog): void {
+  const nowMs = nodeRuntime.clock.monotonicMs();
+  using _ = vi.spyOn(nodeRuntime.clock, 'monotonicMs').mockReturnValue(nowMs);
+  manager.start();
+  expect(manager.cleaner.isCleaning(log)).toBe(true);
+}
 
 /** Waits until everything below the active segment is clean. */
 async function cleaned(log: UnifiedLog): Promise<void> {
@@ -285,8 +293,7 @@ describe('the log cleaner', () => {
     const manager = await open({ startThread });
     const log = logOf(manager);
     write(log, updates(100, 3));
-    manager.start();
-    expect(manager.cleaner.isCleaning(log)).toBe(true);
+    startCleaning(manager, log);
     const stopped = manager.cleaner.stop();
     begin();
     await stopped;
@@ -313,8 +320,7 @@ describe('the log cleaner', () => {
     const manager = await open();
     const log = logOf(manager);
     write(log, updates(200, 3));
-    manager.start();
-    expect(manager.cleaner.isCleaning(log)).toBe(true);
+    startCleaning(manager, log);
     log.truncateTo(35);
     expect(recordsOf(log).length).toBe(35);
     write(log, updates(200, 3, 'w'));
