@@ -24,6 +24,8 @@ const KEY_PROBLEMS: Readonly<Record<KeyProblem, string>> = {
   generated: 'has a generated column in its primary key, and PostgreSQL does not send that column',
   unknown: 'has changes without a key, because the table was dropped or the changes lack a column of its current key',
 };
+/** Only the stream shows that a generated column is missing, so a snapshot may have been written by then. */
+const KEY_CHANGE = 'set REPLICA IDENTITY FULL, and take a new snapshot into an empty topic, because the keys change';
 
 export class Table implements TableName {
   readonly schema: string;
@@ -85,14 +87,15 @@ export class Table implements TableName {
 
   #reportKey(problem: KeyProblem): void {
     const message = `table ${this.id} ${KEY_PROBLEMS[problem]}; choose the key with message.key.columns`;
-    if (problem === 'generated') throw new Error(message);
+    if (problem === 'generated') throw new Error(`${message}, ${KEY_CHANGE}`);
     this.#warn(message);
   }
 
   /** A column that is not generated may just be newer than the change. */
   #reportAbsentKeyColumn(id: string, isGenerated: boolean): void {
     const problem = `message.key.columns selects ${id}, but PostgreSQL does not send that column`;
-    if (isGenerated) throw new Error(`${problem} because it is generated; select the columns that it is computed from`);
+    if (isGenerated)
+      throw new Error(`${problem} because it is generated; select the columns that it is computed from, ${KEY_CHANGE}`);
     this.#warn(`${problem}, so different rows can have the same key; check the publication's column list`);
   }
 
