@@ -197,7 +197,7 @@ function summaryOf({ name, type, retriable, retryCount, cause }: Thrown): string
   // kts throws the base classes of these two.
   const base = name.replace('ConnectionClosed', 'Connection').replace('AlterPartitionReassignments', 'Protocol');
   // After a closed connection, kafkajs reports a missing broker if its metadata refresh happens to fail first.
-  const own = `${base.replace('BrokerNotFound', 'Connection')} ${type ?? '-'} retriable=${retriable}`;
+  const own = `${base.replace('BrokerNotFound', 'ConnectionError')} ${type ?? '-'} retriable=${retriable}`;
   return retryCount === undefined ? own : `${own} retryCount=${retryCount} cause: ${cause && summaryOf(cause)}`;
 }
 
