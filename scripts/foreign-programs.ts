@@ -42,6 +42,9 @@ export function installPostgres(): boolean {
   return findPostgres() !== null || (installWithApt('postgresql') && findPostgres() !== null);
 }
 
+/** Keeps new releases of indirect dependencies out of the tests. Move the date when pinning a newer package. */
+export const NPM_BEFORE = '--before=2026-12-28';
+
 /** The cache directory for third-party programs. */
 export function cacheDirectory(): string {
   return path.join(process.env['XDG_CACHE_HOME'] || path.join(os.homedir(), '.cache'), 'kts-conformance');

@@ -63,7 +63,6 @@ function installManager({ command, from, hasPlugAndPlay }: Manager, home: string
     CI: 'false',
     npm_config_audit: 'false',
     npm_config_ignore_scripts: 'true',
-    npm_config_prefer_offline: 'true',
     pnpm_config_registry: registry,
     pnpm_config_ignore_scripts: 'true',
     pnpm_config_update_notifier: 'false',

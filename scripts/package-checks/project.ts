@@ -2,6 +2,7 @@
 import path from 'node:path';
 import process from 'node:process';
 import { readJson, writeFile } from '../build/files.ts';
+import { NPM_BEFORE } from '../foreign-programs.ts';
 import { capture, fixture, INSTALL_FLAGS, run, tarballOf, work } from './harness.ts';
 
 const TOOLS = {
@@ -28,7 +29,7 @@ export function importing(name: string, program: string): string {
 export function createProject(): void {
   writeFile(path.join(project, 'package.json'), JSON.stringify({ private: true, dependencies: TOOLS }));
   const tarballs = ['kts', 'kts-client', 'kts-kafkajs'].map(tarballOf);
-  run('npm', ['install', ...INSTALL_FLAGS, '--prefer-offline', ...tarballs], project);
+  run('npm', ['install', ...INSTALL_FLAGS, NPM_BEFORE, ...tarballs], project);
   for (const name of PACKAGES) {
     for (const file of ['service.mjs', 'traced.mjs', 'stubs.mjs', 'stubs.cjs']) {
       writeFile(path.join(project, name, file), importing(name, fixture(`services/${file}`)));

@@ -6,6 +6,7 @@ import path from 'node:path';
 import process from 'node:process';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { NPM_BEFORE } from '../../../scripts/foreign-programs.ts';
 import { type Broker, connect, startBroker } from '../../../src/entry/index.ts';
 import { QUICK_BROKER } from '../../kafkajs/support/libraries.ts';
 import { startSpanCollector } from './support/span-collector.ts';
@@ -41,9 +42,13 @@ function write(file: string, text: string): void {
 beforeAll(async () => {
   folder = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-tracers-'));
   write('package.json', JSON.stringify({ dependencies: PACKAGES }));
-  await run('npm', ['install', '--ignore-scripts', '--legacy-peer-deps', '--prefer-offline', '--no-audit'], {
-    cwd: folder,
-  });
+  await run(
+    'npm',
+    ['install', '--ignore-scripts', '--legacy-peer-deps', '--no-audit', '--loglevel=error', NPM_BEFORE],
+    {
+      cwd: folder,
+    },
+  );
   fs.symlinkSync(ROOT, path.join(folder, 'node_modules/kts'));
   fs.cpSync(path.join(import.meta.dirname, 'tracers'), folder, { recursive: true });
   const sources = {
