@@ -67,23 +67,65 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
     expect(source.warnings).toContainEqual(expect.stringContaining('message.key.columns selects public.t.v'));
   });
 
-  it('fails if PostgreSQL does not send a column of the primary key, until another key is chosen', async () => {
-    const database = await setUp(
-      'CREATE TABLE t (id int, v text, k text GENERATED ALWAYS AS (lower(v)) STORED, PRIMARY KEY (id, k))',
-    );
-    const offset = await stopped(database);
-    await database.run("INSERT INTO t VALUES (99, 'A')");
-    for (const [settings, message] of [
+  describe('with a generated column', () => {
+    const GENERATED = 'k text GENERATED ALWAYS AS (lower(v)) STORED';
+    const KEYED = `CREATE TABLE t (id int, v text, ${GENERATED}, PRIMARY KEY (id, k));`;
+    const PUBLICATION = 'CREATE PUBLICATION dbz_publication FOR ALL TABLES';
+    const FAILURES = [
       [{}, 'has a generated column in its primary key'],
       [{ 'message.key.columns': 'public.t:id,k' }, 'message.key.columns selects public.t.k'],
-    ] as const) {
-      const failing = await database.start(offset, settings);
-      await expect(failing.until(isLast)).rejects.toThrow(message);
-      await failing.stop();
-      await database.untilActive(false);
-    }
-    const second = await database.start(offset, { 'message.key.columns': 'public.t:id,v' });
-    expect(briefly(await second.until(isLast))).toBe('c {99,v=A}');
+    ] as const;
+    const isVersion18 = async () => Number((await postgres.query('SHOW server_version_num'))[0]?.[0]) >= 180_000;
+
+    it.for(FAILURES)('fails before the first record of a snapshot with the key %j', async ([settings, message]) => {
+      const database = await setUp(`${KEYED} INSERT INTO t VALUES (1, 'A'), (2, 'B'); ${PUBLICATION}`, settings);
+      await expect((await database.start()).take(1)).rejects.toThrow(message);
+      const alone = await database.start(null, { 'snapshot.mode': 'initial_only' });
+      expect(briefly(await alone.take(2))).toBe('r {1,k=a} r {2,k=b}');
+    });
+
+    it('fails at the first change of a later table, until another key is chosen', async () => {
+      const database = await setUp(PUBLICATION);
+      const offset = await stopped(database);
+      await database.run(`${KEYED} INSERT INTO t VALUES (99, 'A')`);
+      for (const [settings, message] of FAILURES) {
+        const failing = await database.start(offset, settings);
+        await expect(failing.until(isLast)).rejects.toThrow(message);
+        await failing.stop();
+        await database.untilActive(false);
+      }
+      const second = await database.start(offset, { 'message.key.columns': 'public.t:id,v' });
+      expect(briefly(await second.until(isLast))).toBe('c {99,v=A}');
+      expect(second.warnings).toEqual([expect.stringContaining('unless the publication has the generated columns')]);
+    });
+
+    it('keeps the key if the publication has the column', async ({ skip }) => {
+      skip(!(await isVersion18()), 'PostgreSQL publishes generated columns since version 18');
+      const database = await setUp(
+        `${KEYED} CREATE PUBLICATION dbz_publication WITH (publish_generated_columns = stored)`,
+        {
+          'publication.autocreate.mode': 'filtered',
+        },
+      );
+      const source = await database.streaming();
+      await database.run("INSERT INTO t VALUES (1, 'A'); DELETE FROM t");
+      expect([briefly(await source.take(2)), source.warnings]).toEqual(['c {1,k=a} d {1,k=a}', []]);
+    });
+
+    it.for([
+      ['PRIMARY KEY (id, k)', 'DEFAULT', true],
+      ['PRIMARY KEY (id)', 'FULL', true],
+      ['CONSTRAINT i UNIQUE (k), PRIMARY KEY (id)', 'USING INDEX i', true],
+      ['UNIQUE (k), PRIMARY KEY (id) INCLUDE (k)', 'DEFAULT', false],
+    ] as const)('keeps DELETE working with %s and the identity %s', async ([keys, identity, isInIdentity]) => {
+      const database = await setUp(
+        `CREATE TABLE t (id int, v text, ${GENERATED} NOT NULL, ${keys}); ALTER TABLE t REPLICA IDENTITY ${identity}`,
+      );
+      const outcome = await database.start().then(() => 'started', String);
+      const isRejected = isInIdentity && (await isVersion18());
+      expect(outcome).toContain(isRejected ? 'publishing public.t would make UPDATE and DELETE fail' : 'started');
+      await database.run('DELETE FROM t');
+    });
   });
 
   it('warns about a key that is not unique or no longer known', async () => {

@@ -25,7 +25,12 @@ export interface TableDefinition extends TableName {
   /** Why `key` may not identify a row. */
   readonly keyProblem?: KeyProblem | undefined;
   /** The columns that the table has now, but that its changes lack. */
-  readonly absentColumns?: readonly { readonly name: string; readonly isGenerated: boolean }[];
+  readonly absentColumns: readonly AbsentColumn[];
+}
+
+interface AbsentColumn {
+  readonly name: string;
+  readonly isGenerated: boolean;
 }
 
 /**
@@ -68,6 +73,12 @@ const KEY = `
   ) i CROSS JOIN unnest(i.indkey::int2[]) WITH ORDINALITY k(attnum, position)
     JOIN pg_attribute a ON a.attrelid = $1 AND a.attnum = k.attnum
   WHERE k.position <= i.indnkeyatts ORDER BY k.position`;
+/** Before version 18 no generated column is sent, although version 15 lists them in `attnames`. */
+const UNSENT_GENERATED = `
+  SELECT a.attrelid, a.attname FROM pg_publication_tables p JOIN pg_namespace n ON n.nspname = p.schemaname
+    JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = p.tablename JOIN pg_attribute a ON a.attrelid = c.oid
+  WHERE p.pubname = $1 AND a.attgenerated <> ''
+    AND NOT (current_setting('server_version_num')::int >= 180000 AND to_jsonb(p) -> 'attnames' ? a.attname)`;
 const NARROW_PARTITIONS = `
   SELECT FROM pg_partition_tree($1::oid) t JOIN pg_class c ON c.oid = t.relid WHERE t.isleaf AND c.relreplident <> 'f' LIMIT 1`;
 const TYPE = `
@@ -100,11 +111,27 @@ export class Catalog {
     }));
   }
 
-  async describeTable({ oid, schema, name }: CatalogTable): Promise<TableDefinition> {
-    const columns: Column[] = [];
-    for (const column of await this.#columns(oid)) columns.push({ ...column, type: await this.#type(column.typeOid) });
-    const { names, isPartial } = await this.#key(oid);
-    return { schema, name, columns, key: names, keyProblem: isPartial ? 'partial' : undefined };
+  /** Describes tables for a snapshot. `publication` is that of the stream which follows it, if any. */
+  async describeTables(tables: readonly CatalogTable[], publication: string | null): Promise<TableDefinition[]> {
+    const rows = publication === null ? [] : await this.#database.query(UNSENT_GENERATED, [publication]);
+    const unsent = Map.groupBy(rows, ([oid]) => Number(oid));
+    const definitions: TableDefinition[] = [];
+    for (const { oid, schema, name } of tables) {
+      const columns: Column[] = [];
+      for (const column of await this.#columns(oid))
+        columns.push({ ...column, type: await this.#type(column.typeOid) });
+      const absentColumns = (unsent.get(oid) ?? []).map(([, column]) => ({ name: column ?? '', isGenerated: true }));
+      const key = await this.#key(oid);
+      definitions.push({
+        schema,
+        name,
+        columns,
+        absentColumns,
+        key: key.names,
+        keyProblem: problemOf(key, absentColumns),
+      });
+    }
+    return definitions;
   }
 
   /**
@@ -124,8 +151,8 @@ export class Catalog {
         defaultExpression: known?.typeOid === typeOid ? known.defaultExpression : null,
       });
     }
-    const key = keyOfRelation(relation, await this.#key(relation.oid), current);
     const absentColumns = [...current.values()].filter(({ name }) => !columns.some((column) => column.name === name));
+    const key = keyOfRelation(relation, current.size === 0 ? null : await this.#key(relation.oid), absentColumns);
     return { schema: relation.schema, name: relation.name, columns, absentColumns, ...key };
   }
 
@@ -182,17 +209,23 @@ export class Catalog {
   }
 }
 
-/** `current` is empty if the table has been dropped. */
+function problemOf({ names, isPrimary, isPartial }: Key, absent: readonly AbsentColumn[]): KeyProblem | undefined {
+  if (isPrimary && absent.some(({ name, isGenerated }) => isGenerated && names.includes(name))) return 'generated';
+  return isPartial ? 'partial' : undefined;
+}
+
+/** `current` is the table's key in the catalog, or null if the table has been dropped. */
 function keyOfRelation(
   relation: Relation,
-  { names, isPrimary, isPartial }: Key,
-  current: ReadonlyMap<string, { readonly isGenerated: boolean }>,
+  current: Key | null,
+  absent: readonly AbsentColumn[],
 ): Pick<TableDefinition, 'key' | 'keyProblem'> {
-  const absent = names.filter((name) => !relation.columns.some((column) => column.name === name));
-  if (isPrimary && absent.some((name) => current.get(name)?.isGenerated)) return { key: [], keyProblem: 'generated' };
+  const names = current?.names ?? [];
+  const keyProblem = current === null ? 'unknown' : problemOf(current, absent);
+  if (keyProblem === 'generated') return { key: [], keyProblem };
   const identity = relation.columns.filter((column) => column.isIdentity).map((column) => column.name);
   const isSame = identity.length === names.length && identity.every((name) => names.includes(name));
   if (relation.identity === 'd' && identity.length > 0 && !isSame) return { key: identity };
-  if (absent.length > 0 || current.size === 0) return { key: [], keyProblem: 'unknown' };
-  return { key: names, keyProblem: isPartial ? 'partial' : undefined };
+  if (absent.some(({ name }) => names.includes(name))) return { key: [], keyProblem: 'unknown' };
+  return { key: names, keyProblem };
 }

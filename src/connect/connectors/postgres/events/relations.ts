@@ -92,10 +92,10 @@ export class Relations {
     if (missing !== undefined) this.#warnOfIdentity(table, missing);
   }
 
-  #warnOfIdentity({ id, definition }: Table, index: number): void {
+  #warnOfIdentity({ id, definition, fullIdentityCaveat }: Table, index: number): void {
     this.#session.warnOnce(
       `the key column ${id}.${definition.columns[index]?.name} is outside the table's replica identity, so deletes have ` +
-        'no key and a key change looks like an update; set REPLICA IDENTITY FULL on the table and on any partitions',
+        `no key and a key change looks like an update; set REPLICA IDENTITY FULL on the table and on any partitions${fullIdentityCaveat}`,
     );
   }
 }

@@ -24,8 +24,12 @@ const KEY_PROBLEMS: Readonly<Record<KeyProblem, string>> = {
   generated: 'has a generated column in its primary key, and PostgreSQL does not send that column',
   unknown: 'has changes without a key, because the table was dropped or the changes lack a column of its current key',
 };
-/** Only the stream shows that a generated column is missing, so a snapshot may have been written by then. */
-const KEY_CHANGE = 'set REPLICA IDENTITY FULL, and take a new snapshot into an empty topic, because the keys change';
+/** REPLICA IDENTITY FULL is no way out since version 18, where it would make the application's updates fail. */
+const GENERATED_KEY =
+  'since PostgreSQL 18, set publish_generated_columns = stored on the publication; before that, set REPLICA IDENTITY FULL ' +
+  'and select the columns that it is computed from in message.key.columns, with an empty topic because the keys change';
+const GENERATED_IDENTITY =
+  '; since PostgreSQL 18, that identity makes UPDATE and DELETE fail unless the publication has the generated columns';
 
 export class Table implements TableName {
   readonly schema: string;
@@ -57,7 +61,7 @@ export class Table implements TableName {
     const { columns } = definition;
     const idOf = (column: Pick<Column, 'name'>): string => `${this.id}.${column.name}`;
     const custom = settings.keyColumns.flatMap((pattern) => columns.filter((column) => pattern.test(idOf(column))));
-    for (const column of definition.absentColumns ?? []) {
+    for (const column of definition.absentColumns) {
       if (settings.keyColumns.some((pattern) => pattern.test(idOf(column))))
         this.#reportAbsentKeyColumn(idOf(column), column.isGenerated);
     }
@@ -77,6 +81,11 @@ export class Table implements TableName {
     this.envelopeSchema = envelopeSchema(named('Envelope'), this.#rowSchema);
   }
 
+  /** The end of any message that advises REPLICA IDENTITY FULL for this table. */
+  get fullIdentityCaveat(): string {
+    return this.definition.absentColumns.some(({ isGenerated }) => isGenerated) ? GENERATED_IDENTITY : '';
+  }
+
   key(tuple: Tuple): Struct | null {
     return this.keySchema && new Struct(this.keySchema, this.#values(this.#keyColumns, tuple));
   }
@@ -86,16 +95,15 @@ export class Table implements TableName {
   }
 
   #reportKey(problem: KeyProblem): void {
-    const message = `table ${this.id} ${KEY_PROBLEMS[problem]}; choose the key with message.key.columns`;
-    if (problem === 'generated') throw new Error(`${message}, ${KEY_CHANGE}`);
-    this.#warn(message);
+    const message = `table ${this.id} ${KEY_PROBLEMS[problem]}`;
+    if (problem === 'generated') throw new Error(`${message}; ${GENERATED_KEY}`);
+    this.#warn(`${message}; choose the key with message.key.columns`);
   }
 
   /** A column that is not generated may just be newer than the change. */
   #reportAbsentKeyColumn(id: string, isGenerated: boolean): void {
     const problem = `message.key.columns selects ${id}, but PostgreSQL does not send that column`;
-    if (isGenerated)
-      throw new Error(`${problem} because it is generated; select the columns that it is computed from, ${KEY_CHANGE}`);
+    if (isGenerated) throw new Error(`${problem} because it is generated; ${GENERATED_KEY}`);
     this.#warn(`${problem}, so different rows can have the same key; check the publication's column list`);
   }
 
@@ -130,7 +138,8 @@ export class Table implements TableName {
         if (schema.optional && this.#settings.conversionFailures === 'skip') return null;
         throw new Error(
           `an update lacks the unchanged TOAST value of ${this.#nameOf(column)}, whose type has no placeholder; ` +
-            'set REPLICA IDENTITY FULL, and event.converting.failure.handling.mode=skip to write null for the changes so far',
+            'set REPLICA IDENTITY FULL, and event.converting.failure.handling.mode=skip to write null for the changes so far' +
+            this.fullIdentityCaveat,
         );
       }
       try {

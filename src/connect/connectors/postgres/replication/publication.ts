@@ -16,6 +16,14 @@ const LISTED = 'SELECT prrelid FROM pg_publication_rel r JOIN pg_publication p O
 /** Row filters and column lists exist since version 15. */
 const RESTRICTED = `${LISTED} AND coalesce(to_jsonb(r) ->> 'prqual', to_jsonb(r) ->> 'prattrs') IS NOT NULL`;
 const PARTITIONS = 'SELECT relid::oid FROM unnest($1::oid[]) root, pg_partition_tree(root)';
+/** Since version 18, every generated column of a replica identity must be published. A virtual one cannot be. */
+const GENERATED_IDENTITIES = `
+  SELECT c.oid FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid
+  WHERE current_setting('server_version_num')::int >= 180000 AND a.attgenerated <> ''
+    AND NOT EXISTS (SELECT FROM pg_publication p WHERE pubname = $1 AND to_jsonb(p) ->> 'pubgencols' = a.attgenerated::text)
+    AND (c.relreplident = 'f' OR EXISTS (
+      SELECT FROM pg_index i WHERE i.indrelid = c.oid AND a.attnum = ANY ((i.indkey::int2[])[:i.indnkeyatts - 1])
+        AND CASE c.relreplident WHEN 'd' THEN i.indisprimary WHEN 'i' THEN i.indisreplident ELSE false END))`;
 /** Another connector has made the same change at the same time. */
 const DUPLICATE_STATES = ['42710', '23505'];
 
@@ -32,17 +40,32 @@ async function oids(database: Database, sql: string, parameter: string): Promise
   return new Set((await database.query(sql, [parameter])).map(([oid]) => Number(oid)));
 }
 
-/** PostgreSQL rejects every UPDATE and DELETE on a published table that has no replica identity. */
-async function checkIdentities(database: Database, all: readonly CatalogTable[], added: readonly CatalogTable[]) {
+/** PostgreSQL rejects every UPDATE and DELETE on a published table whose replica identity is missing or not published. */
+async function checkIdentities(
+  database: Database,
+  publication: string,
+  all: readonly CatalogTable[],
+  added: readonly CatalogTable[],
+): Promise<void> {
   const partitions = await oids(database, PARTITIONS, `{${added.map(({ oid }) => oid).join(',')}}`);
   const published = new Set(added);
-  const keyless = all.filter(
-    (table) => !table.hasIdentity && !table.isPartitioned && (published.has(table) || partitions.has(table.oid)),
+  const leaves = all.filter((table) => !table.isPartitioned && (published.has(table) || partitions.has(table.oid)));
+  const reject = (tables: readonly CatalogTable[], reason: string): void => {
+    if (tables.length === 0) return;
+    throw new Error(
+      `publishing ${names(tables)} would make UPDATE and DELETE fail there, ${reason}, ` +
+        'leave the table out with publication.autocreate.mode=filtered, or create the publication yourself',
+    );
+  };
+  reject(
+    leaves.filter((table) => !table.hasIdentity),
+    'for lack of a primary key; add one, set REPLICA IDENTITY FULL',
   );
-  if (keyless.length === 0) return;
-  throw new Error(
-    `publishing ${names(keyless)} would make UPDATE and DELETE fail there, for lack of a primary key; add one, set ` +
-      'REPLICA IDENTITY FULL, leave the table out with publication.autocreate.mode=filtered, or create the publication yourself',
+  const generated = await oids(database, GENERATED_IDENTITIES, publication);
+  reject(
+    leaves.filter((table) => generated.has(table.oid)),
+    'because the replica identity has a generated column, which needs a publication with publish_generated_columns = stored; ' +
+      'choose another replica identity',
   );
 }
 
@@ -97,7 +120,7 @@ export async function preparePublication(database: Database, session: Session, m
     if (mode === 'disabled') {
       throw new Error(`publication '${publication}' does not exist; create it, or change publication.autocreate.mode`);
     }
-    if (mode !== 'no_tables') await checkIdentities(database, all, mode === 'filtered' ? captured : all);
+    if (mode !== 'no_tables') await checkIdentities(database, publication, all, mode === 'filtered' ? captured : all);
     const target =
       mode === 'all_tables' ? 'FOR ALL TABLES' : mode === 'filtered' ? `FOR TABLE ${tableList(captured)}` : '';
     await run('CREATE', `${target} ${publishesViaRoot ? 'WITH (publish_via_partition_root = true)' : ''}`);
@@ -106,7 +129,7 @@ export async function preparePublication(database: Database, session: Session, m
     const listed = await oids(database, LISTED, publication);
     const added = captured.filter(({ oid }) => !listed.has(oid));
     const others = all.filter((table) => listed.has(table.oid) && !isCaptured(table));
-    await checkIdentities(database, all, added);
+    await checkIdentities(database, publication, all, added);
     if (added.length > 0) await run('ALTER', `ADD TABLE ${tableList(added)}`);
     if (others.length > 0) {
       session.warnOnce(
