@@ -36,10 +36,11 @@ export function judge({ path, stat }: Candidate, rotation: Rotation, evidence: E
   if (isArchive && rotation.date !== undefined && (wasIgnored || precedesKnown)) return 'old';
   const rejected = isUnrotated || wasIgnored ? 'unrelated' : 'doubtful';
   if (known.length === 0) {
-    // An infix usually comes from a logging library, which never writes to a rotated file.
+    // A logging library never writes to a rotated file.
     const isLate = stat.modifiedMs > (emptySinceMs ?? Number.POSITIVE_INFINITY);
     const isStillWritten = !isArchive && (isLate || (isNewlyFollowed && rotation.counter !== undefined));
-    if (isUnrotated || wasIgnored || (rotation.isInfix && (rotations.length > 0 || isStillWritten))) return rejected;
+    if (isUnrotated || wasIgnored || (rotation.isFromLibrary && (rotations.length > 0 || isStillWritten)))
+      return rejected;
   }
   if (rejected === 'doubtful' && (rotation.counter ?? 0) < CALENDAR_LIMIT) return 'missed';
   // Counters have no gaps, except for one while they are being shifted.

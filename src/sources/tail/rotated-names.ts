@@ -21,6 +21,8 @@ export interface Rotation {
   readonly scheme: string;
   /** Whether the counter or date precedes the extension. */
   readonly isInfix: boolean;
+  /** Whether the name has a form that logrotate's defaults do not produce, such as `app.1.log` or `input_2`. */
+  readonly isFromLibrary: boolean;
   readonly counter: number | undefined;
   readonly date: string | undefined;
 }
@@ -55,7 +57,9 @@ export function rotationOf(name: string, original: string): Rotation {
   const stamp = added.slice(1);
   const counter = COUNTER.test(stamp) ? Number(stamp) : undefined;
   const scheme = `${isInfix ? 'infix' : 'suffix'} ${added.charAt(0)} ${counter === undefined ? 'date' : 'counter'}`;
-  return { scheme, isInfix, counter, date: counter === undefined ? SORTABLE_DATE.exec(stamp)?.[1] : undefined };
+  const isFromLibrary = isInfix || (counter !== undefined && !added.startsWith('.'));
+  const date = counter === undefined ? SORTABLE_DATE.exec(stamp)?.[1] : undefined;
+  return { scheme, isInfix, isFromLibrary, counter, date };
 }
 
 /** Whether a name such as `gate.8443.log` more likely belongs to another process than to a rotation. */

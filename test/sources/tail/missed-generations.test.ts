@@ -37,10 +37,21 @@ it.each([
   expect(logs.warnings).toEqual([expect.stringContaining(`${sibling} is not read`)]);
 });
 
-it('does not send a sibling of a log that is still empty', async () => {
+it.each(['gate.1.log', 'gate.log_2', 'gate.log-2'])(
+  'does not send %s beside a log that is still empty',
+  async (sibling) => {
+    const logs = await started('gate.log', '');
+    logs.append(sibling, 'private\n');
+    expect([await logs.collect(), logs.warnings]).toEqual([[], [expect.stringContaining(`${sibling} is not read`)]]);
+  },
+);
+
+it('sends the first generation of a log that is rotated to a name with an underscore', async () => {
   const logs = await started('gate.log', '');
-  logs.append('gate.1.log', 'private\n');
-  expect(await logs.collect()).toEqual([]);
+  logs.append('gate.log', '1\n');
+  logs.rename('gate.log', 'gate.log_1');
+  logs.append('gate.log', '');
+  expect([await logs.collect(), logs.warnings]).toEqual([['1'], []]);
 });
 
 it('does not send a sibling that is written during the first start', async () => {
