@@ -106,7 +106,7 @@ export class Withdrawals {
       for (const { partitionId, isr, leader } of partitions.values()) {
         if (isr.includes(nodeId) || leader === NO_LEADER) continue;
         const partition = replicas.hosted(name, partitionId);
-        if (partition === undefined || partition.isClosed || partition.withdrawal !== null) continue;
+        if (partition === undefined || !isPresent(partition)) continue;
         if (partition.settings().lacksRemoteStorage && canAssignDirectories()) this.#leave(partition, 'tiered');
       }
     }
@@ -129,7 +129,7 @@ export class Withdrawals {
     const waiting = this.#waiting;
     this.#waiting = new Map();
     for (const partition of replicas.all()) {
-      const reason = partition.isClosed || partition.withdrawal !== null ? null : this.#reasonOf(partition);
+      const reason = isPresent(partition) ? this.#reasonOf(partition) : null;
       if (reason === null) continue;
       if (!this.#options.canAssignDirectories()) {
         this.#warnOfOldVersion();
@@ -229,6 +229,10 @@ export class Withdrawals {
     if (withdrawal !== 'full') assignDirectory(log.topicId, id, log.directoryId);
     if (leader !== nodeId && leader !== NO_LEADER) followers.follow(partition, leader, leaderEpoch);
   }
+}
+
+function isPresent({ isClosed, withdrawal }: Partition): boolean {
+  return !isClosed && withdrawal === null;
 }
 
 function stayMs(departures: number): number {

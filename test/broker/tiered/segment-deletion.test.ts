@@ -4,19 +4,14 @@ import { deleteSegments } from '../../../src/broker/tiered/segment-deletion.ts';
 import { SegmentState } from '../../../src/protocol/records/remote-log-events.ts';
 import type { RemoteSegment } from '../../../src/storage/remote/remote-segments.ts';
 import { LOG_OBJECT, objectKey } from '../../../src/storage/remote/segment-objects.ts';
+import { storedSegment } from './stored-segment.ts';
 
 function setUp(state: number) {
-  const owner = { topic: 't', topicId: 'id', partition: 0 };
-  const segment = { owner, id: 'segment', startOffset: 0, endOffset: 9, state } as RemoteSegment;
-  const world = {
-    nowMs: 0,
-    isLeading: true,
-    duringCheck: () => {},
-    objects: new Set([objectKey(segment, LOG_OBJECT)]),
-  };
+  const { segment, objects, store } = storedSegment(state);
+  const world = { nowMs: 0, isLeading: true, duringCheck: () => {}, objects };
   const context = {
     checkStore: async () => world.duringCheck(),
-    store: { remove: async (key: string) => world.objects.delete(key), abortUploads: async () => {} },
+    store,
     metadata: {
       write: async (segments: readonly RemoteSegment[], next: number) => {
         for (const each of segments) each.state = next;

@@ -4,20 +4,18 @@ import type { TieredContext } from '../../../src/broker/tiered/context.ts';
 import { Problems } from '../../../src/broker/tiered/problems.ts';
 import { UploadRemains } from '../../../src/broker/tiered/upload-remains.ts';
 import { SegmentState } from '../../../src/protocol/records/remote-log-events.ts';
-import type { RemoteSegment } from '../../../src/storage/remote/remote-segments.ts';
-import { LOG_OBJECT, objectKey } from '../../../src/storage/remote/segment-objects.ts';
+import { storedSegment } from './stored-segment.ts';
 
 /** The upload is old enough to be removed. */
 function setUp(state: number) {
-  const owner = { topic: 't', topicId: 'id', partition: 0 };
-  const segment = { owner, id: 'segment', startOffset: 0, endOffset: 9, state } as RemoteSegment;
-  const world = { nowMs: 0, isRightStore: true, objects: new Set([objectKey(segment, LOG_OBJECT)]) };
+  const { segment, objects, store } = storedSegment(state);
+  const world = { nowMs: 0, isRightStore: true, objects };
   const clock = { monotonicMs: () => world.nowMs, nowMs: () => world.nowMs };
   const context = {
     async checkStore() {
       if (!world.isRightStore) throw new Error('the store lacks its marker');
     },
-    store: { remove: async (key: string) => world.objects.delete(key), abortUploads: async () => {} },
+    store,
     metadata: { sync: async () => {} },
     problems: new Problems({ clock, logger: SILENT_LOGGER, isStopped: () => false, onBug: () => {} }),
     services: { runtime: { clock }, config: { 'remote.log.manager.task.interval.ms': 1 } },
