@@ -38,7 +38,7 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
     expect(briefly(records)).toBe('c {5} u {5} d null tombstone null');
     // A converter rejects null for a required schema.
     expect(records.slice(2).map(({ keySchema }) => keySchema)).toEqual([null, null]);
-    expect(source.warnings).toEqual([expect.stringContaining("outside the table's replica identity")]);
+    expect(source.warnings).toEqual([expect.stringContaining('outside the replica identity of the table')]);
   });
 
   it.for([
@@ -54,7 +54,41 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
     const source = await database.streaming();
     await database.run(`INSERT INTO t VALUES (1, ${k}); DELETE FROM t`);
     expect(briefly((await source.take(3)).slice(1))).toBe(deleted);
-    expect(source.warnings.join().includes('on the table and on any partitions')).toBe(full.length === 1);
+    expect(source.warnings.join().includes('set REPLICA IDENTITY FULL')).toBe(full.length === 1);
+  });
+
+  describe('with one partition that lacks the full identity', () => {
+    const setUpPartitions = () =>
+      setUp(
+        `CREATE TABLE t (id int PRIMARY KEY, k int) PARTITION BY RANGE (id); ALTER TABLE t REPLICA IDENTITY FULL;
+        CREATE TABLE whole PARTITION OF t FOR VALUES FROM (0) TO (10); ALTER TABLE whole REPLICA IDENTITY FULL;
+        CREATE TABLE narrow PARTITION OF t DEFAULT`,
+        { 'publish.via.partition.root': 'true', 'table.include.list': 'public.t', 'message.key.columns': 'public.t:k' },
+      );
+
+    it.for(['ALTER TABLE narrow REPLICA IDENTITY FULL', 'DROP TABLE narrow'])(
+      'makes up no key for a delete that precedes %s',
+      async (statement) => {
+        const database = await setUpPartitions();
+        const offset = await stopped(database);
+        await database.run('INSERT INTO t VALUES (11, 7); DELETE FROM t');
+        await database.run(statement);
+        const source = await database.start(offset);
+        expect(briefly(await source.take(3))).toBe('c {k=7} d null tombstone null');
+        expect(source.warnings).toEqual([expect.stringContaining('identity of the partition public.narrow')]);
+      },
+    );
+
+    it('keeps a null key unless that partition has had changes with its old identity', async () => {
+      const database = await setUpPartitions();
+      const source = await database.streaming();
+      await database.run('INSERT INTO t VALUES (1, NULL); UPDATE t SET k = 5');
+      expect(briefly(await source.take(4))).toBe('c {} d {} tombstone {} c {k=5}');
+      await database.run('INSERT INTO t VALUES (11, NULL)');
+      await database.run('ALTER TABLE narrow REPLICA IDENTITY FULL');
+      await database.run('DELETE FROM t WHERE id = 11');
+      expect([briefly(await source.take(3)), source.warnings]).toEqual(['c {} d {} tombstone {}', []]);
+    });
   });
 
   it('warns if the publication leaves out a chosen key column', async () => {

@@ -79,8 +79,6 @@ const UNSENT_GENERATED = `
     JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = p.tablename JOIN pg_attribute a ON a.attrelid = c.oid
   WHERE p.pubname = $1 AND a.attgenerated <> ''
     AND NOT (current_setting('server_version_num')::int >= 180000 AND to_jsonb(p) -> 'attnames' ? a.attname)`;
-const NARROW_PARTITIONS = `
-  SELECT FROM pg_partition_tree($1::oid) t JOIN pg_class c ON c.oid = t.relid WHERE t.isleaf AND c.relreplident <> 'f' LIMIT 1`;
 const TYPE = `
   SELECT t.typname, t.typtype, t.typbasetype, t.typtypmod, CASE WHEN t.typinput = 'array_in'::regproc THEN t.typelem END,
     t.typnamespace = 'pg_catalog'::regnamespace OR EXISTS (
@@ -154,11 +152,6 @@ export class Catalog {
     const absentColumns = [...current.values()].filter(({ name }) => !columns.some((column) => column.name === name));
     const key = keyOfRelation(relation, current.size === 0 ? null : await this.#key(relation.oid), absentColumns);
     return { schema: relation.schema, name: relation.name, columns, absentColumns, ...key };
-  }
-
-  /** Whether old rows have all columns. A partition that is published as its root keeps its own replica identity. */
-  async sendsWholeRows({ oid, identity }: Relation): Promise<boolean> {
-    return identity === 'f' && (await this.#database.query(NARROW_PARTITIONS, [String(oid)])).length === 0;
   }
 
   /** A transaction is decoded once its commit is in the WAL, which is just before other sessions see its changes. */

@@ -74,6 +74,7 @@ export class ChangeReader {
         await this.#relations.describe(message.relation, Number(this.#current().transactionId));
       } else if ('relationOid' in message) {
         const { relationOid, after } = message;
+        this.#relations.noteChange(relationOid);
         if (after && this.#relations.contradicts(relationOid, after)) await this.#relations.adapt(relationOid, after);
         this.#readRow(message);
       } else this.#readOther(message);
@@ -105,6 +106,7 @@ export class ChangeReader {
         this.#current().upstream = message;
         return;
       case 'TRUNCATE':
+        this.#relations.noteChange(null);
         for (const table of message.relationOids.flatMap((oid) => this.#relations.table(oid) ?? [])) {
           const changes: RowChange[] = [{ op: 't', key: null, before: null, after: null }];
           this.#emitRows(table, settings.skippedOperations.has('t') ? [] : changes, message);

@@ -1,13 +1,13 @@
 /** The tables that the replication stream has described, each in the version that its next change belongs to. */
 import { pause } from '../../../../runtime/scheduling/deadline.ts';
 import type { Catalog, Relation } from '../catalog.ts';
+import { tableId } from '../config/settings.ts';
 import type { Session } from '../session.ts';
 import type { Table, Tuple } from './table.ts';
 
 interface Entry {
   readonly relation: Relation;
   readonly table: Table;
-  readonly sendsWholeRows: boolean;
   readonly requiredIndexes: readonly number[];
   /** The labels that each enum column is known to have. */
   readonly enums: readonly { readonly index: number; readonly labels: ReadonlySet<string | null | undefined> }[];
@@ -21,6 +21,9 @@ export class Relations {
   readonly #catalog: Catalog;
   /** Null for a table that is not captured. */
   readonly #entries = new Map<number, Entry | null>();
+  /** For each table that is published in place of its partitions: those of them whose old rows lack columns. */
+  readonly #narrowPartitions = new Map<number, Map<number, Relation>>();
+  #describedSinceChange: Relation[] = [];
 
   constructor(session: Session, catalog: Catalog) {
     this.#session = session;
@@ -35,21 +38,41 @@ export class Relations {
   }
 
   /**
+   * Must be called for every change, with null for a truncation. A change that is published under a root's name does not
+   * name its partition, but pgoutput describes the partition just before the first one, with its identity at that time.
+   */
+  noteChange(oid: number | null): void {
+    if (this.#describedSinceChange.length === 0) return;
+    const partitions = this.#describedSinceChange.filter((relation) => relation.oid !== oid);
+    this.#describedSinceChange = [];
+    if (oid === null || partitions.length === 0) return;
+    const narrow = this.#narrowPartitions.get(oid) ?? new Map<number, Relation>();
+    this.#narrowPartitions.set(oid, narrow);
+    for (const partition of partitions) {
+      if (partition.identity === 'f') narrow.delete(partition.oid);
+      else narrow.set(partition.oid, partition);
+    }
+  }
+
+  /**
    * Whether the old row of an update or a delete has the values of the key. Columns outside the replica identity are
    * null, and an index that serves as the replica identity has no nullable column.
    */
   hasOldKey(oid: number, old: Tuple): boolean {
     const entry = this.#entries.get(oid);
     if (!entry) return false;
-    const { table, sendsWholeRows, requiredIndexes } = entry;
+    const { relation, table, requiredIndexes } = entry;
+    const [partition] = this.#narrowPartitions.get(oid)?.values() ?? [];
+    const sendsWholeRows = relation.identity === 'f' && partition === undefined;
     const missing = table.keyIndexes.find(
       (index) => old[index] === null && (!sendsWholeRows || requiredIndexes.includes(index)),
     );
-    if (missing !== undefined) this.#warnOfIdentity(table, missing);
+    if (missing !== undefined) this.#warnOfIdentity(table, missing, relation.identity === 'f' ? partition : undefined);
     return missing === undefined;
   }
 
   async describe(relation: Relation, transactionId: number): Promise<void> {
+    this.#describedSinceChange.push(relation);
     if (!this.#session.settings.isCaptured(relation)) return void this.#entries.set(relation.oid, null);
     for (let check = 0; check < VISIBILITY_CHECKS && (await this.#catalog.isRunning(transactionId)); check++) {
       await pause(this.#session.context.runtime, VISIBILITY_PAUSE_MS);
@@ -86,16 +109,18 @@ export class Relations {
         : [];
     });
     const requiredIndexes = columns.flatMap((column, index) => (column.isOptional ? [] : index));
-    const sendsWholeRows = await this.#catalog.sendsWholeRows(relation);
-    this.#entries.set(relation.oid, { relation, table, sendsWholeRows, requiredIndexes, enums });
+    this.#entries.set(relation.oid, { relation, table, requiredIndexes, enums });
     const missing = table.keyIndexes.find((index) => !relation.columns[index]?.isIdentity);
     if (missing !== undefined) this.#warnOfIdentity(table, missing);
   }
 
-  #warnOfIdentity({ id, definition, fullIdentityCaveat }: Table, index: number): void {
+  #warnOfIdentity({ id, definition, fullIdentityCaveat }: Table, index: number, partition?: Relation): void {
+    const [owner, advice] = partition
+      ? [`the partition ${tableId(partition)}`, 'every partition, and restart the task']
+      : ['the table', 'the table and on any partitions'];
     this.#session.warnOnce(
-      `the key column ${id}.${definition.columns[index]?.name} is outside the table's replica identity, so deletes have ` +
-        `no key and a key change looks like an update; set REPLICA IDENTITY FULL on the table and on any partitions${fullIdentityCaveat}`,
+      `the key column ${id}.${definition.columns[index]?.name} is outside the replica identity of ${owner}, so deletes have ` +
+        `no key and a key change looks like an update; set REPLICA IDENTITY FULL on ${advice}${fullIdentityCaveat}`,
     );
   }
 }
