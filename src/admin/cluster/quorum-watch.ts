@@ -53,15 +53,17 @@ export class QuorumWatch {
   async #describe(): Promise<void> {
     const cluster = this.#cluster;
     const deadline = cluster.deadline(Math.min(TIMEOUT_MS, cluster.settings.apiTimeoutMs));
-    const { brokers } = cluster.metadata;
     try {
-      let sample = await this.#ask(brokers[this.#turn % brokers.length]?.id, deadline);
+      let sample = await this.#ask(this.#brokerInTurn(), deadline);
       // A stopping broker or a controller that has just resigned rejects the request, although the quorum works.
       for (let attempt = 0; controllerGaps(sample).length > 0; attempt++) {
         await cluster.pause(attempt, deadline);
+        const broker = this.#brokerInTurn();
+        // A broker that is down says nothing about the quorum.
+        const isDown = !deadline.passed && broker !== undefined && !(await this.#canConnect(broker));
         if (deadline.passed) break;
-        // The next broker in turn could be down, which says nothing about the quorum.
-        sample = await this.#ask(undefined, deadline);
+        if (isDown) this.#turn++;
+        else sample = await this.#ask(broker, deadline);
       }
       this.#latest = sample;
     } finally {
@@ -69,7 +71,16 @@ export class QuorumWatch {
     }
   }
 
-  /** Without a `broker`, asks any broker that can be reached. */
+  #brokerInTurn(): number | undefined {
+    const { brokers } = this.#cluster.metadata;
+    return brokers[this.#turn % brokers.length]?.id;
+  }
+
+  #canConnect(broker: number): Promise<boolean> {
+    const cluster = this.#cluster;
+    return cluster.link(broker, cluster.deadline(OVERDUE_MS)).then(Boolean, () => false);
+  }
+
   async #ask(broker: number | undefined, deadline: Deadline): Promise<QuorumSample> {
     try {
       // A separate connection keeps a slow response from delaying the other requests.

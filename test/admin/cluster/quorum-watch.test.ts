@@ -5,6 +5,13 @@ import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import type { Runtime } from '../../../src/runtime/runtime.ts';
 import { FakeCluster } from '../../client/support/fake-cluster.ts';
 
+function response(isRejected: boolean): object {
+  const errorCode = isRejected ? ErrorCode.NOT_LEADER_OR_FOLLOWER : 0;
+  const state = { leaderId: 2, leaderEpoch: 1, highWatermark: 0, currentVoters: [], observers: [] };
+  const partitions = [{ partitionIndex: 0, errorCode, errorMessage: null, ...state }];
+  return { errorCode: 0, errorMessage: null, topics: [{ topicName: '__cluster_metadata', partitions }] };
+}
+
 it('reports a request without a response as overdue, even if timers fire early, and later as a lost quorum', async () => {
   const fake = new FakeCluster();
   fake.fate = ({ name }) => (name === 'DescribeQuorum' ? 'hang' : 'answer');
@@ -34,13 +41,29 @@ it.for([
 ])('takes $rejections rejected requests for a lost quorum only if they outlast an election', async (row) => {
   const fake = new FakeCluster();
   let requests = 0;
-  fake.answers.set('DescribeQuorum', () => {
-    const errorCode = requests++ < row.rejections ? ErrorCode.NOT_LEADER_OR_FOLLOWER : 0;
-    const state = { leaderId: 2, leaderEpoch: 1, highWatermark: 0, currentVoters: [], observers: [] };
-    const partitions = [{ partitionIndex: 0, errorCode, errorMessage: null, ...state }];
-    return { errorCode: 0, errorMessage: null, topics: [{ topicName: '__cluster_metadata', partitions }] };
-  });
+  fake.answers.set('DescribeQuorum', () => response(requests++ < row.rejections));
   const cluster = fake.view();
   await fake.until(cluster.refresh([]));
   expect(await fake.until(new QuorumWatch(cluster).sample(10_000), 12_000, 50)).toEqual(row.sample);
+});
+
+it('passes over a broker that rejects the request and one that is down', async () => {
+  const fake = new FakeCluster({ brokers: 3 });
+  fake.answers.set('DescribeQuorum', ({ broker }) => response(broker === 1));
+  const cluster = fake.view();
+  await fake.until(cluster.refresh([]));
+  fake.kill(2);
+  expect(await fake.until(new QuorumWatch(cluster).sample(10_000), 3_000, 50)).toEqual({ leaderId: 2, voterIds: [] });
+});
+
+it('does not delay other requests while a repeated request is held', async () => {
+  const fake = new FakeCluster({ brokers: 3 });
+  fake.answers.set('DescribeQuorum', () => response(true));
+  let requests = 0;
+  fake.fate = ({ name }) => (name === 'DescribeQuorum' && requests++ > 0 ? 'hang' : 'answer');
+  const cluster = fake.view();
+  await fake.until(cluster.refresh([]));
+  await fake.until(new QuorumWatch(cluster).sample(), 3_000, 50);
+  expect(requests).toBe(2);
+  expect((await fake.until(cluster.refresh([]), 500)).brokers).toHaveLength(3);
 });
