@@ -163,7 +163,8 @@ export interface PooledFileCalls {
 
 /** File system access. Methods throw Node's system errors, with a `code` such as ENOENT, ENOSPC or EIO. */
 export interface Files {
-  openSync(path: string, mode: OpenMode): FileHandle;
+  /** `permissions` apply only to a file that the call creates. The default is 0o644. Windows ignores them. */
+  openSync(path: string, mode: OpenMode, permissions?: number): FileHandle;
   statSync(path: string): FileStat | null;
   /** Returns the names in a directory, unsorted. Throws ENOENT if the directory is missing. */
   listSync(directory: string): string[];

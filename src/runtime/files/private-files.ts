@@ -28,20 +28,24 @@ export function makePrivateDirectory(files: Files, path: string): void {
   restrictToOwner(files, path, OWNER_ONLY);
 }
 
+/** The file has its mode from the start, because another user who opened it before a later chmod could still read it. */
+function createPrivateFile(files: Files, path: string): void {
+  files.openSync(path, 'create', OWNER_READS_AND_WRITES).close();
+  restrictToOwner(files, path, OWNER_READS_AND_WRITES);
+}
+
 /** Creates an empty file if there is none. A file that another process creates at the same time is never replaced. */
 export function makePrivateFile(files: Files, path: string): void {
   if (files.statSync(path) !== null) return;
   makePrivateDirectory(files, dirname(path));
-  files.openSync(path, 'create').close();
-  restrictToOwner(files, path, OWNER_READS_AND_WRITES);
+  createPrivateFile(files, path);
 }
 
 /** Replaces the file atomically. A node that watches the file sees either the old or the new content. */
 export function writePrivateFile(files: Files, path: string, content: Uint8Array | string): void {
   const temporary = `${path}.new`;
   files.removeSync(temporary);
-  files.writeFileSync(temporary, '');
-  restrictToOwner(files, temporary, OWNER_READS_AND_WRITES);
+  createPrivateFile(files, temporary);
   files.writeFileSync(temporary, content);
   files.renameSync(temporary, path);
 }

@@ -7,8 +7,8 @@ export function unsyncedFiles(files: Files): Files {
     files.renameSync(`${path}.tmp`, path);
   };
   const own: Partial<Files> = {
-    openSync: (path, mode): FileHandle =>
-      Object.assign(files.openSync(path, mode), { sync: async () => {}, syncSync: () => {} }),
+    openSync: (path, mode, permissions): FileHandle =>
+      Object.assign(files.openSync(path, mode, permissions), { sync: async () => {}, syncSync: () => {} }),
     replaceFileSync,
     replaceFile: async (path, content) => replaceFileSync(path, content),
     syncDirectorySync: () => {},

@@ -325,8 +325,8 @@ class NodeFiles implements Files {
   readonly addDisk = addDisk;
   #openFileLimit: number | null | undefined;
 
-  openSync(path: string, mode: OpenMode): FileHandle {
-    return new NodeFileHandle(path, fs.openSync(path, FLAGS[mode], 0o644));
+  openSync(path: string, mode: OpenMode, permissions = 0o644): FileHandle {
+    return new NodeFileHandle(path, fs.openSync(path, FLAGS[mode], permissions));
   }
 
   statSync(path: string): FileStat | null {

@@ -36,7 +36,7 @@ export function processFiles(real: Files, owner: NodeProcess, disk: DiskState): 
   const passedOn = PASSED_ON.map((name) => [name, whileAlive((real[name] as () => unknown).bind(real))]);
   const files: Files = {
     ...(Object.fromEntries(passedOn) as Pick<Files, (typeof PASSED_ON)[number]>),
-    openSync: whileAlive((path, mode) => processFile(real.openSync(path, mode), owner, disk)),
+    openSync: whileAlive((path, mode, permissions) => processFile(real.openSync(path, mode, permissions), owner, disk)),
     replaceFile: whileAlive((path, content) => owner.fileCall(real.replaceFile(path, content))),
     removeTree: whileAlive((path) => owner.fileCall(real.removeTree(path))),
     startChanges: (request) => changeOnEventLoop(files, request),

@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { makePrivateDirectory } from '../../../src/runtime/files/private-files.ts';
+import { makePrivateDirectory, makePrivateFile, writePrivateFile } from '../../../src/runtime/files/private-files.ts';
 import { windowsFiles } from '../../../src/runtime/files/windows-files.ts';
 import { nodeFiles } from '../../../src/runtime/node/node-files.ts';
 import type { Files } from '../../../src/runtime/runtime.ts';
@@ -34,4 +34,15 @@ it('does not run icacls on simulated paths', () => {
   const files = windowsFiles(simulated as unknown as Files, () => {});
   makePrivateDirectory(files, '/data');
   expect(simulated.chmodSync).toHaveBeenCalledWith('/data', 0o700);
+});
+
+it.for([
+  { name: 'makePrivateFile', create: makePrivateFile },
+  { name: 'writePrivateFile', create: (files: Files, path: string) => writePrivateFile(files, path, 'secret') },
+])('$name does not depend on a later chmod', ({ create }) => {
+  const root = temporaryDirectory();
+  onTestFinished(() => removeDirectory(root));
+  using _ = vi.spyOn(nodeFiles, 'chmodSync').mockReturnValue();
+  create(nodeFiles, join(root, 'file'));
+  expect(fs.statSync(join(root, 'file')).mode & 0o777).toBe(0o600);
 });
