@@ -42,7 +42,7 @@ export function installPostgres(): boolean {
   return findPostgres() !== null || (installWithApt('postgresql') && findPostgres() !== null);
 }
 
-/** Keeps new releases of indirect dependencies out of the tests. Move the date when pinning a newer package. */
+/** Keeps new releases of indirect dependencies out of an installation. Move the date when pinning a newer package. */
 export const NPM_BEFORE = '--before=2026-12-28';
 
 /** The cache directory for third-party programs. */
@@ -166,6 +166,7 @@ export function fetchAvro(): string | null {
 
 const CONFLUENT_PYTHON_VERSION = '2.16.2';
 const CONFLUENT_PYTHON = `confluent-kafka[avro,protobuf,schemaregistry]==${CONFLUENT_PYTHON_VERSION}`;
+const PYTEST_VERSION = '9.2.0';
 const GRPC_TOOLS_VERSION = '1.85.1';
 
 /** Returns the interpreter of a virtual environment that has confluent-kafka with its Avro and Protobuf support. */
@@ -178,9 +179,9 @@ export function fetchConfluentPython(): string {
 /** Returns an interpreter that has pytest and confluent-kafka, or null. */
 export function fetchPytestPython(): string | null {
   return fetchPython(
-    `pytest-${CONFLUENT_PYTHON_VERSION}`,
+    `pytest-${PYTEST_VERSION}-${CONFLUENT_PYTHON_VERSION}`,
     `confluent-kafka==${CONFLUENT_PYTHON_VERSION}`,
-    'pytest==9.2.0',
+    `pytest==${PYTEST_VERSION}`,
   );
 }
 

@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
 import { ROOT } from '../build/files.ts';
+import { NPM_BEFORE } from '../foreign-programs.ts';
 import { check, env, expectMatch, INSTALL_FLAGS, run, tarballOf, work } from './harness.ts';
 
 /** CI runs these checks at a low priority beside other work. */
@@ -104,7 +105,7 @@ export function checkInstalls() {
   });
 
   check('the embedded broker in jest', () => {
-    run('npm', ['install', '--no-save', '--no-audit', '--no-fund', '--loglevel=error', 'jest@30.5.2'], app);
+    run('npm', ['install', '--no-save', '--no-audit', '--no-fund', '--loglevel=error', NPM_BEFORE, 'jest@30.5.2'], app);
     lend('kafkajs');
     example('jest-example.mjs', 'jest-example.test.mjs');
     const settings = JSON.stringify({

@@ -345,7 +345,8 @@ describe('restore', () => {
       stdio: 'ignore',
     });
     onTestFinished(() => void child.kill('SIGKILL'));
-    await using writer = await open(pipe, 'w');
+    // Opening only for writing would block for ever if the child failed.
+    await using writer = await open(pipe, 'r+');
     await writer.write(keys);
     await expect.poll(async () => (await kts(['get-offsets', '--topic', 'idle-pipe'])).stdout).toMatch(/\b30\b/);
     child.kill('SIGINT');
