@@ -1,6 +1,6 @@
 /** Follows the leader of the metadata quorum for views that sample a cluster, and must not wait for a lost quorum. */
 import { describeQuorum } from '../../client/admin/cluster.ts';
-import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import type { CallOptions, ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { waitAtMost } from '../../client/wait-at-most.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -54,16 +54,14 @@ export class QuorumWatch {
     const cluster = this.#cluster;
     const deadline = cluster.deadline(Math.min(TIMEOUT_MS, cluster.settings.apiTimeoutMs));
     try {
-      let sample = await this.#ask(this.#brokerInTurn(), deadline);
+      let sample = await this.#ask({ deadline });
       // A stopping broker or a controller that has just resigned rejects the request, although the quorum works.
       for (let attempt = 0; controllerGaps(sample).length > 0; attempt++) {
         await cluster.pause(attempt, deadline);
-        const broker = this.#brokerInTurn();
-        // A broker that is down says nothing about the quorum.
-        const isDown = !deadline.passed && broker !== undefined && !(await this.#canConnect(broker));
         if (deadline.passed) break;
-        if (isDown) this.#turn++;
-        else sample = await this.#ask(broker, deadline);
+        // A broker that is down or hangs says nothing about the quorum, so the next one gets its turn.
+        const next = await this.#ask({ deadline: cluster.deadline(Math.min(OVERDUE_MS, deadline.leftMs)), once: true });
+        if (!quorumGaps(next).some(({ reason }) => reason === 'unreachable')) sample = next;
       }
       this.#latest = sample;
     } finally {
@@ -71,23 +69,16 @@ export class QuorumWatch {
     }
   }
 
-  #brokerInTurn(): number | undefined {
-    const { brokers } = this.#cluster.metadata;
-    return brokers[this.#turn % brokers.length]?.id;
-  }
-
-  #canConnect(broker: number): Promise<boolean> {
+  async #ask(limits: Pick<CallOptions, 'deadline' | 'once'>): Promise<QuorumSample> {
     const cluster = this.#cluster;
-    return cluster.link(broker, cluster.deadline(OVERDUE_MS)).then(Boolean, () => false);
-  }
-
-  async #ask(broker: number | undefined, deadline: Deadline): Promise<QuorumSample> {
+    const { brokers } = cluster.metadata;
+    const broker = brokers[this.#turn % brokers.length]?.id;
     try {
       // A separate connection keeps a slow response from delaying the other requests.
-      const { leaderId, voters } = await describeQuorum(this.#cluster, {
+      const { leaderId, voters } = await describeQuorum(cluster, {
         node: broker ?? 'any',
         purpose: 'quorum ',
-        deadline,
+        ...limits,
       });
       this.#isAbsent = false;
       return { leaderId, voterIds: voters.map(({ replicaId }) => replicaId) };

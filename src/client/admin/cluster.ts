@@ -104,7 +104,7 @@ export interface QuorumDescription {
 /** Without an active controller the response is slow, and it blocks later requests on the same connection. */
 export async function describeQuorum(
   cluster: ClusterClient,
-  where: Pick<CallOptions, 'node' | 'purpose' | 'deadline'> = {},
+  where: Pick<CallOptions, 'node' | 'purpose' | 'deadline' | 'once'> = {},
 ): Promise<QuorumDescription> {
   const operation = 'describeMetadataQuorum';
   const response = await cluster.call(

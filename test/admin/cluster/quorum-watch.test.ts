@@ -47,13 +47,25 @@ it.for([
   expect(await fake.until(new QuorumWatch(cluster).sample(10_000), 12_000, 50)).toEqual(row.sample);
 });
 
-it('passes over a broker that rejects the request and one that is down', async () => {
+it.for(['is down', 'hangs'])('passes over a broker that rejects the request and one that %s', async (state) => {
   const fake = new FakeCluster({ brokers: 3 });
   fake.answers.set('DescribeQuorum', ({ broker }) => response(broker === 1));
   const cluster = fake.view();
   await fake.until(cluster.refresh([]));
-  fake.kill(2);
+  if (state === 'is down') fake.kill(2);
+  else fake.fate = ({ broker }) => (broker === 2 ? 'hang' : 'answer');
   expect(await fake.until(new QuorumWatch(cluster).sample(10_000), 3_000, 50)).toEqual({ leaderId: 2, voterIds: [] });
+});
+
+it('stops repeating the request when the client closes', async () => {
+  const fake = new FakeCluster();
+  fake.answers.set('DescribeQuorum', () => response(true));
+  const cluster = fake.view();
+  await fake.until(cluster.refresh([]));
+  const sample = new QuorumWatch(cluster).sample(10_000);
+  await fake.run(50);
+  cluster.close();
+  expect(await fake.until(sample, 500)).toBeNull();
 });
 
 it('does not delay other requests while a repeated request is held', async () => {
