@@ -21,7 +21,7 @@ export interface Rotation {
   readonly scheme: string;
   /** Whether the counter or date precedes the extension. */
   readonly isInfix: boolean;
-  /** Whether the name has a form that logrotate's defaults do not produce, such as `app.1.log` or `input_2`. */
+  /** Whether the name has a form that comes from a logging library rather than logrotate, such as `app.1.log` or `input_2`. */
   readonly isFromLibrary: boolean;
   readonly counter: number | undefined;
   readonly date: string | undefined;
@@ -57,7 +57,7 @@ export function rotationOf(name: string, original: string): Rotation {
   const stamp = added.slice(1);
   const counter = COUNTER.test(stamp) ? Number(stamp) : undefined;
   const scheme = `${isInfix ? 'infix' : 'suffix'} ${added.charAt(0)} ${counter === undefined ? 'date' : 'counter'}`;
-  const isFromLibrary = isInfix || (counter !== undefined && !added.startsWith('.'));
+  const isFromLibrary = isInfix || (counter !== undefined && added.startsWith('_'));
   const date = counter === undefined ? SORTABLE_DATE.exec(stamp)?.[1] : undefined;
   return { scheme, isInfix, isFromLibrary, counter, date };
 }

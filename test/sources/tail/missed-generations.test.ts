@@ -37,14 +37,11 @@ it.each([
   expect(logs.warnings).toEqual([expect.stringContaining(`${sibling} is not read`)]);
 });
 
-it.each(['gate.1.log', 'gate.log_2', 'gate.log-2'])(
-  'does not send %s beside a log that is still empty',
-  async (sibling) => {
-    const logs = await started('gate.log', '');
-    logs.append(sibling, 'private\n');
-    expect([await logs.collect(), logs.warnings]).toEqual([[], [expect.stringContaining(`${sibling} is not read`)]]);
-  },
-);
+it.each(['gate.1.log', 'gate.log_2'])('does not send %s beside a log that is still empty', async (sibling) => {
+  const logs = await started('gate.log', '');
+  logs.append(sibling, 'private\n');
+  expect([await logs.collect(), logs.warnings]).toEqual([[], [expect.stringContaining(`${sibling} is not read`)]]);
+});
 
 it('sends the first generation of a log that is rotated to a name with an underscore', async () => {
   const logs = await started('gate.log', '');
@@ -92,11 +89,14 @@ it.each([
   expect(await logs.collect()).toEqual([...missed, 'gate.log']);
 });
 
-it('sends the first generation of a log that is rotated to the hour', async () => {
-  const logs = await started('gate.log', '');
-  logs.append('gate.log.21', '1\n');
-  expect([await logs.collect(), logs.warnings]).toEqual([['1'], []]);
-});
+it.each(['gate.log.21', 'gate.log-21'])(
+  'sends the first generation of a log that is rotated to the hour, as %s',
+  async (name) => {
+    const logs = await started('gate.log', '');
+    logs.append(name, '1\n');
+    expect([await logs.collect(), logs.warnings]).toEqual([['1'], []]);
+  },
+);
 
 it('sends the copy of a truncated file that has the same header again', async () => {
   const logs = await started('gate.log', 'header\n');
