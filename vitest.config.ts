@@ -61,6 +61,7 @@ const LONG_TESTS = [
   'test/e2e/degraded/alerts.test.ts',
   'test/e2e/degraded/readers.test.ts',
   'test/e2e/degraded/recovery.test.ts',
+  'test/e2e/image/connect.test.ts',
   'test/e2e/image/dashboard.test.ts',
   'test/e2e/image/image.test.ts',
   'test/e2e/image/testcontainers.test.ts',

@@ -76,7 +76,11 @@ export default class Ready extends Command<Error | undefined> {
     if (other !== undefined)
       throw usageError(`--to-stop cannot be combined with --${other}`, 'run the two checks one after the other');
     const local = options.has('bootstrap-server') ? undefined : context.localNode;
-    if (local !== undefined && (await this.#isServiceReady(timeoutMs))) return;
+    if (local !== undefined) {
+      const { containerService, untilServiceReady } = await import('./container-service.ts');
+      const service = containerService(context.env, context.runtime);
+      if (service !== undefined) return untilServiceReady(service, context.runtime, timeoutMs);
+    }
     const properties = await clientProperties(context, options.value('command-config'));
     const checked = await checkProperties(context, 'admin', properties);
     // Without client properties, the container's own node is checked with the node's credentials.
@@ -149,40 +153,6 @@ export default class Ready extends Command<Error | undefined> {
       }
       await pause(runtime, RISK_POLL_MS);
     }
-  }
-
-  /** The service that this container runs instead of a node, if any. */
-  async #containerService(): Promise<{ name: string; host: string; port: number } | undefined> {
-    const { env, runtime } = this.context;
-    const { consolePort, replacedConsole } = await import('../../console/image/dashboard-container.ts');
-    const replaced = replacedConsole(env, runtime.files);
-    if (replaced !== undefined) {
-      return { name: 'the dashboard', host: '127.0.0.1', port: Number(consolePort(replaced, env, runtime.files)) };
-    }
-    const { isRegistryContainer, registryAddress } = await import('../../console/image/registry-container.ts');
-    if (isRegistryContainer(env)) return { name: 'the schema registry', ...registryAddress(env) };
-    const { isConnectContainer, connectAddress } = await import('../../console/image/connect-container.ts');
-    return isConnectContainer(env) ? { name: 'Kafka Connect', ...connectAddress(env) } : undefined;
-  }
-
-  /** Waits until the container's service listens. Returns false in a container that runs a node. */
-  async #isServiceReady(timeoutMs: number): Promise<boolean> {
-    const { runtime } = this.context;
-    const service = await this.#containerService();
-    if (service === undefined) return false;
-    const address = { host: service.host, port: service.port, timeoutMs };
-    const deadline = new Deadline(runtime, timeoutMs);
-    do {
-      const connection = await runtime.sockets.connect(address).catch(() => undefined);
-      connection?.destroy();
-      if (connection !== undefined) return true;
-      await pause(runtime, POLL_MS);
-    } while (!deadline.passed);
-    throw new CommandError(`${service.name} does not listen on port ${address.port}`, {
-      stage: 'run',
-      exitCode: EXIT.unreachable,
-      hint: "see the container's log for the cause",
-    });
   }
 
   /** Returns undefined if a profile or a variable selects another cluster, which must not get the node's credentials. */

@@ -1,5 +1,7 @@
 /** Recognises a container that was configured for Confluent's Kafka Connect image, and so runs a worker and no node. */
+
 import { connectProperties, defaultConnectListener } from '../../config/sources/connect-environment.ts';
+import type { Address } from '../../network/address.ts';
 import { NODE_VARIABLE } from './dashboard-container.ts';
 import { listenerTarget } from './registry-container.ts';
 
@@ -9,7 +11,8 @@ export function isConnectContainer(env: NodeJS.ProcessEnv): boolean {
   return Boolean(env['CONNECT_BOOTSTRAP_SERVERS']);
 }
 
-export function connectAddress(env: NodeJS.ProcessEnv): { readonly host: string; readonly port: number } {
+export function connectAddress(env: NodeJS.ProcessEnv): Address & { readonly isPlaintext: boolean } {
   const properties = connectProperties(env);
-  return listenerTarget(properties.get('listeners') || defaultConnectListener((key) => properties.get(key), env), 8083);
+  const listeners = properties.get('listeners') || defaultConnectListener((key) => properties.get(key), env);
+  return { ...listenerTarget(listeners, 8083), isPlaintext: !/^\s*https:/i.test(listeners) };
 }
