@@ -106,16 +106,23 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
     const KEYED = `CREATE TABLE t (id int, v text, ${GENERATED}, PRIMARY KEY (id, k));`;
     const PUBLICATION = 'CREATE PUBLICATION dbz_publication FOR ALL TABLES';
     const FAILURES = [
-      [{}, 'has a generated column in its primary key'],
+      [{}, 'has a generated column in its key'],
       [{ 'message.key.columns': 'public.t:id,k' }, 'message.key.columns selects public.t.k'],
     ] as const;
     const isVersion18 = async () => Number((await postgres.query('SHOW server_version_num'))[0]?.[0]) >= 180_000;
 
-    it.for(FAILURES)('fails before the first record of a snapshot with the key %j', async ([settings, message]) => {
-      const database = await setUp(`${KEYED} INSERT INTO t VALUES (1, 'A'), (2, 'B'); ${PUBLICATION}`, settings);
-      await expect((await database.start()).take(1)).rejects.toThrow(message);
+    it.for([
+      ...FAILURES.map(([settings, message]) => ({ keys: 'PRIMARY KEY (id, k)', settings, message })),
+      { keys: 'UNIQUE (id, k)', settings: {}, message: FAILURES[0][1] },
+    ])('fails before it creates a slot, with $keys and $settings', async ({ keys, settings, message }) => {
+      const database = await setUp(
+        `CREATE TABLE t (id int, v text, ${GENERATED}, ${keys}); INSERT INTO t VALUES (1, 'A'); ${PUBLICATION}`,
+        settings,
+      );
+      await expect(database.start()).rejects.toThrow(message);
+      expect(await database.confirmedLsn()).toBe(0n);
       const alone = await database.start(null, { 'snapshot.mode': 'initial_only' });
-      expect(briefly(await alone.take(2))).toBe('r {1,k=a} r {2,k=b}');
+      expect(briefly(await alone.take(1))).toBe('r {1,k=a}');
     });
 
     it('fails at the first change of a later table, until another key is chosen', async () => {
@@ -133,17 +140,15 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
       expect(second.warnings).toEqual([expect.stringContaining('unless the publication has the generated columns')]);
     });
 
-    it('keeps the key if the publication has the column', async ({ skip }) => {
+    it('keeps the key once the publication has the column', async ({ skip }) => {
       skip(!(await isVersion18()), 'PostgreSQL publishes generated columns since version 18');
-      const database = await setUp(
-        `${KEYED} CREATE PUBLICATION dbz_publication WITH (publish_generated_columns = stored)`,
-        {
-          'publication.autocreate.mode': 'filtered',
-        },
-      );
-      const source = await database.streaming();
-      await database.run("INSERT INTO t VALUES (1, 'A'); DELETE FROM t");
-      expect([briefly(await source.take(2)), source.warnings]).toEqual(['c {1,k=a} d {1,k=a}', []]);
+      const database = await setUp(`${KEYED} ${PUBLICATION}`);
+      await expect(database.start()).rejects.toThrow('publish_generated_columns = stored');
+      await database.run("INSERT INTO t VALUES (1, 'A')");
+      await database.run('ALTER PUBLICATION dbz_publication SET (publish_generated_columns = stored)');
+      const source = await database.start();
+      await database.run('DELETE FROM t');
+      expect([briefly(await source.take(2)), source.warnings]).toEqual(['r {1,k=a} d {1,k=a}', []]);
     });
 
     it.for([
@@ -154,6 +159,7 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
     ] as const)('keeps DELETE working with %s and the identity %s', async ([keys, identity, isInIdentity]) => {
       const database = await setUp(
         `CREATE TABLE t (id int, v text, ${GENERATED} NOT NULL, ${keys}); ALTER TABLE t REPLICA IDENTITY ${identity}`,
+        { 'message.key.columns': 'public.t:id' },
       );
       const outcome = await database.start().then(() => 'started', String);
       const isRejected = isInIdentity && (await isVersion18());

@@ -61,6 +61,8 @@ export class Capture {
     const continues = point !== null && !gap;
     const needsSnapshot = mode !== 'no_data' && (!continues || point.isInSnapshot || mode === 'always');
     const isNewPublication = await preparePublication(database, session, !continues);
+    // A slot would retain changes that no later setting of the publication can repair.
+    if (!continues) await this.#checkGeneratedKeys(new Catalog(database));
     // pgoutput cannot decode the changes from before its publication existed.
     if (slot !== null && !continues && (slot.isInvalid || isNewPublication)) {
       await this.#discardBacklog(database, slot, needsSnapshot);
@@ -87,6 +89,17 @@ export class Capture {
 
   #at(lsn: bigint): SourcePosition {
     return commitOffset(lsn, this.#session.nowUs());
+  }
+
+  /** Throws if the stream would lack a generated column of a captured table's key. */
+  async #checkGeneratedKeys(catalog: Catalog): Promise<void> {
+    const { settings } = this.#session;
+    const unsent = await catalog.unsentGeneratedColumns(settings.publication);
+    if (unsent.size === 0) return;
+    for (const table of (await catalog.tables()).filter(settings.isCaptured)) {
+      const columns = unsent.get(table.oid);
+      if (columns !== undefined) this.#session.table(await catalog.describeTable(table, columns));
+    }
   }
 
   async #discardBacklog(database: Database, slot: Slot, needsSnapshot: boolean): Promise<void> {

@@ -34,14 +34,13 @@ interface AbsentColumn {
 }
 
 /**
- * `partial`: its index is unique among only some rows. `generated`: the primary key has a column that pgoutput does not
+ * `partial`: its index is unique among only some rows. `generated`: it has a generated column that pgoutput does not
  * send. `unknown`: the catalog no longer has the key that applied to a change.
  */
 export type KeyProblem = 'partial' | 'generated' | 'unknown';
 
 interface Key {
   readonly names: readonly string[];
-  readonly isPrimary: boolean;
   readonly isPartial: boolean;
 }
 
@@ -67,7 +66,7 @@ const COLUMNS = `
     LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
   WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum`;
 const KEY = `
-  SELECT a.attname, i.indisprimary, i.indpred IS NOT NULL FROM (
+  SELECT a.attname, i.indpred IS NOT NULL FROM (
     SELECT i.* FROM pg_index i JOIN pg_class c ON c.oid = i.indexrelid
     WHERE i.indrelid = $1 AND i.indisunique AND i.indexprs IS NULL ORDER BY i.indisprimary DESC, c.relname LIMIT 1
   ) i CROSS JOIN unnest(i.indkey::int2[]) WITH ORDINALITY k(attnum, position)
@@ -109,27 +108,21 @@ export class Catalog {
     }));
   }
 
-  /** Describes tables for a snapshot. `publication` is that of the stream which follows it, if any. */
-  async describeTables(tables: readonly CatalogTable[], publication: string | null): Promise<TableDefinition[]> {
-    const rows = publication === null ? [] : await this.#database.query(UNSENT_GENERATED, [publication]);
-    const unsent = Map.groupBy(rows, ([oid]) => Number(oid));
-    const definitions: TableDefinition[] = [];
-    for (const { oid, schema, name } of tables) {
-      const columns: Column[] = [];
-      for (const column of await this.#columns(oid))
-        columns.push({ ...column, type: await this.#type(column.typeOid) });
-      const absentColumns = (unsent.get(oid) ?? []).map(([, column]) => ({ name: column ?? '', isGenerated: true }));
-      const key = await this.#key(oid);
-      definitions.push({
-        schema,
-        name,
-        columns,
-        absentColumns,
-        key: key.names,
-        keyProblem: problemOf(key, absentColumns),
-      });
-    }
-    return definitions;
+  /** Returns the generated columns that the publication does not send, by the id of their table. */
+  async unsentGeneratedColumns(publication: string): Promise<Map<number, AbsentColumn[]>> {
+    const rows = await this.#database.query(UNSENT_GENERATED, [publication]);
+    const columns = rows.map(([oid, name]) => ({ oid: Number(oid), name: name ?? '', isGenerated: true }));
+    return Map.groupBy(columns, ({ oid }) => oid);
+  }
+
+  async describeTable(
+    { oid, schema, name }: CatalogTable,
+    absentColumns: readonly AbsentColumn[] = [],
+  ): Promise<TableDefinition> {
+    const columns: Column[] = [];
+    for (const column of await this.#columns(oid)) columns.push({ ...column, type: await this.#type(column.typeOid) });
+    const key = await this.#key(oid);
+    return { schema, name, columns, absentColumns, key: key.names, keyProblem: problemOf(key, absentColumns) };
   }
 
   /**
@@ -174,8 +167,7 @@ export class Catalog {
 
   async #key(oid: number): Promise<Key> {
     const rows = await this.#database.query(KEY, [String(oid)]);
-    const [, isPrimary, isPartial] = rows[0] ?? [];
-    return { names: rows.map(([name]) => name ?? ''), isPrimary: isPrimary === 't', isPartial: isPartial === 't' };
+    return { names: rows.map(([name]) => name ?? ''), isPartial: rows[0]?.[1] === 't' };
   }
 
   async #type(oid: number): Promise<PostgresType> {
@@ -202,8 +194,8 @@ export class Catalog {
   }
 }
 
-function problemOf({ names, isPrimary, isPartial }: Key, absent: readonly AbsentColumn[]): KeyProblem | undefined {
-  if (isPrimary && absent.some(({ name, isGenerated }) => isGenerated && names.includes(name))) return 'generated';
+function problemOf({ names, isPartial }: Key, absent: readonly AbsentColumn[]): KeyProblem | undefined {
+  if (absent.some(({ name, isGenerated }) => isGenerated && names.includes(name))) return 'generated';
   return isPartial ? 'partial' : undefined;
 }
 

@@ -80,7 +80,8 @@ function markerOf(isFirstTable: boolean, isFirstRow: boolean): string {
 
 export async function* readSnapshot(session: Session, snapshot: OpenSnapshot): AsyncGenerator<SourceBatch> {
   const { database, lsn, origin } = snapshot;
-  const { events, context, settings } = session;
+  const { events, context } = session;
+  const catalog = new Catalog(database);
   const unfinished = snapshotOffset(lsn, origin.timeUs);
   const finished = commitOffset(lsn, origin.timeUs);
   // A row is held back until the next one shows whether it is the last of its table or of the snapshot.
@@ -91,13 +92,16 @@ export async function* readSnapshot(session: Session, snapshot: OpenSnapshot): A
     event.sourceOffset = marker === 'last' ? finished : unfinished;
     return event;
   };
-  // An unsupported column, or a key that the stream would lack, fails the snapshot before it has written anything.
-  const publication = settings.snapshotMode === 'initial_only' ? null : settings.publication;
-  const definitions = await new Catalog(database).describeTables(snapshot.tables, publication);
-  const tables = definitions.map((definition) => session.table(definition));
+  // An unsupported column fails the snapshot before it has written anything.
+  const tables: Table[] = [];
+  for (const entry of snapshot.tables) tables.push(session.table(await catalog.describeTable(entry)));
   for (const [i, table] of tables.entries()) {
     context.logger.info(`Taking the snapshot of ${table.id}`);
-    const sql = copyStatement(table, snapshot.tables[i] as CatalogTable, settings.snapshotQueries.get(table.id));
+    const sql = copyStatement(
+      table,
+      snapshot.tables[i] as CatalogTable,
+      session.settings.snapshotQueries.get(table.id),
+    );
     const copy = new CopyStream(database, sql, (frame) => frame.toString('utf8', 0, frame.length - 1));
     for (let lines = await copy.take(); lines !== null; lines = await copy.take()) {
       const records: SourceRecord[] = [];

@@ -1,6 +1,7 @@
 /**
  * Turns pgoutput's messages into records with offsets. A reader that starts at any of those offsets produces exactly the
- * records after it: the server repeats the transaction, and the reader drops the part that has been written.
+ * records after it: the server repeats the transaction, and the reader drops the part that has been written. The one
+ * exception is a null key in a table whose partitions differ in their replica identity; see `Relations.noteChange`.
  */
 import type { Header, SourcePosition, SourceRecord } from '../../../data/record.ts';
 import { valuesEqual } from '../../../data/validation.ts';

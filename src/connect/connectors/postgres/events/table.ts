@@ -21,13 +21,14 @@ interface MappedColumn extends Field {
 
 const KEY_PROBLEMS: Readonly<Record<KeyProblem, string>> = {
   partial: 'has a partial unique index as its key, so different rows can have the same key',
-  generated: 'has a generated column in its primary key, and PostgreSQL does not send that column',
+  generated: 'has a generated column in its key, and PostgreSQL does not send that column',
   unknown: 'has changes without a key, because the table was dropped or the changes lack a column of its current key',
 };
-/** REPLICA IDENTITY FULL is no way out since version 18, where it would make the application's updates fail. */
+/** pgoutput decodes a change with the publication of its time, so the changes in the slot keep lacking the column. */
 const GENERATED_KEY =
-  'since PostgreSQL 18, set publish_generated_columns = stored on the publication; before that, set REPLICA IDENTITY FULL ' +
-  'and select the columns that it is computed from in message.key.columns, with an empty topic because the keys change';
+  'choose other columns with message.key.columns, or, for a stored column in PostgreSQL 18 or later, set ' +
+  'publish_generated_columns = stored on the publication; if the connector has written records, also reset its offsets, ' +
+  "drop its replication slot and empty the table's topic";
 const GENERATED_IDENTITY =
   '; since PostgreSQL 18, that identity makes UPDATE and DELETE fail unless the publication has the generated columns';
 
