@@ -21,6 +21,7 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
   afterAll(() => postgres.close());
 
   const setUp = (tables?: string, settings?: Properties) => createDatabase(postgres, tables, settings);
+  const isVersion18 = async () => Number((await postgres.query('SHOW server_version_num'))[0]?.[0]) >= 180_000;
 
   it("reads a child table's rows only under the child's name", async () => {
     const database = await setUp(`${TABLE} CREATE TABLE child (PRIMARY KEY (id)) INHERITS (t);
@@ -109,7 +110,6 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
       [{}, 'has a generated column in its key'],
       [{ 'message.key.columns': 'public.t:id,k' }, 'message.key.columns selects public.t.k'],
     ] as const;
-    const isVersion18 = async () => Number((await postgres.query('SHOW server_version_num'))[0]?.[0]) >= 180_000;
 
     it.for([
       ...FAILURES.map(([settings, message]) => ({ keys: 'PRIMARY KEY (id, k)', settings, message })),
@@ -137,7 +137,34 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
       }
       const second = await database.start(offset, { 'message.key.columns': 'public.t:id,v' });
       expect(briefly(await second.until(isLast))).toBe('c {99,v=A}');
-      expect(second.warnings).toEqual([expect.stringContaining('unless the publication has the generated columns')]);
+      expect(second.warnings).toEqual([
+        expect.stringContaining('only a snapshot has the generated column public.t.k'),
+        expect.stringContaining(
+          (await isVersion18()) ? 'on the publication, and only then set REPLICA' : '; set REPLICA',
+        ),
+      ]);
+    });
+
+    it('warns at the start that the values of a column outside the key go stale, unless it is excluded', async () => {
+      const database = await setUp(`CREATE TABLE t (id int PRIMARY KEY, v text, ${GENERATED})`);
+      const source = await database.start();
+      expect(source.warnings).toEqual([expect.stringContaining('only a snapshot has the generated column public.t.k')]);
+      await source.stop();
+      expect((await database.start(null, { 'column.exclude.list': 'public.t.k' })).warnings).toEqual([]);
+    });
+
+    it('does not advise to publish a virtual column', async ({ skip }) => {
+      skip(!(await isVersion18()), 'PostgreSQL has virtual columns since version 18');
+      const database = await setUp(
+        'CREATE TABLE t (id int PRIMARY KEY, v text, k text GENERATED ALWAYS AS (lower(v)))',
+      );
+      await expect(database.start(null, { 'message.key.columns': 'public.t:k' })).rejects.toThrow(
+        'generated; choose other',
+      );
+      const source = await database.start(null, { 'message.key.columns': 'public.t:v' });
+      await database.run("INSERT INTO t VALUES (99, 'A')");
+      await source.until(isLast);
+      expect(source.warnings.at(-1)).toContain('drop the virtual column k');
     });
 
     it('keeps the key once the publication has the column', async ({ skip }) => {
@@ -166,6 +193,40 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
       expect(outcome).toContain(isRejected ? 'publishing public.t would make UPDATE and DELETE fail' : 'started');
       await database.run('DELETE FROM t');
     });
+  });
+
+  it.for([
+    ['id int PRIMARY KEY DEFERRABLE', 'has a deferrable key'],
+    ['id int UNIQUE', 'has a unique index with a nullable column'],
+    ['id int NOT NULL UNIQUE', undefined],
+  ])('warns if rows can share the key %s', async ([column, warning]) => {
+    const database = await setUp(`CREATE TABLE t (${column}); ALTER TABLE t REPLICA IDENTITY FULL`);
+    expect((await database.streaming()).warnings).toEqual(warning ? [expect.stringContaining(warning)] : []);
+  });
+
+  it('keeps the nulls that a constraint has not checked', async ({ skip }) => {
+    skip(!(await isVersion18()), 'a NOT NULL constraint can be NOT VALID since PostgreSQL 18');
+    const database = await setUp(`${TABLE} INSERT INTO t VALUES (1); ALTER TABLE t ADD NOT NULL v NOT VALID`);
+    expect(valueAtPath((await (await database.start()).take(1))[0] as SourceRecord, 'after.v')).toBeNull();
+  });
+
+  it('keeps a null in an old row whose column has become NOT NULL since', async () => {
+    const database = await setUp(`${TABLE} ALTER TABLE t REPLICA IDENTITY FULL; INSERT INTO t VALUES (1)`);
+    const offset = await stopped(database);
+    await database.run("UPDATE t SET v = 'a'");
+    await database.run('ALTER TABLE t ALTER v SET NOT NULL');
+    expect(valueAtPath((await (await database.start(offset)).take(1))[0] as SourceRecord, 'before.v')).toBeNull();
+  });
+
+  it.for([
+    ['true', "topics of public.part; they arrive as their root table's changes"],
+    ['false', 'topics of public.t; publish the table with publish_via_partition_root'],
+  ] as const)('names the topics that get no changes with publish.via.partition.root=%s', async ([viaRoot, warning]) => {
+    const database = await setUp(
+      'CREATE TABLE t (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE part PARTITION OF t DEFAULT',
+      { 'publish.via.partition.root': viaRoot },
+    );
+    expect((await database.start()).warnings).toEqual([expect.stringContaining(warning)]);
   });
 
   it('warns about a key that is not unique or no longer known', async () => {

@@ -3,7 +3,9 @@ import { Buffer } from 'node:buffer';
 import { nameUuid } from '../../../base/java/name-uuid.ts';
 import type { Value } from '../../data/value.ts';
 
-export const SEND_WHOLE_ROWS = 'set REPLICA IDENTITY FULL on the source table, and update the row again';
+export const SEND_WHOLE_ROWS =
+  'set REPLICA IDENTITY FULL on the source table, and update the row again; since PostgreSQL 18, that identity makes ' +
+  'updates fail if the table has a generated column that is not published';
 
 /** `configured` is the value of `unavailable.value.placeholder`. */
 export function placeholderTest(configured: string): (value: Value) => boolean {

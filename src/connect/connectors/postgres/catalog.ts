@@ -28,20 +28,24 @@ export interface TableDefinition extends TableName {
   readonly absentColumns: readonly AbsentColumn[];
 }
 
-interface AbsentColumn {
+/** `legacy` is any generated column before PostgreSQL 18, which cannot publish it. */
+export type Generation = 'legacy' | 'stored' | 'virtual';
+
+export interface AbsentColumn {
   readonly name: string;
-  readonly isGenerated: boolean;
+  /** Null for a column that is not generated. */
+  readonly generation: Generation | null;
 }
 
 /**
- * `partial`: its index is unique among only some rows. `generated`: it has a generated column that pgoutput does not
- * send. `unknown`: the catalog no longer has the key that applied to a change.
+ * `partial`, `nullable` and `deferrable`: different rows can have the same key. `generated`: the key has a generated column
+ * that pgoutput does not send. `unknown`: the catalog no longer has the key that applied to a change.
  */
-export type KeyProblem = 'partial' | 'generated' | 'unknown';
+export type KeyProblem = 'partial' | 'nullable' | 'deferrable' | 'generated' | 'unknown';
 
 interface Key {
   readonly names: readonly string[];
-  readonly isPartial: boolean;
+  readonly problem: KeyProblem | undefined;
 }
 
 /** A table as pgoutput describes it at the time of a change. */
@@ -59,22 +63,32 @@ const TABLES = `
   FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
   WHERE c.relkind IN ('r', 'p') AND c.relpersistence = 'p' AND n.nspname NOT IN ('pg_catalog', 'information_schema')
   ORDER BY n.nspname, c.relname`;
+const GENERATION = `
+  CASE WHEN a.attgenerated = '' THEN NULL WHEN current_setting('server_version_num')::int < 180000 THEN 'legacy'
+    WHEN a.attgenerated = 's' THEN 'stored' ELSE 'virtual' END`;
+/** Since version 18, a NOT NULL constraint that is NOT VALID leaves the existing nulls in place. */
+const IS_NOT_NULL = `a.attnotnull AND NOT EXISTS (
+  SELECT FROM pg_constraint WHERE conrelid = a.attrelid AND contype = 'n' AND NOT convalidated AND a.attnum = ANY (conkey))`;
 const COLUMNS = `
-  SELECT a.attname, a.atttypid, a.atttypmod, NOT (a.attnotnull OR t.typnotnull), pg_get_expr(d.adbin, d.adrelid),
-     a.attgenerated <> ''
+  SELECT a.attname, a.atttypid, a.atttypmod, NOT (${IS_NOT_NULL} OR t.typnotnull), pg_get_expr(d.adbin, d.adrelid),
+    ${GENERATION}
   FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
     LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
   WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum`;
 const KEY = `
-  SELECT a.attname, i.indpred IS NOT NULL FROM (
-    SELECT i.* FROM pg_index i JOIN pg_class c ON c.oid = i.indexrelid
+  SELECT a.attname, CASE WHEN i.indpred IS NOT NULL THEN 'partial' WHEN NOT i.indimmediate THEN 'deferrable'
+    WHEN NOT (${IS_NOT_NULL} OR i.are_nulls_equal) THEN 'nullable' END
+  FROM (
+    SELECT i.*, to_jsonb(i) @> '{"indnullsnotdistinct": true}' AS are_nulls_equal
+    FROM pg_index i JOIN pg_class c ON c.oid = i.indexrelid
     WHERE i.indrelid = $1 AND i.indisunique AND i.indexprs IS NULL ORDER BY i.indisprimary DESC, c.relname LIMIT 1
   ) i CROSS JOIN unnest(i.indkey::int2[]) WITH ORDINALITY k(attnum, position)
     JOIN pg_attribute a ON a.attrelid = $1 AND a.attnum = k.attnum
   WHERE k.position <= i.indnkeyatts ORDER BY k.position`;
 /** Before version 18 no generated column is sent, although version 15 lists them in `attnames`. */
 const UNSENT_GENERATED = `
-  SELECT a.attrelid, a.attname FROM pg_publication_tables p JOIN pg_namespace n ON n.nspname = p.schemaname
+  SELECT a.attrelid, a.attname, ${GENERATION}
+  FROM pg_publication_tables p JOIN pg_namespace n ON n.nspname = p.schemaname
     JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = p.tablename JOIN pg_attribute a ON a.attrelid = c.oid
   WHERE p.pubname = $1 AND a.attgenerated <> ''
     AND NOT (current_setting('server_version_num')::int >= 180000 AND to_jsonb(p) -> 'attnames' ? a.attname)`;
@@ -111,7 +125,11 @@ export class Catalog {
   /** Returns the generated columns that the publication does not send, by the id of their table. */
   async unsentGeneratedColumns(publication: string): Promise<Map<number, AbsentColumn[]>> {
     const rows = await this.#database.query(UNSENT_GENERATED, [publication]);
-    const columns = rows.map(([oid, name]) => ({ oid: Number(oid), name: name ?? '', isGenerated: true }));
+    const columns = rows.map(([oid, name, generation]) => ({
+      oid: Number(oid),
+      name: name ?? '',
+      generation: generation as Generation,
+    }));
     return Map.groupBy(columns, ({ oid }) => oid);
   }
 
@@ -155,19 +173,20 @@ export class Catalog {
 
   async #columns(oid: number) {
     const rows = await this.#database.query(COLUMNS, [String(oid)]);
-    return rows.map(([name, typeOid, modifier, isOptional, expression = null, isGenerated]) => ({
+    return rows.map(([name, typeOid, modifier, isOptional, expression = null, generation = null]) => ({
       name: name ?? '',
       typeOid: Number(typeOid),
       modifier: Number(modifier),
       isOptional: isOptional === 't',
-      defaultExpression: isGenerated === 't' ? null : expression,
-      isGenerated: isGenerated === 't',
+      defaultExpression: generation === null ? expression : null,
+      generation: generation as Generation | null,
     }));
   }
 
   async #key(oid: number): Promise<Key> {
     const rows = await this.#database.query(KEY, [String(oid)]);
-    return { names: rows.map(([name]) => name ?? ''), isPartial: rows[0]?.[1] === 't' };
+    const problem = rows.find((row) => row[1] !== null)?.[1] as KeyProblem | undefined;
+    return { names: rows.map(([name]) => name ?? ''), problem };
   }
 
   async #type(oid: number): Promise<PostgresType> {
@@ -194,9 +213,8 @@ export class Catalog {
   }
 }
 
-function problemOf({ names, isPartial }: Key, absent: readonly AbsentColumn[]): KeyProblem | undefined {
-  if (absent.some(({ name, isGenerated }) => isGenerated && names.includes(name))) return 'generated';
-  return isPartial ? 'partial' : undefined;
+function problemOf({ names, problem }: Key, absent: readonly AbsentColumn[]): KeyProblem | undefined {
+  return absent.some(({ name, generation }) => generation !== null && names.includes(name)) ? 'generated' : problem;
 }
 
 /** `current` is the table's key in the catalog, or null if the table has been dropped. */
@@ -207,7 +225,7 @@ function keyOfRelation(
 ): Pick<TableDefinition, 'key' | 'keyProblem'> {
   const names = current?.names ?? [];
   const keyProblem = current === null ? 'unknown' : problemOf(current, absent);
-  if (keyProblem === 'generated') return { key: [], keyProblem };
+  if (keyProblem === 'generated') return { key: names, keyProblem };
   const identity = relation.columns.filter((column) => column.isIdentity).map((column) => column.name);
   const isSame = identity.length === names.length && identity.every((name) => names.includes(name));
   if (relation.identity === 'd' && identity.length > 0 && !isSame) return { key: identity };

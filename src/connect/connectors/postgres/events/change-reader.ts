@@ -74,9 +74,11 @@ export class ChangeReader {
       if (message.type === 'RELATION') {
         await this.#relations.describe(message.relation, Number(this.#current().transactionId));
       } else if ('relationOid' in message) {
-        const { relationOid, after } = message;
-        this.#relations.noteChange(relationOid);
-        if (after && this.#relations.contradicts(relationOid, after)) await this.#relations.adapt(relationOid, after);
+        const [relations, { relationOid: oid, before, after }] = [this.#relations, message];
+        relations.noteChange(oid);
+        if (before && relations.sendsWholeRows(oid) && relations.contradicts(oid, before))
+          await relations.adapt(oid, before);
+        if (after && relations.contradicts(oid, after)) await relations.adapt(oid, after);
         this.#readRow(message);
       } else this.#readOther(message);
     }

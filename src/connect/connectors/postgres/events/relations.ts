@@ -3,6 +3,7 @@ import { pause } from '../../../../runtime/scheduling/deadline.ts';
 import type { Catalog, Relation } from '../catalog.ts';
 import { tableId } from '../config/settings.ts';
 import type { Session } from '../session.ts';
+import { fullIdentityAdvice } from './generated-columns.ts';
 import type { Table, Tuple } from './table.ts';
 
 interface Entry {
@@ -54,21 +55,20 @@ export class Relations {
     }
   }
 
-  /**
-   * Whether the old row of an update or a delete has the values of the key. Columns outside the replica identity are
-   * null, and an index that serves as the replica identity has no nullable column.
-   */
+  /** Whether old rows have all columns. Otherwise the columns outside the replica identity are null. */
+  sendsWholeRows(oid: number): boolean {
+    return this.#entries.get(oid)?.relation.identity === 'f' && !this.#narrowPartitions.get(oid)?.size;
+  }
+
+  /** Whether the old row of an update or a delete has the values of the key. An identity's index has no nullable column. */
   hasOldKey(oid: number, old: Tuple): boolean {
     const entry = this.#entries.get(oid);
     if (!entry) return false;
-    const { relation, table, requiredIndexes } = entry;
+    const missing = this.sendsWholeRows(oid) ? undefined : entry.table.keyIndexes.find((index) => old[index] === null);
+    if (missing === undefined) return true;
     const [partition] = this.#narrowPartitions.get(oid)?.values() ?? [];
-    const sendsWholeRows = relation.identity === 'f' && partition === undefined;
-    const missing = table.keyIndexes.find(
-      (index) => old[index] === null && (!sendsWholeRows || requiredIndexes.includes(index)),
-    );
-    if (missing !== undefined) this.#warnOfIdentity(table, missing, relation.identity === 'f' ? partition : undefined);
-    return missing === undefined;
+    this.#warnOfIdentity(entry.table, missing, entry.relation.identity === 'f' ? partition : undefined);
+    return false;
   }
 
   async describe(relation: Relation, transactionId: number): Promise<void> {
@@ -80,7 +80,7 @@ export class Relations {
     await this.#load(relation, null);
   }
 
-  /** Whether a new row has a null in a column that is NOT NULL by now, or an enum label that was added since. */
+  /** Whether a whole row has a null in a column that is NOT NULL by now, or an enum label that was added since. */
   contradicts(oid: number, row: Tuple): boolean {
     const entry = this.#entries.get(oid);
     if (!entry) return false;
@@ -114,13 +114,13 @@ export class Relations {
     if (missing !== undefined) this.#warnOfIdentity(table, missing);
   }
 
-  #warnOfIdentity({ id, definition, fullIdentityCaveat }: Table, index: number, partition?: Relation): void {
-    const [owner, advice] = partition
+  #warnOfIdentity({ id, definition }: Table, index: number, partition?: Relation): void {
+    const [owner, where] = partition
       ? [`the partition ${tableId(partition)}`, 'every partition, and restart the task']
       : ['the table', 'the table and on any partitions'];
     this.#session.warnOnce(
       `the key column ${id}.${definition.columns[index]?.name} is outside the replica identity of ${owner}, so deletes have ` +
-        `no key and a key change looks like an update; set REPLICA IDENTITY FULL on ${advice}${fullIdentityCaveat}`,
+        `no key and a key change looks like an update; ${fullIdentityAdvice(definition.absentColumns)} on ${where}`,
     );
   }
 }

@@ -3,12 +3,13 @@ import { causeText } from '../../../../base/logger.ts';
 import type { Field, StructSchema } from '../../../data/schema.ts';
 import { structSchema } from '../../../data/schema-builders.ts';
 import { Struct, type Value } from '../../../data/value.ts';
-import type { Column, KeyProblem, TableDefinition } from '../catalog.ts';
+import type { AbsentColumn, Column, KeyProblem, TableDefinition } from '../catalog.ts';
 import { type Settings, type TableName, tableId } from '../config/settings.ts';
 import type { ColumnType } from '../types/column-type.ts';
 import { defaultValue } from '../types/defaults.ts';
 import { columnType, isUnsupported } from '../types/type-mapping.ts';
 import { envelopeSchema } from './event-schemas.ts';
+import { fullIdentityAdvice, generatedKeyAdvice, orPublish } from './generated-columns.ts';
 
 /** The text of each column. Undefined stands for an unchanged TOAST value, which pgoutput does not send. */
 export type Tuple = readonly (string | null | undefined)[];
@@ -21,16 +22,12 @@ interface MappedColumn extends Field {
 
 const KEY_PROBLEMS: Readonly<Record<KeyProblem, string>> = {
   partial: 'has a partial unique index as its key, so different rows can have the same key',
+  nullable: 'has a unique index with a nullable column as its key, so different rows can have the same key',
+  deferrable:
+    'has a deferrable key, so a transaction that moves a key from one row to another can delete that row from a copy or a compacted topic',
   generated: 'has a generated column in its key, and PostgreSQL does not send that column',
   unknown: 'has changes without a key, because the table was dropped or the changes lack a column of its current key',
 };
-/** pgoutput decodes a change with the publication of its time, so the changes in the slot keep lacking the column. */
-const GENERATED_KEY =
-  'choose other columns with message.key.columns, or, for a stored column in PostgreSQL 18 or later, set ' +
-  'publish_generated_columns = stored on the publication; if the connector has written records, also reset its offsets, ' +
-  "drop its replication slot and empty the table's topic";
-const GENERATED_IDENTITY =
-  '; since PostgreSQL 18, that identity makes UPDATE and DELETE fail unless the publication has the generated columns';
 
 export class Table implements TableName {
   readonly schema: string;
@@ -62,11 +59,8 @@ export class Table implements TableName {
     const { columns } = definition;
     const idOf = (column: Pick<Column, 'name'>): string => `${this.id}.${column.name}`;
     const custom = settings.keyColumns.flatMap((pattern) => columns.filter((column) => pattern.test(idOf(column))));
-    for (const column of definition.absentColumns) {
-      if (settings.keyColumns.some((pattern) => pattern.test(idOf(column))))
-        this.#reportAbsentKeyColumn(idOf(column), column.isGenerated);
-    }
     if (custom.length === 0 && definition.keyProblem !== undefined) this.#reportKey(definition.keyProblem);
+    for (const column of definition.absentColumns) this.#reportAbsent(column, idOf(column));
     const primary = definition.key.flatMap((key) => columns.filter((column) => column.name === key));
     this.#keyColumns = [...new Set(custom.length > 0 ? custom : primary)].flatMap((column) => this.#map(column, true));
     this.#valueColumns = columns
@@ -82,11 +76,6 @@ export class Table implements TableName {
     this.envelopeSchema = envelopeSchema(named('Envelope'), this.#rowSchema);
   }
 
-  /** The end of any message that advises REPLICA IDENTITY FULL for this table. */
-  get fullIdentityCaveat(): string {
-    return this.definition.absentColumns.some(({ isGenerated }) => isGenerated) ? GENERATED_IDENTITY : '';
-  }
-
   key(tuple: Tuple): Struct | null {
     return this.keySchema && new Struct(this.keySchema, this.#values(this.#keyColumns, tuple));
   }
@@ -97,15 +86,23 @@ export class Table implements TableName {
 
   #reportKey(problem: KeyProblem): void {
     const message = `table ${this.id} ${KEY_PROBLEMS[problem]}`;
-    if (problem === 'generated') throw new Error(`${message}; ${GENERATED_KEY}`);
+    const { key, absentColumns } = this.definition;
+    const absent = absentColumns.filter(({ name }) => key.includes(name));
+    if (problem === 'generated') throw new Error(`${message}; ${generatedKeyAdvice(absent)}`);
     this.#warn(`${message}; choose the key with message.key.columns`);
   }
 
   /** A column that is not generated may just be newer than the change. */
-  #reportAbsentKeyColumn(id: string, isGenerated: boolean): void {
-    const problem = `message.key.columns selects ${id}, but PostgreSQL does not send that column`;
-    if (isGenerated) throw new Error(`${problem} because it is generated; ${GENERATED_KEY}`);
-    this.#warn(`${problem}, so different rows can have the same key; check the publication's column list`);
+  #reportAbsent(column: AbsentColumn, id: string): void {
+    const isGenerated = column.generation !== null;
+    if (this.#settings.keyColumns.some((pattern) => pattern.test(id))) {
+      const problem = `message.key.columns selects ${id}, but PostgreSQL does not send that column`;
+      if (isGenerated) throw new Error(`${problem} because it is generated; ${generatedKeyAdvice([column])}`);
+      this.#warn(`${problem}, so different rows can have the same key; check the publication's column list`);
+    } else if (isGenerated && this.#settings.hasColumn(id)) {
+      const advice = orPublish([column], 'add the column to column.exclude.list');
+      this.#warn(`only a snapshot has the generated column ${id}, so its value in a copy goes stale; ${advice}`);
+    }
   }
 
   #map(column: Column, isKey: boolean): MappedColumn[] {
@@ -139,8 +136,8 @@ export class Table implements TableName {
         if (schema.optional && this.#settings.conversionFailures === 'skip') return null;
         throw new Error(
           `an update lacks the unchanged TOAST value of ${this.#nameOf(column)}, whose type has no placeholder; ` +
-            'set REPLICA IDENTITY FULL, and event.converting.failure.handling.mode=skip to write null for the changes so far' +
-            this.fullIdentityCaveat,
+            `${fullIdentityAdvice(this.definition.absentColumns)}; to write null for the changes so far, ` +
+            'set event.converting.failure.handling.mode=skip',
         );
       }
       try {

@@ -40,6 +40,10 @@ async function oids(database: Database, sql: string, parameter: string): Promise
   return new Set((await database.query(sql, [parameter])).map(([oid]) => Number(oid)));
 }
 
+function partitionsOf(database: Database, tables: readonly CatalogTable[]): Promise<Set<number>> {
+  return oids(database, PARTITIONS, `{${tables.map(({ oid }) => oid).join(',')}}`);
+}
+
 /** PostgreSQL rejects every UPDATE and DELETE on a published table whose replica identity is missing or not published. */
 async function checkIdentities(
   database: Database,
@@ -47,25 +51,25 @@ async function checkIdentities(
   all: readonly CatalogTable[],
   added: readonly CatalogTable[],
 ): Promise<void> {
-  const partitions = await oids(database, PARTITIONS, `{${added.map(({ oid }) => oid).join(',')}}`);
+  const partitions = await partitionsOf(database, added);
   const published = new Set(added);
   const leaves = all.filter((table) => !table.isPartitioned && (published.has(table) || partitions.has(table.oid)));
   const reject = (tables: readonly CatalogTable[], reason: string): void => {
     if (tables.length === 0) return;
     throw new Error(
-      `publishing ${names(tables)} would make UPDATE and DELETE fail there, ${reason}, ` +
-        'leave the table out with publication.autocreate.mode=filtered, or create the publication yourself',
+      `publishing ${names(tables)} would make UPDATE and DELETE fail, ${reason}, ` +
+        'or leave the table out with table.exclude.list and publication.autocreate.mode=filtered',
     );
   };
   reject(
     leaves.filter((table) => !table.hasIdentity),
-    'for lack of a primary key; add one, set REPLICA IDENTITY FULL',
+    'for lack of a primary key that is not deferrable; add one, set REPLICA IDENTITY FULL',
   );
   const generated = await oids(database, GENERATED_IDENTITIES, publication);
   reject(
     leaves.filter((table) => generated.has(table.oid)),
-    'because the replica identity has a generated column, which needs a publication with publish_generated_columns = stored; ' +
-      'choose another replica identity',
+    'because the replica identity has a generated column; choose another identity, create the publication with ' +
+      'publish_generated_columns = stored unless the column is virtual',
   );
 }
 
@@ -76,15 +80,22 @@ export function lostPublication(name: string): Error {
 }
 
 /** Warns about the captured tables whose changes arrive only in part or not at all. */
-async function checkCoverage(database: Database, session: Session, captured: readonly CatalogTable[]): Promise<void> {
-  const { publication, snapshotMode, isInSnapshot, snapshotQueries } = session.settings;
+async function checkCoverage(database: Database, session: Session, all: readonly CatalogTable[]): Promise<void> {
+  const { publication, snapshotMode, isCaptured, isInSnapshot, snapshotQueries } = session.settings;
+  const captured = all.filter(isCaptured);
   if (captured.length === 0) session.warnOnce('no table matches the include and exclude lists yet');
   const published = await oids(database, PUBLISHED, publication);
+  const roots = all.filter((table) => table.isPartitioned && published.has(table.oid));
+  const underRoots = await partitionsOf(database, roots);
   const silent = captured.filter(({ oid }) => !published.has(oid));
-  if (silent.length > 0) {
-    session.warnOnce(
-      `publication '${publication}' sends no changes under the names ${names(silent)}; use ALTER PUBLICATION … ADD TABLE, or leave the tables out`,
-    );
+  const adviceOf = ({ oid, isPartitioned }: CatalogTable): string => {
+    if (underRoots.has(oid)) return "they arrive as their root table's changes, so capture only that table";
+    return isPartitioned
+      ? 'publish the table with publish_via_partition_root = true, or capture only its partitions'
+      : 'use ALTER PUBLICATION … ADD TABLE, or leave the tables out';
+  };
+  for (const [advice, tables] of Map.groupBy(silent, adviceOf)) {
+    session.warnOnce(`publication '${publication}' sends no changes for the topics of ${names(tables)}; ${advice}`);
   }
   const restricted = await oids(database, RESTRICTED, publication);
   const isReadWhole = (id: string): boolean => isInSnapshot(id) && !snapshotQueries.get(id);
@@ -137,6 +148,6 @@ export async function preparePublication(database: Database, session: Session, m
       );
     }
   }
-  await checkCoverage(database, session, captured);
+  await checkCoverage(database, session, all);
   return existing === undefined;
 }
