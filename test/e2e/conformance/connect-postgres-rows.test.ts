@@ -130,6 +130,7 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
       const offset = await stopped(database);
       await database.run(`${KEYED} INSERT INTO t VALUES (99, 'A')`);
       for (const [settings, message] of FAILURES) {
+        await expect(database.start(offset, { ...settings, 'snapshot.mode': 'always' })).rejects.toThrow(message);
         const failing = await database.start(offset, settings);
         await expect(failing.until(isLast)).rejects.toThrow(message);
         await failing.stop();
@@ -139,10 +140,16 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
       expect(briefly(await second.until(isLast))).toBe('c {99,v=A}');
       expect(second.warnings).toEqual([
         expect.stringContaining('only a snapshot has the generated column public.t.k'),
-        expect.stringContaining(
-          (await isVersion18()) ? 'on the publication, and only then set REPLICA' : '; set REPLICA',
-        ),
+        expect.stringContaining((await isVersion18()) ? 'of the table, and only then set REPLICA' : '; set REPLICA'),
       ]);
+    });
+
+    it('discards the changes from before its publication even if the key fails the first start', async () => {
+      const database = await setUp(`CREATE TABLE t (id int PRIMARY KEY, v text, ${GENERATED})`);
+      await database.run(`SELECT pg_create_logical_replication_slot('${database.name}', 'pgoutput')`);
+      await database.run("INSERT INTO t VALUES (1, 'A')");
+      await expect(database.start(null, FAILURES[1][0])).rejects.toThrow(FAILURES[1][1]);
+      expect(briefly(await (await database.start()).take(1))).toBe('r {1}');
     });
 
     it('warns at the start that the values of a column outside the key go stale, unless it is excluded', async () => {
@@ -164,7 +171,7 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
       const source = await database.start(null, { 'message.key.columns': 'public.t:v' });
       await database.run("INSERT INTO t VALUES (99, 'A')");
       await source.until(isLast);
-      expect(source.warnings.at(-1)).toContain('drop the virtual column k');
+      expect(source.warnings.at(-1)).toContain('cover it with REPLICA IDENTITY USING INDEX');
     });
 
     it('keeps the key once the publication has the column', async ({ skip }) => {
@@ -199,8 +206,11 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
     ['id int PRIMARY KEY DEFERRABLE', 'has a deferrable key'],
     ['id int UNIQUE', 'has a unique index with a nullable column'],
     ['id int NOT NULL UNIQUE', undefined],
+    ['id required UNIQUE', undefined],
   ])('warns if rows can share the key %s', async ([column, warning]) => {
-    const database = await setUp(`CREATE TABLE t (${column}); ALTER TABLE t REPLICA IDENTITY FULL`);
+    const database = await setUp(
+      `CREATE DOMAIN required AS int NOT NULL; CREATE TABLE t (${column}); ALTER TABLE t REPLICA IDENTITY FULL`,
+    );
     expect((await database.streaming()).warnings).toEqual(warning ? [expect.stringContaining(warning)] : []);
   });
 

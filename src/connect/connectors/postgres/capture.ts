@@ -61,13 +61,13 @@ export class Capture {
     const continues = point !== null && !gap;
     const needsSnapshot = mode !== 'no_data' && (!continues || point.isInSnapshot || mode === 'always');
     const isNewPublication = await preparePublication(database, session, !continues);
-    // A slot would retain changes that no later setting of the publication can repair.
-    if (!continues) await this.#checkGeneratedKeys(new Catalog(database));
     // pgoutput cannot decode the changes from before its publication existed.
     if (slot !== null && !continues && (slot.isInvalid || isNewPublication)) {
       await this.#discardBacklog(database, slot, needsSnapshot);
       slot = await readSlot(database, session);
     }
+    // A new slot would retain changes that no later setting of the publication can repair.
+    if (!continues || needsSnapshot) await this.#checkGeneratedKeys(new Catalog(database));
     const resumes = slot !== null && continues && !point.isInSnapshot && point.lsn >= slot.confirmedLsn;
     const backlog = resumes ? stored : slot && this.#at(slot.confirmedLsn);
     if (slot !== null && !needsSnapshot) return this.#run(server, null, null, backlog);

@@ -67,10 +67,10 @@ const GENERATION = `
   CASE WHEN a.attgenerated = '' THEN NULL WHEN current_setting('server_version_num')::int < 180000 THEN 'legacy'
     WHEN a.attgenerated = 's' THEN 'stored' ELSE 'virtual' END`;
 /** Since version 18, a NOT NULL constraint that is NOT VALID leaves the existing nulls in place. */
-const IS_NOT_NULL = `a.attnotnull AND NOT EXISTS (
+const IS_NOT_NULL = `t.typnotnull OR a.attnotnull AND NOT EXISTS (
   SELECT FROM pg_constraint WHERE conrelid = a.attrelid AND contype = 'n' AND NOT convalidated AND a.attnum = ANY (conkey))`;
 const COLUMNS = `
-  SELECT a.attname, a.atttypid, a.atttypmod, NOT (${IS_NOT_NULL} OR t.typnotnull), pg_get_expr(d.adbin, d.adrelid),
+  SELECT a.attname, a.atttypid, a.atttypmod, NOT (${IS_NOT_NULL}), pg_get_expr(d.adbin, d.adrelid),
     ${GENERATION}
   FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
     LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
@@ -83,7 +83,7 @@ const KEY = `
     FROM pg_index i JOIN pg_class c ON c.oid = i.indexrelid
     WHERE i.indrelid = $1 AND i.indisunique AND i.indexprs IS NULL ORDER BY i.indisprimary DESC, c.relname LIMIT 1
   ) i CROSS JOIN unnest(i.indkey::int2[]) WITH ORDINALITY k(attnum, position)
-    JOIN pg_attribute a ON a.attrelid = $1 AND a.attnum = k.attnum
+    JOIN pg_attribute a ON a.attrelid = $1 AND a.attnum = k.attnum JOIN pg_type t ON t.oid = a.atttypid
   WHERE k.position <= i.indnkeyatts ORDER BY k.position`;
 /** Before version 18 no generated column is sent, although version 15 lists them in `attnames`. */
 const UNSENT_GENERATED = `

@@ -3,7 +3,7 @@ import { pause } from '../../../../runtime/scheduling/deadline.ts';
 import type { Catalog, Relation } from '../catalog.ts';
 import { tableId } from '../config/settings.ts';
 import type { Session } from '../session.ts';
-import { fullIdentityAdvice } from './generated-columns.ts';
+import { identityAdvice } from './generated-columns.ts';
 import type { Table, Tuple } from './table.ts';
 
 interface Entry {
@@ -120,7 +120,7 @@ export class Relations {
       : ['the table', 'the table and on any partitions'];
     this.#session.warnOnce(
       `the key column ${id}.${definition.columns[index]?.name} is outside the replica identity of ${owner}, so deletes have ` +
-        `no key and a key change looks like an update; ${fullIdentityAdvice(definition.absentColumns)} on ${where}`,
+        `no key and a key change looks like an update; ${identityAdvice(definition.absentColumns, where)}`,
     );
   }
 }

@@ -9,7 +9,7 @@ import type { ColumnType } from '../types/column-type.ts';
 import { defaultValue } from '../types/defaults.ts';
 import { columnType, isUnsupported } from '../types/type-mapping.ts';
 import { envelopeSchema } from './event-schemas.ts';
-import { fullIdentityAdvice, generatedKeyAdvice, orPublish } from './generated-columns.ts';
+import { generatedKeyAdvice, identityAdvice, orPublish } from './generated-columns.ts';
 
 /** The text of each column. Undefined stands for an unchanged TOAST value, which pgoutput does not send. */
 export type Tuple = readonly (string | null | undefined)[];
@@ -100,7 +100,7 @@ export class Table implements TableName {
       if (isGenerated) throw new Error(`${problem} because it is generated; ${generatedKeyAdvice([column])}`);
       this.#warn(`${problem}, so different rows can have the same key; check the publication's column list`);
     } else if (isGenerated && this.#settings.hasColumn(id)) {
-      const advice = orPublish([column], 'add the column to column.exclude.list');
+      const advice = orPublish([column], 'leave the column out with column.exclude.list or column.include.list');
       this.#warn(`only a snapshot has the generated column ${id}, so its value in a copy goes stale; ${advice}`);
     }
   }
@@ -136,7 +136,7 @@ export class Table implements TableName {
         if (schema.optional && this.#settings.conversionFailures === 'skip') return null;
         throw new Error(
           `an update lacks the unchanged TOAST value of ${this.#nameOf(column)}, whose type has no placeholder; ` +
-            `${fullIdentityAdvice(this.definition.absentColumns)}; to write null for the changes so far, ` +
+            `${identityAdvice(this.definition.absentColumns, 'the table')}; to write null for the changes so far, ` +
             'set event.converting.failure.handling.mode=skip',
         );
       }

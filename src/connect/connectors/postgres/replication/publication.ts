@@ -58,7 +58,7 @@ async function checkIdentities(
     if (tables.length === 0) return;
     throw new Error(
       `publishing ${names(tables)} would make UPDATE and DELETE fail, ${reason}, ` +
-        'or leave the table out with table.exclude.list and publication.autocreate.mode=filtered',
+        'or leave the table out of the captured tables, with publication.autocreate.mode=filtered',
     );
   };
   reject(
@@ -91,7 +91,7 @@ async function checkCoverage(database: Database, session: Session, all: readonly
   const adviceOf = ({ oid, isPartitioned }: CatalogTable): string => {
     if (underRoots.has(oid)) return "they arrive as their root table's changes, so capture only that table";
     return isPartitioned
-      ? 'publish the table with publish_via_partition_root = true, or capture only its partitions'
+      ? 'publish the table with publish_via_partition_root = true (since PostgreSQL 13), or capture only its partitions'
       : 'use ALTER PUBLICATION … ADD TABLE, or leave the tables out';
   };
   for (const [advice, tables] of Map.groupBy(silent, adviceOf)) {
