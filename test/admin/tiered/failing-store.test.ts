@@ -5,6 +5,9 @@ import { exact } from '../../../src/admin/completeness/measured.ts';
 import { lookUpOffsets } from '../../../src/admin/completeness/offset-lookup.ts';
 import { nextRecord } from '../../../src/admin/diagnosis/record-lookups.ts';
 import { RecordBrowser } from '../../../src/admin/records/browser.ts';
+import { loadTable } from '../../../src/admin/records/sql/load-table.ts';
+import { planPushdown } from '../../../src/admin/records/sql/pushdown.ts';
+import { parseStatement } from '../../../src/admin/records/sql/statement.ts';
 import { topicOffsets } from '../../../src/admin/topics/topic-offsets.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import { timesOfRecords } from '../../../src/client/record-times.ts';
@@ -114,6 +117,22 @@ describe('readers', () => {
     expect(browser.gaps).toMatchObject([
       { what: 'records', topic: 't', reason: 'unreadable', errorName: errorName(storeError) },
     ]);
+  });
+
+  it('name the store if a query runs out of time first', async () => {
+    const fake = Object.assign(offloaded(), { storeError: ErrorCode.KAFKA_STORAGE_ERROR });
+    const browser = await fake.until(RecordBrowser.open(fake.admin.cluster, { topics: ['t'] }));
+    const statement = parseStatement('select * from t');
+    const limits = { maxRecords: 1000, maxBytes: 1 << 20, timeoutMs: 1000 };
+    const options = {
+      ...limits,
+      statement,
+      pushdown: planPushdown(statement, 0),
+      progress: { count: 0, stopped: false },
+    };
+    const { coverage } = await fake.until(loadTable(browser, 't', options), 10_000, 50);
+    browser.close();
+    expect(coverage).toMatchObject({ stoppedBy: 'time', gaps: [{ reason: 'unreadable', topic: 't' }] });
   });
 
   it('fail a poll at a corrupt object, as in Kafka', async () => {

@@ -5,6 +5,7 @@ import { decodedText } from '../decode.ts';
 import { type OffsetSpan, offsetCount, rangeOf, spansOf } from '../message-page.ts';
 import { type RecordView, seemsToHaveSchema } from '../record-view.ts';
 import type { ScanProgress } from '../scan.ts';
+import { unreadableGaps } from '../stall-watch.ts';
 import { type Pushdown, usesColumn } from './pushdown.ts';
 import type { Statement } from './statement.ts';
 
@@ -88,7 +89,7 @@ export async function loadTable(
   const startMs = clock.monotonicMs();
   const total = offsetCount(spans);
   let [bytes, scanned] = [0, 0];
-  let stoppedBy: TopicCoverage['stoppedBy'] = null;
+  let stoppedBy = null as TopicCoverage['stoppedBy'];
   const scan: ScanProgress = { count: 0, stopped: false };
   const watchesSchemas = browser.decoder === undefined && usesColumn(options.statement, 'msg');
   let schemaNote: Pick<TopicCoverage, 'mayNeedSchema'> | undefined;
@@ -118,6 +119,8 @@ export async function loadTable(
     progress.count += scan.count;
     spans = spans.map((span) => ({ ...span, end: span.end - share })).filter(({ start, end }) => start < end);
   }
+  // The time may have run out because a broker cannot read the records.
+  if (stoppedBy === 'time') browser.addGaps(unreadableGaps(browser.consumer));
   const existing = new Set(browser.selection.partitions.map(({ partition }) => partition));
   const missingPartitions = pushdown.partitions?.filter((partition) => !existing.has(partition)) ?? [];
   const gaps = browser.gaps.filter(({ fromOffset = 0 }) => fromOffset <= pushdown.offset.max);
