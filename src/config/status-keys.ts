@@ -5,3 +5,10 @@
 
 /** A JSON object that maps each slow log directory to the milliseconds for which it has been slow. */
 export const SLOW_DISKS_KEY = 'kts.status.slow.disks';
+
+/**
+ * A JSON array of `{ topic, partition, offset, readCommitted }`, with the last read of each led partition that has found a
+ * remote object missing or corrupt. It has at most MAX_LOST_READS entries.
+ */
+export const LOST_READS_KEY = 'kts.status.lost.remote.reads';
+export const MAX_LOST_READS = 100;

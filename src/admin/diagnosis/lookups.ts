@@ -9,11 +9,18 @@ import { Coordinators } from '../../client/cluster/coordinator.ts';
 import { toKafkaError } from '../../client/error-text.ts';
 import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import type { RecordPlace } from '../../client/record-times.ts';
-import { SLOW_DISKS_KEY } from '../../config/status-keys.ts';
+import { LOST_READS_KEY, SLOW_DISKS_KEY } from '../../config/status-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { BRIEF_WAITS } from '../completeness/offset-lookup.ts';
 import { findHangingTransactions, listAllTransactions } from '../transactions.ts';
-import { type NextRecord, nextRecord, remoteReadError, type TopKey, topKey } from './record-lookups.ts';
+import {
+  type NextRecord,
+  nextRecord,
+  type RemoteProbe,
+  remoteReadError,
+  type TopKey,
+  topKey,
+} from './record-lookups.ts';
 
 const TOPIC_KEYS = [
   'min.insync.replicas',
@@ -42,6 +49,8 @@ export interface TopicLimits {
 export interface BrokerStatus {
   /** How long each slow log directory has been slow. Undefined if the broker does not report it. */
   readonly slowDisks: Readonly<Record<string, number>> | undefined;
+  /** The reads that have found a remote object missing or corrupt. Only kts reports them. */
+  readonly lostReads?: readonly RemoteProbe[];
   readonly electsPreferred: boolean;
 }
 
@@ -68,7 +77,7 @@ export interface Lookups {
   readonly nextRecord: Lookup<RecordPlace, NextRecord>;
   readonly topKey: Lookup<RecordPlace, TopKey | null>;
   /** The name of the error with which the leader fails to read the remote offset, or null. */
-  readonly remoteRead: Lookup<RecordPlace, string | null>;
+  readonly remoteRead: Lookup<RemoteProbe, string | null>;
 }
 
 function each<Suspect, Result>(lookUp: (suspect: Suspect) => Promise<Result | Error | undefined>) {
@@ -107,12 +116,13 @@ export function clusterLookups(cluster: ClusterClient): Lookups {
       });
     },
     brokerStatus: each(async (id: number) => {
-      const keys = [SLOW_DISKS_KEY, AUTO_ELECTION_KEY];
+      const keys = [SLOW_DISKS_KEY, LOST_READS_KEY, AUTO_ELECTION_KEY];
       const [values] = await configValues(cluster, id, ResourceType.broker, [String(id)], keys);
       if (!(values instanceof Map)) return values as Error;
       const slow = values.get(SLOW_DISKS_KEY);
       return {
         slowDisks: slow ? JSON.parse(slow) : undefined,
+        lostReads: JSON.parse(values.get(LOST_READS_KEY) || '[]'),
         electsPreferred: values.get(AUTO_ELECTION_KEY) !== 'false',
       };
     }),
@@ -149,6 +159,6 @@ export function clusterLookups(cluster: ClusterClient): Lookups {
     }),
     nextRecord: each((place: RecordPlace) => nextRecord(cluster, place)),
     topKey: each((place: RecordPlace) => topKey(cluster, place)),
-    remoteRead: each((place: RecordPlace) => remoteReadError(cluster, place)),
+    remoteRead: each((place: RemoteProbe) => remoteReadError(cluster, place)),
   };
 }

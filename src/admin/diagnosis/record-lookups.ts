@@ -31,6 +31,10 @@ export interface NextRecord {
   readonly end: number;
 }
 
+export interface RemoteProbe extends RecordPlace {
+  readonly readCommitted?: boolean;
+}
+
 export interface TopKey {
   readonly text: string;
   readonly share: number;
@@ -93,10 +97,10 @@ export async function topKey(cluster: ClusterClient, place: RecordPlace): Promis
 }
 
 /** Fetches one batch. Returns the name of the error if the leader cannot read it, and otherwise null. */
-export async function remoteReadError(cluster: ClusterClient, place: RecordPlace): Promise<string | null> {
+export async function remoteReadError(cluster: ClusterClient, place: RemoteProbe): Promise<string | null> {
   for (let attempt = 1; ; attempt++) {
     try {
-      await fetchChunk(cluster, place, { maxBytes: 1, readCommitted: false });
+      await fetchChunk(cluster, place, { maxBytes: 1, readCommitted: place.readCommitted ?? false });
       return null;
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;

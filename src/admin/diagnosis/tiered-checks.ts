@@ -1,12 +1,13 @@
 /** Checks that the brokers can write to and read from remote storage. Each topic gets at most one finding of each kind. */
 
-import { placeKey, type RecordPlace } from '../../client/record-times.ts';
+import { placeKey } from '../../client/record-times.ts';
 import type { PartitionSnapshot } from '../cluster/snapshot.ts';
 import { numberOf } from '../completeness/gap.ts';
 import { remoteLogOf } from '../tiered/tiered-partition.ts';
 import { type Examination, heldBack, MAX_SUSPECTS } from './examination.ts';
 import type { TopicLimits } from './lookups.ts';
 import type { OpenPosition } from './positions.ts';
+import type { RemoteProbe } from './record-lookups.ts';
 
 /** An upload is overdue after this time, plus the time that its bytes take at 5 MB/s. */
 const UPLOAD = { ms: 60_000, bytesPerMs: 5_000 };
@@ -86,11 +87,25 @@ function oldestRecords(partitions: readonly PartitionSnapshot[]) {
   return [...oneOfEach('leader'), ...oneOfEach('topic'), ...offloaded];
 }
 
-/** Probes a few offsets: first those at which a group has stalled or cannot read, and then the oldest records of `partitions`. */
+/** The reads that have failed on the leaders of `partitions`. A leader may also name partitions that the viewer cannot see. */
+async function lostReads(exam: Examination, partitions: readonly PartitionSnapshot[]) {
+  const leaders = partitions.flatMap(({ leader }) => (leader < 0 ? [] : leader));
+  const statuses = await exam.lookUp('brokerStatus', null, leaders, Number);
+  return [...statuses].flatMap(([leader, { lostReads: reads = [] }]) =>
+    reads.flatMap((read) => {
+      const log = exam.snapshot.topics
+        .get(read.topic)
+        ?.partitions.find(({ partition }) => partition === read.partition);
+      return log?.leader === leader && isRemoteOnly(log, read.offset) ? { ...read, leader } : [];
+    }),
+  );
+}
+
+/** Probes a few offsets: first those at which a group has stalled or cannot read, and then `others`. */
 async function checkReads(
   exam: Examination,
   positions: readonly OpenPosition[],
-  partitions: readonly PartitionSnapshot[],
+  others: readonly (RemoteProbe & { readonly leader: number })[],
 ): Promise<void> {
   const stalled = positions.filter(
     ({ log, offset, hasMembers, trend, isUnreadable }) =>
@@ -98,30 +113,35 @@ async function checkReads(
   );
   stalled.sort((a, b) => Number(b.isUnreadable) - Number(a.isUnreadable));
   const places = stalled.map(({ topic, partition, offset, log }) => ({ topic, partition, offset, leader: log.leader }));
-  const distinct = new Map([...places, ...oldestRecords(partitions)].map((one) => [placeKey(one), one]));
+  const keyOf = (probe: RemoteProbe) => `${placeKey(probe)} ${probe.readCommitted === true}`;
+  const distinct = new Map([...places, ...others].map((one) => [keyOf(one), one]));
   const probes = [...distinct.values()].slice(0, MAX_SUSPECTS.remoteRead);
-  const errors = await exam.lookUp('remoteRead', 'remote-reads', probes, placeKey);
-  const hasFailed = (place: RecordPlace) => errors.get(placeKey(place));
+  const errors = await exam.lookUp('remoteRead', 'remote-reads', probes, keyOf);
+  const hasFailed = (probe: RemoteProbe) => errors.get(keyOf(probe));
+  const failedPlaces = new Set(probes.filter(hasFailed).map(placeKey));
   // A store that is down fails some probes and lets others time out, which the finding explains.
   if (probes.some(hasFailed)) exam.unskip('remote-reads', 'failed');
   for (const [topic, all] of Map.groupBy(probes.filter(hasFailed), ({ topic }) => topic)) {
-    const { leader, ...place } = all.sort((a, b) => a.partition - b.partition)[0] as (typeof all)[number];
+    const first = all.sort((a, b) => a.partition - b.partition)[0] as (typeof all)[number];
+    const { leader, partition, offset } = first;
     const partitionCount = new Set(all.map(({ partition }) => partition)).size;
-    const errorName = hasFailed(place) as string;
+    const errorName = hasFailed(first) as string;
     exam.report(
-      { cause: 'remote-read-failing', ...place, partitionCount, errorName },
+      { cause: 'remote-read-failing', topic, partition, offset, partitionCount, errorName },
       {
         subject: topic,
         severity: 'critical',
         link: { to: 'topic', topic },
         actions: [{ action: errorName === 'CORRUPT_MESSAGE' ? 'restore-object' : 'check-store', broker: leader }],
-        symptoms: heldBack(stalled.filter((one) => one.topic === topic && hasFailed(one)).map(({ group }) => group)),
+        symptoms: heldBack(
+          stalled.filter((one) => one.topic === topic && failedPlaces.has(placeKey(one))).map(({ group }) => group),
+        ),
       },
     );
   }
 }
 
-/** Without `probesReads`, remote records are fetched only where a group has stalled or cannot read. */
+/** Without `probesReads`, remote records are fetched only where a group has stalled, or a read has failed. */
 export async function checkTieredStorage(
   exam: Examination,
   positions: readonly OpenPosition[],
@@ -129,5 +149,6 @@ export async function checkTieredStorage(
 ): Promise<void> {
   const partitions = [...exam.snapshot.topics.values()].flatMap((topic) => (topic.remoteBytes ? topic.partitions : []));
   if (partitions.length === 0) return;
-  await Promise.all([checkUploads(exam, partitions), checkReads(exam, positions, probesReads ? partitions : [])]);
+  const others = [...(await lostReads(exam, partitions)), ...(probesReads ? oldestRecords(partitions) : [])];
+  await Promise.all([checkUploads(exam, partitions), checkReads(exam, positions, others)]);
 }

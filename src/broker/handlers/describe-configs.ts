@@ -1,7 +1,7 @@
 /** DescribeConfigs on a broker's listener. */
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import type { DescribedConfig } from '../../config/describe-configs.ts';
-import { SLOW_DISKS_KEY } from '../../config/status-keys.ts';
+import { LOST_READS_KEY, MAX_LOST_READS, SLOW_DISKS_KEY } from '../../config/status-keys.ts';
 import { describeConfigsRow as sharedRow } from '../../handlers/describe-configs.ts';
 import { describeResources } from '../../metadata/describe-resources.ts';
 import { ConfigResourceType } from '../../metadata/image.ts';
@@ -12,14 +12,33 @@ import type { BrokerServices } from '../services.ts';
 const UNKNOWN_SOURCE = 0;
 const STRING_TYPE = 2;
 
-function slowDisks({ logs }: BrokerServices): DescribedConfig {
+function slowDisks({ logs }: BrokerServices): object {
   const slow = logs.directories.flatMap(({ path, context }) => {
     const ms = Math.round(context?.disk?.slowForMs ?? 0);
     return ms > 0 ? [[path, ms]] : [];
   });
+  return Object.fromEntries(slow);
+}
+
+function lostReads({ replicas }: BrokerServices): object {
+  const reads = [];
+  for (const partition of replicas.all()) {
+    const read = partition.isLeader ? partition.tier?.lostRead(partition) : null;
+    if (read && read.offset >= partition.log.logStartOffset)
+      reads.push({ topic: partition.topic, partition: partition.id, ...read });
+  }
+  return reads.slice(0, MAX_LOST_READS);
+}
+
+const STATUSES = [
+  [SLOW_DISKS_KEY, slowDisks],
+  [LOST_READS_KEY, lostReads],
+] as const;
+
+function statusConfig(name: string, value: object): DescribedConfig {
   return {
-    name: SLOW_DISKS_KEY,
-    value: JSON.stringify(Object.fromEntries(slow)),
+    name,
+    value: JSON.stringify(value),
     readOnly: true,
     configSource: UNKNOWN_SOURCE,
     isSensitive: false,
@@ -33,9 +52,10 @@ export function describeConfigsRow(services: BrokerServices, config: BrokerConfi
   return sharedRow(services.authorization, (request) =>
     describeResources({ config, image: services.image(), logger: services.logger }, request).map((result, at) => {
       const isThisBroker = result.resourceType === ConfigResourceType.BROKER && result.resourceName !== '';
-      const wantsStatus = isThisBroker && request.resources[at]?.configurationKeys?.includes(SLOW_DISKS_KEY);
-      if (!wantsStatus || result.errorCode !== ErrorCode.NONE) return result;
-      return { ...result, configs: [...result.configs, slowDisks(services)] };
+      if (!isThisBroker || result.errorCode !== ErrorCode.NONE) return result;
+      const wanted = STATUSES.filter(([name]) => request.resources[at]?.configurationKeys?.includes(name));
+      const statuses = wanted.map(([name, read]) => statusConfig(name, read(services)));
+      return { ...result, configs: [...result.configs, ...statuses] };
     }),
   );
 }

@@ -11,6 +11,13 @@ export interface RestoredFollower {
   restart(start: RemoteStart): void;
 }
 
+/** A read that has found a remote object missing or corrupt. */
+export interface LostRead {
+  readonly offset: number;
+  /** Whether the read fails only with `read_committed`, for lack of a transaction index. */
+  readonly readCommitted: boolean;
+}
+
 /** Failures are logged, and thrown as KafkaErrors. */
 export interface RemoteTier {
   /** Returns LOADING_SLICE until the records are in memory, and then wakes the partition's fetches. */
@@ -21,6 +28,8 @@ export interface RemoteTier {
   findOffset(partition: Partition, timestamp: number | null): Promise<TimestampedOffset | null>;
   /** Resolves to the offset after the last record in remote storage, or to null if the log has none there. */
   copiedEnd(partition: Partition): Promise<number | null>;
+  /** Returns the partition's last such read, unless it has succeeded since. */
+  lostRead(partition: Partition): LostRead | null;
   /** Restarts a follower after the records that its leader has only in remote storage. Resolves to false on failure. */
   restore(partition: Partition, follower: RestoredFollower): Promise<boolean>;
 }

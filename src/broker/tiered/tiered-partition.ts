@@ -9,13 +9,13 @@ import { GroupCommit } from '../../storage/log/group-commit.ts';
 import { isOffloading } from '../../storage/log/log-config.ts';
 import type { TimestampedOffset } from '../../storage/log/offset-by-timestamp.ts';
 import { type Attempt, FAILURE_MS } from '../../storage/remote/load-cache.ts';
-import { MissingSegmentError, RemoteLog } from '../../storage/remote/remote-log.ts';
+import { LostAbortsError, MissingSegmentError, RemoteLog } from '../../storage/remote/remote-log.ts';
 import { planDeletions, planLogStart } from '../../storage/remote/remote-retention.ts';
 import type { RemoteSegment } from '../../storage/remote/remote-segments.ts';
 import { findByTimestamp, findMaxTimestamp } from '../../storage/remote/remote-timestamps.ts';
 import type { ReadOptions } from '../../storage/segment/segment-read.ts';
 import { wakeAll } from '../fetch/delayed-fetch.ts';
-import type { RestoredFollower } from '../partition/remote-tier.ts';
+import type { LostRead, RestoredFollower } from '../partition/remote-tier.ts';
 import { findRemoteStart } from './follower-restore.ts';
 import { releaseLocalSegments } from './local-release.ts';
 import { advanceLogStart, restoreEpochs, settleLogStart } from './log-start.ts';
@@ -29,13 +29,13 @@ export class TieredPartition extends TieredLog {
   deleting: readonly RemoteSegment[] = [];
   /** False until the partition's remote log metadata has been read. */
   hasMetadata = false;
+  /** The last read that has found an object missing or corrupt, until such a read succeeds. */
+  lostRead: LostRead | null = null;
   readonly #remote = new RemoteLog(this.context.files, this);
   readonly #copier = new SegmentCopier(this);
   readonly #refreshes = new GroupCommit(() => this.#refreshNow());
   /** The outcome of the last refresh that a read has asked for. */
   #readRefresh: Promise<void> | { readonly atMs: number; readonly error: unknown } | null = null;
-  /** The offset of the last read that has found its records missing or corrupt. */
-  #lostOffset: number | null = null;
   readonly #running = new Set<Task>();
   readonly #awaited = new WeakSet<Promise<void>>();
 
@@ -67,7 +67,7 @@ export class TieredPartition extends TieredLog {
     metrics.remoteFetchRequests++;
     metrics.remoteFetchBytes += slice.sizeInBytes;
     fetchQuota.record(slice.sizeInBytes);
-    if (this.#isRepaired(offset)) problems.succeeded('read', name);
+    if (this.#isRepaired(offset, options)) problems.succeeded('read', name);
     return slice;
   }
 
@@ -170,11 +170,13 @@ export class TieredPartition extends TieredLog {
     return refresh;
   }
 
-  /** A successful read at `offset` says nothing about lost records elsewhere. */
-  #isRepaired(offset: number): boolean {
-    const lost = this.#lostOffset;
-    if (lost === offset || (lost ?? -1) < this.log.logStartOffset) this.#lostOffset = null;
-    return this.#lostOffset === null;
+  /** A successful read says nothing about other offsets, or about a transaction index that it has not needed. */
+  #isRepaired(offset: number, { aborted }: ReadOptions): boolean {
+    const lost = this.lostRead;
+    if (lost === null) return true;
+    const isSameRead = lost.offset === offset && (!lost.readCommitted || Boolean(aborted));
+    if (isSameRead || lost.offset < this.log.logStartOffset) this.lostRead = null;
+    return this.lostRead === null;
   }
 
   /** Returns the error for the client, which retries a KAFKA_STORAGE_ERROR. */
@@ -185,9 +187,13 @@ export class TieredPartition extends TieredLog {
     metrics.remoteFetchErrors++;
     let text = causeText(error);
     if (offset !== undefined && (isMissingOrCorrupt(error) || error instanceof MissingSegmentError)) {
-      this.#lostOffset = offset;
-      const segment = this.segments.find(offset, this.log.leaderEpochCache);
-      if (segment !== null) text += ` (reading offset ${offset}; the next segment starts at ${segment.endOffset + 1})`;
+      const readCommitted = error instanceof LostAbortsError;
+      this.lostRead = { offset, readCommitted };
+      const segment = readCommitted ? error.segment : this.segments.find(offset, this.log.leaderEpochCache);
+      const need = readCommitted
+        ? ', for which only read_committed needs this object; the segment after the object'
+        : '; the next segment';
+      if (segment !== null) text += ` (reading offset ${offset}${need} starts at ${segment.endOffset + 1})`;
     }
     this.context.problems.failed('read', name, text === causeText(error) ? error : new Error(text));
     // A follower may not know yet that its leader has deleted the segment.

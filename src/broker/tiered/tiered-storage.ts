@@ -12,7 +12,7 @@ import { RemoteFiles } from '../../storage/remote/remote-files.ts';
 import type { ReadOptions } from '../../storage/segment/segment-read.ts';
 import { BrokerRequests, type BrokerRequestsOptions } from '../broker-requests.ts';
 import type { Partition } from '../partition/partition.ts';
-import type { RemoteTier, RestoredFollower } from '../partition/remote-tier.ts';
+import type { LostRead, RemoteTier, RestoredFollower } from '../partition/remote-tier.ts';
 import type { TieredContext, TieredServices } from './context.ts';
 import { MetadataTopic, REPLICATION_FACTOR } from './metadata-topic.ts';
 import { type AllocateProducerIds, OrphanCleanup } from './orphan-cleanup.ts';
@@ -127,6 +127,10 @@ export class TieredStorage implements RemoteTier {
 
   copiedEnd(partition: Partition): Promise<number | null> {
     return this.#tiered(partition).remoteEnd();
+  }
+
+  lostRead(partition: Partition): LostRead | null {
+    return this.#partitions.get(partition)?.lostRead ?? null;
   }
 
   restore(partition: Partition, follower: RestoredFollower): Promise<boolean> {

@@ -75,8 +75,14 @@ export const TIERED_ROWS: readonly Metric<TieredBroker>[] = [
   perTopic('BuildRemoteLogAuxStateErrorsPerSec', 'Failed attempts to restore a follower', 'remoteRestoreErrors'),
   ofLed('RemoteCopyLagBytes', 'Bytes in closed segments that have not been copied', (one) => sum(uncopiedSizes(one))),
   ofLed('RemoteCopyLagSegments', 'Closed segments that have not been copied', (one) => uncopiedSizes(one).length),
-  ofLed('RemoteDeleteLagBytes', 'Bytes in remote segments that await deletion', (one) => sum(undeletedSizes(one))),
-  ofLed('RemoteDeleteLagSegments', 'Remote segments that await deletion', (one) => undeletedSizes(one).length),
+  ofLed('RemoteDeleteLagBytes', 'Bytes in the remote segments of existing topics that await deletion', (one) =>
+    sum(undeletedSizes(one)),
+  ),
+  ofLed(
+    'RemoteDeleteLagSegments',
+    'Remote segments of existing topics that await deletion',
+    (one) => undeletedSizes(one).length,
+  ),
   ofLed('RemoteLogSizeBytes', 'Bytes in complete remote segments', ({ segments }) => segments.sizeInBytes),
   ofLed('RemoteLogMetadataCount', 'Remote segments in any state', ({ segments }) => segments.size),
 ];

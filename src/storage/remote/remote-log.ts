@@ -3,7 +3,7 @@
  * waits: it returns what is in memory, or a promise after which to repeat it.
  */
 
-import { isMissingOrCorrupt } from '../../object-store/object-store.ts';
+import { isMissingOrCorrupt, ObjectStoreError } from '../../object-store/object-store.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
@@ -37,6 +37,16 @@ interface Cursor {
 export class MissingSegmentError extends KafkaError {
   constructor({ name }: UnifiedLog, offset: number) {
     super(ErrorCode.KAFKA_STORAGE_ERROR, `__remote_log_metadata lists no segment with offset ${offset} of ${name}`);
+  }
+}
+
+/** A `read_committed` reader needs the transaction index of this segment, which may be later than the one that it reads. */
+export class LostAbortsError extends ObjectStoreError {
+  readonly segment: RemoteSegment;
+
+  constructor(segment: RemoteSegment, cause: ObjectStoreError) {
+    super(cause.failure, cause.message, { cause });
+    this.segment = segment;
   }
 }
 
@@ -184,7 +194,7 @@ export class RemoteLog {
       offset = Math.max(offset, this.log.logStartOffset);
       if (offset >= this.log.localStartOffset) break;
       const { segment, endOffset } = this.segmentAt(offset);
-      for (const abort of segment.hasNoAborts ? [] : await this.files.transactionIndex(segment)) {
+      for (const abort of segment.hasNoAborts ? [] : await this.#transactionIndex(segment)) {
         if (abort.lastOffset < offset || abort.lastOffset >= endOffset) continue;
         if (abort.firstOffset < upToOffset) found.push(abort);
         if (abort.lastStableOffset >= upToOffset) return found;
@@ -198,6 +208,14 @@ export class RemoteLog {
     }
     const local = this.log.abortedTransactions(offset, upToOffset);
     return [...found, ...local.map((abort) => ({ ...abort, lastOffset: Number.POSITIVE_INFINITY }))];
+  }
+
+  #transactionIndex(segment: RemoteSegment): ReturnType<RemoteFiles['transactionIndex']> {
+    return this.files.transactionIndex(segment).catch((error: unknown) => {
+      throw error instanceof ObjectStoreError && isMissingOrCorrupt(error)
+        ? new LostAbortsError(segment, error)
+        : error;
+    });
   }
 }
 

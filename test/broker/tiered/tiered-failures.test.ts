@@ -2,6 +2,8 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { diagnoseCluster } from '../../../src/admin/admin-functions.ts';
+import { remoteReadError } from '../../../src/admin/diagnosis/record-lookups.ts';
 import { ResourceType } from '../../../src/client/admin/configs.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { nodeFiles } from '../../../src/runtime/node/node-files.ts';
@@ -33,6 +35,11 @@ const setGroup = (name: string, configs: Record<string, string>) =>
       value,
     })),
   );
+
+async function readFindings() {
+  const { findings } = await diagnoseCluster(tiered.client.admin, { durationMs: 0 });
+  return findings.filter(({ cause }) => cause === 'remote-read-failing');
+}
 
 describe('a failing store', () => {
   it('affects only old records, is reported, and is caught up with afterwards', async () => {
@@ -82,8 +89,33 @@ describe('a failing store', () => {
       /ERROR Cannot read the remote records of t-0: .*00000000000000000002-.*the next segment starts at 3/,
     );
     expect(tiered.node.lines.filter((line) => line.includes('Able to read'))).toEqual([]);
+    expect(await readFindings()).toMatchObject([{ topic: 't', offset: 2, errorName: 'CORRUPT_MESSAGE' }]);
     await tiered.client.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 3 }]);
     await tiered.read(3);
+    await tiered.logged(/INFO Able to read the remote records of t-0 again/);
+  });
+
+  it('reports a lost transaction index of a later segment until a read_committed read succeeds', async () => {
+    tiered = await new TieredHome().start();
+    await tiered.node.createTopic('t', { ...TIERED, 'segment.ms': '1' });
+    const producer = tiered.client.producer({ transactionalId: 'tx' });
+    const aborting = producer.transaction(async (transaction) => {
+      await transaction.send({ topic: 't', value: 'a', timestamp: Date.now() - 1000 });
+      throw new Error('abort');
+    });
+    await expect(aborting).rejects.toThrow('abort');
+    await vi.waitFor(() => expect(tiered.objects('.indexes')).toHaveLength(2), WAIT);
+    await offloaded(tiered.client);
+    const indexes = tiered.objects('.indexes')[1] as string;
+    fs.renameSync(indexes, `${indexes}.away`);
+    const errorOf = (readCommitted: boolean) =>
+      remoteReadError(tiered.client.admin.cluster, { topic: 't', partition: 0, offset: 0, readCommitted });
+    expect([await errorOf(true), await errorOf(false)]).toEqual(['CORRUPT_MESSAGE', null]);
+    await tiered.logged(/reading offset 0, for which only read_committed needs this object; .* starts at 2/);
+    expect(await readFindings()).toMatchObject([{ topic: 't', offset: 0 }]);
+    expect(tiered.node.lines.filter((line) => line.includes('Able to read'))).toEqual([]);
+    fs.renameSync(`${indexes}.away`, indexes);
+    await expect.poll(() => errorOf(true), WAIT).toBeNull();
     await tiered.logged(/INFO Able to read the remote records of t-0 again/);
   });
 
