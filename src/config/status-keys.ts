@@ -7,7 +7,7 @@
 export const SLOW_DISKS_KEY = 'kts.status.slow.disks';
 
 /**
- * A JSON array of `{ topic, partition, offset, readCommitted }`, with the last read of each led partition that has found a
+ * A JSON array of `{ topic, partition, offset, readCommitted }`, with the reads of led partitions that have found a
  * remote object missing or corrupt. It has at most MAX_LOST_READS entries.
  */
 export const LOST_READS_KEY = 'kts.status.lost.remote.reads';

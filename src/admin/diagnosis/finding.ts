@@ -75,6 +75,8 @@ export type Cause =
   | ({
       readonly cause: 'remote-read-failing';
       readonly offset: number;
+      /** Set if only a `read_committed` fetch fails. */
+      readonly readCommitted?: boolean;
       readonly partitionCount: number;
       readonly errorName: string;
     } & Place)

@@ -9,6 +9,8 @@ import type { TopicLimits } from './lookups.ts';
 import type { OpenPosition } from './positions.ts';
 import type { RemoteProbe } from './record-lookups.ts';
 
+type Probe = RemoteProbe & { readonly leader: number };
+
 /** An upload is overdue after this time, plus the time that its bytes take at 5 MB/s. */
 const UPLOAD = { ms: 60_000, bytesPerMs: 5_000 };
 /** Kafka starts a new upload for each attempt. A restart or a leader change explains a second one. */
@@ -76,15 +78,20 @@ export function isRemoteOnly({ tiered }: PartitionSnapshot, offset: number): boo
   return start !== undefined && localStart !== undefined && offset >= start && offset < localStart;
 }
 
-/** The oldest record of each partition. Each broker and each topic has a place near the front. */
+/** The oldest record of each partition. */
 function oldestRecords(partitions: readonly PartitionSnapshot[]) {
   const offloaded = partitions.flatMap((log) => {
     const { tiered, leader, partition } = log;
     const offset = numberOf(tiered?.startOffset) ?? -1;
     return tiered && isRemoteOnly(log, offset) ? [{ topic: tiered.topic, partition, offset, leader }] : [];
   });
-  const oneOfEach = (field: 'leader' | 'topic') => new Map(offloaded.map((one) => [one[field], one])).values();
-  return [...oneOfEach('leader'), ...oneOfEach('topic'), ...offloaded];
+  return spread(offloaded);
+}
+
+/** Gives each broker and each topic a place near the front, which repeats some probes. */
+function spread(probes: readonly Probe[]): Probe[] {
+  const oneOfEach = (field: 'leader' | 'topic') => new Map(probes.map((one) => [one[field], one])).values();
+  return [...oneOfEach('leader'), ...oneOfEach('topic'), ...probes];
 }
 
 /** The reads that have failed on the leaders of `partitions`. A leader may also name partitions that the viewer cannot see. */
@@ -105,7 +112,7 @@ async function lostReads(exam: Examination, partitions: readonly PartitionSnapsh
 async function checkReads(
   exam: Examination,
   positions: readonly OpenPosition[],
-  others: readonly (RemoteProbe & { readonly leader: number })[],
+  others: readonly Probe[],
 ): Promise<void> {
   const stalled = positions.filter(
     ({ log, offset, hasMembers, trend, isUnreadable }) =>
@@ -123,11 +130,11 @@ async function checkReads(
   if (probes.some(hasFailed)) exam.unskip('remote-reads', 'failed');
   for (const [topic, all] of Map.groupBy(probes.filter(hasFailed), ({ topic }) => topic)) {
     const first = all.sort((a, b) => a.partition - b.partition)[0] as (typeof all)[number];
-    const { leader, partition, offset } = first;
+    const { leader, ...place } = first;
     const partitionCount = new Set(all.map(({ partition }) => partition)).size;
     const errorName = hasFailed(first) as string;
     exam.report(
-      { cause: 'remote-read-failing', topic, partition, offset, partitionCount, errorName },
+      { cause: 'remote-read-failing', ...place, partitionCount, errorName },
       {
         subject: topic,
         severity: 'critical',
@@ -149,6 +156,8 @@ export async function checkTieredStorage(
 ): Promise<void> {
   const partitions = [...exam.snapshot.topics.values()].flatMap((topic) => (topic.remoteBytes ? topic.partitions : []));
   if (partitions.length === 0) return;
-  const others = [...(await lostReads(exam, partitions)), ...(probesReads ? oldestRecords(partitions) : [])];
+  const lost = await lostReads(exam, partitions);
+  if (lost.length > MAX_SUSPECTS.remoteRead) exam.skip('remote-reads', 'too-many');
+  const others = [...spread(lost), ...(probesReads ? oldestRecords(partitions) : [])];
   await Promise.all([checkUploads(exam, partitions), checkReads(exam, positions, others)]);
 }

@@ -23,9 +23,9 @@ function slowDisks({ logs }: BrokerServices): object {
 function lostReads({ replicas }: BrokerServices): object {
   const reads = [];
   for (const partition of replicas.all()) {
-    const read = partition.isLeader ? partition.tier?.lostRead(partition) : null;
-    if (read && read.offset >= partition.log.logStartOffset)
-      reads.push({ topic: partition.topic, partition: partition.id, ...read });
+    if (partition.tier === null || !partition.isLeader) continue;
+    const place = { topic: partition.topic, partition: partition.id };
+    for (const read of partition.tier.lostReads(partition)) reads.push({ ...place, ...read });
   }
   return reads.slice(0, MAX_LOST_READS);
 }

@@ -2,6 +2,7 @@
 import type { FetchSlice } from '../../storage/log/fetch-slice.ts';
 import type { TimestampedOffset } from '../../storage/log/offset-by-timestamp.ts';
 import type { RemoteStart } from '../../storage/log/open-log-options.ts';
+import type { LostRead } from '../../storage/remote/lost-reads.ts';
 import type { ReadOptions } from '../../storage/segment/segment-read.ts';
 import type { Partition } from './partition.ts';
 
@@ -9,13 +10,6 @@ export interface RestoredFollower {
   /** Whether the partition still follows the same leader in the same epoch. */
   isCurrent(): boolean;
   restart(start: RemoteStart): void;
-}
-
-/** A read that has found a remote object missing or corrupt. */
-export interface LostRead {
-  readonly offset: number;
-  /** Whether the read fails only with `read_committed`, for lack of a transaction index. */
-  readonly readCommitted: boolean;
 }
 
 /** Failures are logged, and thrown as KafkaErrors. */
@@ -28,8 +22,8 @@ export interface RemoteTier {
   findOffset(partition: Partition, timestamp: number | null): Promise<TimestampedOffset | null>;
   /** Resolves to the offset after the last record in remote storage, or to null if the log has none there. */
   copiedEnd(partition: Partition): Promise<number | null>;
-  /** Returns the partition's last such read, unless it has succeeded since. */
-  lostRead(partition: Partition): LostRead | null;
+  /** Returns the reads that have found an object missing or corrupt, and have not succeeded since. */
+  lostReads(partition: Partition): readonly LostRead[];
   /** Restarts a follower after the records that its leader has only in remote storage. Resolves to false on failure. */
   restore(partition: Partition, follower: RestoredFollower): Promise<boolean>;
 }

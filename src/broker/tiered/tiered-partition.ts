@@ -9,13 +9,14 @@ import { GroupCommit } from '../../storage/log/group-commit.ts';
 import { isOffloading } from '../../storage/log/log-config.ts';
 import type { TimestampedOffset } from '../../storage/log/offset-by-timestamp.ts';
 import { type Attempt, FAILURE_MS } from '../../storage/remote/load-cache.ts';
+import type { LostRead } from '../../storage/remote/lost-reads.ts';
 import { LostAbortsError, MissingSegmentError, RemoteLog } from '../../storage/remote/remote-log.ts';
 import { planDeletions, planLogStart } from '../../storage/remote/remote-retention.ts';
 import type { RemoteSegment } from '../../storage/remote/remote-segments.ts';
 import { findByTimestamp, findMaxTimestamp } from '../../storage/remote/remote-timestamps.ts';
 import type { ReadOptions } from '../../storage/segment/segment-read.ts';
 import { wakeAll } from '../fetch/delayed-fetch.ts';
-import type { LostRead, RestoredFollower } from '../partition/remote-tier.ts';
+import type { RestoredFollower } from '../partition/remote-tier.ts';
 import { findRemoteStart } from './follower-restore.ts';
 import { releaseLocalSegments } from './local-release.ts';
 import { advanceLogStart, restoreEpochs, settleLogStart } from './log-start.ts';
@@ -29,8 +30,6 @@ export class TieredPartition extends TieredLog {
   deleting: readonly RemoteSegment[] = [];
   /** False until the partition's remote log metadata has been read. */
   hasMetadata = false;
-  /** The last read that has found an object missing or corrupt, until such a read succeeds. */
-  lostRead: LostRead | null = null;
   readonly #remote = new RemoteLog(this.context.files, this);
   readonly #copier = new SegmentCopier(this);
   readonly #refreshes = new GroupCommit(() => this.#refreshNow());
@@ -38,6 +37,10 @@ export class TieredPartition extends TieredLog {
   #readRefresh: Promise<void> | { readonly atMs: number; readonly error: unknown } | null = null;
   readonly #running = new Set<Task>();
   readonly #awaited = new WeakSet<Promise<void>>();
+
+  get lostReads(): readonly LostRead[] {
+    return this.#remote.lost.from(this.log.logStartOffset);
+  }
 
   /** Starts the periodic tasks. Each may outlast the interval, and none waits for another. */
   async maintain(): Promise<void> {
@@ -67,7 +70,7 @@ export class TieredPartition extends TieredLog {
     metrics.remoteFetchRequests++;
     metrics.remoteFetchBytes += slice.sizeInBytes;
     fetchQuota.record(slice.sizeInBytes);
-    if (this.#isRepaired(offset, options)) problems.succeeded('read', name);
+    if (this.lostReads.length === 0) problems.succeeded('read', name);
     return slice;
   }
 
@@ -170,13 +173,18 @@ export class TieredPartition extends TieredLog {
     return refresh;
   }
 
-  /** A successful read says nothing about other offsets, or about a transaction index that it has not needed. */
-  #isRepaired(offset: number, { aborted }: ReadOptions): boolean {
-    const lost = this.lostRead;
-    if (lost === null) return true;
-    const isSameRead = lost.offset === offset && (!lost.readCommitted || Boolean(aborted));
-    if (isSameRead || lost.offset < this.log.logStartOffset) this.lostRead = null;
-    return this.lostRead === null;
+  /** Records the loss, and returns the end of its message. */
+  #noteLoss(error: unknown, offset: number): string {
+    const readCommitted = error instanceof LostAbortsError;
+    const segment = readCommitted ? error.segment : this.segments.find(offset, this.log.leaderEpochCache);
+    const isNew = this.#remote.lost.add(segment?.id, { offset: readCommitted ? error.offset : offset, readCommitted });
+    // The log must name each lost object, even within a minute of the previous one.
+    if (isNew) this.context.problems.forget(this.partition.name, 'read');
+    if (segment === null) return '';
+    const next = readCommitted
+      ? ', for which only read_committed needs this object; the segment after the object'
+      : '; the next segment';
+    return ` (reading offset ${offset}${next} starts at ${segment.endOffset + 1})`;
   }
 
   /** Returns the error for the client, which retries a KAFKA_STORAGE_ERROR. */
@@ -187,13 +195,7 @@ export class TieredPartition extends TieredLog {
     metrics.remoteFetchErrors++;
     let text = causeText(error);
     if (offset !== undefined && (isMissingOrCorrupt(error) || error instanceof MissingSegmentError)) {
-      const readCommitted = error instanceof LostAbortsError;
-      this.lostRead = { offset, readCommitted };
-      const segment = readCommitted ? error.segment : this.segments.find(offset, this.log.leaderEpochCache);
-      const need = readCommitted
-        ? ', for which only read_committed needs this object; the segment after the object'
-        : '; the next segment';
-      if (segment !== null) text += ` (reading offset ${offset}${need} starts at ${segment.endOffset + 1})`;
+      text += this.#noteLoss(error, offset);
     }
     this.context.problems.failed('read', name, text === causeText(error) ? error : new Error(text));
     // A follower may not know yet that its leader has deleted the segment.

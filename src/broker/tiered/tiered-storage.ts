@@ -8,11 +8,12 @@ import { type FetchSlice, LOADING_SLICE } from '../../storage/log/fetch-slice.ts
 import { GroupCommit } from '../../storage/log/group-commit.ts';
 import type { TimestampedOffset } from '../../storage/log/offset-by-timestamp.ts';
 import { whenLoaded } from '../../storage/remote/load-cache.ts';
+import type { LostRead } from '../../storage/remote/lost-reads.ts';
 import { RemoteFiles } from '../../storage/remote/remote-files.ts';
 import type { ReadOptions } from '../../storage/segment/segment-read.ts';
 import { BrokerRequests, type BrokerRequestsOptions } from '../broker-requests.ts';
 import type { Partition } from '../partition/partition.ts';
-import type { LostRead, RemoteTier, RestoredFollower } from '../partition/remote-tier.ts';
+import type { RemoteTier, RestoredFollower } from '../partition/remote-tier.ts';
 import type { TieredContext, TieredServices } from './context.ts';
 import { MetadataTopic, REPLICATION_FACTOR } from './metadata-topic.ts';
 import { type AllocateProducerIds, OrphanCleanup } from './orphan-cleanup.ts';
@@ -129,8 +130,8 @@ export class TieredStorage implements RemoteTier {
     return this.#tiered(partition).remoteEnd();
   }
 
-  lostRead(partition: Partition): LostRead | null {
-    return this.#partitions.get(partition)?.lostRead ?? null;
+  lostReads(partition: Partition): readonly LostRead[] {
+    return this.#partitions.get(partition)?.lostReads ?? [];
   }
 
   restore(partition: Partition, follower: RestoredFollower): Promise<boolean> {

@@ -91,7 +91,7 @@ export function causeText(one: Finding): readonly string[] {
     case 'remote-read-failing':
       return [
         `old records of ${placeText(one)} cannot be read from remote storage`,
-        `A fetch at offset ${one.offset} fails with ${one.errorName}${one.errorName === 'CORRUPT_MESSAGE' ? ', so an object is missing or corrupt' : ''}.`,
+        `A ${one.readCommitted ? 'read_committed ' : ''}fetch at offset ${one.offset} fails with ${one.errorName}${one.errorName === 'CORRUPT_MESSAGE' ? ', so an object is missing or corrupt' : ''}.`,
         'Consumers stop at these records. Produce and reads of local records continue.',
       ];
     default:

@@ -42,7 +42,8 @@ export interface RemoteBatches {
   readonly parts: readonly Buffer[];
   readonly start: BatchPosition;
   readonly end: BatchPosition;
-  readonly hasTransactions: boolean;
+  /** The base offset of the first transactional batch. */
+  readonly transactionOffset: number | undefined;
   /** Whether the read stopped because the segment has no more batches below `maxOffset`. */
   readonly isAtEnd: boolean;
 }
@@ -90,7 +91,7 @@ class BatchWalk {
   read(maxSkippedBytes = Number.POSITIVE_INFINITY): Attempt<RemoteBatches> {
     const { object, from, startOffset, maxOffset, maxBytes, minOneBatch } = this.#request;
     let start = from;
-    let hasTransactions = false;
+    let transactionOffset: number | undefined;
     let isAtLimit = false;
     while (this.#position < object.size && start.position - from.position < maxSkippedBytes) {
       const isFirst = this.#sizeInBytes === 0;
@@ -111,14 +112,14 @@ class BatchWalk {
         break;
       }
       if (isWanted) for (const view of batch) this.#take(view);
-      hasTransactions ||= isWanted && isTransactionalAt(header, 0);
+      if (isWanted && isTransactionalAt(header, 0)) transactionOffset ??= baseOffsetAt(header, 0);
       this.#position += size;
       this.#offset = nextOffsetAt(header, 0);
       if (!isWanted) start = { position: this.#position, offset: this.#offset };
     }
     this.#cache.release(object, from.position, this.#position);
     const end = { position: this.#position, offset: this.#offset };
-    return { parts: this.#parts, start, end, hasTransactions, isAtEnd: isAtLimit || end.position === object.size };
+    return { parts: this.#parts, start, end, transactionOffset, isAtEnd: isAtLimit || end.position === object.size };
   }
 
   /** Returns the current batch's header, or null if the response must end before it. */

@@ -12,6 +12,7 @@ import type { UnifiedLog } from '../log/unified-log.ts';
 import type { ReadOptions } from '../segment/segment-read.ts';
 import { CHUNK_BYTES } from './chunk-cache.ts';
 import type { Attempt } from './load-cache.ts';
+import { LostReads } from './lost-reads.ts';
 import { MemorySlice } from './memory-slice.ts';
 import { type BatchPosition, type BatchRequest, type RemoteBatches, readBatches } from './remote-batches.ts';
 import { logObject, type RemoteAbort, type RemoteFiles } from './remote-files.ts';
@@ -43,10 +44,13 @@ export class MissingSegmentError extends KafkaError {
 /** A `read_committed` reader needs the transaction index of this segment, which may be later than the one that it reads. */
 export class LostAbortsError extends ObjectStoreError {
   readonly segment: RemoteSegment;
+  /** The first offset of the read that needs the index. */
+  readonly offset: number;
 
-  constructor(segment: RemoteSegment, cause: ObjectStoreError) {
+  constructor(cause: ObjectStoreError, segment: RemoteSegment, offset = segment.startOffset) {
     super(cause.failure, cause.message, { cause });
     this.segment = segment;
+    this.offset = offset;
   }
 }
 
@@ -58,6 +62,8 @@ export interface RemoteLogParts {
 
 export class RemoteLog {
   readonly files: RemoteFiles;
+  /** The caller adds to it, because only it can tell a lost segment from one that retention has deleted. */
+  readonly lost = new LostReads();
   readonly #parts: RemoteLogParts;
   /** The most recently used cursor comes last. */
   readonly #cursors: Cursor[] = [];
@@ -98,7 +104,11 @@ export class RemoteLog {
         continue;
       }
       if (batches instanceof Promise) return batches;
-      if (batches.parts.length > 0) return this.#complete({ segment, batches, offset }, cursor, options);
+      if (batches.parts.length > 0) {
+        const slice = this.#complete({ segment, batches, offset }, cursor, options);
+        if (!(slice instanceof Promise)) this.lost.remove(startOffset, batches.end.offset, Boolean(options.aborted));
+        return slice;
+      }
       if (!batches.isAtEnd) return EMPTY_SLICE;
       offset = endOffset;
     }
@@ -121,9 +131,9 @@ export class RemoteLog {
     known: Cursor | undefined,
     { aborted }: ReadOptions,
   ): Attempt<FetchSlice> {
-    const { start, end } = batches;
-    if (aborted && batches.hasTransactions) {
-      const aborts = this.#abortsIn(segment, end.offset);
+    const { start, end, transactionOffset } = batches;
+    if (aborted && transactionOffset !== undefined) {
+      const aborts = this.#abortsIn(segment, Math.max(offset, transactionOffset), end.offset);
       if (aborts instanceof Promise) return aborts;
       for (const { producerId, firstOffset, lastOffset } of aborts) {
         if (firstOffset < end.offset && lastOffset >= offset) aborted.push({ producerId, firstOffset });
@@ -174,14 +184,18 @@ export class RemoteLog {
     }
   }
 
-  /** Returns the aborted transactions with records in the segment, at least up to `offset`. */
-  #abortsIn(segment: RemoteSegment, offset: number): Attempt<readonly RemoteAbort[]> {
+  /** Returns the aborted transactions with records in the segment, at least from `neededAt` up to `offset`. */
+  #abortsIn(segment: RemoteSegment, neededAt: number, offset: number): Attempt<readonly RemoteAbort[]> {
     const { log } = this;
     // A follower that was just rebuilt may not have the markers of all of the segment's transactions yet.
     const upToOffset = log.lastStableOffset > segment.endOffset ? segment.endOffset + 1 : offset;
     // After an unclean election, a transaction may end differently.
     const key = `${segment.id}:${upToOffset}:${log.latestEpoch}`;
-    return this.files.aborts.get(key, () => this.#findAborts(segment.startOffset, upToOffset));
+    try {
+      return this.files.aborts.get(key, () => this.#findAborts(segment.startOffset, upToOffset));
+    } catch (error) {
+      throw error instanceof LostAbortsError ? new LostAbortsError(error, error.segment, neededAt) : error;
+    }
   }
 
   /** A transaction is indexed in the segment with its marker, which may be a later one, or a local one. */
@@ -213,7 +227,7 @@ export class RemoteLog {
   #transactionIndex(segment: RemoteSegment): ReturnType<RemoteFiles['transactionIndex']> {
     return this.files.transactionIndex(segment).catch((error: unknown) => {
       throw error instanceof ObjectStoreError && isMissingOrCorrupt(error)
-        ? new LostAbortsError(segment, error)
+        ? new LostAbortsError(error, segment)
         : error;
     });
   }

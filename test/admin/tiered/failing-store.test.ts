@@ -27,6 +27,9 @@ async function findingsOf(arrange: (fake: TieredCluster) => unknown) {
 }
 
 describe('the diagnosis', () => {
+  const remote = { what: 'remote-size', reason: 'denied' } as const;
+  const tiered = { topic: 't', partition: 0, startOffset: 0, localStartOffset: 40, lastTieredOffset: 59, remote };
+  const topics = [{ ...topicOf('t', { tiered }), remoteBytes: exact(1) }];
   const abandon = (fake: TieredCluster, configs: Record<string, string> = {}) => {
     fake.segment(60, 79, [], HOUR_MS);
     Object.assign(fake.topicConfigs, configs);
@@ -88,19 +91,21 @@ describe('the diagnosis', () => {
 
   it('does not list remote reads as unchecked if one probe fails and another times out', async () => {
     const { diagnoseAfter } = setUp({ remoteRead: async () => ['KAFKA_STORAGE_ERROR', new Error('timed out')] });
-    const remote = { what: 'remote-size', reason: 'denied' } as const;
-    const tiered = { topic: 't', partition: 0, startOffset: 0, localStartOffset: 40, lastTieredOffset: 59, remote };
-    const topics = [{ ...topicOf('t', { tiered }), remoteBytes: exact(1) }];
     const { findings, skipped } = await diagnoseAfter(8, { topics, groups: [reader('g', 7), reader('h', 9)] });
     expect(findings).toContainEqual(expect.objectContaining({ cause: 'remote-read-failing' }));
     expect(skipped).not.toContainEqual({ check: 'remote-reads', reason: 'failed' });
   });
 
+  it('says so if the brokers know of more failed reads than it probes', async () => {
+    const lostReads = Array.from({ length: 7 }, (_, offset) => ({ ...PLACE, offset }));
+    const brokerStatus = always({ slowDisks: {}, electsPreferred: true, lostReads });
+    const { diagnoseAfter } = setUp({ brokerStatus, remoteRead: always(null) });
+    const { skipped } = await diagnoseAfter(1, { topics });
+    expect(skipped).toContainEqual({ check: 'remote-reads', reason: 'too-many' });
+  });
+
   it('blames the store, not the consumer, for a group that stalls at a remote offset', async () => {
     const { diagnoseAfter } = setUp({ nextRecord: always(new Error('failed')), remoteRead: always('CORRUPT_MESSAGE') });
-    const remote = { what: 'remote-size', reason: 'denied' } as const;
-    const tiered = { topic: 't', partition: 0, startOffset: 0, localStartOffset: 40, lastTieredOffset: 59, remote };
-    const topics = [{ ...topicOf('t', { tiered }), remoteBytes: exact(1) }];
     expect((await diagnoseAfter(8, { topics, groups: [reader('g', 7)] })).findings).toMatchObject([
       { cause: 'remote-read-failing', offset: 7, symptoms: [{ groups: ['g'] }] },
     ]);

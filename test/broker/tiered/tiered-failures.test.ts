@@ -95,6 +95,18 @@ describe('a failing store', () => {
     await tiered.logged(/INFO Able to read the remote records of t-0 again/);
   });
 
+  it('logs each of two lost objects, and reports one after the other is restored', async () => {
+    await filled();
+    const [, second = '', third = ''] = tiered.objects('.log');
+    for (const file of [second, third]) fs.renameSync(file, `${file}.away`);
+    for (const offset of [2, 3]) expect((await tiered.read(offset)).errorCode).toBe(ErrorCode.CORRUPT_MESSAGE);
+    for (const file of [second, third]) expect(tiered.node.lines.join()).toContain(path.basename(file));
+    fs.renameSync(`${third}.away`, third);
+    await expect.poll(() => tiered.read(3), WAIT).toEqual({ values: ['d'], errorCode: 0 });
+    expect(await readFindings()).toMatchObject([{ offset: 2 }]);
+    expect(tiered.node.lines.filter((line) => line.includes('Able to read'))).toEqual([]);
+  });
+
   it('reports a lost transaction index of a later segment until a read_committed read succeeds', async () => {
     tiered = await new TieredHome().start();
     await tiered.node.createTopic('t', { ...TIERED, 'segment.ms': '1' });
@@ -112,7 +124,7 @@ describe('a failing store', () => {
       remoteReadError(tiered.client.admin.cluster, { topic: 't', partition: 0, offset: 0, readCommitted });
     expect([await errorOf(true), await errorOf(false)]).toEqual(['CORRUPT_MESSAGE', null]);
     await tiered.logged(/reading offset 0, for which only read_committed needs this object; .* starts at 2/);
-    expect(await readFindings()).toMatchObject([{ topic: 't', offset: 0 }]);
+    expect(await readFindings()).toMatchObject([{ topic: 't', offset: 0, readCommitted: true }]);
     expect(tiered.node.lines.filter((line) => line.includes('Able to read'))).toEqual([]);
     fs.renameSync(`${indexes}.away`, indexes);
     await expect.poll(() => errorOf(true), WAIT).toBeNull();

@@ -233,3 +233,24 @@ describe('a remote segment', () => {
     expect(lost.isBroken).toBe(true);
   });
 });
+
+it('names the first offset that needs a lost transaction index, and forgets it only after a read that covers it', async () => {
+  logs = new OffloadedLog({ segmentBytes: 3000 });
+  const shape = { records: 1, valueBytes: 10, timestamp: T0 };
+  const producer = { producerId: 1, producerEpoch: 0 };
+  logs.append(batch(shape), 0);
+  logs.append(batch({ ...shape, ...producer, isTransactional: true }), 0);
+  logs.append(encodeEndTxnMarker({ ...producer, coordinatorEpoch: 0, timestampMs: T0, isCommit: false }), 0);
+  logs.append(batch({ ...shape, valueBytes: 2800 }), 0);
+  await logs.offload();
+  const read = (reader: RemoteLog, maxBytes: number) =>
+    whenLoaded(() => reader.read(0, maxBytes, { maxOffset: 3, minOneBatch: true, aborted: [] }));
+  const healthy = logs.reader();
+  healthy.lost.add('id', { offset: 1, readCommitted: true });
+  await read(healthy, 1);
+  expect(healthy.lost.from(0)).toHaveLength(1);
+  await read(healthy, 1000);
+  expect(healthy.lost.from(0)).toEqual([]);
+  rmSync(logs.pathOf(segmentAt(0), '.indexes'));
+  await expect(read(logs.reader(), 1000)).rejects.toMatchObject({ failure: 'missing', offset: 1 });
+});

@@ -80,7 +80,7 @@ const WORDINGS = defineStrings<Wordings>({
     ],
     'remote-read-failing': (read) => [
       `Old messages of ${read.topic} cannot be read from remote storage`,
-      `A fetch at offset ${formatCount(read.offset)} of ${log(read)} fails with ${read.errorName}. Produce and reads of local messages continue.`,
+      `A ${read.readCommitted ? 'read_committed ' : ''}fetch at offset ${formatCount(read.offset)} of ${log(read)} fails with ${read.errorName}. Produce and reads of local messages continue.`,
     ],
     'partitions-offline': ({ count, partitions }) => [
       `${formatCountOf(count, 'partition')} ${count === 1 ? 'has' : 'have'} no leader`,
@@ -210,7 +210,7 @@ const WORDINGS = defineStrings<Wordings>({
     ],
     'remote-read-failing': (read) => [
       `无法从远程存储读取 ${read.topic} 的旧消息`,
-      `拉取 ${log(read)} 的位移 ${formatCount(read.offset)} 时返回 ${read.errorName}。写入和本地消息的读取不受影响。`,
+      `${read.readCommitted ? '以 read_committed ' : ''}拉取 ${log(read)} 的位移 ${formatCount(read.offset)} 时返回 ${read.errorName}。写入和本地消息的读取不受影响。`,
     ],
     'partitions-offline': ({ count, partitions }) => [
       `${formatCount(count)} 个分区没有 Leader`,
