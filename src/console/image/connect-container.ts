@@ -1,5 +1,4 @@
 /** Recognises a container that was configured for Confluent's Kafka Connect image, and so runs a worker and no node. */
-
 import { connectProperties, defaultConnectListener } from '../../config/sources/connect-environment.ts';
 import type { Address } from '../../network/address.ts';
 import { NODE_VARIABLE } from './dashboard-container.ts';

@@ -184,7 +184,7 @@ export class RemoteLog {
     }
   }
 
-  /** Returns the aborted transactions with records in the segment, at least from `neededAt` up to `offset`. */
+  /** Returns the aborted transactions with records in the segment, at least up to `offset`. An error names `neededAt`. */
   #abortsIn(segment: RemoteSegment, neededAt: number, offset: number): Attempt<readonly RemoteAbort[]> {
     const { log } = this;
     // A follower that was just rebuilt may not have the markers of all of the segment's transactions yet.

@@ -89,7 +89,7 @@ describe('a failing store', () => {
       /ERROR Cannot read the remote records of t-0: .*00000000000000000002-.*the next segment starts at 3/,
     );
     expect(tiered.node.lines.filter((line) => line.includes('Able to read'))).toEqual([]);
-    expect(await readFindings()).toMatchObject([{ topic: 't', offset: 2, errorName: 'CORRUPT_MESSAGE' }]);
+    await expect.poll(readFindings, WAIT).toMatchObject([{ topic: 't', offset: 2, errorName: 'CORRUPT_MESSAGE' }]);
     await tiered.client.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 3 }]);
     await tiered.read(3);
     await tiered.logged(/INFO Able to read the remote records of t-0 again/);
@@ -103,7 +103,7 @@ describe('a failing store', () => {
     for (const file of [second, third]) expect(tiered.node.lines.join()).toContain(path.basename(file));
     fs.renameSync(`${third}.away`, third);
     await expect.poll(() => tiered.read(3), WAIT).toEqual({ values: ['d'], errorCode: 0 });
-    expect(await readFindings()).toMatchObject([{ offset: 2 }]);
+    await expect.poll(readFindings, WAIT).toMatchObject([{ offset: 2 }]);
     expect(tiered.node.lines.filter((line) => line.includes('Able to read'))).toEqual([]);
   });
 
@@ -122,9 +122,10 @@ describe('a failing store', () => {
     fs.renameSync(indexes, `${indexes}.away`);
     const errorOf = (readCommitted: boolean) =>
       remoteReadError(tiered.client.admin.cluster, { topic: 't', partition: 0, offset: 0, readCommitted });
-    expect([await errorOf(true), await errorOf(false)]).toEqual(['CORRUPT_MESSAGE', null]);
+    await expect.poll(() => errorOf(true), WAIT).toBe('CORRUPT_MESSAGE');
+    await expect.poll(() => errorOf(false), WAIT).toBeNull();
     await tiered.logged(/reading offset 0, for which only read_committed needs this object; .* starts at 2/);
-    expect(await readFindings()).toMatchObject([{ topic: 't', offset: 0, readCommitted: true }]);
+    await expect.poll(readFindings, WAIT).toMatchObject([{ topic: 't', offset: 0, readCommitted: true }]);
     expect(tiered.node.lines.filter((line) => line.includes('Able to read'))).toEqual([]);
     fs.renameSync(`${indexes}.away`, indexes);
     await expect.poll(() => errorOf(true), WAIT).toBeNull();
