@@ -109,7 +109,8 @@ describe("the variables of Confluent's image", () => {
   it('select a worker unless they also configure a node', () => {
     expect(isConnectContainer(env)).toBe(true);
     expect(isConnectContainer({ ...env, KAFKA_NODE_ID: '1' })).toBe(false);
-    expect(connectAddress(env)).toEqual({ host: '127.0.0.1', port: 8084 });
+    expect(connectAddress(env)).toEqual({ host: '127.0.0.1', port: 8084, isPlaintext: true });
+    expect(connectAddress({ CONNECT_LISTENERS: 'https://:8443' })).toMatchObject({ port: 8443, isPlaintext: false });
     expect([...connectProperties({ CONNECT_TIMEOUT: '5', CONNECT_PORT: 'tcp://10.0.0.1:8083' })]).toEqual([]);
   });
 
