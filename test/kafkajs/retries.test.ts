@@ -190,14 +190,18 @@ const DIFFERENCES: Record<string, string> = {
   'send, Metadata LEADER_NOT_AVAILABLE': NO_LEADER,
   'fetchOffsets, Metadata LEADER_NOT_AVAILABLE': NO_LEADER,
 };
+/**
+ * The usual error of kafkajs after a closed connection. It is not compared live: kafkajs races with its own reconnects,
+ * and sometimes gives a missing or unconnected broker as the cause.
+ */
+const CLOSED =
+  'KafkaJSNumberOfRetriesExceeded - retriable=false retryCount=2 cause: KafkaJSConnectionError - retriable=true';
 
 type Thrown = Error & { type?: string; retriable?: boolean; retryCount?: number; cause?: Thrown };
 
 function summaryOf({ name, type, retriable, retryCount, cause }: Thrown): string {
-  // kts throws the base classes of these two.
-  const base = name.replace('ConnectionClosed', 'Connection').replace('AlterPartitionReassignments', 'Protocol');
-  // After a closed connection, kafkajs reports a missing broker if its metadata refresh happens to fail first.
-  const own = `${base.replace('BrokerNotFound', 'ConnectionError')} ${type ?? '-'} retriable=${retriable}`;
+  // kts throws the base class of this error.
+  const own = `${name.replace('AlterPartitionReassignments', 'Protocol')} ${type ?? '-'} retriable=${retriable}`;
   return retryCount === undefined ? own : `${own} retryCount=${retryCount} cause: ${cause && summaryOf(cause)}`;
 }
 
@@ -237,7 +241,7 @@ describe('a call that keeps failing', () => {
   );
 
   it.concurrent.each(rows)('throws the error of kafkajs: %s, %s', async (name, failure, program) => {
-    const expected = await errorOf(KAFKAJS, program, failure);
+    const expected = failure.endsWith(' close') ? CLOSED : await errorOf(KAFKAJS, program, failure);
     // Some calls of kafkajs ignore `retry`, and make the 15 retries that are its default under NODE_ENV=test.
     expect(await errorOf(KTS, program, failure)).toBe(
       DIFFERENCES[`${name}, ${failure}`] ?? expected.replace('=15', '=2'),
