@@ -95,7 +95,7 @@ export class Readers {
     // While records are being written, the one that was searched for may not be committed.
     if (found.offset < 0 && path === undefined) return true;
     this.counts.timeSearches++;
-    this.#judge(history, path, ({ allowedStart }, batches) => {
+    this.#judge(history, path && withLateMarkers(history, path, found.offset), ({ allowedStart }, batches) => {
       if (found.offset >= 0 && found.offset < (batches[0]?.baseOffset ?? allowedStart)) return null;
       const all = batches.flatMap(({ records }) => records);
       const records = all.filter(({ offset }) => offset >= allowedStart || offset === found.offset);
@@ -115,6 +115,13 @@ export class Readers {
     const wrong = judge(history, path ?? history.latest);
     if (wrong !== null) fail(`${history.name}: ${wrong}`);
   }
+}
+
+/** A coordinator may repeat a transaction marker after the clients have stopped. Adds such markers up to `offset`. */
+function withLateMarkers(history: History, path: readonly Batch[], offset: number): Batch[] {
+  const end = path.at(-1)?.nextOffset ?? 0;
+  const late = history.latest.filter(({ isControl, baseOffset }) => isControl && baseOffset >= end);
+  return [...path, ...late.filter(({ baseOffset }) => baseOffset <= offset)];
 }
 
 /** Returns the offset after the last record that a consumer can get. An unclean election may leave a transaction open. */
