@@ -88,7 +88,7 @@ export class LocalLog {
     this.#active = loaded.segments.at(-1) as LogSegment;
     this.#logEndOffset = loaded.logEndOffset;
     this.#recoveryPoint = options.recoveryPoint;
-    this.#hasNewNames = loaded.changed;
+    this.#hasNewNames = loaded.changed || options.isNew;
     this.#hasChanged = loaded.changed;
     this.#isNew = options.isNew;
   }

@@ -241,6 +241,27 @@ describe('LogManager', () => {
     await manager.shutdown(1);
   });
 
+  it.each([false, true])(
+    'syncs the topic id of a log that a kill left empty (clean restart in between: %s)',
+    async (restartsCleanly) => {
+      const files = new FaultyFiles();
+      const synced = vi.spyOn(files, 'noteSynced');
+      const start = async () => (await open({ files, directories: [a] })).manager;
+      const killed = await start();
+      killed.getOrCreateLog(request('t'));
+      for (const suffix of ['index', 'timeindex']) fs.writeFileSync(join(a, 't-0', `${'0'.repeat(20)}.${suffix}`), '');
+      killed.abandon();
+      if (restartsCleanly) await (await start()).shutdown(1);
+
+      const restarted = await start();
+      const log = restarted.getOrCreateLog(request('t'));
+      log.appendAsLeader(batch(), 0);
+      await log.flush();
+      restarted.abandon();
+      expect(synced.mock.calls.map(([path]) => path)).toContain(join(a, 't-0', 'partition.metadata'));
+    },
+  );
+
   it('writes no clean-shutdown marker when a flush fails', async () => {
     const files = new FaultyFiles();
     const { manager, failures } = await open({ files, directories: [a] });
