@@ -47,9 +47,14 @@ export class Mailbox<Out, In> {
     this.#messages[this.#messages.length - 1] = message;
   }
 
+  /** Leaves the message for the next `post` or `flush` to send. */
+  add(message: Out): void {
+    this.#messages.push(message);
+  }
+
   /** Sends the message at the end of the turn. */
   post(message: Out): void {
-    this.#messages.push(message);
+    this.add(message);
     if (this.#isScheduled) return;
     this.#isScheduled = true;
     nodeTimers.soon(this.#endTurn);
@@ -61,7 +66,7 @@ export class Mailbox<Out, In> {
     this.#send([message], [transferred as Transferable]);
   }
 
-  /** All bytes in the outgoing ring must belong to a message that has been posted. */
+  /** All bytes in the outgoing ring must belong to a message that has been added. */
   flush(): void {
     const messages = this.#messages;
     if (messages.length === 0) return;

@@ -8,6 +8,7 @@ import type { ServerTls } from '../../runtime.ts';
 import { NodeConnection } from '../node-connection.ts';
 import { withReadPath } from '../node-sockets.ts';
 import { startTls } from '../node-tls.ts';
+import { InputSender } from './input-sender.ts';
 import { Mailbox } from './mailbox.ts';
 import { type Command, type Failure, failureOf, type Report, type ThreadData } from './messages.ts';
 import { ServedSocket, type SocketHost } from './served-socket.ts';
@@ -24,9 +25,9 @@ const handshakes = new Map<number, NodeConnection>();
 const sockets = new Map<number, ServedSocket>();
 const host: SocketHost = {
   mailbox,
+  input: new InputSender(mailbox),
   truncations,
   borrowedBytes: 0,
-  unsentBytes: 0,
   sendfileObstacle: undefined,
   closed: (id) => sockets.delete(id),
 };

@@ -7,7 +7,9 @@
 import { readSync } from 'node:fs';
 import type { FileRange } from '../../runtime.ts';
 import type { NodeConnection } from '../node-connection.ts';
-import { joined, ownCopy, type Payload } from './byte-ring.ts';
+import { ownCopy, type Payload } from './byte-ring.ts';
+import { FrameEnds } from './frame-ends.ts';
+import type { InputSender } from './input-sender.ts';
 import type { Mailbox } from './mailbox.ts';
 import {
   type Clearance,
@@ -21,8 +23,6 @@ import {
 /** A busy connection may read this far ahead, with bytes that it borrows from its thread's allowance. */
 export const MAX_READ_AHEAD_BYTES = 1024 * 1024;
 export const THREAD_ALLOWANCE_BYTES = 8 * 1024 * 1024;
-/** After this much, the event loop gets the bytes before the turn has ended, so that both threads work at once. */
-const FLUSH_BYTES = 256 * 1024;
 /** The pages of a range may be evicted while its peer reads slowly, so a clearance expires. */
 const CLEARANCE_MS = 1000;
 
@@ -31,11 +31,10 @@ const SCRATCH = new Uint8Array(64 * 1024);
 /** What the sockets of a thread share. */
 export interface SocketHost {
   readonly mailbox: Mailbox<Report, Command>;
+  readonly input: InputSender;
   readonly truncations: Int32Array;
   /** How much of the allowance is in use. */
   borrowedBytes: number;
-  /** The bytes received since the last early flush. */
-  unsentBytes: number;
   /** As last reported to the event loop. */
   sendfileObstacle: string | null | undefined;
   closed(id: number): void;
@@ -45,6 +44,7 @@ export class ServedSocket {
   readonly #id: number;
   readonly #connection: NodeConnection;
   readonly #host: SocketHost;
+  readonly #frameEnds = new FrameEnds();
   /** The bytes that the owner has not reported as consumed. */
   #aheadBytes = 0;
   #isPaused = false;
@@ -93,26 +93,11 @@ export class ServedSocket {
   }
 
   #take(bytes: Uint8Array): void {
-    const host = this.#host;
-    const { mailbox } = host;
-    let payload = mailbox.outgoing.put(bytes);
-    while (payload === null) {
-      // The event loop takes all bytes in the ring whatever the state of their connections, so the wait is short.
-      mailbox.flush();
-      mailbox.outgoing.waitForRoom(bytes.length);
-      payload = mailbox.outgoing.put(bytes);
-    }
-    const { last } = mailbox;
-    const both = last?.[0] === 'data' && last[1] === this.#id ? joined(last[2], payload) : null;
-    if (both === null) mailbox.post(['data', this.#id, payload]);
-    else mailbox.replaceLast(['data', this.#id, both]);
-    host.unsentBytes += bytes.length;
-    if (host.unsentBytes >= FLUSH_BYTES) {
-      host.unsentBytes = 0;
-      mailbox.flush();
-    }
+    const endsFrame = this.#frameEnds.advance(bytes);
     this.#addAhead(bytes.length);
     this.#regulate();
+    // A paused socket is read again only after the event loop has consumed its bytes.
+    this.#host.input.send(this.#id, bytes, endsFrame || this.#isPaused);
   }
 
   #addAhead(bytes: number): void {

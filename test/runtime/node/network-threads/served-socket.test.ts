@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { MIN_READ_AHEAD_BYTES } from '../../../../src/runtime/node/network-threads/messages.ts';
 import {
   MAX_READ_AHEAD_BYTES,
@@ -6,12 +6,12 @@ import {
   THREAD_ALLOWANCE_BYTES,
 } from '../../../../src/runtime/node/network-threads/served-socket.ts';
 
-const READ = Buffer.alloc(16 * 1024);
+/** Part of a frame that never ends. */
+const READ = Buffer.alloc(16 * 1024, 0x7f);
 
 /** A thread whose event loop consumes nothing, and whose peers send for as long as they are read. */
 function busyThread() {
-  const mailbox = { outgoing: { put: () => 0 }, post() {}, flush() {} };
-  const host = { mailbox, borrowedBytes: 0, unsentBytes: 0, closed() {} };
+  const host = { mailbox: { post() {} }, input: { send: vi.fn() }, borrowedBytes: 0, closed() {} };
   const flood = () => {
     const peer = { isPaused: false, readBytes: 0, receive: (_: Buffer) => {}, close: () => {} };
     const connection = {
@@ -36,6 +36,13 @@ describe('the read-ahead of a network thread', () => {
     expect(host.borrowedBytes).toBe(THREAD_ALLOWANCE_BYTES);
     peers[19]?.socket.obey(['consumed', 0, MIN_READ_AHEAD_BYTES / 2]);
     expect(peers[19]?.isPaused).toBe(false);
+  });
+
+  it('wakes the event loop for an incomplete frame once the socket is paused', () => {
+    const { host, flood } = busyThread();
+    flood();
+    const needed = host.input.send.mock.calls.map(([, , isNeeded]) => isNeeded);
+    expect(needed.indexOf(true)).toBe(needed.length - 1);
   });
 
   it('gets back the allowance of connections that close', () => {
