@@ -76,10 +76,8 @@ class WriteThread {
     if (size > this.#buffer.byteLength) this.#buffer = new SharedArrayBuffer(2 * size);
     const bytes = new Uint8Array(this.#buffer, 0, size);
     let at = 0;
-    for (const part of parts) {
-      bytes.set(part, at);
-      at += part.length;
-    }
+    // Unlike `copy`, `set` writes shared memory byte by byte unless both sides have the same alignment.
+    for (const part of parts) at += Buffer.prototype.copy.call(part, bytes, at);
     return bytes;
   }
 }
