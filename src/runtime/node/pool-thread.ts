@@ -5,20 +5,18 @@ import type { PoolRequest, PoolResponse } from './thread-pool.ts';
 
 /** Runs the pool's tasks until the pool ends the thread. The parts are valid only until `run` returns. */
 export function servePool<Input, Output>(run: PoolFunction<Input, Output>): void {
-  let shared: Uint8Array = new Uint8Array(0);
+  const buffers: Buffer[] = [];
   /** Tasks get a copy, because native codecs do not accept shared memory on every runtime. */
   let own = Buffer.alloc(0);
 
-  const serve = ({ memory, tasks }: PoolRequest<Input>): PoolResponse<Output> => {
-    if (memory !== null) {
-      shared = new Uint8Array(memory);
-      own = Buffer.allocUnsafeSlow(shared.length);
-    }
+  const serve = ({ slot, memory, tasks }: PoolRequest<Input>): PoolResponse<Output> => {
+    if (memory !== null) buffers[slot] = Buffer.from(memory);
+    const shared = buffers[slot] as Buffer;
+    if (own.length < shared.length) own = Buffer.allocUnsafeSlow(shared.length);
     let at = 0;
     const nextPart = (size: number): Buffer => {
       const start = at;
-      at += size;
-      own.set(shared.subarray(start, at), start);
+      at += shared.copy(own, start, start, start + size);
       return own.subarray(start, at);
     };
     return tasks.map(({ input, sizes }) => {

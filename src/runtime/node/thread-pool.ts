@@ -3,6 +3,9 @@
  * idle for a while. Tasks wait here and not in the threads, so that their owners take turns. A thread that fails is
  * replaced after a delay. Loaded on first use.
  *
+ * Under a heavy load, a thread gets its next message in advance. Otherwise it would be idle until the event loop, which
+ * is busy too, has noticed its response.
+ *
  * A task's bytes are copied into memory that is shared with its thread. They are not transferred, because V8 makes
  * every typed array access in the process slower once any buffer has been detached.
  */
@@ -20,6 +23,8 @@ const MAX_RESTART_DELAY_MS = 300_000;
 const MIN_TASK_MS = 0.08;
 /** Waiting tasks share one message up to this size, which spreads the cost of the hand-off. */
 const MESSAGE_BYTES = 128 * 1024;
+/** With this much waiting, a busy thread gets a second message. Less is left for the first thread that becomes idle. */
+export const ADVANCE_BYTES = 32 * 1024;
 const MIN_BUFFER_BYTES = 1024 * 1024;
 /**
  * The buffers that native codecs return are freed when the young generation is collected. With V8's default size, so many
@@ -29,7 +34,9 @@ const YOUNG_GENERATION_MB = 12;
 
 /** The parts of all tasks lie one after the other in the shared memory. A null message ends the thread. */
 export interface PoolRequest<Input> {
-  /** Sent only when it has changed. */
+  /** Which of the thread's two buffers has the parts. */
+  readonly slot: number;
+  /** The slot's buffer, sent only when it has changed. */
   readonly memory: SharedArrayBuffer | null;
   readonly tasks: readonly { readonly input: Input; readonly sizes: readonly number[] }[];
 }
@@ -47,10 +54,20 @@ interface Ticket<Task> {
 
 interface PoolThread<Task> {
   readonly worker: Worker;
-  memory: Buffer<SharedArrayBuffer> | null;
-  /** Null until the thread is ready. */
-  tickets: readonly Ticket<Task>[] | null;
+  /** By slot. */
+  readonly buffers: Buffer<SharedArrayBuffer>[];
+  /** The messages that have no response yet, oldest first. There are at most two, in different slots. */
+  readonly messages: { readonly slot: number; readonly tickets: readonly Ticket<Task>[] }[];
+  isReady: boolean;
   wasUsed: boolean;
+}
+
+function ticketsOf<Task>({ messages }: PoolThread<Task>): Ticket<Task>[] {
+  return messages.flatMap(({ tickets }) => tickets);
+}
+
+function bytesOf({ parts }: { readonly parts: readonly Buffer[] }): number {
+  return parts.reduce((sum, { length }) => sum + length, 0);
 }
 
 /** Returns the ticket's task the first time, and then null. */
@@ -60,12 +77,18 @@ function takeTask<Task>(ticket: Ticket<Task>): Task | null {
   return task;
 }
 
+/** Leaves the work to the owners of the tasks. */
+function returnUndone<Input, Output>(tickets: readonly Ticket<PoolTask<Input, Output>>[]): void {
+  for (const ticket of tickets) takeTask(ticket)?.done(null, 0);
+}
+
 export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> {
   readonly minTaskMs = MIN_TASK_MS;
   readonly #options: PoolOptions;
   readonly #threads = new Set<PoolThread<PoolTask<Input, Output>>>();
   /** The tasks that no thread has yet, by owner. The first owner is next. */
   readonly #waiting = new Map<object, Ticket<PoolTask<Input, Output>>[]>();
+  #waitingBytes = 0;
   readonly #timers: Timers;
   /** Zero once the pool is closed. */
   #maxThreads: number;
@@ -89,6 +112,7 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
     const tickets = this.#waiting.get(task.owner);
     if (tickets === undefined) this.#waiting.set(task.owner, [ticket]);
     else tickets.push(ticket);
+    this.#waitingBytes += bytesOf(task);
     this.#dispatch();
     return () => this.#cancel(ticket);
   }
@@ -97,30 +121,36 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
     this.#maxThreads = 0;
     this.#idleTimer?.cancel();
     this.#restartTimer?.cancel();
-    const running = [...this.#threads].flatMap(({ tickets }) => tickets ?? []);
+    const running = [...this.#threads].flatMap(ticketsOf);
     for (const thread of this.#threads) this.#end(thread);
     this.#returnAll(running);
   }
 
   #hasReadyThread(): boolean {
-    for (const { tickets } of this.#threads) if (tickets !== null) return true;
+    for (const { isReady } of this.#threads) if (isReady) return true;
     return false;
   }
 
   #cancel(ticket: Ticket<PoolTask<Input, Output>>): void {
     const task = takeTask(ticket);
     if (task === null) return;
-    const others = this.#waiting.get(task.owner)?.filter((other) => other !== ticket) ?? [];
-    if (others.length === 0) this.#waiting.delete(task.owner);
-    else this.#waiting.set(task.owner, others);
+    const tickets = this.#waiting.get(task.owner) ?? [];
+    if (!tickets.includes(ticket)) return;
+    this.#waitingBytes -= bytesOf(task);
+    tickets.splice(tickets.indexOf(ticket), 1);
+    if (tickets.length === 0) this.#waiting.delete(task.owner);
   }
 
   #dispatch(): void {
     for (const thread of this.#threads) {
       if (this.#waiting.size === 0) return;
-      if (thread.tickets?.length === 0) this.#send(thread);
+      if (thread.isReady && thread.messages.length === 0) this.#send(thread);
     }
     if (this.#waiting.size > 0) this.#addThread();
+    for (const thread of this.#threads) {
+      if (this.#waitingBytes < ADVANCE_BYTES) return;
+      if (thread.messages.length === 1) this.#send(thread);
+    }
   }
 
   #send(thread: PoolThread<PoolTask<Input, Output>>): void {
@@ -135,17 +165,23 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
       if (ownTickets.length > 0) this.#waiting.set(owner, ownTickets);
       tickets.push(ticket);
       tasks.push(task);
-      for (const part of task.parts) bytes += part.length;
+      bytes += bytesOf(task);
       if (bytes >= MESSAGE_BYTES) break;
     }
-    const kept = thread.memory !== null && thread.memory.length >= bytes ? thread.memory : null;
-    const memory = kept ?? Buffer.from(new SharedArrayBuffer(Math.max(2 * bytes, MIN_BUFFER_BYTES)));
+    this.#waitingBytes -= bytes;
+    const slot = thread.messages[0]?.slot === 0 ? 1 : 0;
+    const kept = thread.buffers[slot];
+    const fits = kept !== undefined && kept.length >= bytes;
+    const memory = fits ? kept : Buffer.from(new SharedArrayBuffer(Math.max(2 * bytes, MIN_BUFFER_BYTES)));
     let at = 0;
     // Unlike `copy`, `set` writes shared memory byte by byte unless both sides have the same alignment.
     for (const { parts } of tasks) for (const part of parts) at += part.copy(memory, at);
-    Object.assign(thread, { memory, tickets, wasUsed: true });
+    thread.buffers[slot] = memory;
+    thread.messages.push({ slot, tickets });
+    thread.wasUsed = true;
     thread.worker.postMessage({
-      memory: kept === null ? memory.buffer : null,
+      slot,
+      memory: fits ? null : memory.buffer,
       tasks: tasks.map(({ input, parts }) => ({ input, sizes: parts.map(({ length }) => length) })),
     } satisfies PoolRequest<Input>);
   }
@@ -153,7 +189,7 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
   /** Starts one thread at a time, because a short burst is over before a thread is ready. */
   #addThread(): void {
     if (this.#restartTimer !== null || this.#threads.size >= this.#maxThreads) return;
-    if ([...this.#threads].some(({ tickets }) => tickets === null)) return;
+    if ([...this.#threads].some(({ isReady }) => !isReady)) return;
     let worker: Worker;
     try {
       worker = startThread(this.#options.worker, null, { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB });
@@ -161,7 +197,7 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
       this.#delayRestart(error);
       return;
     }
-    const thread = { worker, memory: null, tickets: null, wasUsed: true };
+    const thread = { worker, buffers: [], messages: [], isReady: false, wasUsed: true };
     this.#threads.add(thread);
     worker.on('message', (response: PoolResponse<Output>) => this.#receive(thread, response));
     worker.on('error', (error) => this.#fail(thread, error));
@@ -172,8 +208,8 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
   }
 
   #receive(thread: PoolThread<PoolTask<Input, Output>>, response: PoolResponse<Output>): void {
-    const tickets = thread.tickets ?? [];
-    thread.tickets = [];
+    const tickets = thread.messages.shift()?.tickets ?? [];
+    thread.isReady = true;
     if (response.length > 0) this.#restartDelayMs = MIN_RESTART_DELAY_MS;
     this.#dispatch();
     for (const [index, ticket] of tickets.entries()) {
@@ -184,8 +220,8 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
   #fail(thread: PoolThread<PoolTask<Input, Output>>, error: unknown): void {
     if (!this.#threads.delete(thread)) return;
     this.#delayRestart(error);
-    if (this.#hasReadyThread()) this.#receive(thread, []);
-    else this.#returnAll(thread.tickets ?? []);
+    if (this.#hasReadyThread()) returnUndone(ticketsOf(thread));
+    else this.#returnAll(ticketsOf(thread));
   }
 
   #delayRestart(error: unknown): void {
@@ -200,7 +236,8 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
   #returnAll(running: readonly Ticket<PoolTask<Input, Output>>[]): void {
     const tickets = [running, ...this.#waiting.values()].flat();
     this.#waiting.clear();
-    for (const ticket of tickets) takeTask(ticket)?.done(null, 0);
+    this.#waitingBytes = 0;
+    returnUndone(tickets);
   }
 
   /** The thread exits by itself, because not every runtime can safely terminate one that is in native code. */
@@ -213,7 +250,7 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
     const check = (): void => {
       this.#idleTimer = null;
       for (const thread of this.#threads) {
-        if (!thread.wasUsed && thread.tickets?.length === 0) this.#end(thread);
+        if (!thread.wasUsed && thread.isReady && thread.messages.length === 0) this.#end(thread);
         thread.wasUsed = false;
       }
       if (this.#threads.size > 0) this.#exitWhenIdle();

@@ -5,7 +5,7 @@ import type { ValidatedBatch, ValidationRules } from '../../../src/broker/produc
 import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
 import { readRecords } from '../../../src/protocol/batch/record.ts';
 import { CODEC } from '../../../src/protocol/compression/compression.ts';
-import { NodeThreadPool } from '../../../src/runtime/node/thread-pool.ts';
+import { ADVANCE_BYTES, NodeThreadPool } from '../../../src/runtime/node/thread-pool.ts';
 import { ManualTime } from '../../support/manual-time.ts';
 
 const RULES: ValidationRules = {
@@ -49,7 +49,7 @@ it('runs tasks in a thread, with owners taking turns', { timeout: 60_000 }, asyn
   const tasks = [run(heavy, 'h1', CODEC.none, 2 << 20), run(heavy, 'h2', CODEC.gzip), run(heavy, 'h3', CODEC.lz4)];
   pool.start({ ...IDLE_TASK, done: () => finished.push('cancelled') })?.();
   await Promise.all([...tasks, run(quiet, 'q1', CODEC.zstd)]);
-  expect(finished).toEqual(['h1', 'q1', 'h2', 'h3']);
+  expect(finished).toEqual(['h1', 'h2', 'q1', 'h3']);
 
   const unfinished = run(heavy, 'h4', CODEC.zstd);
   pool.close();
@@ -57,6 +57,42 @@ it('runs tasks in a thread, with owners taking turns', { timeout: 60_000 }, asyn
   expect(finished.at(-1)).toBe('no output');
   expect(pool.start(IDLE_TASK)).toBeNull();
   expect(onFailure).not.toHaveBeenCalled();
+});
+
+/** Returns a pool whose only thread is ready and idle. */
+async function openReady() {
+  const opened = open(VALIDATION_WORKER);
+  const started = new Promise<Worker>((resolve) => process.once('worker', resolve));
+  await new Promise((done) => void vi.waitUntil(() => opened.pool.start({ ...IDLE_TASK, done }), { timeout: 50_000 }));
+  /** Resolves to the first byte of the value that the thread has seen, or to null without an output. */
+  const run = (fill: number, bytes: number) => {
+    const { promise, resolve } = Promise.withResolvers<number | null | undefined>();
+    const parts = [buildBatch([{ key: null, value: Buffer.alloc(bytes, fill) }])];
+    const done = (output: ValidatedBatch[] | null) =>
+      resolve(output && readRecords(output[0]?.recompressed as Uint8Array)[0]?.value?.[0]);
+    return Object.assign(promise, { cancel: opened.pool.start({ owner: {}, input: [RULES], parts, done }) });
+  };
+  return { ...opened, worker: await started, run };
+}
+
+it('sends a busy thread one more message if enough is waiting', { timeout: 60_000 }, async () => {
+  const { worker, run } = await openReady();
+  const sent = vi.spyOn(worker, 'postMessage');
+  const results = [run(1, 10)];
+  run(0, ADVANCE_BYTES / 2).cancel?.();
+  results.push(run(2, ADVANCE_BYTES / 2));
+  expect(sent).toHaveBeenCalledTimes(1);
+  results.push(run(3, ADVANCE_BYTES / 2), run(4, 2 << 20), run(5, 3 << 20), run(6, 200_000));
+  expect(sent).toHaveBeenCalledTimes(2);
+  expect(await Promise.all(results)).toEqual([1, 2, 3, 4, 5, 6]);
+});
+
+it('returns the tasks of both messages if their thread fails', { timeout: 60_000 }, async () => {
+  const { worker, run } = await openReady();
+  vi.spyOn(worker, 'postMessage').mockImplementation(() => {});
+  const results = [1, 2, 3].map((fill) => run(fill, ADVANCE_BYTES));
+  await worker.terminate();
+  expect(await Promise.all(results)).toEqual([null, null, null]);
 });
 
 it('leaves the work to the caller if no thread can start, and retries at growing intervals', () => {
