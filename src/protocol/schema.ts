@@ -33,7 +33,7 @@ export type Primitive =
   | 'uuid';
 
 /**
- * Record batches that are not in memory and copy themselves into the frame during encoding. `copyTo` must write exactly
+ * Record batches that have no buffer of their own, and copy themselves into the frame during encoding. `copyTo` must write exactly
  * `sizeInBytes` bytes.
  */
 export interface RecordsSource {
@@ -41,8 +41,16 @@ export interface RecordsSource {
   copyTo(target: Uint8Array, position: number): void;
   /** Present if the bytes are in a file. Returns null if they must be copied after all. */
   lend?(): FileRange | null;
-  /** Set if `lend` would return null. The bytes then go into the frame, whose buffer is reused. */
-  readonly isInMemory?: boolean;
+  /** Present if the bytes are in a cache's memory instead. */
+  lendMemory?(): LentMemory;
+}
+
+/** Views whose content does not change until `release` is called. */
+export interface LentMemory {
+  readonly parts: readonly Uint8Array[];
+  /** The memory that cannot be freed meanwhile, which may be more than the size of the views. */
+  readonly retainedBytes: number;
+  release(): void;
 }
 
 /** Copies records into a new buffer, unless they are already in memory. */

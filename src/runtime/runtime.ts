@@ -115,7 +115,7 @@ export interface FileSending {
   obstacle(): string | null;
   /**
    * Like `write` for each part, and releases the ranges. `written` is always called, with an error if a range could not
-   * be read, in which case the connection closes. Requires that there is no obstacle.
+   * be read, in which case the connection closes. Ranges require that there is no obstacle.
    */
   write(parts: readonly (Uint8Array | FileRange)[], written: (error?: unknown) => void): void;
 }

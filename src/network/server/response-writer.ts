@@ -4,7 +4,7 @@
  */
 import { causeText, type Logger } from '../../base/logger.ts';
 import type { FrameTarget, SplitFrame } from '../../protocol/frames.ts';
-import { bytesOfRecords } from '../../protocol/schema.ts';
+import { bytesOfRecords, type LentMemory, type RecordsSource } from '../../protocol/schema.ts';
 import { releaseRanges } from '../../runtime/file-ranges.ts';
 import type { Connection, FileRange, FileSending } from '../../runtime/runtime.ts';
 import type { FramePool } from './frame-pool.ts';
@@ -99,32 +99,41 @@ export class ResponseWriter {
     });
   }
 
-  /** Borrows the files only now, so that a response that is dropped before its turn has nothing to release. */
+  /** Borrows the records only now, so that a response that is dropped before its turn has nothing to release. */
   #writeSplit({ bytes, omissions }: SplitFrame): void {
     const shared = this.#shared;
     const parts: (Uint8Array | FileRange)[] = [];
-    let [from, fileBytes, memoryBytes] = [0, 0, bytes.length];
+    const lent: LentMemory[] = [];
+    let [from, fileBytes, retainedBytes] = [0, 0, bytes.length];
     try {
       for (const { position, source } of omissions) {
         parts.push(bytes.subarray(from, position));
         from = position;
         const range = source.lend?.() ?? null;
-        parts.push(range ?? bytesOfRecords(source));
-        if (range === null) memoryBytes += source.sizeInBytes;
-        else fileBytes += range.size;
+        if (range === null) {
+          const memory = memoryOf(source);
+          lent.push(memory);
+          parts.push(...memory.parts);
+          retainedBytes += memory.retainedBytes;
+        } else {
+          parts.push(range);
+          fileBytes += range.size;
+        }
       }
     } catch (error) {
       releaseRanges(parts);
+      for (const memory of lent) memory.release();
       this.#failed(error);
       return;
     }
     if (from < bytes.length) parts.push(bytes.subarray(from));
-    shared.metrics.bytesOut += memoryBytes + fileBytes;
+    shared.metrics.bytesOut += omissions.reduce((sum, { source }) => sum + source.sizeInBytes, bytes.length);
     if (shared.zeroCopy !== null && this.#fileSending?.isZeroCopy) shared.zeroCopy.bytes += fileBytes;
-    shared.responseBytes += memoryBytes;
+    shared.responseBytes += retainedBytes;
     this.#hasWrittenSplit = true;
     this.#fileSending?.write(parts, (error) => {
-      shared.responseBytes -= memoryBytes;
+      shared.responseBytes -= retainedBytes;
+      for (const memory of lent) memory.release();
       shared.pool.give(bytes);
       if (error !== undefined) this.#failed(error);
     });
@@ -136,4 +145,8 @@ export class ResponseWriter {
     this.#shared.logger.warn(`Closing the connection from ${remoteAddress}:${remotePort}: ${causeText(error)}`);
     this.#connection.destroy();
   }
+}
+
+function memoryOf(source: RecordsSource): LentMemory {
+  return source.lendMemory?.() ?? { parts: [bytesOfRecords(source)], retainedBytes: source.sizeInBytes, release() {} };
 }

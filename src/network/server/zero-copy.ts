@@ -1,11 +1,14 @@
 /**
- * Decides, for all listeners of a node, whether the records of a response are sent from their files or copied. It logs
- * one line when the first response could use zero-copy, and another if that ever changes.
+ * Decides, for all listeners of a node, whether the records of a response are sent from where they are or copied. It
+ * logs one line when the first response could use zero-copy, and another if that ever changes.
  */
 import type { Logger } from '../../base/logger.ts';
 import { ZERO_COPY } from '../../config/keys/kts-keys.ts';
 import type { RecordsSource } from '../../protocol/schema.ts';
 import type { FileSending } from '../../runtime/runtime.ts';
+
+/** A slice of a cache must be this much larger than one of a file, because it retains whole chunks until it is sent. */
+const MEMORY_FACTOR = 4;
 
 export class ZeroCopy {
   /** Null until a response has needed the decision. */
@@ -23,7 +26,8 @@ export class ZeroCopy {
   /** `sending` is undefined if the event loop encrypts the connection. */
   applies(sending: FileSending | undefined, source: RecordsSource): boolean {
     if (sending === undefined || source.lend === undefined || source.sizeInBytes < sending.minBytes) return false;
-    if (source.isInMemory) return false;
+    if (source.lendMemory !== undefined)
+      return this.#isEnabled && source.sizeInBytes >= MEMORY_FACTOR * sending.minBytes;
     if (!sending.isZeroCopy) return true;
     const obstacle = this.#isEnabled ? sending.obstacle() : `${ZERO_COPY} is false`;
     const isActive = obstacle === null;

@@ -1,13 +1,13 @@
-/** Records from remote storage, in the form of a slice of a local segment. After `copyTo`, it lasts only until the next `await`. */
+/** Records from remote storage, in the form of a slice of a local segment. Once sent, it lasts only until the next `await`. */
 import { BATCH_HEADER_BYTES, batchSizeAt } from '../../protocol/batch/batch.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import type { LentMemory } from '../../protocol/schema.ts';
 import { FetchSlice } from '../log/fetch-slice.ts';
 import { joinViews, viewsOf } from './buffer-views.ts';
 import { BufferLease } from './chunk-buffers.ts';
 
 export class MemorySlice extends FetchSlice {
-  readonly isInMemory = true;
   /** A batch may span several parts. */
   readonly #parts: readonly Buffer[];
   readonly #lease: BufferLease;
@@ -31,6 +31,14 @@ export class MemorySlice extends FetchSlice {
     let at = position;
     for (const part of this.parts) at += part.copy(target, at);
     this.#lease.end();
+  }
+
+  lendMemory(): LentMemory {
+    const { parts } = this;
+    const lease = new BufferLease(parts);
+    this.#lease.end();
+    const retainedBytes = parts.reduce((sum, { buffer }) => sum + buffer.byteLength, 0);
+    return { parts, retainedBytes, release: () => lease.end() };
   }
 
   override walkHeaders(visit: (bytes: Buffer, at: number, position: number, size: number) => boolean): void {

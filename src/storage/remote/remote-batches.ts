@@ -4,6 +4,7 @@
  * Invariant: every returned batch has a valid checksum, and its offsets, which no checksum covers, fit between those of
  * its neighbours. Corruption is therefore an error, and never a gap.
  */
+import { assert } from '../../base/assert.ts';
 import type { ObjectStore, ObjectStoreError } from '../../object-store/object-store.ts';
 import {
   BATCH_HEADER_BYTES,
@@ -72,7 +73,6 @@ class BatchWalk {
   readonly #store: ObjectStore;
   readonly #cache: ChunkCache;
   readonly #request: BatchRequest;
-  readonly #parts: Buffer[] = [];
   #sizeInBytes = 0;
   #position: number;
   #offset: number;
@@ -111,15 +111,18 @@ class BatchWalk {
         if (isFirst) throw this.#corrupt(size, 'fails its checksum');
         break;
       }
-      if (isWanted) for (const view of batch) this.#take(view);
+      if (isWanted) this.#sizeInBytes += size;
       if (isWanted && isTransactionalAt(header, 0)) transactionOffset ??= baseOffsetAt(header, 0);
       this.#position += size;
       this.#offset = nextOffsetAt(header, 0);
       if (!isWanted) start = { position: this.#position, offset: this.#offset };
     }
+    // No chunk has been loaded or evicted since the first of these batches was checked.
+    const parts = this.#cache.peek(object, start.position, this.#sizeInBytes);
+    assert(parts !== null, 'the checked batches are in memory');
     this.#cache.release(object, from.position, this.#position);
     const end = { position: this.#position, offset: this.#offset };
-    return { parts: this.#parts, start, end, transactionOffset, isAtEnd: isAtLimit || end.position === object.size };
+    return { parts, start, end, transactionOffset, isAtEnd: isAtLimit || end.position === object.size };
   }
 
   /** Returns the current batch's header, or null if the response must end before it. */
@@ -159,13 +162,6 @@ class BatchWalk {
     this.#window = views[0] as Buffer;
     this.#windowStart = position;
     return viewsOf(views, 0, length);
-  }
-
-  #take(view: Buffer): void {
-    this.#sizeInBytes += view.length;
-    const last = this.#parts.at(-1);
-    if (last?.buffer !== view.buffer || last.byteOffset + last.length !== view.byteOffset) this.#parts.push(view);
-    else this.#parts[this.#parts.length - 1] = Buffer.from(last.buffer, last.byteOffset, last.length + view.length);
   }
 
   /** The batches before a corrupt one are returned first. */

@@ -1,0 +1,71 @@
+import { describe, expect, it, vi } from 'vitest';
+import { FramePool } from '../../../src/network/server/frame-pool.ts';
+import { ResponseWriter } from '../../../src/network/server/response-writer.ts';
+import { ZeroCopy } from '../../../src/network/server/zero-copy.ts';
+import type { RecordsSource } from '../../../src/protocol/schema.ts';
+import { BufferLease, ChunkBuffers } from '../../../src/storage/remote/chunk-buffers.ts';
+import { MemorySlice } from '../../../src/storage/remote/memory-slice.ts';
+
+const CHUNK_BYTES = 100;
+
+/** A connection whose peer reads only when `read` is called, and a cache with two chunks. */
+function slowPeer(isEnabled = true) {
+  const logger = { info: vi.fn(), warn: vi.fn() };
+  const write = vi.fn<(parts: Uint8Array[], written: () => void) => void>();
+  const connection = { fileSending: { isZeroCopy: true, minBytes: 10, obstacle: () => null, write }, destroy: vi.fn() };
+  const zeroCopy = new ZeroCopy(isEnabled, logger as never);
+  const shared = { pool: new FramePool(), metrics: { bytesOut: 0 }, logger, zeroCopy, responseBytes: 0 };
+  const writer = new ResponseWriter(connection as never, shared as never);
+  const buffers = new ChunkBuffers(CHUNK_BYTES);
+  const chunks = ['a', 'b'].map((fill) => buffers.take(CHUNK_BYTES).fill(fill));
+  const cached = new BufferLease(chunks);
+  return {
+    writer,
+    shared,
+    connection,
+    chunks,
+    slice: new MemorySlice(chunks.map((chunk) => chunk.subarray(0, 20))),
+    send: (...sources: RecordsSource[]) =>
+      writer.add({ bytes: Buffer.from('<>'), omissions: sources.map((source) => ({ position: 1, source })) }),
+    /** Evicts the chunks, and returns the buffers into which the next two are loaded. */
+    loadOthers() {
+      cached.end();
+      return chunks.map(() => buffers.take(CHUNK_BYTES).fill('x'));
+    },
+    read() {
+      const [parts, written] = write.mock.lastCall!;
+      const text = Buffer.concat(parts).toString();
+      written();
+      return text;
+    },
+  };
+}
+
+describe('remote records in a response', () => {
+  it('are copied if they are small, or if zero-copy is off', () => {
+    const { writer, slice } = slowPeer();
+    const omitted = [writer.target.omits(slice), writer.target.omits(slice.part(0, 39))];
+    expect([...omitted, slowPeer(false).writer.target.omits(slice)]).toEqual([true, false, false]);
+  });
+
+  it('keep their chunks, and count them in full, until the peer has read them', () => {
+    const { shared, chunks, slice, send, loadOthers, read } = slowPeer();
+    send(slice);
+    loadOthers();
+    expect([shared.responseBytes, shared.metrics.bytesOut]).toEqual([2 + 2 * CHUNK_BYTES, 42]);
+    expect(read()).toBe(`<${'a'.repeat(20)}${'b'.repeat(20)}>`);
+    expect(shared.responseBytes).toBe(0);
+    expect(loadOthers().map((buffer, index) => buffer === chunks[index])).toEqual([true, true]);
+  });
+
+  it('release their chunks if other records of the response cannot be sent', () => {
+    const { shared, connection, chunks, slice, send, loadOthers } = slowPeer();
+    const lend = () => {
+      throw new Error('the file is gone');
+    };
+    send(slice, { sizeInBytes: 50, copyTo() {}, lend });
+    expect(connection.destroy).toHaveBeenCalledOnce();
+    expect(shared.responseBytes).toBe(0);
+    expect(loadOthers()[0]).toBe(chunks[0]);
+  });
+});
