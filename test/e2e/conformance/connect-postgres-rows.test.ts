@@ -43,10 +43,11 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
   });
 
   it.for([
-    { full: ['part'], k: 7, deleted: 'd {k=7} tombstone {k=7}' },
-    { full: ['t'], k: 7, deleted: 'd null tombstone null' },
-    { full: ['t', 'part'], k: null, deleted: 'd {} tombstone {}' },
-  ])("takes a delete's key from the partition's row, with the full identity on $full", async ({ full, k, deleted }) => {
+    { full: ['part'], k: 7, deleted: 'd {k=7} tombstone {k=7}', narrow: ['the table'] },
+    { full: ['t'], k: 7, deleted: 'd null tombstone null', narrow: ['the partition public.part'] },
+    { full: ['t', 'part'], k: null, deleted: 'd {} tombstone {}', narrow: [] },
+  ])("takes a delete's key from the partition's row, with the full identity on $full", async (row) => {
+    const { full, k, deleted, narrow } = row;
     const database = await setUp(
       `CREATE TABLE t (id int PRIMARY KEY, k int) PARTITION BY RANGE (id); CREATE TABLE part PARTITION OF t DEFAULT;
       ${full.map((table) => `ALTER TABLE ${table} REPLICA IDENTITY FULL`).join(';')}`,
@@ -55,7 +56,7 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
     const source = await database.streaming();
     await database.run(`INSERT INTO t VALUES (1, ${k}); DELETE FROM t`);
     expect(briefly((await source.take(3)).slice(1))).toBe(deleted);
-    expect(source.warnings.join().includes('set REPLICA IDENTITY FULL')).toBe(full.length === 1);
+    expect(source.warnings).toEqual(narrow.map((name) => expect.stringContaining(`replica identity of ${name}`)));
   });
 
   describe('with one partition that lacks the full identity', () => {
@@ -123,6 +124,16 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
       expect(await database.confirmedLsn()).toBe(0n);
       const alone = await database.start(null, { 'snapshot.mode': 'initial_only' });
       expect(briefly(await alone.take(1))).toBe('r {1,k=a}');
+    });
+
+    it('may have an unsupported type if no snapshot reads it', async () => {
+      const database = await setUp(
+        `CREATE TABLE t (id int PRIMARY KEY, v float8, c circle GENERATED ALWAYS AS (circle(point(v, v), v)) STORED); ${PUBLICATION}`,
+        { 'snapshot.mode': 'no_data' },
+      );
+      const source = await database.streaming();
+      await database.run('INSERT INTO t VALUES (99, 1)');
+      expect(briefly(await source.take(1))).toMatch(/^c \{99\}/);
     });
 
     it('fails at the first change of a later table, until another key is chosen', async () => {

@@ -8,6 +8,7 @@ import type { Database } from '../database/database.ts';
 import { Catalog } from './catalog.ts';
 import { tableId } from './config/settings.ts';
 import { ChangeReader, type NextSnapshot } from './events/change-reader.ts';
+import { chooseKey } from './events/table-key.ts';
 import { commitOffset, resumePoint, snapshotOffset } from './offset.ts';
 import { preparePublication } from './replication/publication.ts';
 import { ReplicationStream, type ServerSettings } from './replication/replication-stream.ts';
@@ -98,7 +99,8 @@ export class Capture {
     if (unsent.size === 0) return;
     for (const table of (await catalog.tables()).filter(settings.isCaptured)) {
       const columns = unsent.get(table.oid);
-      if (columns !== undefined) this.#session.table(await catalog.describeTable(table, columns));
+      if (columns === undefined) continue;
+      chooseKey(await catalog.describeTable(table, columns), settings, (message) => this.#session.warnOnce(message));
     }
   }
 

@@ -56,15 +56,19 @@ export interface Relation extends TableName {
   readonly columns: readonly { name: string; isIdentity: boolean; typeOid: number; modifier: number }[];
 }
 
+export const SINCE_VERSION_18 = "current_setting('server_version_num')::int >= 180000";
+/** Whether the index `i` is the replica identity of the table `c`. */
+export const IS_IDENTITY_INDEX =
+  "CASE c.relreplident WHEN 'd' THEN i.indisprimary WHEN 'i' THEN i.indisreplident ELSE false END";
+
 const TABLES = `
   SELECT c.oid, n.nspname, c.relname, c.relkind = 'p', c.relreplident = 'f' OR EXISTS (
-    SELECT FROM pg_index i WHERE i.indrelid = c.oid AND i.indimmediate
-      AND CASE c.relreplident WHEN 'd' THEN i.indisprimary WHEN 'i' THEN i.indisreplident ELSE false END)
+    SELECT FROM pg_index i WHERE i.indrelid = c.oid AND i.indimmediate AND ${IS_IDENTITY_INDEX})
   FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
   WHERE c.relkind IN ('r', 'p') AND c.relpersistence = 'p' AND n.nspname NOT IN ('pg_catalog', 'information_schema')
   ORDER BY n.nspname, c.relname`;
 const GENERATION = `
-  CASE WHEN a.attgenerated = '' THEN NULL WHEN current_setting('server_version_num')::int < 180000 THEN 'legacy'
+  CASE WHEN a.attgenerated = '' THEN NULL WHEN NOT ${SINCE_VERSION_18} THEN 'legacy'
     WHEN a.attgenerated = 's' THEN 'stored' ELSE 'virtual' END`;
 /** Since version 18, a NOT NULL constraint that is NOT VALID leaves the existing nulls in place. */
 const IS_NOT_NULL = `t.typnotnull OR a.attnotnull AND NOT EXISTS (
@@ -91,7 +95,7 @@ const UNSENT_GENERATED = `
   FROM pg_publication_tables p JOIN pg_namespace n ON n.nspname = p.schemaname
     JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = p.tablename JOIN pg_attribute a ON a.attrelid = c.oid
   WHERE p.pubname = $1 AND a.attgenerated <> ''
-    AND NOT (current_setting('server_version_num')::int >= 180000 AND to_jsonb(p) -> 'attnames' ? a.attname)`;
+    AND NOT (${SINCE_VERSION_18} AND to_jsonb(p) -> 'attnames' ? a.attname)`;
 const TYPE = `
   SELECT t.typname, t.typtype, t.typbasetype, t.typtypmod, CASE WHEN t.typinput = 'array_in'::regproc THEN t.typelem END,
     t.typnamespace = 'pg_catalog'::regnamespace OR EXISTS (

@@ -3,13 +3,14 @@ import { causeText } from '../../../../base/logger.ts';
 import type { Field, StructSchema } from '../../../data/schema.ts';
 import { structSchema } from '../../../data/schema-builders.ts';
 import { Struct, type Value } from '../../../data/value.ts';
-import type { AbsentColumn, Column, KeyProblem, TableDefinition } from '../catalog.ts';
+import type { Column, TableDefinition } from '../catalog.ts';
 import { type Settings, type TableName, tableId } from '../config/settings.ts';
 import type { ColumnType } from '../types/column-type.ts';
 import { defaultValue } from '../types/defaults.ts';
 import { columnType, isUnsupported } from '../types/type-mapping.ts';
 import { envelopeSchema } from './event-schemas.ts';
-import { generatedKeyAdvice, identityAdvice, orPublish } from './generated-columns.ts';
+import { identityAdvice } from './generated-columns.ts';
+import { chooseKey } from './table-key.ts';
 
 /** The text of each column. Undefined stands for an unchanged TOAST value, which pgoutput does not send. */
 export type Tuple = readonly (string | null | undefined)[];
@@ -19,15 +20,6 @@ interface MappedColumn extends Field {
   readonly index: number;
   readonly type: ColumnType;
 }
-
-const KEY_PROBLEMS: Readonly<Record<KeyProblem, string>> = {
-  partial: 'has a partial unique index as its key, so different rows can have the same key',
-  nullable: 'has a unique index with a nullable column as its key, so different rows can have the same key',
-  deferrable:
-    'has a deferrable key, so a transaction that moves a key from one row to another can delete that row from a copy or a compacted topic',
-  generated: 'has a generated column in its key, and PostgreSQL does not send that column',
-  unknown: 'has changes without a key, because the table was dropped or the changes lack a column of its current key',
-};
 
 export class Table implements TableName {
   readonly schema: string;
@@ -56,15 +48,9 @@ export class Table implements TableName {
     this.definition = definition;
     this.#settings = settings;
     this.#warn = warn;
-    const { columns } = definition;
-    const idOf = (column: Pick<Column, 'name'>): string => `${this.id}.${column.name}`;
-    const custom = settings.keyColumns.flatMap((pattern) => columns.filter((column) => pattern.test(idOf(column))));
-    if (custom.length === 0 && definition.keyProblem !== undefined) this.#reportKey(definition.keyProblem);
-    for (const column of definition.absentColumns) this.#reportAbsent(column, idOf(column));
-    const primary = definition.key.flatMap((key) => columns.filter((column) => column.name === key));
-    this.#keyColumns = [...new Set(custom.length > 0 ? custom : primary)].flatMap((column) => this.#map(column, true));
-    this.#valueColumns = columns
-      .filter((column) => settings.hasColumn(idOf(column)))
+    this.#keyColumns = chooseKey(definition, settings, warn).flatMap((column) => this.#map(column, true));
+    this.#valueColumns = definition.columns
+      .filter(({ name }) => settings.hasColumn(`${this.id}.${name}`))
       .flatMap((column) => this.#map(column, false));
     this.keyIndexes = this.#keyColumns.map(({ index }) => index);
     this.usedIndexes = [...new Set([...this.#valueColumns, ...this.#keyColumns].map(({ index }) => index))];
@@ -82,27 +68,6 @@ export class Table implements TableName {
 
   row(tuple: Tuple): Struct {
     return new Struct(this.#rowSchema, this.#values(this.#valueColumns, tuple));
-  }
-
-  #reportKey(problem: KeyProblem): void {
-    const message = `table ${this.id} ${KEY_PROBLEMS[problem]}`;
-    const { key, absentColumns } = this.definition;
-    const absent = absentColumns.filter(({ name }) => key.includes(name));
-    if (problem === 'generated') throw new Error(`${message}; ${generatedKeyAdvice(absent)}`);
-    this.#warn(`${message}; choose the key with message.key.columns`);
-  }
-
-  /** A column that is not generated may just be newer than the change. */
-  #reportAbsent(column: AbsentColumn, id: string): void {
-    const isGenerated = column.generation !== null;
-    if (this.#settings.keyColumns.some((pattern) => pattern.test(id))) {
-      const problem = `message.key.columns selects ${id}, but PostgreSQL does not send that column`;
-      if (isGenerated) throw new Error(`${problem} because it is generated; ${generatedKeyAdvice([column])}`);
-      this.#warn(`${problem}, so different rows can have the same key; check the publication's column list`);
-    } else if (isGenerated && this.#settings.hasColumn(id)) {
-      const advice = orPublish([column], 'leave the column out with column.exclude.list or column.include.list');
-      this.#warn(`only a snapshot has the generated column ${id}, so its value in a copy goes stale; ${advice}`);
-    }
   }
 
   #map(column: Column, isKey: boolean): MappedColumn[] {

@@ -2,7 +2,7 @@
 import { RetriableError } from '../../../plugin/plugin.ts';
 import { type Database, INSUFFICIENT_PRIVILEGE, SqlError } from '../../database/database.ts';
 import { quoteName } from '../../database/sql-text.ts';
-import { Catalog, type CatalogTable } from '../catalog.ts';
+import { Catalog, type CatalogTable, IS_IDENTITY_INDEX, SINCE_VERSION_18 } from '../catalog.ts';
 import { tableId } from '../config/settings.ts';
 import type { Session } from '../session.ts';
 
@@ -19,11 +19,11 @@ const PARTITIONS = 'SELECT relid::oid FROM unnest($1::oid[]) root, pg_partition_
 /** Since version 18, every generated column of a replica identity must be published. A virtual one cannot be. */
 const GENERATED_IDENTITIES = `
   SELECT c.oid FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid
-  WHERE current_setting('server_version_num')::int >= 180000 AND a.attgenerated <> ''
+  WHERE ${SINCE_VERSION_18} AND a.attgenerated <> ''
     AND NOT EXISTS (SELECT FROM pg_publication p WHERE pubname = $1 AND to_jsonb(p) ->> 'pubgencols' = a.attgenerated::text)
     AND (c.relreplident = 'f' OR EXISTS (
       SELECT FROM pg_index i WHERE i.indrelid = c.oid AND a.attnum = ANY ((i.indkey::int2[])[:i.indnkeyatts - 1])
-        AND CASE c.relreplident WHEN 'd' THEN i.indisprimary WHEN 'i' THEN i.indisreplident ELSE false END))`;
+        AND ${IS_IDENTITY_INDEX}))`;
 /** Another connector has made the same change at the same time. */
 const DUPLICATE_STATES = ['42710', '23505'];
 
