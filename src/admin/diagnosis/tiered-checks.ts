@@ -112,7 +112,8 @@ async function lostReads(exam: Examination, partitions: readonly PartitionSnapsh
 async function checkReads(
   exam: Examination,
   positions: readonly OpenPosition[],
-  others: readonly Probe[],
+  lost: readonly Probe[],
+  samples: readonly Probe[],
 ): Promise<void> {
   const stalled = positions.filter(
     ({ log, offset, hasMembers, trend, isUnreadable }) =>
@@ -121,7 +122,9 @@ async function checkReads(
   stalled.sort((a, b) => Number(b.isUnreadable) - Number(a.isUnreadable));
   const places = stalled.map(({ topic, partition, offset, log }) => ({ topic, partition, offset, leader: log.leader }));
   const keyOf = (probe: RemoteProbe) => `${placeKey(probe)} ${probe.readCommitted === true}`;
-  const distinct = new Map([...places, ...others].map((one) => [keyOf(one), one]));
+  const distinct = new Map([...places, ...lost].map((one) => [keyOf(one), one]));
+  if (lost.length > 0 && distinct.size > MAX_SUSPECTS.remoteRead) exam.skip('remote-reads', 'too-many');
+  for (const sample of samples) distinct.set(keyOf(sample), sample);
   const probes = [...distinct.values()].slice(0, MAX_SUSPECTS.remoteRead);
   const errors = await exam.lookUp('remoteRead', 'remote-reads', probes, keyOf);
   const hasFailed = (probe: RemoteProbe) => errors.get(keyOf(probe));
@@ -156,8 +159,7 @@ export async function checkTieredStorage(
 ): Promise<void> {
   const partitions = [...exam.snapshot.topics.values()].flatMap((topic) => (topic.remoteBytes ? topic.partitions : []));
   if (partitions.length === 0) return;
-  const lost = await lostReads(exam, partitions);
-  if (lost.length > MAX_SUSPECTS.remoteRead) exam.skip('remote-reads', 'too-many');
-  const others = [...spread(lost), ...(probesReads ? oldestRecords(partitions) : [])];
-  await Promise.all([checkUploads(exam, partitions), checkReads(exam, positions, others)]);
+  const lost = spread(await lostReads(exam, partitions));
+  const samples = probesReads ? oldestRecords(partitions) : [];
+  await Promise.all([checkUploads(exam, partitions), checkReads(exam, positions, lost, samples)]);
 }

@@ -104,6 +104,14 @@ describe('the diagnosis', () => {
     expect(skipped).toContainEqual({ check: 'remote-reads', reason: 'too-many' });
   });
 
+  it('says so if stalled groups leave no probe for some of the failed reads', async () => {
+    const lostReads = Array.from({ length: 5 }, (_, offset) => ({ ...PLACE, offset }));
+    const brokerStatus = always({ slowDisks: {}, electsPreferred: true, lostReads });
+    const { diagnoseAfter } = setUp({ brokerStatus, remoteRead: always(null) });
+    const { skipped } = await diagnoseAfter(8, { topics, groups: [reader('g', 7), reader('h', 9)] });
+    expect(skipped).toContainEqual({ check: 'remote-reads', reason: 'too-many' });
+  });
+
   it('blames the store, not the consumer, for a group that stalls at a remote offset', async () => {
     const { diagnoseAfter } = setUp({ nextRecord: always(new Error('failed')), remoteRead: always('CORRUPT_MESSAGE') });
     expect((await diagnoseAfter(8, { topics, groups: [reader('g', 7)] })).findings).toMatchObject([
