@@ -136,6 +136,7 @@ class BatchWalk {
     const header = joinViews(views);
     const [size, baseOffset, nextOffset] = [batchSizeAt(header, 0), baseOffsetAt(header, 0), nextOffsetAt(header, 0)];
     if (size < BATCH_HEADER_BYTES || size > leftBytes) return this.#invalid(`has the invalid size ${size}`);
+    if (nextOffset <= baseOffset) return this.#invalid('has a negative offset delta');
     if (baseOffset === this.#offset && nextOffset <= segment.endOffset + 1) return header;
     const misplaced = `has the unexpected offset ${baseOffset}`;
     const isInRange = baseOffset >= Math.max(this.#offset, segment.startOffset) && nextOffset <= segment.endOffset + 1;

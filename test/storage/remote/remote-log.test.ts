@@ -2,6 +2,7 @@
 import { readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
 import { abortedBatches, batchesOf } from '../../../src/broker/share/fetched-batches.ts';
+import { LAST_OFFSET_DELTA_AT, sealCrc } from '../../../src/protocol/batch/batch.ts';
 import { encodeEndTxnMarker } from '../../../src/protocol/batch/control-batch.ts';
 import { SegmentState } from '../../../src/protocol/records/remote-log-events.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
@@ -164,6 +165,21 @@ describe('a remote segment', () => {
     }
     writeFileSync(path, intact);
     expect(await consumeRemote()).toEqual(expected);
+  });
+
+  it('ends a read before a batch that has a valid checksum but ends before it starts', async () => {
+    await offloadPlain();
+    const path = logs.pathOf(segmentAt(0), '.log');
+    const object = readFileSync(path);
+    const second = object.length / 8;
+    object.writeInt32BE(-3, second + LAST_OFFSET_DELTA_AT);
+    sealCrc(object, second);
+    writeFileSync(path, object);
+    const reader = logs.reader();
+    const read = (offset: number) =>
+      whenLoaded(() => reader.read(offset, 1 << 20, { maxOffset: 48, minOneBatch: true }));
+    expect((await read(0)).toBuffer()).toEqual(object.subarray(0, second));
+    await expect(read(2)).rejects.toThrow('has a negative offset delta');
   });
 
   it.each([
