@@ -33,15 +33,15 @@ export type Primitive =
   | 'uuid';
 
 /**
- * Record batches that have no buffer of their own, and copy themselves into the frame during encoding. `copyTo` must write exactly
- * `sizeInBytes` bytes.
+ * Record batches in a file or a cache. They are copied into the frame during encoding, or lent to the connection. `copyTo`
+ * must write exactly `sizeInBytes` bytes.
  */
 export interface RecordsSource {
   readonly sizeInBytes: number;
   copyTo(target: Uint8Array, position: number): void;
   /** Present if the bytes are in a file. Returns null if they must be copied after all. */
   lend?(): FileRange | null;
-  /** Present if the bytes are in a cache's memory instead. */
+  /** Present if the bytes are in a cache. */
   lendMemory?(): LentMemory;
 }
 

@@ -111,6 +111,8 @@ export interface FileSending {
   readonly isZeroCopy: boolean;
   /** Ranges below this size are cheaper to copy. */
   readonly minBytes: number;
+  /** The same for bytes in a cache. Absent if the connection copies all bytes anyway. */
+  readonly minLentBytes?: number;
   /** Returns why the system cannot send files, or null if it can. The first call runs a self-test. */
   obstacle(): string | null;
   /**

@@ -178,7 +178,7 @@ export class TieredPartition extends TieredLog {
     const readCommitted = error instanceof LostAbortsError;
     const segment = readCommitted ? error.segment : this.segments.find(offset, this.log.leaderEpochCache);
     const isNew = this.#remote.lost.add(segment?.id, { offset: readCommitted ? error.offset : offset, readCommitted });
-    // The log must name each lost object, even within a minute of the previous one.
+    // A newly recorded loss is logged even within a minute of the previous one.
     if (isNew) this.context.problems.forget(this.partition.name, 'read');
     if (segment === null) return '';
     const next = readCommitted

@@ -7,9 +7,6 @@ import { ZERO_COPY } from '../../config/keys/kts-keys.ts';
 import type { RecordsSource } from '../../protocol/schema.ts';
 import type { FileSending } from '../../runtime/runtime.ts';
 
-/** A slice of a cache must be this much larger than one of a file, because it retains whole chunks until it is sent. */
-const MEMORY_FACTOR = 4;
-
 export class ZeroCopy {
   /** Null until a response has needed the decision. */
   isActive: boolean | null = null;
@@ -25,9 +22,11 @@ export class ZeroCopy {
 
   /** `sending` is undefined if the event loop encrypts the connection. */
   applies(sending: FileSending | undefined, source: RecordsSource): boolean {
-    if (sending === undefined || source.lend === undefined || source.sizeInBytes < sending.minBytes) return false;
-    if (source.lendMemory !== undefined)
-      return this.#isEnabled && source.sizeInBytes >= MEMORY_FACTOR * sending.minBytes;
+    if (sending === undefined) return false;
+    if (source.lendMemory !== undefined) {
+      return this.#isEnabled && source.sizeInBytes >= (sending.minLentBytes ?? Number.POSITIVE_INFINITY);
+    }
+    if (source.lend === undefined || source.sizeInBytes < sending.minBytes) return false;
     if (!sending.isZeroCopy) return true;
     const obstacle = this.#isEnabled ? sending.obstacle() : `${ZERO_COPY} is false`;
     const isActive = obstacle === null;

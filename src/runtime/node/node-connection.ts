@@ -10,6 +10,8 @@ import { nodeTimers } from './node-timers.ts';
 const LINGER_MS = 250;
 /** Below this size, a file range's extra system calls and packets cost more than copying it: 50% more at 32 KiB. */
 const MIN_FILE_RANGE_BYTES = 128 * 1024;
+/** Bytes that a cache lends retain its whole chunks until they are sent, which is too much for a smaller slice. */
+const MIN_LENT_BYTES = 512 * 1024;
 /**
  * Long TLS writes are split so that the peer receives one part while the next is encrypted. Smaller parts cost more
  * CPU.
@@ -130,6 +132,7 @@ export class NodeConnection implements Connection {
     return {
       isZeroCopy: true,
       minBytes: MIN_FILE_RANGE_BYTES,
+      minLentBytes: MIN_LENT_BYTES,
       obstacle: () => sendfileObstacle(this.#socket),
       write: (parts, written) => this.writeParts(parts, written),
     };

@@ -3,8 +3,8 @@
  * idle for a while. Tasks wait here and not in the threads, so that their owners take turns. A thread that fails is
  * replaced after a delay. Loaded on first use.
  *
- * Under a heavy load, a thread gets its next message in advance. Otherwise it would be idle until the event loop, which
- * is busy too, has noticed its response.
+ * The exception is a heavy load, under which a thread gets one more message in advance. It would otherwise be idle until
+ * the event loop, which is busy too, has noticed its response.
  *
  * A task's bytes are copied into memory that is shared with its thread. They are not transferred, because V8 makes
  * every typed array access in the process slower once any buffer has been detached.

@@ -1,4 +1,7 @@
-/** Records from remote storage, in the form of a slice of a local segment. Once sent, it lasts only until the next `await`. */
+/**
+ * Records from remote storage, in the form of a slice of a local segment. After `copyTo` or `lendMemory`, the slice itself
+ * is valid only until the next `await`.
+ */
 import { BATCH_HEADER_BYTES, batchSizeAt } from '../../protocol/batch/batch.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { FramePool } from '../../../src/network/server/frame-pool.ts';
-import { ResponseWriter } from '../../../src/network/server/response-writer.ts';
+import { MAX_LENDING_BYTES, ResponseWriter } from '../../../src/network/server/response-writer.ts';
 import { ZeroCopy } from '../../../src/network/server/zero-copy.ts';
 import type { RecordsSource } from '../../../src/protocol/schema.ts';
 import { BufferLease, ChunkBuffers } from '../../../src/storage/remote/chunk-buffers.ts';
@@ -12,7 +12,10 @@ const CHUNK_BYTES = 100;
 function slowPeer(isEnabled = true) {
   const logger = { info: vi.fn(), warn: vi.fn() };
   const write = vi.fn<(parts: Uint8Array[], written: () => void) => void>();
-  const connection = { fileSending: { isZeroCopy: true, minBytes: 10, obstacle: () => null, write }, destroy: vi.fn() };
+  const connection = {
+    fileSending: { isZeroCopy: true, minLentBytes: 40, obstacle: () => null, write },
+    destroy: vi.fn(),
+  };
   const zeroCopy = new ZeroCopy(isEnabled, logger as never);
   const shared = { pool: new FramePool(), metrics: { bytesOut: 0 }, logger, zeroCopy, responseBytes: 0 };
   const writer = new ResponseWriter(connection as never, shared as never);
@@ -46,6 +49,12 @@ describe('remote records in a response', () => {
     const { writer, slice } = slowPeer();
     const omitted = [writer.target.omits(slice), writer.target.omits(slice.part(0, 39))];
     expect([...omitted, slowPeer(false).writer.target.omits(slice)]).toEqual([true, false, false]);
+  });
+
+  it('are copied while slow peers hold much memory', () => {
+    const { writer, shared, slice } = slowPeer();
+    shared.responseBytes = MAX_LENDING_BYTES + 1;
+    expect(writer.target.omits(slice)).toBe(false);
   });
 
   it('keep their chunks, and count them in full, until the peer has read them', () => {

@@ -118,6 +118,7 @@ export class SimConnection implements Connection {
   readonly fileSending: FileSending = {
     isZeroCopy: true,
     minBytes: 200,
+    minLentBytes: 800,
     obstacle: () => null,
     write: (parts, written) => {
       const read = (part: Uint8Array | FileRange): Uint8Array => {

@@ -1,6 +1,6 @@
 /**
- * One side of the channel between the event loop and a network thread. The messages of one turn travel together, in
- * order, and their bytes go through a ring in shared memory.
+ * One side of the channel between the event loop and a network thread. The messages posted in one turn travel together,
+ * in order, and their bytes go through a ring in shared memory.
  *
  * Waiting for the end of the turn also keeps the receiver fair. Node delivers up to 1,000 messages in a row, so a peer
  * that got its responses at once could keep the receiver from its timers and its other sockets.
