@@ -77,7 +77,7 @@ export class Readers {
       if (records.length === 0) continue;
       this.counts.oldRecordsRead += records.length;
       const from = next;
-      this.#judge(history, path, ({ allowedStart }, batches) =>
+      this.#judge(history, path && withLateBatches(history, path), ({ allowedStart }, batches) =>
         wrongRecords(records, visibleBatches(batches, readCommitted), { from, allowedStart }),
       );
       next = (records.at(-1) as ConsumerRecord).offset + 1;
@@ -95,7 +95,7 @@ export class Readers {
     // While records are being written, the one that was searched for may not be committed.
     if (found.offset < 0 && path === undefined) return true;
     this.counts.timeSearches++;
-    this.#judge(history, path && withLateMarkers(history, path, found.offset), ({ allowedStart }, batches) => {
+    this.#judge(history, path && withLateBatches(history, path, found.offset), ({ allowedStart }, batches) => {
       if (found.offset >= 0 && found.offset < (batches[0]?.baseOffset ?? allowedStart)) return null;
       const all = batches.flatMap(({ records }) => records);
       const records = all.filter(({ offset }) => offset >= allowedStart || offset === found.offset);
@@ -117,11 +117,13 @@ export class Readers {
   }
 }
 
-/** A coordinator may repeat a transaction marker after the clients have stopped. Adds such markers up to `offset`. */
-function withLateMarkers(history: History, path: readonly Batch[], offset: number): Batch[] {
+/**
+ * Adds the batches up to `offset` that were appended after the clients had stopped. A coordinator may repeat a marker, and
+ * a node that was frozen may still handle a request that its client has given up.
+ */
+function withLateBatches(history: History, path: readonly Batch[], offset = Number.POSITIVE_INFINITY): Batch[] {
   const end = path.at(-1)?.nextOffset ?? 0;
-  const late = history.latest.filter(({ isControl, baseOffset }) => isControl && baseOffset >= end);
-  return [...path, ...late.filter(({ baseOffset }) => baseOffset <= offset)];
+  return [...path, ...history.latest.filter(({ baseOffset }) => baseOffset >= end && baseOffset <= offset)];
 }
 
 /** Returns the offset after the last record that a consumer can get. An unclean election may leave a transaction open. */
