@@ -4,6 +4,7 @@
  * support closes the connection. ApiVersions always gets a response, built here from the table.
  */
 import { AssertionFailure } from '../../base/assert.ts';
+import type { FramePool } from '../../base/frame-pool.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
 import type { Steps } from '../../base/steps.ts';
 import { ApiKey } from '../../protocol/apis.ts';
@@ -22,7 +23,6 @@ import {
   type FeatureVersions,
   UNSUPPORTED_API_VERSIONS,
 } from './api-versions.ts';
-import type { FramePool } from './frame-pool.ts';
 import {
   apiRow,
   CLOSE_CONNECTION,

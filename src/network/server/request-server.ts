@@ -3,6 +3,7 @@
  * memory. It admits new connections; `OpenConnections` closes those that must make room.
  */
 import type { AssertionFailure } from '../../base/assert.ts';
+import { FramePool } from '../../base/frame-pool.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Connection, ListenerHandle, NetworkThreads, Runtime, ServerTls } from '../../runtime/runtime.ts';
 import type { ConnectionRates } from '../quotas/connection-rates.ts';
@@ -13,7 +14,6 @@ import type { Authenticator } from './authenticator.ts';
 import { type ConnectionLimitOptions, ConnectionLimits, type PendingConnection } from './connection-limits.ts';
 import type { ConnectionShared } from './connection-shared.ts';
 import { Dispatcher } from './dispatcher.ts';
-import { FramePool } from './frame-pool.ts';
 import type { Interceptor } from './handler.ts';
 import type { Handshakes } from './handshakes.ts';
 import { NetworkMetrics } from './network-metrics.ts';

@@ -2,12 +2,13 @@
  * Writes a connection's responses. It joins the small responses of one event loop turn, returns the buffers of large
  * ones to the pool once the kernel has taken them, and detects a peer that does not read.
  */
+
+import type { FramePool } from '../../base/frame-pool.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
 import type { FrameTarget, SplitFrame } from '../../protocol/frames.ts';
 import { bytesOfRecords, type LentMemory, type RecordsSource } from '../../protocol/schema.ts';
 import { releaseRanges } from '../../runtime/file-ranges.ts';
 import type { Connection, FileRange, FileSending } from '../../runtime/runtime.ts';
-import type { FramePool } from './frame-pool.ts';
 import type { NetworkMetrics } from './network-metrics.ts';
 import type { ZeroCopy } from './zero-copy.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { FramePool } from '../../../src/network/server/frame-pool.ts';
+import { FramePool } from '../../../src/base/frame-pool.ts';
 import { MAX_LENDING_BYTES, ResponseWriter } from '../../../src/network/server/response-writer.ts';
 import { ZeroCopy } from '../../../src/network/server/zero-copy.ts';
 import type { RecordsSource } from '../../../src/protocol/schema.ts';

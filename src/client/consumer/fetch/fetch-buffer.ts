@@ -3,7 +3,7 @@
  * records of one partition from one response. Chunks of a paused partition are copied aside until it is resumed,
  * because a view would keep the whole response in memory.
  */
-import { FramePool } from '../../../network/server/frame-pool.ts';
+import { FramePool } from '../../../base/frame-pool.ts';
 import type { TopicPartitionState } from '../topic-partition-state.ts';
 import type { FetchedPartition } from './fetched-partition.ts';
 

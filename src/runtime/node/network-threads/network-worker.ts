@@ -4,6 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
+import { FramePool } from '../../../base/frame-pool.ts';
 import type { ServerTls } from '../../runtime.ts';
 import { NodeConnection } from '../node-connection.ts';
 import { withReadPath } from '../node-sockets.ts';
@@ -26,6 +27,7 @@ const sockets = new Map<number, ServedSocket>();
 const host: SocketHost = {
   mailbox,
   input: new InputSender(mailbox),
+  pool: new FramePool(),
   truncations,
   borrowedBytes: 0,
   sendfileObstacle: undefined,

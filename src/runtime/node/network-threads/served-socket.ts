@@ -5,9 +5,10 @@
  * clearance, and never after its write or the connection's end has been reported.
  */
 import { readSync } from 'node:fs';
+import type { FramePool } from '../../../base/frame-pool.ts';
 import type { FileRange } from '../../runtime.ts';
 import type { NodeConnection } from '../node-connection.ts';
-import { ownCopy, type Payload } from './byte-ring.ts';
+import type { Payload } from './byte-ring.ts';
 import { FrameEnds } from './frame-ends.ts';
 import type { InputSender } from './input-sender.ts';
 import type { Mailbox } from './mailbox.ts';
@@ -32,6 +33,8 @@ const SCRATCH = new Uint8Array(64 * 1024);
 export interface SocketHost {
   readonly mailbox: Mailbox<Report, Command>;
   readonly input: InputSender;
+  /** The buffers for responses, which must leave the ring at once. */
+  readonly pool: FramePool;
   readonly truncations: Int32Array;
   /** How much of the allowance is in use. */
   borrowedBytes: number;
@@ -71,7 +74,7 @@ export class ServedSocket {
     const connection = this.#connection;
     switch (command[0]) {
       case 'write':
-        connection.write(this.#bytesOf(command[3]), command[2] === null ? undefined : this.#reporter(command[2]));
+        this.#write(command[2], this.#bytesOf(command[3]));
         break;
       case 'send':
         this.#send(command[2], command[3]);
@@ -116,13 +119,25 @@ export class ServedSocket {
     else this.#connection.resume();
   }
 
-  #bytesOf(payload: Payload): Uint8Array {
-    return typeof payload === 'number' ? ownCopy(this.#host.mailbox.incoming.view(payload)) : payload;
+  #bytesOf(payload: Payload): Buffer {
+    const view = this.#host.mailbox.incoming.view(payload);
+    if (typeof payload !== 'number') return view;
+    const copy = this.#host.pool.take(view.length);
+    view.copy(copy);
+    return copy;
   }
 
   /** An error of the socket is reported when it closes. */
-  #reporter(write: number): () => void {
-    return () => this.#host.mailbox.post(['written', this.#id, write, null]);
+  #write(write: number | null, bytes: Buffer): void {
+    const { mailbox, pool } = this.#host;
+    if (write === null) {
+      this.#connection.write(bytes);
+      return;
+    }
+    this.#connection.write(bytes, () => {
+      pool.give(bytes);
+      mailbox.post(['written', this.#id, write, null]);
+    });
   }
 
   #send(write: number, parts: readonly (Payload | SharedRange)[]): void {
@@ -130,6 +145,7 @@ export class ServedSocket {
       typeof part === 'number' || part instanceof Uint8Array ? this.#bytesOf(part) : this.#rangeOf(part, write, index),
     );
     this.#connection.writeParts(own, (error) => {
+      for (const part of own) if (part instanceof Buffer) this.#host.pool.give(part);
       this.#reportSendfile();
       this.#host.mailbox.post(['written', this.#id, write, failureOf(error)]);
     });

@@ -5,6 +5,7 @@ import type { Ends } from '../node-connection.ts';
 import { ownCopy } from './byte-ring.ts';
 import type { Mailbox } from './mailbox.ts';
 import { type Command, type ConnectionReport, errorOf, type Report } from './messages.ts';
+import { PacedOutput } from './paced-output.ts';
 import { ThreadInput } from './thread-input.ts';
 import { ThreadOutput } from './thread-output.ts';
 
@@ -32,6 +33,7 @@ export class ThreadConnection implements Connection {
   readonly #mailbox: Mailbox<Command, Report>;
   readonly #input: ThreadInput;
   readonly #output: ThreadOutput;
+  readonly #paced: PacedOutput;
   /** Null once they have been called. */
   #closeListeners: ((error?: Error) => void)[] | null = [];
   #drained: (() => void) | null = null;
@@ -50,16 +52,17 @@ export class ThreadConnection implements Connection {
     this.handshake = isEncrypted ? Promise.withResolvers() : null;
     this.#input = new ThreadInput((bytes) => mailbox.post(['consumed', id, bytes]));
     this.#output = new ThreadOutput({ id, mailbox, drained: () => this.#drained?.(), destroy: () => this.destroy() });
+    this.#paced = new PacedOutput(this.#output);
     this.fileSending = {
       minBytes: MIN_FILE_RANGE_BYTES,
       isZeroCopy: !isEncrypted,
       obstacle: () => (isEncrypted ? null : thread.sendfileObstacle),
-      write: (parts, written) => this.#output.writeParts(parts, written),
+      write: (parts, written) => this.#paced.writeParts(parts, written),
     };
   }
 
   get bufferedBytes(): number {
-    return this.#output.bufferedBytes;
+    return this.#paced.bufferedBytes;
   }
 
   /** The bytes are already in memory, so copying them to the target would only add a copy. */
@@ -81,7 +84,7 @@ export class ThreadConnection implements Connection {
   }
 
   write(bytes: Uint8Array, written?: () => void): void {
-    this.#output.write(bytes, written);
+    this.#paced.write(bytes, written);
   }
 
   pause(): void {
@@ -96,15 +99,19 @@ export class ThreadConnection implements Connection {
   destroy(): void {
     if (this.destroyedMs !== null) return;
     this.destroyedMs = performance.now();
-    this.#stop();
+    this.#stopInput();
+    this.#output.stop();
     this.#mailbox.post(['destroy', this.#id]);
     this.#closeAfterInput();
   }
 
   end(): void {
     if (this.#isEnded) return;
-    this.#stop();
-    this.#mailbox.post(['end', this.#id]);
+    this.#stopInput();
+    this.#paced.inTurn(() => {
+      this.#output.stop();
+      this.#mailbox.post(['end', this.#id]);
+    });
   }
 
   /** Handles a report of the thread. */
@@ -140,15 +147,14 @@ export class ThreadConnection implements Connection {
   /** Called when the thread has exited, which has closed its sockets. */
   abandon(error: Error): void {
     this.#failure = error;
-    this.#stop();
+    this.#stopInput();
     this.#output.close();
     this.#closeAfterInput();
   }
 
-  #stop(): void {
+  #stopInput(): void {
     this.#isEnded = true;
     this.#input.discard();
-    this.#output.stop();
   }
 
   #closeAfterInput(): void {

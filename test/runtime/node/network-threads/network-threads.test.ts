@@ -161,6 +161,31 @@ describe.runIf(HAS_NETWORK_THREADS).each([true, false])('a connection in a netwo
     expect((await received()).equals(CONTENT)).toBe(true);
   });
 
+  it('sends what was written behind a large buffer, and ends after it', async () => {
+    const { connection, send, received } = await connect();
+    const written: string[] = [];
+    connection.write(CONTENT, () => written.push('large'));
+    const sent = send(file(Buffer.from('range')).range());
+    connection.write(Buffer.from('small'), () => written.push('small'));
+    expect(connection.bufferedBytes).toBe(CONTENT.length + 10);
+    connection.end();
+    connection.write(Buffer.from('late'));
+    expect((await received()).equals(Buffer.concat([CONTENT, Buffer.from('rangesmall')]))).toBe(true);
+    await sent;
+    await vi.waitFor(() => expect(written).toEqual(['large', 'small']), WAIT);
+  });
+
+  it('ends the writes behind a large buffer if it is destroyed', async () => {
+    const { connection, send } = await connect();
+    const range = file(Buffer.from('range')).range();
+    const release = vi.spyOn(range, 'release');
+    const large = new Promise<void>((resolve) => connection.write(CONTENT, resolve));
+    const sent = send(range);
+    connection.destroy();
+    await Promise.all([large, sent]);
+    expect([release.mock.calls.length, connection.bufferedBytes]).toEqual([1, 0]);
+  });
+
   it('keeps buffers, ranges and writes in order, and never reads the file on the event loop', async () => {
     const { connection, send, received } = await connect();
     const { handle, range } = file(CONTENT);
