@@ -8,7 +8,7 @@ import type { MetadataImage } from '../../metadata/image.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { RecordsSource } from '../../protocol/schema.ts';
-import { LOADING_SLICE } from '../../storage/log/fetch-slice.ts';
+import { LOADING_SLICE, MAX_REMOTE_BYTES } from '../../storage/log/fetch-slice.ts';
 import type { UnifiedLog } from '../../storage/log/unified-log.ts';
 import type { AbortedTransaction } from '../../storage/segment/transaction-index.ts';
 import { endpointOf } from '../cluster-nodes.ts';
@@ -97,6 +97,8 @@ export interface ReadLimits {
 
 interface Budget {
   readonly bytesLeft: number;
+  /** The bytes from remote storage that the response already has. */
+  readonly remoteBytes: number;
   /** No partition has contributed records to the response yet. */
   readonly first: boolean;
   readonly prefetches: PartitionPrefetch[];
@@ -111,6 +113,7 @@ export function planFetch(
 ): FetchResult {
   const reads: PartitionRead[] = [];
   let bytes = 0;
+  let remoteBytes = 0;
   let urgent = false;
   let awaitsRemote = false;
   const prefetches: PartitionPrefetch[] = [];
@@ -127,16 +130,17 @@ export function planFetch(
       countRequest(entry, limits);
       continue;
     }
-    const budget = { bytesLeft: limits.maxBytes - bytes, first: bytes === 0, prefetches, arrivedMs, loaded };
+    const bytesLeft = limits.maxBytes - bytes;
+    const budget = { bytesLeft, remoteBytes, first: bytes === 0, prefetches, arrivedMs, loaded };
     const read = planPartition(access, entry, budget);
     if (read.errorCode !== ErrorCode.NONE || read.diverging || read.preferredReplica >= 0) urgent = true;
-    if (read.remote === 'loaded') urgent = true;
+    if (read.remote === 'loaded') remoteBytes += read.records?.sizeInBytes ?? 0;
     else if (read.remote === 'loading') awaitsRemote = true;
     if (read.records) bytes += read.records.sizeInBytes;
     reads.push(read);
     countRequest(entry, limits);
   }
-  return { reads, bytes, urgent, awaitsRemote, prefetches };
+  return { reads, bytes, urgent: urgent || remoteBytes > 0, awaitsRemote, prefetches };
 }
 
 /** Counts a fetch request once, although a delayed fetch may check its partitions several times. */
@@ -240,7 +244,8 @@ function readPartition(
   const committedEnd = requester.isCommittedOnly ? lastStableOffset : highWatermark;
   const maxOffset = follows ? log.logEndOffset : committedEnd;
   const aborted: AbortedTransaction[] | null = requester.isCommittedOnly ? [] : null;
-  const maxBytes = Math.min(request.maxBytes, budget.bytesLeft);
+  const isRemoteFull = isRemote && budget.remoteBytes >= MAX_REMOTE_BYTES;
+  const maxBytes = isRemoteFull ? 0 : Math.min(request.maxBytes, budget.bytesLeft);
   let records: RecordsSource | null = null;
   let remote: PartitionRead['remote'] = null;
   if (fetchOffset < maxOffset && diverging === null && preferredReplica < 0 && (maxBytes > 0 || budget.first)) {

@@ -14,6 +14,7 @@ import {
   isTransactionalAt,
   nextOffsetAt,
 } from '../../protocol/batch/batch.ts';
+import { MAX_REMOTE_BYTES } from '../log/fetch-slice.ts';
 import { joinViews, viewsOf } from './buffer-views.ts';
 import { CHUNK_BYTES, type ChunkCache, type RemoteObject } from './chunk-cache.ts';
 import { type Attempt, whenLoaded } from './load-cache.ts';
@@ -94,6 +95,7 @@ class BatchWalk {
     let transactionOffset: number | undefined;
     let isAtLimit = false;
     while (this.#position < object.size && start.position - from.position < maxSkippedBytes) {
+      if (this.#sizeInBytes >= MAX_REMOTE_BYTES) break;
       const isFirst = this.#sizeInBytes === 0;
       const header = this.#header();
       if (header instanceof Promise) return header;

@@ -1,7 +1,10 @@
 /** The main job of tiered storage on a real node. `tiered-failures.test.ts` has the bad states. */
+import fs from 'node:fs';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { offsetAt, TieredHome, WAIT } from './tiered-home.ts';
+import { fetchRequest, fetchResponse } from '../../../src/protocol/messages/fetch.ts';
+import { MAX_REMOTE_BYTES } from '../../../src/storage/log/fetch-slice.ts';
+import { offsetAt, TIERED, TieredHome, WAIT } from './tiered-home.ts';
 
 let tiered: TieredHome;
 
@@ -23,6 +26,20 @@ it('serves offloaded records and their offsets, also after a restart', async () 
   const offsets = await Promise.all([-2, -4, -5, -6, -1, 1].map((timestamp) => offsetAt(tiered.client, timestamp)));
   expect(offsets).toEqual([0, 4, 3, 4, 5, 0]);
   expect(tiered.node.lines.filter((line) => / (ERROR|WARN) /.test(line))).toEqual([]);
+});
+
+it('leaves further partitions for the next response once it has enough remote records', async () => {
+  await tiered.node.createTopic('wide', { ...TIERED, 'max.message.bytes': `${MAX_REMOTE_BYTES}` }, 3);
+  const value = 'v'.repeat(MAX_REMOTE_BYTES / 2);
+  for (const index of [0, 1, 2]) expect(await tiered.node.produce('wide', [value], index)).toBe(0);
+  await vi.waitFor(() => expect(fs.globSync(`${tiered.home.root}/*/wide-?/${'0'.repeat(20)}.log`)).toEqual([]), WAIT);
+  for (const index of [0, 1, 2]) await tiered.node.read('wide', index);
+  const partitions = [0, 1, 2].map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes: 1 << 30 }));
+  const request = { maxWaitMs: 0, minBytes: 0, sessionEpoch: -1, topics: [{ topic: 'wide', partitions }] };
+  await vi.waitFor(async () => {
+    const { responses } = await tiered.node.call(fetchRequest, fetchResponse, 12, request);
+    expect(responses[0]?.partitions.map(({ records }) => Boolean(records?.length))).toEqual([true, true, false]);
+  }, WAIT);
 });
 
 it('deletes remote segments for DeleteRecords, for retention, and with their topic', async () => {

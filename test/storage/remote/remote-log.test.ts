@@ -7,8 +7,10 @@ import { encodeEndTxnMarker } from '../../../src/protocol/batch/control-batch.ts
 import { SegmentState } from '../../../src/protocol/records/remote-log-events.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { TimeSlicer } from '../../../src/runtime/scheduling/time-slicer.ts';
+import { MAX_REMOTE_BYTES } from '../../../src/storage/log/fetch-slice.ts';
 import { CHUNK_BYTES } from '../../../src/storage/remote/chunk-cache.ts';
 import { whenLoaded } from '../../../src/storage/remote/load-cache.ts';
+import { logObject } from '../../../src/storage/remote/remote-files.ts';
 import type { RemoteLog } from '../../../src/storage/remote/remote-log.ts';
 import type { RemoteSegment } from '../../../src/storage/remote/remote-segments.ts';
 import { findByTimestamp, findMaxTimestamp } from '../../../src/storage/remote/remote-timestamps.ts';
@@ -139,6 +141,16 @@ describe('a remote segment', () => {
     expect(await consumeRemote(1)).toEqual(await consumeTwin(1));
     writeFileSync(path, object.fill('!', CHUNK_BYTES + 200, CHUNK_BYTES + 201));
     await expect(consumeRemote(1)).rejects.toThrow(`position ${CHUNK_BYTES - bytes} fails its checksum`);
+  });
+
+  it('is read in parts of a limited size, however much is cached', async () => {
+    await offloadPlain(8, 500_000);
+    const reader = logs.reader();
+    const read = (offset: number) =>
+      whenLoaded(() => reader.read(offset, 1 << 30, { maxOffset: 16, minOneBatch: true }));
+    await whenLoaded(() => reader.files.chunks.get(logObject(segmentAt(0)), 0, 6_000_000));
+    const batchBytes = segmentAt(0).sizeInBytes / 8;
+    expect((await read(0)).sizeInBytes).toBe(Math.ceil(MAX_REMOTE_BYTES / batchBytes) * batchBytes);
   });
 
   it('returns nothing if its first batch exceeds the limit and need not be sent', async () => {
