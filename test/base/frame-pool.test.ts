@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { FrameReader } from '../../../src/network/frame-reader.ts';
+import { FrameReader } from '../../src/network/frame-reader.ts';
 import { FramePool } from '../../src/base/frame-pool.ts';
 
 describe('FramePool', () => {

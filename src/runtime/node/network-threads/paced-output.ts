@@ -2,7 +2,7 @@
  * Passes a large write to a network thread a few pieces at a time. As a whole it would not fit in the ring, and would be
  * copied three times on its way.
  *
- * Invariant: calls reach the output in order. A stopped output ends every write at once, so the queue always empties.
+ * Invariant: calls reach the output in order. The queue also empties once the output is closed, which ends every write.
  */
 import type { FileRange } from '../../runtime.ts';
 import type { ThreadOutput } from './thread-output.ts';
@@ -34,8 +34,22 @@ export class PacedOutput {
   }
 
   writeParts(parts: readonly (Uint8Array | FileRange)[], written: (error?: unknown) => void): void {
-    const size = parts.reduce((sum, part) => sum + (part instanceof Uint8Array ? part.length : part.size), 0);
-    this.inTurn(() => this.#output.writeParts(parts, written), size);
+    const index = parts.findIndex((part) => part instanceof Uint8Array && part.length > PIECE_BYTES);
+    if (index < 0) {
+      const size = parts.reduce((sum, part) => sum + (part instanceof Uint8Array ? part.length : part.size), 0);
+      this.inTurn(() => this.#output.writeParts(parts, written), size);
+      return;
+    }
+    const [before, after] = [parts.slice(0, index), parts.slice(index + 1)];
+    let unwritten = 1 + Number(before.length > 0) + Number(after.length > 0);
+    let failure: unknown;
+    const ended = (error?: unknown): void => {
+      failure ??= error;
+      if (--unwritten === 0) written(failure);
+    };
+    if (before.length > 0) this.writeParts(before, ended);
+    this.#writeInPieces(parts[index] as Uint8Array, ended);
+    if (after.length > 0) this.writeParts(after, ended);
   }
 
   /** Calls `run` once the output has all earlier writes. Until then, `size` bytes count as buffered. */

@@ -8,7 +8,7 @@ import { readSync } from 'node:fs';
 import type { FramePool } from '../../../base/frame-pool.ts';
 import type { FileRange } from '../../runtime.ts';
 import type { NodeConnection } from '../node-connection.ts';
-import type { Payload } from './byte-ring.ts';
+import { ownCopy, type Payload } from './byte-ring.ts';
 import { FrameEnds } from './frame-ends.ts';
 import type { InputSender } from './input-sender.ts';
 import type { Mailbox } from './mailbox.ts';
@@ -74,7 +74,7 @@ export class ServedSocket {
     const connection = this.#connection;
     switch (command[0]) {
       case 'write':
-        this.#write(command[2], this.#bytesOf(command[3]));
+        this.#write(command[2], command[3]);
         break;
       case 'send':
         this.#send(command[2], command[3]);
@@ -128,12 +128,13 @@ export class ServedSocket {
   }
 
   /** An error of the socket is reported when it closes. */
-  #write(write: number | null, bytes: Buffer): void {
+  #write(write: number | null, payload: Payload): void {
     const { mailbox, pool } = this.#host;
     if (write === null) {
-      this.#connection.write(bytes);
+      this.#connection.write(ownCopy(mailbox.incoming.view(payload)));
       return;
     }
+    const bytes = this.#bytesOf(payload);
     this.#connection.write(bytes, () => {
       pool.give(bytes);
       mailbox.post(['written', this.#id, write, null]);

@@ -39,7 +39,9 @@ export class ThreadInput {
   /** The bytes are borrowed until this returns. */
   receive(bytes: Buffer): void {
     const delivered = this.#backlog.length === 0 ? this.#deliver(bytes) : 0;
-    if (delivered < bytes.length && !this.#isDiscarding) this.#keep(bytes.subarray(delivered));
+    if (delivered === bytes.length) return;
+    if (this.#isDiscarding) this.#count(bytes.length - delivered);
+    else this.#keep(bytes.subarray(delivered));
   }
 
   /** Calls `run` in a later turn, once the owner has taken all bytes that have arrived and is not paused. */
@@ -57,9 +59,10 @@ export class ThreadInput {
     this.#continueLater();
   }
 
-  /** Drops all further input. */
+  /** Drops all further input. The thread keeps reading, because the peer may read its responses only after it has written. */
   discard(): void {
     this.#isDiscarding = true;
+    this.#count(this.#backlog.reduce((sum, { length }) => sum + length, 0));
     this.#backlog = [];
     this.#continueLater();
   }
@@ -84,12 +87,15 @@ export class ThreadInput {
       at += read.length;
       this.#reader(read);
     }
-    this.#unreportedBytes += at;
-    if (this.#unreportedBytes >= MIN_READ_AHEAD_BYTES / 2) {
-      this.#consumed(this.#unreportedBytes);
-      this.#unreportedBytes = 0;
-    }
+    this.#count(at);
     return at;
+  }
+
+  #count(consumedBytes: number): void {
+    this.#unreportedBytes += consumedBytes;
+    if (this.#unreportedBytes < MIN_READ_AHEAD_BYTES / 2) return;
+    this.#consumed(this.#unreportedBytes);
+    this.#unreportedBytes = 0;
   }
 
   /** As with a socket, the owner is never called from within one of its own calls. */

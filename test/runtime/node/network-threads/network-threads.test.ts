@@ -175,6 +175,26 @@ describe.runIf(HAS_NETWORK_THREADS).each([true, false])('a connection in a netwo
     await vi.waitFor(() => expect(written).toEqual(['large', 'small']), WAIT);
   });
 
+  it('reads on after `end` if the peer writes before it reads a large buffer', async () => {
+    const { client, connection, received } = await connect();
+    connection.pause();
+    connection.write(CONTENT);
+    const sent = new Promise((resolve) => client.write(CONTENT, resolve));
+    connection.end();
+    await sent;
+    expect((await received()).equals(CONTENT)).toBe(true);
+  });
+
+  it('sends large buffers between ranges in order', async () => {
+    const { connection, send, received } = await connect();
+    const { range } = file(Buffer.from('abc'));
+    const all = received();
+    expect(await send(range(0, 1), CONTENT, range(1, 1), CONTENT, range(2, 1))).toBeUndefined();
+    connection.end();
+    const [a, b, c] = [Buffer.from('a'), Buffer.from('b'), Buffer.from('c')];
+    expect((await all).equals(Buffer.concat([a, CONTENT, b, CONTENT, c]))).toBe(true);
+  });
+
   it('ends the writes behind a large buffer if it is destroyed', async () => {
     const { connection, send } = await connect();
     const range = file(Buffer.from('range')).range();
