@@ -1,6 +1,8 @@
 /** Tiered storage in a simulated cluster: the store and its faults, the archive topic with its clients, and the checks. */
+
 import type { Seeded } from '../../../src/base/seeded.ts';
 import { pause } from '../../../src/runtime/scheduling/deadline.ts';
+import { isOffloading } from '../../../src/storage/log/log-config.ts';
 import type { SimNetwork } from '../../support/sim/sim-network.ts';
 import { MAX_LATE_MS, SimObjectStore } from '../../support/sim/sim-object-store.ts';
 import { WORLD_OWNER, type World } from '../../support/sim/world.ts';
@@ -112,9 +114,18 @@ export class TieredWorkload {
         return this.#readers.checkAll(history, path);
       });
       await Promise.all(readings);
-      this.#pending = 'the configs cannot be changed';
-      await this.#operator.offload([...new Set(histories().map(({ topic }) => topic))]);
-      await awaitEach((history) => notOffloaded(auditor, history) ?? wrongReplicas(auditor, watch, history));
+      // A delayed request of the operator may still undo the configs.
+      const isUndone = (history: History) => {
+        const config = leaderOf(auditor, history)?.partition.log.config;
+        return config !== undefined && !(isOffloading(config) && config.localRetentionBytes === 0);
+      };
+      do {
+        this.#pending = 'the configs cannot be changed';
+        await this.#operator.offload([...new Set(histories().map(({ topic }) => topic))]);
+        await awaitEach((history) =>
+          isUndone(history) ? null : (notOffloaded(auditor, history) ?? wrongReplicas(auditor, watch, history)),
+        );
+      } while (histories().some(isUndone));
       await this.#context.pause(Math.max(0, untilMs + MAX_LATE_MS - this.#world.nowMs));
       await this.#await(() => garbage(auditor, this.#store.bucket));
       this.#pending = null;
@@ -130,8 +141,7 @@ export class TieredWorkload {
     const operator = this.#operator;
     const writers = new Writers(this.#context);
     await operator.create();
-    // Without copies, retention judges only local segments, as in Kafka, and so relies on the order of timestamps.
-    const jitterMs = operator.configs['retention.ms'] === '-1' ? this.#random.pick([0, 1_000]) : 0;
+    const jitterMs = this.#random.pick([0, 1_000]);
     const transactionalIds = ['archiver0', 'archiver1'].filter(() => this.#random.chance(0.5));
     await Promise.all([
       operator.run(),
