@@ -37,7 +37,7 @@ export interface RetentionPlan {
  */
 export function planRetention(log: RetentionLog, nowMs: number): RetentionPlan {
   const { segments } = log;
-  const limits = limitsOf(log.config);
+  const limits = limitsOf(log);
   const keepsFrom = isOffloading(log.config) ? Math.max(log.offloadedEnd, log.logStartOffset) : log.logEndOffset;
   let excess = limits.bytes >= 0 ? log.sizeInBytes - limits.bytes : -1;
   const lines: string[] = [];
@@ -63,14 +63,16 @@ interface Limits {
   readonly bytes: number;
 }
 
-function limitsOf(config: LogConfig): Limits {
+function limitsOf({ config, segments, logStartOffset }: RetentionLog): Limits {
   // An empty cleanup policy keeps records forever, but in remote storage.
   if (isOffloading(config)) {
     return { name: 'local log retention', ms: config.localRetentionMs, bytes: config.localRetentionBytes };
   }
   const name = 'log retention';
   if (!config.cleanupPolicy.delete) return { name, ms: -1, bytes: -1 };
-  return { name, ms: config.retentionMs, bytes: config.retentionBytes };
+  // Deleting a local segment also gives up the remote ones before it, whose timestamps may be later. They expire first.
+  const hasRemoteRecords = config.isTiered && logStartOffset < (segments[0]?.baseOffset ?? 0);
+  return { name, ms: hasRemoteRecords ? -1 : config.retentionMs, bytes: config.retentionBytes };
 }
 
 interface Position {
