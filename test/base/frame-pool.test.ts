@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { FrameReader } from '../../src/network/frame-reader.ts';
 import { FramePool } from '../../src/base/frame-pool.ts';
+import { FrameReader } from '../../src/network/frame-reader.ts';
 
 describe('FramePool', () => {
   it('reuses returned buffers at the requested size', () => {
