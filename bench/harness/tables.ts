@@ -54,6 +54,7 @@ export const TABLES: Readonly<Record<string, string>> = {
 | Load, with network threads | kts, event loop | kts, process | MB/s |
 | Produce | {gb-threads-produce-loop.kts} | {gb-threads-produce-cpu.kts} | {gb-threads-produce-rate.kts} |
 | Produce over TLS | {gb-tls-threads-produce-loop.kts} | {gb-tls-threads-produce-cpu.kts} | {gb-tls-threads-produce-rate.kts} |
+| The same, as a multiple of plaintext produce without threads | {gb-tls-threads-produce-multiple.kts} | | |
 | Warm fetch | {gb-threads-fetch-loop.kts} | {gb-threads-fetch-cpu.kts} | {gb-threads-fetch-rate.kts} |
 | Warm fetch over TLS | {gb-tls-threads-fetch-loop.kts} | {gb-tls-threads-fetch-cpu.kts} | {gb-tls-threads-fetch-rate.kts} |
 `,
