@@ -6,20 +6,13 @@
  * The size prefix is not trusted: beyond LARGE_FRAME_BYTES a buffer grows only with the bytes actually received, and
  * only as far as `reserve` allows.
  */
+import { copyInto } from '../base/copy-bytes.ts';
 import { ProtocolError } from '../protocol/kafka-error.ts';
 
 export const LARGE_FRAME_BYTES = 1024 * 1024;
 
 /** A smaller remainder is not worth a read of its own, because the same read could also deliver the next frame. */
 const DIRECT_BYTES = 16 * 1024;
-
-/** From this size on, `Buffer.copy` is as fast as `set`, and several times as fast if the source is shared memory. */
-const NATIVE_COPY_BYTES = 512;
-
-function copyInto(target: Uint8Array, position: number, bytes: Uint8Array): void {
-  if (bytes.length < NATIVE_COPY_BYTES) target.set(bytes, position);
-  else Buffer.prototype.copy.call(bytes, target, position);
-}
 
 export interface FrameReaderOptions {
   readonly maxBytes: number;

@@ -10,6 +10,7 @@
  * every typed array access in the process slower once any buffer has been detached.
  */
 import type { Worker } from 'node:worker_threads';
+import { copyAllInto } from '../../base/copy-bytes.ts';
 import type { PoolOptions, PoolTask, ThreadPool, TimerHandle, Timers } from '../runtime.ts';
 import { startThread } from '../threads/thread.ts';
 import { nodeTimers } from './node-timers.ts';
@@ -174,8 +175,7 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
     const fits = kept !== undefined && kept.length >= bytes;
     const memory = fits ? kept : Buffer.from(new SharedArrayBuffer(Math.max(2 * bytes, MIN_BUFFER_BYTES)));
     let at = 0;
-    // Unlike `copy`, `set` writes shared memory byte by byte unless both sides have the same alignment.
-    for (const { parts } of tasks) for (const part of parts) at += part.copy(memory, at);
+    for (const { parts } of tasks) at = copyAllInto(memory, at, parts);
     thread.buffers[slot] = memory;
     thread.messages.push({ slot, tickets });
     thread.wasUsed = true;

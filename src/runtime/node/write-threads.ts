@@ -4,6 +4,7 @@
  * do before it truncates or closes the file. Threads start together on demand, and exit when they have been idle for a while.
  */
 import type { Worker } from 'node:worker_threads';
+import { copyAllInto } from '../../base/copy-bytes.ts';
 import type { ChangesOutcome } from '../files/file-changes.ts';
 import type { FileChange, ThreadedWrite, TimerHandle } from '../runtime.ts';
 import { startThread, systemError } from '../threads/thread.ts';
@@ -75,9 +76,7 @@ class WriteThread {
     const size = parts.reduce((sum, part) => sum + part.length, 0);
     if (size > this.#buffer.byteLength) this.#buffer = new SharedArrayBuffer(2 * size);
     const bytes = new Uint8Array(this.#buffer, 0, size);
-    let at = 0;
-    // Unlike `copy`, `set` writes shared memory byte by byte unless both sides have the same alignment.
-    for (const part of parts) at += Buffer.prototype.copy.call(part, bytes, at);
+    copyAllInto(bytes, 0, parts);
     return bytes;
   }
 }

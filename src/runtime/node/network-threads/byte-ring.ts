@@ -1,9 +1,8 @@
 /**
  * Shared memory through which one thread passes bytes to another. The reader takes them in the order in which they were
  * put, and then releases them.
- *
- * Bytes are copied with `Buffer.copy`. `TypedArray.set` and `Buffer.from` take up to ten times as long on shared memory.
  */
+import { copyInto } from '../../../base/copy-bytes.ts';
 
 /** A power of two, so that positions stay correct when the 32-bit counters wrap. */
 export const RING_BYTES = 4 * 1024 * 1024;
@@ -40,7 +39,7 @@ export class ByteRing {
     if (!this.#hasRoom(bytes.length, released)) return null;
     const start = (this.end + this.#skippedFor(bytes.length)) | 0;
     const position = start & (RING_BYTES - 1);
-    Buffer.prototype.copy.call(bytes, this.#bytes, position);
+    copyInto(this.#bytes, position, bytes);
     this.end = (start + bytes.length) | 0;
     return bytes.length * RING_BYTES + position;
   }
@@ -91,6 +90,6 @@ export function joined(first: Payload, second: number): number | null {
 /** Copies a view of the ring into memory of its own. */
 export function ownCopy(view: Buffer): Buffer {
   const copy = Buffer.allocUnsafe(view.length);
-  view.copy(copy);
+  copyInto(copy, 0, view);
   return copy;
 }
