@@ -16,8 +16,6 @@ import type { ZeroCopy } from './zero-copy.ts';
 const MAX_UNREAD_BYTES = 512 * 1024;
 /** Responses of one turn are joined up to this size. */
 const JOIN_BYTES = 16 * 1024;
-/** While more than this is unread, cached records are copied, because borrowed ones retain more than their size. */
-export const MAX_LENDING_BYTES = 16 * 1024 * 1024;
 
 /** State shared by all connections of a server. */
 export interface ResponseWriterShared {
@@ -46,10 +44,7 @@ export class ResponseWriter {
     this.#fileSending = connection.fileSending;
     this.target = {
       allocate: (size) => shared.pool.take(size),
-      omits: (source) => {
-        if (source.lendMemory !== undefined && shared.responseBytes > MAX_LENDING_BYTES) return false;
-        return shared.zeroCopy?.applies(this.#fileSending, source) ?? false;
-      },
+      omits: (source) => shared.zeroCopy?.applies(this.#fileSending, source, shared.responseBytes) ?? false,
     };
   }
 

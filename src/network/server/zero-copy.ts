@@ -7,6 +7,9 @@ import { ZERO_COPY } from '../../config/keys/kts-keys.ts';
 import type { RecordsSource } from '../../protocol/schema.ts';
 import type { FileSending } from '../../runtime/runtime.ts';
 
+/** While more than this is unread, cached records are copied, because borrowed ones retain more than their size. */
+export const MAX_LENDING_BYTES = 16 * 1024 * 1024;
+
 export class ZeroCopy {
   /** Null until a response has needed the decision. */
   isActive: boolean | null = null;
@@ -20,11 +23,12 @@ export class ZeroCopy {
     this.#logger = logger;
   }
 
-  /** `sending` is undefined if the event loop encrypts the connection. */
-  applies(sending: FileSending | undefined, source: RecordsSource): boolean {
+  /** `sending` is undefined if the event loop encrypts the connection. `unreadBytes` counts all connections. */
+  applies(sending: FileSending | undefined, source: RecordsSource, unreadBytes: number): boolean {
     if (sending === undefined) return false;
     if (source.lendMemory !== undefined) {
-      return this.#isEnabled && source.sizeInBytes >= (sending.minLentBytes ?? Number.POSITIVE_INFINITY);
+      const isLarge = source.sizeInBytes >= (sending.minLentBytes ?? Number.POSITIVE_INFINITY);
+      return this.#isEnabled && isLarge && unreadBytes <= MAX_LENDING_BYTES;
     }
     if (source.lend === undefined || source.sizeInBytes < sending.minBytes) return false;
     if (!sending.isZeroCopy) return true;

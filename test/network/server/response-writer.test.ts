@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { FramePool } from '../../../src/base/frame-pool.ts';
-import { MAX_LENDING_BYTES, ResponseWriter } from '../../../src/network/server/response-writer.ts';
-import { ZeroCopy } from '../../../src/network/server/zero-copy.ts';
+import { ResponseWriter } from '../../../src/network/server/response-writer.ts';
+import { MAX_LENDING_BYTES, ZeroCopy } from '../../../src/network/server/zero-copy.ts';
 import type { RecordsSource } from '../../../src/protocol/schema.ts';
 import { BufferLease, ChunkBuffers } from '../../../src/storage/remote/chunk-buffers.ts';
 import { MemorySlice } from '../../../src/storage/remote/memory-slice.ts';
