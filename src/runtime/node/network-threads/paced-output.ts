@@ -7,7 +7,7 @@
 import type { FileRange } from '../../runtime.ts';
 import type { ThreadOutput } from './thread-output.ts';
 
-export const PIECE_BYTES = 512 * 1024;
+const PIECE_BYTES = 512 * 1024;
 /** The thread has the next piece while it writes one. */
 const MAX_PIECES = 2;
 
@@ -30,6 +30,7 @@ export class PacedOutput {
 
   write(bytes: Uint8Array, written: (() => void) | undefined): void {
     if (bytes.length > PIECE_BYTES) this.#writeInPieces(bytes, written);
+    else if (this.#steps.length === 0) this.#output.write(bytes, written);
     else this.inTurn(() => this.#output.write(bytes, written), bytes.length);
   }
 

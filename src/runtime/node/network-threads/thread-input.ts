@@ -39,9 +39,7 @@ export class ThreadInput {
   /** The bytes are borrowed until this returns. */
   receive(bytes: Buffer): void {
     const delivered = this.#backlog.length === 0 ? this.#deliver(bytes) : 0;
-    if (delivered === bytes.length) return;
-    if (this.#isDiscarding) this.#count(bytes.length - delivered);
-    else this.#keep(bytes.subarray(delivered));
+    if (delivered < bytes.length) this.#keep(bytes.subarray(delivered));
   }
 
   /** Calls `run` in a later turn, once the owner has taken all bytes that have arrived and is not paused. */
@@ -79,7 +77,7 @@ export class ThreadInput {
     this.#backlog.push(block.subarray(0, bytes.copy(block)));
   }
 
-  /** Returns the number of bytes that the owner has taken. */
+  /** Returns the number of bytes that the owner has taken or discarded. */
   #deliver(bytes: Buffer): number {
     let at = 0;
     while (at < bytes.length && this.#reader !== null && !this.#isPaused && !this.#isDiscarding) {
@@ -87,6 +85,7 @@ export class ThreadInput {
       at += read.length;
       this.#reader(read);
     }
+    if (this.#isDiscarding) at = bytes.length;
     this.#count(at);
     return at;
   }
@@ -112,17 +111,14 @@ export class ThreadInput {
     if (this.#isPaused && !this.#isDiscarding) return;
     // If the owner takes the last bytes now, it gets the rest of the turn to respond before the input ends.
     if (this.#backlog.length === 0) for (const run of this.#whenEmpty.splice(0)) run();
-    const backlog = this.#backlog;
-    let taken = 0;
-    for (const bytes of backlog) {
+    // Taken out first, because the owner may call `discard`, which counts the backlog.
+    const backlog = this.#backlog.splice(0);
+    for (const [index, bytes] of backlog.entries()) {
       const delivered = this.#deliver(bytes);
-      if (delivered < bytes.length) {
-        backlog[taken] = bytes.subarray(delivered);
-        break;
-      }
-      taken++;
+      if (delivered === bytes.length) continue;
+      this.#backlog = [bytes.subarray(delivered), ...backlog.slice(index + 1)];
+      return;
     }
-    backlog.splice(0, taken);
-    if (this.#backlog.length === 0) this.#continueLater();
+    this.#continueLater();
   }
 }

@@ -25,6 +25,17 @@ describe('the input of a connection in a network thread', () => {
     await done;
   });
 
+  it('reports each byte once if its owner discards the input while it reads the backlog', async () => {
+    let consumed = 0;
+    const input = new ThreadInput((bytes) => {
+      consumed += bytes;
+    });
+    for (let block = 0; block < 3; block++) input.receive(Buffer.alloc(100_000));
+    input.readWith(() => input.discard());
+    await emptied(input);
+    expect(consumed).toBe(300_000);
+  });
+
   it('keeps bytes that arrive one at a time in a few buffers', async () => {
     const { input, reads } = pausedInput();
     const bytes = randomBytes(200_000);
