@@ -57,6 +57,17 @@ export async function settleLogStart(tiered: TieredLog): Promise<void> {
   }
 }
 
+/** Throws if a log that is no longer copied cannot expire, because the age of its first records is unknown. */
+export function checkCanExpire(tiered: TieredLog): void {
+  const { config, logStartOffset, localStartOffset, leaderEpochCache } = tiered.log;
+  if (!config.remoteCopyDisabled || !config.cleanupPolicy.delete || config.retentionMs < 0) return;
+  if (gapEnd(tiered) !== localStartOffset || tiered.segments.find(localStartOffset, leaderEpochCache) !== null) return;
+  throw new Error(
+    `the remote log metadata has no segment with offset ${logStartOffset}, so retention.ms deletes no local segments ` +
+      `either; run kts delete-records up to offset ${localStartOffset} to give up the remote records`,
+  );
+}
+
 /** Returns the first offset with a record, if that is after the log start offset. */
 function gapEnd({ log, segments }: TieredLog): number | null {
   const { logStartOffset, localStartOffset, leaderEpochCache: epochs } = log;

@@ -19,7 +19,7 @@ import { wakeAll } from '../fetch/delayed-fetch.ts';
 import type { RestoredFollower } from '../partition/remote-tier.ts';
 import { findRemoteStart } from './follower-restore.ts';
 import { releaseLocalSegments } from './local-release.ts';
-import { advanceLogStart, restoreEpochs, settleLogStart } from './log-start.ts';
+import { advanceLogStart, checkCanExpire, restoreEpochs, settleLogStart } from './log-start.ts';
 import type { Task } from './problems.ts';
 import { SegmentCopier } from './segment-copier.ts';
 import { deleteSegments } from './segment-deletion.ts';
@@ -148,6 +148,7 @@ export class TieredPartition extends TieredLog {
     this.deleting = planDeletions(this.log, this.segments).filter(({ id }) => id !== this.#copier.uploadId);
     await deleteSegments(context, this.deleting, () => this.isLeading);
     this.deleting = [];
+    if (this.isLeading) checkCanExpire(this);
   }
 
   async #refreshNow(): Promise<void> {

@@ -92,8 +92,8 @@ export class FetchSlice implements RecordsSource {
 }
 
 /**
- * A read of remote records stops at this size, and a Fetch with this much starts no further one. They are checksummed
- * and copied on the event loop, and stay in memory until they are sent.
+ * A read of remote records stops at this size, and a Fetch with this much starts no further remote read. Remote
+ * records are checksummed on the event loop, and stay in memory until they are sent.
  */
 export const MAX_REMOTE_BYTES = 4 * 1024 * 1024;
 

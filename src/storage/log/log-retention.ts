@@ -70,7 +70,8 @@ function limitsOf({ config, segments, logStartOffset }: RetentionLog): Limits {
   }
   const name = 'log retention';
   if (!config.cleanupPolicy.delete) return { name, ms: -1, bytes: -1 };
-  // Deleting a local segment also gives up the remote ones before it, whose timestamps may be later. They expire first.
+  // Deleting a local segment moves the log start offset past all remote segments, whose timestamps may be later. So
+  // `retention.ms` applies only after the remote segments have expired.
   const hasRemoteRecords = config.isTiered && logStartOffset < (segments[0]?.baseOffset ?? 0);
   return { name, ms: hasRemoteRecords ? -1 : config.retentionMs, bytes: config.retentionBytes };
 }

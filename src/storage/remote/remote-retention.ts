@@ -2,7 +2,7 @@
 import { SegmentState } from '../../protocol/records/remote-log-events.ts';
 import type { LeaderEpochCache } from '../log/leader-epoch-cache.ts';
 import type { LogConfig } from '../log/log-config.ts';
-import { isWholeMatch, type RemoteSegment, type RemoteSegments } from './remote-segments.ts';
+import { isWholeMatch, matchingEnd, type RemoteSegment, type RemoteSegments } from './remote-segments.ts';
 
 export interface TieredLog {
   readonly config: LogConfig;
@@ -13,21 +13,42 @@ export interface TieredLog {
   readonly segments: readonly { readonly baseOffset: number; readonly size: number }[];
 }
 
-interface CountedSegment {
+/** The part of a copy that no earlier part overlaps. */
+interface CountedPart {
   readonly segment: RemoteSegment;
-  /** The share of its size that no earlier segment overlaps. */
+  /** The offset after its last record. */
+  readonly end: number;
+  /** Its share of the segment's size. */
   readonly bytes: number;
 }
 
+function partOf(segment: RemoteSegment, start: number, end: number): CountedPart {
+  const share = (end - Math.max(segment.startOffset, start)) / (segment.endOffset + 1 - segment.startOffset);
+  return { segment, end, bytes: Math.floor(segment.sizeInBytes * share) };
+}
+
 /** Yields the copies of the log's records, oldest first. */
-function* countedSegments(log: TieredLog, remote: RemoteSegments): Generator<CountedSegment> {
-  let nextOffset = 0;
+function* countedParts(log: TieredLog, remote: RemoteSegments): Generator<CountedPart> {
+  let next = 0;
   for (const segment of remote.finished) {
-    const { startOffset, endOffset, sizeInBytes } = segment;
-    if (endOffset < Math.max(nextOffset, log.logStartOffset) || !isWholeMatch(segment, log.leaderEpochCache)) continue;
-    const share = (endOffset + 1 - Math.max(startOffset, nextOffset)) / (endOffset + 1 - startOffset);
-    yield { segment, bytes: Math.floor(sizeInBytes * share) };
-    nextOffset = endOffset + 1;
+    const { startOffset, endOffset } = segment;
+    if (endOffset < Math.max(next, log.logStartOffset) || !isWholeMatch(segment, log.leaderEpochCache)) continue;
+    if (next < startOffset) yield* partsBetween(log, remote, next, startOffset);
+    yield partOf(segment, next, endOffset + 1);
+    next = endOffset + 1;
+  }
+  yield* partsBetween(log, remote, next, log.localStartOffset);
+}
+
+/** Yields the only copies of the records in a range, such as a segment whose end an unclean election has cut off. */
+function* partsBetween(log: TieredLog, remote: RemoteSegments, from: number, to: number): Generator<CountedPart> {
+  const limit = Math.min(to, log.localStartOffset);
+  for (let next = Math.max(from, log.logStartOffset); next < limit; ) {
+    const segment = remote.find(next, log.leaderEpochCache);
+    if (segment === null) return;
+    const end = Math.min(matchingEnd(segment, log.leaderEpochCache, next), limit);
+    yield partOf(segment, next, end);
+    next = end;
   }
 }
 
@@ -35,9 +56,9 @@ function* countedSegments(log: TieredLog, remote: RemoteSegments): Generator<Cou
 function totalBytes(log: TieredLog, remote: RemoteSegments): number {
   let bytes = 0;
   let copiedEnd = 0;
-  for (const counted of countedSegments(log, remote)) {
+  for (const counted of countedParts(log, remote)) {
     bytes += counted.bytes;
-    copiedEnd = counted.segment.endOffset + 1;
+    copiedEnd = counted.end;
   }
   return log.segments.reduce((sum, { baseOffset, size }) => (baseOffset >= copiedEnd ? sum + size : sum), bytes);
 }
@@ -50,7 +71,7 @@ function maxTotalBytes(log: TieredLog, remote: RemoteSegments): number {
 }
 
 function firstBytes(log: TieredLog, remote: RemoteSegments): number {
-  const [first] = countedSegments(log, remote);
+  const [first] = countedParts(log, remote);
   return first?.bytes ?? 0;
 }
 
@@ -61,13 +82,13 @@ export function planLogStart(log: TieredLog, remote: RemoteSegments, nowMs: numb
   if (!cleanupPolicy.delete || (retentionMs < 0 && retentionBytes < 0)) return start;
   const mayExceed = retentionBytes >= 0 && maxTotalBytes(log, remote) - retentionBytes >= firstBytes(log, remote);
   let excess = mayExceed ? totalBytes(log, remote) - retentionBytes : -1;
-  for (const { segment, bytes } of countedSegments(log, remote)) {
+  for (const { segment, end, bytes } of countedParts(log, remote)) {
     const hasExpired = retentionMs >= 0 && nowMs - segment.maxTimestampMs > retentionMs;
-    if (segment.endOffset >= log.highWatermark || !(hasExpired || (excess > 0 && excess >= bytes))) break;
+    if (end > log.highWatermark || !(hasExpired || (excess > 0 && excess >= bytes))) break;
     // Local records before the first copy have not been judged.
     if (segment.startOffset > start && segment.startOffset > log.localStartOffset) break;
     excess -= bytes;
-    start = segment.endOffset + 1;
+    start = end;
   }
   return start;
 }

@@ -54,17 +54,46 @@ describe('a lookup', () => {
   });
 });
 
-describe('the leader', () => {
-  const logWith = (config: object = {}, more: object = {}) => ({
-    config: logConfig({ retentionMs: -1, ...config }),
-    logStartOffset: 0,
-    localStartOffset: 20,
-    highWatermark: 40,
-    leaderEpochCache: epochsOf({ 0: 0 }),
-    segments: [20, 30].map((baseOffset) => ({ baseOffset, size: 100 })),
-    ...more,
+const logWith = (config: object = {}, more: object = {}) => ({
+  config: logConfig({ retentionMs: -1, ...config }),
+  logStartOffset: 0,
+  localStartOffset: 20,
+  highWatermark: 40,
+  leaderEpochCache: epochsOf({ 0: 0 }),
+  segments: [20, 30].map((baseOffset) => ({ baseOffset, size: 100 })),
+  ...more,
+});
+
+describe('the retention of records that only a cut or a longer segment holds', () => {
+  const elected = { leaderEpochCache: epochsOf({ 0: 0, 1: 25 }) };
+
+  it('expires them up to the first local segment', () => {
+    described(segments, [0, 49], { maxTimestampMs: 500 });
+    expect(planLogStart(logWith({ retentionMs: 50 }, elected), segments, 200)).toBe(0);
+    expect(planLogStart(logWith({ retentionMs: 50 }, elected), segments, 900)).toBe(20);
   });
 
+  it('counts their share of the segment for retention.bytes', () => {
+    described(segments, [0, 49]);
+    expect(planLogStart(logWith({ retentionBytes: 201 }, elected), segments, 0)).toBe(0);
+    expect(planLogStart(logWith({ retentionBytes: 200 }, elected), segments, 0)).toBe(20);
+  });
+
+  it('keeps them if only a later segment has expired', () => {
+    described(segments, [0, 49], { maxTimestampMs: 500 });
+    described(segments, [20, 29], { maxTimestampMs: 100, epochs: { 0: 20, 1: 25 } });
+    expect(planLogStart(logWith({ retentionMs: 50 }, elected), segments, 200)).toBe(0);
+    expect(planLogStart(logWith({ retentionMs: 50 }, elected), segments, 900)).toBe(30);
+  });
+
+  it('keeps them if only a segment within that one has expired', () => {
+    described(segments, [0, 29], { maxTimestampMs: 500 });
+    described(segments, [5, 19], { maxTimestampMs: 100 });
+    expect(planLogStart(logWith({ retentionMs: 50 }), segments, 200)).toBe(0);
+  });
+});
+
+describe('the leader', () => {
   beforeEach(() => {
     for (const start of [0, 10, 20])
       described(segments, [start, start + 9], { maxTimestampMs: start === 10 ? 500 : 100 });
