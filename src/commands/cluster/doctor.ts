@@ -18,9 +18,10 @@ const TIMEOUT_MS = 8_000;
 
 function durationMsOf(options: ParsedOptions): number | undefined {
   const text = options.value('duration');
-  const ms = text === undefined ? undefined : text === '0' ? 0 : parsePeriod(text);
-  if (text !== undefined && ms === undefined)
-    throw usageError(`invalid --duration '${text}'`, 'for example --duration 2m');
+  if (text === undefined) return undefined;
+  // A number that was meant as seconds would be so few milliseconds that every consumer seems stuck.
+  const ms = Number(text) > 0 ? undefined : parsePeriod(text);
+  if (ms === undefined) throw usageError(`invalid --duration '${text}'`, 'use a number and a unit, such as 30s or 2m');
   return ms;
 }
 

@@ -169,7 +169,7 @@ const DOCTOR: Subcommand = {
     value(
       '--duration',
       'TIME',
-      'how long to observe the brokers; 0 takes one sample (default: 35s, or until a finding is critical)',
+      'how long to observe the brokers, such as 2m; 0 takes one sample (default: 35s, or until a finding is critical)',
       KTS_ONLY,
     ),
   ],
