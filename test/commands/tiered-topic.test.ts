@@ -50,9 +50,15 @@ describe('with the object of a middle segment missing', () => {
   it('the doctor reports the offset of a group', async () => {
     await kts('consumer-groups --reset-offsets --group g --topic t --to-offset 1 --execute');
     const { stdout, stderr, exitCode } = await kts('cluster doctor --duration 0');
-    expect(stdout).toMatch(/offset 1 fails with CORRUPT_MESSAGE.*Restore the object that the log of broker/s);
+    expect(stdout).toMatch(/offset 1 fails with CORRUPT_MESSAGE.*Consumers stop .* the server log of broker/s);
     expect(stdout + stderr).not.toContain('cluster doctor');
     expect(exitCode).toBe(1);
+  });
+
+  it('the doctor rejects a duration without a unit', async () => {
+    const { stderr, exitCode } = await kts('cluster doctor --duration 10');
+    expect(stderr).toContain("invalid --duration '10'");
+    expect(exitCode).toBe(2);
   });
 
   it('a search by time fails at once', async () => {

@@ -182,10 +182,11 @@ export class TieredPartition extends TieredLog {
     // A newly recorded loss is logged even within a minute of the previous one.
     if (isNew) this.context.problems.forget(this.partition.name, 'read');
     if (segment === null) return '';
-    const next = readCommitted
-      ? ', for which only read_committed needs this object; the segment after the object'
-      : '; the next segment';
-    return ` (reading offset ${offset}${next} starts at ${segment.endOffset + 1})`;
+    const next = segment.endOffset + 1;
+    const detail = readCommitted
+      ? `, for which only read_committed needs this object; a consumer that moves past it to ${next} skips intact records`
+      : `; the next segment starts at ${next}`;
+    return ` (reading offset ${offset}${detail})`;
   }
 
   /** Returns the error for the client, which retries a KAFKA_STORAGE_ERROR. */

@@ -16,6 +16,7 @@ import { sizeText } from '../../base/size-text.ts';
 import { shellQuoted } from '../../console/shell-words.ts';
 import { countText, spanText } from '../../console/show/quantity.ts';
 
+const LOCAL_RECORDS = 'Producers, and consumers of local records, are not affected.';
 const NAMED = 3;
 
 const percent = (share: number) => `${Math.round(100 * share)}%`;
@@ -86,13 +87,13 @@ export function causeText(one: Finding): readonly string[] {
         `segments of ${placeText(one)} are not reaching remote storage`,
         `The upload from offset ${one.offset} has not finished for ${spanText(one.failingForMs)}${one.attempts > 1 ? `, in ${countText(one.attempts)} attempts` : ''}.`,
         'Local segments are kept until they are uploaded, so the disks fill up.',
-        'If the store is down, old records cannot be read either. Produce and reads of local records continue.',
+        `If the store is down, old records cannot be read either. ${LOCAL_RECORDS}`,
       ];
     case 'remote-read-failing':
       return [
         `old records of ${placeText(one)} cannot be read from remote storage`,
         `A ${one.readCommitted ? 'read_committed ' : ''}fetch at offset ${one.offset} fails with ${one.errorName}${one.errorName === 'CORRUPT_MESSAGE' ? ', so an object is missing or corrupt' : ''}.`,
-        'Consumers stop at these records. Produce and reads of local records continue.',
+        `${one.readCommitted ? 'Only read_committed consumers' : 'Consumers'} stop at this offset. ${LOCAL_RECORDS}`,
       ];
     default:
       return clientCauseText(one);
@@ -206,7 +207,7 @@ function repairText(one: Repair): string {
     case 'check-store':
       return `Find the store's error in the log of broker ${one.broker}, and check the bucket, the credentials and the network`;
     case 'restore-object':
-      return `Restore the object that the log of broker ${one.broker} names`;
+      return `Find the object's name in the server log of broker ${one.broker}, and restore the object`;
     case 'check-consumers':
       return "Check the consumers' logs for errors, restarts and max.poll.interval.ms";
     case 'remove-members':

@@ -60,7 +60,8 @@ export class RemoteStore {
     } catch (error) {
       remote.close();
       if (!(error instanceof ObjectStoreError)) throw error;
-      throw new KtsError(`Cannot use the remote store: ${causeText(error)}. No file was changed.`, { cause: error });
+      const message = `Cannot use the remote store: ${causeText(error)}. ${remote.#previousText()}No file was changed.`;
+      throw new KtsError(message, { cause: error });
     }
     return remote;
   }
@@ -101,9 +102,12 @@ export class RemoteStore {
       return;
     }
     if (offloaded.length > 0 && !(await this.#sample(offloaded))) {
+      const previous = this.#previousText();
+      // A directory that kts has not used with a store may come from Kafka with another plugin.
+      const layout = previous === '' ? " kts reads only the layout of Aiven's plugin." : '';
       throw new KtsError(
-        `${offloaded[0]} has records in remote storage, but ${store.location} holds none of its segments. No file was changed.`,
-        { hint: "Configure the store and the prefix that hold them. kts reads only the layout of Aiven's plugin." },
+        `${offloaded[0]} has records in remote storage, but ${store.location} holds none of its segments. ${previous}No file was changed.`,
+        { hint: `Configure the store and the prefix that hold them.${layout}` },
       );
     }
     const checked = this.#checkStore().then(
@@ -176,16 +180,33 @@ export class RemoteStore {
     logger.named('kafka.server.BrokerServer').info(`Using ${location} for tiered storage`);
   }
 
-  /** Returns the directory's note if it names this store. One that an operator has written has no marker. */
-  #noteIn(directory: string): { readonly marker: string | undefined } | undefined {
-    try {
-      const { version, location, marker } = JSON.parse(
-        this.#options.runtime.files.readFileSync(join(directory, REMOTE_STORE_FILE)).toString(),
-      );
-      if (version !== FILE_VERSION || location !== this.#store.location) return undefined;
-      return { marker: typeof marker === 'string' ? marker : undefined };
-    } catch {
-      return undefined;
-    }
+  /** Returns the directory's note if it names this store. */
+  #noteIn(directory: string): Note | undefined {
+    const note = readNote(this.#options, directory);
+    return note?.location === this.#store.location ? note : undefined;
+  }
+
+  /** Returns a sentence that names the store in the notes, if that is another one. */
+  #previousText(): string {
+    if (this.#isKnown) return '';
+    const [note] = this.#options.config.logDirs.flatMap((directory) => readNote(this.#options, directory) ?? []);
+    return note === undefined ? '' : `This node last used ${note.location}. `;
+  }
+}
+
+interface Note {
+  readonly location: string;
+  /** A note that an operator has written has no marker. */
+  readonly marker: string | undefined;
+}
+
+function readNote({ runtime }: Options, directory: string): Note | undefined {
+  try {
+    const text = runtime.files.readFileSync(join(directory, REMOTE_STORE_FILE)).toString();
+    const { version, location, marker } = JSON.parse(text);
+    if (version !== FILE_VERSION || typeof location !== 'string') return undefined;
+    return { location, marker: typeof marker === 'string' ? marker : undefined };
+  } catch {
+    return undefined;
   }
 }

@@ -124,7 +124,7 @@ describe('a failing store', () => {
       remoteReadError(tiered.client.admin.cluster, { topic: 't', partition: 0, offset: 0, readCommitted });
     await expect.poll(() => errorOf(true), WAIT).toBe('CORRUPT_MESSAGE');
     await expect.poll(() => errorOf(false), WAIT).toBeNull();
-    await tiered.logged(/reading offset 0, for which only read_committed needs this object; .* starts at 2/);
+    await tiered.logged(/reading offset 0, for which only read_committed needs this object; .* to 2 skips intact/);
     await expect.poll(readFindings, WAIT).toMatchObject([{ topic: 't', offset: 0, readCommitted: true }]);
     expect(tiered.node.lines.filter((line) => line.includes('Able to read'))).toEqual([]);
     fs.renameSync(`${indexes}.away`, indexes);
@@ -195,7 +195,10 @@ describe('a start', () => {
     await tiered.stop();
     await expectRejected({}, /t-0 belongs to a topic with tiered storage, which is not enabled on this node/);
     fs.mkdirSync(`${tiered.store}2`);
-    await expectRejected({ 'kts.remote.storage.url': `${tiered.store}2` }, /store2 holds none of its segments/);
+    await expectRejected(
+      { 'kts.remote.storage.url': `${tiered.store}2` },
+      /store2 holds none of its segments.* last used \S*store\. /,
+    );
     const [manifest = ''] = tiered.objects('.rsm-manifest');
     fs.writeFileSync(manifest, fs.readFileSync(manifest, 'utf8').replace('"compression":false', '"compression":true'));
     await expectRejected({ 'kts.remote.storage.url': tiered.store }, /compression.enabled, which kts cannot read/);

@@ -534,7 +534,7 @@ export class Fetcher {
     // As in Kafka's consumer, corrupt records fail the poll, because no retry repairs them.
     if (errorCode === ErrorCode.CORRUPT_MESSAGE) {
       const { topic, partition, fetchOffset } = state;
-      const text = `The broker cannot read offset ${fetchOffset} of ${topic}-${partition}, because its segment or remote object is missing or corrupt; the broker's log names the file`;
+      const text = `The broker cannot read offset ${fetchOffset} of ${topic}-${partition}, because a segment or a remote object is missing or corrupt; the broker's log names the file`;
       // The records before that offset are delivered first.
       if (fetchOffset === state.position?.offset) this.#fail(toKafkaError(errorCode, text, { topic, partition }));
       return;

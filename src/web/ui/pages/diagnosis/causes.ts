@@ -75,12 +75,12 @@ const WORDINGS = defineStrings<Wordings>({
       sentences(
         `The upload of ${log(upload)} from offset ${formatCount(upload.offset)} has not finished for ${formatDuration(upload.failingForMs)}.`,
         alsoIn(upload),
-        'Local segments are kept until they are uploaded, so the disks fill up. If the store is down, old messages cannot be read either. Produce and reads of local messages continue.',
+        'Local segments are kept until they are uploaded, so the disks fill up. If the store is down, old messages cannot be read either. Producers, and consumers of local messages, are not affected.',
       ),
     ],
     'remote-read-failing': (read) => [
       `Old messages of ${read.topic} cannot be read from remote storage`,
-      `A ${read.readCommitted ? 'read_committed ' : ''}fetch at offset ${formatCount(read.offset)} of ${log(read)} fails with ${read.errorName}. Produce and reads of local messages continue.`,
+      `A ${read.readCommitted ? 'read_committed ' : ''}fetch at offset ${formatCount(read.offset)} of ${log(read)} fails with ${read.errorName}. ${read.readCommitted ? 'Only read_committed consumers' : 'Consumers'} stop there. Producers, and consumers of local messages, are not affected.`,
     ],
     'partitions-offline': ({ count, partitions }) => [
       `${formatCountOf(count, 'partition')} ${count === 1 ? 'has' : 'have'} no leader`,
@@ -210,7 +210,7 @@ const WORDINGS = defineStrings<Wordings>({
     ],
     'remote-read-failing': (read) => [
       `无法从远程存储读取 ${read.topic} 的旧消息`,
-      `${read.readCommitted ? '以 read_committed ' : ''}拉取 ${log(read)} 的位移 ${formatCount(read.offset)} 时返回 ${read.errorName}。写入和本地消息的读取不受影响。`,
+      `${read.readCommitted ? '以 read_committed ' : ''}拉取 ${log(read)} 的位移 ${formatCount(read.offset)} 时返回 ${read.errorName}。${read.readCommitted ? '只有 read_committed ' : ''}消费者会停在此处。写入和本地消息的读取不受影响。`,
     ],
     'partitions-offline': ({ count, partitions }) => [
       `${formatCount(count)} 个分区没有 Leader`,

@@ -63,7 +63,7 @@ export const text = defineStrings({
       'check-broker': 'Check the network, the disk and the log of this broker.',
       'check-store':
         "Find the store's error in the log of the partition's leader, and check the bucket, the credentials and the network.",
-      'restore-object': "Restore the object that the log of the partition's leader names.",
+      'restore-object': "Find the object's name in the server log of the partition's leader, and restore the object.",
       'check-consumers':
         'Check the logs of the consumers for errors, restarts, or work that exceeds max.poll.interval.ms.',
       'remove-members': 'Run fewer consumers, unless the idle ones are standbys.',
@@ -147,7 +147,7 @@ export const text = defineStrings({
       'check-disk': '在该 Broker 的主机上检查磁盘和日志。',
       'check-broker': '检查该 Broker 的网络、磁盘和日志。',
       'check-store': '在分区 Leader 的日志中查找存储服务的错误，并检查存储桶、凭据和网络。',
-      'restore-object': '恢复分区 Leader 的日志中指出的对象。',
+      'restore-object': '在分区 Leader 的服务器日志中找到对象名称，然后恢复该对象。',
       'check-consumers': '检查消费者的日志，查看是否有报错、重启，或处理时间超过 max.poll.interval.ms。',
       'remove-members': '减少消费者数量，除非空闲的消费者用作备用。',
       'check-producer': '让生产者提交或中止事务，或等待其 transaction.timeout.ms 超时。',
