@@ -1,26 +1,25 @@
 /**
- * Passes a large write to a network thread a few pieces at a time. As a whole it would not fit in the ring, and would be
+ * Passes a large write to a network thread a few slices at a time. As a whole it would not fit in the ring, and would be
  * copied three times on its way.
  *
- * Invariant: calls reach the output in order. The queue also empties once the output is closed, which ends every write.
+ * Invariant: calls reach the output in order. After `close` nothing is queued, because no drain would follow.
  */
 import type { FileRange } from '../../runtime.ts';
 import type { ThreadOutput } from './thread-output.ts';
 
-const PIECE_BYTES = 512 * 1024;
-/** The thread has the next piece while it writes one. */
-const MAX_PIECES = 2;
-
-type Output = Pick<ThreadOutput, 'write' | 'writeParts' | 'bufferedBytes'>;
+const SLICE_BYTES = 512 * 1024;
+/** The thread has the next slice while it writes one. */
+const MAX_SLICES = 2;
 
 export class PacedOutput {
-  readonly #output: Output;
-  /** A step returns false if it must be called again once a piece has been written. */
+  readonly #output: ThreadOutput;
+  /** A step returns false if it must be called again once a slice has been written. */
   readonly #steps: (() => boolean)[] = [];
   #queuedBytes = 0;
-  #pieces = 0;
+  #slices = 0;
+  #maxSlices = MAX_SLICES;
 
-  constructor(output: Output) {
+  constructor(output: ThreadOutput) {
     this.#output = output;
   }
 
@@ -29,13 +28,13 @@ export class PacedOutput {
   }
 
   write(bytes: Uint8Array, written: (() => void) | undefined): void {
-    if (bytes.length > PIECE_BYTES) this.#writeInPieces(bytes, written);
+    if (bytes.length > SLICE_BYTES) this.#writeInSlices(bytes, written);
     else if (this.#steps.length === 0) this.#output.write(bytes, written);
     else this.inTurn(() => this.#output.write(bytes, written), bytes.length);
   }
 
   writeParts(parts: readonly (Uint8Array | FileRange)[], written: (error?: unknown) => void): void {
-    const index = parts.findIndex((part) => part instanceof Uint8Array && part.length > PIECE_BYTES);
+    const index = parts.findIndex((part) => part instanceof Uint8Array && part.length > SLICE_BYTES);
     if (index < 0) {
       const size = parts.reduce((sum, part) => sum + (part instanceof Uint8Array ? part.length : part.size), 0);
       this.inTurn(() => this.#output.writeParts(parts, written), size);
@@ -49,7 +48,7 @@ export class PacedOutput {
       if (--unwritten === 0) written(failure);
     };
     if (before.length > 0) this.writeParts(before, ended);
-    this.#writeInPieces(parts[index] as Uint8Array, ended);
+    this.#writeInSlices(parts[index] as Uint8Array, ended);
     if (after.length > 0) this.writeParts(after, ended);
   }
 
@@ -67,25 +66,33 @@ export class PacedOutput {
     });
   }
 
-  #writeInPieces(bytes: Uint8Array, written: (() => void) | undefined): void {
+  /** Ends all writes. See `ThreadOutput.close`. */
+  close(): void {
+    this.#output.stop();
+    this.#maxSlices = Number.POSITIVE_INFINITY;
+    this.#continue();
+    this.#output.close();
+  }
+
+  #writeInSlices(bytes: Uint8Array, written: (() => void) | undefined): void {
     let at = 0;
     this.#queuedBytes += bytes.length;
     this.#steps.push(() => {
-      while (at < bytes.length && this.#pieces < MAX_PIECES) {
-        const piece = bytes.subarray(at, at + PIECE_BYTES);
-        at += piece.length;
-        this.#writePiece(piece, at === bytes.length ? written : undefined);
+      while (at < bytes.length && this.#slices < this.#maxSlices) {
+        const slice = bytes.subarray(at, at + SLICE_BYTES);
+        at += slice.length;
+        this.#writeSlice(slice, at === bytes.length ? written : undefined);
       }
       return at === bytes.length;
     });
     this.#continue();
   }
 
-  #writePiece(piece: Uint8Array, written: (() => void) | undefined): void {
-    this.#pieces++;
-    this.#queuedBytes -= piece.length;
-    this.#output.write(piece, () => {
-      this.#pieces--;
+  #writeSlice(slice: Uint8Array, written: (() => void) | undefined): void {
+    this.#slices++;
+    this.#queuedBytes -= slice.length;
+    this.#output.write(slice, () => {
+      this.#slices--;
       this.#continue();
       written?.();
     });

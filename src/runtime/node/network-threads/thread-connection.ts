@@ -138,7 +138,7 @@ export class ThreadConnection implements Connection {
         break;
       case 'closed':
         this.#failure = errorOf(report[2]);
-        this.#output.close();
+        this.#paced.close();
         this.#closeAfterInput();
         break;
     }
@@ -148,7 +148,7 @@ export class ThreadConnection implements Connection {
   abandon(error: Error): void {
     this.#failure = error;
     this.#stopInput();
-    this.#output.close();
+    this.#paced.close();
     this.#closeAfterInput();
   }
 

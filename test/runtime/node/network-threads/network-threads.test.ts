@@ -206,6 +206,20 @@ describe.runIf(HAS_NETWORK_THREADS).each([true, false])('a connection in a netwo
     expect([release.mock.calls.length, connection.bufferedBytes]).toEqual([1, 0]);
   });
 
+  it('buffers nothing once its peer has gone, so that its owner waits for no drain', async () => {
+    const { socket, connection } = await connect();
+    const buffered: number[] = [];
+    connection.onData(() => {});
+    connection.onDrain(() => {
+      connection.write(CONTENT);
+      buffered.push(connection.bufferedBytes);
+    });
+    const written = new Promise<void>((resolve) => connection.write(CONTENT, resolve));
+    socket.resetAndDestroy();
+    await Promise.all([closed(connection), written]);
+    expect(buffered.at(-1)).toBe(0);
+  });
+
   it('keeps buffers, ranges and writes in order, and never reads the file on the event loop', async () => {
     const { connection, send, received } = await connect();
     const { handle, range } = file(CONTENT);
