@@ -6,7 +6,7 @@
  * remains an error.
  */
 import { SegmentState } from '../../protocol/records/remote-log-events.ts';
-import { epochAt, isWholeMatch, type RemoteSegment } from '../../storage/remote/remote-segments.ts';
+import { epochAt, type RemoteSegment } from '../../storage/remote/remote-segments.ts';
 import { parseObjectKey, partitionPrefix, verifyObjects } from '../../storage/remote/segment-objects.ts';
 import { wakeAll } from '../fetch/delayed-fetch.ts';
 import type { TieredLog } from './tiered-log.ts';
@@ -61,10 +61,12 @@ export async function settleLogStart(tiered: TieredLog): Promise<void> {
 export function checkCanExpire(tiered: TieredLog): void {
   const { config, logStartOffset, localStartOffset, leaderEpochCache } = tiered.log;
   if (!config.remoteCopyDisabled || !config.cleanupPolicy.delete || config.retentionMs < 0) return;
-  if (gapEnd(tiered) !== localStartOffset || tiered.segments.find(localStartOffset, leaderEpochCache) !== null) return;
+  if (gapEnd(tiered) !== localStartOffset) return;
+  // The log start offset passes the gap once a later copy has expired.
+  if (tiered.segments.copiedEnd(localStartOffset, leaderEpochCache, localStartOffset) > localStartOffset) return;
   throw new Error(
-    `the remote log metadata has no segment with offset ${logStartOffset}, so retention.ms deletes no local segments ` +
-      `either; run kts delete-records up to offset ${localStartOffset} to give up the remote records`,
+    `the remote log metadata has no usable segment for offset ${logStartOffset}, so its age is unknown; restore the ` +
+      `metadata, or give up the remote records with kts delete-records up to offset ${localStartOffset}`,
   );
 }
 
@@ -72,11 +74,7 @@ export function checkCanExpire(tiered: TieredLog): void {
 function gapEnd({ log, segments }: TieredLog): number | null {
   const { logStartOffset, localStartOffset, leaderEpochCache: epochs } = log;
   if (logStartOffset === localStartOffset || segments.find(logStartOffset, epochs) !== null) return null;
-  const first = segments.finished.find(
-    (segment) => segment.endOffset >= logStartOffset && isWholeMatch(segment, epochs),
-  );
-  const firstOffset = Math.max(first?.epochs[0]?.startOffset ?? localStartOffset, epochs.earliest?.startOffset ?? 0);
-  return Math.min(firstOffset, localStartOffset);
+  return segments.firstCopied(logStartOffset, epochs, localStartOffset);
 }
 
 /** Reports whether the store holds objects with records before `end` that the log cannot account for. */

@@ -14,6 +14,7 @@ const TASKS = {
   copy: { action: 'upload a segment of', consequence: 'Local segments are kept' },
   verify: { action: 'verify the remote segments of', consequence: 'Local segments are kept' },
   read: { action: 'read the remote records of', consequence: 'Local records are still served' },
+  retention: { action: 'apply retention.ms to', consequence: 'Local segments are kept' },
   delete: { action: 'delete the remote segments of', consequence: 'The deletion will be retried' },
   restore: { action: 'restore the remote state of', consequence: 'The replica stays out of the ISR' },
 } as const;

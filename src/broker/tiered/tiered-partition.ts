@@ -145,10 +145,10 @@ export class TieredPartition extends TieredLog {
     if (!this.isLeading) return;
     const start = planLogStart(this.log, this.segments, context.services.runtime.clock.nowMs());
     advanceLogStart(this, start, 'the retention of remote segments');
+    void this.#run('retention', async () => checkCanExpire(this));
     this.deleting = planDeletions(this.log, this.segments).filter(({ id }) => id !== this.#copier.uploadId);
     await deleteSegments(context, this.deleting, () => this.isLeading);
     this.deleting = [];
-    if (this.isLeading) checkCanExpire(this);
   }
 
   async #refreshNow(): Promise<void> {

@@ -43,12 +43,13 @@ function* countedParts(log: TieredLog, remote: RemoteSegments): Generator<Counte
 /** Yields the only copies of the records in a range, such as a segment whose end an unclean election has cut off. */
 function* partsBetween(log: TieredLog, remote: RemoteSegments, from: number, to: number): Generator<CountedPart> {
   const limit = Math.min(to, log.localStartOffset);
-  for (let next = Math.max(from, log.logStartOffset); next < limit; ) {
-    const segment = remote.find(next, log.leaderEpochCache);
+  const epochs = log.leaderEpochCache;
+  for (let end = Math.max(from, log.logStartOffset); ; ) {
+    const start = remote.firstCopied(end, epochs, limit);
+    const segment = start < limit ? remote.find(start, epochs) : null;
     if (segment === null) return;
-    const end = Math.min(matchingEnd(segment, log.leaderEpochCache, next), limit);
-    yield partOf(segment, next, end);
-    next = end;
+    end = Math.min(matchingEnd(segment, epochs, start), limit);
+    yield partOf(segment, start, end);
   }
 }
 

@@ -138,6 +138,19 @@ export class RemoteSegments {
     return other;
   }
 
+  /** Returns the first offset from `offset` on that `find` has a copy for, or `limit` if there is none before it. */
+  firstCopied(offset: number, epochs: Epochs, limit: number): number {
+    const from = Math.max(offset, epochs.entries[0]?.startOffset ?? 0);
+    let first = limit;
+    for (let i = this.#firstEndingAt(from); i < this.#finished.length && first > from; i++) {
+      const segment = this.#finished[i] as RemoteSegment;
+      if (segment.endOffset - this.#maxSpan >= first) break;
+      const start = Math.max(from, segment.startOffset, segment.epochs[0]?.startOffset ?? 0);
+      if (start < first && matchesAt(segment, epochs, start)) first = start;
+    }
+    return first;
+  }
+
   /** Yields the copies of the log's records from `offset` on, until the first offset that has none. */
   *chain(offset: number, epochs: Epochs): Generator<RemoteSegment> {
     for (let next = offset; ; ) {

@@ -32,7 +32,7 @@ it('keeps the records and names the way out if the remote log metadata is lost',
   await tiered.stop();
   await tiered.start();
   await disableCopyAndProduce();
-  await tiered.logged(/ERROR .* t-0: .* no segment with offset 0, .* kts delete-records up to offset 3 /);
+  await tiered.logged(/ERROR .*retention.ms to t-0: .* for offset 0, .* kts delete-records up to offset 3\./);
   expect(await offsetAt(tiered.client, -2)).toBe(0);
   await tiered.client.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 3 }]);
   await startsAt(4);

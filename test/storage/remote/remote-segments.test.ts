@@ -86,6 +86,13 @@ describe('the retention of records that only a cut or a longer segment holds', (
     expect(planLogStart(logWith({ retentionMs: 50 }, elected), segments, 900)).toBe(30);
   });
 
+  it('keeps them if records without a copy come before them', () => {
+    described(segments, [5, 49], { maxTimestampMs: 500 });
+    described(segments, [20, 29], { maxTimestampMs: 100, epochs: { 0: 20, 1: 25 } });
+    expect(segments.firstCopied(0, elected.leaderEpochCache, 20)).toBe(5);
+    expect(planLogStart(logWith({ retentionMs: 50 }, elected), segments, 200)).toBe(0);
+  });
+
   it('keeps them if only a segment within that one has expired', () => {
     described(segments, [0, 29], { maxTimestampMs: 500 });
     described(segments, [5, 19], { maxTimestampMs: 100 });
