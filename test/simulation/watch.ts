@@ -8,6 +8,7 @@ import { decodeRecord, type MetadataRecord } from '../../src/metadata/records.ts
 import { crc32c } from '../../src/protocol/batch/crc32c.ts';
 import { QuorumStateFile } from '../../src/raft/election/quorum-state.ts';
 import type { CommittedBatch, LeaderAndEpoch } from '../../src/raft/raft-client.ts';
+import { RaftNode } from '../../src/raft/raft-node.ts';
 import { WORLD_OWNER, type World } from '../support/sim/world.ts';
 import { Terms } from './terms.ts';
 
@@ -29,6 +30,8 @@ export class Watch {
   readonly #topicIds = new Map<string, string>();
   /** By partition, as committed last. */
   readonly #placements = new Map<string, Placement>();
+  /** The ISRs that controllers have appended, with the last offset of each batch. */
+  #proposed: { readonly offset: number; readonly isr: readonly number[] }[] = [];
   readonly terms = new Terms();
   committedOffset = -1;
   leaders = 0;
@@ -77,9 +80,17 @@ export class Watch {
     }
   }
 
-  /** The ISR of every partition. */
+  onProposed(values: readonly Uint8Array[], offset: number): void {
+    if (this.#world.isVoid) return;
+    for (const { type, value } of values.map((one) => decodeRecord(one))) {
+      if (type === 'partitionChange' && value.isr !== null) this.#proposed.push({ offset, isr: value.isr });
+    }
+  }
+
+  /** The committed ISR of every partition, and the ISRs that may still be committed. */
   get isrs(): (readonly number[])[] {
-    return [...this.#placements.values()].map(({ isr }) => isr);
+    this.#proposed = this.#proposed.filter(({ offset }) => offset > this.committedOffset);
+    return [...this.#placements.values(), ...this.#proposed].map(({ isr }) => isr);
   }
 
   /** Returns the last committed assignment, which a broker may not know yet. */
@@ -142,6 +153,12 @@ function install(): void {
   MetadataLoader.prototype.onLeaderChange = function (leader) {
     current?.onLeader(leader);
     onLeaderChange.call(this, leader);
+  };
+  const { scheduleAppend } = RaftNode.prototype;
+  RaftNode.prototype.scheduleAppend = function (epoch, values) {
+    const offset = scheduleAppend.call(this, epoch, values);
+    current?.onProposed(values, offset);
+    return offset;
   };
   // Observe the quorum state that a node persists, even if it never commits anything in that epoch.
   const { write } = QuorumStateFile.prototype;
