@@ -9,6 +9,7 @@ import { type Engine, KTS_BIN } from './harness/broker.ts';
 import { checkRecordable, figuresOf, recordFigures } from './harness/results.ts';
 import { Session, type SharedLoad } from './harness/session.ts';
 import { acls } from './loads/acls.ts';
+import { backlogElsewhere, backlogNeighbour, wideBacklogNeighbour } from './loads/backlog.ts';
 import { clean1k, clean100 } from './loads/cleaner.ts';
 import { codec } from './loads/codec.ts';
 import { commands, short } from './loads/commands.ts';
@@ -26,13 +27,7 @@ import { library } from './loads/library.ts';
 import { growth, restart, start } from './loads/lifecycle.ts';
 import { members } from './loads/members.ts';
 import { memory } from './loads/memory.ts';
-import {
-  backlogNeighbour,
-  noNeighbour,
-  partitionsNeighbour,
-  slowDiskNeighbour,
-  zstdNeighbour,
-} from './loads/neighbours.ts';
+import { noNeighbour, partitionsNeighbour, slowDiskNeighbour, zstdNeighbour } from './loads/neighbours.ts';
 import { DEFAULT_PARTITIONS, manyPartitions } from './loads/partitions.ts';
 import { growingConnections, kcatProduce, perf1k, perf100, small } from './loads/produce.ts';
 import { DEFAULT_MINUTES, retention } from './loads/retention.ts';
@@ -88,6 +83,8 @@ const LOADS: Readonly<Record<string, Load>> = {
   'beside-partitions': shared('beside 2,000 partitions', partitionsNeighbour),
   'beside-zstd': shared('beside zstd', zstdNeighbour, 'kcat'),
   'beside-backlog': shared('beside a cold backlog', backlogNeighbour, 'kcat'),
+  'beside-elsewhere': shared("beside the other broker's backlog", backlogElsewhere, 'kcat'),
+  'beside-backlog-8': shared('beside a cold backlog in 8 partitions', wideBacklogNeighbour),
   keyed: shared('50 producers with keys', keyedProducers),
   drain: shared('drain', drain),
   'cpu-produce': shared('CPU per GB, produce', produceCost(PLAINTEXT)),

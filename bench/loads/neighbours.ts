@@ -3,60 +3,19 @@
  * own topic on the same broker.
  */
 import fs from 'node:fs';
+import { beside, rowsOf, SECONDS, WINDOW_MS, warmUp } from '../harness/beside.ts';
 import type { Broker } from '../harness/broker.ts';
 import { checkRecordCount, listOffsets, range, sum } from '../harness/offsets.ts';
-import { fill, jsonLine, produceFirst, produceFrame } from '../harness/producing.ts';
-import { compileC, dropFromPageCache, MEGABYTE, run, sleep } from '../harness/programs.ts';
-import { latenciesDuring, prepareQuietTopic, QUIET, WARM_UP_REQUESTS } from '../harness/quiet-client.ts';
-import { percentile, type Row } from '../harness/rows.ts';
-import type { Readings, Session, SharedLoad } from '../harness/session.ts';
+import { jsonLine, produceFirst, produceFrame } from '../harness/producing.ts';
+import { compileC, MEGABYTE, run } from '../harness/programs.ts';
+import type { Session, SharedLoad } from '../harness/session.ts';
 import { WireConnection } from '../harness/wire.ts';
 
-/** The quiet client runs at least this long, and otherwise until its neighbour has finished. */
-const WINDOW_MS = 3000;
 const PARTITIONS = 2000;
-const BACKLOG_RECORDS = 1_500_000;
 const ZSTD_RECORDS = 500_000;
 const ZSTD_RECORD_BYTES = 256;
 /** The delay in slow-disk.c. */
 const SLOW_WRITE_MS = 300;
-const SECONDS = { better: 'less', ratio: 'share', digits: 2 } as const;
-
-function rowsOf(key: string, neighbour: string): Row[] {
-  const row = { better: 'less', ratio: 'share', digits: 1 } as const;
-  const targets = { must: { ratio: 1 }, aim: { ratio: 0.5 } };
-  return [
-    { ...row, ...targets, key: `${key}-p99`, title: `quiet client beside ${neighbour}, p99, ms` },
-    { ...row, key: `${key}-p50`, title: '  p50, ms' },
-    { ...row, key: `${key}-max`, title: '  maximum, ms' },
-  ];
-}
-
-function warmUp(broker: Broker, session: Session): Promise<void> {
-  return session.once(broker, QUIET.topic, () => prepareQuietTopic(broker, session.count(WARM_UP_REQUESTS)));
-}
-
-/** Returns the quiet client's latencies, and the time and broker CPU time until the neighbour finished. */
-async function beside(
-  broker: Broker,
-  session: Session,
-  { key, perSecond = 500 }: { readonly key: string; readonly perSecond?: number },
-  neighbour: () => Promise<unknown>,
-): Promise<Readings> {
-  await warmUp(broker, session);
-  let cost: Readings = {};
-  const timedNeighbour = async () => {
-    const cpuBefore = broker.cpuSeconds();
-    const startedMs = performance.now();
-    await neighbour();
-    cost = { [`${key}-time`]: (performance.now() - startedMs) / 1000, [`${key}-cpu`]: broker.cpuSeconds() - cpuBefore };
-  };
-  const latencies = await latenciesDuring({ port: broker.port, shape: QUIET, perSecond }, () =>
-    Promise.all([timedNeighbour(), sleep(WINDOW_MS)]),
-  );
-  const at = (share: number) => percentile(latencies, share);
-  return { ...cost, [`${key}-p50`]: at(0.5), [`${key}-p99`]: at(0.99), [`${key}-max`]: at(1) };
-}
 
 export const noNeighbour: SharedLoad = {
   rows: rowsOf('beside-none', 'nobody'),
@@ -153,29 +112,5 @@ export const zstdNeighbour: SharedLoad = {
     } finally {
       await broker.deleteTopic(topic);
     }
-  },
-};
-
-export const backlogNeighbour: SharedLoad = {
-  rows: [
-    ...rowsOf('beside-backlog', 'a cold 1.5 GB backlog'),
-    { ...SECONDS, key: 'beside-backlog-time', title: '  time to read the backlog, s', must: { ratio: 1 } },
-    { ...SECONDS, key: 'beside-backlog-cpu', title: '  broker CPU seconds', must: { ratio: 1 } },
-  ],
-  run: async (broker, session) => {
-    const topic = 'backlog';
-    const records = session.count(BACKLOG_RECORDS);
-    await session.once(broker, topic, async () => {
-      await broker.createTopic(topic);
-      await fill(broker.port, { topic, records: 62, recordBytes: 1024 }, records);
-    });
-    dropFromPageCache(broker.segments(topic));
-    return beside(broker, session, { key: 'beside-backlog' }, async () => {
-      const source = ['-b', broker.bootstrap, '-t', topic, '-o', 'beginning', '-c', `${records}`];
-      // By default, kcat stops fetching for up to a second whenever its queue is full.
-      const queue = ['-X', 'queued.min.messages=10000000', '-X', 'queued.max.messages.kbytes=2000000'];
-      const { stdout } = await run('kcat', ['-C', ...source, ...queue, '-e', '-q', '-f', '.']);
-      if (stdout.length !== records) throw new Error(`kcat read ${stdout.length} of ${records} records`);
-    });
   },
 };

@@ -1,0 +1,79 @@
+/** Measures reading a backlog that is not in the page cache, and how much that delays a quiet client. */
+import process from 'node:process';
+import { beside, rowsOf, SECONDS } from '../harness/beside.ts';
+import { type Broker, KTS_BIN } from '../harness/broker.ts';
+import { range } from '../harness/offsets.ts';
+import { fill } from '../harness/producing.ts';
+import { dropFromPageCache, run } from '../harness/programs.ts';
+import type { Session, SharedLoad } from '../harness/session.ts';
+
+const RECORDS = 1_500_000;
+
+interface Backlog {
+  readonly topic: string;
+  readonly partitions: number;
+  /** Returns the number of records that the consumer has read. */
+  readonly consume: (source: { bootstrap: string; topic: string; records: number }) => Promise<number>;
+}
+
+const KCAT: Backlog = {
+  topic: 'backlog',
+  partitions: 1,
+  consume: async ({ bootstrap, topic, records }) => {
+    const source = ['-b', bootstrap, '-t', topic, '-o', 'beginning', '-c', `${records}`];
+    // By default, kcat stops fetching for up to a second whenever its queue is full.
+    const queue = ['-X', 'queued.min.messages=10000000', '-X', 'queued.max.messages.kbytes=2000000'];
+    return (await run('kcat', ['-C', ...source, ...queue, '-e', '-q', '-f', '.'])).stdout.length;
+  },
+};
+
+const PERF_TEST: Backlog = {
+  topic: 'backlog-8',
+  partitions: 8,
+  consume: async ({ bootstrap, topic, records }) => {
+    const source = ['--bootstrap-server', bootstrap, '--topic', topic, '--num-records', `${records}`];
+    const { stdout } = await run(process.execPath, [KTS_BIN, 'consumer-perf-test', ...source, '--hide-header']);
+    return Number(stdout.trim().split(',')[4]);
+  },
+};
+
+/** Writes the backlog once, drops it from the page cache, and returns the function that reads it. */
+async function prepare(broker: Broker, session: Session, backlog: Backlog): Promise<() => Promise<void>> {
+  const { topic, partitions, consume } = backlog;
+  const records = session.count(RECORDS);
+  await session.once(broker, topic, async () => {
+    await broker.createTopic(topic, partitions);
+    for (const partition of range(partitions)) {
+      await fill(broker.port, { topic, partition, records: 62, recordBytes: 1024 }, records / partitions);
+    }
+  });
+  dropFromPageCache(broker.segments(topic));
+  return async () => {
+    const read = await consume({ bootstrap: broker.bootstrap, topic, records });
+    if (!(read >= records)) throw new Error(`the consumer read ${read} of ${records} records`);
+  };
+}
+
+function neighbourOf(key: string, title: string, backlog: Backlog): SharedLoad {
+  return {
+    rows: [
+      ...rowsOf(key, title),
+      { ...SECONDS, key: `${key}-time`, title: '  time to read the backlog, s', must: { ratio: 1 } },
+      { ...SECONDS, key: `${key}-cpu`, title: '  broker CPU seconds', must: { ratio: 1 } },
+    ],
+    run: async (broker, session) => beside(broker, session, { key }, await prepare(broker, session, backlog)),
+  };
+}
+
+export const backlogNeighbour = neighbourOf('beside-backlog', 'a cold 1.5 GB backlog', KCAT);
+export const wideBacklogNeighbour = neighbourOf('beside-backlog-8', 'that backlog in 8 partitions', PERF_TEST);
+
+/** The quiet client's broker is idle, because the other one serves the backlog. So this is what the machine adds. */
+export const backlogElsewhere: SharedLoad = {
+  rows: rowsOf('beside-elsewhere', "the other broker's backlog").map(({ must, aim, ...row }) => row),
+  run: async (broker, session) => {
+    const other = (await session.shared()).find((candidate) => candidate !== broker);
+    if (other === undefined) return {};
+    return beside(broker, session, { key: 'beside-elsewhere' }, await prepare(other, session, KCAT));
+  },
+};
