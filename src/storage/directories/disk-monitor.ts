@@ -3,6 +3,7 @@
  * then written by threads, so that all other partitions are still served. It is stalled while a call in a thread does not
  * return.
  */
+import { FramePool } from '../../base/frame-pool.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Clock, Timers } from '../../runtime/runtime.ts';
 
@@ -34,6 +35,8 @@ export class DiskMonitor {
   isSlow = false;
   /** The bytes of the appends that threads have not written yet. */
   queuedBytes = 0;
+  /** Holds the copies of those bytes. It is replaced when the disk recovers, which frees its memory. */
+  buffers = new FramePool();
   readonly #clock: Clock;
   readonly #logger: Logger;
   /** The start times of the threaded writes in progress, oldest first. */
@@ -178,6 +181,7 @@ export class DiskMonitor {
     const [oldestStartMs = nowMs] = this.#running.values();
     if (nowMs - this.#lastSlowMs < this.#recoveryMs || nowMs - oldestStartMs >= SLOW_WRITE_MS) return;
     this.isSlow = false;
+    this.buffers = new FramePool();
     this.#recoveredAtMs = nowMs;
     this.#logger.info(`The disk of ${this.directory} is no longer slow`);
   }

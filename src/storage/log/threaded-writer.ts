@@ -198,7 +198,16 @@ export class ThreadedWriter implements LogWriter {
 
   #copy(bytes: Buffer): Buffer {
     this.#disk.queuedBytes += bytes.length;
-    return Buffer.from(bytes);
+    const copy = this.#disk.buffers.take(bytes.length);
+    copy.set(bytes);
+    return copy;
+  }
+
+  /** No thread may be writing the batch. */
+  #release(batch: WriteBatch | null): void {
+    if (batch === null) return;
+    this.#disk.queuedBytes -= batch.bytes;
+    for (const part of batch.parts) this.#disk.buffers.give(part);
   }
 
   /** Opens the active segment. Only then is it known whether the pending batches need a new one. */
@@ -283,7 +292,7 @@ export class ThreadedWriter implements LogWriter {
     const { log, health } = this.#parts;
     this.#running = null;
     this.#disk.threadedWriteEnded(task);
-    this.#disk.queuedBytes -= task.batch?.bytes ?? 0;
+    this.#release(task.batch);
     health.lacksSpace = false;
     task.completion.written(log.flushIfDue());
     this.#startQueued();
@@ -299,7 +308,7 @@ export class ThreadedWriter implements LogWriter {
     const error = health.appendError(cause);
     for (const { batch, completion } of newestFirst) {
       batch?.rollBack(producers);
-      this.#disk.queuedBytes -= batch?.bytes ?? 0;
+      this.#release(batch);
       completion.failed(error);
     }
     try {

@@ -1,4 +1,5 @@
 /** Produce on a slow disk. The test decides when each threaded write runs. */
+import fs from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
 import { COORDINATOR_ORIGIN } from '../../../src/protocol/batch/append-origin.ts';
 import { encodeEndTxnMarker } from '../../../src/protocol/batch/control-batch.ts';
@@ -113,6 +114,20 @@ describe('a partition on a slow disk', () => {
     for (const batch of batches) batch.fill(0);
     log.finishWrites();
     expect(readAll(log).map((batch) => batch.isIntact())).toEqual([true, true]);
+  });
+
+  it('reuses the copy of a batch only after it has been written', async () => {
+    const { disk, log } = await start();
+    const batches = [...'abcdef'].map((letter) => records({}, letter.repeat(50_000)));
+    const append = (batch: Buffer) => broker.partition('slow').append(batch, false);
+    for (const batch of batches.slice(0, 2)) append(batch);
+    for (const batch of batches.slice(2)) {
+      runWrite();
+      append(batch);
+    }
+    log.finishWrites();
+    expect(fs.readFileSync(log.segments[0].log.path).equals(Buffer.concat(batches))).toBe(true);
+    expect(disk.buffers.keptBytes).toBe(2 * 64 * 1024);
   });
 
   it('commits under flush.messages only after the flush', async () => {
