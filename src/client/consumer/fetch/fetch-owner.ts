@@ -1,0 +1,24 @@
+import type { ClusterClient } from '../../cluster/cluster-client.ts';
+import type { ConsumerSettings } from '../settings.ts';
+import type { TopicPartitionState } from '../topic-partition-state.ts';
+import type { FetchCommitted } from './position-finder.ts';
+
+export interface FetcherOptions {
+  readonly cluster: ClusterClient;
+  readonly settings: ConsumerSettings;
+  readonly fetchCommitted: FetchCommitted | undefined;
+  /** Called when something has happened that a waiting poll has to check. */
+  readonly wake: () => void;
+}
+
+/** What the parts of a `Fetcher` need from it. */
+export interface FetchOwner extends FetcherOptions {
+  /** The current assignment, by partition key. */
+  readonly states: () => ReadonlyMap<string, TopicPartitionState>;
+  /** Starts the requests that are due. */
+  readonly pump: () => void;
+  /** Discards the prefetched records of the partitions. */
+  readonly drop: (states: readonly TopicPartitionState[]) => void;
+  /** Makes the next poll throw. */
+  readonly fail: (error: unknown) => void;
+}
