@@ -1,7 +1,7 @@
 /** `cluster doctor` for a cluster that is given by its address. It diagnoses the cluster through the Kafka protocol. */
 import type { Diagnosis } from '../../admin/diagnosis/finding.ts';
 import { DEFAULT_DURATION_MS, observeCluster } from '../../admin/diagnosis/observe.ts';
-import { parsePeriod } from '../../admin/records/time.ts';
+import { parseSpan } from '../../admin/records/time.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
@@ -20,8 +20,9 @@ function durationMsOf(options: ParsedOptions): number | undefined {
   const text = options.value('duration');
   if (text === undefined) return undefined;
   // A number that was meant as seconds would be so few milliseconds that every consumer seems stuck.
-  const ms = Number(text) > 0 ? undefined : parsePeriod(text);
-  if (ms === undefined) throw usageError(`invalid --duration '${text}'`, 'use a number and a unit, such as 30s or 2m');
+  const ms = text === '0' ? 0 : parseSpan(text);
+  if (ms === undefined || ms < 0)
+    throw usageError(`invalid --duration '${text}'`, 'use a number and a unit, such as 30s or 2m');
   return ms;
 }
 

@@ -126,7 +126,7 @@ describe('a partition on a slow disk', () => {
       append(batch);
     }
     log.finishWrites();
-    expect(fs.readFileSync(log.segments[0].log.path).equals(Buffer.concat(batches))).toBe(true);
+    expect(fs.readFileSync(log.segments[0]!.log.path).equals(Buffer.concat(batches))).toBe(true);
     expect(disk.buffers.keptBytes).toBe(2 * 64 * 1024);
   });
 

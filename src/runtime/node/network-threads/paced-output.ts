@@ -2,7 +2,7 @@
  * Passes a large write to a network thread a few slices at a time. As a whole it would not fit in the ring, and would be
  * copied three times on its way.
  *
- * Invariant: calls reach the output in order. After `close` nothing is queued, because no drain would follow.
+ * Invariant: calls reach the output in order. Nothing waits for a stopped output, which discards all writes.
  */
 import type { FileRange } from '../../runtime.ts';
 import type { ThreadOutput } from './thread-output.ts';
@@ -17,7 +17,6 @@ export class PacedOutput {
   readonly #steps: (() => boolean)[] = [];
   #queuedBytes = 0;
   #slices = 0;
-  #maxSlices = MAX_SLICES;
 
   constructor(output: ThreadOutput) {
     this.#output = output;
@@ -69,7 +68,6 @@ export class PacedOutput {
   /** Ends all writes. See `ThreadOutput.close`. */
   close(): void {
     this.#output.stop();
-    this.#maxSlices = Number.POSITIVE_INFINITY;
     this.#continue();
     this.#output.close();
   }
@@ -78,7 +76,7 @@ export class PacedOutput {
     let at = 0;
     this.#queuedBytes += bytes.length;
     this.#steps.push(() => {
-      while (at < bytes.length && this.#slices < this.#maxSlices) {
+      while (at < bytes.length && (this.#slices < MAX_SLICES || this.#output.isStopped)) {
         const slice = bytes.subarray(at, at + SLICE_BYTES);
         at += slice.length;
         this.#writeSlice(slice, at === bytes.length ? written : undefined);

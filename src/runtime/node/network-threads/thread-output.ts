@@ -52,6 +52,10 @@ export class ThreadOutput {
     this.#owner = owner;
   }
 
+  get isStopped(): boolean {
+    return this.#isStopped;
+  }
+
   write(bytes: Uint8Array, written: (() => void) | undefined): void {
     if (this.#isStopped) {
       if (written !== undefined) microtask(written);
