@@ -4,7 +4,7 @@
  */
 import { CODEC, type CodecName } from '../../src/protocol/compression/compression.ts';
 import type { Broker } from '../harness/broker.ts';
-import { copyLoopCpuPerGigabyte } from '../harness/copy-loop.ts';
+import { measureCopyLoop } from '../harness/copy-loop.ts';
 import { fetchRepeatedly } from '../harness/fetching.ts';
 import { checkRecordCount, range } from '../harness/offsets.ts';
 import { type BatchShape, jsonLine, produceFirst, produceFrame, produceTimes } from '../harness/producing.ts';
@@ -35,14 +35,14 @@ export const PLAINTEXT: Route = { key: '', what: '', connect: plaintext };
 export const TLS: Route = { key: 'tls-', what: ' over TLS', connect: tls };
 
 export const COST = { better: 'less', ratio: 'share', digits: 2 } as const;
+const RATE = { better: 'more', ratio: 'times' } as const;
 
 function rowsOf(key: string, what: string): Row[] {
-  const rate = { better: 'more', ratio: 'times' } as const;
   return [
     { ...COST, key: `${key}-cpu`, title: `${what}, broker CPU seconds per GB` },
     { ...COST, key: `${key}-loop`, title: '  event-loop CPU seconds per GB' },
-    { ...rate, key: `${key}-ceiling`, title: '  MB/s that would saturate the event loop' },
-    { ...rate, key: `${key}-rate`, title: '  measured MB/s' },
+    { ...RATE, key: `${key}-ceiling`, title: '  MB/s that would saturate the event loop' },
+    { ...RATE, key: `${key}-rate`, title: '  measured MB/s' },
   ];
 }
 
@@ -131,7 +131,9 @@ export const fetchBesideCopyLoop: SharedLoad = {
   rows: [
     ...plainFetch.rows,
     { ...COST, key: 'copy-loop', title: '  a C read-and-write loop, CPU seconds per GB' },
+    { ...RATE, key: 'copy-loop-rate', title: '    MB/s' },
     { ...COST, key: 'sendfile-loop', title: '  a C sendfile loop, CPU seconds per GB' },
+    { ...RATE, key: 'sendfile-loop-rate', title: '    MB/s' },
     {
       ...COST,
       key: 'sendfile-loop-multiple',
@@ -143,10 +145,17 @@ export const fetchBesideCopyLoop: SharedLoad = {
     const readings = await plainFetch.run(broker, session);
     const segment = broker.segments(OF_1_KB.topic)[0] as string;
     const { directory } = session.settings;
-    const copying = await copyLoopCpuPerGigabyte(directory, segment, FETCH_PASSES, 'copy');
-    const sending = await copyLoopCpuPerGigabyte(directory, segment, FETCH_PASSES, 'sendfile');
-    const multiple = (readings['gb-fetch-cpu'] as number) / sending;
-    return { ...readings, 'copy-loop': copying, 'sendfile-loop': sending, 'sendfile-loop-multiple': multiple };
+    const copying = await measureCopyLoop(directory, segment, FETCH_PASSES, 'copy');
+    const sending = await measureCopyLoop(directory, segment, FETCH_PASSES, 'sendfile');
+    const multiple = (readings['gb-fetch-cpu'] as number) / sending.cpu;
+    return {
+      ...readings,
+      'copy-loop': copying.cpu,
+      'copy-loop-rate': copying.rate,
+      'sendfile-loop': sending.cpu,
+      'sendfile-loop-rate': sending.rate,
+      'sendfile-loop-multiple': multiple,
+    };
   },
 };
 

@@ -76,7 +76,10 @@ function firstBytes(log: TieredLog, remote: RemoteSegments): number {
   return first?.bytes ?? 0;
 }
 
-/** Returns the log start offset that `retention.ms` and `retention.bytes` call for. */
+/**
+ * Returns the log start offset that `retention.ms` and `retention.bytes` call for. It passes a gap in the metadata only
+ * together with a later copy; `checkCanExpire` reports a log that will never have one.
+ */
 export function planLogStart(log: TieredLog, remote: RemoteSegments, nowMs: number): number {
   const { retentionMs, retentionBytes, cleanupPolicy } = log.config;
   let start = log.logStartOffset;
