@@ -83,7 +83,7 @@ const LOADS: Readonly<Record<string, Load>> = {
   'beside-partitions': shared('beside 2,000 partitions', partitionsNeighbour),
   'beside-zstd': shared('beside zstd', zstdNeighbour, 'kcat'),
   'beside-backlog': shared('beside a cold backlog', backlogNeighbour, 'kcat'),
-  'beside-elsewhere': shared("beside the other broker's backlog", backlogElsewhere, 'kcat'),
+  'beside-elsewhere': { needs: 'kcat', run: backlogElsewhere },
   'beside-backlog-8': shared('beside a cold backlog in 8 partitions', wideBacklogNeighbour),
   keyed: shared('50 producers with keys', keyedProducers),
   drain: shared('drain', drain),

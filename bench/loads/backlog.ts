@@ -66,14 +66,19 @@ function neighbourOf(key: string, title: string, backlog: Backlog): SharedLoad {
 }
 
 export const backlogNeighbour = neighbourOf('beside-backlog', 'a cold 1.5 GB backlog', KCAT);
-export const wideBacklogNeighbour = neighbourOf('beside-backlog-8', 'that backlog in 8 partitions', PERF_TEST);
+export const wideBacklogNeighbour = neighbourOf('beside-backlog-8', 'a cold 8-partition backlog', PERF_TEST);
 
-/** The quiet client's broker is idle, because the other one serves the backlog. So this is what the machine adds. */
-export const backlogElsewhere: SharedLoad = {
-  rows: rowsOf('beside-elsewhere', "the other broker's backlog").map(({ must, aim, ...row }) => row),
-  run: async (broker, session) => {
-    const other = (await session.shared()).find((candidate) => candidate !== broker);
-    if (other === undefined) return {};
-    return beside(broker, session, { key: 'beside-elsewhere' }, await prepare(other, session, KCAT));
-  },
-};
+/**
+ * A third broker serves the backlog, and the measured brokers serve only the quiet client. The latency is therefore
+ * what sharing the cores with the backlog's reader and server costs.
+ */
+export async function backlogElsewhere(session: Session): Promise<void> {
+  const key = 'beside-elsewhere';
+  const rows = rowsOf(key, 'a cold backlog on a third broker').map(({ must, aim, ...row }) => row);
+  const measure = ([server]: readonly Broker[]): Promise<void> =>
+    session.measure('beside a backlog on a third broker', {
+      rows,
+      run: async (broker) => beside(broker, session, { key }, await prepare(server as Broker, session, KCAT)),
+    });
+  await session.withBrokers(measure, undefined, session.settings.engines.slice(0, 1));
+}
