@@ -35,8 +35,8 @@ export class DiskMonitor {
   isSlow = false;
   /** The bytes of the appends that threads have not written yet. */
   queuedBytes = 0;
-  /** Holds the copies of those bytes. It is replaced when the disk recovers, which frees its memory. */
-  buffers = new FramePool();
+  /** The pool for copies of queued appends. It keeps memory only while the disk is slow. */
+  #buffers = new FramePool();
   readonly #clock: Clock;
   readonly #logger: Logger;
   /** The start times of the threaded writes in progress, oldest first. */
@@ -66,6 +66,22 @@ export class DiskMonitor {
   recordWrite(tookMs: number): void {
     if (tookMs >= SLOW_WRITE_MS) this.#recordSlowWrite(tookMs);
     else if (this.isSlow) this.#maybeRecover();
+  }
+
+  /** Returns a copy of the bytes, which counts as queued until it is released. */
+  queueCopy(bytes: Buffer): Buffer {
+    this.queuedBytes += bytes.length;
+    const copy = this.#buffers.take(bytes.length);
+    copy.set(bytes);
+    return copy;
+  }
+
+  /** No thread may be writing the copies any longer, because their memory is reused. */
+  release(copies: readonly Buffer[]): void {
+    for (const copy of copies) {
+      this.queuedBytes -= copy.length;
+      if (this.isSlow) this.#buffers.give(copy);
+    }
   }
 
   threadedWriteStarted(write: object): void {
@@ -181,7 +197,7 @@ export class DiskMonitor {
     const [oldestStartMs = nowMs] = this.#running.values();
     if (nowMs - this.#lastSlowMs < this.#recoveryMs || nowMs - oldestStartMs >= SLOW_WRITE_MS) return;
     this.isSlow = false;
-    this.buffers = new FramePool();
+    this.#buffers = new FramePool();
     this.#recoveredAtMs = nowMs;
     this.#logger.info(`The disk of ${this.directory} is no longer slow`);
   }

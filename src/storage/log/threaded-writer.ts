@@ -97,7 +97,7 @@ export class ThreadedWriter implements LogWriter {
   add(bytes: Buffer, nextOffset: number): Completion {
     this.#queued ??= this.#appendTask(new WriteBatch(), this.#snapshotIfRolling(bytes, nextOffset));
     const { batch } = this.#queued;
-    batch.add(this.#copy(bytes), nextOffset);
+    batch.add(this.#disk.queueCopy(bytes), nextOffset);
     batch.applyTo(this.#parts.producers, bytes);
     this.#startQueued();
     return batch.completion;
@@ -105,7 +105,7 @@ export class ThreadedWriter implements LogWriter {
 
   /** Takes over batches that were held before the disk became slow. The writer must be empty. */
   adopt(batch: WriteBatch): void {
-    batch.parts = batch.parts.map((part) => this.#copy(part));
+    batch.parts = batch.parts.map((part) => this.#disk.queueCopy(part));
     this.#start(this.#appendTask(batch, null));
   }
 
@@ -116,7 +116,7 @@ export class ThreadedWriter implements LogWriter {
   addReplicated(bytes: Buffer, nextOffset: number): Completion | null {
     if (!this.#fits(bytes, baseOffsetAt(bytes, 0), nextOffset - 1)) return null;
     const task = this.#appendTask(new WriteBatch(), this.#snapshotIfRolling(bytes, nextOffset));
-    const copy = this.#copy(bytes);
+    const copy = this.#disk.queueCopy(bytes);
     task.batch.add(copy, nextOffset);
     task.steps.push(() => {
       applyWritten(this.#parts, copy);
@@ -194,20 +194,6 @@ export class ThreadedWriter implements LogWriter {
     const write: Step = (_, ended) => this.#parts.local.startAppend(batch.parts, batch.nextOffset, ended);
     const steps = [this.#open, this.#roll, write, this.#indexAborted];
     return { steps, completion: batch.completion, batch, rollSnapshot };
-  }
-
-  #copy(bytes: Buffer): Buffer {
-    this.#disk.queuedBytes += bytes.length;
-    const copy = this.#disk.buffers.take(bytes.length);
-    copy.set(bytes);
-    return copy;
-  }
-
-  /** No thread may be writing the batch. */
-  #release(batch: WriteBatch | null): void {
-    if (batch === null) return;
-    this.#disk.queuedBytes -= batch.bytes;
-    for (const part of batch.parts) this.#disk.buffers.give(part);
   }
 
   /** Opens the active segment. Only then is it known whether the pending batches need a new one. */
@@ -292,7 +278,7 @@ export class ThreadedWriter implements LogWriter {
     const { log, health } = this.#parts;
     this.#running = null;
     this.#disk.threadedWriteEnded(task);
-    this.#release(task.batch);
+    this.#disk.release(task.batch?.parts ?? []);
     health.lacksSpace = false;
     task.completion.written(log.flushIfDue());
     this.#startQueued();
@@ -308,7 +294,7 @@ export class ThreadedWriter implements LogWriter {
     const error = health.appendError(cause);
     for (const { batch, completion } of newestFirst) {
       batch?.rollBack(producers);
-      this.#release(batch);
+      this.#disk.release(batch?.parts ?? []);
       completion.failed(error);
     }
     try {

@@ -77,8 +77,8 @@ function firstBytes(log: TieredLog, remote: RemoteSegments): number {
 }
 
 /**
- * Returns the log start offset that `retention.ms` and `retention.bytes` call for. It passes a gap in the metadata only
- * together with a later copy; `checkCanExpire` reports a log that will never have one.
+ * Returns the log start offset that `retention.ms` and `retention.bytes` call for. The offset advances past a gap in the
+ * metadata only when a later copy expires. `checkCanExpire` reports a log that will never have a later copy.
  */
 export function planLogStart(log: TieredLog, remote: RemoteSegments, nowMs: number): number {
   const { retentionMs, retentionBytes, cleanupPolicy } = log.config;

@@ -117,7 +117,7 @@ describe('a partition on a slow disk', () => {
   });
 
   it('reuses the copy of a batch only after it has been written', async () => {
-    const { disk, log } = await start();
+    const { log } = await start();
     const batches = [...'abcdef'].map((letter) => records({}, letter.repeat(50_000)));
     const append = (batch: Buffer) => broker.partition('slow').append(batch, false);
     for (const batch of batches.slice(0, 2)) append(batch);
@@ -127,7 +127,6 @@ describe('a partition on a slow disk', () => {
     }
     log.finishWrites();
     expect(fs.readFileSync(log.segments[0]!.log.path).equals(Buffer.concat(batches))).toBe(true);
-    expect(disk.buffers.keptBytes).toBe(2 * 64 * 1024);
   });
 
   it('commits under flush.messages only after the flush', async () => {

@@ -43,6 +43,20 @@ it('waits longer before it trusts a disk that has relapsed', () => {
   expect([write(300), write(1, 2000), write(1, 2000)]).toEqual([true, true, false]);
 });
 
+it('reuses the memory of released copies only while the disk is slow', () => {
+  const { disk, write } = monitored();
+  const cycle = () => {
+    const copy = disk.queueCopy(Buffer.alloc(50_000));
+    expect(disk.queuedBytes).toBe(50_000);
+    disk.release([copy]);
+    return copy.buffer;
+  };
+  write(300);
+  const whileSlow = [cycle(), cycle()];
+  write(1, 2000);
+  expect([new Set(whileSlow).size, new Set([...whileSlow, cycle(), cycle()]).size]).toEqual([1, 3]);
+});
+
 it('does not recover while a write hangs', () => {
   const { disk, write } = monitored();
   const hanging = {};

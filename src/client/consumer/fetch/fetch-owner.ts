@@ -11,7 +11,7 @@ export interface FetcherOptions {
   readonly wake: () => void;
 }
 
-/** What the parts of a `Fetcher` need from it. */
+/** The `Fetcher` state and callbacks that its helpers use. */
 export interface FetchOwner extends FetcherOptions {
   /** The current assignment, by partition key. */
   readonly states: () => ReadonlyMap<string, TopicPartitionState>;

@@ -51,7 +51,6 @@ export class Positions {
     }
   }
 
-  /** Looks up the leaders of partitions. */
   async lookUpLeaders(states: readonly TopicPartitionState[]): Promise<void> {
     for (const state of states) this.#retries.postpone(state);
     await Promise.all([...new Set(states.map(({ topic }) => topic))].map((topic) => this.#retries.update(topic)));

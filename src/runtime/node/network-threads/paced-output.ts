@@ -2,7 +2,7 @@
  * Passes a large write to a network thread a few slices at a time. As a whole it would not fit in the ring, and would be
  * copied three times on its way.
  *
- * Invariant: calls reach the output in order. Nothing waits for a stopped output, which discards all writes.
+ * Invariant: calls reach the output in order. After `close` nothing is queued, because no drain would follow.
  */
 import type { FileRange } from '../../runtime.ts';
 import type { ThreadOutput } from './thread-output.ts';
