@@ -48,8 +48,10 @@ export async function knownKeys(type: EntityType): Promise<readonly string[] | u
 /** Returns the given keys that are static: a node reads them only at startup, from its config file. */
 export async function startKeys(names: Iterable<string>): Promise<string[]> {
   const { BROKER_KEYS } = await import('../../config/keys/broker-keys.ts');
+  const { KTS_BROKER_KEYS } = await import('../../config/keys/kts-keys.ts');
   const { AUTHORIZER_KEYS } = await import('../../config/config-report.ts');
-  return [...names].filter((name) => BROKER_KEYS.get(name)?.update === 'read-only' || AUTHORIZER_KEYS.has(name));
+  const rowOf = (name: string) => BROKER_KEYS.get(name) ?? KTS_BROKER_KEYS.get(name);
+  return [...names].filter((name) => rowOf(name)?.update === 'read-only' || AUTHORIZER_KEYS.has(name));
 }
 
 /** Returns the first unknown key, with the closest known key. */

@@ -160,11 +160,14 @@ export function staticKeyText(key: string): string {
  * they read only from their properties file.
  */
 async function nameWarnings(type: EntityType, { set, removed }: ConfigChanges): Promise<ChangeWarning[]> {
-  const staticKeys = type === 'brokers' ? await startKeys(set.keys()) : [];
-  const warnings = staticKeys.map((key) => warning({ kind: 'static-config', key }, staticKeyText(key)));
+  const names = [...set.keys(), ...removed];
+  const staticKeys = type === 'brokers' ? await startKeys(names) : [];
+  const warnings = staticKeys
+    .filter((key) => set.has(key))
+    .map((key) => warning({ kind: 'static-config', key }, staticKeyText(key)));
   const unknown = await unknownKey(
     type,
-    [...set.keys(), ...removed].filter((name) => !staticKeys.includes(name)),
+    names.filter((name) => !staticKeys.includes(name)),
   );
   if (unknown === undefined) return warnings;
   const suggestion = unknown.near === undefined ? '' : `; did you mean ${unknown.near}?`;

@@ -123,7 +123,9 @@ describe('the arguments', () => {
     expect(late.stderr).toBe("kts: super.users is read only at start-up; change it in the node's properties file\n");
     const both = await kts('configs --alter --broker 1 --add-config super.users=User:eve,log.cleaner.treads=2');
     expect(both.stderr).toBe(late.stderr + run.stderr);
-    await kts('configs --alter --broker 1 --delete-config super.users');
+    const own = await kts('configs --alter --broker 1 --add-config kts.zero.copy=false');
+    expect(own.stderr).toBe(late.stderr.replace('super.users', 'kts.zero.copy'));
+    expect((await kts('configs --alter --broker 1 --delete-config super.users,kts.zero.copy')).stderr).toBe('');
     const listener = await kts('configs --alter --broker 1 --add-config listener.name.plaintext.ssl.key.password=x');
     expect(listener.stderr).not.toContain('no broker has');
     await kts('configs --alter --broker 1 --delete-config log.cleaner.treads,listener.name.plaintext.ssl.key.password');
