@@ -18,7 +18,9 @@ function logged(configs: Altered, file: Readonly<Record<string, string>> = {}) {
   const now = new Map(configs.map(([type, name, changes]) => [configKey(type, name), given(changes)] as const));
   const image = { ...EMPTY_IMAGE, configs: EMPTY_IMAGE.configs.with(now) };
   const config = BrokerConfig.from(new Map([...NODE, ...Object.entries(file)]));
-  new IneffectiveConfigs(config, logger).onMetadataUpdate({ configs: delta }, image);
+  const publisher = new IneffectiveConfigs(config, logger, () => true);
+  publisher.onMetadataUpdate({ configs: new Map() }, EMPTY_IMAGE);
+  publisher.onMetadataUpdate({ configs: delta }, image);
   return logger.lines.map((line) => line.replace(' have no effect in kts', ''));
 }
 
@@ -43,6 +45,21 @@ it('warns about ineffective dynamic configs by resource, with one line per set o
     'WARN Configs altered for group g: consumer.assignor.offload.enable',
     'WARN Configs altered for client metrics subscription m have no effect unless kts.client.metrics=true: interval.ms',
   ]);
+});
+
+it('reports only the configs that remain when a starting node has caught up', () => {
+  const logger = new LineLogger();
+  const publisher = new IneffectiveConfigs(BrokerConfig.from(new Map(NODE)), logger, ({ offset }) => offset >= 2);
+  const replay = (offset: number, changes: Record<string, string | null>, remaining: Record<string, string | null>) => {
+    const key = configKey(BROKER, '1');
+    const configs = EMPTY_IMAGE.configs.with(new Map([[key, given(remaining)]]));
+    const delta = new Map([[key, new Map(Object.entries(changes))]]);
+    publisher.onMetadataUpdate({ configs: delta }, { ...EMPTY_IMAGE, offset, configs });
+  };
+  const both = { 'num.io.threads': '9', 'background.threads': '11' };
+  replay(1, both, both);
+  replay(2, { 'num.io.threads': null }, { 'background.threads': '11' });
+  expect(logger.lines).toEqual(['WARN Configs altered for broker 1 have no effect in kts: background.threads']);
 });
 
 it('does not warn about other brokers, removed configs or defaults', () => {

@@ -197,7 +197,8 @@ export class BrokerNode {
     const { adminRows, openClientMetrics, IneffectiveConfigs, PooledValidation } = await import(
       '../../broker/handlers/admin-apis.ts'
     );
-    quorum.loader.addPublisher(new IneffectiveConfigs(config, logger.named('kafka.server.DynamicBrokerConfig')));
+    const configLogger = logger.named('kafka.server.DynamicBrokerConfig');
+    quorum.loader.addPublisher(new IneffectiveConfigs(config, configLogger, (image) => quorum.isCaughtUp(image)));
     this.#clientMetrics = openClientMetrics(config, runtime, () => this.#image);
     this.#validation = new PooledValidation(this.#services);
     yield adminRows(this.#services, config, configRules);
