@@ -5,6 +5,7 @@
 import type { AssertionFailure } from '../../base/assert.ts';
 import { FramePool } from '../../base/frame-pool.ts';
 import type { Logger } from '../../base/logger.ts';
+import { counted } from '../../base/plural.ts';
 import type { Connection, ListenerHandle, NetworkThreads, Runtime, ServerTls } from '../../runtime/runtime.ts';
 import type { ConnectionRates } from '../quotas/connection-rates.ts';
 import type { RequestThrottle } from '../quotas/request-throttle.ts';
@@ -233,6 +234,9 @@ export class RequestServer {
     if (this.connections.size === 0) return;
     await new Promise<void>((resolve) => {
       const timer = this.#options.runtime.timers.after(graceMs, () => {
+        const open = counted(this.connections.size, 'connection');
+        const cause = 'a request is still running, or a client is not reading its responses';
+        if (graceMs > 0) this.#options.logger.info(`Closing ${open} after waiting ${graceMs} ms: ${cause}`);
         for (const connection of [...this.connections]) connection.destroy();
       });
       this.#whenEmpty = () => {

@@ -351,6 +351,7 @@ describe('RequestServer', () => {
       await closed;
       expect(client.isClosed).toBe(true);
       expect(h.server.memory.requestBytes).toBe(0);
+      expect(h.logger.lines.at(-1)).toContain('Closing 1 connection after waiting 1000 ms');
     });
   });
 });
