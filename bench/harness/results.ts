@@ -40,7 +40,10 @@ export function figuresOf(outcomes: readonly Outcome[], keyPrefix = ''): Figures
 
 /** Adds figures to the result file in place of earlier ones. `program` is this process's command without arguments. */
 export function recordFigures(file: string, program: string, figures: Figures, argv = process.argv.slice(2)): void {
-  const args = argv.filter((arg, i) => !/^--record(=|$)/.test(arg) && argv[i - 1] !== '--record');
+  // The command is published, so it leaves out the output files.
+  const args = argv.filter(
+    (arg, i) => !/^--(record|json)(=|$)/.test(arg) && !/^--(record|json)$/.test(argv[i - 1] ?? ''),
+  );
   const command = [program, ...args].join(' ').replace(/ --$/, '');
   const earlier = (fs.existsSync(file) ? readResults(file) : []).map((measurement) => ({
     ...measurement,

@@ -20,7 +20,9 @@ export const TABLES: Readonly<Record<string, string>> = {
 | Creates a topic of 2,000 partitions | {beside-create-p99.kts} ms | {beside-create-p99.rival} ms |
 | Deletes that topic | {beside-delete-p99.kts} ms | {beside-delete-p99.rival} ms |
 | Produces zstd batches of JSON with kcat | {beside-zstd-p99.kts} ms | {beside-zstd-p99.rival} ms |
-| Reads a 1.5 GB backlog that is not in the page cache | {beside-backlog-p99.kts} ms | {beside-backlog-p99.rival} ms |
+| Reads a 1.5 GB backlog that is not in the page cache with kcat | {beside-backlog-p99.kts} ms | {beside-backlog-p99.rival} ms |
+| For comparison, reads it from a third broker on the same cores | {beside-elsewhere-p99.kts} ms | {beside-elsewhere-p99.rival} ms |
+| Reads such a backlog in 8 partitions with \`kts consumer-perf-test\` | {beside-backlog-8-p99.kts} ms | {beside-backlog-8-p99.rival} ms |
 `,
   throughput: `
 | Load | kts | Kafka | Broker CPU time, kts / Kafka |
@@ -28,6 +30,7 @@ export const TABLES: Readonly<Record<string, string>> = {
 | Draining a cold 2 GB backlog under 16 MB/s of writes | {drain.kts} MB/s | {drain.rival} MB/s | {drain-cpu.kts} / {drain-cpu.rival} s |
 | The p99 of those writes | {drain-p99.kts} ms | {drain-p99.rival} ms | |
 | kcat reads a cold 1.5 GB backlog | {beside-backlog-time.kts} s | {beside-backlog-time.rival} s | {beside-backlog-cpu.kts} / {beside-backlog-cpu.rival} s |
+| \`kts consumer-perf-test\` reads it in 8 partitions | {beside-backlog-8-time.kts} s | {beside-backlog-8-time.rival} s | {beside-backlog-8-cpu.kts} / {beside-backlog-8-cpu.rival} s |
 | \`consumer-perf-test\`, 1 KB records, warm | {consume-1k.kts} MB/s | {consume-1k.rival} MB/s | {consume-1k-cpu.kts} / {consume-1k-cpu.rival} s |
 `,
   retention: `
@@ -47,8 +50,8 @@ export const TABLES: Readonly<Record<string, string>> = {
 | Produce over TLS | {gb-tls-produce-loop.kts} | {gb-tls-produce-cpu.kts} | {gb-tls-produce-cpu.rival} | {gb-tls-produce-rate.kts} / {gb-tls-produce-rate.rival} |
 | Warm fetch | {gb-fetch-loop.kts} | {gb-fetch-cpu.kts} | {gb-fetch-cpu.rival} | {gb-fetch-rate.kts} / {gb-fetch-rate.rival} |
 | Warm fetch over TLS | {gb-tls-fetch-loop.kts} | {gb-tls-fetch-cpu.kts} | {gb-tls-fetch-cpu.rival} | {gb-tls-fetch-rate.kts} / {gb-tls-fetch-rate.rival} |
-| For comparison, a C loop that only reads and writes those bytes | | {copy-loop.kts} | | |
-| A C loop that sends them with \`sendfile\` | | {sendfile-loop.kts} | | |
+| For comparison, a C loop that only reads and writes those bytes | | {copy-loop.kts} | | {copy-loop-rate.kts} |
+| A C loop that sends them with \`sendfile\` | | {sendfile-loop.kts} | | {sendfile-loop-rate.kts} |
 `,
   'cpu-threads': `
 | Load, with network threads | kts, event loop | kts, process | MB/s |

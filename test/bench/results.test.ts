@@ -64,7 +64,7 @@ it('replaces whole rows when recording, and keeps the rows that failed or did no
   record(['--record', file], { a: { kts: [1], kafka: [2] }, b: { kts: [1], kafka: [3] } });
   record(['--only', 'a'], { a: { kts: [5], kafka: [6] } });
   record([`--record=${file}`, '--engine', 'kts'], { a: { kts: [1234.5] }, b: { kafka: [4] } });
-  record(['--engine', 'kts'], { c: { kts: [7] } });
+  record(['--engine', 'kts', '--json', file], { c: { kts: [7] } });
   expect(readResults(file)).toEqual([
     { machine: thisMachine(), command: 'npm run bench', figures: { b: { kts: 1, rival: 3, ratio: 0.333 } } },
     { machine: thisMachine(), command: 'npm run bench -- --engine kts', figures: { a: { kts: 1230 }, c: { kts: 7 } } },
