@@ -4,7 +4,8 @@
  * two so that buffers can be reused, and the total retained is bounded.
  */
 const SMALLEST = 4 * 1024;
-const LARGEST = 16 * 1024 * 1024;
+/** The largest pooled buffer, and by default also the most that a pool keeps. */
+export const LARGEST = 16 * 1024 * 1024;
 
 /** The owner is marked on the buffer itself, because a WeakSet lookup would cost more than everything else here. */
 type PooledMemory = ArrayBufferLike & { lentBy?: FramePool | null };

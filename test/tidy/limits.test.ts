@@ -16,6 +16,7 @@ import { MAX_HELD_BYTES as NEWEST_RECORDS_MAX_HELD_BYTES } from '../../src/admin
 import { MAX_FAILED_SCHEMA_REQUESTS, MAX_SERVER_ERRORS } from '../../src/admin/records/schema-decoder.ts';
 import * as sql from '../../src/admin/records/sql/query.ts';
 import { MAX_SQL_LENGTH, MAX_TOPICS as MAX_SQL_TOPICS } from '../../src/admin/records/sql/statement.ts';
+import { LARGEST as FRAME_POOL_BYTES } from '../../src/base/frame-pool.ts';
 import { MAX_OPENED_PER_TURN } from '../../src/broker/partition/deferred-partitions.ts';
 import {
   MAX_HELD_BYTES as CLIENT_METRICS_MANAGER_MAX_HELD_BYTES,
@@ -266,7 +267,7 @@ By default, a node limits neither the number of connections nor the rate of conn
 | Duration of the first SASL authentication | ${seconds(SASL_LOGIN_TIME_LIMIT_MS)} | The connection is closed. |
 | Idle time of a connection (\`connections.max.idle.ms\`) | ${seconds(brokerDefault('connections.max.idle.ms'))} | The connection is closed. |
 | Records of one partition that wait for a slow disk | ${size(BACKLOG_BYTES)} | The node pauses reading from each connection that adds to them. |
-| Records of one log directory that wait for a slow disk | ${size(DISK_MAX_QUEUED_BYTES)} | Produce requests fail with a retriable error. Connections are paused from a quarter of this size. |
+| Records of one log directory that wait for a slow disk | ${size(DISK_MAX_QUEUED_BYTES)} | Produce requests fail with a retriable error. Connections are paused from a quarter of this size. The records' buffers can be up to twice as large, and ${size(FRAME_POOL_BYTES)} of them are kept until the disk recovers. |
 | Wait for a write to a hung disk (\`kts.log.dir.stall.timeout.ms\`) | ${seconds(brokerDefault(STALL_TIMEOUT))} | The directory's replicas leave the ISR. |
 | Reads of old records that wait for one log directory | ${count(MAX_WAITING_PREFETCHES)} | Further requests wait without reading and time out. |
 | Partitions that requests open at once, just after a start | ${count(MAX_OPENED_PER_TURN)} | The others return NOT_LEADER_OR_FOLLOWER, and clients retry. |

@@ -1,3 +1,4 @@
+/** The options of a `Fetcher`, and its interface to the classes that it delegates to. */
 import type { ClusterClient } from '../../cluster/cluster-client.ts';
 import type { ConsumerSettings } from '../settings.ts';
 import type { TopicPartitionState } from '../topic-partition-state.ts';
