@@ -30,25 +30,15 @@ const KINDS: ReadonlyMap<number, readonly [string, ConfigKeys]> = new Map([
 export class IneffectiveConfigs {
   readonly #config: BrokerConfig;
   readonly #logger: Logger;
-  readonly #isCaughtUp: (image: MetadataImage) => boolean;
-  #hasCaughtUp = false;
 
-  constructor(config: BrokerConfig, logger: Logger, isCaughtUp: (image: MetadataImage) => boolean) {
-    this.#isCaughtUp = isCaughtUp;
+  constructor(config: BrokerConfig, logger: Logger) {
     this.#config = config;
     this.#logger = logger;
   }
 
-  /** A starting node first replays configs that may have been deleted since, so it reports only those that remain. */
-  onMetadataUpdate(delta: Pick<MetadataDelta, 'configs'>, image: MetadataImage): void {
-    if (this.#hasCaughtUp) this.#report(delta.configs, image);
-    else if (this.#isCaughtUp(image)) {
-      this.#hasCaughtUp = true;
-      this.#report(new Map(image.configs), image);
-    }
-  }
-
-  #report(configs: ReadonlyMap<string, ReadonlyMap<string, string | null>>, image: MetadataImage): void {
+  /** Reports the configs that `delta` changes or, without one, all configs of the image. */
+  report(image: MetadataImage, delta?: Pick<MetadataDelta, 'configs'>): void {
+    const configs: ReadonlyMap<string, ReadonlyMap<string, string | null>> = delta?.configs ?? new Map(image.configs);
     /** Resources with the same keys share one log line, because start-up reports every topic at once. */
     const found = new Map<string, string[]>();
     for (const [key, changes] of configs) {

@@ -2,23 +2,18 @@
 import type { Logger } from '../base/logger.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import { withDynamicConfigs } from '../config/config-layers.ts';
+import { caughtUpPublisher } from '../metadata/caught-up-publisher.ts';
 import { changesBrokerConfigs, dynamicBrokerConfigs, misplacedConfigs } from '../metadata/dynamic-broker-configs.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import type { QuorumNode } from './quorum/quorum-node.ts';
 
-/**
- * A starting node first replays older metadata with obsolete configs, so `changed` is called only once it has caught
- * up.
- */
+/** Calls `changed` when the node has caught up, and after each later change of a broker config. */
 function follow(quorum: QuorumNode, changed: (image: MetadataImage) => void): void {
-  let hasCaughtUp = false;
-  quorum.loader.addPublisher({
-    onMetadataUpdate: (delta, image) => {
-      if (hasCaughtUp ? !changesBrokerConfigs(delta) : !quorum.isCaughtUp(image)) return;
-      hasCaughtUp = true;
-      changed(image);
-    },
-  });
+  quorum.loader.addPublisher(
+    caughtUpPublisher(quorum, (image, delta) => {
+      if (delta === undefined || changesBrokerConfigs(delta)) changed(image);
+    }),
+  );
 }
 
 export function followCaughtUpConfigs(

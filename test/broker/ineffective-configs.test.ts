@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { IneffectiveConfigs } from '../../src/broker/ineffective-configs.ts';
 import { BrokerConfig } from '../../src/config/broker-config.ts';
+import { caughtUpPublisher } from '../../src/metadata/caught-up-publisher.ts';
+import { MetadataDelta } from '../../src/metadata/delta.ts';
 import { configKey, EMPTY_IMAGE } from '../../src/metadata/image.ts';
 import { NODE } from '../config/node-properties.ts';
 import { LineLogger } from '../storage/support.ts';
@@ -18,9 +20,7 @@ function logged(configs: Altered, file: Readonly<Record<string, string>> = {}) {
   const now = new Map(configs.map(([type, name, changes]) => [configKey(type, name), given(changes)] as const));
   const image = { ...EMPTY_IMAGE, configs: EMPTY_IMAGE.configs.with(now) };
   const config = BrokerConfig.from(new Map([...NODE, ...Object.entries(file)]));
-  const publisher = new IneffectiveConfigs(config, logger, () => true);
-  publisher.onMetadataUpdate({ configs: new Map() }, EMPTY_IMAGE);
-  publisher.onMetadataUpdate({ configs: delta }, image);
+  new IneffectiveConfigs(config, logger).report(image, { configs: delta });
   return logger.lines.map((line) => line.replace(' have no effect in kts', ''));
 }
 
@@ -49,17 +49,23 @@ it('warns about ineffective dynamic configs by resource, with one line per set o
 
 it('reports only the configs that remain when a starting node has caught up', () => {
   const logger = new LineLogger();
-  const publisher = new IneffectiveConfigs(BrokerConfig.from(new Map(NODE)), logger, ({ offset }) => offset >= 2);
+  const configs = new IneffectiveConfigs(BrokerConfig.from(new Map(NODE)), logger);
+  const node = { isCaughtUp: ({ offset }: { offset: number }) => offset === 2 };
+  const publisher = caughtUpPublisher(node, (image, delta) => configs.report(image, delta));
   const replay = (offset: number, changes: Record<string, string | null>, remaining: Record<string, string | null>) => {
     const key = configKey(BROKER, '1');
-    const configs = EMPTY_IMAGE.configs.with(new Map([[key, given(remaining)]]));
-    const delta = new Map([[key, new Map(Object.entries(changes))]]);
-    publisher.onMetadataUpdate({ configs: delta }, { ...EMPTY_IMAGE, offset, configs });
+    const image = { ...EMPTY_IMAGE, offset, configs: EMPTY_IMAGE.configs.with(new Map([[key, given(remaining)]])) };
+    const delta = new MetadataDelta(EMPTY_IMAGE);
+    delta.configs.set(key, new Map(Object.entries(changes)));
+    publisher.onMetadataUpdate(delta, image, { logBytes: 0, fromSnapshot: false, endOfBatch: true });
   };
   const both = { 'num.io.threads': '9', 'background.threads': '11' };
   replay(1, both, both);
   replay(2, { 'num.io.threads': null }, { 'background.threads': '11' });
   expect(logger.lines).toEqual(['WARN Configs altered for broker 1 have no effect in kts: background.threads']);
+  // Later updates report only their own changes, even if the node has fallen behind again.
+  replay(3, { 'num.io.threads': '9' }, both);
+  expect(logger.lines.slice(1)).toEqual(['WARN Configs altered for broker 1 have no effect in kts: num.io.threads']);
 });
 
 it('does not warn about other brokers, removed configs or defaults', () => {

@@ -41,6 +41,7 @@ import type { GroupCoordinator } from '../../coordinator/group/group-coordinator
 import { TRANSACTION_STATE } from '../../coordinator/internal-topics.ts';
 import type { ShareCoordinator } from '../../coordinator/share/share-coordinator.ts';
 import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.ts';
+import { caughtUpPublisher } from '../../metadata/caught-up-publisher.ts';
 import { dynamicBrokerConfigs } from '../../metadata/dynamic-broker-configs.ts';
 import { MV, SUPPORTED_FEATURES } from '../../metadata/features.ts';
 import { type MetadataImage, metadataVersionOf } from '../../metadata/image.ts';
@@ -197,8 +198,8 @@ export class BrokerNode {
     const { adminRows, openClientMetrics, IneffectiveConfigs, PooledValidation } = await import(
       '../../broker/handlers/admin-apis.ts'
     );
-    const configLogger = logger.named('kafka.server.DynamicBrokerConfig');
-    quorum.loader.addPublisher(new IneffectiveConfigs(config, configLogger, (image) => quorum.isCaughtUp(image)));
+    const ineffective = new IneffectiveConfigs(config, logger.named('kafka.server.DynamicBrokerConfig'));
+    quorum.loader.addPublisher(caughtUpPublisher(quorum, (image, delta) => ineffective.report(image, delta)));
     this.#clientMetrics = openClientMetrics(config, runtime, () => this.#image);
     this.#validation = new PooledValidation(this.#services);
     yield adminRows(this.#services, config, configRules);
