@@ -16,6 +16,7 @@ export interface FetcherOptions {
 export interface FetchOwner extends FetcherOptions {
   /** The current assignment, by partition key. */
   readonly states: () => ReadonlyMap<string, TopicPartitionState>;
+  readonly isClosed: () => boolean;
   /** Starts the requests that are due. */
   readonly pump: () => void;
   /** Discards the prefetched records of the partitions. */

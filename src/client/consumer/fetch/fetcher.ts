@@ -63,6 +63,7 @@ export class Fetcher {
     const owner: FetchOwner = {
       ...options,
       states: () => this.#states,
+      isClosed: () => this.#closed,
       pump: () => this.#pump(),
       drop: (states) => this.#drop(states),
       fail: (error) => this.#fail(error),

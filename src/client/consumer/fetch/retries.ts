@@ -10,7 +10,6 @@ export class Retries {
   readonly #owner: FetchOwner;
   readonly #cluster: ClusterClient;
   #retry: { readonly timer: TimerHandle; readonly atMs: number } | undefined;
-  #closed = false;
 
   constructor(owner: FetchOwner) {
     this.#owner = owner;
@@ -18,7 +17,7 @@ export class Retries {
   }
 
   postpone(state: TopicPartitionState): void {
-    if (this.#closed) return;
+    if (this.#owner.isClosed()) return;
     const ms = this.#cluster.backoffMs(state.failures++);
     // Report only lasting failures: a leader that has just moved, or a new topic, is found within the next attempts.
     if (state.failures > 2) this.#reportUnavailable(state);
@@ -52,7 +51,7 @@ export class Retries {
 
   /** Retries unreachable brokers, and reports other errors. */
   handleError(states: readonly TopicPartitionState[], error: unknown): void {
-    if (this.#closed) return;
+    if (this.#owner.isClosed()) return;
     if (!isRetriable(error) || this.#cluster.isClosed) this.#owner.fail(error);
     for (const state of states) this.postpone(state);
     for (const topic of new Set(states.map((state) => state.topic))) void this.update(topic);
@@ -64,7 +63,6 @@ export class Retries {
   }
 
   close(): void {
-    this.#closed = true;
     this.#retry?.timer.cancel();
   }
 }
