@@ -4,7 +4,7 @@ import { AckedProducers } from '../../test/e2e/cluster/support/acked-producer.ts
 import type { TestCluster } from '../../test/e2e/cluster/support/nodes.ts';
 import { lineOf } from '../harness/producing.ts';
 import { javaArguments, run } from '../harness/programs.ts';
-import type { Row } from '../harness/rows.ts';
+import { COST, type Row } from '../harness/rows.ts';
 import { endToEnd } from './end-to-end.ts';
 import { replicatedPlaintext, replicatedTls } from './replicated.ts';
 
@@ -73,7 +73,7 @@ function perf(key: string, bytes: number, records: number, title: string): Clust
 const latency: ClusterLoad = {
   runs: 3,
   rows: [
-    { key: 'e2e-p50', title: 'end to end at 2k/s, RF=3, acks=all, p50, ms', better: 'less', ratio: 'share', digits: 2 },
+    { key: 'e2e-p50', title: 'end to end at 2k/s, RF=3, acks=all, p50, ms', ...COST },
     {
       key: 'e2e-p99',
       title: 'end to end at 2k/s, RF=3, acks=all, p99, ms',

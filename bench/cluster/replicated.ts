@@ -5,6 +5,7 @@ import { freePort } from '../../test/support/free-port.ts';
 import { checkRecordCount, sum } from '../harness/offsets.ts';
 import { produceFirst, produceFrame, produceTimes } from '../harness/producing.ts';
 import { cpuSeconds, GIGABYTE, MEGABYTE } from '../harness/programs.ts';
+import { COST } from '../harness/rows.ts';
 import { KEYSTORE } from '../harness/security-setup.ts';
 import { WireConnection } from '../harness/wire.ts';
 import type { ClusterBench, ClusterLoad } from './loads.ts';
@@ -91,7 +92,7 @@ export const replicatedPlaintext: ClusterLoad = {
       ratio: 'times',
       digits: 1,
     },
-    { key: 'leader-cpu', title: "  the leader's CPU seconds per GB", better: 'less', ratio: 'share', digits: 2 },
+    { key: 'leader-cpu', title: "  the leader's CPU seconds per GB", ...COST },
   ],
   timeoutMs: 120_000,
   run: async (bench) => {
@@ -114,7 +115,7 @@ export const replicatedTls: ClusterLoad = {
       digits: 1,
       must: { ratio: 1 },
     },
-    { key: 'tls-cpu', title: '  CPU seconds of the three nodes per GB', better: 'less', ratio: 'share', digits: 2 },
+    { key: 'tls-cpu', title: '  CPU seconds of the three nodes per GB', ...COST },
   ],
   timeoutMs: 120_000,
   configure,

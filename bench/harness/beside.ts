@@ -7,7 +7,6 @@ import type { Readings, Session } from './session.ts';
 
 /** The quiet client runs at least this long, and otherwise until its neighbour has finished. */
 export const WINDOW_MS = 3000;
-export const SECONDS = { better: 'less', ratio: 'share', digits: 2 } as const;
 
 export function rowsOf(key: string, neighbour: string): Row[] {
   const row = { better: 'less', ratio: 'share', digits: 1 } as const;

@@ -20,6 +20,9 @@ export interface Row {
   readonly aim?: Limit;
 }
 
+/** The common fields of a row that measures time or CPU time. */
+export const COST = { better: 'less', ratio: 'share', digits: 2 } as const;
+
 /** All runs of one row, in the order in which they were made. */
 export type Runs = Partial<Record<EngineName, readonly number[]>>;
 

@@ -7,7 +7,7 @@ import { Operation, ResourceType } from '../../src/security/authorizer/acl.ts';
 import type { Broker, Engine } from '../harness/broker.ts';
 import { connectAsUser } from '../harness/log-in.ts';
 import { settleDisk } from '../harness/programs.ts';
-import { median, type Row } from '../harness/rows.ts';
+import { COST, median, type Row } from '../harness/rows.ts';
 import { type SecuritySetup, USER } from '../harness/security-setup.ts';
 import type { Session } from '../harness/session.ts';
 import { smallBatches } from './produce.ts';
@@ -30,7 +30,7 @@ const WITH_ACLS: SecuritySetup = {
   },
 };
 
-const shared = { better: 'less', ratio: 'share', digits: 2, must: { value: 1.05 } } as const;
+const shared = { ...COST, must: { value: 1.05 } } as const;
 const ROWS = {
   time: { key: 'acls', title: '4 KB batches, 10,000 ACLs: time, 1 = no authorizer', ...shared },
   cpu: { key: 'acls-cpu', title: '  broker CPU, 1 = no authorizer', ...shared },

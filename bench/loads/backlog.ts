@@ -1,10 +1,12 @@
 /** Measures reading a backlog that is not in the page cache, and how much that delays a quiet client. */
 import process from 'node:process';
-import { beside, rowsOf, SECONDS } from '../harness/beside.ts';
+import { beside, rowsOf } from '../harness/beside.ts';
 import { type Broker, KTS_BIN } from '../harness/broker.ts';
+import { parseConsumerPerf } from '../harness/consumer-perf.ts';
 import { range } from '../harness/offsets.ts';
 import { fill } from '../harness/producing.ts';
 import { dropFromPageCache, run } from '../harness/programs.ts';
+import { COST } from '../harness/rows.ts';
 import type { Session, SharedLoad } from '../harness/session.ts';
 
 const RECORDS = 1_500_000;
@@ -12,8 +14,8 @@ const RECORDS = 1_500_000;
 interface Backlog {
   readonly topic: string;
   readonly partitions: number;
-  /** Returns the number of records that the consumer has read. */
-  readonly consume: (source: { bootstrap: string; topic: string; records: number }) => Promise<number>;
+  /** Throws unless the consumer has read all records. */
+  readonly consume: (source: { bootstrap: string; topic: string; records: number }) => Promise<void>;
 }
 
 const KCAT: Backlog = {
@@ -23,7 +25,8 @@ const KCAT: Backlog = {
     const source = ['-b', bootstrap, '-t', topic, '-o', 'beginning', '-c', `${records}`];
     // By default, kcat stops fetching for up to a second whenever its queue is full.
     const queue = ['-X', 'queued.min.messages=10000000', '-X', 'queued.max.messages.kbytes=2000000'];
-    return (await run('kcat', ['-C', ...source, ...queue, '-e', '-q', '-f', '.'])).stdout.length;
+    const { stdout } = await run('kcat', ['-C', ...source, ...queue, '-e', '-q', '-f', '.']);
+    if (stdout.length !== records) throw new Error(`kcat read ${stdout.length} of ${records} records`);
   },
 };
 
@@ -33,7 +36,7 @@ const PERF_TEST: Backlog = {
   consume: async ({ bootstrap, topic, records }) => {
     const source = ['--bootstrap-server', bootstrap, '--topic', topic, '--num-records', `${records}`];
     const { stdout } = await run(process.execPath, [KTS_BIN, 'consumer-perf-test', ...source, '--hide-header']);
-    return Number(stdout.trim().split(',')[4]);
+    parseConsumerPerf(stdout, records);
   },
 };
 
@@ -48,18 +51,15 @@ async function prepare(broker: Broker, session: Session, backlog: Backlog): Prom
     }
   });
   dropFromPageCache(broker.segments(topic));
-  return async () => {
-    const read = await consume({ bootstrap: broker.bootstrap, topic, records });
-    if (!(read >= records)) throw new Error(`the consumer read ${read} of ${records} records`);
-  };
+  return () => consume({ bootstrap: broker.bootstrap, topic, records });
 }
 
 function neighbourOf(key: string, title: string, backlog: Backlog): SharedLoad {
   return {
     rows: [
       ...rowsOf(key, title),
-      { ...SECONDS, key: `${key}-time`, title: '  time to read the backlog, s', must: { ratio: 1 } },
-      { ...SECONDS, key: `${key}-cpu`, title: '  broker CPU seconds', must: { ratio: 1 } },
+      { ...COST, key: `${key}-time`, title: '  time to read the backlog, s', must: { ratio: 1 } },
+      { ...COST, key: `${key}-cpu`, title: '  broker CPU seconds', must: { ratio: 1 } },
     ],
     run: async (broker, session) => beside(broker, session, { key }, await prepare(broker, session, backlog)),
   };

@@ -4,8 +4,9 @@
  */
 import type { Broker } from '../harness/broker.ts';
 import { settleDisk, touchMemory } from '../harness/programs.ts';
+import { COST } from '../harness/rows.ts';
 import type { Session, SharedLoad } from '../harness/session.ts';
-import { COST, fetchCost, PLAINTEXT, produceCost, type Route, TLS } from './cpu-per-gb.ts';
+import { fetchCost, PLAINTEXT, produceCost, type Route, TLS } from './cpu-per-gb.ts';
 import { requestCost } from './cpu-per-request.ts';
 
 async function measureRoute(

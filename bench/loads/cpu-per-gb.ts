@@ -9,7 +9,7 @@ import { fetchRepeatedly } from '../harness/fetching.ts';
 import { checkRecordCount, range } from '../harness/offsets.ts';
 import { type BatchShape, jsonLine, produceFirst, produceFrame, produceTimes } from '../harness/producing.ts';
 import { GIGABYTE, loadIntoPageCache, MEGABYTE, mainThreadCpuSeconds } from '../harness/programs.ts';
-import type { Row } from '../harness/rows.ts';
+import { COST, type Row } from '../harness/rows.ts';
 import type { Readings, SharedLoad } from '../harness/session.ts';
 import { WireConnection } from '../harness/wire.ts';
 import { filled, OF_1_KB } from './fetch.ts';
@@ -34,7 +34,6 @@ export interface Route {
 export const PLAINTEXT: Route = { key: '', what: '', connect: plaintext };
 export const TLS: Route = { key: 'tls-', what: ' over TLS', connect: tls };
 
-export const COST = { better: 'less', ratio: 'share', digits: 2 } as const;
 const RATE = { better: 'more', ratio: 'times' } as const;
 
 function rowsOf(key: string, what: string): Row[] {

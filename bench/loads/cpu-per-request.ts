@@ -2,8 +2,9 @@
 import { range } from '../harness/offsets.ts';
 import { produceFirst, produceFrame, produceTimes } from '../harness/producing.ts';
 import { mainThreadCpuSeconds } from '../harness/programs.ts';
+import { COST } from '../harness/rows.ts';
 import type { SharedLoad } from '../harness/session.ts';
-import { COST, type Route } from './cpu-per-gb.ts';
+import type { Route } from './cpu-per-gb.ts';
 
 /** Each connection has its own partition and one request in flight, so no two requests share a read or a write. */
 const CONNECTIONS = 16;

@@ -3,9 +3,10 @@
  * limits.
  */
 import type { Broker } from '../harness/broker.ts';
+import { parseConsumerPerf } from '../harness/consumer-perf.ts';
 import { type BatchShape, fill } from '../harness/producing.ts';
 import { dropFromPageCache, javaArguments, loadIntoPageCache, run } from '../harness/programs.ts';
-import type { Limit, Row } from '../harness/rows.ts';
+import { COST, type Limit, type Row } from '../harness/rows.ts';
 import { type JavaClient, overPlaintext, overTls } from '../harness/security-setup.ts';
 import type { Readings, Session, SharedLoad } from '../harness/session.ts';
 
@@ -28,7 +29,7 @@ export async function filled(broker: Broker, session: Session, { topic, records,
   return count;
 }
 
-/** Returns the tool's fetch rate, which excludes the time for joining the group. */
+/** Returns the fetch rate of Kafka's tool. */
 async function consumerPerf(
   { bootstrap, properties }: JavaClient,
   session: Session,
@@ -38,10 +39,7 @@ async function consumerPerf(
   const settings = properties.flatMap((property) => ['--command-property', property]);
   const words = [...args, '--hide-header', '--timeout', '20000', ...settings];
   const { stdout } = await run('java', javaArguments(session.kafkaJars, 'consumer-perf-test', words));
-  const last = stdout.trim().split('\n').at(-1) ?? '';
-  const fields = last.split(',').map((field) => field.trim());
-  if (fields.length !== 10 || Number(fields[4]) < records) throw new Error(`consumer-perf-test printed: ${last}`);
-  return Number(fields[8]);
+  return parseConsumerPerf(stdout, records);
 }
 
 interface Consume {
@@ -70,9 +68,7 @@ function consume({ key, title, data, cold = false, client = overPlaintext, must,
       {
         key: `${key}-cpu`,
         title: `  broker CPU seconds (${title})`,
-        better: 'less',
-        ratio: 'share',
-        digits: 2,
+        ...COST,
         ...(mustCpu === undefined ? {} : { must: mustCpu }),
       },
     ],
@@ -133,19 +129,17 @@ function kcatConsume(row: Row, options: readonly string[]): SharedLoad {
   };
 }
 
-const KCAT_ROW = { better: 'less', ratio: 'share', digits: 2 } as const;
-
 export const kcatRaised = kcatConsume(
   {
     key: 'kcat-c-raised',
     title: 'kcat -C, 100 B, queued.min.messages raised, s',
-    ...KCAT_ROW,
+    ...COST,
     must: { ratio: 1.1 },
     aim: { ratio: 1 },
   },
   ['-X', 'queued.min.messages=1000000'],
 );
 export const kcatDefaults = kcatConsume(
-  { key: 'kcat-c', title: 'kcat -C, 100 B, defaults, s', ...KCAT_ROW, must: { ratio: 1 }, aim: { ratio: 0.5 } },
+  { key: 'kcat-c', title: 'kcat -C, 100 B, defaults, s', ...COST, must: { ratio: 1 }, aim: { ratio: 0.5 } },
   [],
 );

@@ -8,7 +8,7 @@ import { buildBatch, type RecordInput } from '../../src/protocol/batch/batch-bui
 import { useNativeCrc } from '../../src/protocol/batch/crc32c.ts';
 import { checkRecordCount, listOffsets, range } from '../harness/offsets.ts';
 import { batchesFrame, checkProduced, jsonLine, type PartitionBatch } from '../harness/producing.ts';
-import { percentile } from '../harness/rows.ts';
+import { COST, percentile } from '../harness/rows.ts';
 import type { SharedLoad } from '../harness/session.ts';
 import { WireConnection } from '../harness/wire.ts';
 
@@ -61,7 +61,7 @@ export const keyedProducers: SharedLoad = {
       must: { ratio: 1 },
     },
     { key: 'keyed-p99', title: '  p99 of a request, ms', better: 'less', ratio: 'share', digits: 1 },
-    { key: 'keyed-cpu', title: '  broker CPU seconds', better: 'less', ratio: 'share', digits: 2 },
+    { key: 'keyed-cpu', title: '  broker CPU seconds', ...COST },
   ],
   run: async (broker, session) => {
     useNativeCrc();

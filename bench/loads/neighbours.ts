@@ -3,11 +3,12 @@
  * own topic on the same broker.
  */
 import fs from 'node:fs';
-import { beside, rowsOf, SECONDS, WINDOW_MS, warmUp } from '../harness/beside.ts';
+import { beside, rowsOf, WINDOW_MS, warmUp } from '../harness/beside.ts';
 import type { Broker } from '../harness/broker.ts';
 import { checkRecordCount, listOffsets, range, sum } from '../harness/offsets.ts';
 import { jsonLine, produceFirst, produceFrame } from '../harness/producing.ts';
 import { compileC, MEGABYTE, run } from '../harness/programs.ts';
+import { COST } from '../harness/rows.ts';
 import type { Session, SharedLoad } from '../harness/session.ts';
 import { WireConnection } from '../harness/wire.ts';
 
@@ -67,9 +68,9 @@ export async function slowDiskNeighbour(session: Session): Promise<void> {
 export const partitionsNeighbour: SharedLoad = {
   rows: [
     ...rowsOf('beside-create', 'creating 2,000 partitions'),
-    { ...SECONDS, key: 'beside-create-time', title: '  time until all are served, s' },
+    { ...COST, key: 'beside-create-time', title: '  time until all are served, s' },
     ...rowsOf('beside-delete', 'deleting them'),
-    { ...SECONDS, key: 'beside-delete-time', title: '  time until their files are gone, s' },
+    { ...COST, key: 'beside-delete-time', title: '  time until their files are gone, s' },
   ],
   run: async (broker, session) => {
     const topic = session.topicName();

@@ -1,5 +1,6 @@
 /** A share group: Kafka's performance tool as its only member, which acknowledges what it gets. */
 import { javaArguments, run } from '../harness/programs.ts';
+import { COST } from '../harness/rows.ts';
 import type { SharedLoad } from '../harness/session.ts';
 import { filled, OF_1_KB } from './fetch.ts';
 
@@ -18,7 +19,7 @@ export const shareConsume: SharedLoad = {
       must: { ratio: 1 },
       aim: { ratio: 1.5 },
     },
-    { key: 'share-consume-cpu', title: '  broker CPU seconds', better: 'less', ratio: 'share', digits: 2 },
+    { key: 'share-consume-cpu', title: '  broker CPU seconds', ...COST },
   ],
   run: async (broker, session) => {
     const records = await filled(broker, session, OF_1_KB);
