@@ -9,7 +9,7 @@ import { compatibleConfigs } from '../config/config-layers.ts';
 import { usesEnsemble } from '../config/keys/controller-keys.ts';
 import { CLIENT_METRICS_KEYS, GROUP_KEYS } from '../config/keys/group-keys.ts';
 import { isIneffectiveDynamicConfig } from '../config/keys/ineffective-keys.ts';
-import { CLIENT_METRICS as OWN_KEY } from '../config/keys/kts-keys.ts';
+import { KTS_BROKER_KEYS, CLIENT_METRICS as OWN_KEY } from '../config/keys/kts-keys.ts';
 import { TOPIC_KEYS } from '../config/keys/topic-keys.ts';
 import type { MetadataDelta } from '../metadata/delta.ts';
 import { dynamicBrokerConfigs } from '../metadata/dynamic-broker-configs.ts';
@@ -47,15 +47,16 @@ export class IneffectiveConfigs {
         .filter(([name, text]) => text !== null && this.#isIneffective(resource, name, text))
         .map(([name]) => name)
         .sort();
-      if (names.length === 0) continue;
-      const same = `${resource.type} ${names.join(', ')}`;
-      found.set(same, [...(found.get(same) ?? []), this.#nameOf(resource)]);
+      for (const [why, group] of Map.groupBy(names, (name) => reasonOf(resource, name))) {
+        const same = `${resource.type} ${why}: ${group.join(', ')}`;
+        const resources = found.get(same) ?? [];
+        resources.push(this.#nameOf(resource));
+        found.set(same, resources);
+      }
     }
     for (const [same, [first, ...others]] of found) {
       const resources = others.length === 0 ? first : `${first} and ${others.length} more`;
-      const keys = same.slice(same.indexOf(' ') + 1);
-      const why = same.startsWith(`${CLIENT_METRICS} `) ? `unless ${OWN_KEY}=true` : 'in kts';
-      this.#logger.warn(`Configs altered for ${resources} have no effect ${why}: ${keys}`);
+      this.#logger.warn(`Configs altered for ${resources} have no effect ${same.slice(same.indexOf(' ') + 1)}`);
     }
     if ([...configs.keys()].some((key) => this.#appliesToThisNode(configResourceOf(key))))
       this.#warnAboutConflicts(image);
@@ -106,6 +107,11 @@ export class IneffectiveConfigs {
     if (type === BROKER) return name === '' ? 'all brokers' : `broker ${name}`;
     return `${KINDS.get(type)?.[0]} ${name}`;
   }
+}
+
+function reasonOf({ type }: ConfigResource, name: string): string {
+  if (type === CLIENT_METRICS) return `unless ${OWN_KEY}=true`;
+  return type === BROKER && KTS_BROKER_KEYS.has(name) ? "unless they are set in the node's properties file" : 'in kts';
 }
 
 function isValid(row: ConfigKey, text: string): boolean {

@@ -47,6 +47,13 @@ it('warns about ineffective dynamic configs by resource, with one line per set o
   ]);
 });
 
+it('says where a kts.* key takes effect', () => {
+  expect(logged([[BROKER, '1', { 'kts.zero.copy': 'false', 'num.io.threads': '9' }]])).toEqual([
+    "WARN Configs altered for broker 1 have no effect unless they are set in the node's properties file: kts.zero.copy",
+    'WARN Configs altered for broker 1: num.io.threads',
+  ]);
+});
+
 it('reports only the configs that remain when a starting node has caught up', () => {
   const logger = new LineLogger();
   const configs = new IneffectiveConfigs(BrokerConfig.from(new Map(NODE)), logger);
