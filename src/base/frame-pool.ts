@@ -44,10 +44,20 @@ export class FramePool {
     if (frame.length <= SMALLEST / 2 || frame.byteOffset !== 0 || memory.lentBy !== this) return;
     memory.lentBy = null;
     const capacity = memory.byteLength;
-    if (this.#keptBytes + capacity > this.#keepBytes) return;
+    if (this.#keptBytes + capacity > this.#keepBytes && !this.#makeRoom(capacity)) return;
     const free = this.#free.get(capacity);
     if (free === undefined) this.#free.set(capacity, [memory]);
     else free.push(memory);
     this.#keptBytes += capacity;
+  }
+
+  /** Drops buffers of other sizes, which would otherwise fill the pool for good after a load has changed. */
+  #makeRoom(capacity: number): boolean {
+    const mostBytes = this.#keepBytes - capacity;
+    if (mostBytes < 0) return false;
+    for (const [size, free] of this.#free) {
+      while (size !== capacity && this.#keptBytes > mostBytes && free.pop() !== undefined) this.#keptBytes -= size;
+    }
+    return this.#keptBytes <= mostBytes;
   }
 }

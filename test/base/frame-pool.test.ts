@@ -28,6 +28,20 @@ describe('FramePool', () => {
     pool.give(pool.take(150_000));
     expect(pool.keptBytes).toBe(131_072);
   });
+
+  it('reuses buffers of a new size after another size has filled it', () => {
+    const pool = new FramePool(262_144);
+    const cycle = (count: number, size: number) => {
+      const frames = Array.from({ length: count }, () => pool.take(size));
+      for (const frame of frames) pool.give(frame);
+      return frames.map((frame) => frame.buffer);
+    };
+    cycle(3, 100_000);
+    expect(pool.keptBytes).toBe(262_144);
+    expect(new Set([...cycle(4, 30_000), ...cycle(4, 30_000)]).size).toBe(4);
+    expect(pool.keptBytes).toBe(262_144);
+    expect(new Set([...cycle(2, 100_000), ...cycle(2, 100_000)]).size).toBe(2);
+  });
 });
 
 describe('FrameReader', () => {
