@@ -6,10 +6,11 @@ import type { Logger } from '../base/logger.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import { type ConfigKey, type ConfigKeys, parseValue } from '../config/config-key.ts';
 import { compatibleConfigs } from '../config/config-layers.ts';
+import { AUTHORIZER_KEYS } from '../config/config-report.ts';
 import { usesEnsemble } from '../config/keys/controller-keys.ts';
 import { CLIENT_METRICS_KEYS, GROUP_KEYS } from '../config/keys/group-keys.ts';
-import { isIneffectiveDynamicConfig } from '../config/keys/ineffective-keys.ts';
-import { KTS_BROKER_KEYS, CLIENT_METRICS as OWN_KEY } from '../config/keys/kts-keys.ts';
+import { isIneffectiveDynamicConfig, needsStaticConfig } from '../config/keys/ineffective-keys.ts';
+import { CLIENT_METRICS as OWN_KEY } from '../config/keys/kts-keys.ts';
 import { TOPIC_KEYS } from '../config/keys/topic-keys.ts';
 import type { MetadataDelta } from '../metadata/delta.ts';
 import { dynamicBrokerConfigs } from '../metadata/dynamic-broker-configs.ts';
@@ -47,7 +48,9 @@ export class IneffectiveConfigs {
         .filter(([name, text]) => text !== null && this.#isIneffective(resource, name, text))
         .map(([name]) => name)
         .sort();
-      for (const [why, group] of Map.groupBy(names, (name) => reasonOf(resource, name))) {
+      for (const [why, group] of Map.groupBy(names, (name) =>
+        this.#reasonOf(resource, name, changes.get(name) ?? ''),
+      )) {
         const same = `${resource.type} ${why}: ${group.join(', ')}`;
         const resources = found.get(same) ?? [];
         resources.push(this.#nameOf(resource));
@@ -103,15 +106,16 @@ export class IneffectiveConfigs {
     return !hasEffect && text !== row.default;
   }
 
+  #reasonOf({ type }: ConfigResource, name: string, text: string): string {
+    if (type === CLIENT_METRICS) return `unless ${OWN_KEY}=true`;
+    const needsFile = type === BROKER && (AUTHORIZER_KEYS.has(name) || needsStaticConfig(name, text, this.#config));
+    return needsFile ? "unless they are set in the node's properties file" : 'in kts';
+  }
+
   #nameOf({ type, name }: ConfigResource): string {
     if (type === BROKER) return name === '' ? 'all brokers' : `broker ${name}`;
     return `${KINDS.get(type)?.[0]} ${name}`;
   }
-}
-
-function reasonOf({ type }: ConfigResource, name: string): string {
-  if (type === CLIENT_METRICS) return `unless ${OWN_KEY}=true`;
-  return type === BROKER && KTS_BROKER_KEYS.has(name) ? "unless they are set in the node's properties file" : 'in kts';
 }
 
 function isValid(row: ConfigKey, text: string): boolean {

@@ -47,9 +47,10 @@ it('warns about ineffective dynamic configs by resource, with one line per set o
   ]);
 });
 
-it('says where a kts.* key takes effect', () => {
-  expect(logged([[BROKER, '1', { 'kts.zero.copy': 'false', 'num.io.threads': '9' }]])).toEqual([
-    "WARN Configs altered for broker 1 have no effect unless they are set in the node's properties file: kts.zero.copy",
+it('says that a static key takes effect in the properties file', () => {
+  const configs = { 'kts.zero.copy': 'false', 'num.io.threads': '9', 'super.users': 'User:a', 'config.providers': 'f' };
+  expect(logged([[BROKER, '1', configs]])).toEqual([
+    "WARN Configs altered for broker 1 have no effect unless they are set in the node's properties file: config.providers, kts.zero.copy, super.users",
     'WARN Configs altered for broker 1: num.io.threads',
   ]);
 });

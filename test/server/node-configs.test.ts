@@ -1,5 +1,5 @@
 /** Connection limits, dynamic configs and configs that prevent startup, on a full node. */
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   incrementalAlterConfigsRequest,
   incrementalAlterConfigsResponse,
@@ -13,8 +13,9 @@ let home: Home;
 
 afterEach(() => home.remove());
 
-async function alter(connection: RawConnection, name: string, value: string) {
-  const resource = { resourceType: BROKER, resourceName: '1', configs: [{ name, configOperation: 0, value }] };
+async function alter(connection: RawConnection, name: string, value: string | null) {
+  const configs = [{ name, configOperation: value === null ? 1 : 0, value }];
+  const resource = { resourceType: BROKER, resourceName: '1', configs };
   const request = { resources: [resource], validateOnly: false };
   const response = await connection.send(incrementalAlterConfigsRequest, incrementalAlterConfigsResponse, 1, request);
   return response.responses[0];
@@ -60,6 +61,20 @@ describe('a dynamic config', () => {
       errorCode: 42,
       errorMessage: expect.stringContaining('listeners cannot be altered while the node runs'),
     });
+  });
+
+  it('is logged again by a restarted node, unless it has been deleted', async () => {
+    home = new Home();
+    const connection = await (await home.start()).connect();
+    await alter(connection, 'num.io.threads', '9');
+    await alter(connection, 'background.threads', '11');
+    await alter(connection, 'num.io.threads', null);
+    // A clean stop would replace the history with a snapshot.
+    const crashed = home.crashed();
+    onTestFinished(() => crashed.remove());
+    const node = await crashed.start();
+    const logged = () => node.lines.filter((line) => line.includes('Configs altered'));
+    await vi.waitFor(() => expect(logged()).toEqual([expect.stringContaining('in kts: background.threads (')]), 30_000);
   });
 });
 

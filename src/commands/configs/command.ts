@@ -67,9 +67,13 @@ async function rejectionHint(
   if (/`remote\.log\.copy\.disable` is set|,remote\.log\.copy\.disable=true/.test(error.message))
     return `to stop copying and keep the remote records, set ${(await configChecks()).KEEP_REMOTE}`;
   const keys = [...changes.set.keys(), ...changes.removed];
-  const [staticKey] = type === 'brokers' ? await startKeys(keys) : [];
+  const staticKeys = type === 'brokers' ? await startKeys(keys) : [];
+  const staticKey = staticKeys.find((key) => error.message.includes(key));
   if (staticKey !== undefined) return (await configChecks()).staticKeyText(staticKey);
-  const unknown = await unknownKey(type, keys);
+  const unknown = await unknownKey(
+    type,
+    keys.filter((key) => !staticKeys.includes(key)),
+  );
   if (unknown === undefined) return undefined;
   return unknown.near === undefined
     ? `kts configs --describe --entity-type ${type} --all lists the valid names`

@@ -86,11 +86,19 @@ function hasControllerPrefix(name: string, { controllerListenerNames }: BrokerCo
 export function isIneffectiveDynamicConfig(name: string, text: string, config: BrokerConfig): boolean {
   const row = brokerKey(name);
   if (row === undefined) return true;
-  const isStatic = row.update === 'read-only' || isReadOnlyAtRunTime(name, config);
-  return isStatic ? config.values.given.get(name) !== text : isIneffective(name, text, config);
+  if (isReadOnlyAtRunTime(name, row, config)) return config.values.given.get(name) !== text;
+  return isIneffective(name, text, config);
 }
 
-function isReadOnlyAtRunTime(name: string, config: BrokerConfig): boolean {
+/** Whether a config would have an effect on this node if it were static instead of dynamic. */
+export function needsStaticConfig(name: string, text: string, config: BrokerConfig): boolean {
+  const row = brokerKey(name);
+  if (row === undefined || !row.effect) return false;
+  return isReadOnlyAtRunTime(name, row, config) && !isIneffective(name, text, config);
+}
+
+function isReadOnlyAtRunTime(name: string, row: ConfigKey, config: BrokerConfig): boolean {
+  if (row.update === 'read-only') return true;
   const base = withoutListenerPrefix(name);
   // As in Kafka, a listener reads its SASL mechanisms and users only when it is bound.
   if (STATIC_ONLY_KEYS.has(name) || base.startsWith('sasl.')) return true;

@@ -126,6 +126,9 @@ describe('the arguments', () => {
     const own = await kts('configs --alter --broker 1 --add-config kts.zero.copy=false');
     expect(own.stderr).toBe(late.stderr.replace('super.users', 'kts.zero.copy'));
     expect((await kts('configs --alter --broker 1 --delete-config super.users,kts.zero.copy')).stderr).toBe('');
+    const other = await kts('configs --alter --broker 1 --delete-config kts.zero.copy --add-config log.retention.ms=x');
+    expect(other.stderr).toContain('log.retention.ms');
+    expect(other.stderr).not.toMatch(/kts\.zero\.copy|valid names/);
     const listener = await kts('configs --alter --broker 1 --add-config listener.name.plaintext.ssl.key.password=x');
     expect(listener.stderr).not.toContain('no broker has');
     await kts('configs --alter --broker 1 --delete-config log.cleaner.treads,listener.name.plaintext.ssl.key.password');
