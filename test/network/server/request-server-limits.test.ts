@@ -353,5 +353,16 @@ describe('RequestServer', () => {
       expect(h.server.memory.requestBytes).toBe(0);
       expect(h.logger.lines.at(-1)).toContain('Closing 1 connection after waiting 1000 ms');
     });
+
+    it('logs no wait without a grace period', async () => {
+      h.behaviour.list = () => new Promise(() => {});
+      await h.serve();
+      h.dial().send(listFrame(1));
+      const closed = h.server.close(0);
+      await settled();
+      h.time.advance(1);
+      await closed;
+      expect(h.logger.lines.join()).not.toContain('after waiting');
+    });
   });
 });
