@@ -9,7 +9,7 @@ import { type Engine, KTS_BIN } from './harness/broker.ts';
 import { checkRecordable, figuresOf, recordFigures } from './harness/results.ts';
 import { Session, type SharedLoad } from './harness/session.ts';
 import { acls } from './loads/acls.ts';
-import { backlogElsewhere, backlogNeighbour, wideBacklogNeighbour } from './loads/backlog.ts';
+import { backlogElsewhere, backlogNeighbour, wideBacklogNeighbour, wideBacklogWithThreads } from './loads/backlog.ts';
 import { clean1k, clean100 } from './loads/cleaner.ts';
 import { codec } from './loads/codec.ts';
 import { commands, short } from './loads/commands.ts';
@@ -85,6 +85,7 @@ const LOADS: Readonly<Record<string, Load>> = {
   'beside-backlog': shared('beside a cold backlog', backlogNeighbour, 'kcat'),
   'beside-elsewhere': { needs: 'kcat', run: backlogElsewhere },
   'beside-backlog-8': shared('beside a cold backlog in 8 partitions', wideBacklogNeighbour),
+  'beside-threads': { run: wideBacklogWithThreads },
   keyed: shared('50 producers with keys', keyedProducers),
   drain: shared('drain', drain),
   'cpu-produce': shared('CPU per GB, produce', produceCost(PLAINTEXT)),

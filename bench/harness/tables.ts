@@ -21,16 +21,18 @@ export const TABLES: Readonly<Record<string, string>> = {
 | Deletes that topic | {beside-delete-p99.kts} ms | {beside-delete-p99.rival} ms |
 | Produces zstd batches of JSON with kcat | {beside-zstd-p99.kts} ms | {beside-zstd-p99.rival} ms |
 | Reads a 1.5 GB backlog that is not in the page cache with kcat | {beside-backlog-p99.kts} ms | {beside-backlog-p99.rival} ms |
-| For comparison, reads it from a third broker on the same cores | {beside-elsewhere-p99.kts} ms | {beside-elsewhere-p99.rival} ms |
+| For comparison, reads that backlog from a third broker on the same cores | {beside-elsewhere-p99.kts} ms | {beside-elsewhere-p99.rival} ms |
 | Reads such a backlog in 8 partitions with \`kts consumer-perf-test\` | {beside-backlog-8-p99.kts} ms | {beside-backlog-8-p99.rival} ms |
+| The same, with \`num.network.threads=16\` | {beside-threads-p99.kts} ms | {beside-threads-p99.rival} ms |
 `,
   throughput: `
 | Load | kts | Kafka | Broker CPU time, kts / Kafka |
 | 50 producers with keys, 100 partitions | {keyed.kts} records/s | {keyed.rival} records/s | {keyed-cpu.kts} / {keyed-cpu.rival} s |
 | Draining a cold 2 GB backlog under 16 MB/s of writes | {drain.kts} MB/s | {drain.rival} MB/s | {drain-cpu.kts} / {drain-cpu.rival} s |
 | The p99 of those writes | {drain-p99.kts} ms | {drain-p99.rival} ms | |
+| The median latency of those writes | {drain-p50.kts} ms | {drain-p50.rival} ms | |
 | kcat reads a cold 1.5 GB backlog | {beside-backlog-time.kts} s | {beside-backlog-time.rival} s | {beside-backlog-cpu.kts} / {beside-backlog-cpu.rival} s |
-| \`kts consumer-perf-test\` reads it in 8 partitions | {beside-backlog-8-time.kts} s | {beside-backlog-8-time.rival} s | {beside-backlog-8-cpu.kts} / {beside-backlog-8-cpu.rival} s |
+| \`kts consumer-perf-test\` reads a cold 1.5 GB backlog in 8 partitions | {beside-backlog-8-time.kts} s | {beside-backlog-8-time.rival} s | {beside-backlog-8-cpu.kts} / {beside-backlog-8-cpu.rival} s |
 | \`consumer-perf-test\`, 1 KB records, warm | {consume-1k.kts} MB/s | {consume-1k.rival} MB/s | {consume-1k-cpu.kts} / {consume-1k-cpu.rival} s |
 `,
   retention: `

@@ -68,6 +68,14 @@ function neighbourOf(key: string, title: string, backlog: Backlog): SharedLoad {
 export const backlogNeighbour = neighbourOf('beside-backlog', 'a cold 1.5 GB backlog', KCAT);
 export const wideBacklogNeighbour = neighbourOf('beside-backlog-8', 'a cold 8-partition backlog', PERF_TEST);
 
+/** With more network threads than connections, the quiet client does not share one of Kafka's with the reader. */
+export function wideBacklogWithThreads(session: Session): Promise<void> {
+  const what = 'a cold 8-partition backlog, 16 network threads';
+  const load = neighbourOf('beside-threads', what, PERF_TEST);
+  const setup = { listeners: [], properties: { 'num.network.threads': '16' } };
+  return session.withBrokers((brokers) => session.measure(`beside ${what}`, load, brokers), setup);
+}
+
 /**
  * A third broker serves the backlog, and the measured brokers serve only the quiet client. The latency is therefore
  * what sharing the cores with the backlog's reader and server costs.
@@ -75,10 +83,13 @@ export const wideBacklogNeighbour = neighbourOf('beside-backlog-8', 'a cold 8-pa
 export async function backlogElsewhere(session: Session): Promise<void> {
   const key = 'beside-elsewhere';
   const rows = rowsOf(key, 'a cold backlog on a third broker').map(({ must, aim, ...row }) => row);
-  const measure = ([server]: readonly Broker[]): Promise<void> =>
-    session.measure('beside a backlog on a third broker', {
+  const measure = async ([server]: readonly Broker[]): Promise<void> => {
+    // The session has noted why the third broker did not start.
+    if (server === undefined) return;
+    await session.measure('beside a backlog on a third broker', {
       rows,
-      run: async (broker) => beside(broker, session, { key }, await prepare(server as Broker, session, KCAT)),
+      run: async (broker) => beside(broker, session, { key }, await prepare(server, session, KCAT)),
     });
+  };
   await session.withBrokers(measure, undefined, session.settings.engines.slice(0, 1));
 }
