@@ -267,7 +267,7 @@ By default, a node limits neither the number of connections nor the rate of conn
 | Duration of the first SASL authentication | ${seconds(SASL_LOGIN_TIME_LIMIT_MS)} | The connection is closed. |
 | Idle time of a connection (\`connections.max.idle.ms\`) | ${seconds(brokerDefault('connections.max.idle.ms'))} | The connection is closed. |
 | Records of one partition that wait for a slow disk | ${size(BACKLOG_BYTES)} | The node pauses reading from each connection that adds to them. |
-| Records of one log directory that wait for a slow disk | ${size(DISK_MAX_QUEUED_BYTES)} | Produce requests fail with a retriable error. Connections are paused from a quarter of this size. The records' buffers can be up to twice as large, and ${size(FRAME_POOL_BYTES)} of them are kept until the disk recovers. |
+| Records of one log directory that wait for a slow disk | ${size(DISK_MAX_QUEUED_BYTES)} | Produce requests fail with a retriable error. Connections are paused from a quarter of this size. The records' buffers can be up to twice as large, and up to ${size(FRAME_POOL_BYTES)} of them are kept until the disk recovers. |
 | Wait for a write to a hung disk (\`kts.log.dir.stall.timeout.ms\`) | ${seconds(brokerDefault(STALL_TIMEOUT))} | The directory's replicas leave the ISR. |
 | Reads of old records that wait for one log directory | ${count(MAX_WAITING_PREFETCHES)} | Further requests wait without reading and time out. |
 | Partitions that requests open at once, just after a start | ${count(MAX_OPENED_PER_TURN)} | The others return NOT_LEADER_OR_FOLLOWER, and clients retry. |
