@@ -14,6 +14,9 @@ export class FramePool {
   readonly #keepBytes: number;
   readonly #free = new Map<number, PooledMemory[]>();
   #keptBytes = 0;
+  /** Since unused sizes were last freed: the bytes that did not fit, and one bit for each size that was taken. */
+  #rejectedBytes = 0;
+  #takenSizes = 0;
 
   constructor(keepBytes = LARGEST) {
     this.#keepBytes = keepBytes;
@@ -28,6 +31,7 @@ export class FramePool {
     if (size <= SMALLEST / 2) return Buffer.allocUnsafe(size);
     if (size > LARGEST) return Buffer.allocUnsafeSlow(size);
     const capacity = size <= SMALLEST ? SMALLEST : 1 << (32 - Math.clz32(size - 1));
+    this.#takenSizes |= capacity;
     let memory = this.#free.get(capacity)?.pop();
     if (memory === undefined) memory = Buffer.allocUnsafeSlow(capacity).buffer as PooledMemory;
     else this.#keptBytes -= capacity;
@@ -44,20 +48,27 @@ export class FramePool {
     if (frame.length <= SMALLEST / 2 || frame.byteOffset !== 0 || memory.lentBy !== this) return;
     memory.lentBy = null;
     const capacity = memory.byteLength;
-    if (this.#keptBytes + capacity > this.#keepBytes && !this.#makeRoom(capacity)) return;
+    if (this.#keptBytes + capacity > this.#keepBytes) {
+      this.#reject(capacity);
+      return;
+    }
     const free = this.#free.get(capacity);
     if (free === undefined) this.#free.set(capacity, [memory]);
     else free.push(memory);
     this.#keptBytes += capacity;
   }
 
-  /** Drops buffers of other sizes, which would otherwise fill the pool for good after a load has changed. */
-  #makeRoom(capacity: number): boolean {
-    const mostBytes = this.#keepBytes - capacity;
-    if (mostBytes < 0) return false;
+  /**
+   * Frees the sizes that are no longer taken, which would otherwise fill the pool for good after a load has changed. It
+   * first lets a whole pool's worth of frames go, so that a small frame does not displace a large one that is in use.
+   */
+  #reject(capacity: number): void {
+    this.#rejectedBytes += capacity;
+    if (this.#rejectedBytes < this.#keepBytes) return;
     for (const [size, free] of this.#free) {
-      while (size !== capacity && this.#keptBytes > mostBytes && free.pop() !== undefined) this.#keptBytes -= size;
+      if ((this.#takenSizes & size) === 0) this.#keptBytes -= size * free.splice(0).length;
     }
-    return this.#keptBytes <= mostBytes;
+    this.#rejectedBytes = 0;
+    this.#takenSizes = 0;
   }
 }

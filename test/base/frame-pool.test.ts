@@ -29,18 +29,28 @@ describe('FramePool', () => {
     expect(pool.keptBytes).toBe(131_072);
   });
 
+  /** Takes and returns frames of these sizes in each round, and counts the buffers that were used for the first size. */
+  function buffersUsed(pool: FramePool, rounds: number, sizes: number[]): number {
+    const used = new Set();
+    for (let round = 0; round < rounds; round++) {
+      const frames = sizes.map((size) => pool.take(size));
+      for (const frame of frames) if (frame.length === sizes[0]) used.add(frame.buffer);
+      for (const frame of frames) pool.give(frame);
+    }
+    return used.size;
+  }
+
   it('reuses buffers of a new size after another size has filled it', () => {
     const pool = new FramePool(262_144);
-    const cycle = (count: number, size: number) => {
-      const frames = Array.from({ length: count }, () => pool.take(size));
-      for (const frame of frames) pool.give(frame);
-      return frames.map((frame) => frame.buffer);
-    };
-    cycle(3, 100_000);
+    buffersUsed(pool, 1, [100_000, 100_000]);
     expect(pool.keptBytes).toBe(262_144);
-    expect(new Set([...cycle(4, 30_000), ...cycle(4, 30_000)]).size).toBe(4);
-    expect(pool.keptBytes).toBe(262_144);
-    expect(new Set([...cycle(2, 100_000), ...cycle(2, 100_000)]).size).toBe(2);
+    buffersUsed(pool, 10, [30_000, 30_000]);
+    expect(buffersUsed(pool, 100, [30_000, 30_000])).toBe(2);
+    expect(pool.keptBytes).toBe(65_536);
+  });
+
+  it('keeps a large buffer that is in use between small frames', () => {
+    expect(buffersUsed(new FramePool(262_144), 100, [200_000, 10_000])).toBe(1);
   });
 });
 
