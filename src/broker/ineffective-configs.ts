@@ -48,9 +48,7 @@ export class IneffectiveConfigs {
         .filter(([name, text]) => text !== null && this.#isIneffective(resource, name, text))
         .map(([name]) => name)
         .sort();
-      for (const [why, group] of Map.groupBy(names, (name) =>
-        this.#reasonOf(resource, name, changes.get(name) ?? ''),
-      )) {
+      for (const [why, group] of Map.groupBy(names, (name) => this.#reasonOf(resource, name))) {
         const same = `${resource.type} ${why}: ${group.join(', ')}`;
         const resources = found.get(same) ?? [];
         resources.push(this.#nameOf(resource));
@@ -106,9 +104,9 @@ export class IneffectiveConfigs {
     return !hasEffect && text !== row.default;
   }
 
-  #reasonOf({ type }: ConfigResource, name: string, text: string): string {
+  #reasonOf({ type }: ConfigResource, name: string): string {
     if (type === CLIENT_METRICS) return `unless ${OWN_KEY}=true`;
-    const needsFile = type === BROKER && (AUTHORIZER_KEYS.has(name) || needsStaticConfig(name, text, this.#config));
+    const needsFile = type === BROKER && (AUTHORIZER_KEYS.has(name) || needsStaticConfig(name, this.#config));
     return needsFile ? "unless they are set in the node's properties file" : 'in kts';
   }
 

@@ -48,10 +48,16 @@ it('warns about ineffective dynamic configs by resource, with one line per set o
 });
 
 it('says that a static key takes effect in the properties file', () => {
-  const configs = { 'kts.zero.copy': 'false', 'num.io.threads': '9', 'super.users': 'User:a', 'config.providers': 'f' };
+  const configs = {
+    'kts.remote.storage.url': 'file:///tier',
+    'listener.name.plaintext.sasl.enabled.mechanisms': 'GSSAPI',
+    'num.io.threads': '9',
+    'super.users': 'User:a',
+    'config.providers': 'f',
+  };
   expect(logged([[BROKER, '1', configs]])).toEqual([
-    "WARN Configs altered for broker 1 have no effect unless they are set in the node's properties file: config.providers, kts.zero.copy, super.users",
-    'WARN Configs altered for broker 1: num.io.threads',
+    "WARN Configs altered for broker 1 have no effect unless they are set in the node's properties file: config.providers, kts.remote.storage.url, super.users",
+    'WARN Configs altered for broker 1: listener.name.plaintext.sasl.enabled.mechanisms, num.io.threads',
   ]);
 });
 

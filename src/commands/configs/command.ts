@@ -68,7 +68,7 @@ async function rejectionHint(
     return `to stop copying and keep the remote records, set ${(await configChecks()).KEEP_REMOTE}`;
   const keys = [...changes.set.keys(), ...changes.removed];
   const staticKeys = type === 'brokers' ? await startKeys(keys) : [];
-  const staticKey = staticKeys.find((key) => error.message.includes(key));
+  const staticKey = staticKeys.find((key) => changes.set.has(key) && error.message.includes(key));
   if (staticKey !== undefined) return (await configChecks()).staticKeyText(staticKey);
   const unknown = await unknownKey(
     type,

@@ -8,6 +8,7 @@ import { brokerKey, withoutListenerPrefix } from '../config-layers.ts';
 import type { Endpoint } from '../listeners.ts';
 import { threadedListeners, usesTls } from '../threaded-listeners.ts';
 import { BROKER_KEYS } from './broker-keys.ts';
+import { KTS_BROKER_KEYS } from './kts-keys.ts';
 import { needsRemoteStorage } from './tiered-keys.ts';
 
 /** Keys that can be set for any listener, as `listener.name.NAME.KEY`. */
@@ -34,7 +35,10 @@ export const STATIC_ONLY_KEYS: ReadonlySet<string> = new Set([
 /** Whether a known key is set to a non-default value that has no effect on this node. */
 export function isIneffective(name: string, text: string, config: BrokerConfig): boolean {
   const row = brokerKey(name);
-  if (row === undefined || isDefault(row, text)) return false;
+  return row !== undefined && !isDefault(row, text) && isUnused(name, row, config);
+}
+
+function isUnused(name: string, row: ConfigKey, config: BrokerConfig): boolean {
   const base = withoutListenerPrefix(name);
   if (TOKEN_KEYS.test(base) && nodeConnections(config).some((connection) => fetchesTokens(name, connection)))
     return false;
@@ -91,10 +95,11 @@ export function isIneffectiveDynamicConfig(name: string, text: string, config: B
 }
 
 /** Whether a config would have an effect on this node if it were static instead of dynamic. */
-export function needsStaticConfig(name: string, text: string, config: BrokerConfig): boolean {
+export function needsStaticConfig(name: string, config: BrokerConfig): boolean {
   const row = brokerKey(name);
-  if (row === undefined || !row.effect) return false;
-  return isReadOnlyAtRunTime(name, row, config) && !isIneffective(name, text, config);
+  if (row === undefined || !isReadOnlyAtRunTime(name, row, config)) return false;
+  // A kts.* key may itself enable the feature that would use it.
+  return KTS_BROKER_KEYS.has(name) || !isUnused(name, row, config);
 }
 
 function isReadOnlyAtRunTime(name: string, row: ConfigKey, config: BrokerConfig): boolean {
