@@ -10,13 +10,17 @@ export const LARGEST = 16 * 1024 * 1024;
 /** The owner is marked on the buffer itself, because a WeakSet lookup would cost more than everything else here. */
 type PooledMemory = ArrayBufferLike & { lentBy?: FramePool | null };
 
+interface FreeList {
+  readonly buffers: PooledMemory[];
+  /** The smallest length of the list since idle buffers were last freed. */
+  idle: number;
+}
+
 export class FramePool {
   readonly #keepBytes: number;
-  readonly #free = new Map<number, PooledMemory[]>();
+  readonly #free = new Map<number, FreeList>();
   #keptBytes = 0;
-  /** Since unused sizes were last freed: the bytes that did not fit, and one bit for each size that was taken. */
   #rejectedBytes = 0;
-  #takenSizes = 0;
 
   constructor(keepBytes = LARGEST) {
     this.#keepBytes = keepBytes;
@@ -31,8 +35,9 @@ export class FramePool {
     if (size <= SMALLEST / 2) return Buffer.allocUnsafe(size);
     if (size > LARGEST) return Buffer.allocUnsafeSlow(size);
     const capacity = size <= SMALLEST ? SMALLEST : 1 << (32 - Math.clz32(size - 1));
-    this.#takenSizes |= capacity;
-    let memory = this.#free.get(capacity)?.pop();
+    const free = this.#free.get(capacity);
+    let memory = free?.buffers.pop();
+    if (free !== undefined) free.idle = Math.min(free.idle, free.buffers.length);
     if (memory === undefined) memory = Buffer.allocUnsafeSlow(capacity).buffer as PooledMemory;
     else this.#keptBytes -= capacity;
     memory.lentBy = this;
@@ -53,22 +58,23 @@ export class FramePool {
       return;
     }
     const free = this.#free.get(capacity);
-    if (free === undefined) this.#free.set(capacity, [memory]);
-    else free.push(memory);
+    if (free === undefined) this.#free.set(capacity, { buffers: [memory], idle: 0 });
+    else free.buffers.push(memory);
     this.#keptBytes += capacity;
   }
 
   /**
-   * Frees the sizes that are no longer taken, which would otherwise fill the pool for good after a load has changed. It
-   * first lets a whole pool's worth of frames go, so that a small frame does not displace a large one that is in use.
+   * Counts a buffer that did not fit. After `keepBytes` of those, frees the buffers that were not needed in that time,
+   * which would otherwise fill the pool for good after a load has changed.
    */
   #reject(capacity: number): void {
     this.#rejectedBytes += capacity;
     if (this.#rejectedBytes < this.#keepBytes) return;
-    for (const [size, free] of this.#free) {
-      if ((this.#takenSizes & size) === 0) this.#keptBytes -= size * free.splice(0).length;
-    }
     this.#rejectedBytes = 0;
-    this.#takenSizes = 0;
+    for (const [size, free] of this.#free) {
+      free.buffers.length -= free.idle;
+      this.#keptBytes -= size * free.idle;
+      free.idle = free.buffers.length;
+    }
   }
 }

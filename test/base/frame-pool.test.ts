@@ -40,17 +40,25 @@ describe('FramePool', () => {
     return used.size;
   }
 
-  it('reuses buffers of a new size after another size has filled it', () => {
+  it('reuses buffers of a new size after another size has filled it, even if that is still taken', () => {
     const pool = new FramePool(262_144);
     buffersUsed(pool, 1, [100_000, 100_000]);
     expect(pool.keptBytes).toBe(262_144);
-    buffersUsed(pool, 10, [30_000, 30_000]);
-    expect(buffersUsed(pool, 100, [30_000, 30_000])).toBe(2);
-    expect(pool.keptBytes).toBe(65_536);
+    buffersUsed(pool, 10, [30_000, 30_000, 100_000]);
+    expect(buffersUsed(pool, 100, [30_000, 30_000, 100_000])).toBe(2);
+    expect(pool.keptBytes).toBe(65_536 + 131_072);
   });
 
   it('keeps a large buffer that is in use between small frames', () => {
-    expect(buffersUsed(new FramePool(262_144), 100, [200_000, 10_000])).toBe(1);
+    const pool = new FramePool(262_144);
+    const used = new Set();
+    for (let round = 0; round < 100; round++) {
+      const large = pool.take(200_000);
+      used.add(large.buffer);
+      pool.give(large);
+      buffersUsed(pool, 3, [10_000]);
+    }
+    expect(used.size).toBe(1);
   });
 });
 
