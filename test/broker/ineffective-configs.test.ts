@@ -51,13 +51,14 @@ it('says that a static key takes effect in the properties file', () => {
   const configs = {
     'kts.remote.storage.url': 'file:///tier',
     'listener.name.plaintext.sasl.enabled.mechanisms': 'GSSAPI',
+    'kts.remote.read.cache.bytes': '100000000',
     'num.io.threads': '9',
     'super.users': 'User:a',
     'config.providers': 'f',
   };
   expect(logged([[BROKER, '1', configs]])).toEqual([
     "WARN Configs altered for broker 1 have no effect unless they are set in the node's properties file: config.providers, kts.remote.storage.url, super.users",
-    'WARN Configs altered for broker 1: listener.name.plaintext.sasl.enabled.mechanisms, num.io.threads',
+    'WARN Configs altered for broker 1: kts.remote.read.cache.bytes, listener.name.plaintext.sasl.enabled.mechanisms, num.io.threads',
   ]);
 });
 

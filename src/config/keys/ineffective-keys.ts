@@ -8,7 +8,7 @@ import { brokerKey, withoutListenerPrefix } from '../config-layers.ts';
 import type { Endpoint } from '../listeners.ts';
 import { threadedListeners, usesTls } from '../threaded-listeners.ts';
 import { BROKER_KEYS } from './broker-keys.ts';
-import { KTS_BROKER_KEYS } from './kts-keys.ts';
+import { REMOTE_STORAGE_URL } from './kts-keys.ts';
 import { needsRemoteStorage } from './tiered-keys.ts';
 
 /** Keys that can be set for any listener, as `listener.name.NAME.KEY`. */
@@ -98,8 +98,8 @@ export function isIneffectiveDynamicConfig(name: string, text: string, config: B
 export function needsStaticConfig(name: string, config: BrokerConfig): boolean {
   const row = brokerKey(name);
   if (row === undefined || !isReadOnlyAtRunTime(name, row, config)) return false;
-  // A kts.* key may itself enable the feature that would use it.
-  return KTS_BROKER_KEYS.has(name) || !isUnused(name, row, config);
+  const enablesRemoteStorage = name === REMOTE_STORAGE_URL || name === 'remote.log.storage.system.enable';
+  return enablesRemoteStorage || !isUnused(name, row, config);
 }
 
 function isReadOnlyAtRunTime(name: string, row: ConfigKey, config: BrokerConfig): boolean {

@@ -129,6 +129,9 @@ describe('the arguments', () => {
     const other = await kts('configs --alter --broker 1 --delete-config kts.zero.copy --add-config log.retention.ms=x');
     expect(other.stderr).toContain('log.retention.ms');
     expect(other.stderr).not.toMatch(/kts\.zero\.copy|valid names/);
+    const alike = await kts('configs --alter --broker 1 --delete-config log.dirs --add-config cordoned.log.dirs=/none');
+    expect(alike.stderr).toContain('cordoned.log.dirs');
+    expect(alike.stderr).not.toContain('only at start-up');
     const listener = await kts('configs --alter --broker 1 --add-config listener.name.plaintext.ssl.key.password=x');
     expect(listener.stderr).not.toContain('no broker has');
     await kts('configs --alter --broker 1 --delete-config log.cleaner.treads,listener.name.plaintext.ssl.key.password');
