@@ -37,6 +37,7 @@ import {
   type OperationContext,
   type OperationResult,
 } from './operation.ts';
+import { LogReports } from './partitions/log-reports.ts';
 import { PERIODIC_TASKS, type PeriodicTask, SOON_MS } from './periodic-tasks.ts';
 import { scramLogLines } from './users/scram-log-lines.ts';
 
@@ -77,6 +78,7 @@ export class Controller implements RaftListener {
   readonly #options: ControllerOptions;
   readonly #logger: Logger;
   readonly #heartbeats: HeartbeatTracker;
+  readonly #logReports = new LogReports();
   /** The committed state. While the controller is active, it advances through the images in `#pending`. */
   readonly #builder = new ImageBuilder();
   #image: MetadataImage = this.#builder.image;
@@ -187,6 +189,7 @@ export class Controller implements RaftListener {
       reports,
       random,
       heartbeats: this.#heartbeats,
+      logReports: this.#logReports,
       monotonicMs: clock.monotonicMs(),
       nowMs: clock.nowMs(),
       kraftVersion: raft.kraftVersion(),
@@ -380,6 +383,7 @@ export class Controller implements RaftListener {
     if (intervalMs <= 0) return;
     const epoch = this.#claimedEpoch;
     let seenOffset = this.#lastScheduledOffset;
+    let logged: readonly string[] = [];
     const again = (delayMs: number): void => {
       this.#timers.set(
         task,
@@ -393,6 +397,9 @@ export class Controller implements RaftListener {
         const operation: Operation<boolean> = (context) => {
           const result = task.run(context, delayMs);
           hasMore = result.response;
+          const { warnings = [] } = result;
+          for (const warning of warnings) if (!logged.includes(warning)) this.#logger.warn(warning);
+          logged = warnings;
           return result;
         };
         // A periodic task has no client to respond to, and its errors are already logged.

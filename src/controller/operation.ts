@@ -9,6 +9,7 @@ import type { MetadataRecord } from '../metadata/records.ts';
 import type { Random } from '../runtime/runtime.ts';
 import type { ControllerConfig, SettingReports, TopicConfigValidator } from './controller-config.ts';
 import type { HeartbeatTracker } from './heartbeat-tracker.ts';
+import type { LogReports } from './partitions/log-reports.ts';
 
 export interface OperationContext {
   /** The state including all scheduled records, committed or not. */
@@ -22,6 +23,7 @@ export interface OperationContext {
   readonly random: Random;
   /** Broker sessions, which are not stored in the log. */
   readonly heartbeats: HeartbeatTracker;
+  readonly logReports: LogReports;
   readonly monotonicMs: number;
   /** Wall-clock time, for values that outlive this process. */
   readonly nowMs: number;
@@ -44,6 +46,8 @@ export interface OperationResult<T> {
   readonly kraftVersion?: KraftVersionChange;
   /** The records may be split into several batches, each of which leaves a valid state. */
   readonly isDivisible?: boolean;
+  /** The conditions that a periodic task has found. Each is logged once while it lasts. */
+  readonly warnings?: readonly string[];
   /** Updates soft state after the records are replayed and before they are committed. */
   readonly afterReplay?: () => void;
 }

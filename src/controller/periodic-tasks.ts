@@ -4,6 +4,7 @@ import { isExpired } from '../security/tokens/delegation-token.ts';
 import { fenceStaleBroker } from './brokers/lost-broker.ts';
 import type { ControllerConfig } from './controller-config.ts';
 import type { OperationContext, OperationResult } from './operation.ts';
+import { describeElectionWaits } from './partitions/election-waits.ts';
 import { electPreferredLeaders, electUncleanLeaders } from './partitions/elections.ts';
 
 export interface PeriodicTask {
@@ -18,6 +19,7 @@ export interface PeriodicTask {
 
 /** The delay before an immediate rerun, which leaves time for other operations. */
 export const SOON_MS = 10;
+const ELECTION_WAIT_CHECK_MS = 2_000;
 
 export const PERIODIC_TASKS: readonly PeriodicTask[] = [
   {
@@ -44,6 +46,11 @@ export const PERIODIC_TASKS: readonly PeriodicTask[] = [
     name: 'electUnclean',
     intervalMs: (config) => config.uncleanElectionCheckIntervalMs,
     run: electUncleanLeaders,
+  },
+  {
+    name: 'describeElectionWaits',
+    intervalMs: () => ELECTION_WAIT_CHECK_MS,
+    run: describeElectionWaits,
   },
   {
     name: 'expireDelegationTokens',

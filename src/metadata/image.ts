@@ -41,6 +41,11 @@ export interface PartitionImage {
   readonly leaderRecoveryState: number;
   readonly leaderEpoch: number;
   readonly partitionEpoch: number;
+  /**
+   * No replica has joined the ISR after this partition epoch. Replay derives it; after a snapshot was loaded it is the
+   * partition epoch in the snapshot.
+   */
+  readonly isrExpansionEpoch: number;
 }
 
 export interface TopicImage {

@@ -36,6 +36,7 @@ export function partitionFromRecord(record: PartitionRecord): PartitionImage {
     leaderRecoveryState: record.leaderRecoveryState,
     leaderEpoch: record.leaderEpoch,
     partitionEpoch: record.partitionEpoch,
+    isrExpansionEpoch: record.partitionEpoch,
   };
 }
 
@@ -46,6 +47,7 @@ function changedIds(before: readonly number[], change: readonly number[] | null)
 /** Returns the partition after one change. */
 export function applyPartitionChange(before: PartitionImage, change: PartitionChangeRecord): PartitionImage {
   const namesLeader = change.leader !== NO_LEADER_CHANGE;
+  const expandsIsr = change.isr?.some((id) => !before.isr.includes(id)) === true;
   const replicas = changedIds(before.replicas, change.replicas);
   // If the record names no directories and the replica count is unchanged, keep the existing directories.
   const keepsDirectories = change.directories === null && before.directories.length === replicas.length;
@@ -62,6 +64,7 @@ export function applyPartitionChange(before: PartitionImage, change: PartitionCh
     leaderRecoveryState: change.leaderRecoveryState === -1 ? before.leaderRecoveryState : change.leaderRecoveryState,
     leaderEpoch: before.leaderEpoch + (namesLeader ? 1 : 0),
     partitionEpoch: before.partitionEpoch + 1,
+    isrExpansionEpoch: expandsIsr ? before.partitionEpoch + 1 : before.isrExpansionEpoch,
   };
 }
 

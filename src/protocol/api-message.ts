@@ -2,7 +2,7 @@
 import { type Api, ApiKey, type ApiName, apiOf } from './apis.ts';
 import { type Field, type Message, message, type StructIn, type StructOut } from './schema.ts';
 
-type Fields = Readonly<Record<string, Field>>;
+export type Fields = Readonly<Record<string, Field>>;
 
 export function request<F extends Fields>(name: ApiName, fields: F): Message<StructOut<F>, StructIn<F>> {
   return apiMessage('request', name, fields);
@@ -10,6 +10,14 @@ export function request<F extends Fields>(name: ApiName, fields: F): Message<Str
 
 export function response<F extends Fields>(name: ApiName, fields: F): Message<StructOut<F>, StructIn<F>> {
   return apiMessage('response', name, fields);
+}
+
+/** Returns a message with additional tagged fields. */
+export function extended<Out, In, F extends Fields>(
+  base: Message<Out, In>,
+  fields: F,
+): Message<Out & StructOut<F>, In & StructIn<F>> {
+  return { ...base, fields: { ...base.fields, ...fields } } as Message<Out & StructOut<F>, In & StructIn<F>>;
 }
 
 function apiMessage<F extends Fields>(

@@ -22,6 +22,8 @@ export const HIGH_WATERMARK_CHECKPOINT = 'replication-offset-checkpoint';
 export const CLEAN_SHUTDOWN_FILE = '.kafka_cleanshutdown';
 /** A kts-specific file, which Apache Kafka ignores. */
 export const TRANSACTION_INDEX_MARK = '.kts_transaction_indexes';
+/** A kts-specific file in a log directory. */
+export const ISR_CHECKPOINT = '.kts_isr_checkpoint';
 export const META_PROPERTIES = 'meta.properties';
 export const LOCK_FILE = '.lock';
 export const METADATA_TOPIC_DIRECTORY = '__cluster_metadata-0';

@@ -8,9 +8,11 @@ import type { ControllerConfig, TopicConfigValidator } from '../../src/controlle
 import { SUPPORTED_FEATURES } from '../../src/metadata/features.ts';
 import { decodeRecord, type MetadataRecord, metadataRecord, recordName } from '../../src/metadata/records.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
+import type {
+  ExtendedHeartbeatRequest,
+  ExtendedRegistrationRequest,
+} from '../../src/protocol/extensions/replica-fields.ts';
 import { KafkaError } from '../../src/protocol/kafka-error.ts';
-import type { BrokerHeartbeatRequest } from '../../src/protocol/messages/broker-heartbeat.ts';
-import type { BrokerRegistrationRequest } from '../../src/protocol/messages/broker-registration.ts';
 import { NotLeaderError, type RaftClient, type RaftListener } from '../../src/raft/raft-client.ts';
 import type { Random } from '../../src/runtime/runtime.ts';
 import { ManualTime } from '../support/manual-time.ts';
@@ -269,7 +271,7 @@ export class Harness {
     return `INCARNATION${++this.#incarnations}`.padEnd(21, 'x').concat('A');
   }
 
-  registration(id: number, more: Partial<BrokerRegistrationRequest> = {}): BrokerRegistrationRequest {
+  registration(id: number, more: Partial<ExtendedRegistrationRequest> = {}): ExtendedRegistrationRequest {
     return {
       brokerId: id,
       clusterId: CLUSTER_ID,
@@ -284,19 +286,20 @@ export class Harness {
       isMigratingZkBroker: false,
       logDirs: [directoryOf(id)],
       previousBrokerEpoch: -1,
+      reportsLogs: false,
       ...more,
     };
   }
 
-  async register(id: number, more: Partial<BrokerRegistrationRequest> = {}): Promise<number> {
+  async register(id: number, more: Partial<ExtendedRegistrationRequest> = {}): Promise<number> {
     const request = this.registration(id, more);
     const { brokerEpoch } = await this.controller.submit('register', (context) => registerBroker(context, request));
     this.epochs.set(id, brokerEpoch);
     return brokerEpoch;
   }
 
-  heartbeat(id: number, more: Partial<BrokerHeartbeatRequest> = {}): Promise<HeartbeatReply> {
-    const request: BrokerHeartbeatRequest = {
+  heartbeat(id: number, more: Partial<ExtendedHeartbeatRequest> = {}): Promise<HeartbeatReply> {
+    const request: ExtendedHeartbeatRequest = {
       brokerId: id,
       brokerEpoch: this.epochs.get(id) ?? -1,
       currentMetadataOffset: this.controller.image.offset,
@@ -304,6 +307,8 @@ export class Harness {
       wantShutDown: false,
       offlineLogDirs: [],
       cordonedLogDirs: null,
+      replicaLogs: null,
+      incompleteReplicas: [],
       ...more,
     };
     return this.controller.submit('heartbeat', (context) => brokerHeartbeat(context, request));

@@ -58,7 +58,15 @@ export function plain(image: MetadataImage): unknown {
     features: sorted(image.features),
     brokers: sorted([...image.brokers].map(([id, broker]) => [id, { ...broker, registrationOffset: 0 }] as const)),
     controllers: sorted(image.controllers),
-    topics: sorted([...image.topics.values()].map((topic) => [topic.name, topic] as const)),
+    topics: sorted(
+      [...image.topics.values()].map(
+        (topic) =>
+          [
+            topic.name,
+            { ...topic, partitions: topic.partitions.map((one) => ({ ...one, isrExpansionEpoch: 0 })) },
+          ] as const,
+      ),
+    ),
     configs: sorted(image.configs),
     nextProducerId: image.nextProducerId,
     kept: [image.clientQuotas, image.acls, image.scram, image.delegationTokens].map((kept) =>

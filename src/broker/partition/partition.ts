@@ -411,7 +411,7 @@ export class Partition implements Wakeable {
 
   #settleGaps(): void {
     try {
-      this.log.acceptGaps();
+      this.log.gaps.accept();
     } catch (error) {
       // The disk has failed. The log directory's failure handling does the rest.
       if (!(error instanceof KafkaError)) throw error;

@@ -30,7 +30,7 @@ export async function resetOutOfRange(range: OutOfRange): Promise<FollowedPartit
   });
   await listLeaderOffsets(range, { followed: behind, timestamp: EARLIEST, rejected }, (one, leaderStart) => {
     // Records that the leader has also deleted are not missing, so the records after the gap are kept.
-    if (leaderStart <= contiguousEnd(one.log) || one.log.closeGap(leaderStart)) return;
+    if (leaderStart <= contiguousEnd(one.log) || one.log.gaps.close(leaderStart)) return;
     startAtLeader(one, leaderStart, range.logger);
   });
   return rejected;

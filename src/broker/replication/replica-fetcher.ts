@@ -576,7 +576,7 @@ function sessionKey(topicId: Uuid, partition: number): string {
 /** Closes the gap if the leader's cleaner has removed every record in it. The records after the gap are kept. */
 function hasNothingInGap(log: UnifiedLog, data: PartitionResponse): boolean {
   const records = (data.records as Buffer | null) ?? NO_RECORDS;
-  return records.length >= BATCH_HEADER_BYTES && log.closeGap(baseOffsetAt(records, 0));
+  return records.length >= BATCH_HEADER_BYTES && log.gaps.close(baseOffsetAt(records, 0));
 }
 
 function isThrottled({ partition }: FollowedPartition): boolean {

@@ -1,8 +1,7 @@
 /** Builds the records for fencing, unfencing, shutting down or unregistering a broker. */
-import type { MetadataImage } from '../../metadata/image.ts';
 import { type MetadataRecord, metadataRecord } from '../../metadata/records.ts';
-import type { ControllerConfig } from '../controller-config.ts';
 import {
+  type ElectionContext,
   leaderAndIsrChanges,
   partitionsWithBrokerInElr,
   partitionsWithBrokerInIsr,
@@ -28,51 +27,46 @@ function registrationChange(broker: BrokerIdentity, version: number, fields: obj
   });
 }
 
-export function fenceRecords(image: MetadataImage, config: ControllerConfig, broker: BrokerIdentity): MetadataRecord[] {
-  const partitions = partitionsWithBrokerInIsr(image, broker.id);
+export function fenceRecords(context: ElectionContext, broker: BrokerIdentity): MetadataRecord[] {
+  const partitions = partitionsWithBrokerInIsr(context.image, broker.id);
   return [
-    ...leaderAndIsrChanges(image, config, { brokerToRemove: broker.id }, partitions),
+    ...leaderAndIsrChanges(context, { brokerToRemove: broker.id }, partitions),
     registrationChange(broker, VERSION.fenced, { fenced: FENCE }),
   ];
 }
 
 /** Leaderless partitions may elect the broker in the same batch. */
-export function unfenceRecords(
-  image: MetadataImage,
-  config: ControllerConfig,
-  broker: BrokerIdentity,
-): MetadataRecord[] {
+export function unfenceRecords(context: ElectionContext, broker: BrokerIdentity): MetadataRecord[] {
   return [
     registrationChange(broker, VERSION.fenced, { fenced: UNFENCE }),
-    ...leaderAndIsrChanges(image, config, { brokerToAdd: broker.id }, partitionsWithNoLeader(image)),
+    ...leaderAndIsrChanges(context, { brokerToAdd: broker.id }, partitionsWithNoLeader(context.image)),
   ];
 }
 
 export function controlledShutdownRecords(
-  image: MetadataImage,
-  config: ControllerConfig,
+  context: ElectionContext,
   broker: BrokerIdentity & { readonly inControlledShutdown: boolean },
 ): MetadataRecord[] {
-  const partitions = partitionsWithBrokerInIsr(image, broker.id);
+  const partitions = partitionsWithBrokerInIsr(context.image, broker.id);
   return [
     ...(broker.inControlledShutdown
       ? []
       : [registrationChange(broker, VERSION.inControlledShutdown, { inControlledShutdown: 1 })]),
-    ...leaderAndIsrChanges(image, config, { brokerToRemove: broker.id }, partitions),
+    ...leaderAndIsrChanges(context, { brokerToRemove: broker.id }, partitions),
   ];
 }
 
 /** The broker restarts after a clean shutdown with all of its records, so it leaves the ISRs but stays eligible. */
-export function cleanShutdownRecords(image: MetadataImage, config: ControllerConfig, id: number): MetadataRecord[] {
-  return leaderAndIsrChanges(image, config, { brokerToRemove: id }, partitionsWithBrokerInIsr(image, id));
+export function cleanShutdownRecords(context: ElectionContext, id: number): MetadataRecord[] {
+  return leaderAndIsrChanges(context, { brokerToRemove: id }, partitionsWithBrokerInIsr(context.image, id));
 }
 
 /** The broker may have lost unflushed records, so it leaves every ISR and every ELR. */
-export function uncleanShutdownRecords(image: MetadataImage, config: ControllerConfig, id: number): MetadataRecord[] {
+export function uncleanShutdownRecords(context: ElectionContext, id: number): MetadataRecord[] {
   const change = { brokerWithUncleanShutdown: id };
   return [
-    ...leaderAndIsrChanges(image, config, change, partitionsWithBrokerInIsr(image, id)),
-    ...leaderAndIsrChanges(image, config, change, partitionsWithBrokerInElr(image, id)),
+    ...leaderAndIsrChanges(context, change, partitionsWithBrokerInIsr(context.image, id)),
+    ...leaderAndIsrChanges(context, change, partitionsWithBrokerInElr(context.image, id)),
   ];
 }
 
@@ -80,15 +74,11 @@ export function uncleanShutdownRecords(image: MetadataImage, config: ControllerC
  * The broker stays a replica of its partitions and stays in their ELRs. Whether it has lost records is known only when
  * it registers again.
  */
-export function unregisterRecords(
-  image: MetadataImage,
-  config: ControllerConfig,
-  broker: BrokerIdentity,
-): MetadataRecord[] {
+export function unregisterRecords(context: ElectionContext, broker: BrokerIdentity): MetadataRecord[] {
   const change = { brokerToRemove: broker.id };
   return [
-    ...leaderAndIsrChanges(image, config, change, partitionsWithBrokerInIsr(image, broker.id)),
-    ...leaderAndIsrChanges(image, config, change, partitionsWithBrokerInElr(image, broker.id)),
+    ...leaderAndIsrChanges(context, change, partitionsWithBrokerInIsr(context.image, broker.id)),
+    ...leaderAndIsrChanges(context, change, partitionsWithBrokerInElr(context.image, broker.id)),
     metadataRecord('unregisterBroker', 0, { brokerId: broker.id, brokerEpoch: broker.epoch }),
   ];
 }

@@ -6,16 +6,18 @@ import {
   type BrokerRegistration,
   type MetadataImage,
   metadataVersionOf,
+  NO_LEADER,
   replicaDirectory,
 } from '../../metadata/image.ts';
 import type { MetadataRecord } from '../../metadata/records.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { ExtendedHeartbeatRequest } from '../../protocol/extensions/replica-fields.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import type { BrokerHeartbeatRequest } from '../../protocol/messages/broker-heartbeat.ts';
 import type { OperationContext, OperationResult } from '../operation.ts';
 import {
   hasLeaderships,
   leaderAndIsrChanges,
+  listedPartitions,
   partitionsWhere,
   type TopicPartitionImage,
 } from '../partitions/leadership.ts';
@@ -71,7 +73,7 @@ function lowestActiveOffset({ image, heartbeats }: OperationContext): number {
 function nextState(
   context: OperationContext,
   broker: BrokerRegistration,
-  request: BrokerHeartbeatRequest,
+  request: ExtendedHeartbeatRequest,
 ): BrokerState {
   const state = currentState(context, broker);
   if (state === 'fenced') {
@@ -91,16 +93,15 @@ function nextState(
 }
 
 function stateRecords(context: OperationContext, broker: BrokerRegistration, next: BrokerState): MetadataRecord[] {
-  const { image, config } = context;
   if (next === currentState(context, broker)) return [];
   switch (next) {
     case 'fenced':
     case 'shutdownNow':
-      return fenceRecords(image, config, broker);
+      return fenceRecords(context, broker);
     case 'unfenced':
-      return unfenceRecords(image, config, broker);
+      return unfenceRecords(context, broker);
     case 'controlledShutdown':
-      return controlledShutdownRecords(image, config, broker);
+      return controlledShutdownRecords(context, broker);
   }
 }
 
@@ -126,14 +127,14 @@ function withoutDirs(context: OperationContext, broker: BrokerRegistration, lost
 
 /** Removes failed directories from the registration, and their replicas from the ISRs. */
 function offlineDirRecords(
-  { image, config }: OperationContext,
+  context: OperationContext,
   broker: BrokerRegistration,
   lost: readonly Uuid[],
 ): MetadataRecord[] {
   if (lost.length === 0) return [];
   const change = { brokerToRemove: broker.id };
   return [
-    ...lost.flatMap((id) => leaderAndIsrChanges(image, config, change, partitionsInDirectory(image, broker.id, id))),
+    ...lost.flatMap((id) => leaderAndIsrChanges(context, change, partitionsInDirectory(context.image, broker.id, id))),
     logDirsRecord(
       broker,
       broker.logDirs.filter((id) => !lost.includes(id)),
@@ -155,17 +156,40 @@ function cordonedRecords(
   return [cordonedLogDirsRecord(broker, cordoned)];
 }
 
+/**
+ * A starting broker's incomplete replicas are treated as after an unclean shutdown. A running broker's report may be the
+ * last one that an election was waiting for.
+ */
+function reportedLogRecords(
+  context: OperationContext,
+  broker: BrokerRegistration,
+  { incompleteReplicas, replicaLogs }: ExtendedHeartbeatRequest,
+): MetadataRecord[] {
+  if (broker.fenced) {
+    const incomplete = listedPartitions(context.image, incompleteReplicas);
+    return leaderAndIsrChanges(context, { brokerWithUncleanShutdown: broker.id }, incomplete);
+  }
+  const reported = listedPartitions(context.image, replicaLogs ?? []);
+  const leaderless = reported.filter(({ partition }) => partition.leader === NO_LEADER);
+  return leaderAndIsrChanges(context, {}, leaderless);
+}
+
 export function brokerHeartbeat(
   context: OperationContext,
-  request: BrokerHeartbeatRequest,
+  request: ExtendedHeartbeatRequest,
 ): OperationResult<HeartbeatReply> {
   const { heartbeats, monotonicMs } = context;
   const broker = checkBrokerEpoch(context.image, request.brokerId, request.brokerEpoch);
   const next = nextState(context, broker, request);
   const lost = lostDirs(context.image, broker, request.offlineLogDirs);
-  const records = [
+  context.logReports.replace(broker, request.replicaLogs);
+  const changes = [
     ...stateRecords(withoutDirs(context, broker, lost), broker, next),
     ...offlineDirRecords(context, broker, lost),
+  ];
+  const records = [
+    // All records are built from one image, so they must not change a partition twice. The broker repeats its reports.
+    ...(changes.length > 0 ? changes : reportedLogRecords(context, broker, request)),
     ...cordonedRecords(context, broker, request.cordonedLogDirs),
   ];
   const lastOffset = context.nextOffset + records.length - 1;

@@ -8,13 +8,13 @@ import { fenceRecords } from './fencing.ts';
 
 const NOTHING: OperationResult<boolean> = { records: [], response: false };
 
-function fence({ image, config, heartbeats }: OperationContext, broker: BrokerRegistration): OperationResult<boolean> {
+function fence(context: OperationContext, broker: BrokerRegistration): OperationResult<boolean> {
   return {
-    records: fenceRecords(image, config, broker),
+    records: fenceRecords(context, broker),
     response: true,
     isDivisible: true,
     // The broker's next incarnation need not wait for the session to expire.
-    afterReplay: () => heartbeats.remove(broker.id),
+    afterReplay: () => context.heartbeats.remove(broker.id),
   };
 }
 

@@ -4,8 +4,8 @@ import { KRAFT_VERSION, METADATA_VERSION, MV } from '../../metadata/features.ts'
 import { type BrokerRegistration, elrEnabled, type MetadataImage, metadataVersionOf } from '../../metadata/image.ts';
 import { type MetadataRecord, metadataRecord, registerBrokerVersion } from '../../metadata/records.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { ExtendedRegistrationRequest } from '../../protocol/extensions/replica-fields.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import type { BrokerRegistrationRequest } from '../../protocol/messages/broker-registration.ts';
 import type { ControllerRegistrationRequest } from '../../protocol/messages/controller-registration.ts';
 import { withdrawReport } from '../configs/report-settings.ts';
 import type { OperationContext, OperationResult } from '../operation.ts';
@@ -21,7 +21,7 @@ function isReservedDirectory(id: string): boolean {
 function checkPreviousIncarnation(
   context: OperationContext,
   existing: BrokerRegistration,
-  request: BrokerRegistrationRequest,
+  request: ExtendedRegistrationRequest,
 ): void {
   if (existing.incarnationId === request.incarnationId || existing.inControlledShutdown) return;
   if (!context.heartbeats.hasValidSession(existing.id, existing.epoch, context.monotonicMs)) return;
@@ -34,7 +34,7 @@ function checkPreviousIncarnation(
   );
 }
 
-function checkDirectories(image: MetadataImage, request: BrokerRegistrationRequest): void {
+function checkDirectories(image: MetadataImage, request: ExtendedRegistrationRequest): void {
   if (metadataVersionOf(image) < MV.directoryAssignment) return;
   const reject = (message: string): never => {
     throw new KafkaError(ErrorCode.INVALID_REGISTRATION, message);
@@ -85,15 +85,13 @@ function checkFeatures(context: OperationContext, features: Features): void {
 function cleanUpRecords(
   context: OperationContext,
   existing: BrokerRegistration | undefined,
-  request: BrokerRegistrationRequest,
+  request: ExtendedRegistrationRequest,
 ): MetadataRecord[] {
   if (existing?.incarnationId === request.incarnationId) return [];
-  const { image, config } = context;
+  const detectsLoss = elrEnabled(context.image) || request.reportsLogs;
   // An unregistered or unknown broker may still be in ELRs.
-  const clean = !elrEnabled(image) || request.previousBrokerEpoch === existing?.epoch;
-  return clean
-    ? cleanShutdownRecords(image, config, request.brokerId)
-    : uncleanShutdownRecords(image, config, request.brokerId);
+  const clean = !detectsLoss || request.previousBrokerEpoch === existing?.epoch;
+  return clean ? cleanShutdownRecords(context, request.brokerId) : uncleanShutdownRecords(context, request.brokerId);
 }
 
 export interface BrokerRegistrationReply {
@@ -102,7 +100,7 @@ export interface BrokerRegistrationReply {
 
 export function registerBroker(
   context: OperationContext,
-  request: BrokerRegistrationRequest,
+  request: ExtendedRegistrationRequest,
 ): OperationResult<BrokerRegistrationReply> {
   const { config, image, heartbeats } = context;
   if (request.clusterId !== config.clusterId) {
@@ -169,13 +167,13 @@ export function registerController(
 }
 
 export function unregisterBroker(context: OperationContext, brokerId: number): OperationResult<void> {
-  const { image, config, heartbeats } = context;
+  const { image, heartbeats } = context;
   const broker = image.brokers.get(brokerId);
   if (broker === undefined) {
     throw new KafkaError(ErrorCode.BROKER_ID_NOT_REGISTERED, `Broker ID ${brokerId} is not currently registered`);
   }
   return {
-    records: [...unregisterRecords(image, config, broker), ...withdrawReport(context, brokerId)],
+    records: [...unregisterRecords(context, broker), ...withdrawReport(context, brokerId)],
     response: undefined,
     isDivisible: true,
     afterReplay: () => heartbeats.remove(brokerId),

@@ -1,12 +1,13 @@
 /** Requests that brokers send about themselves: registration, heartbeats and producer id allocation. */
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import { extendedHeartbeatRequest, extendedRegistrationRequest } from '../../protocol/extensions/replica-fields.ts';
 import {
   allocateProducerIdsRequest,
   allocateProducerIdsResponse,
 } from '../../protocol/messages/allocate-producer-ids.ts';
-import { brokerHeartbeatRequest, brokerHeartbeatResponse } from '../../protocol/messages/broker-heartbeat.ts';
-import { brokerRegistrationRequest, brokerRegistrationResponse } from '../../protocol/messages/broker-registration.ts';
+import { brokerHeartbeatResponse } from '../../protocol/messages/broker-heartbeat.ts';
+import { brokerRegistrationResponse } from '../../protocol/messages/broker-registration.ts';
 import {
   controllerRegistrationRequest,
   controllerRegistrationResponse,
@@ -27,7 +28,7 @@ const OK = { throttleTimeMs: 0, errorCode: ErrorCode.NONE } as const;
 
 function registrationRow({ controller }: Deps): ApiRow {
   return apiRow({
-    request: brokerRegistrationRequest,
+    request: extendedRegistrationRequest,
     response: brokerRegistrationResponse,
     handle: async (request) => {
       const reply = await controller.submit('registerBroker', (context) => registerBroker(context, request));
@@ -39,7 +40,7 @@ function registrationRow({ controller }: Deps): ApiRow {
 
 function heartbeatRow({ controller }: Deps): ApiRow {
   return apiRow({
-    request: brokerHeartbeatRequest,
+    request: extendedHeartbeatRequest,
     response: brokerHeartbeatResponse,
     handle: async (request) => {
       const reply = await controller.submit('brokerHeartbeat', (context) => brokerHeartbeat(context, request));

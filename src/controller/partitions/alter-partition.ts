@@ -124,7 +124,7 @@ function alterOne(
   proposal: Proposal,
   apiVersion: number,
 ): ProposalOutcome {
-  const { image, config } = context;
+  const { image } = context;
   const reject = (code: number): ProposalOutcome => ({
     record: null,
     result: rejection(proposal.partitionIndex, code),
@@ -137,7 +137,7 @@ function alterOne(
   const code = validateProposal(image, partition, proposal, { brokerId: request.brokerId, members });
   if (code !== ErrorCode.NONE) return reject(code);
   const record = buildPartitionChange({
-    ...changeOptions(image, config, { topic, partition }, minIsr),
+    ...changeOptions(context, { topic, partition }, minIsr),
     election,
     targetIsr: members.map((member) => member.brokerId),
     targetRecoveryState: proposal.leaderRecoveryState,

@@ -33,7 +33,7 @@ interface Assigned {
 }
 
 function assignOne(context: OperationContext, assignment: Assignment): Assigned {
-  const { image, config } = context;
+  const { image } = context;
   const { broker, topicId, partitionIndex, directory } = assignment;
   const brokerId = broker.id;
   const reject = (errorCode: number): Assigned => ({ one: null, record: null, errorCode });
@@ -43,7 +43,7 @@ function assignOne(context: OperationContext, assignment: Assignment): Assigned 
   if (partition === undefined) return reject(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   if (!partition.replicas.includes(brokerId)) return reject(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   const one = { topic, partition };
-  const options = changeOptions(image, config, one);
+  const options = changeOptions(context, one);
   const record = buildPartitionChange({
     ...options,
     directories: new Map([[brokerId, directory]]),
@@ -60,7 +60,7 @@ export function assignReplicasToDirs(
   context: OperationContext,
   request: AssignReplicasToDirsRequest,
 ): OperationResult<AssignedDirectory[]> {
-  const { image, config } = context;
+  const { image } = context;
   if (metadataVersionOf(image) < MV.directoryAssignment) {
     throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, 'Directory assignment is not supported yet.');
   }
@@ -80,6 +80,6 @@ export function assignReplicasToDirs(
       }),
     })),
   }));
-  records.push(...leaderAndIsrChanges(image, config, { brokerToRemove: brokerId }, offline));
+  records.push(...leaderAndIsrChanges(context, { brokerToRemove: brokerId }, offline));
   return { records, response, isDivisible: true };
 }

@@ -11,17 +11,20 @@ import { NO_LEADER, type PartitionImage, RECOVERING } from '../../metadata/image
 import { NO_LEADER_CHANGE } from '../../metadata/partition.ts';
 import { type MetadataRecord, partitionChangeVersion } from '../../metadata/records.ts';
 import { sameList } from '../../metadata/shared-lists.ts';
+import { bestAvailableLeader, expectsReports, type LogReport, recoveredLeader } from './unclean-recovery.ts';
 
 /**
  * `online` elects a safe leader if there is one, `preferred` elects the first replica if it may lead, and `unclean`
- * elects any live replica if there is no safe leader.
+ * elects the best live replica if there is no safe leader. `forced` is like `unclean`, but does not wait for the live
+ * replicas to report their logs.
  */
-export type Election = 'online' | 'preferred' | 'unclean';
+export type Election = 'online' | 'preferred' | 'unclean' | 'forced';
 
 export interface PartitionChangeOptions {
   readonly topicId: Uuid;
   readonly partition: PartitionImage;
   readonly isAcceptableLeader: (brokerId: number) => boolean;
+  readonly reportOf: (brokerId: number) => LogReport;
   readonly metadataVersion: number;
   readonly elrEnabled: boolean;
   /** At most the topic's replication factor. */
@@ -53,8 +56,8 @@ class PartitionChangeBuilder {
   readonly #o: PartitionChangeOptions;
   readonly #partition: PartitionImage;
   /**
-   * An empty ISR is possible only with ELR. If the cluster disables ELR while a partition's eligible replicas are
-   * offline, that partition keeps using them until it has a leader again.
+   * A partition with an empty ISR follows the rules of ELR until it has a leader again, even if the cluster has disabled
+   * ELR.
    */
   readonly #hasElr: boolean;
   #isr: readonly number[];
@@ -80,7 +83,9 @@ class PartitionChangeBuilder {
     this.#completeReassignment();
     this.#populateElr();
     this.#elect();
-    const mayChangeIsr = this.#isr.length > 0 || this.#hasElr;
+    // Without ELR the last member stays in the ISR, unless it may have lost records that another replica has.
+    const distrustsMember = this.#replicas.length > 1 && (this.#o.uncleanShutdownReplicas?.length ?? 0) > 0;
+    const mayChangeIsr = this.#isr.length > 0 || this.#hasElr || distrustsMember;
     if (this.#change.isr === null && mayChangeIsr && !sameList(this.#isr, this.#partition.isr)) {
       this.#change.isr = this.#isr;
     }
@@ -144,17 +149,15 @@ class PartitionChangeBuilder {
     return eligible && this.#o.isAcceptableLeader(id);
   }
 
-  /**
-   * Returns the last leader of a partition whose ISR and ELR are both empty. It is re-elected because the partition
-   * would otherwise stay offline (KIP-966).
-   */
-  #lastKnownLeader(): number | null {
-    const { isAcceptableLeader } = this.#o;
-    if (!this.#hasElr || this.#elr.length > 0 || this.#isr.length > 0) return null;
-    const [last, ...more] = this.#partition.lastKnownElr;
-    if (last === undefined || more.length > 0 || !isAcceptableLeader(last)) return null;
-    // A cancelled reassignment may have removed it from the replicas.
-    return this.#replicas.includes(last) ? last : null;
+  /** Returns the leader for a partition that has no available replica in its ISR or ELR, or NO_LEADER. */
+  #uncleanLeader(): number {
+    const { election, reportOf, isAcceptableLeader } = this.#o;
+    // A cancelled reassignment may be removing replicas.
+    const recovery = { partition: { ...this.#partition, replicas: this.#replicas }, reportOf, isAcceptableLeader };
+    const trustsNoReplica = this.#hasElr && this.#isr.length === 0 && this.#elr.length === 0;
+    const recovered = trustsNoReplica ? recoveredLeader(recovery) : NO_LEADER;
+    const acceptsLoss = election === 'forced' || (election === 'unclean' && !expectsReports(recovery));
+    return recovered === NO_LEADER && acceptsLoss ? bestAvailableLeader(recovery) : recovered;
   }
 
   #electedLeader(): { readonly leader: number; readonly unclean: boolean } {
@@ -162,13 +165,8 @@ class PartitionChangeBuilder {
     for (const id of [...preferred, this.#partition.leader, ...this.#replicas]) {
       if (id !== NO_LEADER && this.#isValidNewLeader(id)) return { leader: id, unclean: false };
     }
-    const last = this.#lastKnownLeader();
-    if (last !== null) return { leader: last, unclean: true };
-    if (this.#o.election === 'unclean') {
-      const any = this.#replicas.find((id) => this.#o.isAcceptableLeader(id));
-      if (any !== undefined) return { leader: any, unclean: true };
-    }
-    return { leader: NO_LEADER, unclean: false };
+    const leader = this.#uncleanLeader();
+    return { leader, unclean: leader !== NO_LEADER };
   }
 
   #elect(): void {

@@ -28,7 +28,7 @@ function hasPreferredLeader(partition: PartitionImage): boolean {
 /** Maps the election types of KIP-183. */
 function electionOf(type: number): Election {
   if (type === 0) return 'preferred';
-  if (type === 1) return 'unclean';
+  if (type === 1) return 'forced';
   throw new KafkaError(ErrorCode.INVALID_REQUEST, `Unknown election type ${type}`);
 }
 
@@ -53,7 +53,7 @@ function electLeader(context: OperationContext, name: string, partitionId: numbe
   const notNeeded = election === 'preferred' ? hasPreferredLeader(partition) : partition.leader !== NO_LEADER;
   if (notNeeded) return fail(ErrorCode.ELECTION_NOT_NEEDED, 'Leader election not needed for topic partition.');
   const record = buildPartitionChange({
-    ...changeOptions(context.image, context.config, { topic, partition }),
+    ...changeOptions(context, { topic, partition }),
     election,
   });
   if (record !== null) return { record, errorCode: ErrorCode.NONE, errorMessage: null };
@@ -100,7 +100,7 @@ export function electPreferredLeaders(context: OperationContext): OperationResul
   const records: MetadataRecord[] = [];
   for (const one of partitionsWhere(context.image, (partition) => !hasPreferredLeader(partition))) {
     if (records.length >= MAX_ELECTIONS_PER_TURN) break;
-    const options = changeOptions(context.image, context.config, one);
+    const options = changeOptions(context, one);
     const record = buildPartitionChange({ ...options, election: 'preferred' });
     if (record !== null) records.push(record);
   }
@@ -112,7 +112,7 @@ export function electUncleanLeaders(context: OperationContext): OperationResult<
   for (const one of partitionsWithNoLeader(context.image)) {
     if (records.length >= MAX_ELECTIONS_PER_TURN) break;
     if (!uncleanElectionEnabled(context.image, context.config, one.topic.name)) continue;
-    const options = changeOptions(context.image, context.config, one);
+    const options = changeOptions(context, one);
     const record = buildPartitionChange({ ...options, election: 'unclean' });
     if (record !== null) records.push(record);
   }

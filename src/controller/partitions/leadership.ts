@@ -18,10 +18,13 @@ import type { MetadataRecord } from '../../metadata/records.ts';
 import { sameList } from '../../metadata/shared-lists.ts';
 import { MIN_INSYNC_REPLICAS } from '../activation.ts';
 import type { ControllerConfig } from '../controller-config.ts';
+import type { OperationContext } from '../operation.ts';
 import { buildPartitionChange, type Election, type PartitionChangeOptions } from './change-builder.ts';
 import { defaultDirectory } from './directories.ts';
 
 export const UNCLEAN_LEADER_ELECTION_ENABLE = 'unclean.leader.election.enable';
+
+export type ElectionContext = Pick<OperationContext, 'image' | 'config' | 'logReports'>;
 
 export interface TopicPartitionImage {
   readonly topic: TopicImage;
@@ -90,8 +93,7 @@ function isInOnlineDirectory(image: MetadataImage, partition: PartitionImage, id
  * A caller that changes many partitions of a topic passes `minIsr`, to look it up only once.
  */
 export function changeOptions(
-  image: MetadataImage,
-  config: ControllerConfig,
+  { image, config, logReports }: ElectionContext,
   { topic, partition }: TopicPartitionImage,
   minIsr = effectiveMinIsr(image, config, topic),
 ): PartitionChangeOptions {
@@ -99,6 +101,7 @@ export function changeOptions(
     topicId: topic.id,
     partition,
     isAcceptableLeader: (id) => isActive(image, id) && isInOnlineDirectory(image, partition, id),
+    reportOf: (id) => logReports.find(image.brokers.get(id), topic.id, partition),
     metadataVersion: metadataVersionOf(image),
     elrEnabled: elrEnabled(image),
     minIsr,
@@ -128,7 +131,7 @@ interface BuiltChange {
   readonly record: MetadataRecord | null;
 }
 
-/** Compares everything that a change depends on, which is all but the partition's id and epochs. */
+/** Compares all metadata that a change depends on, which excludes the partition's id and epochs. */
 function hasSameState(a: PartitionImage, b: PartitionImage): boolean {
   return (
     a.leader === b.leader &&
@@ -145,17 +148,17 @@ function hasSameState(a: PartitionImage, b: PartitionImage): boolean {
 
 /** Returns the change records for the given partitions, omitting those that are unchanged. */
 export function leaderAndIsrChanges(
-  image: MetadataImage,
-  config: ControllerConfig,
+  context: ElectionContext,
   change: LeadershipChange,
   partitions: Iterable<TopicPartitionImage>,
 ): MetadataRecord[] {
+  const { image, config } = context;
   const { brokerToRemove = NO_LEADER, brokerToAdd = NO_LEADER, brokerWithUncleanShutdown = NO_LEADER } = change;
   const isAvailable = (id: number): boolean =>
     id !== brokerToRemove && id !== brokerWithUncleanShutdown && (id === brokerToAdd || isActive(image, id));
   const build = (one: TopicPartitionImage, minIsr: number, election: Election): MetadataRecord | null =>
     buildPartitionChange({
-      ...changeOptions(image, config, one, minIsr),
+      ...changeOptions(context, one, minIsr),
       election,
       isAcceptableLeader: (id) => isAvailable(id) && isInOnlineDirectory(image, one.partition, id),
       targetIsr: one.partition.isr.filter((id) => id !== brokerToRemove && id !== brokerWithUncleanShutdown),
@@ -177,7 +180,8 @@ export function leaderAndIsrChanges(
     let built = byReplicas.get(partition.replicas);
     if (built?.minIsr !== minIsr || built.election !== election || !hasSameState(built.partition, partition)) {
       built = { partition, minIsr, election, record: build(one, minIsr, election) };
-      byReplicas.set(partition.replicas, built);
+      // The election for a leaderless partition with several replicas may depend on its logs.
+      if (partition.leader !== NO_LEADER || partition.replicas.length === 1) byReplicas.set(partition.replicas, built);
     }
     if (built.record?.type !== 'partitionChange') continue;
     const { type, version, value } = built.record;
@@ -201,4 +205,18 @@ export function partitionsWithNoLeader(image: MetadataImage): TopicPartitionImag
 export function hasLeaderships(image: MetadataImage, id: number): boolean {
   for (const { partitions } of image.topics.values()) if (partitions.some(({ leader }) => leader === id)) return true;
   return false;
+}
+
+/** Returns the listed partitions that exist, each once. */
+export function listedPartitions(
+  image: MetadataImage,
+  listed: readonly { readonly topicId: Uuid; readonly partitionId: number }[],
+): TopicPartitionImage[] {
+  const found = new Map<PartitionImage, TopicPartitionImage>();
+  for (const { topicId, partitionId } of listed) {
+    const topic = image.topics.byId(topicId);
+    const partition = topic?.partitions[partitionId];
+    if (topic !== undefined && partition !== undefined) found.set(partition, { topic, partition });
+  }
+  return [...found.values()];
 }

@@ -50,7 +50,7 @@ function cancel({ context, topic, partition }: Change): MetadataRecord | null {
     );
   }
   return buildPartitionChange({
-    ...changeOptions(image, config, { topic, partition }),
+    ...changeOptions(context, { topic, partition }),
     election,
     targetReplicas: replicas,
     targetIsr: isr.length === 0 ? [first] : isr,
@@ -70,7 +70,7 @@ function begin({ context, topic, partition }: Change, target: readonly number[])
   const removing = ascending(partition.replicas.filter((id) => !target.includes(id)));
   const adding = ascending(target.filter((id) => !partition.replicas.includes(id)));
   return buildPartitionChange({
-    ...changeOptions(context.image, context.config, { topic, partition }),
+    ...changeOptions(context, { topic, partition }),
     targetReplicas: [...target, ...removing],
     targetAdding: adding.length > 0 ? adding : partition.adding.filter((id) => target.includes(id)),
     targetRemoving: removing,

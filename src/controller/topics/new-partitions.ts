@@ -31,6 +31,7 @@ export function newPartition(
     leaderRecoveryState: RECOVERED,
     leaderEpoch: 0,
     partitionEpoch: 0,
+    isrExpansionEpoch: 0,
   };
 }
 

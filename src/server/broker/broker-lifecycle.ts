@@ -5,18 +5,25 @@
 import { type Backoff, backoffMs } from '../../base/backoff.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import type { Logger } from '../../base/logger.ts';
+import { counted } from '../../base/plural.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import type { ControllerChannel } from '../../broker/services.ts';
 import { MV } from '../../metadata/features.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
+import {
+  extendedHeartbeatRequest,
+  extendedRegistrationRequest,
+  type IncompleteReplica,
+  type ReplicaLog,
+} from '../../protocol/extensions/replica-fields.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { brokerHeartbeatRequest, brokerHeartbeatResponse } from '../../protocol/messages/broker-heartbeat.ts';
-import { brokerRegistrationRequest, brokerRegistrationResponse } from '../../protocol/messages/broker-registration.ts';
+import { brokerHeartbeatResponse } from '../../protocol/messages/broker-heartbeat.ts';
+import { brokerRegistrationResponse } from '../../protocol/messages/broker-registration.ts';
 import type { Decoded, Encodable } from '../../protocol/schema.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
 
-type Registration = Encodable<typeof brokerRegistrationRequest>;
+type Registration = Encodable<typeof extendedRegistrationRequest>;
 type HeartbeatResult = Decoded<typeof brokerHeartbeatResponse>;
 
 export interface BrokerLifecycleOptions {
@@ -39,6 +46,8 @@ export interface BrokerLifecycleOptions {
   readonly offlineLogDirs: () => readonly Uuid[];
   /** Returns the directories that get no new replicas. */
   readonly cordonedLogDirs: () => readonly Uuid[];
+  /** Describes the logs of the partitions that have no leader. */
+  readonly replicaLogs: () => readonly ReplicaLog[];
   /** Returns the cluster's metadata.version. */
   readonly metadataVersion: () => number;
   /** Describes the expected controllers and the current leader, for log messages while the broker waits. */
@@ -94,6 +103,7 @@ export class BrokerLifecycle {
   readonly #quorumGone = Promise.withResolvers<'no controller'>();
   /** The reason why the last registration failed, for log messages. */
   #lastFailure = '';
+  #incompleteReplicas: readonly IncompleteReplica[] = [];
 
   constructor(options: BrokerLifecycleOptions) {
     this.#options = options;
@@ -120,34 +130,45 @@ export class BrokerLifecycle {
       throw error;
     }
     this.#logWaitingFor('to catch up with the metadata');
-    while (!this.#stopped) {
-      const response = await this.#heartbeat(false);
-      if (response?.isCaughtUp) {
-        this.#reached = BrokerState.RECOVERY;
-        this.#log('The broker has caught up. Transitioning from STARTING to RECOVERY.');
-        return;
-      }
-      await this.#pause(CATCH_UP_RETRY_MS);
-    }
-    throw new KafkaError(ErrorCode.BROKER_NOT_AVAILABLE, 'the node stopped before the broker caught up');
+    await this.#heartbeatUntil(({ isCaughtUp }) => isCaughtUp, 'caught up');
+    this.#reached = BrokerState.RECOVERY;
+    this.#log('The broker has caught up. Transitioning from STARTING to RECOVERY.');
+  }
+
+  /** The epoch with which a clean shutdown vouches for the logs, or -1 while the controller does not know of a loss. */
+  get cleanShutdownEpoch(): number {
+    return this.#incompleteReplicas.length > 0 ? -1 : this.#epoch;
+  }
+
+  /** Names the replicas that the controller must stop trusting before it unfences this broker. */
+  setIncompleteReplicas(replicas: readonly IncompleteReplica[]): void {
+    if (replicas.length === 0) return;
+    this.#options.logger.warn(
+      `Found ${counted(replicas.length, 'log')} missing or shorter than at the last shutdown. The controller will compare the replicas before it elects this broker`,
+    );
+    this.#incompleteReplicas = replicas;
   }
 
   /** Asks the controller to unfence this broker, waits until it has, and then keeps sending heartbeats. */
   async unfence(): Promise<void> {
-    this.#wantFence = false;
     this.#logWaitingFor('to be unfenced');
-    while (!this.#stopped) {
-      const response = await this.#heartbeat(false);
-      if (response && !response.isFenced) break;
-      await this.#pause(CATCH_UP_RETRY_MS);
-    }
-    if (this.#stopped) {
-      throw new KafkaError(ErrorCode.BROKER_NOT_AVAILABLE, 'the node stopped before the broker was unfenced');
-    }
+    if (this.#incompleteReplicas.length > 0) await this.#heartbeatUntil(() => true, 'reported its incomplete logs');
+    this.#incompleteReplicas = [];
+    this.#wantFence = false;
+    await this.#heartbeatUntil(({ isFenced }) => !isFenced, 'was unfenced');
     this.#reached = BrokerState.RUNNING;
     this.#log('The broker has been unfenced. Transitioning from RECOVERY to RUNNING.');
     this.#logWaitingFor(null);
     this.#scheduleNext(this.#options.heartbeatIntervalMs);
+  }
+
+  async #heartbeatUntil(isReached: (response: HeartbeatResult) => boolean, goal: string): Promise<void> {
+    while (!this.#stopped) {
+      const response = await this.#heartbeat(false);
+      if (response !== null && isReached(response) && !this.#stopped) return;
+      await this.#pause(CATCH_UP_RETRY_MS);
+    }
+    throw new KafkaError(ErrorCode.BROKER_NOT_AVAILABLE, `the node stopped before the broker ${goal}`);
   }
 
   /** Sends a heartbeat immediately to report a change. */
@@ -238,7 +259,7 @@ export class BrokerLifecycle {
     const { channel, registration } = this.#options;
     let reason = '';
     const response = await channel
-      .send(brokerRegistrationRequest, brokerRegistrationResponse, REGISTRATION_VERSION, registration)
+      .send(extendedRegistrationRequest, brokerRegistrationResponse, REGISTRATION_VERSION, registration)
       .catch((error: unknown) => {
         reason = (error as Error).message;
         return { errorCode: codeOf(error), brokerEpoch: -1 };
@@ -293,10 +314,13 @@ export class BrokerLifecycle {
       currentMetadataOffset: appliedOffset(),
       wantFence: this.#wantFence,
       wantShutDown,
-      offlineLogDirs: offlineLogDirs(),
+      // The controller applies only one of the two lists in a heartbeat.
+      offlineLogDirs: this.#incompleteReplicas.length > 0 ? [] : offlineLogDirs(),
       cordonedLogDirs: isSilent ? null : cordonedLogDirs(),
+      replicaLogs: this.#options.replicaLogs(),
+      incompleteReplicas: this.#incompleteReplicas,
     };
-    return channel.send(brokerHeartbeatRequest, brokerHeartbeatResponse, HEARTBEAT_VERSION, heartbeat, isWanted);
+    return channel.send(extendedHeartbeatRequest, brokerHeartbeatResponse, HEARTBEAT_VERSION, heartbeat, isWanted);
   }
 
   /** These log lines match Kafka's, because test harnesses wait for them. */

@@ -21,6 +21,7 @@ import type { PooledValidation } from '../../broker/produce/pooled-validation.ts
 import { WriteBatcher } from '../../broker/produce/write-batcher.ts';
 import { DirectoryMoves } from '../../broker/replication/directory-moves.ts';
 import { replicaFetcherSettings } from '../../broker/replication/fetcher-settings.ts';
+import { LogReporter } from '../../broker/replication/log-reporter.ts';
 import { ReplicaFetchers } from '../../broker/replication/replica-fetchers.ts';
 import {
   type ReplicationQuota,
@@ -135,7 +136,7 @@ export class BrokerNode {
   #hasLeft = false;
   #assignmentsManager: AssignmentsManager | null = null;
   #alterPartitionManager: AlterPartitionManager | null = null;
-  #unfollow: (() => void) | null = null;
+  #unfollow: readonly (() => void)[] = [];
   #image: MetadataImage;
   /** The static configuration merged with the dynamic one. */
   #config: BrokerConfig;
@@ -244,7 +245,8 @@ export class BrokerNode {
   async start(endpoints: readonly AdvertisedEndpoint[]): Promise<void> {
     const { config, logs, quorum, runtime, channels, logger } = this.#options;
     const { loader } = quorum;
-    const lifecycle = this.#makeLifecycle(endpoints);
+    const reporter = new LogReporter(config.nodeId, logs, () => lifecycle.sendHeartbeatNow());
+    const lifecycle = this.#makeLifecycle(endpoints, reporter);
     this.#lifecycle = lifecycle;
     if (this.#hasLeft) lifecycle.stop();
     this.#assignmentsManager = new AssignmentsManager({
@@ -272,7 +274,8 @@ export class BrokerNode {
     const strays = logs.renameStrays((log) => assignedDirectory(loader.image, config.nodeId, log));
     if (strays > 0)
       logger.warn(`${strays} logs are not assigned to this broker's directories and were renamed to -stray`);
-    this.#unfollow = loader.addPublisher(this.#metadataPublisher);
+    lifecycle.setIncompleteReplicas(reporter.incompleteReplicas(loader.image));
+    this.#unfollow = [loader.addPublisher(this.#metadataPublisher), loader.addPublisher(reporter)];
     // Call this even without dynamic configs, so that the listeners resolve any doubts about the static configuration
     // now.
     this.#options.configChanged(this.#config);
@@ -321,7 +324,7 @@ export class BrokerNode {
   }
 
   /**
-   * Stops the broker's background work without contacting the controller. Returns its epoch, or -1 before registration.
+   * Stops the broker's background work without contacting the controller. Returns the epoch for the clean shutdown file.
    */
   end(): number {
     this.#lifecycle?.stop();
@@ -335,14 +338,14 @@ export class BrokerNode {
     this.#coordinators?.shutdown();
     this.#requests?.close();
     this.#validation?.close();
-    return this.#lifecycle?.brokerEpoch ?? -1;
+    return this.#lifecycle?.cleanShutdownEpoch ?? -1;
   }
 
   /**
    * Called before the logs are closed: the quorum keeps running, and new metadata would create, change and delete logs.
    */
   leaveMetadata(): void {
-    this.#unfollow?.();
+    for (const unfollow of this.#unfollow) unfollow();
     this.#metadataPublisher.stop();
   }
 
@@ -516,7 +519,7 @@ export class BrokerNode {
     };
   }
 
-  #makeLifecycle(endpoints: readonly AdvertisedEndpoint[]): BrokerLifecycle {
+  #makeLifecycle(endpoints: readonly AdvertisedEndpoint[], reporter: LogReporter): BrokerLifecycle {
     const { config, clusterId, incarnationId, runtime, logger, logs, quorum, channels } = this.#options;
     return new BrokerLifecycle({
       runtime,
@@ -535,6 +538,7 @@ export class BrokerNode {
         rack: config.rack,
         logDirs: logs.liveDirectories.map((directory) => directory.id).sort(),
         previousBrokerEpoch: logs.previousBrokerEpoch,
+        reportsLogs: true,
       },
       heartbeatIntervalMs: config.brokerHeartbeatIntervalMs,
       heartbeatTimeoutMs: config.brokerSessionTimeoutMs / 3,
@@ -543,6 +547,7 @@ export class BrokerNode {
       appliedOffset: () => quorum.loader.image.offset,
       offlineLogDirs: () => logs.directories.filter((directory) => directory.offline).map((directory) => directory.id),
       cordonedLogDirs: () => logs.directories.filter(({ isCordoned }) => isCordoned).map((directory) => directory.id),
+      replicaLogs: () => reporter.reports(),
       metadataVersion: () => metadataVersionOf(quorum.loader.image),
       describeQuorum: () => quorum.describe(),
       isQuorumGone: () => quorum.isGone(),

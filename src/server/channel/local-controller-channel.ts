@@ -38,7 +38,7 @@ export class LocalControllerChannel {
     const header = { correlationId, clientId: String(this.#nodeId) };
     const frame = encodeRequestFrame(request, version, header, value).subarray(FRAME_SIZE_BYTES);
     const context = this.#context(request.apiKey, version, correlationId, frame);
-    const body = decodeMessage(request, version, frame, decodeRequestHeader(frame).bodyStart);
+    const body = decodeMessage(row.request, version, frame, decodeRequestHeader(frame).bodyStart);
     const result = await handle(row, body, context);
     return decodeMessage(response, version, encodeMessage(row.response, version, result)) as Decoded<Res>;
   }

@@ -33,6 +33,15 @@ export function readOffsetCheckpoint(files: Files, path: string): OffsetCheckpoi
   return offsets;
 }
 
+/** Reads entries that consist of a name and at least `minNumbers` integers. */
+export function readNumberRows(files: Files, path: string, minNumbers: number): { name: string; numbers: number[] }[] {
+  return linesOf(readText(files, path), path).map((line) => {
+    const [name = '', ...fields] = line.split(' ');
+    if (fields.length < minNumbers) throw malformed(path, line);
+    return { name, numbers: fields.map((field) => number(field, path, line)) };
+  });
+}
+
 export function encodeEpochCheckpoint(entries: readonly EpochEntry[]): string {
   return `${VERSION}\n${entries.length}\n${entries.map((e) => `${e.epoch} ${e.startOffset}\n`).join('')}`;
 }

@@ -97,7 +97,7 @@ export class LogDirectory {
         replaceFile: (file, content) => this.disk.watchSync(runtime.files.replaceFile(file, content)),
         logs: () => [...this.unopened.values(), ...this.logs, ...this.deferred.values()],
         offsetOf,
-        mayWrite: () => !this.offline && this.#lock !== null,
+        mayWrite: () => this.isWritable,
         isOptional: name === CLEANER_OFFSET_CHECKPOINT,
       });
     this.#recoveryPoints = writer(RECOVERY_POINT_CHECKPOINT, (log) => log.recoveryPoint);
@@ -130,6 +130,10 @@ export class LogDirectory {
 
   get offline(): boolean {
     return this.failure !== null;
+  }
+
+  get isWritable(): boolean {
+    return !this.offline && this.#lock !== null;
   }
 
   /** Takes the lock and reads the directory's identity. Throws a KtsError when another process holds the lock. */

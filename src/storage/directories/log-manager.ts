@@ -27,6 +27,7 @@ import { ColdReads } from './cold-reads.ts';
 import type { DeferredLogs } from './deferred-logs.ts';
 import { DirectoryTasks } from './directory-tasks.ts';
 import { FutureLogs } from './future-logs.ts';
+import { IsrCheckpoint } from './isr-checkpoint.ts';
 import { LogDirectory } from './log-directory.ts';
 import { LogLoading } from './log-loading.ts';
 import { DEFAULT_LOG_MANAGER_INTERVALS, type LogManagerOptions, type ProducerSettings } from './log-manager-options.ts';
@@ -60,6 +61,7 @@ export class LogManager {
   readonly flushTimes = new Histogram();
   readonly pool: FilePool;
   readonly tasks: DirectoryTasks;
+  readonly isrCheckpoint: IsrCheckpoint;
   readonly #options: LogManagerOptions;
   readonly #logger: Logger;
   readonly #table: LogTable;
@@ -125,6 +127,7 @@ export class LogManager {
       this.abandon();
       throw error;
     }
+    this.isrCheckpoint = new IsrCheckpoint(options.files, this.directories, this.#logger);
     const epochs = new Set(this.directories.map((d) => d.cleanShutdown?.brokerEpoch ?? UNKNOWN_BROKER_EPOCH));
     this.previousBrokerEpoch = epochs.size === 1 ? ([...epochs][0] as number) : UNKNOWN_BROKER_EPOCH;
   }
@@ -274,7 +277,7 @@ export class LogManager {
     await new Promise<void>((resolve) => {
       // The cleaner may be waiting for a disk that hangs. It cannot replace segments of a closed log.
       if (Number.isFinite(stallTimeoutMs)) this.#scheduler.after(stallTimeoutMs, resolve);
-      void this.cleaner.stop().then(resolve);
+      void Promise.all([this.cleaner.stop(), this.isrCheckpoint.write()]).then(() => resolve());
     });
     await this.deferred.recoverAll(this.#options);
     await this.tasks.eachDirectory(async (directory) => {

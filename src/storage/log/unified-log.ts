@@ -28,6 +28,7 @@ import { LogClosing, type UnsyncedLog } from './log-closing.ts';
 import { isOffloading, type LogConfig } from './log-config.ts';
 import type { LogContext } from './log-context.ts';
 import { LogFlushes } from './log-flushes.ts';
+import { LogGaps } from './log-gaps.ts';
 import { LogHealth } from './log-health.ts';
 import { planRetention } from './log-retention.ts';
 import { LogRolls } from './log-rolls.ts';
@@ -41,6 +42,7 @@ export class UnifiedLog {
   readonly directoryId: Uuid;
   readonly topicId: Uuid;
   readonly cleaning: LogCleaning;
+  readonly gaps: LogGaps;
   /** Retention may delete the local segments of a tiered log up to this offset, because they have been copied. */
   offloadedEnd = 0;
   readonly #context: LogContext;
@@ -48,7 +50,6 @@ export class UnifiedLog {
   #logStartOffset: number;
   #durableStart: number;
   #highWatermark: number;
-  #gaps: readonly number[];
   readonly #epochs: LeaderEpochCache;
   readonly #producers: ProducerState;
   readonly #rolls: LogRolls;
@@ -68,7 +69,7 @@ export class UnifiedLog {
     this.topicId = loaded.topicId;
     this.#context = context;
     this.#health = new LogHealth(context, this.name, () => this.directory);
-    this.#gaps = loaded.gaps;
+    this.gaps = new LogGaps(this, loaded.gaps, loaded.logEndOffset < options.recoveryPoint);
     this.cleaning = new LogCleaning((...swap) => this.#replaceSegments(...swap));
     this.#local = new LocalLog(context, loaded, {
       path: options.path,
@@ -164,33 +165,7 @@ export class UnifiedLog {
 
   /** The first offset at which records may be missing (see LoadedLog). Null if there is no unaccepted gap. */
   get gapAt(): number | null {
-    return this.#gaps[0] ?? null;
-  }
-
-  /**
-   * Accepts the log with its gaps. Called when this replica becomes the leader, so that no other replica can fill them.
-   *
-   * If every record is synced before it is acknowledged, records after a gap at or above the high watermark were never
-   * acknowledged and will be resent, so they are truncated. A gap below the high watermark predates the crash. In a
-   * compacted log the cleaner may have created the gap, so nothing is truncated.
-   */
-  acceptGaps(): void {
-    const { flushMessages, cleanupPolicy } = this.config;
-    const gapAt = this.#gaps.find((offset) => offset >= this.#highWatermark);
-    if (gapAt !== undefined && flushMessages <= 1 && !cleanupPolicy.compact) this.truncateTo(gapAt);
-    this.#gaps = [];
-  }
-
-  /**
-   * Called when the leader also has no records between the first gap and `offset`. If that range reaches the next
-   * segment, nothing is missing: forgets the gap and returns true.
-   */
-  closeGap(offset: number): boolean {
-    const [gapAt, ...others] = this.#gaps;
-    const nextSegment = this.segments.find(({ baseOffset }) => gapAt !== undefined && baseOffset > gapAt);
-    if (nextSegment === undefined || offset < nextSegment.baseOffset) return false;
-    this.#gaps = others;
-    return true;
+    return this.gaps.first;
   }
 
   get latestEpoch(): number {
@@ -424,7 +399,7 @@ export class UnifiedLog {
     this.#health.changing(`truncating ${this.name} fully`, () => {
       this.#local.truncateFullyAndStartAt(offset);
       this.#logStartOffset = offset;
-      this.#gaps = [];
+      this.gaps.keepWithin(offset);
       this.#epochs.clear();
       this.#afterTruncation();
       this.#rebuildProducers();
@@ -472,7 +447,7 @@ export class UnifiedLog {
       const count = Math.min(expired, floorSegment(this.segments, releasedEnd));
       for (const line of plan.lines.slice(0, count)) this.#context.logger.info(line);
       if (count > 0) this.#local.deleteOldest(count);
-      if (isOffloading(this.config)) this.#gaps = this.#gaps.filter((gapAt) => gapAt >= first);
+      if (isOffloading(this.config)) this.gaps.keepWithin(first);
       else if (first > this.#logStartOffset) {
         this.#startAt(first);
         this.updateHighWatermark(this.#highWatermark);
@@ -573,12 +548,12 @@ export class UnifiedLog {
   #startAt(offset: number): void {
     this.#logStartOffset = offset;
     if (!this.config.isTiered) this.#epochs.truncateFromStart(offset);
-    this.#gaps = this.#gaps.filter((gapAt) => gapAt >= offset);
+    this.gaps.keepWithin(offset);
   }
 
   #afterTruncation(): void {
     const end = this.logEndOffset;
-    this.#gaps = this.#gaps.filter((offset) => offset < end);
+    this.gaps.keepWithin(0, end);
     this.#epochs.truncateFromEnd(end);
     this.#logStartOffset = Math.min(this.#logStartOffset, end);
     this.#durableStart = Math.min(this.#durableStart, this.#logStartOffset);

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { LOST_DIR } from '../../../src/base/uuid.ts';
 import { leaderAndIsrChanges, partitionsWhere } from '../../../src/controller/partitions/leadership.ts';
+import { LogReports } from '../../../src/controller/partitions/log-reports.ts';
 import type { PartitionImage } from '../../../src/metadata/image.ts';
 import { partitionToRecord } from '../../../src/metadata/partition.ts';
 import { metadataRecord } from '../../../src/metadata/records.ts';
@@ -21,6 +22,7 @@ const USUAL: PartitionImage = {
   leaderRecoveryState: 0,
   leaderEpoch: 0,
   partitionEpoch: 0,
+  isrExpansionEpoch: 0,
 };
 
 /** Each state differs from the previous one in one field. */
@@ -59,12 +61,13 @@ it('builds the same changes for many partitions together as for each one alone',
   });
   const image = imageOf(topics, harness.controller.image);
   const all = partitionsWhere(image, () => true);
+  const context = { image, config, logReports: new LogReports() };
   const acrossTopics = all.toSorted((a, b) => a.partition.partitionId - b.partition.partitionId);
   for (const partitions of [all, acrossTopics]) {
     for (const change of [{ brokerToRemove: 1 }, { brokerWithUncleanShutdown: 1 }, { brokerToAdd: 3 }]) {
-      const alone = partitions.flatMap((one) => leaderAndIsrChanges(image, config, change, [one]));
+      const alone = partitions.flatMap((one) => leaderAndIsrChanges(context, change, [one]));
       expect(alone).not.toEqual([]);
-      expect(leaderAndIsrChanges(image, config, change, partitions)).toEqual(alone);
+      expect(leaderAndIsrChanges(context, change, partitions)).toEqual(alone);
     }
   }
 });

@@ -31,6 +31,7 @@ const PARTITION: PartitionImage = {
   leaderRecoveryState: 0,
   leaderEpoch: 0,
   partitionEpoch: 0,
+  isrExpansionEpoch: 0,
 };
 
 interface Case {
@@ -44,6 +45,7 @@ function change({ partition, alive = [1, 2, 3], options }: Case): string | null 
     topicId: directoryOf(0),
     partition: { ...PARTITION, ...partition },
     isAcceptableLeader: (id) => alive.includes(id),
+    reportOf: () => 'unsupported',
     metadataVersion: 30,
     elrEnabled: true,
     minIsr: 2,
@@ -198,6 +200,7 @@ describe('a partition change', () => {
       topicId: directoryOf(0),
       partition: PARTITION,
       isAcceptableLeader: () => true,
+      reportOf: () => 'unsupported' as const,
       minIsr: 1,
       ...options,
     });

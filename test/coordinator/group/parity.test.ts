@@ -20,7 +20,7 @@ import { recordLines } from './parity/record-lines.ts';
 
 const PARTITION = {
   ...{ replicas: [1], directories: [], isr: [1], elr: [], lastKnownElr: [], adding: [], removing: [] },
-  ...{ leader: 1, leaderRecoveryState: 0, leaderEpoch: 0, partitionEpoch: 0 },
+  ...{ leader: 1, leaderRecoveryState: 0, leaderEpoch: 0, partitionEpoch: 0, isrExpansionEpoch: 0 },
 };
 const TOPIC = {
   name: 't',

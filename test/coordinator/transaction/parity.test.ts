@@ -14,7 +14,7 @@ import { NEARLY_EXHAUSTED, scenariosOf } from './parity/scenarios.ts';
 
 const PARTITION = {
   ...{ replicas: [1], directories: [], isr: [1], elr: [], lastKnownElr: [], adding: [], removing: [] },
-  ...{ partitionId: 0, leader: 1, leaderRecoveryState: 0, leaderEpoch: 0, partitionEpoch: 0 },
+  ...{ partitionId: 0, leader: 1, leaderRecoveryState: 0, leaderEpoch: 0, partitionEpoch: 0, isrExpansionEpoch: 0 },
 };
 const TOPIC = { name: 't', id: '70GhYGlKSs-8W0IMJkO5EQ', partitions: [PARTITION, PARTITION, PARTITION] };
 const IMAGE = { ...EMPTY_IMAGE, topics: TopicsImage.EMPTY.with([], [TOPIC]) };

@@ -71,6 +71,7 @@ class World {
       shutdownTimeoutMs: 300_000,
       appliedOffset: () => this.appliedOffset,
       offlineLogDirs: () => [],
+      replicaLogs: () => [],
       cordonedLogDirs: () => ['JEXY6aqzQY-32P5TStzaFg'],
       metadataVersion: () => this.metadataVersion,
       describeQuorum: () => 'no leader is known (1@host:9093)',

@@ -131,7 +131,7 @@ async function live(seed: number): Promise<void> {
       log = openLog(context, directory, { path, config, clean, recoveryPoint, logStartOffset: model.start });
       if (clean) expect(log.recoveryPoint, what).toBe(model.end);
       // A leader accepts the log as it is.
-      else log.acceptGaps();
+      else log.gaps.accept();
     }
     compare(log, model, random, what);
   }

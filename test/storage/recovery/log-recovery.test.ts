@@ -243,7 +243,7 @@ describe('recovery after an unclean shutdown', () => {
       log.abandon();
       log = open(log.recoveryPoint);
       expect(log.gapAt).toBe(4);
-      log.acceptGaps();
+      log.gaps.accept();
       await log.flush();
       expect([log.gapAt, log.recoveryPoint]).toEqual([null, 8]);
       log.abandon();
@@ -252,7 +252,7 @@ describe('recovery after an unclean shutdown', () => {
     it('truncates at the gap if every record is synced before it is acknowledged', () => {
       const log = open();
       log.updateConfig({ ...config, flushMessages: 1 });
-      log.acceptGaps();
+      log.gaps.accept();
       expect([log.gapAt, log.logEndOffset]).toEqual([null, 4]);
       log.abandon();
     });
@@ -262,7 +262,7 @@ describe('recovery after an unclean shutdown', () => {
       const end = log.logEndOffset;
       log.updateHighWatermark(end);
       log.updateConfig({ ...config, flushMessages: 1 });
-      log.acceptGaps();
+      log.gaps.accept();
       expect([log.gapAt, log.logEndOffset]).toEqual([null, end]);
       log.abandon();
     });
@@ -271,7 +271,7 @@ describe('recovery after an unclean shutdown', () => {
       const log = open();
       const end = log.logEndOffset;
       log.updateConfig({ ...config, flushMessages: 1, cleanupPolicy: { compact: true, delete: false } });
-      log.acceptGaps();
+      log.gaps.accept();
       expect([log.gapAt, log.logEndOffset]).toEqual([null, end]);
       log.abandon();
     });
@@ -287,7 +287,7 @@ describe('recovery after an unclean shutdown', () => {
       fs.truncateSync(file('00000000000000000002.log'), size);
       fs.truncateSync(file('00000000000000000004.log'), 0);
       log = openLog(testContext(), directory, { clean: false, config: small });
-      log.acceptGaps();
+      log.gaps.accept();
       expect([log.logEndOffset, log.appendAsLeader(sent(2), 1).duplicate]).toEqual([4, true]);
       expect(log.appendAsLeader(sent(3), 1)).toMatchObject({ duplicate: false, baseOffset: 4 });
       log.abandon();

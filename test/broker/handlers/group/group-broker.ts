@@ -27,6 +27,7 @@ export function topic(name: string, id: string, partitionCount: number): TopicIm
     leaderRecoveryState: 0,
     leaderEpoch: 0,
     partitionEpoch: 0,
+    isrExpansionEpoch: 0,
   }));
   return { name, id, partitions };
 }

@@ -32,6 +32,7 @@ const PARTITION = {
   leaderRecoveryState: 0,
   leaderEpoch: 0,
   partitionEpoch: 0,
+  isrExpansionEpoch: 0,
 };
 const TOPIC = { name: 't', id: '70GhYGlKSs-8W0IMJkO5EQ', partitions: [PARTITION, { ...PARTITION, partitionId: 1 }] };
 const IMAGE = { ...EMPTY_IMAGE, topics: TopicsImage.EMPTY.with([], [TOPIC]) };

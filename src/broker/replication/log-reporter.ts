@@ -1,0 +1,135 @@
+/**
+ * Describes this broker's logs of leaderless partitions for its heartbeats, so that the controller can elect the best
+ * replica (`controller/partitions/unclean-recovery.ts`). It also maintains the ISR checkpoint, with which a report can
+ * prove that an absent replica need not be awaited.
+ *
+ * It must see each metadata update after the hosted partitions, which stop appending when they lose their leader.
+ */
+import type { Uuid } from '../../base/uuid.ts';
+import type { MetadataDelta } from '../../metadata/delta.ts';
+import { type MetadataImage, NO_LEADER, type PartitionImage, type TopicImage } from '../../metadata/image.ts';
+import type { MetadataPublisher } from '../../metadata/loader.ts';
+import type { IncompleteReplica, ReplicaLog } from '../../protocol/extensions/replica-fields.ts';
+import type { LogManager } from '../../storage/directories/log-manager.ts';
+import type { UnifiedLog } from '../../storage/log/unified-log.ts';
+
+type Topic = Pick<TopicImage, 'name' | 'id'>;
+type LogPosition = Pick<ReplicaLog, 'startOffset' | 'endOffset' | 'lastEpoch'>;
+
+const OFFLINE: LogPosition = { startOffset: -1, endOffset: -1, lastEpoch: -1 };
+
+export class LogReporter implements MetadataPublisher {
+  readonly #nodeId: number;
+  readonly #logs: LogManager;
+  readonly #onNewReport: () => void;
+  readonly #leaderless = new Map<Uuid, { readonly topic: Topic; readonly states: Map<number, PartitionImage> }>();
+
+  constructor(nodeId: number, logs: LogManager, onNewReport: () => void) {
+    this.#nodeId = nodeId;
+    this.#logs = logs;
+    this.#onNewReport = onNewReport;
+  }
+
+  /**
+   * Returns the replicas that the controller would elect without a comparison, although their logs are missing or shorter
+   * than at the clean shutdown. Must be called before the missing logs are created.
+   */
+  incompleteReplicas(image: MetadataImage): IncompleteReplica[] {
+    const found: IncompleteReplica[] = [];
+    for (const topic of image.topics.values()) {
+      for (const { partitionId, replicas, isr, elr } of topic.partitions) {
+        if (replicas.length === 1 || !(isr.includes(this.#nodeId) || elr.includes(this.#nodeId))) continue;
+        const log = this.#logOf(topic, partitionId);
+        if (log === null || log.gaps.hasLostEnd) found.push({ topicId: topic.id, partitionId });
+      }
+    }
+    return found;
+  }
+
+  /** A log that a thread is still writing is left to a later heartbeat. */
+  reports(): ReplicaLog[] {
+    const reports: ReplicaLog[] = [];
+    for (const { topic, states } of this.#leaderless.values()) {
+      for (const state of states.values()) {
+        const log = this.#logOf(topic, state.partitionId);
+        if (log === null) reports.push(this.#reportOf(topic.id, state, OFFLINE));
+        else if (log.unfinishedWrites === null) reports.push(this.#reportOf(topic.id, state, positionOf(log)));
+      }
+    }
+    return reports;
+  }
+
+  onMetadataUpdate({ topics, deletedTopics }: MetadataDelta, image: MetadataImage): void {
+    for (const id of deletedTopics.keys()) this.#leaderless.delete(id);
+    let hasNewReport = false;
+    let hasNewEntry = false;
+    for (const { name, id, partitions } of topics.values()) {
+      const topic = { name, id };
+      const states = this.#leaderless.get(id)?.states ?? new Map<number, PartitionImage>();
+      for (const state of partitions.values()) {
+        states.delete(state.partitionId);
+        if (state.replicas.length === 1 || !state.replicas.includes(this.#nodeId)) continue;
+        if (state.leader === NO_LEADER) states.set(state.partitionId, state);
+        else if (this.#recordIsr(topic, state)) hasNewEntry = true;
+      }
+      hasNewReport ||= states.size > 0;
+      if (states.size > 0) this.#leaderless.set(id, { topic, states });
+      else this.#leaderless.delete(id);
+    }
+    if (hasNewEntry) this.#writeCheckpoint(image);
+    if (hasNewReport) this.#onNewReport();
+  }
+
+  /** An ISR member has every committed record. Returns false if the state needs no entry. */
+  #recordIsr(topic: Topic, { partitionId, partitionEpoch, leaderEpoch, replicas, isr }: PartitionImage): boolean {
+    const log = isr.length < replicas.length && isr.includes(this.#nodeId) ? this.#logOf(topic, partitionId) : null;
+    if (log === null) return false;
+    const { lastEpoch, endOffset } = positionOf(log);
+    const entry = { topicId: topic.id, partitionId, partitionEpoch, leaderEpoch, lastEpoch, endOffset, isr };
+    this.#logs.isrCheckpoint.put(entry);
+    return true;
+  }
+
+  #writeCheckpoint({ topics }: MetadataImage): void {
+    const { isrCheckpoint } = this.#logs;
+    isrCheckpoint.removeWhere(({ topicId, partitionId }) => {
+      const state = topics.partitionById(topicId, partitionId);
+      return state === undefined || state.isr.length === state.replicas.length;
+    });
+    void isrCheckpoint.write();
+  }
+
+  #reportOf(topicId: Uuid, { partitionId, leaderEpoch }: PartitionImage, position: LogPosition): ReplicaLog {
+    const entry = this.#logs.isrCheckpoint.get(topicId, partitionId);
+    const proven = entry !== undefined && reaches(position, entry) ? entry : undefined;
+    return {
+      topicId,
+      partitionId,
+      currentLeaderEpoch: leaderEpoch,
+      ...position,
+      provenPartitionEpoch: proven?.partitionEpoch ?? -1,
+      provenLeaderEpoch: proven?.leaderEpoch ?? -1,
+      provenIsr: proven?.isr ?? [],
+    };
+  }
+
+  #logOf({ name, id }: Topic, partitionId: number): UnifiedLog | null {
+    const log = this.#logs.getLog(name, partitionId);
+    return log?.topicId === id && log.health.failure === null ? log : null;
+  }
+}
+
+function positionOf(log: UnifiedLog): LogPosition {
+  const startOffset = log.logStartOffset;
+  // A gap before the first segment is left by retention that ran ahead of the checkpoints.
+  const endOffset = log.gaps.firstFrom(log.localStartOffset) ?? log.logEndOffset;
+  const lastEpoch = endOffset > startOffset ? log.leaderEpochCache.epochFor(endOffset - 1) : -1;
+  return { startOffset, endOffset, lastEpoch };
+}
+
+function reaches(position: LogPosition, target: Omit<LogPosition, 'startOffset'>): boolean {
+  if (position.startOffset >= target.endOffset) return true;
+  // A record of a later epoch follows everything that was committed, even if an uncommitted tail has been truncated.
+  if (target.lastEpoch >= 0 && position.lastEpoch > target.lastEpoch) return true;
+  return position.lastEpoch >= target.lastEpoch && position.endOffset >= target.endOffset;
+}

@@ -1,0 +1,61 @@
+/** The places where a log was found to lack records when it was opened (see LoadedLog), until they are resolved. */
+import type { LogConfig } from './log-config.ts';
+
+interface GappedLog {
+  readonly config: LogConfig;
+  readonly highWatermark: number;
+  readonly segments: readonly { readonly baseOffset: number }[];
+  truncateTo(offset: number): boolean;
+}
+
+export class LogGaps {
+  /** Whether the log ended before its checkpointed recovery point, so that it has lost records that were durable. */
+  readonly hasLostEnd: boolean;
+  readonly #log: GappedLog;
+  #offsets: readonly number[];
+
+  constructor(log: GappedLog, offsets: readonly number[], hasLostEnd: boolean) {
+    this.#log = log;
+    this.#offsets = offsets;
+    this.hasLostEnd = hasLostEnd;
+  }
+
+  get first(): number | null {
+    return this.#offsets[0] ?? null;
+  }
+
+  firstFrom(offset: number): number | null {
+    return this.#offsets.find((gapAt) => gapAt >= offset) ?? null;
+  }
+
+  /**
+   * Accepts the log with its gaps. Called when this replica becomes the leader, so that no other replica can fill them.
+   *
+   * If every record is synced before it is acknowledged, records after a gap at or above the high watermark were never
+   * acknowledged and will be resent, so they are truncated. A gap below the high watermark predates the crash. In a
+   * compacted log the cleaner may have created the gap, so nothing is truncated.
+   */
+  accept(): void {
+    const { flushMessages, cleanupPolicy } = this.#log.config;
+    const gapAt = this.firstFrom(this.#log.highWatermark);
+    if (gapAt !== null && flushMessages <= 1 && !cleanupPolicy.compact) this.#log.truncateTo(gapAt);
+    this.#offsets = [];
+  }
+
+  /**
+   * Called when the leader also has no records between the first gap and `offset`. If that range reaches the next
+   * segment, nothing is missing: forgets the gap and returns true.
+   */
+  close(offset: number): boolean {
+    const [gapAt, ...others] = this.#offsets;
+    const nextSegment = this.#log.segments.find(({ baseOffset }) => gapAt !== undefined && baseOffset > gapAt);
+    if (nextSegment === undefined || offset < nextSegment.baseOffset) return false;
+    this.#offsets = others;
+    return true;
+  }
+
+  /** Forgets the gaps outside [startOffset, endOffset). */
+  keepWithin(startOffset: number, endOffset = Number.POSITIVE_INFINITY): void {
+    this.#offsets = this.#offsets.filter((gapAt) => gapAt >= startOffset && gapAt < endOffset);
+  }
+}
