@@ -24,6 +24,8 @@ export const CLEAN_SHUTDOWN_FILE = '.kafka_cleanshutdown';
 export const TRANSACTION_INDEX_MARK = '.kts_transaction_indexes';
 /** A kts-specific file in a log directory. */
 export const ISR_CHECKPOINT = '.kts_isr_checkpoint';
+/** A kts-specific file in the directory of a compacted partition. */
+export const TOMBSTONE_CHECKPOINT = '.kts_tombstone_checkpoint';
 export const META_PROPERTIES = 'meta.properties';
 export const LOCK_FILE = '.lock';
 export const METADATA_TOPIC_DIRECTORY = '__cluster_metadata-0';

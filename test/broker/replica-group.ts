@@ -6,7 +6,12 @@
 import { type PartitionRead, planFetch } from '../../src/broker/fetch/plan-fetch.ts';
 import type { IsrProposal, IsrResult } from '../../src/broker/partition/isr-proposal.ts';
 import { Partition, type PartitionState } from '../../src/broker/partition/partition.ts';
-import { appendFetched, followOffsets, truncateToDivergence } from '../../src/broker/partition/partition-follower.ts';
+import {
+  appendFetched,
+  commonOffset,
+  followOffsets,
+  truncateFollower,
+} from '../../src/broker/partition/partition-follower.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../src/protocol/kafka-error.ts';
 import {
@@ -244,7 +249,8 @@ export class ReplicaGroup {
     if (!answer || partition.isLeader || partition.leaderEpoch !== answer.leaderEpoch) return;
     const { read, records } = answer;
     if (read.errorCode !== ErrorCode.NONE) return;
-    if (read.diverging) truncateToDivergence(partition.log, read.diverging, { logger: this.#logger });
+    if (read.diverging)
+      truncateFollower(partition.log, commonOffset(partition.log, read.diverging), { logger: this.#logger });
     else {
       appendFetched(partition.log, records, answer.leaderEpoch);
       followOffsets(partition, read);

@@ -252,7 +252,7 @@ function readPartition(
     if (requester.isThrottled?.(partition) !== true) {
       const isFirstAttempt = budget.arrivedMs !== null;
       const mayPrefetch = isFirstAttempt || budget.loaded?.has(entry) === false;
-      const options = { maxOffset, minOneBatch: budget.first, aborted, mayPrefetch };
+      const options = { maxOffset, minOneBatch: budget.first, aborted, mayPrefetch, skipsEmptyBatches: !follows };
       const result = readRecords(partition, fetchOffset, Math.max(0, maxBytes), options);
       if (result === LOADING_SLICE) remote = 'loading';
       else if (isRemote && result.sizeInBytes > 0) remote = 'loaded';

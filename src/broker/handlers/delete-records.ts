@@ -1,6 +1,6 @@
 /**
  * DeleteRecords: advances log start offsets (KIP-107). As in Kafka, it is rejected for compact-only topics. The
- * response is sent once no live replica holds the records, or when the request times out.
+ * response is sent once the deletion is durable on every replica that is live or can be elected, or on timeout.
  */
 
 import { isInternalTopic } from '../../coordinator/internal-topics.ts';
@@ -13,6 +13,7 @@ import {
   deleteRecordsResponse,
 } from '../../protocol/messages/delete-records.ts';
 import type { Encodable } from '../../protocol/schema.ts';
+import { unlessLate } from '../../runtime/scheduling/deadline.ts';
 import { allowedTopics } from '../../security/authorizer/allowed-topics.ts';
 import type { Partition } from '../partition/partition.ts';
 import type { BrokerServices } from '../services.ts';
@@ -25,7 +26,7 @@ interface PartitionResponse {
   errorCode: number;
 }
 
-/** A partition whose records are deleted on this leader but perhaps not yet on its followers. */
+/** A partition whose records are deleted on this leader but perhaps not yet durably or on its followers. */
 interface PendingDeletion {
   readonly result: PartitionResponse;
   readonly partition: Partition;
@@ -33,6 +34,8 @@ interface PendingDeletion {
 }
 
 const INVALID_LOW_WATERMARK = -1;
+/** In Kafka the timeout covers only the followers, so even a timeout of 0 leaves time for the leader's own checkpoint. */
+const CHECKPOINT_GRACE_MS = 5_000;
 
 export function deleteRecordsRow(services: BrokerServices): ApiRow {
   return apiRow({
@@ -83,7 +86,7 @@ function deleteBefore(
   try {
     const requested = partition.deleteRecordsBefore(offset);
     const result = { partitionIndex: index, lowWatermark: partition.lowWatermark, errorCode: ErrorCode.NONE };
-    if (result.lowWatermark < requested) pending.push({ result, partition, requested });
+    pending.push({ result, partition, requested });
     return result;
   } catch (error) {
     if (error instanceof KafkaError) return rejection(index, error.code);
@@ -103,7 +106,9 @@ function awaitReplicas(
   return new Promise((resolve) => {
     const open = new Set(pending);
     const cancels: (() => void)[] = [];
-    const timer = services.runtime.timers.after(timeoutMs, () => {
+    const timer = services.runtime.timers.after(timeoutMs, async () => {
+      const writes = [...open].flatMap(({ partition }) => partition.log.start.checkpoint() ?? []);
+      if (writes.length > 0) await unlessLate(services.runtime, CHECKPOINT_GRACE_MS, Promise.all(writes), null);
       for (const cancel of cancels) cancel();
       for (const { result } of open) result.errorCode = ErrorCode.REQUEST_TIMED_OUT;
       resolve();

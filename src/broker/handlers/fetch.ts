@@ -6,7 +6,8 @@
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { type ApiRow, apiRow, type HandlerResult, type RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { type FetchRequest, fetchRequest, fetchResponse } from '../../protocol/messages/fetch.ts';
+import { extendedFetchResponse } from '../../protocol/extensions/replica-fields.ts';
+import { type FetchRequest, fetchRequest } from '../../protocol/messages/fetch.ts';
 import { EMPTY_BYTES, type Encodable } from '../../protocol/schema.ts';
 import { CLUSTER_NAME, Operation, ResourceType } from '../../security/authorizer/acl.ts';
 import { CurrentLeaders, includesLeader } from '../current-leaders.ts';
@@ -35,7 +36,7 @@ import type { Partition } from '../partition/partition.ts';
 import { isThrottled } from '../replication/replication-quota.ts';
 import type { BrokerServices } from '../services.ts';
 
-type Response = Encodable<typeof fetchResponse>;
+type Response = Encodable<typeof extendedFetchResponse>;
 type PartitionResponse = Response['responses'][number]['partitions'][number];
 
 /** The first version whose responses include the new leader and its address (KIP-951). */
@@ -47,7 +48,7 @@ export function fetchRow(services: BrokerServices): ApiRow {
   const pacing = new FetchPacing(services.runtime.clock);
   return apiRow({
     request: fetchRequest,
-    response: fetchResponse,
+    response: extendedFetchResponse,
     handle: (request, context) => handleFetch(services, pacing, request, context),
     measuredAs: (request) => (isFollower(request) ? 'FetchFollower' : 'FetchConsumer'),
     errorResponse: (_request, code) => ({ throttleTimeMs: 0, errorCode: code, responses: [] }),
@@ -297,7 +298,7 @@ function buildResponse(operation: FetchOperation, result: FetchResult): Response
       topic = { topic: wanted.topic, topicId: wanted.topicId, partitions: [] };
       topics.set(key, topic);
     }
-    let partitionData = partitionResponse(read);
+    let partitionData = partitionResponse(read, operation.access.requester);
     if (includesLeader(read.errorCode) && context.apiVersion >= LEADERS_SINCE) {
       leaders ??= new CurrentLeaders(operation.services, context.listenerName);
       partitionData = {
@@ -356,7 +357,7 @@ function mustInclude(sessionContext: SessionContext, read: PartitionRead): boole
   return changed || !sessionContext.incremental;
 }
 
-function partitionResponse(read: PartitionRead): PartitionResponse {
+function partitionResponse(read: PartitionRead, { replicaId }: FetchRequester): PartitionResponse {
   const base = {
     partitionIndex: read.entry.request.partition,
     errorCode: read.errorCode,
@@ -367,7 +368,11 @@ function partitionResponse(read: PartitionRead): PartitionResponse {
     preferredReadReplica: read.preferredReplica,
     records: read.records ?? EMPTY_BYTES,
   };
-  return read.diverging ? { ...base, divergingEpoch: read.diverging } : base;
+  if (read.diverging) return { ...base, divergingEpoch: read.diverging };
+  const { partition, request } = read.entry;
+  if (replicaId < 0 || partition === null || read.errorCode !== ErrorCode.NONE) return base;
+  const compaction = partition.compaction.forFollower(replicaId, request.fetchOffset);
+  return compaction === null ? base : { ...base, ...compaction };
 }
 
 /** Error codes by partition, or null if every partition is authorized. */

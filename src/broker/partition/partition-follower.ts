@@ -58,19 +58,6 @@ export function followOffsets(partition: Partition, leader: { highWatermark: num
   log.deleteRecordsBefore(leader.logStartOffset, 'leader offset increment');
 }
 
-/**
- * Truncates the log to the last offset where it may still match the leader's. `leader` is the leader's largest epoch
- * not above the requested one, with its end offset. If the epochs still differ there, the next fetch continues the
- * search.
- */
-export function truncateToDivergence(
-  log: UnifiedLog,
-  leader: { readonly epoch: number; readonly endOffset: number },
-  options: TruncationOptions,
-): void {
-  truncateFollower(log, commonOffset(log, leader), options);
-}
-
 export interface TruncationOptions {
   readonly logger: Logger;
   /** The replica is in the ISR and may be elected leader at any time. */
@@ -103,7 +90,11 @@ export function truncateFollower(
   }
 }
 
-function commonOffset(log: UnifiedLog, leader: { readonly epoch: number; readonly endOffset: number }): number {
+/**
+ * Returns the last offset where the log may still match the leader's. `leader` is the leader's largest epoch not above
+ * the requested one, with its end offset. If the epochs still differ there, the next fetch continues the search.
+ */
+export function commonOffset(log: UnifiedLog, leader: { readonly epoch: number; readonly endOffset: number }): number {
   if (leader.endOffset === UNDEFINED_EPOCH_OFFSET) return log.highWatermark;
   if (leader.epoch === UNDEFINED_EPOCH) return Math.min(leader.endOffset, log.logEndOffset);
   const own = log.endOffsetForEpoch(leader.epoch);

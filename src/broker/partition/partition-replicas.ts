@@ -120,12 +120,12 @@ export class PartitionReplicas {
     return end;
   }
 
-  /** Returns the lowest log start offset among replicas on live brokers. DeleteRecords waits for it. */
+  /** Returns the lowest log start offset among the replicas that are live or can be elected. DeleteRecords waits for it. */
   lowWatermark(ownStart: number): number {
     let low = ownStart;
     for (const remote of this.#remotes) {
       if (remote.logStartOffset >= low) continue;
-      if (this.#options.peer(remote.brokerId)?.fenced === false) low = remote.logStartOffset;
+      if (remote.inElr || this.#options.peer(remote.brokerId)?.fenced === false) low = remote.logStartOffset;
     }
     return low;
   }

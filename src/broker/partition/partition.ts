@@ -18,6 +18,7 @@ import { type DelayedFetch, type Wakeable, wakeAll } from '../fetch/delayed-fetc
 import type { ThrottledPartitions } from '../replication/replication-quota.ts';
 import type { AwaitedFollowers } from './awaited-followers.ts';
 import { CommitWaiters } from './commit-waiters.ts';
+import { CompactionProgress } from './compaction-progress.ts';
 import type { IsrProposal, IsrResult } from './isr-proposal.ts';
 import { PartitionReplicas, type PeerBroker } from './partition-replicas.ts';
 import { type RemoteReplica, type ReplicaFetch, UNKNOWN_OFFSET } from './remote-replica.ts';
@@ -31,6 +32,7 @@ export interface PartitionState {
   readonly partitionEpoch: number;
   readonly replicas: readonly number[];
   readonly isr: readonly number[];
+  readonly elr?: readonly number[];
   readonly leaderRecoveryState: number;
 }
 
@@ -92,6 +94,7 @@ export class Partition implements Wakeable {
   metrics = new TopicMetrics();
   /** Set while this replica voluntarily stays out of the ISR, and does not fetch. See Withdrawals. */
   withdrawal: WithdrawalReason | null = null;
+  readonly compaction: CompactionProgress = new CompactionProgress(this);
   #log: UnifiedLog;
   readonly #context: PartitionContext;
   readonly #replicas: PartitionReplicas;
@@ -122,7 +125,7 @@ export class Partition implements Wakeable {
     this.id = options.id;
     this.name = `${options.topic}-${options.id}`;
     this.#log = options.log;
-    options.log.onWriteEnded(this.#onWriteEnded);
+    this.replaceLog(options.log);
     this.settings = options.settings;
     this.#context = options.partitionContext;
     const { nodeId } = options.partitionContext;
@@ -146,6 +149,7 @@ export class Partition implements Wakeable {
   replaceLog(replacement: UnifiedLog): void {
     this.#log = replacement;
     replacement.onWriteEnded(this.#onWriteEnded);
+    replacement.tombstones.replicas = this.compaction;
   }
 
   get leader(): number {
@@ -198,7 +202,7 @@ export class Partition implements Wakeable {
     return this.#epochStartOffset;
   }
 
-  /** The lowest log start offset among replicas on live brokers. */
+  /** The lowest log start offset among the replicas that are live or can be elected. */
   get lowWatermark(): number {
     return this.#replicas.lowWatermark(this.log.logStartOffset);
   }
@@ -223,6 +227,7 @@ export class Partition implements Wakeable {
       this.#clearAwaitedFollowers();
       this.#replicas.assign(state.replicas, state.isr);
     }
+    for (const remote of this.followers) remote.inElr = state.elr?.includes(remote.brokerId) === true;
     const led = before.leader === this.#context.nodeId;
     // The metadata may skip epochs, in which another broker may have led and followers may have truncated their logs.
     const ledContinuously = led && state.leaderEpoch <= before.leaderEpoch + 1;
@@ -354,7 +359,7 @@ export class Partition implements Wakeable {
     const durable = this.#hasFlushFailed && this.#flushes === 0 ? this.log.flushIfDue() : null;
     if (durable !== null) this.#advanceOnceDurable(durable);
     if (this.log.highWatermark < this.log.logEndOffset) this.#advanceHighWatermark();
-    if (this.#lowWatermarkWaiters.size > 0) this.#settleLowWatermark();
+    if (this.#lowWatermarkWaiters.size > 0) this.#checkpointStart();
   }
 
   /** Deletes this replica's records below `offset`, where -1 means the high watermark. Returns the resolved offset. */
@@ -368,13 +373,11 @@ export class Partition implements Wakeable {
     return before;
   }
 
-  /** Calls `settle` once no live replica holds records below `offset`, or once this broker no longer leads. */
+  /** Calls `settle` once the records below `offset` are durably deleted, or once this broker no longer leads. */
   onLowWatermark(offset: number, settle: (errorCode: number) => void): () => void {
-    if (this.lowWatermark >= offset) {
-      settle(ErrorCode.NONE);
-      return () => {};
-    }
-    return this.#lowWatermarkWaiters.add(offset - 1, settle);
+    const cancel = this.#lowWatermarkWaiters.add(offset - 1, settle);
+    this.#checkpointStart();
+    return cancel;
   }
 
   /**
@@ -484,6 +487,8 @@ export class Partition implements Wakeable {
   #maybeExpandIsr(remote: RemoteReplica): void {
     if (this.#proposal !== null || this.#epochStartOffset === null) return;
     if (remote.logEndOffset < this.log.highWatermark || remote.logEndOffset < this.#epochStartOffset) return;
+    // A replica that was away during a DeleteRecords would serve the deleted records if it were elected.
+    if (remote.logStartOffset !== UNKNOWN_OFFSET && remote.logStartOffset < this.log.logStartOffset) return;
     if (!this.#replicas.isEligible(remote)) return;
     this.#propose([...this.#replicas.isr, remote.brokerId]);
   }
@@ -556,8 +561,13 @@ export class Partition implements Wakeable {
     this.#advanceHighWatermark();
   }
 
+  #checkpointStart(): void {
+    this.#settleLowWatermark();
+    void this.log.start.checkpoint()?.then(() => this.#settleLowWatermark());
+  }
+
   #settleLowWatermark(): void {
-    this.#lowWatermarkWaiters.settleBelow(this.lowWatermark, ErrorCode.NONE);
+    this.#lowWatermarkWaiters.settleBelow(this.#replicas.lowWatermark(this.log.start.durableOffset), ErrorCode.NONE);
   }
 
   #settleAll(errorCode: number): void {

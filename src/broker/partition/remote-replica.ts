@@ -29,6 +29,8 @@ export class RemoteReplica {
   brokerEpoch = NO_FETCH_YET;
   /** The replica is in the ISR or proposed for it, so the high watermark waits for it. */
   inMaximalIsr = false;
+  /** The replica is an eligible leader replica (KIP-966), so it can be elected without fetching again. */
+  inElr = false;
   /** The leader's log end offset at this follower's last fetch. */
   #leaderEndAtLastFetch = UNKNOWN_OFFSET;
 

@@ -14,7 +14,7 @@ import type { Timers } from '../../runtime/runtime.ts';
 import type { LogManager } from '../../storage/directories/log-manager.ts';
 import type { UnifiedLog } from '../../storage/log/unified-log.ts';
 import type { Partition } from '../partition/partition.ts';
-import { appendFetched, truncateToDivergence } from '../partition/partition-follower.ts';
+import { appendFetched, commonOffset, truncateFollower } from '../partition/partition-follower.ts';
 import type { FollowerQuota } from './replica-fetcher.ts';
 
 export interface DirectoryMovesOptions {
@@ -63,6 +63,7 @@ export class DirectoryMoves {
     if (partition.log.directory === directoryPath) return ErrorCode.NONE;
     try {
       const future = logs.futures.create(partition.log, directory);
+      partition.log.tombstones.future = future;
       this.#moves.set(partition, { partition, future, hasCaughtUp: false, isAnnounced: false });
     } catch (error) {
       logger.error(`Failed to create the log of ${partition.name} in ${directoryPath}`, error);
@@ -93,6 +94,7 @@ export class DirectoryMoves {
    */
   #discardCopy({ partition, future }: Move): void {
     const { logs, logger } = this.#options;
+    partition.log.tombstones.future = null;
     if (partition.log.health.failure === null) {
       logs.futures.drop(future);
       return;
@@ -207,7 +209,8 @@ export class DirectoryMoves {
     move.isAnnounced = true;
     move.hasCaughtUp = true;
     const { partition, future } = move;
-    future.flush().then(
+    const { removedEnd } = partition.log.tombstones;
+    Promise.all([future.flush(), future.tombstones.record(removedEnd), future.start.checkpoint()]).then(
       () => {
         if (this.#moves.get(partition) !== move) return;
         this.#options.assignDirectory(future.topicId, partition.id, future.directoryId);
@@ -271,7 +274,7 @@ function copyChunk(from: UnifiedLog, to: UnifiedLog, logger: Logger): number {
   const { epoch, endOffset } = { epoch: to.latestEpoch, endOffset: to.logEndOffset };
   const end = from.endOffsetForEpoch(epoch);
   if (end.endOffset >= 0 && (end.leaderEpoch < epoch || end.endOffset < endOffset)) {
-    truncateToDivergence(to, { epoch: end.leaderEpoch, endOffset: end.endOffset }, { logger });
+    truncateFollower(to, commonOffset(to, { epoch: end.leaderEpoch, endOffset: end.endOffset }), { logger });
   }
   if (to.logEndOffset < from.localStartOffset || to.logEndOffset > from.logEndOffset) startOver(from, to);
   const bytes = to.logEndOffset < from.logEndOffset ? appendChunk(from, to) : 0;

@@ -19,6 +19,8 @@ export class FollowedPartition {
   requestCount = 0;
   /** The log start offset last reported to the leader. */
   reportedLogStart = -1;
+  /** The leader epoch in which the log began to copy the leader's from its start, or -1. See `reconcile-log.ts`. */
+  fullCopyEpoch = -1;
   /** The lag behind the leader's high watermark at the last response, or null before the first response. */
   lag: number | null = null;
   /** The number of consecutive failures. */
@@ -56,13 +58,13 @@ export class FollowedPartition {
     this.requestCount++;
     this.requestedOffset = contiguousEnd(log);
     this.requestedEpoch = this.leaderEpoch;
-    this.reportedLogStart = log.logStartOffset;
+    this.reportedLogStart = log.start.durableOffset;
     return {
       partition: this.id,
       currentLeaderEpoch: this.leaderEpoch,
       fetchOffset: this.requestedOffset,
       lastFetchedEpoch: log.gapAt === null ? log.latestEpoch : log.leaderEpochCache.epochFor(log.gapAt - 1),
-      logStartOffset: log.logStartOffset,
+      logStartOffset: this.reportedLogStart,
       partitionMaxBytes: maxBytes,
     };
   }

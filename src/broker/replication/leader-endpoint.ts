@@ -4,12 +4,13 @@ import { type Api, api } from '../../network/api.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
 import { type Link, LinkError, type OpenLink } from '../../network/client/link.ts';
 import { NetworkClient } from '../../network/client/network-client.ts';
-import { fetchRequest, fetchResponse } from '../../protocol/messages/fetch.ts';
+import { extendedFetchResponse } from '../../protocol/extensions/replica-fields.ts';
+import { fetchRequest } from '../../protocol/messages/fetch.ts';
 import { listOffsetsRequest, listOffsetsResponse } from '../../protocol/messages/list-offsets.ts';
 import type { Decoded, Encodable } from '../../protocol/schema.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 
-const FETCH = api(fetchRequest, fetchResponse);
+const FETCH = api(fetchRequest, extendedFetchResponse);
 const LIST_OFFSETS = api(listOffsetsRequest, listOffsetsResponse);
 /**
  * The first version with topic ids. In it the leader reports diverging epochs, so OffsetForLeaderEpoch is not needed.
@@ -19,7 +20,8 @@ const OLDEST_FETCH = 13;
 /** The first version in which the leader's epoch is checked. */
 const OLDEST_LIST_OFFSETS = 4;
 
-export type ReplicaFetchResponse = Decoded<typeof fetchResponse>;
+export type ReplicaFetchResponse = Decoded<typeof extendedFetchResponse>;
+export type PartitionResponse = ReplicaFetchResponse['responses'][number]['partitions'][number];
 export type ReplicaFetchRequest = Omit<Encodable<typeof fetchRequest>, 'replicaId' | 'replicaState'>;
 export type ListOffsetsResult = Decoded<typeof listOffsetsResponse>;
 export type ListOffsetsTopics = Encodable<typeof listOffsetsRequest>['topics'];

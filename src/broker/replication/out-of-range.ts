@@ -20,13 +20,14 @@ export interface OutOfRange {
   readonly logger: Logger;
 }
 
-/** Returns the partitions for which the leader returned no offset, or whose logs could not be truncated. */
+/** Returns the partitions for which the leader returned no offset, or whose logs could not be truncated yet. */
 export async function resetOutOfRange(range: OutOfRange): Promise<FollowedPartition[]> {
   const rejected: FollowedPartition[] = [];
   const behind: FollowedPartition[] = [];
   await listLeaderOffsets(range, { followed: range.followed, timestamp: LATEST, rejected }, (one, leaderEnd) => {
-    if (leaderEnd < one.log.logEndOffset) truncateToLeader(one, leaderEnd, range.logger);
-    else behind.push(one);
+    if (leaderEnd >= one.log.logEndOffset) behind.push(one);
+    else if (one.log.setAside(leaderEnd) === null) truncateToLeader(one, leaderEnd, range.logger);
+    else rejected.push(one);
   });
   await listLeaderOffsets(range, { followed: behind, timestamp: EARLIEST, rejected }, (one, leaderStart) => {
     // Records that the leader has also deleted are not missing, so the records after the gap are kept.

@@ -13,30 +13,27 @@ import { RecentRate } from '../../base/recent-rate.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import { FetchSessionHandler, type SessionFetch } from '../../network/client/fetch-session-handler.ts';
 import { reasonOf } from '../../network/client/link.ts';
-import { BATCH_HEADER_BYTES, baseOffsetAt } from '../../protocol/batch/batch.ts';
 import { upgradeFetchedRecords } from '../../protocol/batch/fetched-formats.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
-import { unlessLate } from '../../runtime/scheduling/deadline.ts';
+import { pause, unlessLate } from '../../runtime/scheduling/deadline.ts';
 import { isOutOfSpace } from '../../storage/log/log-context.ts';
 import type { RemoteStart } from '../../storage/log/open-log-options.ts';
 import { contiguousEnd, type UnifiedLog } from '../../storage/log/unified-log.ts';
 import type { Partition } from '../partition/partition.ts';
-import {
-  appendFetched,
-  followOffsets,
-  type TruncationOptions,
-  truncateFollower,
-  truncateToDivergence,
-} from '../partition/partition-follower.ts';
+import { appendFetched, followOffsets } from '../partition/partition-follower.ts';
 import type { RemoteTier } from '../partition/remote-tier.ts';
 import type { FetchSettings } from './fetcher-settings.ts';
 import { FollowedPartition } from './followed-partition.ts';
-import type { LeaderEndpoint, ReplicaFetchRequest, ReplicaFetchResponse } from './leader-endpoint.ts';
+import type {
+  LeaderEndpoint,
+  PartitionResponse,
+  ReplicaFetchRequest,
+  ReplicaFetchResponse,
+} from './leader-endpoint.ts';
 import { resetOutOfRange } from './out-of-range.ts';
-
-type PartitionResponse = ReplicaFetchResponse['responses'][number]['partitions'][number];
+import { reconcileLog } from './reconcile-log.ts';
 
 export interface ReplicaFetcherOptions {
   readonly nodeId: number;
@@ -116,6 +113,8 @@ export class ReplicaFetcher {
   #cancelTimer: TimerHandle | null = null;
   /** The number of partitions whose append is not complete. */
   #incompleteAppends = 0;
+  /** The partitions whose new log start offset is being checkpointed. */
+  readonly #unreportedStarts = new Set<FollowedPartition>();
   #requestCount = 0;
   readonly #requestRate: RecentRate;
 
@@ -248,8 +247,9 @@ export class ReplicaFetcher {
     const { waitMaxMs, minBytes, maxBytes, responseMaxBytes } = this.#options.settings();
     const topics = [...Map.groupBy(fetch.members, (member) => member.topicId)];
     const forgotten = [...Map.groupBy(fetch.forgotten, (member) => member.topicId)];
+    const awaitsDisk = this.#incompleteAppends > 0 || this.#unreportedStarts.size > 0;
     return {
-      maxWaitMs: this.#incompleteAppends > 0 ? Math.min(waitMaxMs, INCOMPLETE_FETCH_WAIT_MS) : waitMaxMs,
+      maxWaitMs: awaitsDisk ? Math.min(waitMaxMs, INCOMPLETE_FETCH_WAIT_MS) : waitMaxMs,
       minBytes,
       maxBytes: responseMaxBytes,
       isolationLevel: 0,
@@ -327,29 +327,23 @@ export class ReplicaFetcher {
   #takeData(followed: FollowedPartition, data: PartitionResponse, after: PendingWork): void {
     const { recoveryPoint } = followed.log;
     try {
-      const { gapAt } = followed.log;
-      // A log with a gap fetches from the gap. It is truncated there only now that the leader is known to have the
-      // missing records.
-      if (data.divergingEpoch.epoch < 0 && gapAt !== null) {
-        this.#session.put(followed);
-        if (hasNothingInGap(followed.log, data)) return;
-        truncateFollower(followed.log, gapAt, this.#truncationOptions(followed));
+      const isInSync = followed.partition.isr.includes(this.#options.nodeId);
+      const next = reconcileLog(followed, data, { logger: this.#logger, isInSync, mayFinishLater: true });
+      if (next === 'checkpoint') {
         this.#recordTruncation(followed, after);
         return;
       }
-      if (data.divergingEpoch.epoch >= 0) this.#takeDivergence(followed, data);
-      else this.#takeRecords(followed, data, after);
+      if (next === 'append') this.#takeRecords(followed, data, after);
+      else if (next !== 'refetch') this.#resumeWhenDurable(followed, next);
+      else if (followed.log.unfinishedWrites === null) this.#session.put(followed);
+      else this.#admit(followed);
     } catch (error) {
       this.#logProblem(followed, causeText(error), false);
       after.rejected.push(followed);
       // Deleting records on the leader is a way to free space here.
-      if (isOutOfSpace(error) && data.divergingEpoch.epoch < 0) followOffsets(followed.partition, data);
+      if (isOutOfSpace(error) && data.divergingEpoch.epoch < 0) this.#followOffsets(followed, data);
     }
     this.#recordIfTruncated(followed, recoveryPoint, after);
-  }
-
-  #truncationOptions({ partition }: FollowedPartition): TruncationOptions {
-    return { logger: this.#logger, isInSync: partition.isr.includes(this.#options.nodeId), mayFinishLater: true };
   }
 
   #recordIfTruncated(followed: FollowedPartition, recoveryPoint: number, after: PendingWork): void {
@@ -361,34 +355,45 @@ export class ReplicaFetcher {
     after.truncated.push(followed);
   }
 
-  #takeDivergence(followed: FollowedPartition, data: PartitionResponse): void {
-    const { log } = followed;
-    const { logEndOffset, latestEpoch } = log;
-    truncateToDivergence(log, data.divergingEpoch, this.#truncationOptions(followed));
-    if (log.unfinishedWrites === null) this.#session.put(followed);
-    else this.#admit(followed);
-    if (log.logEndOffset < logEndOffset || log.latestEpoch < latestEpoch) return;
-    const { epoch, endOffset } = data.divergingEpoch;
-    throw new KafkaError(
-      ErrorCode.UNKNOWN_SERVER_ERROR,
-      `the leader's epoch ${epoch} ends at ${endOffset}, which does not diverge from epoch ${latestEpoch} before ${logEndOffset}`,
-    );
+  #followOffsets(followed: FollowedPartition, leader: { highWatermark: number; logStartOffset: number }): void {
+    followOffsets(followed.partition, leader);
+    this.#reportStart(followed);
+  }
+
+  /** DeleteRecords on the leader waits for the log start offset, which a fetch reports only once it is durable. */
+  #reportStart(followed: FollowedPartition): void {
+    if (this.#unreportedStarts.has(followed)) return;
+    const { start } = followed.log;
+    const { offset } = start;
+    const writing = start.checkpoint();
+    if (writing === null) {
+      if (offset !== followed.reportedLogStart && this.#isInSession(followed)) this.#session.put(followed);
+      return;
+    }
+    this.#unreportedStarts.add(followed);
+    void writing.then(async () => {
+      if (start.durableOffset < offset) await pause(this.#options.runtime, FULL_DISK_RETRY_MS);
+      this.#unreportedStarts.delete(followed);
+      if (this.#followed.get(followed.partition) === followed) this.#reportStart(followed);
+    });
+  }
+
+  #isInSession(followed: FollowedPartition): boolean {
+    return this.#session.find(sessionKey(followed.topicId, followed.id)) === followed;
   }
 
   #takeRecords(followed: FollowedPartition, data: PartitionResponse, after: PendingWork): void {
     const { log, partition } = followed;
     const records = (data.records as Buffer | null) ?? NO_RECORDS;
     const { bytes, completion } = appendFetched(log, records, followed.leaderEpoch, true);
-    followOffsets(partition, data);
+    this.#followOffsets(followed, data);
+    partition.compaction.follow(data);
     partition.metrics.replicationBytesIn += bytes;
     if (bytes > 0 && isThrottled(followed)) this.#options.quota.record(bytes);
     if (!completion.isComplete) {
       after.appends.push(this.#resumeWhenComplete(followed, completion.done, data));
       if (log.isFlushDue) after.appendWaitMs = FLUSH_WAIT_MS;
-    } else if (bytes > 0 || log.logStartOffset !== followed.reportedLogStart) {
-      // DeleteRecords on the leader waits for this log start offset, which retention may also have advanced.
-      this.#session.put(followed);
-    }
+    } else if (bytes > 0) this.#session.put(followed);
     if (bytes === 0 && records.length > 0) {
       throw new KafkaError(ErrorCode.CORRUPT_MESSAGE, `received ${records.length} bytes with no batch to append`);
     }
@@ -408,7 +413,7 @@ export class ReplicaFetcher {
       await done;
       // The leader does not repeat its offsets, and they could not be adopted beyond the previous log end offset.
       const isCurrent = this.#followed.get(partition) === followed && followed.leaderEpoch === leaderEpoch;
-      if (isCurrent) followOffsets(partition, { highWatermark, logStartOffset });
+      if (isCurrent) this.#followOffsets(followed, { highWatermark, logStartOffset });
     } catch {
       // The log has reported the failure.
       this.#pausePartitions([followed], FULL_DISK_RETRY_MS);
@@ -436,8 +441,7 @@ export class ReplicaFetcher {
   async #reset(after: PendingWork): Promise<void> {
     const { leader } = this.#options;
     const before = after.outOfRange.map(({ log }) => log.recoveryPoint);
-    const isCurrent = (followed: FollowedPartition) =>
-      this.#session.find(sessionKey(followed.topicId, followed.id)) === followed;
+    const isCurrent = (followed: FollowedPartition) => this.#isInSession(followed);
     try {
       const rejected = await resetOutOfRange({ leader, followed: after.outOfRange, isCurrent, logger: this.#logger });
       after.rejected.push(...rejected);
@@ -571,12 +575,6 @@ export class ReplicaFetcher {
 
 function sessionKey(topicId: Uuid, partition: number): string {
   return `${topicId}:${partition}`;
-}
-
-/** Closes the gap if the leader's cleaner has removed every record in it. The records after the gap are kept. */
-function hasNothingInGap(log: UnifiedLog, data: PartitionResponse): boolean {
-  const records = (data.records as Buffer | null) ?? NO_RECORDS;
-  return records.length >= BATCH_HEADER_BYTES && log.gaps.close(baseOffsetAt(records, 0));
 }
 
 function isThrottled({ partition }: FollowedPartition): boolean {

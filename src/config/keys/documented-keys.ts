@@ -438,6 +438,9 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   'allow.everyone.if.no.acl.found': 'Whether every principal may access a resource that has no ACLs.',
   'kts.fast.failure.detection':
     'Whether a node is treated as dead as soon as its connections close and its port refuses new ones, instead of after the session or fetch timeout.',
+  'kts.log.set.aside.bytes':
+    'The most bytes of committed records that each log directory keeps after its replicas had to truncate them. 0 keeps none.',
+  'kts.log.set.aside.ms': 'How long committed records are kept after a replica had to truncate them.',
   'kts.log.dir.stall.timeout.ms':
     'How long a write may wait for the disk of a log directory before its replicas give up leadership and leave the ISR, and before a stop leaves the directory to recovery. At least 1000, or -1 to wait indefinitely as Kafka does.',
   'kts.zero.copy':

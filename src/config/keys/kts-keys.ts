@@ -63,6 +63,10 @@ export const COMPRESSION_THREADS = 'kts.compression.threads';
  */
 export const STALL_TIMEOUT = 'kts.log.dir.stall.timeout.ms';
 
+/** The limits on the committed records that each log directory keeps after its replicas had to truncate them. */
+export const SET_ASIDE_BYTES = 'kts.log.set.aside.bytes';
+export const SET_ASIDE_MS = 'kts.log.set.aside.ms';
+
 /** Lets the kernel send fetched records from their files, and report which of them are in the page cache. */
 export const ZERO_COPY = 'kts.zero.copy';
 
@@ -90,6 +94,8 @@ const stallTimeout: Validator = (name, value, text) => {
 
 const ROWS = [
   key(STALL_TIMEOUT, 'LONG', '10000', 'MEDIUM', { valid: stallTimeout, effect: true, internal: true }),
+  key(SET_ASIDE_BYTES, 'LONG', '10737418240', 'LOW', { valid: atLeast(0), effect: true, internal: true }),
+  key(SET_ASIDE_MS, 'LONG', '604800000', 'LOW', { valid: atLeast(0), effect: true, internal: true }),
   key(COMPRESSION_THREADS, 'INT', '-1', 'LOW', { valid: between(-1, 256), effect: true, internal: true }),
   key(NETWORK_THREADS, 'STRING', 'auto', 'LOW', {
     valid: oneOf('auto', 'always', 'never'),

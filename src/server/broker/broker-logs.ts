@@ -3,7 +3,7 @@
 import type { AssertionFailure } from '../../base/assert.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
-import { ZERO_COPY } from '../../config/keys/kts-keys.ts';
+import { SET_ASIDE_BYTES, SET_ASIDE_MS, ZERO_COPY } from '../../config/keys/kts-keys.ts';
 import { topicConfig } from '../../config/topic-config.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { CleanerSettings } from '../../storage/cleaner/cleaner-settings.ts';
@@ -60,6 +60,7 @@ export async function openBrokerLogs({
     configOf: () => defaults,
     defersLogs: true,
     asksPageCache: config[ZERO_COPY],
+    setAsideLimits: { maxBytes: config[SET_ASIDE_BYTES], retentionMs: config[SET_ASIDE_MS] },
     stallTimeoutMs: config.stallTimeoutMs,
     onDirectoryFailure,
     onBug,

@@ -41,6 +41,15 @@ export const LOG_ROWS: readonly Metric<MeasuredLogs>[] = [
     ({ manager }) => manager?.directories.map(({ offline, path }) => [Number(offline), path] as const) ?? null,
   ),
   gauge(
+    'kts_log_set_aside_bytes{topic,partition}',
+    'Size of the records that a replica has set aside, because it had to truncate them although they may have been committed.',
+    function* ({ manager }) {
+      for (const { context } of manager?.directories ?? []) {
+        for (const [log, bytes] of context?.setAside?.sizes() ?? []) yield [bytes, log.topic, log.partition];
+      }
+    },
+  ),
+  gauge(
     'kts_log_directory_slow{directory}',
     '1 for a log directory, or the metadata log, whose disk is so slow that it is written in the background.',
     (logs) => disks(logs).map(({ isSlow, directory }) => [Number(isSlow), directory] as const),

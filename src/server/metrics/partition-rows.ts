@@ -159,6 +159,15 @@ export const PARTITION_ROWS: readonly Metric<MeasuredPartitions>[] = [
     'Fetch sessions evicted to make room for another.',
     ({ services }) => services.fetchSessions.evictions,
   ),
+  gauge(
+    'kts_log_cleaner_held_back_offsets{topic,partition,replica}',
+    'Offsets of a compacted partition whose tombstones and transaction markers are kept for a replica that is out of sync.',
+    function* ({ services }) {
+      for (const { topic, id, compaction } of services.replicas.all()) {
+        for (const { brokerId, offsets } of compaction.laggards()) yield [offsets, topic, id, brokerId];
+      }
+    },
+  ),
   perPartition('ReplicasCount', 'Replicas assigned to the partition.', ({ assigned }) => assigned.length),
   perPartition('InSyncReplicasCount', 'Size of the ISR.', ({ isr }) => isr.length),
   perPartition(

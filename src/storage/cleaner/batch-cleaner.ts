@@ -2,6 +2,8 @@
  * Decides what to retain of each batch, by Kafka's rules. A batch whose records are all retained is left unchanged;
  * otherwise the remaining records are rewritten. The last batch of an active producer is retained even without records,
  * because its sequence number and epoch are still needed.
+ *
+ * Unlike in Kafka, `delete.retention.ms` starts for a tombstone or marker only once every replica has it.
  */
 import {
   BATCH_HEADER_BYTES,
@@ -33,6 +35,8 @@ export class BatchCleaner {
   readonly output = new RewrittenBatch();
   recordsRead = 0;
   recordsKept = 0;
+  /** The offset after the last expired tombstone or marker that was removed. */
+  removedEnd = 0;
   readonly #job: CleanerJob;
   readonly #latest: LatestRecords;
   readonly #transactions: CleanedTransactions;
@@ -72,8 +76,12 @@ export class BatchCleaner {
   #cleanMarker(batch: Buffer, at: number): Verdict {
     const isNeeded = !this.#transactions.isObsoleteMarker(batch, at);
     if (recordCountAt(batch, at) === 0) return 'remove';
-    if (isNeeded) return 'retain';
-    if (hasDeleteHorizonAt(batch, at)) return this.#isPastDeleteHorizon(batch, at) ? 'remove' : 'retain';
+    if (isNeeded || !this.#isReplicated(batch, at)) return 'retain';
+    if (this.#isPastDeleteHorizon(batch, at)) {
+      this.removedEnd = lastOffsetAt(batch, at) + 1;
+      return 'remove';
+    }
+    if (hasDeleteHorizonAt(batch, at)) return 'retain';
     if (!crcMatches(batch, at)) return 'corrupt';
     const [start, end] = [at + BATCH_HEADER_BYTES, at + batchSizeAt(batch, at)];
     this.output.begin(batch, at);
@@ -102,7 +110,8 @@ export class BatchCleaner {
     const { output } = this;
     const record = this.#record;
     const end = records === batch ? at + batchSizeAt(batch, at) : records.length;
-    const isPastDeleteHorizon = this.#isPastDeleteHorizon(batch, at);
+    const isReplicated = this.#isReplicated(batch, at);
+    const isPastDeleteHorizon = isReplicated && this.#isPastDeleteHorizon(batch, at);
     let runStart = records === batch ? at + BATCH_HEADER_BYTES : 0;
     let hasTombstone = false;
     output.begin(batch, at);
@@ -117,7 +126,7 @@ export class BatchCleaner {
       runStart = record.end;
     }
     if (output.count === 0) return 'remove';
-    const needsHorizon = hasTombstone && !hasDeleteHorizonAt(batch, at);
+    const needsHorizon = hasTombstone && isReplicated && !hasDeleteHorizonAt(batch, at);
     if (output.count === recordCountAt(batch, at) && !needsHorizon) return 'retain';
     output.keep(records, runStart, end);
     return this.#finish(needsHorizon);
@@ -127,7 +136,13 @@ export class BatchCleaner {
   #isRetained(offset: number, isPastDeleteHorizon: boolean): boolean {
     const { bytes, keyStart, keyLength, isTombstone } = this.#record;
     if (!this.#latest.isLatest(offset, bytes, keyStart, keyLength)) return false;
-    return !isTombstone || !isPastDeleteHorizon || offset > this.#latest.latestOffset;
+    if (!isTombstone || !isPastDeleteHorizon || offset > this.#latest.latestOffset) return true;
+    this.removedEnd = offset + 1;
+    return false;
+  }
+
+  #isReplicated(batch: Buffer, at: number): boolean {
+    return lastOffsetAt(batch, at) < this.#job.removalLimit;
   }
 
   #isPastDeleteHorizon(batch: Buffer, at: number): boolean {

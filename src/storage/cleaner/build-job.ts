@@ -24,6 +24,7 @@ export function buildCleanerJob(log: UnifiedLog, { range, segments, settings, no
     sources: segments.map(({ baseOffset, size }) => ({ baseOffset, size })),
     firstDirtyOffset,
     firstUncleanableOffset,
+    removalLimit: log.tombstones.limit,
     nowMs,
     deleteRetentionMs: config.deleteRetentionMs,
     segmentBytes: config.segmentBytes,

@@ -73,8 +73,15 @@ class LogCleaning {
     const mappedMs = services.monotonicMs();
     const endOffset = this.#latest.latestOffset + 1;
     const sources = job.sources.filter(({ baseOffset }) => baseOffset < endOffset).map((source) => this.#sized(source));
-    for (const group of groupSegments(sources, { ...job, endOffset: job.firstUncleanableOffset })) {
-      await this.#cleanGroup(group);
+    const groups = groupSegments(sources, { ...job, endOffset: job.firstUncleanableOffset });
+    let emptied: SizedSource[] = [];
+    for (const [i, group] of groups.entries()) {
+      const { baseOffset } = emptied[0] ?? (group[0] as SizedSource);
+      const nextEnd = groups[i + 2]?.[0]?.baseOffset ?? job.firstUncleanableOffset;
+      const mayJoinNext =
+        groups[i + 1]?.some(({ size }) => size > 0) === true && nextEnd - baseOffset <= MAX_RELATIVE_OFFSET;
+      if (await this.#cleanGroup(group, emptied, mayJoinNext)) emptied = [];
+      else emptied.push(...group);
     }
     return {
       endOffset,
@@ -123,42 +130,67 @@ class LogCleaning {
     return this.#latest.add(bytes, at, decompress(codec, packed, this.#job.maxDecompressedBytes), 0);
   }
 
-  async #cleanGroup(group: readonly SizedSource[]): Promise<void> {
-    const first = group[0] as SizedSource;
+  /**
+   * Replaces the group, and the `emptied` segments before it, with one segment. With `mayJoinNext`, a group that retains
+   * nothing is left to the next call instead, and false is returned: a segment of its own would need an empty batch, and
+   * librdkafka fails on a series of fetches without records.
+   */
+  async #cleanGroup(
+    group: readonly SizedSource[],
+    emptied: readonly SizedSource[],
+    mayJoinNext: boolean,
+  ): Promise<boolean> {
+    const first = emptied[0] ?? (group[0] as SizedSource);
     const last = group.findLast(({ size }) => size > 0);
+    const count = emptied.length + group.length;
     this.#transactions.indexed.length = 0;
     // A single segment is rewritten only once a change is found, because most of a clean log stays the same.
-    let writer = group.length > 1 ? this.#writerFor(first) : null;
+    let writer = count > 1 ? this.#writerFor(first) : null;
+    let joinsNext = mayJoinNext;
+    let isReplaced = false;
     try {
       for (const source of group) {
         await this.#eachBatch(source, (bytes, at, position, file) => {
-          const size = batchSizeAt(bytes, at);
-          const verdict = this.#cleaner.clean(bytes, at, source === last && position + size === source.size);
+          const isLast = source === last && position + batchSizeAt(bytes, at) === source.size;
+          const verdict = this.#cleaner.clean(bytes, at, isLast && !joinsNext);
           if (verdict === 'corrupt') throw corruptBatchError(file.path, position);
-          if (verdict !== 'retain' && writer === null) writer = this.#copyOfStart(source, position);
-          const before = writer?.size ?? 0;
-          if (verdict === 'retain') writer?.add(bytes, at);
-          if (verdict === 'rewritten') writer?.add(this.#cleaner.output.bytes, 0);
-          this.#unthrottledBytes += (writer?.size ?? 0) - before;
+          if (verdict !== 'retain') writer ??= this.#copyOfStart(source, position);
+          if (verdict === 'remove') return true;
+          joinsNext = false;
+          if (verdict === 'retain') this.#write(writer, bytes, at);
+          else this.#write(writer, this.#cleaner.output.bytes, 0);
           return true;
         });
         this.#bytesRead += source.size;
       }
+      if (joinsNext) return false;
       this.#bytesWritten += writer?.size ?? first.size;
-      if (writer === null) return;
-      await writer.finish(this.#transactions.indexed, Math.max(...group.map((source) => this.#modifiedMs(source))));
+      if (writer === null) return true;
+      const { indexed } = this.#transactions;
+      await writer.finish(indexed, Math.max(...group.map((source) => this.#modifiedMs(source))));
       await this.#services.replace({
         baseOffset: first.baseOffset,
         size: writer.size,
-        count: group.length,
-        hasTransactionIndex: this.#transactions.indexed.length > 0,
+        count,
+        hasTransactionIndex: indexed.length > 0,
+        removedEnd: this.#cleaner.removedEnd,
       });
-    } catch (error) {
-      writer?.close();
-      removeCleaned(this.#services.files, this.#job.directory, first.baseOffset);
-      throw error;
+      isReplaced = true;
+      return true;
+    } finally {
+      if (!isReplaced) {
+        writer?.close();
+        removeCleaned(this.#services.files, this.#job.directory, first.baseOffset);
+      }
     }
   }
+
+  #write(writer: CleanedWriter | null, bytes: Buffer, at: number): void {
+    if (writer === null) return;
+    writer.add(bytes, at);
+    this.#unthrottledBytes += batchSizeAt(bytes, at);
+  }
+
   /** Visits the batches in order. Stops and returns false if `visit` returns false. */
   async #eachBatch(source: CleanerSource, visit: VisitBatch): Promise<boolean> {
     const file = this.#open(source);

@@ -35,6 +35,8 @@ export interface CleanerJob {
   readonly sources: readonly CleanerSource[];
   readonly firstDirtyOffset: number;
   readonly firstUncleanableOffset: number;
+  /** Tombstones and markers from this offset on are kept, because a replica may lack them. */
+  readonly removalLimit: number;
   readonly nowMs: number;
   readonly deleteRetentionMs: number;
   readonly segmentBytes: number;
@@ -58,6 +60,8 @@ export interface CleanedSegment {
   /** The number of segments that it replaces, starting with the one at the same base offset. */
   readonly count: number;
   readonly hasTransactionIndex: boolean;
+  /** The offset after the last expired tombstone or marker that this cleaning has removed so far, or 0. */
+  readonly removedEnd: number;
 }
 
 export interface CleanerStats {

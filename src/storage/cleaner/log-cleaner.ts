@@ -253,12 +253,17 @@ export class LogCleaner {
     this.#logger.info(`${nameOf(lane)}: Beginning cleaning of log ${log.name}`);
     const job = buildCleanerJob(log, { range, segments, settings: this.#settings, nowMs: this.#options.clock.nowMs() });
     const isUnchanged = () => log.cleaning.truncations === truncations && this.#lanes.includes(lane);
-    const stats = await thread
-      .clean(job, async (cleaned) => isUnchanged() && (await this.#replace(log, segments, cleaned)))
-      .catch((error: unknown) => {
-        // A file that is truncated while it is being read looks corrupt.
-        throw isUnchanged() ? error : new CleaningAborted();
-      });
+    const replace = async (cleaned: CleanedSegment): Promise<boolean> => {
+      // A replica may have been added, or lost its disk, since the job was built.
+      const mayReplace = () => isUnchanged() && cleaned.removedEnd <= log.tombstones.limit;
+      if (!mayReplace()) return false;
+      await log.tombstones.record(cleaned.removedEnd);
+      return mayReplace() && (await this.#replace(log, segments, cleaned));
+    };
+    const stats = await thread.clean(job, replace).catch((error: unknown) => {
+      // A file that is truncated while it is being read looks corrupt.
+      throw isUnchanged() ? error : new CleaningAborted();
+    });
     lane.last = stats;
     if (!isUnchanged()) return;
     log.cleaning.checkpoint = stats.endOffset;

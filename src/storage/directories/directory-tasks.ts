@@ -59,10 +59,10 @@ export class DirectoryTasks {
       if (!this.#options.isCleaning(log)) log.deleteOldSegments();
     };
     for (const directory of this.#online(path)) {
-      if (directory.logs.values().some((log) => log.awaitsStartCheckpoint))
-        await this.checkpointOffsets(directory.path);
+      if (directory.logs.values().some((log) => log.start.awaitsListing)) await this.checkpointOffsets(directory.path);
     }
     await this.#eachLog(path, applyRetention, { avoidsBlocking: true });
+    for (const { context, disk } of this.#online(path)) if (!disk.mayBlock) context?.setAside?.prune();
   }
 
   /** Flushes the logs whose `flush.ms` has elapsed. */

@@ -14,6 +14,7 @@ import {
   LOG_START_OFFSET_CHECKPOINT,
   RECOVERY_POINT_CHECKPOINT,
 } from '../file-names.ts';
+import { GroupCommit } from '../log/group-commit.ts';
 import type { LogContext } from '../log/log-context.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
 import { hasTransactionIndexes } from '../recovery/transaction-index-mark.ts';
@@ -37,7 +38,7 @@ type CheckpointedLog = Pick<
   'topic' | 'partition' | 'recoveryPoint' | 'highWatermark' | 'logStartOffset'
 > & {
   readonly segments: readonly { readonly baseOffset: number }[];
-  readonly isDeleting?: boolean;
+  readonly hasUnsyncedDeletions?: boolean;
   readonly config?: { readonly isTiered: boolean };
   readonly cleaning: { readonly checkpoint: number | null };
 };
@@ -77,6 +78,7 @@ export class LogDirectory {
   /** The removed logs whose start offsets may still be in the checkpoint. Removals are numbered. */
   readonly #staleStarts = new Map<string, { readonly topicId: Uuid | undefined; readonly removal: number }>();
   #removals = 0;
+  readonly #startWrites = new GroupCommit(() => this.#writeStartOffsets());
   readonly #files: Files;
   readonly #logger: Logger;
   #lock: FileLock | null = null;
@@ -102,7 +104,7 @@ export class LogDirectory {
       });
     this.#recoveryPoints = writer(RECOVERY_POINT_CHECKPOINT, (log) => log.recoveryPoint);
     this.#logStartOffsets = writer(LOG_START_OFFSET_CHECKPOINT, (log) => {
-      const isImplied = log.isDeleting !== true && log.config?.isTiered !== true;
+      const isImplied = log.hasUnsyncedDeletions !== true && log.config?.isTiered !== true;
       return isImplied && log.logStartOffset <= (log.segments[0]?.baseOffset ?? 0) ? null : log.logStartOffset;
     });
     this.#highWatermarks = writer(HIGH_WATERMARK_CHECKPOINT, (log) => log.highWatermark);
@@ -192,13 +194,22 @@ export class LogDirectory {
   /** Writes the recovery point, log start offset and cleaner offset checkpoints. */
   async writeOffsetCheckpoints(): Promise<void> {
     await this.#recoveryPoints.write();
-    const moved = [...this.logs].filter((log) => log.awaitsStartCheckpoint);
-    const starts = new Map(moved.map((log) => [log, log.logStartOffset]));
+    await this.writeStartOffsets();
+    await this.writeCleanerOffsets();
+  }
+
+  /** Concurrent calls share one write. */
+  writeStartOffsets(): Promise<void> {
+    return this.#startWrites.run();
+  }
+
+  async #writeStartOffsets(): Promise<void> {
+    const confirmations = [...this.logs].flatMap((log) => log.start.beginCheckpoint() ?? []);
     const removals = this.#removals;
     await this.#logStartOffsets.write();
+    if (!this.isWritable) return;
     for (const [name, { removal }] of this.#staleStarts) if (removal <= removals) this.#staleStarts.delete(name);
-    for (const [log, offset] of starts) log.onStartCheckpointed(offset);
-    await this.writeCleanerOffsets();
+    for (const confirm of confirmations) confirm();
   }
 
   writeCleanerOffsets(): Promise<void> {

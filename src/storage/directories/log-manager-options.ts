@@ -5,6 +5,7 @@ import type { Uuid } from '../../base/uuid.ts';
 import type { Clock, Files, Random, Runtime, Timers } from '../../runtime/runtime.ts';
 import type { CleanerSettings } from '../cleaner/cleaner-settings.ts';
 import type { LogConfig } from '../log/log-config.ts';
+import type { SetAsideLimits } from '../set-aside/set-aside-records.ts';
 
 export interface LogManagerIntervals {
   /** log.initial.task.delay.ms */
@@ -67,6 +68,8 @@ export interface LogManagerOptions {
   readonly stallTimeoutMs?: number;
   /** If true, the kernel is asked which reads would wait for the disk, where the system allows that. */
   readonly asksPageCache?: boolean;
+  /** The limits for each directory. If absent, truncated records are not kept. */
+  readonly setAsideLimits?: SetAsideLimits;
   readonly maxOpenFiles?: number;
   readonly cleaner?: CleanerSettings;
   /** If absent, logs are cleaned on the main thread. */

@@ -20,6 +20,7 @@ import { FilePool } from '../file-pool.ts';
 import type { LogConfig } from '../log/log-config.ts';
 import { hasDiskFailed, type LogContext } from '../log/log-context.ts';
 import { UnifiedLog } from '../log/unified-log.ts';
+import { SetAsideRecords } from '../set-aside/set-aside-records.ts';
 import { checkNoCaseCollision } from './case-collisions.ts';
 import { UNKNOWN_BROKER_EPOCH } from './clean-shutdown-file.ts';
 import { closeDirectory } from './close-logs.ts';
@@ -312,7 +313,8 @@ export class LogManager {
   }
 
   #contextOf(directory: LogDirectory): LogContext {
-    const { files, clock, timers, random, logger } = this.#options;
+    const { files, clock, timers, random, logger, setAsideLimits: limits } = this.#options;
+    const space = new SpaceGuard(files, directory.path, this.#logger);
     const producerSettings = () => this.producerSettings;
     return {
       directory: directory.path,
@@ -322,7 +324,11 @@ export class LogManager {
       random,
       pool: this.pool,
       flushTimes: this.flushTimes,
-      space: new SpaceGuard(files, directory.path, this.#logger),
+      space,
+      setAside:
+        limits &&
+        new SetAsideRecords({ files, clock, timers, logger: this.#logger, limits, space, logs: directory.logs }),
+      checkpointStarts: () => this.tasks.eachDirectory(() => directory.writeStartOffsets(), directory.path),
       disk: directory.disk,
       hasStaleStart: (name) => directory.hasStaleStart(name),
       coldReads: new ColdReads(clock, files, this.#options.asksPageCache ? new PageCacheProbe(clock) : null),

@@ -36,7 +36,7 @@ export class SpaceGuard {
 
   /** Whether the disk is nearly full. Queries the file system. */
   isLow(): boolean {
-    return this.#usableBytes() < LOW_SPACE_BYTES;
+    return this.usableBytes() < LOW_SPACE_BYTES;
   }
 
   /** Throws KAFKA_STORAGE_ERROR if appending `bytes` would use up part of the reserve. */
@@ -46,7 +46,7 @@ export class SpaceGuard {
   }
 
   #checkFreeSpace(bytes: number): void {
-    const left = this.#usableBytes() - RESERVED_BYTES;
+    const left = this.usableBytes() - RESERVED_BYTES;
     if (left >= bytes) {
       if (this.#isRejecting)
         this.#logger.info(`Disk space is available again in ${this.#directory}; accepting records`);
@@ -65,7 +65,7 @@ export class SpaceGuard {
    * Returns an unlimited size if the query fails or reports a total size of zero, as some file systems do. The write
    * itself then fails when the disk is full.
    */
-  #usableBytes(): number {
+  usableBytes(): number {
     try {
       const { totalBytes, usableBytes } = this.#files.freeBytesSync(this.#directory);
       return totalBytes > 0 ? usableBytes : Number.MAX_SAFE_INTEGER;

@@ -76,6 +76,8 @@ export class LocalLog {
   /** Created on first use. */
   #changing: Set<ThreadedWrite> | null = null;
   #isDeleting = false;
+  /** The number of `deleteOldest` calls whose renames are not durable yet. */
+  #unsyncedDeletions = 0;
   readonly #recent = new RecentAppends();
 
   constructor(context: LogContext, loaded: LoadedLog, options: LocalLogOptions) {
@@ -132,6 +134,10 @@ export class LocalLog {
   /** Whether a thread is still renaming the segments of the last `deleteOldest`, which must not be called meanwhile. */
   get isDeleting(): boolean {
     return this.#isDeleting;
+  }
+
+  get hasUnsyncedDeletions(): boolean {
+    return this.#unsyncedDeletions > 0;
   }
 
   /** Changes files of the log in a thread. Only for a log whose directory has a monitor. */
@@ -280,6 +286,7 @@ export class LocalLog {
   deleteOldest(count: number): number {
     this.#health.assert(count < this.#segments.length, 'a log always has a segment to append to');
     const deleted = this.#segments.splice(0, count);
+    this.#unsyncedDeletions++;
     if (this.#context.disk?.isSlow === true) this.#discardInThread(deleted);
     else for (const segment of deleted) discardSegmentLater(this.#context, segment, this.config.fileDeleteDelayMs);
     this.#hasNewNames = true;
@@ -342,6 +349,7 @@ export class LocalLog {
 
   /** Called for a closed log once its file system has been synced. */
   markSynced(): void {
+    this.#unsyncedDeletions = 0;
     this.#recoveryPoint = this.#logEndOffset;
   }
 
@@ -402,7 +410,9 @@ export class LocalLog {
 
   async #syncDirectory(): Promise<void> {
     const { files } = this.#context;
+    const deletions = this.#isDeleting ? 0 : this.#unsyncedDeletions;
     await syncDirectory(files, this.#path);
+    this.#unsyncedDeletions -= deletions;
     if (!this.#isNew) return;
     await syncFile(files, join(this.#path, PARTITION_METADATA));
     await syncDirectory(files, dirname(this.#path));

@@ -7,6 +7,7 @@ import type { ColdReads } from '../directories/cold-reads.ts';
 import type { DiskMonitor } from '../directories/disk-monitor.ts';
 import type { SpaceGuard } from '../directories/space-guard.ts';
 import type { FilePool } from '../file-pool.ts';
+import type { SetAsideRecords } from '../set-aside/set-aside-records.ts';
 
 export interface LogContext {
   /** The log directory as `log.dirs` spells it. If absent, it is derived from each log's path. */
@@ -33,6 +34,10 @@ export interface LogContext {
    * deleted.
    */
   readonly recoveredDirectory: string | null;
+  /** If absent, truncated records are not kept. */
+  readonly setAside?: SetAsideRecords;
+  /** Writes the directory's log start offsets, and never rejects. Absent if they are not checkpointed. */
+  checkpointStarts?(): Promise<unknown>;
   /** Deletes a file with the `.deleted` suffix in the background. If absent, obsolete files are deleted at once. */
   removeInBackground?(path: string): void;
   /** Whether the checkpoint still has the start offset of a removed log with this name. */

@@ -13,6 +13,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { CleanedSegment } from '../cleaner/cleaner-job.ts';
 import { LogCleaning } from '../cleaner/log-cleaning.ts';
+import { TombstoneRemovals } from '../cleaner/tombstone-removals.ts';
 import type { ProducerState } from '../producers/producer-state.ts';
 import { type LoadedLog, loadLog } from '../recovery/log-loader.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
@@ -32,6 +33,7 @@ import { LogGaps } from './log-gaps.ts';
 import { LogHealth } from './log-health.ts';
 import { planRetention } from './log-retention.ts';
 import { LogRolls } from './log-rolls.ts';
+import { LogStart } from './log-start.ts';
 import { findOffsetByTimestamp, findOffsetOfMaxTimestamp, type TimestampedOffset } from './offset-by-timestamp.ts';
 import type { OpenLogOptions, RemoteStart } from './open-log-options.ts';
 
@@ -42,13 +44,15 @@ export class UnifiedLog {
   readonly directoryId: Uuid;
   readonly topicId: Uuid;
   readonly cleaning: LogCleaning;
+  readonly tombstones: TombstoneRemovals;
   readonly gaps: LogGaps;
+  readonly start: LogStart;
   /** Retention may delete the local segments of a tiered log up to this offset, because they have been copied. */
   offloadedEnd = 0;
   readonly #context: LogContext;
   readonly #local: LocalLog;
-  #logStartOffset: number;
-  #durableStart: number;
+  /** The end of the records that were found on disk when the log was opened. */
+  #loadedEnd: number;
   #highWatermark: number;
   readonly #epochs: LeaderEpochCache;
   readonly #producers: ProducerState;
@@ -79,8 +83,8 @@ export class UnifiedLog {
       cleaning: this.cleaning,
       isNew: loaded.isNew && loaded.topicId !== ZERO_UUID,
     });
-    this.#logStartOffset = loaded.logStartOffset;
-    this.#durableStart = options.config.isTiered ? loaded.logStartOffset : 0;
+    this.start = new LogStart(context, this, loaded);
+    this.#loadedEnd = loaded.logEndOffset;
     this.#highWatermark = loaded.logStartOffset;
     this.#epochs = loaded.epochs;
     this.#producers = loaded.producers;
@@ -95,6 +99,8 @@ export class UnifiedLog {
       rebuildProducers: () => this.#rebuildProducers(),
     });
     this.updateHighWatermark(options.highWatermark ?? loaded.logStartOffset);
+    this.tombstones = new TombstoneRemovals(context, this, loaded.names);
+    context.setAside?.load(this, loaded.names);
   }
 
   /** The partition's name as Kafka prints it, such as `topic-0`. */
@@ -121,20 +127,12 @@ export class UnifiedLog {
   }
 
   get logStartOffset(): number {
-    return this.#logStartOffset;
+    return this.start.offset;
   }
 
   /** The first offset in a local segment. The records of a tiered log before it are only in remote storage. */
   get localStartOffset(): number {
-    return Math.max(this.#logStartOffset, (this.segments[0] as LogSegment).baseOffset);
-  }
-
-  /**
-   * The first segment of a tiered log does not imply its start. Until the start is checkpointed, the log keeps the epochs
-   * and the uncopied segments before it, because a crash would otherwise leave it with an unreadable gap.
-   */
-  get awaitsStartCheckpoint(): boolean {
-    return this.config.isTiered && this.#durableStart < this.#logStartOffset;
+    return Math.max(this.logStartOffset, (this.segments[0] as LogSegment).baseOffset);
   }
 
   get logEndOffset(): number {
@@ -151,12 +149,17 @@ export class UnifiedLog {
    */
   get lastStableOffset(): number {
     const { firstUnstable } = this.#producers.transactions;
-    return firstUnstable < this.#highWatermark ? Math.max(firstUnstable, this.#logStartOffset) : this.#highWatermark;
+    return firstUnstable < this.#highWatermark ? Math.max(firstUnstable, this.logStartOffset) : this.#highWatermark;
   }
 
   /** The value is clamped between the log start and end offsets. */
   set highWatermark(offset: number) {
     this.updateHighWatermark(offset);
+  }
+
+  /** The checkpointed high watermark lags, so any record that the log had when it was opened may be committed. */
+  get possiblyCommittedEnd(): number {
+    return Math.max(this.#highWatermark, this.#loadedEnd);
   }
 
   get recoveryPoint(): number {
@@ -190,7 +193,7 @@ export class UnifiedLog {
   }
 
   /** Whether the log is online and has disk space. */
-  get health(): Pick<LogHealth, 'failure' | 'lacksSpace'> {
+  get health(): Pick<LogHealth, 'failure' | 'closed' | 'lacksSpace'> {
     return this.#health;
   }
 
@@ -209,9 +212,14 @@ export class UnifiedLog {
     return this.#appender.usesThread;
   }
 
-  /** Whether the files of deleted segments still have their names, so that a restart would load them again. */
+  /** Whether the files of deleted segments still have their names. */
   get isDeleting(): boolean {
     return this.#local.isDeleting;
+  }
+
+  /** Whether a restart after a kill or a power failure might load deleted segments again. */
+  get hasUnsyncedDeletions(): boolean {
+    return this.#local.hasUnsyncedDeletions;
   }
 
   get sizeInBytes(): number {
@@ -222,19 +230,12 @@ export class UnifiedLog {
     this.#local.config = config;
     if (config.isTiered) return;
     this.offloadedEnd = 0;
-    this.#durableStart = 0;
-    this.#logStartOffset = this.localStartOffset;
-    this.#epochs.truncateFromStart(this.#logStartOffset);
-  }
-
-  onStartCheckpointed(offset: number): void {
-    this.#durableStart = Math.min(offset, this.#logStartOffset);
-    this.#epochs.truncateFromStart(this.#durableStart);
+    this.start.leaveTier(this.localStartOffset);
   }
 
   /** Sets the high watermark, clamped between the log start and end offsets, and returns the new value. */
   updateHighWatermark(offset: number): number {
-    this.#health.assert(this.#logStartOffset <= this.logEndOffset, 'a log starts before it ends');
+    this.#health.assert(this.logStartOffset <= this.logEndOffset, 'a log starts before it ends');
     this.#highWatermark = Math.min(Math.max(offset, this.localStartOffset), this.logEndOffset);
     const { transactions } = this.#producers;
     if (transactions.hasUnreplicated) transactions.replicated(this.#highWatermark);
@@ -355,11 +356,12 @@ export class UnifiedLog {
       );
     }
     this.#health.check();
-    if (offset > this.#logStartOffset) {
+    if (offset > this.logStartOffset) {
       this.#startAt(offset);
+      this.#context.setAside?.prune(this);
       this.#context.logger.info(`Incremented log start offset of ${this.name} to ${offset} due to ${reason}`);
     }
-    return this.#logStartOffset;
+    return this.logStartOffset;
   }
 
   /**
@@ -378,7 +380,7 @@ export class UnifiedLog {
     this.#context.logger.info(`Truncating ${this.name} to offset ${offset}`);
     if (offset < (this.segments[0] as LogSegment).baseOffset) {
       // A tiered log starts over, so that it gets the epochs and producers of its remote records from the leader.
-      this.truncateFullyAndStartAt(Math.min(offset, this.#logStartOffset));
+      this.truncateFullyAndStartAt(Math.min(offset, this.logStartOffset));
       return true;
     }
     const threaded = mayFinishLater ? this.#appender.switchToThread() : null;
@@ -391,6 +393,11 @@ export class UnifiedLog {
     return true;
   }
 
+  /** Keeps a copy of the committed records that a truncation to `offset` would remove. See `SetAsideRecords.keep`. */
+  setAside(offset: number): Promise<void> | null {
+    return this.#context.setAside?.keep(this, offset) ?? null;
+  }
+
   /** Empties the log and restarts it at `offset`. */
   truncateFullyAndStartAt(offset: number): void {
     this.#finishChanges();
@@ -398,7 +405,8 @@ export class UnifiedLog {
     this.#context.logger.info(`Truncating ${this.name} and starting at offset ${offset}`);
     this.#health.changing(`truncating ${this.name} fully`, () => {
       this.#local.truncateFullyAndStartAt(offset);
-      this.#logStartOffset = offset;
+      this.start.resetTo(offset);
+      this.#loadedEnd = 0;
       this.gaps.keepWithin(offset);
       this.#epochs.clear();
       this.#afterTruncation();
@@ -443,12 +451,12 @@ export class UnifiedLog {
       const expired = Math.min(plan.count, this.segments.length - 1);
       if (expired <= 0) return 0;
       const first = (this.segments[expired] as LogSegment).baseOffset;
-      const releasedEnd = this.config.isTiered ? Math.max(this.offloadedEnd, this.#durableStart) : first;
+      const releasedEnd = this.config.isTiered ? Math.max(this.offloadedEnd, this.start.listedOffset) : first;
       const count = Math.min(expired, floorSegment(this.segments, releasedEnd));
       for (const line of plan.lines.slice(0, count)) this.#context.logger.info(line);
       if (count > 0) this.#local.deleteOldest(count);
       if (isOffloading(this.config)) this.gaps.keepWithin(first);
-      else if (first > this.#logStartOffset) {
+      else if (first > this.logStartOffset) {
         this.#startAt(first);
         this.updateHighWatermark(this.#highWatermark);
         this.#context.logger.info(`Incremented log start offset of ${this.name} to ${first} due to segment deletion`);
@@ -546,8 +554,7 @@ export class UnifiedLog {
   }
 
   #startAt(offset: number): void {
-    this.#logStartOffset = offset;
-    if (!this.config.isTiered) this.#epochs.truncateFromStart(offset);
+    this.start.advanceTo(offset);
     this.gaps.keepWithin(offset);
   }
 
@@ -555,8 +562,8 @@ export class UnifiedLog {
     const end = this.logEndOffset;
     this.gaps.keepWithin(0, end);
     this.#epochs.truncateFromEnd(end);
-    this.#logStartOffset = Math.min(this.#logStartOffset, end);
-    this.#durableStart = Math.min(this.#durableStart, this.#logStartOffset);
+    this.start.resetTo(Math.min(this.logStartOffset, end));
+    this.#loadedEnd = Math.min(this.#loadedEnd, end);
     this.offloadedEnd = 0;
     this.updateHighWatermark(this.#highWatermark);
   }

@@ -42,6 +42,8 @@ const INDEX_SUFFIXES = [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX];
 
 export interface LoadedLog {
   readonly topicId: Uuid;
+  /** The entries that were found in the partition directory. */
+  readonly names: readonly string[];
   /** In offset order and never empty. The last segment is the active one. */
   readonly segments: LogSegment[];
   readonly logStartOffset: number;
@@ -134,6 +136,7 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
   );
   return {
     topicId,
+    names,
     segments,
     logStartOffset,
     logEndOffset,

@@ -1,7 +1,8 @@
 /** Locates byte ranges in a log's segments, using only indexes and batch headers. */
 
+import { BATCH_HEADER_BYTES, lastOffsetAt } from '../../protocol/batch/batch.ts';
 import { EMPTY_SLICE, FetchSlice } from '../log/fetch-slice.ts';
-import { corruptBatchError, found } from './batch-scan.ts';
+import { corruptBatchError, found, walkHeaders } from './batch-scan.ts';
 import type { LogSegment } from './log-segment.ts';
 import type { AbortedTransaction } from './transaction-index.ts';
 
@@ -14,6 +15,11 @@ export interface ReadOptions {
   readonly aborted?: AbortedTransaction[] | null;
   /** If true, records that are probably not in the page cache are prefetched instead. See `FetchSlice.prefetch`. */
   readonly mayPrefetch?: boolean;
+  /**
+   * If true, leading batches that compaction has emptied are skipped, except the last one before `maxOffset`. Some
+   * consumers treat a response without records as a record that is too large to fetch.
+   */
+  readonly skipsEmptyBatches?: boolean;
   /** A lower limit than maxBytes for a prefetch. */
   readonly maxPrefetchBytes?: number;
 }
@@ -51,6 +57,10 @@ export function sliceSegments(
     const nextBase = segments[i + 1]?.baseOffset ?? logEndOffset;
     if (lastOffset >= nextBase) throw corruptBatchError(segment.log.path, position);
     if (baseOffset >= options.maxOffset) return EMPTY_SLICE;
+    if (batchSize === BATCH_HEADER_BYTES && options.skipsEmptyBatches) {
+      const offset = skipEmptyBatches(segments.slice(i), position, options.maxOffset) ?? startOffset;
+      return sliceSegments(log, offset, maxBytes, { ...options, skipsEmptyBatches: false });
+    }
     // Java consumers fail on a response that has record bytes but no complete batch.
     if (!options.minOneBatch && maxBytes < batchSize) return EMPTY_SLICE;
     const end = options.maxOffset >= nextBase ? segment.size : segment.endPositionBefore(options.maxOffset);
@@ -64,6 +74,22 @@ export function sliceSegments(
     return new FetchSlice(segment.log, position, size);
   }
   return EMPTY_SLICE;
+}
+
+/** Returns an offset in the first batch with records from `position` on, or else in the last batch before `maxOffset`. */
+function skipEmptyBatches(segments: readonly LogSegment[], position: number, maxOffset: number): number | null {
+  let offset: number | null = null;
+  let continues = true;
+  for (const [i, segment] of segments.entries()) {
+    walkHeaders(segment.log.get(), i === 0 ? position : 0, segment.size, (bytes, at, _position, size) => {
+      const isVisible = lastOffsetAt(bytes, at) < maxOffset;
+      if (isVisible) offset = lastOffsetAt(bytes, at);
+      continues = isVisible && size === BATCH_HEADER_BYTES;
+      return continues;
+    });
+    if (!continues) break;
+  }
+  return offset;
 }
 
 /** An aborted transaction is indexed in the segment that contains its marker, which may be far after its records. */

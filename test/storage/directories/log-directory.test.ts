@@ -5,7 +5,7 @@ import { LogManager } from '../../../src/storage/directories/log-manager.ts';
 import { FaultyFiles } from '../faulty-files.ts';
 import { batch, logConfig, removeDirectory, TOPIC_ID, temporaryDirectory, testContext } from '../support.ts';
 
-it('checkpoints the log start offset until a slow disk has renamed the segments below it', async () => {
+it('checkpoints the log start offset until the renames of the segments below it are durable', async () => {
   const directory = temporaryDirectory();
   const files = new FaultyFiles();
   const manager = await LogManager.open({
@@ -29,5 +29,7 @@ it('checkpoints the log start offset until a slow disk has renamed the segments 
   manager.directories[0]?.context?.disk?.recordWrite(300);
   expect([log.deleteOldSegments(), await checkpoint()]).toEqual([1, '0\n1\nt 0 1\n']);
   for (const write of files.threadedWrites) write.wait();
+  expect(await checkpoint()).toBe('0\n1\nt 0 1\n');
+  await log.flush();
   expect(await checkpoint()).toBe('0\n0\n');
 });

@@ -69,7 +69,8 @@ describe('an upload', () => {
       return new Map(store.bucket.objects);
     };
     const first = await attempt(1);
-    logs.log.onStartCheckpointed(logs.log.deleteRecordsBefore(3));
+    logs.log.deleteRecordsBefore(3);
+    logs.log.start.beginCheckpoint()?.();
     expect(await attempt(2)).toEqual(first);
   });
 

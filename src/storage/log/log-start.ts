@@ -1,0 +1,83 @@
+/**
+ * A log's start offset, and how much of it would survive a crash. Only `log-start-offset-checkpoint` stores a start
+ * within a segment, so a deletion of records may be acknowledged only after that file has been written.
+ */
+import type { LoadedLog } from '../recovery/log-loader.ts';
+import type { LeaderEpochCache } from './leader-epoch-cache.ts';
+import type { LogConfig } from './log-config.ts';
+import type { LogContext } from './log-context.ts';
+
+export class LogStart {
+  readonly #context: LogContext;
+  readonly #log: { readonly config: LogConfig };
+  readonly #epochs: LeaderEpochCache;
+  #offset: number;
+  #durableOffset: number;
+  #listedOffset: number;
+
+  constructor(context: LogContext, log: { readonly config: LogConfig }, loaded: LoadedLog) {
+    this.#context = context;
+    this.#log = log;
+    this.#epochs = loaded.epochs;
+    this.#offset = loaded.logStartOffset;
+    this.#durableOffset = loaded.logStartOffset;
+    this.#listedOffset = log.config.isTiered ? loaded.logStartOffset : 0;
+  }
+
+  get offset(): number {
+    return this.#offset;
+  }
+
+  /** No crash brings back the records below this offset. */
+  get durableOffset(): number {
+    return this.#context.checkpointStarts === undefined ? this.#offset : this.#durableOffset;
+  }
+
+  /** The start of a tiered log in the checkpoint. Other logs are not listed if their first segment implies their start. */
+  get listedOffset(): number {
+    return this.#listedOffset;
+  }
+
+  /**
+   * The first segment of a tiered log does not imply its start. Until the start is checkpointed, the log keeps the epochs
+   * and the uncopied segments before it, because a crash would otherwise leave it with an unreadable gap.
+   */
+  get awaitsListing(): boolean {
+    return this.#log.config.isTiered && this.#listedOffset < this.#offset;
+  }
+
+  /** Returns null if the start is durable. Otherwise `durableOffset` shows afterwards whether the write has succeeded. */
+  checkpoint(): Promise<unknown> | null {
+    return this.#durableOffset < this.#offset ? (this.#context.checkpointStarts?.() ?? null) : null;
+  }
+
+  /** Called before the checkpoint is written. Returns the function to call afterwards, or null if nothing has changed. */
+  beginCheckpoint(): (() => void) | null {
+    const { offset, awaitsListing } = this;
+    if (!awaitsListing && this.#durableOffset === offset) return null;
+    return () => {
+      this.#durableOffset = Math.min(offset, this.#offset);
+      if (!awaitsListing) return;
+      this.#listedOffset = this.#durableOffset;
+      this.#epochs.truncateFromStart(this.#listedOffset);
+    };
+  }
+
+  advanceTo(offset: number): void {
+    this.#offset = offset;
+    if (!this.#log.config.isTiered) this.#epochs.truncateFromStart(offset);
+  }
+
+  /** Called when the log is truncated, which may lower its start. */
+  resetTo(offset: number): void {
+    this.#offset = offset;
+    this.#durableOffset = Math.min(this.#durableOffset, offset);
+    this.#listedOffset = Math.min(this.#listedOffset, offset);
+  }
+
+  /** A log that is not tiered starts with its local records. */
+  leaveTier(localStartOffset: number): void {
+    this.#listedOffset = 0;
+    this.advanceTo(localStartOffset);
+  }
+}
