@@ -2,6 +2,7 @@
 import { parseArgs } from 'node:util';
 import type { Trace } from '../support/sim/world.ts';
 import { simulateDeployment } from './deployment/deployment.ts';
+import { simulateDurability } from './durability/scenario.ts';
 import { GROUP_KINDS } from './groups/workload.ts';
 import { type RunOptions, type RunResult, simulate } from './scenario.ts';
 import { SHAPES, type Shape } from './shapes.ts';
@@ -23,6 +24,7 @@ export async function main(args: readonly string[]): Promise<number> {
       tiered: { type: 'boolean' },
       'tiered-only': { type: 'boolean' },
       deployment: { type: 'boolean', default: false },
+      durability: { type: 'boolean', default: false },
       trace: { type: 'boolean', default: false },
       'keep-going': { type: 'boolean', default: false },
     },
@@ -41,7 +43,8 @@ export async function main(args: readonly string[]): Promise<number> {
   const started = performance.now();
   const hasNextRun = (done: number) => done < runs && performance.now() - started < untilMs;
   const trace: Trace | null = values.trace ? (line) => console.log(line) : null;
-  if (values.deployment) return await deployments(first, hasNextRun, trace);
+  if (values.deployment) return await runScenario(simulateDeployment, first, hasNextRun, trace);
+  if (values.durability) return await runScenario(simulateDurability, first, hasNextRun, trace);
   let failed = 0;
   let events = 0;
   const totals = new Map<string, number>();
@@ -68,11 +71,16 @@ export async function main(args: readonly string[]): Promise<number> {
   return failed === 0 ? 0 : 1;
 }
 
-/** Runs the deployment simulation instead of the fault simulation. */
-async function deployments(first: number, hasNextRun: (done: number) => boolean, trace: Trace | null): Promise<number> {
+/** Runs another scenario instead of the fault simulation. */
+async function runScenario(
+  scenario: (seed: string, trace: Trace | null) => Promise<{ failure: string | null; counts: object }>,
+  first: number,
+  hasNextRun: (done: number) => boolean,
+  trace: Trace | null,
+): Promise<number> {
   let failed = 0;
   for (let seed = first; hasNextRun(seed - first); seed++) {
-    const { failure, counts } = await simulateDeployment(String(seed), trace);
+    const { failure, counts } = await scenario(String(seed), trace);
     if (failure !== null) failed++;
     const words = Object.entries(counts).map(([name, n]) => `${name} ${n}`);
     console.log(`seed ${seed}: ${failure ?? 'passed'}; ${words.join(', ')}`);

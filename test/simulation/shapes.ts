@@ -48,15 +48,15 @@ export interface Cluster {
   readonly transactionProtocol: 1 | 2;
 }
 
-/** A second cluster on the same network needs its own `identity`. */
+/** A second cluster on the same network needs its own `hostPrefix` and `clusterId`. */
 export function buildCluster(
   network: SimNetwork,
   shape: Shape,
   random: Seeded,
   overrides: Readonly<Record<string, string>> = {},
-  identity?: { hostPrefix: string; clusterId: string },
+  format: { hostPrefix?: string; clusterId?: string; features?: readonly string[] } = {},
 ): Cluster {
-  const hostOf = (id: number) => `${identity?.hostPrefix ?? 'n'}${id}`;
+  const hostOf = (id: number) => `${format.hostPrefix ?? 'n'}${id}`;
   const members = MEMBERS[shape];
   const flushEach = shape === 'one' ? random.chance(0.8) : random.chance(0.4);
   const common = commonProperties(random, shape);
@@ -76,14 +76,14 @@ export function buildCluster(
   } else common['controller.quorum.voters'] = voters.map(({ id }) => `${id}@${hostOf(id)}:9093`).join(',');
   const directories = random.chance(0.3) ? ['/data', '/more'] : ['/data'];
   const transactionVersion = random.pick([0, 1, 2, 2, 2]);
-  const features = [`transaction.version=${transactionVersion}`];
+  const features = [`transaction.version=${transactionVersion}`, ...(format.features ?? [])];
   const nodes = members.map(({ id, roles, joins }) => {
     const quorum = shape !== 'dynamic' ? {} : joins ? { noInitialControllers: true } : { initialControllers: first };
     const properties = { ...common, ...ownProperties(id, hostOf(id), roles, directories) };
     return new SimNode(network.host(hostOf(id)), properties, {
       ...quorum,
       features,
-      ...(identity && { clusterId: identity.clusterId }),
+      ...(format.clusterId !== undefined && { clusterId: format.clusterId }),
     });
   });
   const brokers = nodes.filter((_, i) => members[i]?.roles !== 'controller');

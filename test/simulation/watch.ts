@@ -4,6 +4,7 @@
  */
 import { Partition } from '../../src/broker/partition/partition.ts';
 import { MetadataLoader } from '../../src/metadata/loader.ts';
+import { NO_LEADER_CHANGE } from '../../src/metadata/partition.ts';
 import { decodeRecord, type MetadataRecord } from '../../src/metadata/records.ts';
 import { crc32c } from '../../src/protocol/batch/crc32c.ts';
 import { QuorumStateFile } from '../../src/raft/election/quorum-state.ts';
@@ -15,6 +16,7 @@ import { Terms } from './terms.ts';
 let current: Watch | null = null;
 
 export interface Placement {
+  readonly leader: number;
   readonly replicas: readonly number[];
   readonly isr: readonly number[];
 }
@@ -110,15 +112,20 @@ export class Watch {
       for (const key of this.#placements.keys()) if (key.startsWith(`${topicId}-`)) this.#placements.delete(key);
     }
     if (record.type !== 'partition' && record.type !== 'partitionChange') return;
-    const { topicId, partitionId, replicas, isr } = record.value as {
+    const { topicId, partitionId, leader, replicas, isr } = record.value as {
+      readonly leader: number;
       readonly topicId: string;
       readonly partitionId: number;
       readonly replicas: readonly number[] | null;
       readonly isr: readonly number[] | null;
     };
     const key = `${topicId}-${partitionId}`;
-    const before = this.#placements.get(key) ?? { replicas: [], isr: [] };
-    this.#placements.set(key, { replicas: replicas ?? before.replicas, isr: isr ?? before.isr });
+    const before = this.#placements.get(key) ?? { leader, replicas: [], isr: [] };
+    this.#placements.set(key, {
+      leader: leader === NO_LEADER_CHANGE ? before.leader : leader,
+      replicas: replicas ?? before.replicas,
+      isr: isr ?? before.isr,
+    });
   }
 
   onState(partition: Partition): void {

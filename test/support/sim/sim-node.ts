@@ -1,4 +1,4 @@
-/** A kts node on a simulated host. It is formatted once, and can then be started, stopped, crashed and restarted. */
+/** A kts node on a simulated host. It is formatted, and can then be started, stopped, crashed and restarted. */
 import { createLogger, type Logger, SILENT_LOGGER } from '../../../src/base/logger.ts';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
 import type { ObjectStore } from '../../../src/object-store/object-store.ts';
@@ -25,6 +25,7 @@ export class SimNode {
   crashes = 0;
   stops = 0;
   #errorsBefore = 0;
+  readonly #formatOptions: Parameters<typeof formatDirectories>[2];
   /** Called for errors that end a process. */
   onError: (error: unknown, during: 'start' | 'run' | 'stop') => void = () => {};
   /** Provides each process with its store for tiered storage. */
@@ -38,11 +39,16 @@ export class SimNode {
     this.host = host;
     this.config = BrokerConfig.from(new Map(Object.entries(properties)));
     // Each log directory is the root of a file system that was mounted long ago.
-    for (const path of this.config.logDirs) host.disk.mount(path);
-    const tool = host.boot();
-    const options = { ...NO_FORMAT_OPTIONS, clusterId: CLUSTER_ID, ignoreFormatted: false, ...format };
-    formatDirectories(tool.runtime, this.config, options, () => {});
-    host.exit();
+    for (const path of [...this.config.logDirs, this.config.metadataLogDir]) host.disk.mount(path);
+    this.#formatOptions = { ...NO_FORMAT_OPTIONS, clusterId: CLUSTER_ID, ignoreFormatted: true, ...format };
+    this.format();
+  }
+
+  /** Formats the directories that are not formatted. The node must be down. */
+  format(): void {
+    const tool = this.host.boot();
+    formatDirectories(tool.runtime, this.config, this.#formatOptions, () => {});
+    this.host.exit();
     tool.alive = false;
   }
 

@@ -1,0 +1,60 @@
+/** What can happen to the log directories of a broker that is down. The metadata log is on another disk. */
+import type { Seeded } from '../../../src/base/seeded.ts';
+import { DiskDirectory, sizeOf } from '../../support/sim/disk.ts';
+import type { SimNode } from '../../support/sim/sim-node.ts';
+import { WORLD_OWNER } from '../../support/sim/world.ts';
+
+export const DAMAGES = ['replace', 'replaceOne', 'restore', 'restoreLog', 'removeLog', 'removeVisible'] as const;
+export type Damage = (typeof DAMAGES)[number];
+
+export class Disks {
+  readonly #random: Seeded;
+  readonly #copies = new Map<SimNode, DiskDirectory[]>();
+
+  constructor(random: Seeded) {
+    this.#random = random;
+  }
+
+  /** Takes an atomic snapshot, whether or not the node runs. */
+  copy(node: SimNode): void {
+    this.#copies.set(node, [...(this.#copies.get(node) ?? []), node.host.disk.root.copy()]);
+  }
+
+  damage(node: SimNode, damage: Damage): void {
+    const random = this.#random;
+    const { disk, world } = node.host;
+    world.note(WORLD_OWNER, `damage ${damage}`, node.name);
+    const names = node.config.logDirs.map((path) => path.slice(1));
+    const old = random.pick(this.#copies.get(node) as DiskDirectory[]).copy();
+    const name = random.pick(names);
+    const directory = disk.root.entries.get(name) as DiskDirectory;
+    const logs = [...directory.entries.keys()].filter((entry) => /-\d+$/.test(entry) && random.chance(0.6));
+    const apply: Record<Damage, () => void> = {
+      replace: () => {
+        for (const one of names) disk.root.set(one, new DiskDirectory());
+      },
+      replaceOne: () => disk.root.set(name, new DiskDirectory()),
+      restore: () => {
+        for (const one of names) disk.root.set(one, old.entries.get(one) as DiskDirectory);
+      },
+      restoreLog: () => {
+        for (const log of logs) {
+          const oldLog = (old.entries.get(name) as DiskDirectory).entries.get(log);
+          if (oldLog !== undefined) directory.set(log, oldLog);
+        }
+      },
+      removeLog: () => {
+        for (const log of logs) directory.delete(log);
+      },
+      // `rm -r DIR/*` leaves the clean shutdown file.
+      removeVisible: () => {
+        for (const entry of [...directory.entries.keys()]) if (!entry.startsWith('.')) directory.delete(entry);
+      },
+    };
+    apply[damage]();
+    directory.sync();
+    disk.root.sync();
+    disk.usedBytes = sizeOf(disk.root);
+    node.format();
+  }
+}
