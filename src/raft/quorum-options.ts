@@ -2,7 +2,7 @@
 import type { Uuid } from '../base/uuid.ts';
 import type { Random } from '../runtime/runtime.ts';
 import type { ElectionState } from './election/quorum-state.ts';
-import type { ElectionRequest, RaftResponse } from './messages.ts';
+import type { ElectionRequest, RaftResponse, VoteRequest } from './messages.ts';
 import type { Voter } from './voters/voters.ts';
 
 export interface QuorumTimeouts {
@@ -42,6 +42,8 @@ export interface QuorumOptions {
   readonly election: ElectionState;
   /** This node's log, which may be read at any time. */
   readonly log: { endOffset(): number; lastEpoch(): number };
+  /** An additional condition for every vote. See EmptyLogGuard. */
+  readonly mayVoteFor?: (request: VoteRequest) => boolean;
   readonly timeouts: QuorumTimeouts;
   readonly random: Random;
   /**

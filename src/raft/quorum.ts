@@ -404,8 +404,8 @@ export class Quorum {
     if (request.epoch < this.epoch) return this.#respond(ErrorCode.FENCED_LEADER_EPOCH, nowMs, false);
     if (request.epoch > this.epoch) this.#unattached(request.epoch, nowMs);
     if (!this.#isForThisVoter(request.voter)) return this.#respond(ErrorCode.INVALID_VOTER_KEY, nowMs, false);
-    const { log } = this.#options;
-    const granted = grantsVote(request, { log, state: this.#state, election: this.#election });
+    const { log, mayVoteFor } = this.#options;
+    const granted = grantsVote(request, { log, mayVoteFor, state: this.#state, election: this.#election });
     if (granted && !request.preVote && this.#election.votedId < 0) {
       this.#enter(
         { role: 'unattached', electAtMs: nowMs + this.#timing.electionTimeoutMs() },

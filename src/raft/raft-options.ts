@@ -32,6 +32,8 @@ export interface RaftNodeOptions {
   readonly timeouts?: QuorumTimeouts;
   /** See QuorumOptions.prompt. False gives Kafka's behaviour. */
   readonly prompt?: boolean;
+  /** If set, a voter with an empty log waits for all other voters before it votes, and reports that here. */
+  readonly onEmptyLogWait?: ((awaited: readonly number[]) => void) | undefined;
   /** controller.quorum.auto.join.enable. */
   readonly autoJoin?: boolean;
   /** controller.quorum.fetch.max.bytes, controller.quorum.fetch.snapshot.max.bytes. */

@@ -3,6 +3,7 @@
  * and failure handling. Any component may read it; only RaftNode replaces the quorum.
  */
 import { assert } from '../base/assert.ts';
+import { EmptyLogGuard } from './election/empty-log-guard.ts';
 import { type ElectionState, NO_ELECTION } from './election/quorum-state.ts';
 import type { RaftLog } from './log/raft-log.ts';
 import { SnapshotFiles } from './log/snapshot-files.ts';
@@ -103,7 +104,9 @@ export class RaftState {
   }
 
   #newQuorum(election: ElectionState, log: Pick<RaftLog, 'endOffset' | 'lastEpoch'>): Quorum {
-    const { nodeId, directoryId, clusterId, localEndpoints } = this.options;
+    const { nodeId, directoryId, clusterId, localEndpoints, onEmptyLogWait } = this.options;
+    const guard = onEmptyLogWait && new EmptyLogGuard(onEmptyLogWait);
+    const otherVoters = () => this.history.latest.voters.flatMap(({ id }) => (id === nodeId ? [] : id));
     return new Quorum({
       localId: nodeId,
       localDirectoryId: directoryId,
@@ -113,6 +116,7 @@ export class RaftState {
       canVote: this.options.canVote ?? true,
       election,
       log,
+      mayVoteFor: (request) => log.endOffset() > 0 || guard?.allows(request, otherVoters()) !== false,
       timeouts: this.timeouts,
       random: this.options.random ?? NO_RANDOM,
       prompt: this.options.prompt ?? false,

@@ -438,6 +438,8 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   'allow.everyone.if.no.acl.found': 'Whether every principal may access a resource that has no ACLs.',
   'kts.fast.failure.detection':
     'Whether a node is treated as dead as soon as its connections close and its port refuses new ones, instead of after the session or fetch timeout.',
+  'kts.unclean.quorum.election.enable':
+    'Lets a controller with an empty metadata log vote while another voter is absent, which can lose the metadata that only that voter has.',
   'kts.log.set.aside.bytes':
     'The most bytes of committed records that each log directory keeps after its replicas had to truncate them. 0 keeps none.',
   'kts.log.set.aside.ms': 'How long committed records are kept after a replica had to truncate them.',

@@ -67,6 +67,9 @@ export const STALL_TIMEOUT = 'kts.log.dir.stall.timeout.ms';
 export const SET_ASIDE_BYTES = 'kts.log.set.aside.bytes';
 export const SET_ASIDE_MS = 'kts.log.set.aside.ms';
 
+/** Lets a controller with an empty metadata log vote before it has heard from all other voters, as Kafka does. */
+export const UNCLEAN_QUORUM_ELECTION = 'kts.unclean.quorum.election.enable';
+
 /** Lets the kernel send fetched records from their files, and report which of them are in the page cache. */
 export const ZERO_COPY = 'kts.zero.copy';
 
@@ -102,6 +105,7 @@ const ROWS = [
     effect: true,
     internal: true,
   }),
+  key(UNCLEAN_QUORUM_ELECTION, 'BOOLEAN', 'false', 'LOW', { effect: true, internal: true }),
   key(ZERO_COPY, 'BOOLEAN', 'true', 'LOW', { effect: true, internal: true }),
   key(SECURITY_LEVEL, 'INT', null, 'LOW', { effect: true, internal: true }),
   key(IGNORE_DYNAMIC_ACCESS_CONFIGS, 'BOOLEAN', 'false', 'LOW', { effect: true, internal: true }),

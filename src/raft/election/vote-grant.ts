@@ -10,21 +10,27 @@ import type { ElectionState } from './quorum-state.ts';
 
 export interface VoterState {
   readonly log: { endOffset(): number; lastEpoch(): number };
+  readonly mayVoteFor?: ((request: VoteRequest) => boolean) | undefined;
   readonly state: RoleState;
   readonly election: ElectionState;
 }
 
-export function grantsVote(request: VoteRequest, { log, state, election }: VoterState): boolean {
-  const lastEpoch = log.lastEpoch();
-  const isUpToDate =
-    request.lastEpoch > lastEpoch || (request.lastEpoch === lastEpoch && request.endOffset >= log.endOffset());
+export type LogEnd = Pick<VoteRequest, 'lastEpoch' | 'endOffset'>;
+
+export function isUpToDate(candidate: LogEnd, { lastEpoch, endOffset }: LogEnd): boolean {
+  return candidate.lastEpoch > lastEpoch || (candidate.lastEpoch === lastEpoch && candidate.endOffset >= endOffset);
+}
+
+export function grantsVote(request: VoteRequest, { log, state, election, mayVoteFor }: VoterState): boolean {
+  const isEligible =
+    mayVoteFor?.(request) !== false && isUpToDate(request, { lastEpoch: log.lastEpoch(), endOffset: log.endOffset() });
   if (request.preVote) {
     // An election must not disrupt a live leader.
     const hasLiveLeader = state.role === 'leader' || (state.role === 'follower' && state.hasFetched);
-    return isUpToDate && !hasLiveLeader;
+    return isEligible && !hasLiveLeader;
   }
   const { leaderId, votedId, votedDirectoryId } = election;
-  if (votedId < 0) return leaderId < 0 && isUpToDate;
+  if (votedId < 0) return leaderId < 0 && isEligible;
   const { id, directoryId } = request.candidate;
   return votedId === id && (votedDirectoryId === ZERO_UUID || votedDirectoryId === directoryId);
 }

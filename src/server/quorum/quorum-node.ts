@@ -5,8 +5,10 @@
 import { join } from 'node:path';
 import { Histogram } from '../../base/histogram.ts';
 import type { Logger } from '../../base/logger.ts';
+import { plural } from '../../base/plural.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
+import { UNCLEAN_QUORUM_ELECTION } from '../../config/keys/kts-keys.ts';
 import { KRAFT_VERSION, SUPPORTED_FEATURES } from '../../metadata/features.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { MetadataLoader } from '../../metadata/loader.ts';
@@ -84,6 +86,7 @@ export class QuorumNode {
       retentionBytes: config['metadata.max.retention.bytes'],
       retentionMs: config['metadata.max.retention.ms'],
       ...quorumSettings(options),
+      onEmptyLogWait: config[UNCLEAN_QUORUM_ELECTION] ? undefined : (awaited) => logger.warn(emptyLogWarning(awaited)),
       transport: this.#links,
       files: runtime.files,
       clock: runtime.clock,
@@ -272,4 +275,11 @@ function staticVoters(config: BrokerConfig, endpoints: readonly VoterEndpoint[])
     const own = id === config.nodeId && port === 0 ? endpoints[0]?.port : undefined;
     return staticVoter(id, { name, host, port: own ?? port });
   });
+}
+
+function emptyLogWarning(awaited: readonly number[]): string {
+  return (
+    `This node's metadata log is empty, so its vote is waiting for controller${plural(awaited.length)} ${awaited.join(' and ')}, which may have metadata that the others lack. ` +
+    `To accept the loss of that metadata, restart this node with ${UNCLEAN_QUORUM_ELECTION}=true`
+  );
 }

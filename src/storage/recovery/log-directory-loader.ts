@@ -202,10 +202,8 @@ function reportBroken(load: DirectoryLoad, found: FoundLog, error: unknown): nul
 }
 
 function register(load: DirectoryLoad, { name, cleaning }: FoundLog, log: UnifiedLog): void {
-  // A log that is shorter than its checkpoints may be an older copy that was not cleaned yet. Treating it as clean would
-  // remove tombstones without the records that they delete.
-  if (!log.gaps.hasLostEnd && (cleaning.checkpoint ?? 0) <= log.logEndOffset)
-    log.cleaning.checkpoint = cleaning.checkpoint;
+  // A crash may have truncated the log, and the records that the leader sends to refill it may be dirty.
+  if (cleaning.checkpoint !== null) log.cleaning.checkpoint = Math.min(cleaning.checkpoint, log.logEndOffset);
   if (load.loaded(name) !== undefined) {
     load.directory.logs.add(log);
     load.onDuplicate(log);

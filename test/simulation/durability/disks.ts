@@ -1,11 +1,11 @@
-/** What can happen to the log directories of a broker that is down. The metadata log is on another disk. */
+/** What can happen to the log directories of a broker that is down. Only `replaceAll` affects its metadata log. */
 import type { Seeded } from '../../../src/base/seeded.ts';
 import { DiskDirectory, sizeOf } from '../../support/sim/disk.ts';
 import type { SimNode } from '../../support/sim/sim-node.ts';
 import { WORLD_OWNER } from '../../support/sim/world.ts';
 
 export const DAMAGES = ['replace', 'replaceOne', 'restore', 'restoreLog', 'removeLog', 'removeVisible'] as const;
-export type Damage = (typeof DAMAGES)[number];
+export type Damage = (typeof DAMAGES)[number] | 'replaceAll';
 
 export class Disks {
   readonly #random: Seeded;
@@ -32,6 +32,9 @@ export class Disks {
     const apply: Record<Damage, () => void> = {
       replace: () => {
         for (const one of names) disk.root.set(one, new DiskDirectory());
+      },
+      replaceAll: () => {
+        for (const one of [...disk.root.entries.keys()]) disk.root.set(one, new DiskDirectory());
       },
       replaceOne: () => disk.root.set(name, new DiskDirectory()),
       restore: () => {

@@ -144,6 +144,9 @@ class Scenario {
   #restartAfterDamage(damaged: readonly SimNode[]): void {
     this.#pass(this.#random.pick([10, 4_000]));
     for (const node of damaged) if (this.#random.chance(0.75)) this.#damage(node);
+    // A majority of the voters keep their metadata.
+    if (damaged.length > 0 && this.#random.chance(0.3))
+      this.#inEvent(() => this.#disks.damage(this.#random.pick(damaged), 'replaceAll'));
     for (const node of this.#shuffled(this.#cluster.nodes)) {
       if (node.state !== 'down') continue;
       node.start();
