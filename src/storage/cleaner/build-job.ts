@@ -17,7 +17,9 @@ export interface JobScope {
 
 export function buildCleanerJob(log: UnifiedLog, { range, segments, settings, nowMs }: JobScope): CleanerJob {
   const { config } = log;
-  const { firstDirtyOffset, firstUncleanableOffset } = range;
+  const { firstUncleanableOffset } = range;
+  // If a dirty range were taken as clean, its tombstones would be removed without the records that they delete.
+  const firstDirtyOffset = Math.min(range.firstDirtyOffset, Math.max(log.tombstones.cleanEnd, log.logStartOffset));
   return {
     name: log.name,
     directory: log.path,

@@ -267,8 +267,8 @@ export class LogCleaner {
     lane.last = stats;
     if (!isUnchanged()) return;
     log.cleaning.checkpoint = stats.endOffset;
-    await this.#options.checkpoint(log);
-    this.#logger.info(`${nameOf(lane)}: ${statsText(log.name, range.firstDirtyOffset, stats)}`);
+    await Promise.all([this.#options.checkpoint(log), log.tombstones.recordCleaned(stats.endOffset)]);
+    this.#logger.info(`${nameOf(lane)}: ${statsText(log.name, job.firstDirtyOffset, stats)}`);
     if (stats.invalidRecords > 0) {
       this.#logger.warn(`\tFound ${stats.invalidRecords} invalid messages during compaction.`);
     }

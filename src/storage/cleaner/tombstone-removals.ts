@@ -3,7 +3,7 @@
  * records before a tombstone or marker, but never receives it, would serve deleted keys or aborted records.
  *
  * Invariants: nothing is removed at or above `limit`, and `removedEnd` is durable before the removal is. The file has
- * Kafka's text checkpoint format, version 0, with the line `topicId removedEnd`.
+ * Kafka's text checkpoint format, version 0, with the line `topicId removedEnd cleanEnd`.
  */
 import type { Uuid } from '../../base/uuid.ts';
 import { CorruptCheckpointError, encodeOffsetHeader, readNumberRows } from '../directories/checkpoint-file.ts';
@@ -24,7 +24,8 @@ export class TombstoneRemovals {
   future: { readonly logEndOffset: number } | null = null;
   readonly #context: LogContext;
   readonly #log: CompactedLog;
-  #removedEnd: number;
+  #removedEnd = 0;
+  #cleanEnd = 0;
   #wantedEnd = 0;
   /** Created on first use. */
   #writes: GroupCommit | null = null;
@@ -33,7 +34,7 @@ export class TombstoneRemovals {
   constructor(context: LogContext, log: CompactedLog, names: readonly string[]) {
     this.#context = context;
     this.#log = log;
-    this.#removedEnd = names.includes(TOMBSTONE_CHECKPOINT) ? this.#read() : 0;
+    if (names.includes(TOMBSTONE_CHECKPOINT)) this.#read();
   }
 
   get limit(): number {
@@ -46,10 +47,27 @@ export class TombstoneRemovals {
     return this.#removedEnd;
   }
 
+  /**
+   * The offset up to which these very files have been cleaned. The log directory's cleaner checkpoint cannot prove that,
+   * because the partition directory may have been restored from an older copy.
+   */
+  get cleanEnd(): number {
+    return this.#cleanEnd;
+  }
+
+  recordCleaned(cleanEnd: number): Promise<void> {
+    this.#cleanEnd = cleanEnd;
+    return this.#save();
+  }
+
   /** Raises `removedEnd` once the new value is durable. Returns null if it is already high enough. */
   record(removedEnd: number): Promise<void> | null {
     if (removedEnd <= this.#removedEnd) return null;
     this.#wantedEnd = Math.max(this.#wantedEnd, removedEnd);
+    return this.#save();
+  }
+
+  #save(): Promise<void> {
     this.#writes ??= new GroupCommit(() => this.#write());
     return this.#writes.run();
   }
@@ -59,20 +77,21 @@ export class TombstoneRemovals {
   }
 
   async #write(): Promise<void> {
-    const removedEnd = this.#wantedEnd;
-    const text = `${encodeOffsetHeader(1)}${this.#log.topicId} ${removedEnd}\n`;
+    const removedEnd = Math.max(this.#wantedEnd, this.#removedEnd);
+    const text = `${encodeOffsetHeader(1)}${this.#log.topicId} ${removedEnd} ${this.#cleanEnd}\n`;
     await watchSync(this.#context, this.#context.files.replaceFile(this.#path, text));
     this.#removedEnd = removedEnd;
   }
 
-  #read(): number {
+  #read(): void {
     const { files, logger } = this.#context;
     try {
-      return readNumberRows(files, this.#path, 1).find(({ name }) => name === this.#log.topicId)?.numbers[0] ?? 0;
+      const row = readNumberRows(files, this.#path, 2).find(({ name }) => name === this.#log.topicId);
+      [this.#removedEnd = 0, this.#cleanEnd = 0] = row?.numbers ?? [];
     } catch (error) {
       if (!(error instanceof CorruptCheckpointError)) throw error;
       logger.error(`${error.message}; replicas that are behind will copy ${this.#log.path} from its start`);
-      return this.#log.logEndOffset;
+      this.#removedEnd = this.#log.logEndOffset;
     }
   }
 }
