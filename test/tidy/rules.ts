@@ -90,6 +90,8 @@ export const ENGINE_COMMANDS: ReadonlySet<string> = new Set([
   // Needs the mapping from Kafka releases to feature levels.
   'features',
   'dump-log',
+  // Loads the storage code only for --set-aside.
+  'export',
   'metadata-shell',
 ]);
 export const ENGINE_FOLDERS: readonly string[] = ENGINE;

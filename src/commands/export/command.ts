@@ -7,7 +7,7 @@ import { CommandError, usageError } from '../../console/command-error.ts';
 import { BulkOutput } from '../../console/consumer/bulk-output.ts';
 import { type RecordReader, topicArguments, withRecordReader } from '../../console/records/record-reader.ts';
 import { noRecordsNotice } from '../../console/records/selection-options.ts';
-import { ExportFile } from './export-file.ts';
+import { ExportFile, type ExportSource } from './export-file.ts';
 import { exportTable } from './options.ts';
 
 const STANDARD_OUTPUT = ['/dev/stdout', '/dev/fd/1'];
@@ -17,6 +17,11 @@ export default class Export extends Command<void> {
   static readonly handlesOutput = true;
 
   async run(): Promise<void> {
+    const setAside = this.options.value('set-aside');
+    if (setAside !== undefined) {
+      const { setAsideSource } = await import('./set-aside.ts');
+      return this.#export(setAsideSource(this, setAside), new BulkOutput(this.context.output));
+    }
     const topics = topicArguments(this.context, this.options.words, 'kts export TOPIC > FILE');
     // Records of aborted transactions are in the log, but are not part of the topic's data.
     const settings = { readCommitted: true };
@@ -27,10 +32,15 @@ export default class Export extends Command<void> {
       if (readsContent && reader.browser.decoder === undefined) {
         throw usageError('--decode requires a schema', 'pass --schema-registry URL or --value-schema FILE');
       }
-      const path = this.options.value('file');
-      if (path === undefined || STANDARD_OUTPUT.includes(path)) await this.#write(reader, reader.output);
-      else await this.#writeFile(reader, path);
+      const write = (output: BulkOutput) => this.#write(reader, output).then(() => isWhole(reader));
+      await this.#export({ topics: reader.topics, progress: reader.progress, write }, reader.output);
     });
+  }
+
+  async #export(source: ExportSource, standardOutput: BulkOutput): Promise<void> {
+    const path = this.options.value('file');
+    if (path === undefined || STANDARD_OUTPUT.includes(path)) await source.write(standardOutput);
+    else await this.#writeFile(source, path);
   }
 
   async #write(reader: RecordReader, output: BulkOutput): Promise<void> {
@@ -58,23 +68,18 @@ export default class Export extends Command<void> {
     return described;
   }
 
-  async #writeFile(reader: RecordReader, path: string): Promise<void> {
+  async #writeFile(source: ExportSource, path: string): Promise<void> {
     const { output, runtime } = this.context;
     const file = this.#open(path);
     let isComplete = false;
     try {
       const bulk = new BulkOutput(file);
-      await this.#write(reader, bulk);
+      const mayReplace = await source.write(bulk);
       bulk.flush();
-      // A file that lacks a partition must not replace a complete backup. One that ends at an open transaction may,
-      // because no earlier export could read further, and so may one that lacks records which no later export can read.
-      const hasAllPartitions = reader.browser.gaps.every(
-        ({ reason }) => reason === 'open-transaction' || reason === 'records-deleted',
-      );
-      isComplete = !reader.progress.stopped && hasAllPartitions;
+      isComplete = mayReplace;
     } finally {
       file.close(isComplete);
-      const records = `${counted(reader.progress.count, 'record')} of ${reader.topics.join(', ')}`;
+      const records = `${counted(source.progress.count, 'record')} of ${source.topics.join(', ')}`;
       const size = runtime.files.statSync(isComplete ? path : file.partPath)?.size ?? 0;
       const target = isComplete ? path : `the incomplete file ${file.partPath}`;
       output.err(`kts: wrote ${records} to ${target} (${size.toLocaleString('en-US')} bytes)\n`);
@@ -101,4 +106,15 @@ export default class Export extends Command<void> {
   override emptyNotice(): string | undefined {
     return this.options.has('file') ? undefined : noRecordsNotice(this);
   }
+}
+
+/**
+ * A file that lacks a partition must not replace a complete backup. One that ends at an open transaction may, because no
+ * earlier export could read further, and so may one that lacks records which no later export can read.
+ */
+function isWhole({ browser, progress }: RecordReader): boolean {
+  return (
+    !progress.stopped &&
+    browser.gaps.every(({ reason }) => reason === 'open-transaction' || reason === 'records-deleted')
+  );
 }

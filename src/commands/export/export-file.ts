@@ -3,6 +3,7 @@
  * renamed when it is complete, so that a failed export leaves the previous file intact.
  */
 import { gzipSync, zstdCompressSync } from 'node:zlib';
+import type { BulkOutput } from '../../console/consumer/bulk-output.ts';
 import type { Output } from '../../console/output.ts';
 import type { FileHandle, Files } from '../../runtime/runtime.ts';
 
@@ -77,4 +78,12 @@ export class ExportFile implements Output {
     this.#file.close();
     if (isComplete) this.#files.renameSync(this.partPath, this.#path);
   }
+}
+
+/** The records for an export. */
+export interface ExportSource {
+  readonly topics: readonly string[];
+  readonly progress: { readonly count: number };
+  /** Resolves with whether the output may replace an earlier export. */
+  write(output: BulkOutput): Promise<boolean>;
 }

@@ -3,6 +3,20 @@ import { FROM, PARTITION, TO, TOPIC_PATTERNS, WHERE } from '../../console/option
 import { SCHEMA_SOURCES } from '../../console/options/schemas.ts';
 import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, tool, VERSION, value } from '../../console/options/table.ts';
 
+/** The options that apply only to an export from a cluster. */
+export const CLUSTER_OPTIONS = [
+  FROM,
+  TO,
+  PARTITION,
+  WHERE,
+  flag('--decode', 'write keys and values that have a schema as JSON; kts import cannot restore their bytes', {
+    ktsOnly: true,
+  }),
+  ...SCHEMA_SOURCES,
+  BOOTSTRAP,
+  COMMAND_CONFIG,
+];
+
 export const exportTable = tool({
   name: 'export',
   parser: 'joptsimple',
@@ -14,16 +28,11 @@ export const exportTable = tool({
       ktsOnly: true,
     }),
     flag('--records-only', "omit each topic's partition count and configs from its first record", { ktsOnly: true }),
-    FROM,
-    TO,
-    PARTITION,
-    WHERE,
-    flag('--decode', 'write keys and values that have a schema as JSON; kts import cannot restore their bytes', {
+    value('--set-aside', 'DIR', 'read the records that replicas had to truncate, from a log or partition directory', {
+      type: 'file',
       ktsOnly: true,
     }),
-    ...SCHEMA_SOURCES,
-    BOOTSTRAP,
-    COMMAND_CONFIG,
+    ...CLUSTER_OPTIONS,
     HELP,
     VERSION,
   ],
