@@ -14,6 +14,7 @@ export const MAX_SUSPECTS: Readonly<Record<keyof Lookups, number>> = {
   topicLimits: 10_000,
   brokerStatus: 1_000,
   addingReplicas: 100_000,
+  awaitedBrokers: 100_000,
   voterSilenceMs: 100,
   producers: 2_000,
   transactionOwner: 20,

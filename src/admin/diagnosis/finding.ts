@@ -170,6 +170,8 @@ export type Action =
   | ({ readonly action: 'abort-transaction'; readonly startOffset: number } & Place)
   | { readonly action: 'terminate-transaction'; readonly transactionalId: string }
   | { readonly action: 'elect-preferred' | 'balance' }
+  /** Loses the records that only `broker` has. `partitionCount` counts all partitions that wait for that broker. */
+  | ({ readonly action: 'elect-unclean'; readonly broker: number; readonly partitionCount: number } & Place)
   | { readonly action: 'drain'; readonly broker: number }
   /** `value` is a suggestion, or null if the user has to choose one. */
   | {

@@ -3,6 +3,7 @@ import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { describeQuorum } from '../../client/admin/cluster.ts';
 import { configValues, ResourceType } from '../../client/admin/configs.ts';
 import { listReassignments } from '../../client/admin/partitions.ts';
+import { describeTopics } from '../../client/admin/topics.ts';
 import { describeProducers, type ProducerState } from '../../client/admin/transactions.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
@@ -12,6 +13,7 @@ import type { RecordPlace } from '../../client/record-times.ts';
 import { LOST_READS_KEY, SLOW_DISKS_KEY } from '../../config/status-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { BRIEF_WAITS } from '../completeness/offset-lookup.ts';
+import { findLeaderWaits } from '../topics/leader-waits.ts';
 import { findHangingTransactions, listAllTransactions } from '../transactions.ts';
 import {
   type NextRecord,
@@ -69,6 +71,8 @@ export interface Lookups {
   readonly brokerStatus: Lookup<number, BrokerStatus>;
   /** The brokers that a reassignment is adding to the partition. */
   readonly addingReplicas: Lookup<TopicPartition, readonly number[]>;
+  /** The brokers for which a leaderless partition waits. Empty if it has no available replica. */
+  readonly awaitedBrokers: Lookup<TopicPartition, readonly number[]>;
   /** The time since the voter last fetched. Null if it has not fetched from the current leader. */
   readonly voterSilenceMs: Lookup<number, number | null>;
   readonly producers: Lookup<TopicPartition, readonly ProducerState[]>;
@@ -130,6 +134,15 @@ export function clusterLookups(cluster: ClusterClient): Lookups {
       const moves = await listReassignments(cluster);
       const adding = new Map(moves.map((move) => [partitionKey(move.topic, move.partition), move.adding]));
       return partitions.map(({ topic, partition }) => adding.get(partitionKey(topic, partition)) ?? []);
+    },
+    awaitedBrokers: async (partitions) => {
+      const described = await describeTopics(cluster, [...new Set(partitions.map(({ topic }) => topic))]);
+      const waits = await findLeaderWaits(
+        cluster,
+        [...described.values()].flatMap((one) => (one instanceof Error ? [] : one)),
+      );
+      const awaited = new Map(waits.map((wait) => [partitionKey(wait.topic, wait.partition), wait.brokers]));
+      return partitions.map(({ topic, partition }) => awaited.get(partitionKey(topic, partition)) ?? []);
     },
     voterSilenceMs: async (ids) => {
       const { leaderId, voters } = await describeQuorum(cluster, { purpose: 'quorum ' });

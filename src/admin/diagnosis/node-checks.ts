@@ -6,7 +6,7 @@ import { quorumGaps, quorumLeader } from '../cluster/quorum-watch.ts';
 import type { BrokerSnapshot } from '../cluster/snapshot.ts';
 import type { Examination } from './examination.ts';
 import type { Action, Cause } from './finding.ts';
-import { affected, findTroubles, impactOf, lowerMinIsr, type Trouble } from './replication.ts';
+import { affected, findTroubles, impactOf, lowerMinIsr, stopWaiting, type Trouble } from './replication.ts';
 
 /** A voter fetches several times per second. */
 const VOTER_SILENCE_MS = 5_000;
@@ -88,7 +88,11 @@ function reportDown(exam: Examination, { id, address, gaps }: BrokerSnapshot, tr
   const isFenced = gaps.some(({ reason }) => reason === 'offline');
   // A broker that was drained and shut down stays registered.
   const isMissed = downForMs >= graceMs && (isVoter || !isFenced || troubles.length > 0);
-  const actions: Action[] = [{ action: 'start-nodes', nodes: [id] }, ...lowerMinIsr(exam, troubles)];
+  const actions: Action[] = [
+    { action: 'start-nodes', nodes: [id] },
+    ...stopWaiting(id, troubles),
+    ...lowerMinIsr(exam, troubles),
+  ];
   // An offline partition has no replica to copy from.
   if (isMissed && troubles.length > 0 && troubles.every(({ state }) => state !== 'offline'))
     actions.push({ action: 'drain', broker: id });
@@ -156,7 +160,8 @@ function checkDisks(
     });
   };
   for (const { path, errorCode } of directories) {
-    if (errorCode !== 0) report({ cause: 'disk-failed', broker, path }, [check, ...drain]);
+    if (errorCode !== 0)
+      report({ cause: 'disk-failed', broker, path }, [check, ...stopWaiting(broker, troubles), ...drain]);
   }
   for (const directory of directories.filter((one) => one.errorCode === 0 && isBelow(one, LOW_SPACE))) {
     const { path, totalBytes, usableBytes } = directory;

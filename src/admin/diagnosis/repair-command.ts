@@ -34,6 +34,14 @@ export function repairCommand(repair: Action): string[] | null {
       return ['transactions', 'force-terminate', ...option('--transactional-id', repair.transactionalId)];
     case 'elect-preferred':
       return ['leader-election', '--election-type', 'preferred', '--all-topic-partitions'];
+    case 'elect-unclean':
+      return [
+        'leader-election',
+        '--election-type',
+        'unclean',
+        ...option('--topic', repair.topic),
+        ...option('--partition', repair.partition),
+      ];
     case 'balance':
       return ['balance'];
     case 'drain':

@@ -14,6 +14,8 @@ export interface Trouble extends TopicPartition {
   /** The brokers whose replicas are missing. */
   readonly brokers: readonly number[];
   readonly isrSize: number;
+  /** The brokers for which an offline partition waits, although another replica is available. */
+  readonly awaited?: readonly number[] | undefined;
 }
 
 /** Groups cannot commit offsets. */
@@ -47,7 +49,10 @@ export async function findTroubles(exam: Examination, isQuorumLost: boolean): Pr
   const mayBeMoving = isQuorumLost
     ? []
     : short.filter(({ replicas, isr }) => replicas.some((id) => !isr.includes(id) && !down.has(id)));
-  const [limits, adding] = await Promise.all([
+  const mayBeWaiting = isQuorumLost
+    ? []
+    : troubles.filter(({ topic, brokers }) => brokers.length > 0 && snapshot.topics.has(topic));
+  const [limits, adding, awaited] = await Promise.all([
     exam.lookUp(
       'topicLimits',
       'min-isr',
@@ -55,6 +60,7 @@ export async function findTroubles(exam: Examination, isQuorumLost: boolean): Pr
       String,
     ),
     exam.lookUp('addingReplicas', null, mayBeMoving, partitionText),
+    exam.lookUp('awaitedBrokers', null, mayBeWaiting, partitionText),
   ]);
   for (const { topic, partition, replicas, isr } of short) {
     const added = adding.get(partitionText({ topic, partition })) ?? [];
@@ -64,7 +70,7 @@ export async function findTroubles(exam: Examination, isQuorumLost: boolean): Pr
     const state = isr.length < required ? 'below-min-isr' : 'under-replicated';
     if (brokers.length > 0) troubles.push({ topic, partition, state, brokers, isrSize: isr.length });
   }
-  return troubles;
+  return troubles.map((one) => ({ ...one, awaited: awaited.get(partitionText(one)) }));
 }
 
 export function affected(list: readonly TopicPartition[]): AffectedPartitions {
@@ -109,4 +115,11 @@ export function lowerMinIsr({ snapshot }: Examination, troubles: readonly Troubl
   const topic = below[0]?.topic;
   if (topic === undefined || below.some((one) => one.topic !== topic)) return [];
   return [{ action: 'change-min-isr', topic, value: Math.max(1, Math.min(...below.map(({ isrSize }) => isrSize))) }];
+}
+
+/** Offers an unclean election for the first partition that waits for the broker. Each loss needs its own decision. */
+export function stopWaiting(broker: number, troubles: readonly Trouble[]): Action[] {
+  const { count, partitions } = affected(troubles.filter(({ awaited }) => awaited?.includes(broker)));
+  const [first] = partitions;
+  return first === undefined ? [] : [{ action: 'elect-unclean', ...first, broker, partitionCount: count }];
 }

@@ -184,6 +184,11 @@ function repairText(one: Repair): string {
       return 'Elect the preferred leaders';
     case 'balance':
       return 'Balance the cluster';
+    case 'elect-unclean':
+      return (
+        `${counted(one.partitionCount, 'partition')} ${one.partitionCount === 1 ? 'waits' : 'wait'} for broker ${one.broker}, which may have records that the other replicas lack. ` +
+        `Only if every unavailable replica has lost its data, accept that loss${one.partitionCount === 1 ? '' : ' for each partition'} before a broker starts with an empty disk`
+      );
     case 'drain':
       return `Move the replicas off broker ${one.broker}`;
     case 'change-retention':

@@ -1,8 +1,10 @@
 /** `kts topics`: kafka-topics.sh. */
 
 import { isInternalTopic } from '../../admin/topics/internal-topic.ts';
+import { findLeaderWaits } from '../../admin/topics/leader-waits.ts';
 import { partitionText } from '../../admin/topics/partition-list.ts';
 import { AddressError } from '../../base/address-error.ts';
+import { leaderWaitTexts } from '../../base/leader-wait.ts';
 import { type ListedTopic, listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
@@ -63,6 +65,7 @@ export default class Topics extends Command<TopicsResult> {
       if (action === 'describe') {
         const described = await describe(cluster, named, options, { asJava: this.strict });
         reportGaps(this, described.gaps);
+        if (!this.strict) await this.#explainLeaderWaits(cluster, described);
         return { described: { ...described, tiered: await this.#tiered(cluster, described) } };
       }
       if (action === 'list') {
@@ -75,6 +78,11 @@ export default class Topics extends Command<TopicsResult> {
     } finally {
       cluster.close();
     }
+  }
+
+  async #explainLeaderWaits(cluster: ClusterClient, { topics }: DescribeResult): Promise<void> {
+    const waits = await findLeaderWaits(cluster, topics);
+    for (const text of leaderWaitTexts(waits)) this.context.output.err(`kts: ${text}\n`);
   }
 
   /** Kafka's text and CSV have no place for the sizes, so they are not requested for those formats. */

@@ -1,10 +1,8 @@
 /** Explains in the controller's log why partitions have no leader although one of their replicas is available. */
-import { counted, plural } from '../../base/plural.ts';
+import { leaderWaitTexts } from '../../base/leader-wait.ts';
 import type { OperationContext, OperationResult } from '../operation.ts';
 import { changeOptions, partitionsWithNoLeader } from './leadership.ts';
 import { awaitedReplicas } from './unclean-recovery.ts';
-
-const MAX_NAMED_PARTITIONS = 5;
 
 /** Returns one warning for each set of awaited brokers. */
 export function describeElectionWaits(context: OperationContext): OperationResult<boolean> {
@@ -17,19 +15,7 @@ export function describeElectionWaits(context: OperationContext): OperationResul
       .filter((id) => !recovery.isAcceptableLeader(id) || recovery.reportOf(id) === 'unknown')
       .sort((a, b) => a - b);
     if (awaited.length === 0 || !replicas.some(recovery.isAcceptableLeader)) return [];
-    const brokers =
-      trusted.length > 0
-        ? `broker ${awaited.join(' or ')}`
-        : `broker${plural(awaited.length)} ${awaited.join(' and ')}`;
-    return [{ brokers, name: `${one.topic.name}-${partitionId}` }];
+    return [{ topic: one.topic.name, partition: partitionId, brokers: awaited, needsOne: trusted.length > 0 }];
   });
-  const warnings = [...Map.groupBy(waits, ({ brokers }) => brokers)].map(([brokers, group]) => {
-    const named = group.slice(0, MAX_NAMED_PARTITIONS).map(({ name }) => name);
-    const more = group.length > named.length ? ` and ${counted(group.length - named.length, 'other partition')}` : '';
-    return (
-      `The leader election for ${named.join(', ')}${more} is waiting for ${brokers}, which may have records that the available replicas lack. ` +
-      'To accept the loss of those records instead, run kts leader-election --election-type unclean --topic TOPIC --partition N'
-    );
-  });
-  return { records: [], response: false, warnings };
+  return { records: [], response: false, warnings: leaderWaitTexts(waits) };
 }

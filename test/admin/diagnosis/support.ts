@@ -45,6 +45,7 @@ export function setUp(overrides: Partial<Lookups> = {}, stepMs = STEP_MS) {
     topicLimits: always({ minIsr: 2, retentionMs: 10 * HOUR_MS, retentionBytes: -1 }),
     brokerStatus: always({ slowDisks: {}, electsPreferred: true }),
     addingReplicas: always([]),
+    awaitedBrokers: always([]),
     voterSilenceMs: always(0),
     producers: always([]),
     transactionOwner: always({ transactionalId: 'pay', isHanging: false }),

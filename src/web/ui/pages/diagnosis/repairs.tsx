@@ -29,6 +29,7 @@ export function labelOf(change: Change): string {
 
 export function adviceOf(repair: Repair): string | undefined {
   if (repair.action === 'start-nodes') return text.startNodes(repair.nodes.length, text.list(repair.nodes));
+  if (repair.action === 'elect-unclean') return text.electUnclean(repair.broker, `kts ${repair.command?.join(' ')}`);
   return (text.advice as Partial<Record<Repair['action'], string>>)[repair.action];
 }
 
