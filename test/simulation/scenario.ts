@@ -238,8 +238,7 @@ function readersOn(host: SimHost, options: Omit<LoadOptions, 'process' | 'random
 
 /**
  * acks=all does not imply fsync. Unless every record is synced, a replica may lose pages only while another running
- * replica has all data. Kafka elects the last known leader even if it lost pages, and after several crashes the
- * controller trusts the last remaining replica. Committed metadata is always synced.
+ * replica has all data. The durability scenario covers losses during a full outage. Committed metadata is always synced.
  */
 function mayLosePages(node: SimNode, cluster: Cluster, watch: Watch): boolean {
   if (cluster.syncsEach || !cluster.brokers.includes(node)) return true;

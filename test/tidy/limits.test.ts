@@ -27,7 +27,7 @@ import { DEFAULT_WORKER_SETTINGS } from '../../src/client/worker/settings.ts';
 import { LINE_SLACK_BYTES } from '../../src/commands/console-producer/feed.ts';
 import { MAX_FILE_SERIES } from '../../src/commands/tail-source/metrics.ts';
 import { BROKER_KEYS } from '../../src/config/keys/broker-keys.ts';
-import { KTS_BROKER_KEYS, STALL_TIMEOUT } from '../../src/config/keys/kts-keys.ts';
+import { KTS_BROKER_KEYS, SET_ASIDE_BYTES, STALL_TIMEOUT } from '../../src/config/keys/kts-keys.ts';
 import { MAX_WRONG_PASSWORDS as CONNECT_MAX_WRONG_PASSWORDS } from '../../src/connect/rest/guards.ts';
 import { MAX_BODY_BYTES as CONNECT_MAX_BODY_BYTES } from '../../src/connect/rest/request.ts';
 import { MAX_HEAP_MB as CONNECT_MAX_HEAP_MB } from '../../src/connect/worker/connect-thread.ts';
@@ -269,6 +269,7 @@ By default, a node limits neither the number of connections nor the rate of conn
 | Records of one partition that wait for a slow disk | ${size(BACKLOG_BYTES)} | The node pauses reading from each connection that adds to them. |
 | Records of one log directory that wait for a slow disk | ${size(DISK_MAX_QUEUED_BYTES)} | Produce requests fail with a retriable error. Connections are paused from a quarter of this size. The records' buffers can be up to twice as large, and up to ${size(FRAME_POOL_BYTES)} of them are kept until the disk recovers. |
 | Wait for a write to a hung disk (\`kts.log.dir.stall.timeout.ms\`) | ${seconds(brokerDefault(STALL_TIMEOUT))} | The directory's replicas leave the ISR. |
+| Truncated records that one log directory sets aside (\`kts.log.set.aside.bytes\`) | ${size(brokerDefault(SET_ASIDE_BYTES))} | Further records are truncated without a copy, and their offsets are logged. |
 | Reads of old records that wait for one log directory | ${count(MAX_WAITING_PREFETCHES)} | Further requests wait without reading and time out. |
 | Partitions that requests open at once, just after a start | ${count(MAX_OPENED_PER_TURN)} | The others return NOT_LEADER_OR_FOLLOWER, and clients retry. |
 | Segment and index files that are open at once | ${count(MAX_POOL_SIZE)} | The least recently used are closed. A low \`ulimit -n\` reduces this limit, and so do connections. A connection that would leave too few descriptors is closed. |

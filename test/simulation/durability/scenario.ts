@@ -15,7 +15,7 @@ import { Watch } from '../watch.ts';
 import { Application, EVENTS, TABLE } from './application.ts';
 import { DAMAGES, Disks } from './disks.ts';
 
-const EPISODES = ['outage', 'shutdown', 'decline', 'absence', 'lostDisk', 'move'] as const;
+const EPISODES = ['outage', 'shutdown', 'decline', 'absence', 'lostDisk', 'lostNode', 'move'] as const;
 export type Episode = (typeof EPISODES)[number];
 const EPISODES_PER_SEED = 3;
 const STEP_MS = 120_000;
@@ -110,7 +110,7 @@ class Scenario {
         this.#stop(node);
         this.#pass(this.#random.between(0, 3_000));
       }
-      const isInSync = this.#watch.isrs.every((isr) => isr.includes(intact.config.nodeId));
+      const isInSync = this.#isInSync(intact);
       this.#stop(intact, 'kill');
       this.#restartAfterDamage(isInSync ? others : []);
     },
@@ -134,6 +134,17 @@ class Scenario {
       this.#pass(this.#random.between(0, 40));
       if (this.#random.chance(0.6)) this.#stop(this.#random.pick([intact, second, damaged]), 'kill');
     },
+    // The outdated node and the empty one return first, and may be a majority of the voters.
+    lostNode: (intact, replaced, outdated) => {
+      this.#stop(outdated);
+      this.#awaitWrites();
+      this.#pass(1_000);
+      const isInSync = this.#isInSync(intact);
+      for (const node of [intact, replaced]) this.#stop(node, 'kill');
+      if (isInSync) this.#inEvent(() => this.#disks.damage(replaced, 'replaceAll'));
+      for (const node of [outdated, replaced]) node.start();
+      this.#pass(6_000);
+    },
     move: ({ config }) => {
       const move = { ...this.#random.pick([EVENTS, TABLE]), brokerId: config.nodeId };
       const directory = this.#random.pick(config.logDirs);
@@ -153,6 +164,10 @@ class Scenario {
       this.#pass(this.#random.pick([0, 300, 4_000]));
       if (this.#random.chance(0.15)) this.#stop(this.#random.pick(this.#cluster.nodes), 'kill');
     }
+  }
+
+  #isInSync({ config }: SimNode): boolean {
+    return this.#watch.isrs.every((isr) => isr.includes(config.nodeId));
   }
 
   #damage(node: SimNode): void {

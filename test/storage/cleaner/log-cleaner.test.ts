@@ -348,3 +348,82 @@ describe('the log cleaner', () => {
     expect(log.offsetOfMaxTimestamp()).toEqual({ offset: latest?.offset, timestamp: 1_700_000_005_000 });
   });
 });
+
+describe('tombstones', () => {
+  const deletion: Keyed[] = [
+    { key: 'gone', value: 'v' },
+    { key: 'gone', value: null },
+  ];
+  const remains = (log: UnifiedLog) => recordsOf(log).flatMap(({ key, value }) => (key === 'gone' ? [value] : []));
+  const cleanAgain = (log: UnifiedLog) => {
+    write(log, updates(30, 2));
+    return cleaned(log);
+  };
+
+  it.each(['replicas', 'future'] as const)(
+    'are kept until the %s have them, and the removal is recorded',
+    async (copy) => {
+      const manager = await open();
+      const log = logOf(manager, { deleteRetentionMs: 0 });
+      log.tombstones[copy] = { replicatedEnd: 1, logEndOffset: 1 };
+      write(log, deletion);
+      manager.start();
+      for (const _ of [1, 2]) await cleanAgain(log);
+      expect([remains(log), log.tombstones.removedEnd]).toEqual([[null], 0]);
+      log.tombstones[copy] = { replicatedEnd: 2, logEndOffset: 2 };
+      for (const _ of [1, 2]) await cleanAgain(log);
+      expect(remains(log)).toEqual([]);
+      await manager.shutdown();
+      expect(logOf(await open()).tombstones.removedEnd).toBe(2);
+    },
+  );
+
+  it('are kept for a replica that starts over while the cleaner runs', async () => {
+    const manager = await open();
+    const log = logOf(manager, { deleteRetentionMs: 0 });
+    write(log, deletion);
+    manager.start();
+    await cleanAgain(log);
+    const { tombstones } = log;
+    vi.spyOn(tombstones, 'record').mockImplementationOnce(async () => {
+      tombstones.replicas = { replicatedEnd: 0 };
+    });
+    await cleanAgain(log);
+    expect(remains(log)).toEqual([null]);
+  });
+
+  it('delete their records in an old copy that the cleaner checkpoint calls clean', async () => {
+    const manager = await open();
+    const log = logOf(manager, { deleteRetentionMs: 0 });
+    write(log, deletion);
+    log.cleaning.checkpoint = 2;
+    manager.start();
+    for (const _ of [1, 2]) await cleanAgain(log);
+    expect(remains(log)).toEqual([]);
+  });
+});
+
+describe('emptied batches', () => {
+  it('are not kept for segments that retain nothing', async () => {
+    const manager = await open();
+    const log = logOf(manager);
+    write(log, updates(300, 2));
+    manager.start();
+    await cleaned(log);
+    expect([log.segments.length, readAll(log).filter(({ recordCount }) => recordCount === 0)]).toEqual([2, []]);
+  });
+
+  it('are skipped for consumers across segments, except the last visible one', async () => {
+    const manager = await open();
+    const log = logOf(manager);
+    for (let producerId = 0; producerId < 80; producerId++)
+      log.appendAsLeader(keyedBatch(updates(1, 1), { producerId, producerEpoch: 0, baseSequence: 0 }), 1);
+    log.highWatermark = 80;
+    log.roll();
+    manager.start();
+    await cleaned(log);
+    const firstOffset = (maxOffset: number, skipsEmptyBatches: boolean) =>
+      log.read(0, 1, { maxOffset, minOneBatch: true, skipsEmptyBatches }).toBuffer().readInt32BE(4);
+    expect([firstOffset(80, false), firstOffset(80, true), firstOffset(50, true)]).toEqual([0, 79, 49]);
+  });
+});

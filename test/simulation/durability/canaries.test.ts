@@ -1,0 +1,85 @@
+/** Removes each protection in turn, and expects the durability simulation to find the loss. */
+import { expect, it, onTestFinished } from 'vitest';
+import { CompactionProgress } from '../../../src/broker/partition/compaction-progress.ts';
+import { LogReporter } from '../../../src/broker/replication/log-reporter.ts';
+import { LogReports } from '../../../src/controller/partitions/log-reports.ts';
+import { EmptyLogGuard } from '../../../src/raft/election/empty-log-guard.ts';
+import { TombstoneRemovals } from '../../../src/storage/cleaner/tombstone-removals.ts';
+import { IsrCheckpoint } from '../../../src/storage/directories/isr-checkpoint.ts';
+import { LogStart } from '../../../src/storage/log/log-start.ts';
+import { replace } from '../planted-bug.ts';
+import { type Episode, simulateDurability } from './scenario.ts';
+
+const SEEDS = 100;
+const LOST = /acknowledged record at offset \d+ is lost|has null instead|deleted records are back/;
+const DIVERGED = /key .* has .* instead of|consumers of table stop/;
+
+const neverCopyAgain = () => replace(CompactionProgress.prototype, 'forFollower', { value: () => null });
+
+const CANARIES: [name: string, episode: Episode, says: RegExp, plant: () => (() => void)[]][] = [
+  [
+    'an election of the last leader',
+    'outage',
+    LOST,
+    () => [replace(LogReports.prototype, 'find', { value: () => 'unsupported' })],
+  ],
+  [
+    'trust in a clean shutdown whose logs are gone',
+    'shutdown',
+    LOST,
+    () => [replace(LogReporter.prototype, 'incompleteReplicas', { value: () => [] })],
+  ],
+  [
+    'a wait for a replica that cannot have more',
+    'absence',
+    /failed to acknowledge/,
+    () => [replace(IsrCheckpoint.prototype, 'get', { value: () => undefined })],
+  ],
+  [
+    'a vote from an empty disk',
+    'lostNode',
+    /committed metadata|two leaders/,
+    () => [replace(EmptyLogGuard.prototype, 'allows', { value: () => true })],
+  ],
+  [
+    'compaction that ignores an absent replica',
+    'absence',
+    DIVERGED,
+    () => [replace(TombstoneRemovals.prototype, 'limit', { get: () => Number.MAX_SAFE_INTEGER }), neverCopyAgain()],
+  ],
+  ['an old copy that continues after removed tombstones', 'lostDisk', DIVERGED, () => [neverCopyAgain()]],
+  [
+    'a deletion that is acknowledged before its checkpoint',
+    'outage',
+    /deleted records are back/,
+    () => [
+      replace(LogStart.prototype, 'checkpoint', { value: () => null }),
+      replace(LogStart.prototype, 'durableOffset', {
+        get(this: LogStart) {
+          return this.offset;
+        },
+      }),
+    ],
+  ],
+];
+
+it.each(CANARIES)('finds %s', { timeout: 600_000 }, async (name, episode, says, plant) => {
+  for (const undo of plant()) onTestFinished(undo);
+  for (let seed = 1; seed <= SEEDS; seed++) {
+    const { failure } = await simulateDurability(String(seed), null, [episode]);
+    console.log(name, seed, failure?.slice(0, 120));
+    if (failure !== null && says.test(failure)) return;
+  }
+  expect.unreachable(`${SEEDS} seeds did not find ${name}`);
+});
+
+it('keeps an absent replica consistent without copying its log again', { timeout: 120_000 }, async () => {
+  const { forFollower } = CompactionProgress.prototype;
+  const undo = replace(CompactionProgress.prototype, 'forFollower', {
+    value(this: CompactionProgress, replicaId: number) {
+      return forFollower.call(this, replicaId, Number.MAX_SAFE_INTEGER);
+    },
+  });
+  onTestFinished(undo);
+  expect((await simulateDurability('1', null, ['absence'])).failure).toBeNull();
+});
