@@ -90,6 +90,8 @@ export class FetchSession {
     for (const request of requested) {
       const key = keyOf(request.topic, request.topicId, request.partition, this.byTopicId);
       const known = this.#partitions.get(key);
+      // A follower that has discarded a response needs the log start offset again before it may join the ISR.
+      if (known && this.isFollower && request.logStartOffset < known.logStartOffset) known.logStartOffset = -1;
       if (known) known.request = request;
       else this.#partitions.set(key, newEntry(key, request));
     }

@@ -371,7 +371,7 @@ function partitionResponse(read: PartitionRead, { replicaId }: FetchRequester): 
   if (read.diverging) return { ...base, divergingEpoch: read.diverging };
   const { partition, request } = read.entry;
   if (replicaId < 0 || partition === null || read.errorCode !== ErrorCode.NONE) return base;
-  const compaction = partition.compaction.forFollower(replicaId, request.fetchOffset);
+  const compaction = partition.compaction.forFollower(request.fetchOffset);
   return compaction === null ? base : { ...base, ...compaction };
 }
 

@@ -34,16 +34,11 @@ export class CompactionProgress {
   }
 
   /** Returns the leader's fields for a follower's fetch response, or null if the log has never been compacted. */
-  forFollower(replicaId: number, fetchOffset: number): { replicatedEnd: number; removedEnd: number } | null {
-    const { log, followers } = this.#partition;
-    const removedEnd = Math.min(log.tombstones.removedEnd, log.logEndOffset);
-    if (removedEnd === 0 && !log.config.cleanupPolicy.compact) return null;
-    // After an unclean election, new records may reuse the offsets below `removedEnd`. A replica that can be elected has
-    // missed nothing, and must not empty its log.
-    const hasMissed =
-      fetchOffset < removedEnd &&
-      !followers.some((one) => one.brokerId === replicaId && (one.inMaximalIsr || one.inElr));
-    return { replicatedEnd: this.replicatedEnd, removedEnd: hasMissed ? removedEnd : -1 };
+  forFollower(fetchOffset: number): { replicatedEnd: number; removedEnd: number } | null {
+    const { tombstones, config } = this.#partition.log;
+    const { removedEnd } = tombstones;
+    if (removedEnd === 0 && !config.cleanupPolicy.compact) return null;
+    return { replicatedEnd: this.replicatedEnd, removedEnd: fetchOffset < removedEnd ? removedEnd : -1 };
   }
 
   /** Kafka's leaders send no `replicatedEnd`. Their high watermark has the same meaning while all replicas are in sync. */

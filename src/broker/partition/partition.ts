@@ -220,6 +220,7 @@ export class Partition implements Wakeable {
     // A leader's epoch starts at the log end offset, which must be final. A follower's fetcher waits without blocking.
     const startsLeading = state.leader === this.#context.nodeId && (isNewEpoch || this.#epochStartOffset === null);
     if (startsLeading) this.log.finishWrites();
+    if (isNewEpoch) this.log.tombstones.limitToLog();
     if (state.partitionEpoch > before.partitionEpoch || isNewEpoch) {
       if (state.leader === this.#context.nodeId) this.#countIsrChange(before, state.isr);
       this.#state = state;

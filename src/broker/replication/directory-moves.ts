@@ -125,7 +125,9 @@ export class DirectoryMoves {
     }
     this.#moves.delete(partition);
     try {
-      if (this.#catchUp(move)) this.#switch(move);
+      // A deletion that was acknowledged since the announcement must first be durable in the new directory too.
+      if (this.#catchUp(move) && move.future.start.durableOffset >= partition.log.start.durableOffset)
+        this.#switch(move);
       else this.#postpone(move);
     } catch (error) {
       this.#options.logger.error(`Failed to complete the move of ${partition.name}`, error);
@@ -260,6 +262,7 @@ export class DirectoryMoves {
       throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, `failed to replace the current log with ${future.path}`);
     }
     partition.replaceLog(future);
+    partition.recheck();
     logger.info(`Moved the log of ${partition.name} to ${future.directory}`);
     // The checkpoints are written when the old log is removed. If the disk is full now, the next flush writes the
     // epochs.

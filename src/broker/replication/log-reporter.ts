@@ -7,7 +7,13 @@
  */
 import type { Uuid } from '../../base/uuid.ts';
 import type { MetadataDelta } from '../../metadata/delta.ts';
-import { type MetadataImage, NO_LEADER, type PartitionImage, type TopicImage } from '../../metadata/image.ts';
+import {
+  EMPTY_IMAGE,
+  type MetadataImage,
+  NO_LEADER,
+  type PartitionImage,
+  type TopicImage,
+} from '../../metadata/image.ts';
 import type { MetadataPublisher } from '../../metadata/loader.ts';
 import type { IncompleteReplica, ReplicaLog } from '../../protocol/extensions/replica-fields.ts';
 import type { LogManager } from '../../storage/directories/log-manager.ts';
@@ -23,11 +29,16 @@ export class LogReporter implements MetadataPublisher {
   readonly #logs: LogManager;
   readonly #onNewReport: () => void;
   readonly #leaderless = new Map<Uuid, { readonly topic: Topic; readonly states: Map<number, PartitionImage> }>();
+  #image = EMPTY_IMAGE;
 
   constructor(nodeId: number, logs: LogManager, onNewReport: () => void) {
     this.#nodeId = nodeId;
     this.#logs = logs;
     this.#onNewReport = onNewReport;
+    logs.isrCheckpoint.isObsolete = ({ topicId, partitionId }) => {
+      const state = this.#image.topics.partitionById(topicId, partitionId);
+      return state === undefined || state.isr.length === state.replicas.length;
+    };
   }
 
   /**
@@ -60,6 +71,7 @@ export class LogReporter implements MetadataPublisher {
   }
 
   onMetadataUpdate({ topics, deletedTopics }: MetadataDelta, image: MetadataImage): void {
+    this.#image = image;
     for (const id of deletedTopics.keys()) this.#leaderless.delete(id);
     let hasNewReport = false;
     let hasNewEntry = false;
@@ -76,7 +88,7 @@ export class LogReporter implements MetadataPublisher {
       if (states.size > 0) this.#leaderless.set(id, { topic, states });
       else this.#leaderless.delete(id);
     }
-    if (hasNewEntry) this.#writeCheckpoint(image);
+    if (hasNewEntry) void this.#logs.isrCheckpoint.write();
     if (hasNewReport) this.#onNewReport();
   }
 
@@ -88,15 +100,6 @@ export class LogReporter implements MetadataPublisher {
     const entry = { topicId: topic.id, partitionId, partitionEpoch, leaderEpoch, lastEpoch, endOffset, isr };
     this.#logs.isrCheckpoint.put(entry);
     return true;
-  }
-
-  #writeCheckpoint({ topics }: MetadataImage): void {
-    const { isrCheckpoint } = this.#logs;
-    isrCheckpoint.removeWhere(({ topicId, partitionId }) => {
-      const state = topics.partitionById(topicId, partitionId);
-      return state === undefined || state.isr.length === state.replicas.length;
-    });
-    void isrCheckpoint.write();
   }
 
   #reportOf(topicId: Uuid, { partitionId, leaderEpoch }: PartitionImage, position: LogPosition): ReplicaLog {

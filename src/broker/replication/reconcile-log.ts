@@ -26,7 +26,8 @@ export function reconcileLog(
   const { log } = followed;
   if (data.divergingEpoch.epoch >= 0) return resolveDivergence(log, data, options);
   if (log.gapAt !== null) return resolveGap(log, log.gapAt, data, options);
-  return data.removedEnd < 0 ? 'append' : copyFromStart(followed, data, options);
+  // An ISR member can be elected at any time, so it never empties its log.
+  return data.removedEnd < 0 || options.isInSync ? 'append' : copyFromStart(followed, data, options);
 }
 
 function resolveDivergence(

@@ -12,7 +12,7 @@ export function describeElectionWaits(context: OperationContext): OperationResul
     const recovery = changeOptions(context, one);
     const trusted = [...isr, ...elr];
     const awaited = (trusted.length > 0 ? trusted : awaitedReplicas(recovery))
-      .filter((id) => !recovery.isAcceptableLeader(id) || recovery.reportOf(id) === 'unknown')
+      .filter((id) => !recovery.isAcceptableLeader(id) || recovery.reportOf(id) === 'offline')
       .sort((a, b) => a - b);
     if (awaited.length === 0 || !replicas.some(recovery.isAcceptableLeader)) return [];
     return [{ topic: one.topic.name, partition: partitionId, brokers: awaited, needsOne: trusted.length > 0 }];

@@ -33,6 +33,6 @@ export class LogReports {
     if (report.logs === null) return 'unsupported';
     const log = report.logs.get(`${topicId}:${partition.partitionId}`);
     if (log?.currentLeaderEpoch !== partition.leaderEpoch) return 'pending';
-    return log.endOffset < 0 ? 'unknown' : log;
+    return log.endOffset < 0 ? 'offline' : log;
   }
 }

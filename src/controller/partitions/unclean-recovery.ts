@@ -11,9 +11,9 @@ import type { ReplicaLog } from '../../protocol/extensions/replica-fields.ts';
 /**
  * What the controller knows about a replica's log. A report is `pending` while its broker has not seen the partition
  * lose its leader, and `unsupported` if the broker runs Apache Kafka or an older kts. `unknown` means that the broker has
- * sent no heartbeat to this controller, or that the log is offline.
+ * sent no heartbeat to this controller.
  */
-export type LogReport = ReplicaLog | 'pending' | 'unsupported' | 'unknown';
+export type LogReport = ReplicaLog | 'pending' | 'unsupported' | 'unknown' | 'offline';
 
 export interface Recovery {
   readonly partition: Pick<PartitionImage, 'replicas' | 'lastKnownElr' | 'isrExpansionEpoch'>;
@@ -54,8 +54,10 @@ export function awaitedReplicas(recovery: Recovery): number[] {
 
 /** Reports whether an unclean election has a choice, and is about to receive a report that it needs for it. */
 export function expectsReports(recovery: Recovery): boolean {
-  const available = recovery.partition.replicas.filter(recovery.isAcceptableLeader);
-  return available.length > 1 && available.some((id) => isReportDue(recovery, id));
+  const reports = recovery.partition.replicas.filter(recovery.isAcceptableLeader).map((id) => recovery.reportOf(id));
+  // A new controller has not heard from every broker yet. The heartbeats of one that reports will retry the election.
+  const awaitsHeartbeat = reports.includes('unknown') && candidatesOf(recovery).length > 0;
+  return reports.length > 1 && (reports.includes('pending') || awaitsHeartbeat);
 }
 
 /** Returns the best of the replicas that can lead now, or NO_LEADER if there is none. */

@@ -12,6 +12,7 @@ export class EmptyLogGuard {
   readonly #onWait: (awaited: readonly number[]) => void;
   readonly #logs = new Map<number, LogEnd>();
   #reported = '';
+  #isNewQuorum = false;
 
   /** `onWait` is called whenever the awaited voters change. */
   constructor(onWait: (awaited: readonly number[]) => void) {
@@ -19,9 +20,16 @@ export class EmptyLogGuard {
   }
 
   allows(request: VoteRequest, otherVoters: readonly number[]): boolean {
+    if (this.#isNewQuorum) return true;
     this.#logs.set(request.candidate.id, request);
-    const awaited = request.endOffset === 0 ? [] : otherVoters.filter((id) => !this.#logs.has(id));
-    if (awaited.length === 0) return this.#logs.values().every((other) => isUpToDate(request, other));
+    const isEmpty = request.endOffset === 0;
+    const awaited = otherVoters.filter((id) => {
+      const log = this.#logs.get(id);
+      return log === undefined ? !isEmpty : !isUpToDate(request, log);
+    });
+    // An empty candidate gets past its pre-vote only if a majority is empty.
+    this.#isNewQuorum = awaited.length === 0 && isEmpty && !request.preVote;
+    if (awaited.length === 0) return true;
     if (this.#reported !== awaited.join()) this.#onWait(awaited);
     this.#reported = awaited.join();
     return false;

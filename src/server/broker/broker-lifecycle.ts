@@ -144,7 +144,7 @@ export class BrokerLifecycle {
   setIncompleteReplicas(replicas: readonly IncompleteReplica[]): void {
     if (replicas.length === 0) return;
     this.#options.logger.warn(
-      `Found ${counted(replicas.length, 'log')} missing or shorter than at the last shutdown. The controller will compare the replicas before it elects this broker`,
+      `Found ${counted(replicas.length, 'log')} missing or shorter than at the last shutdown. Asking the controller not to elect those replicas without comparing the logs`,
     );
     this.#incompleteReplicas = replicas;
   }

@@ -60,7 +60,10 @@ export async function openBrokerLogs({
     configOf: () => defaults,
     defersLogs: true,
     asksPageCache: config[ZERO_COPY],
-    setAsideLimits: { maxBytes: config[SET_ASIDE_BYTES], retentionMs: config[SET_ASIDE_MS] },
+    setAsideLimits:
+      config[SET_ASIDE_BYTES] === 0
+        ? undefined
+        : { maxBytes: config[SET_ASIDE_BYTES], retentionMs: config[SET_ASIDE_MS] },
     stallTimeoutMs: config.stallTimeoutMs,
     onDirectoryFailure,
     onBug,

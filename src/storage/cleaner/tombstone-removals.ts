@@ -35,6 +35,7 @@ export class TombstoneRemovals {
     this.#context = context;
     this.#log = log;
     if (names.includes(TOMBSTONE_CHECKPOINT)) this.#read();
+    this.#wantedEnd = this.#removedEnd;
   }
 
   get limit(): number {
@@ -48,7 +49,7 @@ export class TombstoneRemovals {
   }
 
   /**
-   * The offset up to which these very files have been cleaned. The log directory's cleaner checkpoint cannot prove that,
+   * The offset up to which the files in this partition directory have been cleaned. The log directory's cleaner checkpoint cannot prove that,
    * because the partition directory may have been restored from an older copy.
    */
   get cleanEnd(): number {
@@ -67,6 +68,16 @@ export class TombstoneRemovals {
     return this.#save();
   }
 
+  /** Called when other records may take the offsets after the log's end: on a truncation, and in a new leader epoch. */
+  limitToLog(): void {
+    const { logEndOffset } = this.#log;
+    if (this.#wantedEnd <= logEndOffset) return;
+    this.#wantedEnd = logEndOffset;
+    this.#removedEnd = Math.min(this.#removedEnd, logEndOffset);
+    // A value that stays too high only makes a follower copy the log again.
+    this.#save().catch(() => {});
+  }
+
   #save(): Promise<void> {
     this.#writes ??= new GroupCommit(() => this.#write());
     return this.#writes.run();
@@ -77,10 +88,10 @@ export class TombstoneRemovals {
   }
 
   async #write(): Promise<void> {
-    const removedEnd = Math.max(this.#wantedEnd, this.#removedEnd);
+    const removedEnd = this.#wantedEnd;
     const text = `${encodeOffsetHeader(1)}${this.#log.topicId} ${removedEnd} ${this.#cleanEnd}\n`;
     await watchSync(this.#context, this.#context.files.replaceFile(this.#path, text));
-    this.#removedEnd = removedEnd;
+    this.#removedEnd = Math.min(removedEnd, this.#wantedEnd);
   }
 
   #read(): void {

@@ -59,7 +59,8 @@ export class DirectoryTasks {
       if (!this.#options.isCleaning(log)) log.deleteOldSegments();
     };
     for (const directory of this.#online(path)) {
-      if (directory.logs.values().some((log) => log.start.awaitsListing)) await this.checkpointOffsets(directory.path);
+      if (directory.logs.values().some((log) => log.start.awaitsTieredCheckpoint))
+        await this.checkpointOffsets(directory.path);
     }
     await this.#eachLog(path, applyRetention, { avoidsBlocking: true });
     for (const { context, disk } of this.#online(path)) if (!disk.mayBlock) context?.setAside?.prune();

@@ -9,7 +9,8 @@
 import { join } from 'node:path';
 import { causeText, type Logger } from '../../base/logger.ts';
 import type { Uuid } from '../../base/uuid.ts';
-import type { Files } from '../../runtime/runtime.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
+import { inSlices } from '../../runtime/scheduling/time-slicer.ts';
 import { ISR_CHECKPOINT } from '../file-names.ts';
 import { GroupCommit } from '../log/group-commit.ts';
 import { encodeOffsetHeader, readNumberRows } from './checkpoint-file.ts';
@@ -29,15 +30,21 @@ type Row = [number, number, number, number, number, ...number[]];
 const MIN_ROW_LENGTH = 6;
 
 export class IsrCheckpoint {
-  readonly #files: Files;
+  /** Selects the entries that the next write drops. */
+  isObsolete: (entry: IsrEntry) => boolean = () => false;
+  readonly #runtime: Pick<Runtime, 'files' | 'clock' | 'timers'>;
   readonly #directories: readonly LogDirectory[];
   readonly #logger: Logger;
   readonly #entries = new Map<string, IsrEntry>();
   readonly #writes = new GroupCommit(() => this.#writeNow());
   #isDirty = false;
 
-  constructor(files: Files, directories: readonly LogDirectory[], logger: Logger) {
-    this.#files = files;
+  constructor(
+    runtime: Pick<Runtime, 'files' | 'clock' | 'timers'>,
+    directories: readonly LogDirectory[],
+    logger: Logger,
+  ) {
+    this.#runtime = runtime;
     this.#directories = directories;
     this.#logger = logger;
     for (const { path, offline } of directories) if (!offline) this.#read(join(path, ISR_CHECKPOINT));
@@ -56,11 +63,6 @@ export class IsrCheckpoint {
     this.#isDirty = true;
   }
 
-  /** Removed entries stay in the file until its next write. */
-  removeWhere(isObsolete: (entry: IsrEntry) => boolean): void {
-    for (const [key, entry] of this.#entries) if (isObsolete(entry)) this.#entries.delete(key);
-  }
-
   /** Resolves when the entries are durable, or the failure has been logged. */
   write(): Promise<void> {
     return this.#writes.run();
@@ -68,7 +70,7 @@ export class IsrCheckpoint {
 
   #read(path: string): void {
     try {
-      for (const { name: topicId, numbers } of readNumberRows(this.#files, path, MIN_ROW_LENGTH)) {
+      for (const { name: topicId, numbers } of readNumberRows(this.#runtime.files, path, MIN_ROW_LENGTH)) {
         const [partitionId, partitionEpoch, leaderEpoch, lastEpoch, endOffset, ...isr] = numbers as Row;
         this.put({ topicId, partitionId, partitionEpoch, leaderEpoch, lastEpoch, endOffset, isr });
       }
@@ -82,13 +84,17 @@ export class IsrCheckpoint {
     const directory = writable.find(({ disk }) => !disk.mayBlock) ?? writable[0];
     if (!this.#isDirty || directory === undefined) return;
     this.#isDirty = false;
-    let text = encodeOffsetHeader(this.#entries.size);
-    for (const [key, { partitionEpoch, leaderEpoch, lastEpoch, endOffset, isr }] of this.#entries) {
-      text += `${key} ${partitionEpoch} ${leaderEpoch} ${lastEpoch} ${endOffset} ${isr.join(' ')}\n`;
-    }
+    const lines: string[] = [];
+    await inSlices(this.#runtime, this.#entries, ([key, entry]) => {
+      const { partitionEpoch, leaderEpoch, lastEpoch, endOffset, isr } = entry;
+      if (this.isObsolete(entry)) this.#entries.delete(key);
+      else lines.push(`${key} ${partitionEpoch} ${leaderEpoch} ${lastEpoch} ${endOffset} ${isr.join(' ')}\n`);
+    });
+    if (!directory.isWritable) return;
+    const text = encodeOffsetHeader(lines.length) + lines.join('');
     const path = join(directory.path, ISR_CHECKPOINT);
     try {
-      await directory.disk.watchSync(this.#files.replaceFile(path, text));
+      await directory.disk.watchSync(this.#runtime.files.replaceFile(path, text));
     } catch (error) {
       this.#isDirty = true;
       this.#logger.warn(`Failed to write ${path}: ${causeText(error)}`);

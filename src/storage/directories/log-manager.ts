@@ -78,6 +78,7 @@ export class LogManager {
    * Set during shutdown. No log may be created from then on, because the clean shutdown marker is about to be written.
    */
   #closing = false;
+  #hasStarted = false;
   #firstFailure: unknown;
 
   /** Locks the directories, loads or defers every log and removes the clean-shutdown markers. */
@@ -128,7 +129,7 @@ export class LogManager {
       this.abandon();
       throw error;
     }
-    this.isrCheckpoint = new IsrCheckpoint(options.files, this.directories, this.#logger);
+    this.isrCheckpoint = new IsrCheckpoint(options, this.directories, this.#logger);
     const epochs = new Set(this.directories.map((d) => d.cleanShutdown?.brokerEpoch ?? UNKNOWN_BROKER_EPOCH));
     this.previousBrokerEpoch = epochs.size === 1 ? ([...epochs][0] as number) : UNKNOWN_BROKER_EPOCH;
   }
@@ -235,6 +236,7 @@ export class LogManager {
 
   /** Starts the background tasks. */
   start(): void {
+    this.#hasStarted = true;
     this.tasks.start(this.#scheduler, { ...DEFAULT_LOG_MANAGER_INTERVALS, ...this.#options.intervals });
     this.cleaner.start();
   }
@@ -281,8 +283,11 @@ export class LogManager {
       void Promise.all([this.cleaner.stop(), this.isrCheckpoint.write()]).then(() => resolve());
     });
     await this.deferred.recoverAll(this.#options);
+    // The new checkpoints hide that a log was found shortened, which an abandoned start has not reported.
+    const hidesLoss = !this.#hasStarted && [...this.logs()].some(({ gaps }) => gaps.hasLostEnd);
+    const epoch = hidesLoss ? UNKNOWN_BROKER_EPOCH : brokerEpoch;
     await this.tasks.eachDirectory(async (directory) => {
-      const closing = closeDirectory({ ...this.#options, logger: this.#logger }, directory, brokerEpoch);
+      const closing = closeDirectory({ ...this.#options, logger: this.#logger }, directory, epoch);
       if (await directory.disk.unlessStalled(closing, timers, stallTimeoutMs)) return;
       const text = `The disk of ${directory.path} does not respond. Its logs are not closed, and the next start recovers them`;
       this.failDirectory(directory.path, text, undefined);

@@ -13,7 +13,7 @@ export class LogStart {
   readonly #epochs: LeaderEpochCache;
   #offset: number;
   #durableOffset: number;
-  #listedOffset: number;
+  #tieredCheckpoint: number;
 
   constructor(context: LogContext, log: { readonly config: LogConfig }, loaded: LoadedLog) {
     this.#context = context;
@@ -21,7 +21,7 @@ export class LogStart {
     this.#epochs = loaded.epochs;
     this.#offset = loaded.logStartOffset;
     this.#durableOffset = loaded.logStartOffset;
-    this.#listedOffset = log.config.isTiered ? loaded.logStartOffset : 0;
+    this.#tieredCheckpoint = log.config.isTiered ? loaded.logStartOffset : 0;
   }
 
   get offset(): number {
@@ -34,16 +34,16 @@ export class LogStart {
   }
 
   /** The start of a tiered log in the checkpoint. Other logs are not listed if their first segment implies their start. */
-  get listedOffset(): number {
-    return this.#listedOffset;
+  get tieredCheckpoint(): number {
+    return this.#tieredCheckpoint;
   }
 
   /**
    * The first segment of a tiered log does not imply its start. Until the start is checkpointed, the log keeps the epochs
    * and the uncopied segments before it, because a crash would otherwise leave it with an unreadable gap.
    */
-  get awaitsListing(): boolean {
-    return this.#log.config.isTiered && this.#listedOffset < this.#offset;
+  get awaitsTieredCheckpoint(): boolean {
+    return this.#log.config.isTiered && this.#tieredCheckpoint < this.#offset;
   }
 
   /** Returns null if the start is durable. Otherwise `durableOffset` shows afterwards whether the write has succeeded. */
@@ -53,13 +53,13 @@ export class LogStart {
 
   /** Called before the checkpoint is written. Returns the function to call afterwards, or null if nothing has changed. */
   beginCheckpoint(): (() => void) | null {
-    const { offset, awaitsListing } = this;
-    if (!awaitsListing && this.#durableOffset === offset) return null;
+    const { offset, awaitsTieredCheckpoint } = this;
+    if (!awaitsTieredCheckpoint && this.#durableOffset === offset) return null;
     return () => {
       this.#durableOffset = Math.min(offset, this.#offset);
-      if (!awaitsListing) return;
-      this.#listedOffset = this.#durableOffset;
-      this.#epochs.truncateFromStart(this.#listedOffset);
+      if (!awaitsTieredCheckpoint) return;
+      this.#tieredCheckpoint = this.#durableOffset;
+      this.#epochs.truncateFromStart(this.#tieredCheckpoint);
     };
   }
 
@@ -72,12 +72,12 @@ export class LogStart {
   resetTo(offset: number): void {
     this.#offset = offset;
     this.#durableOffset = Math.min(this.#durableOffset, offset);
-    this.#listedOffset = Math.min(this.#listedOffset, offset);
+    this.#tieredCheckpoint = Math.min(this.#tieredCheckpoint, offset);
   }
 
   /** A log that is not tiered starts with its local records. */
   leaveTier(localStartOffset: number): void {
-    this.#listedOffset = 0;
+    this.#tieredCheckpoint = 0;
     this.advanceTo(localStartOffset);
   }
 }

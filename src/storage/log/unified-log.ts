@@ -451,7 +451,7 @@ export class UnifiedLog {
       const expired = Math.min(plan.count, this.segments.length - 1);
       if (expired <= 0) return 0;
       const first = (this.segments[expired] as LogSegment).baseOffset;
-      const releasedEnd = this.config.isTiered ? Math.max(this.offloadedEnd, this.start.listedOffset) : first;
+      const releasedEnd = this.config.isTiered ? Math.max(this.offloadedEnd, this.start.tieredCheckpoint) : first;
       const count = Math.min(expired, floorSegment(this.segments, releasedEnd));
       for (const line of plan.lines.slice(0, count)) this.#context.logger.info(line);
       if (count > 0) this.#local.deleteOldest(count);
@@ -561,6 +561,7 @@ export class UnifiedLog {
   #afterTruncation(): void {
     const end = this.logEndOffset;
     this.gaps.keepWithin(0, end);
+    this.tombstones.limitToLog();
     this.#epochs.truncateFromEnd(end);
     this.start.resetTo(Math.min(this.logStartOffset, end));
     this.#loadedEnd = Math.min(this.#loadedEnd, end);

@@ -18,8 +18,10 @@ import {
   LEADER_EPOCH_CHECKPOINT,
   LOG_SUFFIX,
   OFFSET_NAME_LENGTH,
+  offsetName,
   offsetOfName,
   PARTITION_METADATA,
+  SNAPSHOT_SUFFIX,
   TIME_INDEX_SUFFIX,
   TXN_INDEX_SUFFIX,
 } from '../file-names.ts';
@@ -105,17 +107,18 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
     changed = true;
     logEndOffset = openActive(context, options, segments);
   }
+  if (options.clean && !changed && wasLeftOpen(segments.at(-1) as LogSegment, logEndOffset, names)) {
+    context.logger.warn(`${options.path} was not closed by the last clean shutdown; the log is recovered`);
+    for (const segment of segments) segment.closeFiles();
+    return loadLog(context, { ...options, clean: false });
+  }
   if (segments.at(-1)?.misplacedAt !== null) {
     logEndOffset = rollAfterCorruption(context, options, segments);
     changed = true;
   }
   logStartOffset = startOf(options, segments[0] as LogSegment, logEndOffset);
   if (logEndOffset < logStartOffset) {
-    context.logger.warn(
-      `Deleting all segments of ${options.path} because logEndOffset (${logEndOffset}) is smaller than logStartOffset (${logStartOffset}). This could happen if segment files were deleted from the file system.`,
-    );
-    for (const segment of segments.splice(0)) discardSegment(context.files, segment);
-    segments.push(createSegment(context, scope, logStartOffset));
+    restartAt(context, options, segments, { logStartOffset, logEndOffset });
     logEndOffset = logStartOffset;
     changed = true;
   }
@@ -149,6 +152,27 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
     // The node may have been killed before the first flush.
     isNew: isCreated || !options.clean,
   };
+}
+
+function restartAt(
+  context: LogContext,
+  options: OpenLogOptions,
+  segments: LogSegment[],
+  { logStartOffset, logEndOffset }: Pick<LoadedLog, 'logStartOffset' | 'logEndOffset'>,
+): void {
+  context.logger.warn(
+    `Deleting all segments of ${options.path} because logEndOffset (${logEndOffset}) is smaller than logStartOffset (${logStartOffset}). This could happen if segment files were deleted from the file system.`,
+  );
+  for (const segment of segments.splice(0)) discardSegment(context.files, segment);
+  segments.push(createSegment(context, segmentScope(options, segments), logStartOffset));
+}
+
+/**
+ * Closing a log leaves a producer snapshot at its end. A partition directory without one may be a copy from a running
+ * node, whose epochs and transaction index were partly in memory.
+ */
+function wasLeftOpen(active: LogSegment, logEndOffset: number, names: readonly string[]): boolean {
+  return active.size > 0 && active.misplacedAt === null && !names.includes(offsetName(logEndOffset) + SNAPSHOT_SUFFIX);
 }
 
 /** A tiered log may start before its first segment. */

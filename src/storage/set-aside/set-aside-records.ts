@@ -22,6 +22,8 @@ import {
   type SetAsideManifest,
 } from './set-aside-files.ts';
 
+const MAX_CONCURRENT_COPIES = 8;
+
 export interface SetAsideLimits {
   readonly maxBytes: number;
   readonly retentionMs: number;
@@ -46,7 +48,9 @@ interface Tail {
 
 export class SetAsideRecords {
   readonly #options: SetAsideOptions;
-  readonly #tails = new Set<Tail>();
+  readonly #tails = new Map<UnifiedLog, Map<string, Tail>>();
+  /** The last copy of each lane. After a crash, every partition that the broker led may have a tail. */
+  readonly #lanes: Promise<void>[] = Array(MAX_CONCURRENT_COPIES).fill(Promise.resolve());
   /** The last attempt for each log, so that a failed attempt is not repeated. */
   readonly #attempts = new WeakMap<UnifiedLog, Tail>();
   #bytes = 0;
@@ -58,7 +62,7 @@ export class SetAsideRecords {
   /** The size of the records of each log that has some. */
   sizes(): Map<UnifiedLog, number> {
     const sizes = new Map<UnifiedLog, number>();
-    for (const { log, bytes } of this.#tails) {
+    for (const { log, bytes } of this.#tailsOf()) {
       if (bytes > 0 && this.#options.logs.has(log)) sizes.set(log, (sizes.get(log) ?? 0) + bytes);
     }
     return sizes;
@@ -70,7 +74,7 @@ export class SetAsideRecords {
     for (const name of names) {
       if (!name.startsWith(SET_ASIDE_PREFIX) || files.statSync(join(log.path, name))?.isDirectory !== true) continue;
       const tail = { log, name, bytes: 0, copying: null };
-      this.#tails.add(tail);
+      this.#add(tail);
       this.#prune(tail);
     }
   }
@@ -88,24 +92,28 @@ export class SetAsideRecords {
     const last = this.#attempts.get(log);
     if (last !== undefined && (last.copying !== null || last.name === name)) return last.copying;
     // The node may have stopped between the copy and the truncation.
-    if (this.#tails.values().some((tail) => tail.log === log && tail.name === name)) return null;
+    if (this.#tails.get(log)?.has(name)) return null;
     const tail: Tail = { log, name, bytes: 0, copying: null };
     const { topic, partition } = log;
     const createdMs = this.#options.clock.nowMs();
     const range = { truncatedTo: offset, startOffset, endOffset: startOffset, logEndOffset };
     this.#attempts.set(log, tail);
-    this.#tails.add(tail);
-    tail.copying = this.#copy(tail, { topic, partition, createdMs, ...range }).then(() => {
+    this.#add(tail);
+    tail.copying = (this.#lanes.shift() as Promise<void>).then(async () => {
+      // While it waited, the log may have been closed, or have followed a leader that has its records.
+      if (!log.health.closed && log.logEndOffset === logEndOffset)
+        await this.#copy(tail, { topic, partition, createdMs, ...range });
       tail.copying = null;
       if (this.#options.logs.has(log) && !log.health.closed) this.#prune(tail);
     });
+    this.#lanes.push(tail.copying);
     return tail.copying;
   }
 
   /** Removes the records that have expired or been deleted, from one log or from all. */
   prune(log?: UnifiedLog): void {
-    for (const tail of this.#tails) {
-      if (tail.copying !== null || (log !== undefined && tail.log !== log)) continue;
+    for (const tail of this.#tailsOf(log)) {
+      if (tail.copying !== null) continue;
       if (!this.#options.logs.has(tail.log)) this.#forget(tail);
       else if (!tail.log.health.closed) this.#prune(tail);
     }
@@ -173,7 +181,7 @@ export class SetAsideRecords {
       if (reason !== null) logger.info(`Removing ${directory}, because ${reason}`);
       this.#forget(tail);
       files.removeSync(join(directory, SET_ASIDE_MANIFEST));
-      // An incomplete copy goes at once, because the next attempt needs its name.
+      // An incomplete copy is removed at once, because the next attempt needs its name.
       if (manifest === null) files.removeTreeSync(directory);
       else files.removeTree(directory).catch((error: unknown) => logger.error(`Failed to remove ${directory}`, error));
     } catch (error) {
@@ -211,6 +219,16 @@ export class SetAsideRecords {
 
   #forget(tail: Tail): void {
     this.#resize(tail, 0);
-    this.#tails.delete(tail);
+    const ofLog = this.#tails.get(tail.log);
+    ofLog?.delete(tail.name);
+    if (ofLog?.size === 0) this.#tails.delete(tail.log);
+  }
+
+  #add(tail: Tail): void {
+    this.#tails.set(tail.log, (this.#tails.get(tail.log) ?? new Map<string, Tail>()).set(tail.name, tail));
+  }
+
+  *#tailsOf(log?: UnifiedLog): Generator<Tail> {
+    for (const ofLog of log === undefined ? this.#tails.values() : [this.#tails.get(log)]) yield* ofLog?.values() ?? [];
   }
 }

@@ -50,10 +50,14 @@ describe('the removal of tombstones', () => {
     expect(limit()).toBe(10);
   });
 
-  it('is reported only to an out-of-sync follower that has missed it', async () => {
+  it('is reported to a follower that has missed it, until a truncation frees its offset', async () => {
     await partition.log.tombstones.record(6);
-    const removedEnd = (id: number, offset: number) => partition.compaction.forFollower(id, offset)?.removedEnd;
-    expect([removedEnd(3, 5), removedEnd(3, 6), removedEnd(2, 5)]).toEqual([6, -1, -1]);
+    const removedEnd = (offset: number) => partition.compaction.forFollower(offset)?.removedEnd;
+    expect([removedEnd(5), removedEnd(6)]).toEqual([6, -1]);
+    partition.log.truncateTo(0);
+    partition.append(batch({ records: 10 }), false);
+    await partition.log.tombstones.recordCleaned(0);
+    expect(removedEnd(5)).toBe(-1);
   });
 });
 

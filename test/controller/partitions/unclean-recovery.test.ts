@@ -59,7 +59,7 @@ describe('recovery', () => {
 
   it.each<[string, Recovery, number[]]>([
     ['brokers that are down', recovery(log(0, 300), 'down', 'down'), [2, 3]],
-    ['a log that is offline', recovery(log(0, 300), 'unknown'), [2]],
+    ['a log that is offline', recovery(log(0, 300), 'offline'), [2]],
     ['a member of the proven ISR', recovery(log(3, 9, proof([1, 2])), 'down', 'down'), [2]],
     ['a replica that may have rejoined since the proof', recovery(log(3, 9, proof([1], 4)), 'down'), [2]],
     ['a report that is on its way', recovery(log(3, 9, proof([1])), 'pending'), [2]],
@@ -76,6 +76,8 @@ describe('an unclean election', () => {
 
   it('waits for reports only if there is a choice', () => {
     expect(expectsReports(recovery('down', log(0, 1), 'pending'))).toBe(true);
+    expect(expectsReports(recovery(EMPTY, 'unknown'))).toBe(true);
+    expect(expectsReports(recovery(EMPTY, 'offline'))).toBe(false);
     expect(expectsReports(recovery('down', 'pending'))).toBe(false);
   });
 });

@@ -10,8 +10,9 @@ function setUp() {
   return { waits, allows };
 }
 
-it('lets a new quorum elect a leader without its other voters', () => {
-  expect(setUp().allows(1, 0, 0)).toBe(true);
+it('lets a new quorum elect and re-elect a leader without its other voters', () => {
+  const { allows } = setUp();
+  expect([allows(1, 0, 0), allows(1, 1, 3)]).toEqual([true, true]);
 });
 
 it('waits for every other voter, and then supports only the best log', () => {

@@ -76,8 +76,8 @@ it.each(CANARIES)('finds %s', { timeout: 600_000 }, async (name, episode, says, 
 it('keeps an absent replica consistent without copying its log again', { timeout: 120_000 }, async () => {
   const { forFollower } = CompactionProgress.prototype;
   const undo = replace(CompactionProgress.prototype, 'forFollower', {
-    value(this: CompactionProgress, replicaId: number) {
-      return forFollower.call(this, replicaId, Number.MAX_SAFE_INTEGER);
+    value(this: CompactionProgress) {
+      return forFollower.call(this, Number.MAX_SAFE_INTEGER);
     },
   });
   onTestFinished(undo);

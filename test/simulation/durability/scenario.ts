@@ -126,6 +126,8 @@ class Scenario {
       this.#awaitWrites();
     },
     lostDisk: (intact, second, damaged) => {
+      // Below the minimum ISR, the damaged replica stays in the ELR.
+      if (this.#random.chance(0.3)) this.#stop(second, 'clean');
       this.#stop(damaged);
       this.#damage(damaged);
       damaged.start();

@@ -33,3 +33,23 @@ it('checkpoints the log start offset until the renames of the segments below it 
   await log.flush();
   expect(await checkpoint()).toBe('0\n0\n');
 });
+
+it('does not vouch for a shortened log if the start that found it is abandoned', async () => {
+  const directory = temporaryDirectory();
+  onTestFinished(() => removeDirectory(directory));
+  const open = () =>
+    LogManager.open({
+      ...testContext(),
+      directories: [directory],
+      configOf: () => logConfig(),
+      onDirectoryFailure: () => {},
+    });
+  const first = await open();
+  first.getOrCreateLog({ topic: 't', partition: 0, topicId: TOPIC_ID, config: logConfig() }).appendAsLeader(batch(), 0);
+  await first.shutdown(7);
+  fs.truncateSync(join(directory, 't-0', '00000000000000000000.log'));
+  await (await open()).shutdown(7);
+  const last = await open();
+  last.abandon();
+  expect(last.previousBrokerEpoch).toBe(-1);
+});
