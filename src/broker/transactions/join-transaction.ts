@@ -4,6 +4,8 @@
  * check.
  */
 import { CONSUMER_OFFSETS } from '../../coordinator/internal-topics.ts';
+import { LateRequests } from '../../coordinator/transaction/late-requests.ts';
+import type { RequestContext } from '../../network/server/handler.ts';
 import type { VerificationGuard } from '../../protocol/batch/append-origin.ts';
 import { NO_SEQUENCE } from '../../protocol/batch/batch.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
@@ -100,26 +102,37 @@ async function verifyOnce(
 const OFFSETS_ADDED_BY_BROKER_FROM = 5;
 const ABORTABLE_KNOWN_FROM = 4;
 
-/**
- * Like joinTransaction, for offsets that a group commits in a transaction. Resolves with the guard for that partition
- * of `__consumer_offsets`, or rejects with a KafkaError.
- */
-export async function joinWithOffsets(
-  services: BrokerServices,
-  producer: Producer,
-  partition: number,
-  apiVersion: number,
-): Promise<VerificationGuard | null> {
-  const [admission] = await joinTransaction(services, {
-    verifier: services.transactions,
-    producer,
-    batches: [{ topic: CONSUMER_OFFSETS.name, partition, baseSequence: NO_SEQUENCE }],
-    support: {
-      addsPartitions: apiVersion >= OFFSETS_ADDED_BY_BROKER_FROM,
-      knowsAbortable: apiVersion >= ABORTABLE_KNOWN_FROM,
-    },
-  });
-  const { errorCode, guard } = admission as Admission;
-  if (errorCode === ErrorCode.NONE) return guard;
-  throw new KafkaError(errorCode, `the offsets cannot be added to the transaction: ${errorName(errorCode)}`);
+/** Like joinTransaction, for offsets that groups commit in transactions. */
+export class OffsetAdmission {
+  readonly #services: BrokerServices;
+  readonly #lateRequests: LateRequests;
+
+  constructor(services: BrokerServices) {
+    this.#services = services;
+    this.#lateRequests = new LateRequests(services.runtime.clock, services.logger);
+  }
+
+  /** Resolves with the guard for the group's partition of `__consumer_offsets`, or rejects with a KafkaError. */
+  async join(producer: Producer, partition: number, context: RequestContext): Promise<VerificationGuard | null> {
+    const [admission] = await joinTransaction(this.#services, {
+      verifier: this.#services.transactions,
+      producer,
+      batches: [{ topic: CONSUMER_OFFSETS.name, partition, baseSequence: NO_SEQUENCE }],
+      support: {
+        addsPartitions: context.apiVersion >= OFFSETS_ADDED_BY_BROKER_FROM,
+        knowsAbortable: context.apiVersion >= ABORTABLE_KNOWN_FROM,
+      },
+    });
+    const { errorCode, guard } = admission as Admission;
+    if (errorCode !== ErrorCode.NONE) {
+      throw new KafkaError(errorCode, `the offsets cannot be added to the transaction: ${errorName(errorCode)}`);
+    }
+    // Offsets have no sequence numbers, so under either protocol a delayed request could overwrite newer offsets.
+    const request = { ...producer, connection: context };
+    if (this.#lateRequests.rejects('commit offsets', request)) {
+      throw new KafkaError(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, 'the offsets may be outdated');
+    }
+    this.#lateRequests.accepted('commit offsets', request);
+    return guard;
+  }
 }

@@ -13,6 +13,7 @@ import {
   producerResponse,
   rejected,
 } from './decision.ts';
+import type { ProducerRequest } from './late-requests.ts';
 import {
   EPOCH_BUMP_VERSION,
   fenced,
@@ -22,10 +23,7 @@ import {
   type TransactionMetadata,
 } from './transaction-metadata.ts';
 
-export interface EndTransactionRequest {
-  readonly transactionalId: string;
-  readonly producerId: number;
-  readonly producerEpoch: number;
+export interface EndTransactionRequest extends ProducerRequest {
   readonly isCommit: boolean;
   /** The client's `transaction.version`: 2 from EndTxn version 5 on, otherwise 0. */
   readonly clientTransactionVersion: number;

@@ -12,6 +12,7 @@ import {
   rejected,
 } from './decision.ts';
 import { decideFence } from './end-transaction.ts';
+import type { ClientConnection } from './late-requests.ts';
 import {
   type Initialization,
   initialized,
@@ -28,6 +29,7 @@ export interface InitProducerIdRequest {
   readonly expected: { readonly producerId: number; readonly producerEpoch: number } | null;
   readonly enableTwoPhaseCommit: boolean;
   readonly keepPreparedTransaction: boolean;
+  readonly connection?: ClientConnection;
 }
 
 export function decideInit(

@@ -105,7 +105,9 @@ export class TransactionCoordinator implements Coordinator {
       this.#writeProducer(transactionalId, (shard, freshProducerId) =>
         shard.initProducerId({ ...request, timeoutMs }, freshProducerId),
       );
-    const response = await this.#whenFree(transactionalId, initialize, ({ errorCode }) => errorCode);
+    const response = await this.#whenFree(transactionalId, initialize, ({ errorCode }) => errorCode).catch(
+      this.#toResponse,
+    );
     if (response.errorCode === ErrorCode.NONE) {
       const { producerId, producerEpoch } = response;
       this.#logger.info(
@@ -156,7 +158,7 @@ export class TransactionCoordinator implements Coordinator {
     if (rejection !== ErrorCode.NONE) return errorResponse(rejection);
     const end = () =>
       this.#writeProducer(request.transactionalId, (shard, freshProducerId) => shard.end(request, freshProducerId));
-    return this.#whenFree(request.transactionalId, end, ({ errorCode }) => errorCode);
+    return this.#whenFree(request.transactionalId, end, ({ errorCode }) => errorCode).catch(this.#toResponse);
   }
 
   describe(transactionalId: string): DescribedTransaction {
@@ -225,16 +227,14 @@ export class TransactionCoordinator implements Coordinator {
     operation: (shard: TransactionShard, freshProducerId: number | null) => ProducerResult,
   ): Promise<ProducerResponse> {
     const partition = this.#options.partitionOf(transactionalId);
-    try {
-      const response = await this.#runtime.write(partition, (shard) => operation(shard, null));
-      if (response !== null) return response;
-      const freshProducerId = await this.#options.producerIds.next();
-      const second = await this.#runtime.write(partition, (shard) => operation(shard, freshProducerId));
-      return second ?? errorResponse(ErrorCode.CONCURRENT_TRANSACTIONS);
-    } catch (error) {
-      return errorResponse(this.#codeOf('transaction', error));
-    }
+    const response = await this.#runtime.write(partition, (shard) => operation(shard, null));
+    if (response !== null) return response;
+    const freshProducerId = await this.#options.producerIds.next();
+    const second = await this.#runtime.write(partition, (shard) => operation(shard, freshProducerId));
+    return second ?? errorResponse(ErrorCode.CONCURRENT_TRANSACTIONS);
   }
+
+  readonly #toResponse = (error: unknown): ProducerResponse => errorResponse(this.#codeOf('transaction', error));
 
   #abortTimedOut(): void {
     const ids: string[] = [];
@@ -250,7 +250,7 @@ export class TransactionCoordinator implements Coordinator {
   async abortIfTimedOut(transactionalId: string, atMs: number): Promise<number> {
     const { errorCode } = await this.#writeProducer(transactionalId, (shard, freshProducerId) =>
       shard.abortTimedOut(transactionalId, freshProducerId, atMs),
-    );
+    ).catch(this.#toResponse);
     this.#reportTimeout(transactionalId, errorCode);
     return errorCode;
   }

@@ -3,11 +3,13 @@
  */
 import { TRANSACTION_VERSION } from '../../metadata/features.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { CoordinatorResult, CoordinatorShard, ShardContext } from '../coordinator-shard.ts';
 import { Deadline, type DeadlineQueue } from '../deadlines.ts';
 import { type Decision, type KnownTransaction, NEEDS_PRODUCER_ID, type ProducerResponse } from './decision.ts';
 import { decideEnd, decideFence, type EndTransactionRequest } from './end-transaction.ts';
 import { decideInit, type InitProducerIdRequest } from './init-producer-id.ts';
+import { LateRequests, type ProducerRequest } from './late-requests.ts';
 import type { MarkerSender } from './marker-sender.ts';
 import { TransactionCompletion } from './transaction-completion.ts';
 import type { TransactionCoordinatorConfig } from './transaction-config.ts';
@@ -24,10 +26,7 @@ import { TransactionQueries } from './transaction-queries.ts';
 import type { TransactionRecord } from './transaction-records.ts';
 import { TransactionTable } from './transaction-table.ts';
 
-export interface PartitionsRequest {
-  readonly transactionalId: string;
-  readonly producerId: number;
-  readonly producerEpoch: number;
+export interface PartitionsRequest extends ProducerRequest {
   readonly partitions: TopicPartitions;
 }
 
@@ -41,6 +40,7 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
   readonly #table: TransactionTable;
   readonly #completion: TransactionCompletion;
   readonly #waiters: TransitionWaiters;
+  readonly #lateRequests: LateRequests;
 
   constructor(
     context: ShardContext<TransactionRecord>,
@@ -55,6 +55,7 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
       else this.#waiters.wake(transactionalId);
     });
     this.#waiters = new TransitionWaiters(context.deadlines);
+    this.#lateRequests = new LateRequests(context.clock, context.logger);
     this.queries = new TransactionQueries(context.clock, this.#table, this.#completion);
   }
 
@@ -83,13 +84,26 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
   initProducerId(request: InitProducerIdRequest, freshProducerId: number | null): ProducerResult {
     const { transactionalId } = request;
     const context = { nowMs: this.#nowMs, freshProducerId, serverVersion: this.#serverVersion };
-    return this.#applyDecision(transactionalId, decideInit(this.#known(transactionalId), request, context));
+    const known = this.#known(transactionalId);
+    const { metadata } = known;
+    // Older admin clients fence a producer without retrying, which in Kafka succeeds unless a transaction is open.
+    if (metadata !== undefined && (metadata.state === 'Ongoing' || request.expected !== null)) {
+      if (this.#lateRequests.rejects('start an epoch', { ...request, ...metadata })) throw lateRequestError();
+    }
+    const decision = decideInit(known, request, context);
+    if (isAccepted(decision)) this.#lateRequests.accepted('start an epoch', { ...request, ...decision.response });
+    return this.#applyDecision(transactionalId, decision);
   }
 
   end(request: EndTransactionRequest, freshProducerId: number | null): ProducerResult {
     const { transactionalId } = request;
     const context = { nowMs: this.#nowMs, freshProducerId };
-    return this.#applyDecision(transactionalId, decideEnd(this.#known(transactionalId), request, context));
+    const decision = decideEnd(this.#known(transactionalId), request, context);
+    if (isAccepted(decision)) {
+      if (decision.next !== null && this.#lateRequests.rejects('end a transaction', request)) throw lateRequestError();
+      this.#lateRequests.accepted('end a transaction', request, true);
+    }
+    return this.#applyDecision(transactionalId, decision);
   }
 
   /** Returns one error code for all partitions. */
@@ -105,7 +119,10 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
       return unchanged(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
     }
     if (metadata.producerEpoch !== producerEpoch) return unchanged(ErrorCode.PRODUCER_FENCED);
-    if (metadata.state === 'Ongoing' && containsAll(metadata.partitions, partitions)) return unchanged(ErrorCode.NONE);
+    const isOpen = metadata.state === 'Ongoing';
+    if (!isOpen && this.#lateRequests.rejects('begin a transaction', request)) throw lateRequestError();
+    this.#lateRequests.accepted('begin a transaction', request, metadata.state !== 'Empty');
+    if (isOpen && containsAll(metadata.partitions, partitions)) return unchanged(ErrorCode.NONE);
     const next = withPartitions(metadata, { partitions, clientTransactionVersion, nowMs: this.#nowMs });
     return { ...unchanged(ErrorCode.NONE), records: [this.#record(transactionalId, next)] };
   }
@@ -177,6 +194,15 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
   get #serverVersion(): number {
     return this.#context.image().features.get(TRANSACTION_VERSION) ?? 0;
   }
+}
+
+function isAccepted(decision: Decision | typeof NEEDS_PRODUCER_ID): decision is Decision {
+  return decision !== NEEDS_PRODUCER_ID && decision.response.errorCode === ErrorCode.NONE;
+}
+
+/** The error is thrown because the coordinator itself retries a returned CONCURRENT_TRANSACTIONS. */
+function lateRequestError(): KafkaError {
+  return new KafkaError(ErrorCode.CONCURRENT_TRANSACTIONS, 'the request may belong to an earlier transaction');
 }
 
 function unchanged<Response>(response: Response): CoordinatorResult<TransactionRecord, Response> {

@@ -15,6 +15,8 @@ export interface RequestContext {
   readonly clientId: string | null;
   /** Unique within the process, in Kafka's form `localHost:localPort-remoteHost:remotePort-index`. */
   readonly connectionId: string;
+  /** When the connection was accepted, on the monotonic clock. Absent if the request did not come over a connection. */
+  readonly connectedAtMs?: number;
   readonly listenerName: string;
   readonly clientAddress: string;
   readonly principal: Principal;

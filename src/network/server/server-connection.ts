@@ -39,6 +39,7 @@ export interface ServerConnectionOptions {
 
 export class ServerConnection implements DispatchOrigin {
   readonly connectionId: string;
+  readonly connectedAtMs: number;
   readonly listenerName: string;
   readonly clientAddress: string;
   principal: Principal = ANONYMOUS;
@@ -84,6 +85,7 @@ export class ServerConnection implements DispatchOrigin {
     this.#fourLetterReply = options.fourLetterReply;
     this.#shared = shared;
     this.connectionId = options.connectionId;
+    this.connectedAtMs = shared.clock.monotonicMs();
     this.listenerName = options.listenerName;
     this.clientAddress = connection.remoteAddress;
     this.#intake = new FrameIntake(connection, shared, () => this.#proceed());

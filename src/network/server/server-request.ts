@@ -10,6 +10,7 @@ import type { RequestTimes } from './request-metrics.ts';
 /** The connection properties that a request handler can read. */
 export interface RequestOrigin {
   readonly connectionId: string;
+  readonly connectedAtMs: number;
   readonly listenerName: string;
   readonly clientAddress: string;
   readonly principal: Principal;
@@ -54,6 +55,10 @@ export class ServerRequest implements RequestContext {
 
   get connectionId(): string {
     return this.#origin.connectionId;
+  }
+
+  get connectedAtMs(): number {
+    return this.#origin.connectedAtMs;
   }
 
   get listenerName(): string {

@@ -11,7 +11,7 @@ import type { BrokerServices } from '../../broker/services.ts';
 import { DeadLetters } from '../../broker/share/dead-letters.ts';
 import { SharePartitions } from '../../broker/share/share-partitions.ts';
 import { StreamsTopicCreation } from '../../broker/topics/streams-topic-creation.ts';
-import { joinWithOffsets } from '../../broker/transactions/join-transaction.ts';
+import { OffsetAdmission } from '../../broker/transactions/join-transaction.ts';
 import { writeTxnMarkers } from '../../broker/transactions/txn-markers.ts';
 import type { ApiRow } from '../../network/server/handler.ts';
 
@@ -43,6 +43,7 @@ export class CoordinatingBroker {
       retryMs: () => 2 * options.config()['group.streams.heartbeat.interval.ms'],
       logger: options.logger.named('kafka.server.AutoTopicCreation'),
     });
+    const offsetAdmission = new OffsetAdmission(services);
     this.rows = [
       ...groupHandlers({
         ...options,
@@ -50,7 +51,7 @@ export class CoordinatingBroker {
         authorization,
         createStreamsTopics: (topics, client) => streamsTopics.create(topics, authorization.isEnforced ? client : null),
         rebalanceProtocols: () => options.config()['group.coordinator.rebalance.protocols'],
-        joinTransaction: (...commit) => joinWithOffsets(services, ...commit),
+        joinTransaction: (...commit) => offsetAdmission.join(...commit),
       }),
       ...transactionHandlers({
         coordinator: coordinators.transaction,

@@ -35,7 +35,7 @@ export interface GroupHandlerDeps {
   readonly joinTransaction: (
     transaction: Omit<TransactionPartitions, 'partitions'>,
     partition: number,
-    apiVersion: number,
+    context: RequestContext,
   ) => Promise<VerificationGuard | null>;
   /** group.coordinator.rebalance.protocols */
   readonly rebalanceProtocols: () => readonly string[];

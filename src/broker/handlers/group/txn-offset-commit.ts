@@ -67,7 +67,7 @@ async function commit(
       topics: admitted,
     },
     transaction,
-    (partition) => deps.joinTransaction(transaction, partition, apiVersion),
+    (partition) => deps.joinTransaction(transaction, partition, context),
   );
   const results = await committed(committing, admitted, (code) => knownError(code, apiVersion));
   for (const { name, topicId, partitions } of results) builder.add(name, topicId, partitions);

@@ -18,7 +18,8 @@ export function addOffsetsToTxnRow(deps: TransactionHandlerDeps): ApiRow {
       authorizeTransactionalId(deps, context, transactionalId);
       authorizeGroup(deps, context, 'READ', groupId);
       const partitions = new Map([[CONSUMER_OFFSETS.name, new Set([groupPartitionOf(groupId)])]]);
-      const code = await coordinator.addPartitions({ transactionalId, producerId, producerEpoch, partitions }, 0);
+      const request = { transactionalId, producerId, producerEpoch, partitions, connection: context };
+      const code = await coordinator.addPartitions(request, 0);
       return { throttleTimeMs: 0, errorCode: fencedError(code, apiVersion, PRODUCER_FENCED_FROM) };
     },
     errorResponse: (_request, errorCode) => ({ throttleTimeMs: 0, errorCode }),

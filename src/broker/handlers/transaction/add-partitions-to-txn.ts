@@ -75,7 +75,9 @@ async function add(deps: TransactionHandlerDeps, transaction: Transaction, conte
   if (rejection !== null) return resultOf(transactionalId, partitions, rejection);
   const request = { transactionalId, producerId, producerEpoch, partitions };
   if (verifyOnly) return resultOf(transactionalId, partitions, deps.coordinator.verifyPartitions(request));
-  const code = await deps.coordinator.addPartitions(request, apiVersion < BATCHED_FROM ? 0 : 2);
+  const code = await (apiVersion < BATCHED_FROM
+    ? deps.coordinator.addPartitions({ ...request, connection: context }, 0)
+    : deps.coordinator.addPartitions(request, 2));
   return resultOf(transactionalId, partitions, () => fencedError(code, apiVersion, PRODUCER_FENCED_FROM));
 }
 

@@ -22,7 +22,9 @@ export function endTxnRow(deps: TransactionHandlerDeps): ApiRow {
         producerId,
         producerEpoch,
         isCommit: committed,
-        clientTransactionVersion: apiVersion >= BUMPS_EPOCH_FROM ? 2 : 0,
+        ...(apiVersion >= BUMPS_EPOCH_FROM
+          ? { clientTransactionVersion: 2 }
+          : { clientTransactionVersion: 0, connection: context }),
       });
       return {
         throttleTimeMs: 0,

@@ -29,7 +29,10 @@ export function initProducerIdRow(deps: TransactionHandlerDeps): ApiRow {
         const producerId = await deps.producerIds.next();
         return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, producerId, producerEpoch: 0 };
       }
-      const result = await deps.coordinator.initProducerId(requested(request, request.transactionalId));
+      const result = await deps.coordinator.initProducerId({
+        ...requested(request, request.transactionalId),
+        connection: context,
+      });
       return {
         throttleTimeMs: 0,
         ...result,

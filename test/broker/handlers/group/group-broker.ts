@@ -75,9 +75,9 @@ export class GroupBroker {
         createStreamsTopics: () => this.uncreatable,
         rebalanceProtocols: () => this.rebalanceProtocols,
         authorization: ALLOW_ALL,
-        joinTransaction: async (...joining) => {
+        joinTransaction: async (transaction, partition, { apiVersion }) => {
           if (this.joinError !== null) throw new KafkaError(this.joinError, 'refused by the test');
-          this.joined.push(joining);
+          this.joined.push([transaction, partition, apiVersion]);
           return null;
         },
         logger: { ...SILENT_LOGGER, warn: (message) => this.warnings.push(message) },
