@@ -80,6 +80,8 @@ export interface CallOptions {
   readonly operation?: string;
   /** Disables retries: the first LinkError is thrown. */
   readonly once?: boolean;
+  /** Called for each attempt that was sent and got no response. Such an attempt may still take effect at any time. */
+  readonly onNoResponse?: () => void;
 }
 
 export class ClusterClient {
@@ -163,6 +165,7 @@ export class ClusterClient {
     const isForwarded = apiOf(which.request.apiKey)?.forwardable === true;
     let sentTo: Address | undefined;
     for (let attempt = 0; ; attempt++) {
+      let isSent = false;
       try {
         // A frozen process accepts the connection and then never responds. Wait slightly longer to get the connection's
         // own error.
@@ -171,9 +174,11 @@ export class ClusterClient {
           : this.#linkOf(node, deadline, options);
         const link = await this.#within(deadline.leftMs + REASON_MS, whileInCluster(this, node, opening));
         sentTo = link.address;
+        isSent = true;
         const pending = whileInCluster(this, node, this.#send(link, which, value, options));
         return await this.#within(deadline.leftMs, pending, link.address);
       } catch (error) {
+        if (isSent) options.onNoResponse?.();
         if (!(error instanceof LinkError) || this.isClosed || options.once) throw error;
         const isLast = attempt >= this.settings.retries;
         if (!isLast && !deadline.passed) await this.#beforeNext(attempt, options, deadline);

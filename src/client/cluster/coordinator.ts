@@ -77,6 +77,7 @@ export class Coordinators {
       readonly operation: string;
       /** Makes a single attempt and passes its error to the caller. */
       readonly once?: boolean;
+      readonly onNoResponse?: () => void;
     },
   ): Promise<Out> {
     const deadline = options.deadline ?? this.#cluster.deadline();

@@ -270,6 +270,56 @@ describe('a commit without a response', () => {
   });
 });
 
+describe('with the first protocol', () => {
+  function loseFirstCommit(): Started {
+    const started = start(1);
+    const { cluster } = started;
+    cluster.fate = ({ name }) => (name === 'EndTxn' && cluster.count(name) === 1 ? 'lose' : 'answer');
+    return started;
+  }
+
+  it.each([
+    [5, [0, 0, 1, 1]],
+    [2, [0, 0, 0, 0]],
+  ])('a lost request and InitProducerId v%i lead to commits in the epochs %j', async (version, epochs) => {
+    const started = loseFirstCommit();
+    started.cluster.newest.set('InitProducerId', version);
+    for (const value of ['a', 'b', 'c']) expect(await write(started, value)).toBeUndefined();
+    const commits = started.cluster.requests.filter(({ name }) => name === 'EndTxn');
+    expect(commits.map(({ body }) => body.producerEpoch)).toEqual(epochs);
+  });
+
+  it('a commit succeeds even if the new epoch is rejected', async () => {
+    const started = loseFirstCommit();
+    started.transactions.isFenced = true;
+    expect(await write(started, 'a')).toBeUndefined();
+    expect(await write(started, 'b')).toMatchObject({ outcome: 'over', mayBeCommitted: false });
+  });
+
+  it('an abort fails if the coordinator has committed the transaction', async () => {
+    const { cluster, producer, transactions } = start(1);
+    transactions.refusals.set('EndTxn', [ErrorCode.INVALID_TXN_STATE]);
+    const aborted = producer.transaction(async (tx) => {
+      await tx.send({ topic: 't', value: 'a' });
+      throw new Error('abort');
+    });
+    expect(await cluster.until(outcome(aborted))).toMatchObject({ outcome: 'over', mayBeCommitted: true });
+  });
+
+  it('no partition is added after the abort', async () => {
+    const { cluster, producer, transactions } = start(1);
+    transactions.refusals.set('AddPartitionsToTxn', Array(100).fill(ErrorCode.CONCURRENT_TRANSACTIONS));
+    await cluster.until(producer.initTransactions());
+    producer.beginTransaction();
+    void outcome(producer.send({ topic: 't', value: 'never' }));
+    await cluster.run(100);
+    await cluster.until(producer.abortTransaction(), 200);
+    await cluster.run(100);
+    const names = cluster.requests.map(({ name }) => name);
+    expect(names.slice(names.indexOf('EndTxn'))).not.toContain('AddPartitionsToTxn');
+  });
+});
+
 it("reports an abort when the group has rebalanced, and rethrows the function's own errors", async () => {
   const { cluster, producer, view } = start();
   cluster.topic('in').partitions[0]?.log.write(['1']);

@@ -112,7 +112,7 @@ export class Replay {
       await copy.run();
     } catch (error) {
       const uncommitted = copy.records - copy.committed.records;
-      if (error instanceof TransactionError && error.outcome === 'unknown') this.inDoubt = uncommitted;
+      if (error instanceof TransactionError && error.mayBeCommitted) this.inDoubt = uncommitted;
       else this.aborted += uncommitted;
       // The advice of a TransactionError is for programs that drive the transaction themselves.
       throw error instanceof TransactionError && error.cause instanceof KafkaError ? error.cause : error;

@@ -27,6 +27,11 @@ export function classifyErrorCode(code: number): TransactionVerdict {
   return CLOSING.has(code) ? 'close' : 'abort';
 }
 
+/** Whether the error is a definite rejection by a broker, as opposed to a timeout or a retriable error. */
+export function isFinal(error: unknown): error is KafkaError {
+  return error instanceof KafkaError && !isUnreachable(error) && classifyErrorCode(error.code) !== 'retry';
+}
+
 /**
  * Classifies the error of a failed batch. A rejected epoch is not necessarily fatal: the coordinator then reveals
  * whether the transaction timed out or another producer took over.
@@ -41,7 +46,7 @@ export function classifyBatchError(error: Error): 'abort' | 'close' {
  *
  * - `aborted`: the transaction was rolled back and may be run again.
  * - `mustAbort`: it can no longer be committed; call `abortTransaction`.
- * - `unknown`: the commit or abort timed out. The next call retries it.
+ * - `unknown`: the commit or abort got no definite response. The next call retries it.
  * - `over`: the producer has failed permanently and should be closed.
  */
 export type TransactionOutcome = 'aborted' | 'mustAbort' | 'unknown' | 'over';
@@ -49,19 +54,23 @@ export type TransactionOutcome = 'aborted' | 'mustAbort' | 'unknown' | 'over';
 /** A transaction failed. `outcome` says what state it is in and how to proceed. */
 export class TransactionError extends KafkaError {
   readonly outcome: TransactionOutcome;
+  /** Whether the transaction may have been committed despite this error. Only with `unknown` and `over`. */
+  readonly mayBeCommitted: boolean;
 
-  constructor(outcome: TransactionOutcome, cause: Error, transaction: TransactionNames) {
+  constructor(outcome: TransactionOutcome, cause: Error, transaction: TransactionNames, mayBeCommitted = false) {
+    const doubt = outcome === 'over' && mayBeCommitted ? ' The last transaction may have been committed.' : '';
     const code = cause instanceof KafkaError ? cause.code : ErrorCode.UNKNOWN_SERVER_ERROR;
-    super(isUnreachable(cause) ? ErrorCode.REQUEST_TIMED_OUT : code, messageOf(outcome, cause, transaction), {
+    super(isUnreachable(cause) ? ErrorCode.REQUEST_TIMED_OUT : code, messageOf(outcome, cause, transaction) + doubt, {
       ...(cause instanceof KafkaError ? cause : {}),
       cause,
     });
     this.outcome = outcome;
+    this.mayBeCommitted = mayBeCommitted;
   }
 }
 
 /** The errors that a producer gets when the coordinator has aborted its transaction after a timeout. */
-const TIMED_OUT: ReadonlySet<number> = new Set([
+export const TIMED_OUT: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_PRODUCER_EPOCH,
   ErrorCode.PRODUCER_FENCED,
   ErrorCode.INVALID_TXN_STATE,

@@ -7,21 +7,14 @@
  * may have left a gap in the sequence numbers.
  */
 import { KtsError } from '../../../base/kts-error.ts';
-import { ErrorCode } from '../../../protocol/error-codes.ts';
-import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { Deadline } from '../../../runtime/scheduling/deadline.ts';
 import type { ClusterClient } from '../../cluster/cluster-client.ts';
 import type { OffsetToCommit } from '../../consumer/record.ts';
 import type { GroupMetadata } from '../../consumer/transactional-offsets.ts';
 import type { TopicPartition } from '../../offsets.ts';
-import { isUnreachable } from '../../unreachable-error.ts';
 import type { IdentitySource, ProducerIdentity } from '../sender/producer-ids.ts';
-import {
-  classifyBatchError,
-  classifyErrorCode,
-  TransactionError,
-  type TransactionOutcome,
-} from './transaction-error.ts';
+import { TransactionEnding } from './transaction-ending.ts';
+import { classifyBatchError, isFinal, TransactionError, type TransactionOutcome } from './transaction-error.ts';
 import { TransactionPartitions } from './transaction-partitions.ts';
 import { TransactionRequests, type TransactionSettings } from './transaction-requests.ts';
 
@@ -52,7 +45,8 @@ export class TransactionManager implements IdentitySource {
   #failure: Error | undefined;
   #whenFailed = Promise.withResolvers<void>();
   #initializing: Promise<void> | undefined;
-  #ending: Promise<void> | undefined;
+  #ending: TransactionEnding | undefined;
+  #endAttempt: Promise<void> | undefined;
   #isCommit = false;
   /** Whether the commit is waiting for pending records. */
   #isFlushing = false;
@@ -73,7 +67,8 @@ export class TransactionManager implements IdentitySource {
     this.#requests = new TransactionRequests(cluster, settings);
     this.#partitions = new TransactionPartitions({
       timers: cluster.runtime.timers,
-      add: (partitions) => this.#requests.addPartitions(this.#owner, partitions, this.#deadline()),
+      add: (partitions) =>
+        this.#requests.addPartitions(this.#owner, partitions, this.#deadline(), () => this.#failure !== undefined),
       added: records.resume,
       failed: (error) => this.refused(error),
     });
@@ -186,6 +181,7 @@ export class TransactionManager implements IdentitySource {
     if (this.#state === 'ending')
       throw stateError('the previous transaction has not ended', 'repeat its commit or abort');
     this.#state = 'open';
+    this.#requests.resetEvidence();
   }
 
   sendOffsets(group: GroupMetadata, offsets: readonly OffsetToCommit[]): Promise<void> {
@@ -250,46 +246,41 @@ export class TransactionManager implements IdentitySource {
 
   /** Sends at most one EndTxn at a time, even if the producer closes concurrently. */
   #end(): Promise<void> {
-    this.#ending ??= this.#endOnce().finally(() => {
-      this.#ending = undefined;
+    this.#endAttempt ??= this.#endOnce().finally(() => {
+      this.#endAttempt = undefined;
     });
-    return this.#ending;
+    return this.#endAttempt;
   }
 
   async #endOnce(): Promise<void> {
     const deadline = this.#deadline();
-    const owner = this.#owner;
-    try {
-      if (this.#hasBegun) this.#identity = await this.#requests.end(owner, this.#isCommit, deadline);
-      const isRenewed = this.#identity !== owner;
-      if (this.#hasGap && !isRenewed) this.#identity = await this.#requests.initialize(deadline, owner);
-    } catch (error) {
-      if (!isFinal(error)) throw this.describe('unknown', error as Error);
-      await this.#recover(error, deadline);
-      if (this.#isCommit) {
-        this.#reset();
-        throw this.describe('aborted', error);
-      }
+    const isCommit = this.#isCommit;
+    await this.#partitions.stop();
+    if (this.#state === 'over') throw this.#failure;
+    this.#ending ??= new TransactionEnding({
+      requests: this.#requests,
+      owner: this.#owner,
+      isCommit,
+      hasBegun: this.#hasBegun,
+      hasGap: this.#hasGap,
+    });
+    const result = await this.#ending.run(deadline).catch((error: Error) => {
+      throw this.describe('unknown', error, isCommit);
+    });
+    if ('failure' in result) {
+      const error = this.#close(result.failure, result.committed === 'maybe');
+      // After a successful commit, the next call reports the failure.
+      if (result.committed === 'yes') return;
+      throw error;
     }
+    this.#identity = result.next;
     this.#reset();
-  }
-
-  /**
-   * Called when the coordinator rejected EndTxn. If it aborted the transaction after a timeout, it renews the identity;
-   * if another producer has taken over, it rejects that too.
-   */
-  async #recover(cause: KafkaError, deadline: Deadline): Promise<void> {
-    try {
-      this.#identity = await this.#requests.initialize(deadline, this.#owner);
-    } catch (error) {
-      throw isFinal(error)
-        ? this.#close(error.code === ErrorCode.UNSUPPORTED_VERSION ? cause : error)
-        : this.describe('unknown', error as Error);
-    }
+    if (isCommit && result.rejection !== undefined) throw this.describe('aborted', result.rejection);
   }
 
   #reset(): void {
     this.#state = 'ready';
+    this.#ending = undefined;
     this.#failure = undefined;
     this.#whenFailed = Promise.withResolvers();
     this.#hasBegun = false;
@@ -303,9 +294,9 @@ export class TransactionManager implements IdentitySource {
   }
 
   /** Fails the producer permanently. */
-  #close(error: Error): Error {
+  #close(error: Error, mayBeCommitted = false): Error {
     this.#state = 'over';
-    this.#failure = this.describe('over', error);
+    this.#failure = this.describe('over', error, mayBeCommitted);
     this.#cluster.reporter.limitLines(this.#failure, 0);
     this.#whenFailed.resolve();
     return this.#failure;
@@ -321,15 +312,10 @@ export class TransactionManager implements IdentitySource {
   }
 
   /** Builds the error for the program, which says how to proceed. */
-  describe(outcome: TransactionOutcome, cause: Error): TransactionError {
+  describe(outcome: TransactionOutcome, cause: Error, mayBeCommitted = false): TransactionError {
     const { transactionalId, transactionTimeoutMs: timeoutMs } = this.#settings;
-    return new TransactionError(outcome, cause, { transactionalId, timeoutMs });
+    return new TransactionError(outcome, cause, { transactionalId, timeoutMs }, mayBeCommitted);
   }
-}
-
-/** Whether the error is a definite rejection by a broker, as opposed to a timeout or a retriable error. */
-function isFinal(error: unknown): error is KafkaError {
-  return error instanceof KafkaError && !isUnreachable(error) && classifyErrorCode(error.code) !== 'retry';
 }
 
 function stateError(what: string, hint?: string): KtsError {

@@ -18,6 +18,7 @@ export class TransactionPartitions {
   #added = new Set<string>();
   #wanted = new Map<string, TopicPartition>();
   #isAdding = false;
+  #adding: Promise<void> | undefined;
 
   constructor(options: TransactionPartitionsOptions) {
     this.#options = options;
@@ -32,9 +33,17 @@ export class TransactionPartitions {
     this.#wanted.set(key, { topic, partition });
     if (!this.#isAdding) {
       this.#isAdding = true;
-      this.#options.timers.soon(() => void this.#add(this.#added));
+      this.#options.timers.soon(() => {
+        this.#adding = this.#add(this.#added);
+      });
     }
     return false;
+  }
+
+  /** Adds no more partitions, and resolves when no request is in flight. After EndTxn, one would open a new transaction. */
+  async stop(): Promise<void> {
+    this.#wanted.clear();
+    await this.#adding;
   }
 
   /** Called when the transaction has ended. */

@@ -46,7 +46,18 @@ export interface TransactionSettings {
   readonly twoPhaseCommit: boolean;
 }
 
+/** What the requests of one transaction reveal about its state on the brokers. */
+class TransactionEvidence {
+  /** The coordinator has confirmed that the transaction is open. */
+  isRegistered = false;
+  /** A request got no response, and may still arrive. */
+  hasLostRequest = false;
+  /** An EndTxn attempt may have taken effect without reporting success. */
+  hasUncertainEnd = false;
+}
+
 export class TransactionRequests {
+  evidence = new TransactionEvidence();
   readonly #cluster: ClusterClient;
   readonly #settings: TransactionSettings;
   readonly #transactions: Coordinators;
@@ -63,6 +74,11 @@ export class TransactionRequests {
   /** Whether brokers add partitions to transactions, and every EndTxn starts a new epoch (`transaction.version` 2). */
   get isAddedByBrokers(): boolean {
     return this.#isAddedByBrokers;
+  }
+
+  /** Called when a transaction begins. */
+  resetEvidence(): void {
+    this.evidence = new TransactionEvidence();
   }
 
   /**
@@ -96,7 +112,12 @@ export class TransactionRequests {
     this.#isAddedByBrokers = level >= 2;
   }
 
-  async addPartitions(by: ProducerIdentity, partitions: readonly TopicPartition[], deadline: Deadline): Promise<void> {
+  async addPartitions(
+    by: ProducerIdentity,
+    partitions: readonly TopicPartition[],
+    deadline: Deadline,
+    isCancelled: () => boolean,
+  ): Promise<void> {
     const request = {
       v3AndBelowTransactionalId: this.#settings.transactionalId,
       v3AndBelowProducerId: by.id,
@@ -114,7 +135,9 @@ export class TransactionRequests {
       maxVersion: LAST_CLASSIC.addPartitions,
       deadline,
       operation: 'addPartitionsToTransaction',
+      isCancelled,
     });
+    this.evidence.isRegistered = true;
   }
 
   async commitOffsets(
@@ -128,6 +151,7 @@ export class TransactionRequests {
     const operation = 'sendOffsetsToTransaction';
     if (!this.#isAddedByBrokers) {
       await this.#request(ADD_OFFSETS, producer, { codesOf: ({ errorCode }) => [errorCode], deadline, operation });
+      this.evidence.isRegistered = true;
     }
     const { memberId = '', generation = -1, instanceId = null } = group;
     const request = {
@@ -163,6 +187,9 @@ export class TransactionRequests {
       ...(this.#isAddedByBrokers ? {} : { maxVersion: LAST_CLASSIC.end }),
       deadline,
       operation: isCommit ? 'commitTransaction' : 'abortTransaction',
+      onUncertain: () => {
+        this.evidence.hasUncertainEnd = true;
+      },
     });
     return producerId < 0 ? by : { id: producerId, epoch: producerEpoch };
   }
@@ -178,19 +205,31 @@ export class TransactionRequests {
       readonly maxVersion?: number;
       readonly deadline: Deadline;
       readonly operation: string;
+      /** Stops the retries of a request that the coordinator has rejected. */
+      readonly isCancelled?: () => boolean;
+      /** Called for each failed attempt that may have taken effect. */
+      readonly onUncertain?: () => void;
     },
   ): Promise<Out> {
-    const { codesOf, group, deadline, ...rest } = options;
+    const { codesOf, group, deadline, isCancelled, onUncertain, ...rest } = options;
     const coordinators = group === undefined ? this.#transactions : this.#groups;
-    const codeOf = (response: Out) => codesOf(response)[0] ?? ErrorCode.NONE;
+    const codeOf = (response: Out) => {
+      const code = codesOf(response)[0] ?? ErrorCode.NONE;
+      if (code === ErrorCode.UNKNOWN_SERVER_ERROR || classifyErrorCode(code) === 'retry') onUncertain?.();
+      return code;
+    };
+    const onNoResponse = () => {
+      this.evidence.hasLostRequest = true;
+      onUncertain?.();
+    };
     for (let attempt = 0; ; attempt++) {
       const key = group ?? this.#settings.transactionalId;
-      const response = await coordinators.call(key, which, value, { ...rest, codeOf, deadline });
+      const response = await coordinators.call(key, which, value, { ...rest, codeOf, onNoResponse, deadline });
       const codes = codesOf(response).filter((code) => code !== ErrorCode.NONE);
       const [first] = codes;
       if (first === undefined) return response;
       const final = codes.find((code) => classifyErrorCode(code) !== 'retry');
-      if (final !== undefined || deadline.passed)
+      if (final !== undefined || deadline.passed || isCancelled?.())
         throw toKafkaError(final ?? first, null, group === undefined ? {} : { group });
       if (first !== ErrorCode.CONCURRENT_TRANSACTIONS) await this.#cluster.pause(attempt, deadline);
       else await pause(this.#cluster.runtime, Math.min(2 ** attempt, BUSY_PAUSE_MS, deadline.leftMs));
