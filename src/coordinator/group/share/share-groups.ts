@@ -14,6 +14,7 @@ import { rejectedGroup } from '../rejected-group.ts';
 import { partitionsOf } from './partition-results.ts';
 import { ShareGroup } from './share-group.ts';
 import { checkShareHeartbeat, notShareGroup, type ShareHeartbeatResponse } from './share-heartbeat.ts';
+import type { StartOffsets } from './share-initialization.ts';
 import { topicPartitionsValue } from './share-member.ts';
 import { ShareOffsets, type ShareOffsetsOptions } from './share-offsets.ts';
 
@@ -63,11 +64,10 @@ export class ShareGroups {
     });
   }
 
-  async #initialize(groupId: string, partitions: Assignment, stateEpoch: number): Promise<void> {
+  async #initialize(groupId: string, offsets: StartOffsets, stateEpoch: number): Promise<void> {
     const { write, logger, onBug } = this.#options;
     try {
-      const state = { stateEpoch, startOffset: -1 };
-      const { successes, errors } = await this.offsets.initialize(groupId, partitions, () => state);
+      const { successes, errors } = await this.offsets.initialize(groupId, offsets, stateEpoch);
       const [first] = [...errors.values()].flatMap((ofTopic) => [...ofTopic.values()]);
       if (first !== undefined) logger.warn(`[GroupId ${groupId}] Partitions were not initialized: ${first.message}`);
       await write(groupId, (shard) =>

@@ -9,13 +9,13 @@ import type {
   ShareGroupHeartbeatRequest,
   ShareGroupHeartbeatResponse,
 } from '../../../protocol/messages/share-group-heartbeat.ts';
-import { type Assignment, NO_ASSIGNMENT, sameAssignment } from '../consumer/assignment.ts';
+import { sameAssignment } from '../consumer/assignment.ts';
 import { unknownMember } from '../consumer/members.ts';
 import { type GroupContext, type GroupResult, groupResult, type Requester } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
 import { timeoutsOf } from '../group-timeouts.ts';
 import { ShareGroup, topicsOfAll } from './share-group.ts';
-import type { ShareInitialization } from './share-initialization.ts';
+import { NO_START_OFFSETS, type ShareInitialization, type StartOffsets } from './share-initialization.ts';
 import {
   LEAVE_EPOCH,
   newShareMember,
@@ -40,7 +40,7 @@ export type ShareHeartbeatResponse = Pick<
 export interface ShareHeartbeatResult {
   readonly response: ShareHeartbeatResponse;
   /** The partitions that the share coordinator must now initialize, at the group epoch below. */
-  readonly initialize: Assignment;
+  readonly initialize: StartOffsets;
   readonly epoch: number;
 }
 
@@ -89,7 +89,9 @@ export class ShareHeartbeat {
       assignment: includesAssignment ? { topicPartitions: topicPartitionsValue(member.assigned) } : null,
     };
     const result = groupResult({ response, initialize, epoch }, records);
-    return initialize.size === 0 ? result : { ...result, onWritten: () => this.#initialization.onBegun(group.groupId) };
+    return initialize.size === 0
+      ? result
+      : { ...result, onWritten: () => this.#initialization.onBegun(group.groupId, initialize) };
   }
 
   /** Groups of other types keep their ids, even when they are empty. */
@@ -152,7 +154,7 @@ export class ShareHeartbeat {
     if (!group.latest.members.has(memberId)) throw unknownMember(group, memberId);
     this.#context.logger.info(`[GroupId ${groupId}] Member ${memberId} left the share group.`);
     const response = { memberId, memberEpoch, heartbeatIntervalMs: 0, assignment: null };
-    const result = { response, initialize: NO_ASSIGNMENT, epoch: memberEpoch };
+    const result = { response, initialize: NO_START_OFFSETS, epoch: memberEpoch };
     return { ...groupResult(result), ...this.#sessions.remove(group, memberId) };
   }
 }

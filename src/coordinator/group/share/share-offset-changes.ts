@@ -54,9 +54,7 @@ export class ShareOffsetChanges {
       if (numbers !== undefined) deleted.set(topicId, numbers);
     }
     if (deleted.size === 0) return groupResult(deleted);
-    const left = new Map([...partitions.initialized].filter(([topicId]) => !deleted.has(topicId)));
-    const deleting = partitions.deleting.union(new Set(deleted.keys()));
-    return groupResult(deleted, this.#records(group, { ...partitions, initialized: left, deleting }));
+    return groupResult(deleted, this.#records(group, beginDeleting(partitions, new Set(deleted.keys()))));
   }
 
   /** Records that the share coordinator has deleted the state of these topics. */

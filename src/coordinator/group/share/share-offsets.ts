@@ -10,6 +10,7 @@ import type { Assignment } from '../consumer/assignment.ts';
 import type { GroupResult } from '../group-context.ts';
 import type { GroupShard } from '../group-shard.ts';
 import { callForPartitions, type PartitionResults, partitionsOf } from './partition-results.ts';
+import type { StartOffsets } from './share-initialization.ts';
 
 /** The start offset and the lag are -1 if unknown. */
 export interface ShareOffset {
@@ -58,16 +59,11 @@ export class ShareOffsets {
   }
 
   /** Throws a KafkaError if the whole request is rejected, for example because the group is not empty. */
-  async alter(
-    groupId: string,
-    offsets: ReadonlyMap<Uuid, ReadonlyMap<number, number>>,
-  ): Promise<PartitionResults<void>> {
+  async alter(groupId: string, offsets: StartOffsets): Promise<PartitionResults<void>> {
     const { write } = this.#options;
     const partitions = partitionsOf(offsets);
     const stateEpoch = await write(groupId, (shard) => shard.shareOffsets.beginAltering(groupId, partitions));
-    const results = await this.initialize(groupId, partitions, (topicId, partition) => {
-      return { stateEpoch, startOffset: offsets.get(topicId)?.get(partition) ?? -1 };
-    });
+    const results = await this.initialize(groupId, offsets, stateEpoch);
     if (partitions.size > 0)
       await write(groupId, (shard) =>
         shard.shareInitialization.end(groupId, partitionsOf(results.successes), partitionsOf(results.errors)),
@@ -103,15 +99,12 @@ export class ShareOffsets {
   }
 
   /** Asks the share coordinator to initialize these partitions. */
-  initialize(
-    groupId: string,
-    partitions: Assignment,
-    stateOf: (topicId: Uuid, partition: number) => Parameters<SharePersister['initialize']>[1],
-  ): Promise<PartitionResults<void>> {
+  initialize(groupId: string, offsets: StartOffsets, stateEpoch: number): Promise<PartitionResults<void>> {
     return this.#queue.initialize(groupId, () =>
-      callForPartitions(partitions, (topicId, partition) =>
-        this.#options.persister.initialize({ groupId, topicId, partition }, stateOf(topicId, partition)),
-      ),
+      callForPartitions(partitionsOf(offsets), (topicId, partition) => {
+        const startOffset = offsets.get(topicId)?.get(partition) ?? -1;
+        return this.#options.persister.initialize({ groupId, topicId, partition }, { stateEpoch, startOffset });
+      }),
     );
   }
 

@@ -88,11 +88,12 @@ export function beginInitializing(partitions: SharePartitions, added: Assignment
   };
 }
 
-export function endInitializing(partitions: SharePartitions, done: Assignment, failed: Assignment): SharePartitions {
+export function endInitializing(partitions: SharePartitions, done: Assignment): SharePartitions {
+  const initialized = union(partitions.initialized, done);
   return {
     ...partitions,
-    initializing: difference(partitions.initializing, union(done, failed)),
-    initialized: union(partitions.initialized, done),
+    initializing: difference(partitions.initializing, initialized),
+    initialized,
   };
 }
 
