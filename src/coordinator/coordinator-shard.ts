@@ -65,6 +65,8 @@ export interface CoordinatorShard<Record> {
   replay(offset: number, producerId: number, record: Record, timestampMs: number): void;
   /** Ends a producer's transaction: its records either take effect or are dropped. */
   replayEndTransactionMarker?(offset: number, producerId: number, isCommit: boolean): void;
+  /** Called while loading if the producer's transaction has ended, but its marker is not in the log. */
+  onMissingMarker?(producerId: number): void;
   /** Called after the whole log has been replayed, before the first operation. */
   onLoaded(): void;
   /**

@@ -14,7 +14,9 @@ import {
   isTransactionalAt,
   NO_PRODUCER_ID,
   nextOffsetAt,
+  producerEpochAt,
   producerIdAt,
+  recordCountAt,
 } from '../protocol/batch/batch.ts';
 import { forEachRecord, type RecordCursor } from '../protocol/batch/record.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
@@ -37,6 +39,8 @@ export class ShardLoad<Record> {
   readonly #shard: CoordinatorShard<Record>;
   readonly #serde: RecordSerde<Record>;
   readonly #timeline: Timeline;
+  /** The epoch of each open transaction, by producer id. */
+  readonly #openEpochs = new Map<number, number>();
   #nextOffset = 0;
   #recordCount = 0;
   #bytes = 0;
@@ -69,11 +73,25 @@ export class ShardLoad<Record> {
     this.#timeline.commit(this.#nextOffset - 1);
     const producerId = isTransactionalAt(bytes, at) ? producerIdAt(bytes, at) : NO_PRODUCER_ID;
     const isControl = isControlAt(bytes, at);
+    if (producerId !== NO_PRODUCER_ID) this.#checkPreviousMarker(bytes, at, producerId);
     forEachRecord(bytes, at, (record) => {
       this.#recordCount++;
       if (isControl) this.#replayMarker(record, producerId);
       else this.#replayRecord(record, producerId);
     });
+  }
+
+  /** Notifies the shard if a transactional batch proves that the producer's open transaction has lost its marker. */
+  #checkPreviousMarker(bytes: Uint8Array, at: number, producerId: number): void {
+    const epoch = producerEpochAt(bytes, at);
+    const openEpoch = this.#openEpochs.get(producerId);
+    const isMarker = isControlAt(bytes, at);
+    if (isMarker) this.#openEpochs.delete(producerId);
+    else this.#openEpochs.set(producerId, epoch);
+    if (openEpoch === undefined) return;
+    // Compaction keeps the empty batch of a producer's last marker. A marker may bump its transaction's epoch once.
+    const isMissing = isMarker ? recordCountAt(bytes, at) === 0 || epoch > openEpoch + 1 : epoch > openEpoch;
+    if (isMissing) this.#shard.onMissingMarker?.(producerId);
   }
 
   #replayMarker(record: RecordCursor, producerId: number): void {

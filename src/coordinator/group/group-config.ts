@@ -33,6 +33,8 @@ export interface GroupCoordinatorConfig {
   readonly offsetCommitTimeoutMs: number;
   /** offsets.topic.compression.codec: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd. */
   readonly offsetsTopicCompressionCodec: number;
+  /** transaction.max.timeout.ms */
+  readonly transactionMaxTimeoutMs: number;
   /** The settings of the consumer protocol. */
   readonly consumer: ConsumerGroupConfig;
   readonly streams: StreamsGroupConfig;
@@ -53,6 +55,7 @@ export function groupCoordinatorConfig(config: BrokerConfig): GroupCoordinatorCo
     offsetsRetentionCheckIntervalMs: config['offsets.retention.check.interval.ms'],
     offsetCommitTimeoutMs: config['offsets.commit.timeout.ms'],
     offsetsTopicCompressionCodec: config['offsets.topic.compression.codec'],
+    transactionMaxTimeoutMs: config['transaction.max.timeout.ms'],
     consumer: consumerGroupConfig(config),
     streams: streamsGroupConfig(config),
     share: shareGroupConfig(config),
@@ -70,6 +73,7 @@ export const DEFAULT_GROUP_CONFIG: GroupCoordinatorConfig = {
   offsetsRetentionCheckIntervalMs: 600_000,
   offsetCommitTimeoutMs: 5_000,
   offsetsTopicCompressionCodec: 0,
+  transactionMaxTimeoutMs: 900_000,
   consumer: DEFAULT_CONSUMER_GROUP_CONFIG,
   streams: DEFAULT_STREAMS_GROUP_CONFIG,
   share: DEFAULT_SHARE_GROUP_CONFIG,

@@ -30,6 +30,7 @@ import type { DescribedGroup, GroupFilter, ListedGroup } from './group-queries.t
 import { GROUP_RECORD_SERDE, type GroupRecord } from './group-records.ts';
 import { GroupShard } from './group-shard.ts';
 import type { CommitRequest, FetchedTopic, FetchTopic, PartitionsResult } from './offsets/group-offsets.ts';
+import { reportHangingOffsets } from './offsets/missing-markers.ts';
 import { expireOffsets } from './offsets/offset-expiration.ts';
 import { ShareGroups } from './share/share-groups.ts';
 import { StreamsGroups } from './streams/streams-groups.ts';
@@ -385,7 +386,10 @@ export class GroupCoordinator implements Coordinator {
     this.#expiration = timers.after(
       intervalMs,
       () => {
-        this.#runtime.submitToAll('group-expiration', (shard) => expireOffsets(shard.context));
+        this.#runtime.submitToAll('group-expiration', ({ context }) => {
+          reportHangingOffsets(context);
+          return expireOffsets(context);
+        });
         this.#scheduleExpiration();
       },
       { unref: true },

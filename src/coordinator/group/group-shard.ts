@@ -18,6 +18,8 @@ import type { GroupContext } from './group-context.ts';
 import { GroupQueries } from './group-queries.ts';
 import type { GroupRecord, OffsetCommitRecord } from './group-records.ts';
 import { GroupOffsets } from './offsets/group-offsets.ts';
+import { dropEndedOffsets, reportHangingOffsets } from './offsets/missing-markers.ts';
+import { LoadRepair } from './repair/load-repair.ts';
 import { ShareHeartbeat } from './share/share-heartbeat.ts';
 import { ShareInitialization } from './share/share-initialization.ts';
 import { ShareOffsetChanges } from './share/share-offset-changes.ts';
@@ -50,9 +52,12 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
   readonly #streamsSessions: StreamsSessions;
   readonly #shareReplay: ShareReplay;
   readonly #shareSessions: ShareSessions;
+  /** Null once the partition is loaded. */
+  #repair: LoadRepair | null;
 
   constructor(context: GroupContext) {
     this.context = context;
+    this.#repair = new LoadRepair(context);
     const rebalance = new Rebalance(context);
     this.rebalance = rebalance;
     this.joins = new JoinGroup(context, rebalance);
@@ -78,6 +83,11 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
   }
 
   replay(offset: number, producerId: number, record: GroupRecord, timestampMs: number): void {
+    if (this.#repair === null) this.#replay(offset, producerId, record, timestampMs);
+    else this.#repair.observe(offset, record, () => this.#replay(offset, producerId, record, timestampMs));
+  }
+
+  #replay(offset: number, producerId: number, record: GroupRecord, timestampMs: number): void {
     if (CONSUMER_RECORDS.has(record)) {
       this.#consumerReplay.replay(offset, record, timestampMs);
       if (record.kind === 'consumer-epoch' && record.value === null) this.#classicGroups.onConsumerGroupRemoved(offset);
@@ -105,7 +115,15 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
     this.context.offsets.endTransaction(offset, producerId, isCommit);
   }
 
+  onMissingMarker(producerId: number): void {
+    dropEndedOffsets(this.context, producerId);
+  }
+
   onLoaded(): void {
+    const { timeline, clock } = this.context;
+    this.#repair?.finish((record) => this.#replay(timeline.committedOffset, NO_PRODUCER_ID, record, clock.nowMs()));
+    this.#repair = null;
+    reportHangingOffsets(this.context);
     this.#classicGroups.onLoaded();
     this.#fencing.onLoaded();
     this.#streamsSessions.onLoaded();
@@ -134,7 +152,9 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
   /** A commit to an unknown group creates a classic group with that id, with no members and no protocol. */
   #replayOffset(offset: number, producerId: number, record: OffsetCommitRecord): void {
     const { groups, offsets, clock } = this.context;
-    if (record.value !== null && groups.get(record.group) === undefined) {
+    const type = groups.get(record.group)?.type;
+    // A share group accepts no commits, so it was deleted before this one.
+    if (record.value !== null && (type === undefined || type === 'share')) {
       groups.put(record.group, new ClassicGroup(record.group, clock.nowMs()), offset);
     }
     if (record.value !== null && producerId !== NO_PRODUCER_ID) {

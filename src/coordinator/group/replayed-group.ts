@@ -1,12 +1,10 @@
 /** Replay helpers shared by consumer, share and streams groups. */
-import { assert } from '../../base/assert.ts';
-import { ClassicGroup } from './classic/classic-group.ts';
 import type { Group } from './group.ts';
 import type { GroupTable } from './group-table.ts';
 
 /**
  * Returns the group that a record belongs to, creating it if necessary. A tombstone for an unknown group is left over
- * from compaction and creates nothing.
+ * from compaction and creates nothing. A group of another type is replaced, because its tombstones may be missing.
  */
 export function replayedGroup<Kind extends Group>(
   groups: GroupTable,
@@ -18,9 +16,6 @@ export function replayedGroup<Kind extends Group>(
   if (existing instanceof Kind) return existing;
   if (value === null) return undefined;
   const group = new Kind(groupId);
-  // Offsets that precede the group's own records have already created an empty classic group.
-  const isFree = existing === undefined || (existing instanceof ClassicGroup && existing.memberCount === 0);
-  assert(isFree, `records of the ${group.type} group ${groupId} follow those of a ${existing?.type} group`);
   groups.put(groupId, group, offset);
   return group;
 }

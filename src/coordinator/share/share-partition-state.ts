@@ -36,7 +36,8 @@ export function replayed(
     key,
     state: snapshot,
     leaderEpoch: Math.max(before?.leaderEpoch ?? snapshot.leaderEpoch, snapshot.leaderEpoch),
-    stateEpoch: Math.max(before?.stateEpoch ?? snapshot.stateEpoch, snapshot.stateEpoch),
+    // The epoch decreases only after a deletion. If that tombstone is missing, the old epoch would fence every write.
+    stateEpoch: snapshot.stateEpoch,
     // As in Kafka, snapshots written for other reasons do not reset the count.
     updateCount: updateCount >= context.updatesPerSnapshot ? 0 : updateCount,
     snapshotOffset: context.offset,

@@ -37,11 +37,20 @@ export class ShareShard implements CoordinatorShard<ShareRecord> {
   replay(offset: number, _producerId: number, record: ShareRecord): void {
     const name = sharePartitionName(record.key);
     const { updatesPerSnapshot } = this.#config();
-    this.#partitions.set(name, replayed(this.#partitions.get(name), record, { offset, updatesPerSnapshot }), offset);
+    const before = this.#partitions.get(name);
+    const after = replayed(before, record, { offset, updatesPerSnapshot });
+    if (before !== undefined && after !== null && after.stateEpoch < before.stateEpoch)
+      this.#context.logger.warn(`The log lacks a tombstone of share partition ${name} before offset ${offset}.`);
+    this.#partitions.set(name, after, offset);
   }
 
   onLoaded(): void {
-    // Nothing to do: all state comes from the records.
+    for (const { key, state } of this.#partitions.committed()) {
+      if (state.writeTimestamp !== 0) continue;
+      this.#context.logger.warn(
+        `The log lacks a snapshot of share partition ${sharePartitionName(key)}, so records may be delivered again.`,
+      );
+    }
   }
 
   onUnloaded(): void {

@@ -65,7 +65,15 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
 
   /** Completes transactions that the previous coordinator decided but did not finish. */
   onLoaded(): void {
+    const expiredBeforeMs = this.#nowMs - this.#config().idExpirationMs;
     for (const [transactionalId, metadata] of this.#table.committed()) {
+      // Ending such a transaction again is harmless, because its producer id is never reused.
+      if ((isEnding(metadata) || this.#isTimedOut(metadata)) && metadata.lastUpdateTimestampMs <= expiredBeforeMs) {
+        this.#context.logger.warn(
+          `Ending the transaction of ${transactionalId}, which has been in state ${metadata.state} for longer than ` +
+            'transactional.id.expiration.ms. The log may lack its tombstone.',
+        );
+      }
       if (isEnding(metadata)) this.#completion.start(transactionalId, metadata);
     }
   }

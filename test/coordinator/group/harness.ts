@@ -2,7 +2,7 @@
  * A coordinator with in-memory logs and a manual clock. Tests can hold commits, reject appends, and revoke and restore
  * leadership.
  */
-import { SILENT_LOGGER } from '../../../src/base/logger.ts';
+import { type Logger, SILENT_LOGGER } from '../../../src/base/logger.ts';
 import type { JoinResult, SyncResult } from '../../../src/coordinator/group/classic/classic-member.ts';
 import type { JoinRequest } from '../../../src/coordinator/group/classic/join-group.ts';
 import { DEFAULT_GROUP_CONFIG, type GroupCoordinatorConfig } from '../../../src/coordinator/group/group-config.ts';
@@ -225,6 +225,12 @@ function nextOffset(log: readonly Buffer[]): number {
   return next;
 }
 
+/** Collects warnings and errors. */
+export function warningLogger(lines: string[]): Logger {
+  const add = (line: string) => void lines.push(line);
+  return { ...SILENT_LOGGER, warn: add, error: add, named: () => warningLogger(lines) };
+}
+
 export interface Harness {
   readonly time: SimulatedTime;
   readonly logs: MemoryLogs;
@@ -232,6 +238,7 @@ export interface Harness {
   readonly persister: MemoryPersister;
   /** The end offset of every partition. */
   endOffset: number;
+  readonly warnings: string[];
   config: GroupCoordinatorConfig;
 }
 
@@ -248,6 +255,7 @@ export async function startCoordinator(
     logs,
     persister,
     endOffset: 0,
+    warnings: [] as string[],
     config: { ...DEFAULT_GROUP_CONFIG, ...overrides },
   } as Harness & {
     coordinator: GroupCoordinator;
@@ -257,7 +265,7 @@ export async function startCoordinator(
     clock: time,
     timers: time,
     random: seededRandom(from.seed ?? 1),
-    logger: SILENT_LOGGER,
+    logger: warningLogger(harness.warnings),
     config: () => harness.config,
     writer: logs,
     sharePersister: persister,

@@ -1,5 +1,4 @@
 /** A share coordinator that leads all partitions of in-memory logs, with the topics `t` (three partitions) and `u`. */
-import { SILENT_LOGGER } from '../../../src/base/logger.ts';
 import { partitionFor } from '../../../src/coordinator/partition-for.ts';
 import {
   type SharePartitionKey,
@@ -12,7 +11,7 @@ import { decodeRecord, type ShareRecord } from '../../../src/coordinator/share/s
 import { MetadataDelta } from '../../../src/metadata/delta.ts';
 import { EMPTY_IMAGE, type MetadataImage } from '../../../src/metadata/image.ts';
 import { metadataRecord } from '../../../src/metadata/records.ts';
-import { MemoryLogs, SimulatedTime, seededRandom, settled } from '../group/harness.ts';
+import { MemoryLogs, SimulatedTime, seededRandom, settled, warningLogger } from '../group/harness.ts';
 
 export const T = 'AAAAAAAAAAAAAAAAAAAAdA';
 export const U = 'AAAAAAAAAAAAAAAAAAAAdQ';
@@ -38,6 +37,7 @@ export interface Harness {
 
 export async function startCoordinator(
   options: Partial<Pick<Harness, 'time' | 'logs' | 'partitions'>> & {
+    readonly warnings?: string[];
     readonly config?: Partial<ShareCoordinatorConfig>;
   } = {},
 ): Promise<Harness> {
@@ -48,7 +48,7 @@ export async function startCoordinator(
     clock: time,
     timers: time,
     random: seededRandom(1),
-    logger: SILENT_LOGGER,
+    logger: warningLogger(options.warnings ?? []),
     config: () => config,
     writer: logs,
     partitionOf: (name) => partitionFor(name, partitions),

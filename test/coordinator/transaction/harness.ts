@@ -1,5 +1,4 @@
 /** A transaction coordinator with in-memory logs and a manual clock. Tests can make partitions reject markers. */
-import { SILENT_LOGGER } from '../../../src/base/logger.ts';
 import { partitionFor } from '../../../src/coordinator/partition-for.ts';
 import { buildRecordBatch } from '../../../src/coordinator/record-batches.ts';
 import type { ProducerResponse } from '../../../src/coordinator/transaction/decision.ts';
@@ -22,7 +21,7 @@ import {
 } from '../../../src/coordinator/transaction/transaction-records.ts';
 import { MetadataDelta } from '../../../src/metadata/delta.ts';
 import { EMPTY_IMAGE } from '../../../src/metadata/image.ts';
-import { MemoryLogs, SimulatedTime, seededRandom, settled } from '../group/harness.ts';
+import { MemoryLogs, SimulatedTime, seededRandom, settled, warningLogger } from '../group/harness.ts';
 
 export const PARTITIONS = 5;
 
@@ -79,6 +78,7 @@ export interface Harness {
 }
 
 export interface StartOptions extends Partial<Pick<Harness, 'time' | 'logs' | 'partitions' | 'nextProducerId'>> {
+  readonly warnings?: string[];
   readonly config?: Partial<TransactionCoordinatorConfig>;
   /** The level of `transaction.version`. */
   readonly level?: number;
@@ -102,7 +102,7 @@ export async function startCoordinator(options: StartOptions = {}): Promise<Harn
     clock: time,
     timers: time,
     random: seededRandom(1),
-    logger: SILENT_LOGGER,
+    logger: warningLogger(options.warnings ?? []),
     config: () => config,
     writer: logs,
     partitionOf: (id) => partitionFor(id, PARTITIONS),

@@ -28,7 +28,8 @@ export class ClassicGroups {
     const { groups } = this.#context;
     if (value !== null) {
       const loaded = loadGroup(groupId, value);
-      if (offset === this.#tombstoneOffset + 1 && loaded.memberCount > 0) this.#downgraded.add(loaded);
+      const isDowngrade = offset === this.#tombstoneOffset + 1 || groups.get(groupId)?.type === 'consumer';
+      if (isDowngrade && loaded.memberCount > 0) this.#downgraded.add(loaded);
       groups.put(groupId, loaded, offset);
       return;
     }

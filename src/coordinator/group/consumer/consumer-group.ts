@@ -105,6 +105,11 @@ export class ConsumerGroup implements Group {
     if (instanceId !== null) this.#staticMembers.set(instanceId, memberId);
   }
 
+  /** Restores the index entries that a removed member had taken from the remaining ones. */
+  reindex(): void {
+    for (const member of this.latest.members.values()) this.index(member.memberId, undefined, member);
+  }
+
   #release({ memberId, assigned, pendingRevocation }: ConsumerMember): void {
     for (const [topicId, partitions] of [...assigned, ...pendingRevocation]) {
       const owners = this.#owners.get(topicId);

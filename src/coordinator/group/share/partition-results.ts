@@ -35,6 +35,18 @@ function put<V>(topics: Map<Uuid, Map<number, V>>, topicId: Uuid, partition: num
   topics.set(topicId, (topics.get(topicId) ?? new Map<number, V>()).set(partition, value));
 }
 
+/** Returns the partitions whose result matches. */
+export function partitionsWhere<Result>(
+  topics: ReadonlyMap<Uuid, ReadonlyMap<number, Result>>,
+  matches: (result: Result) => boolean,
+): Assignment {
+  const found = new Map<Uuid, Map<number, Result>>();
+  for (const [topicId, results] of topics) {
+    for (const [partition, result] of results) if (matches(result)) put(found, topicId, partition, result);
+  }
+  return partitionsOf(found);
+}
+
 /** Returns just the partitions, without their results. */
 export function partitionsOf(topics: ReadonlyMap<Uuid, ReadonlyMap<number, unknown>>): Assignment {
   return new Map(Array.from(topics, ([topicId, partitions]) => [topicId, new Set(partitions.keys())]));

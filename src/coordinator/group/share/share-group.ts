@@ -44,6 +44,8 @@ export class ShareGroup implements Group {
   readonly committed: ShareGroupData = newData();
   /** The epoch at which the topics were last compared with the metadata, or -1 if they must be compared again. */
   comparedEpoch = -1;
+  /** The group was loaded from the log, and the share coordinator has not confirmed its initialized partitions yet. */
+  needsStateCheck = false;
   /** A share group has no committed offsets here, and must remain to record the share coordinator's results. */
   readonly endsWithItsOffsets = false;
 

@@ -6,17 +6,19 @@
 import { AssertionFailure } from '../../../base/assert.ts';
 import { causeText, type Logger } from '../../../base/logger.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { ShareGroupDescribeResponse } from '../../../protocol/messages/share-group-describe.ts';
 import type { ShareGroupHeartbeatRequest } from '../../../protocol/messages/share-group-heartbeat.ts';
 import { type Assignment, NO_ASSIGNMENT } from '../consumer/assignment.ts';
 import type { GroupContext, Requester } from '../group-context.ts';
 import { rejectedGroup } from '../rejected-group.ts';
-import { partitionsOf } from './partition-results.ts';
+import { partitionsOf, partitionsWhere } from './partition-results.ts';
 import { ShareGroup } from './share-group.ts';
 import { checkShareHeartbeat, notShareGroup, type ShareHeartbeatResponse } from './share-heartbeat.ts';
 import type { StartOffsets } from './share-initialization.ts';
-import { topicPartitionsValue } from './share-member.ts';
+import { LEAVE_EPOCH, topicPartitionsValue } from './share-member.ts';
 import { ShareOffsets, type ShareOffsetsOptions } from './share-offsets.ts';
+import { difference, union } from './share-partitions.ts';
 
 export interface ShareGroupsOptions extends ShareOffsetsOptions {
   /** Queries the committed state of the group's shard. Throws a KafkaError. */
@@ -48,7 +50,10 @@ export class ShareGroups {
     const { response, initialize, epoch } = await this.#options.write(groupId, (shard) =>
       shard.shares.heartbeat(requester, request),
     );
-    if (initialize.size > 0) void this.#initialize(groupId, initialize, epoch);
+    if (initialize.size > 0)
+      this.#inBackground(groupId, 'persist the initialized partitions', this.#initialize(groupId, initialize, epoch));
+    if (request.memberEpoch !== LEAVE_EPOCH)
+      this.#inBackground(groupId, 'check the partition state', this.#checkState(groupId));
     return response;
   }
 
@@ -65,19 +70,46 @@ export class ShareGroups {
   }
 
   async #initialize(groupId: string, offsets: StartOffsets, stateEpoch: number): Promise<void> {
-    const { write, logger, onBug } = this.#options;
-    try {
-      const { successes, errors } = await this.offsets.initialize(groupId, offsets, stateEpoch);
-      const [first] = [...errors.values()].flatMap((ofTopic) => [...ofTopic.values()]);
-      if (first !== undefined) logger.warn(`[GroupId ${groupId}] Partitions were not initialized: ${first.message}`);
-      await write(groupId, (shard) =>
-        shard.shareInitialization.end(groupId, partitionsOf(successes), partitionsOf(errors)),
+    const { write, logger } = this.#options;
+    const { successes, errors } = await this.offsets.initialize(groupId, offsets, stateEpoch);
+    // State with a higher epoch is left over from a deleted group, and would fence every retry.
+    const kept = partitionsWhere(errors, isFenced);
+    if (kept.size > 0)
+      logger.warn(
+        `[GroupId ${groupId}] Continuing from the existing state of topics ${[...kept.keys()]}, which the group had no record of.`,
       );
-    } catch (error) {
-      if (error instanceof AssertionFailure) onBug(error);
-      else logger.warn(`[GroupId ${groupId}] Failed to persist the initialized partitions: ${causeText(error)}`);
-    }
+    const first = [...errors.values()].flatMap((ofTopic) => [...ofTopic.values()]).find((error) => !isFenced(error));
+    if (first !== undefined) logger.warn(`[GroupId ${groupId}] Partitions were not initialized: ${first.message}`);
+    const [done, failed] = [union(partitionsOf(successes), kept), difference(partitionsOf(errors), kept)];
+    await write(groupId, (shard) => shard.shareInitialization.end(groupId, done, failed));
   }
+
+  /** A deleted group returns if its tombstones are missing, and its members could never fetch without partition state. */
+  async #checkState(groupId: string): Promise<void> {
+    const { groups, image } = this.#options.read(groupId, (context) => context);
+    const group = groups.get(groupId);
+    if (!(group instanceof ShareGroup) || !group.needsStateCheck) return;
+    group.needsStateCheck = false;
+    const existing = [...group.latest.partitions.initialized].filter(([topicId]) => image().topics.byId(topicId));
+    const { successes, errors } = await this.offsets.restore(groupId, new Map(existing));
+    group.needsStateCheck = errors.size > 0;
+    const restored = partitionsWhere(successes, (wasMissing) => wasMissing);
+    if (restored.size > 0)
+      this.#options.logger.warn(
+        `[GroupId ${groupId}] Initialized the missing partition state of topics ${[...restored.keys()]} again.`,
+      );
+  }
+
+  #inBackground(groupId: string, action: string, work: Promise<void>): void {
+    work.catch((error: unknown) => {
+      if (error instanceof AssertionFailure) this.#options.onBug(error);
+      else this.#options.logger.warn(`[GroupId ${groupId}] Failed to ${action}: ${causeText(error)}`);
+    });
+  }
+}
+
+function isFenced({ code }: KafkaError): boolean {
+  return code === ErrorCode.FENCED_STATE_EPOCH;
 }
 
 // ShareGroupDescribe: the committed state of groups, with their members and assignments.

@@ -108,6 +108,21 @@ export class ShareOffsets {
     );
   }
 
+  /** Initializes those of the partitions that have no state. A partition's result says whether its state was missing. */
+  restore(groupId: string, partitions: Assignment): Promise<PartitionResults<boolean>> {
+    const { persister } = this.#options;
+    return this.#queue.initialize(groupId, () =>
+      callForPartitions(partitions, async (topicId, partition) => {
+        const key = { groupId, topicId, partition };
+        const { stateEpoch, startOffset } = await persister.summarize(key, 0);
+        const isMissing = stateEpoch === 0 && startOffset === -1;
+        // If the summary was stale, the existing state fences epoch 0.
+        if (isMissing) await persister.initialize(key, { stateEpoch, startOffset });
+        return isMissing;
+      }),
+    );
+  }
+
   /** Returns one error code for each topic that failed. */
   async #deleteStates(groupId: string, partitions: Assignment): Promise<ReadonlyMap<Uuid, number>> {
     const { errors } = await this.#queue.delete(groupId, () =>

@@ -1,14 +1,17 @@
 /** Transactional offset commits, from the request to the end marker and across a leader change. */
 import { describe, expect, it } from 'vitest';
+import { Seeded } from '../../../../src/base/seeded.ts';
 import { ZERO_UUID } from '../../../../src/base/uuid.ts';
 import type { CommitRequest } from '../../../../src/coordinator/group/offsets/group-offsets.ts';
 import { partitionFor } from '../../../../src/coordinator/partition-for.ts';
 import {
+  BATCH_HEADER_BYTES,
   baseSequenceAt,
   isControlAt,
   isTransactionalAt,
   producerEpochAt,
   producerIdAt,
+  sealCrc,
 } from '../../../../src/protocol/batch/batch.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../../../src/protocol/kafka-error.ts';
@@ -32,7 +35,12 @@ const GUARD = { producerId: 7 };
 async function commit(
   harness: Harness,
   offset: number,
-  { producerId = 7, partition = 0, ...rest }: Partial<CommitRequest> & { producerId?: number; partition?: number } = {},
+  {
+    producerId = 7,
+    producerEpoch = 3,
+    partition = 0,
+    ...rest
+  }: Partial<CommitRequest> & { producerId?: number; producerEpoch?: number; partition?: number } = {},
 ): Promise<number | undefined> {
   const commits = [
     { partitionIndex: partition, committedOffset: offset, committedLeaderEpoch: -1, committedMetadata: 'm' },
@@ -49,7 +57,7 @@ async function commit(
   try {
     const responses = await harness.coordinator.commitTransactionalOffsets(
       request,
-      { producerId, producerEpoch: 3 },
+      { producerId, producerEpoch },
       async (verified) => (verified === PARTITION ? GUARD : null),
     );
     return responses[0]?.partitions[0]?.errorCode;
@@ -58,8 +66,8 @@ async function commit(
   }
 }
 
-const end = (harness: Harness, isCommit: boolean, producerId = 7) =>
-  harness.coordinator.completeTransaction(PARTITION, { producerId, producerEpoch: 3, coordinatorEpoch: 5, isCommit });
+const end = (harness: Harness, isCommit: boolean, producerId = 7, producerEpoch = 3) =>
+  harness.coordinator.completeTransaction(PARTITION, { producerId, producerEpoch, coordinatorEpoch: 5, isCommit });
 
 /** Offset and error code, with and without requireStable. */
 async function offsets(harness: Harness, partition = 0) {
@@ -209,5 +217,47 @@ describe('a transactional commit', () => {
     await expect(rejected).rejects.toMatchObject({ code: ErrorCode.INVALID_TXN_STATE });
     expect(harness.logs.of(PARTITION)).toEqual([]);
     expect(await commit(harness, 1, { groupId: '' })).toBe(ErrorCode.INVALID_GROUP_ID);
+  });
+});
+
+describe('offsets whose marker is missing', () => {
+  const NO_OFFSET = [-1, ErrorCode.NONE];
+  const seed = process.env['KTS_TEST_SEED'] ?? '1';
+
+  it(`are not committed by a transaction of a later epoch (seed ${seed})`, async () => {
+    const random = new Seeded(seed);
+    const harness = await startCoordinator();
+    const ends = [...Array.from({ length: 30 }, () => random.pick(['commit', 'abort', 'missing'])), 'commit'];
+    for (const [epoch, how] of ends.entries()) {
+      await commit(harness, 5, { partition: epoch, producerEpoch: epoch });
+      if (how !== 'missing') await end(harness, how === 'commit', 7, epoch + 1);
+    }
+    const next = await startCoordinator({}, { logs: harness.logs });
+    for (const [partition, how] of ends.entries())
+      expect((await offsets(next, partition)).stable).toEqual(how === 'commit' ? [5, ErrorCode.NONE] : NO_OFFSET);
+    expect(next.warnings).toHaveLength(ends.filter((how) => how === 'missing').length);
+  });
+
+  it('are dropped by a marker that compaction has emptied', async () => {
+    const harness = await startCoordinator();
+    await commit(harness, 5);
+    await end(harness, false);
+    const log = harness.logs.of(PARTITION);
+    const emptied = (log.pop() as Buffer).subarray(0, BATCH_HEADER_BYTES);
+    emptied.writeInt32BE(BATCH_HEADER_BYTES - 12, 8);
+    emptied.writeInt32BE(0, BATCH_HEADER_BYTES - 4);
+    sealCrc(emptied, 0);
+    log.push(emptied);
+    expect((await offsets(await startCoordinator({}, { logs: harness.logs }))).stable).toEqual(NO_OFFSET);
+  });
+
+  it('are otherwise reported until an administrator aborts them', async () => {
+    const harness = await startCoordinator();
+    await commit(harness, 5);
+    await harness.time.advance(1_200_000);
+    expect(harness.warnings).toEqual([expect.stringContaining(`--topic __consumer_offsets --partition ${PARTITION}`)]);
+    await end(harness, false);
+    await harness.time.advance(600_000);
+    expect(harness.warnings).toHaveLength(1);
   });
 });

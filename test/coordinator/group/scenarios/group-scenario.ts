@@ -40,7 +40,7 @@ export class GroupScenario {
   readonly properties: ReadonlyMap<string, string>;
   readonly steps: Step[] = [];
   readonly outcomes: Outcome[] = [];
-  readonly #kts: KtsCoordinator;
+  readonly kts: KtsCoordinator;
   readonly #clients: Client[] = [];
   readonly #waiting = new Map<number, { readonly step: RequestStep; readonly onResponse: OnResponse }>();
   readonly #protocols: readonly boolean[];
@@ -54,15 +54,23 @@ export class GroupScenario {
     this.#protocols = [[true], [false], [true, false], [true, false]][seed % 4] as boolean[];
     this.#others = seed % 10 === 4 ? ShareClient : seed % 10 === 9 ? StreamsClient : null;
     this.properties = propertiesOf(this.random);
-    this.#kts = new KtsCoordinator(this.properties);
+    this.kts = new KtsCoordinator(this.properties);
   }
 
   async run(): Promise<void> {
-    await this.#kts.loaded();
+    await this.kts.loaded();
     await this.#do({ kind: 'metadata', records: this.metadata.first() });
     const count = 1 + this.random.int(this.#others === null ? 4 : 8);
     for (let i = 0; i < count; i++) this.#clients.push(this.#newClient(`c${i}`));
-    while (this.steps.length < STEPS) await this.#step();
+    await this.runUntil(STEPS);
+  }
+
+  async runUntil(stepCount: number): Promise<void> {
+    while (this.steps.length < stepCount) await this.#step();
+  }
+
+  failOver(): Promise<void> {
+    return this.#do({ kind: 'failover' });
   }
 
   async #step(): Promise<void> {
@@ -75,7 +83,7 @@ export class GroupScenario {
     } else if (kind < 83) await this.advance(this.random.pick(WAITS));
     else if (kind < 87) await this.#do({ kind: 'metadata', records: this.metadata.change() });
     else if (kind < 88) await this.#configure();
-    else if (kind < 90) await this.#do({ kind: 'failover' });
+    else if (kind < 90) await this.failOver();
     else await this.#administer();
   }
 
@@ -101,7 +109,7 @@ export class GroupScenario {
 
   async #do(step: Step): Promise<void> {
     this.steps.push(step);
-    const outcome = await this.#kts.run(step);
+    const outcome = await this.kts.run(step);
     this.outcomes.push(outcome);
     for (const [id, bytes] of outcome.responses) {
       const { step: sent, onResponse } = this.#waiting.get(id) as { step: RequestStep; onResponse: OnResponse };

@@ -14,15 +14,18 @@ import { KafkaError } from '../../../../src/protocol/kafka-error.ts';
 import { ALLOW_ALL } from '../../../../src/security/authorizer/authorization.ts';
 import { NODE } from '../../../config/node-properties.ts';
 import { MemoryPersister } from '../../share/memory-persister.ts';
-import { MemoryLogs, SimulatedTime, settled } from '../harness.ts';
+import { MemoryLogs, SimulatedTime, settled, warningLogger } from '../harness.ts';
 import type { Outcome, RequestStep, Step } from './steps.ts';
 
 /** A step settles within this many event loop turns. Regular expressions onResponse the longest. */
 const TURNS = 4;
 
 export class KtsCoordinator {
+  readonly warnings: string[] = [];
+  /** Changes the log that the next coordinator loads at a failover. */
+  rewriteLog: ((logs: MemoryLogs) => MemoryLogs) | undefined;
   readonly #time = new SimulatedTime();
-  readonly #logs = new MemoryLogs();
+  #logs = new MemoryLogs();
   readonly #persister = new MemoryPersister();
   readonly #config: GroupCoordinatorConfig;
   #image: MetadataImage = {
@@ -46,6 +49,10 @@ export class KtsCoordinator {
     this.#config = { ...config, gatheringMs: 0 };
     this.#coordinator = this.#start();
     this.#rows = this.#handlers();
+  }
+
+  get coordinator(): GroupCoordinator {
+    return this.#coordinator;
   }
 
   async run(step: Step): Promise<Outcome> {
@@ -91,6 +98,7 @@ export class KtsCoordinator {
     this.#coordinator.onResigned(0);
     await settled();
     this.#coordinator.shutdown();
+    this.#logs = this.rewriteLog?.(this.#logs) ?? this.#logs;
     this.#coordinator = this.#start();
     this.#rows = this.#handlers();
     await this.loaded();
@@ -113,7 +121,7 @@ export class KtsCoordinator {
       clock: this.#time,
       timers: this.#time,
       random: { bytes: (size) => seededBytes(this.#requestId, size), int: () => 0 },
-      logger: SILENT_LOGGER,
+      logger: warningLogger(this.warnings),
       config: () => this.#config,
       writer: this.#logs,
       sharePersister: this.#persister,
