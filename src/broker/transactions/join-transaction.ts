@@ -3,12 +3,8 @@
  * added to it, or verified, at its coordinator. Partitions where the transaction is already open need only a local
  * check.
  */
-import { CONSUMER_OFFSETS } from '../../coordinator/internal-topics.ts';
-import { LateRequests } from '../../coordinator/transaction/late-requests.ts';
-import type { RequestContext } from '../../network/server/handler.ts';
 import type { VerificationGuard } from '../../protocol/batch/append-origin.ts';
-import { NO_SEQUENCE } from '../../protocol/batch/batch.ts';
-import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
 import type { BrokerServices } from '../services.ts';
@@ -26,7 +22,7 @@ export interface Admission {
   readonly guard: VerificationGuard | null;
 }
 
-type Producer = Omit<TransactionPartitions, 'partitions'>;
+export type Producer = Omit<TransactionPartitions, 'partitions'>;
 
 export interface Joining {
   readonly verifier: Pick<TransactionVerifier, 'verifyOrAdd'>;
@@ -96,43 +92,4 @@ async function verifyOnce(
     const { topic, partition } = batches[i] as FirstBatch;
     return { errorCode: guard === null ? errorCode : errors(topic, partition), guard };
   });
-}
-
-/** From this version of TxnOffsetCommit on, the broker adds the group's partition to the transaction (KIP-890). */
-const OFFSETS_ADDED_BY_BROKER_FROM = 5;
-const ABORTABLE_KNOWN_FROM = 4;
-
-/** Like joinTransaction, for offsets that groups commit in transactions. */
-export class OffsetAdmission {
-  readonly #services: BrokerServices;
-  readonly #lateRequests: LateRequests;
-
-  constructor(services: BrokerServices) {
-    this.#services = services;
-    this.#lateRequests = new LateRequests(services.runtime.clock, services.logger);
-  }
-
-  /** Resolves with the guard for the group's partition of `__consumer_offsets`, or rejects with a KafkaError. */
-  async join(producer: Producer, partition: number, context: RequestContext): Promise<VerificationGuard | null> {
-    const [admission] = await joinTransaction(this.#services, {
-      verifier: this.#services.transactions,
-      producer,
-      batches: [{ topic: CONSUMER_OFFSETS.name, partition, baseSequence: NO_SEQUENCE }],
-      support: {
-        addsPartitions: context.apiVersion >= OFFSETS_ADDED_BY_BROKER_FROM,
-        knowsAbortable: context.apiVersion >= ABORTABLE_KNOWN_FROM,
-      },
-    });
-    const { errorCode, guard } = admission as Admission;
-    if (errorCode !== ErrorCode.NONE) {
-      throw new KafkaError(errorCode, `the offsets cannot be added to the transaction: ${errorName(errorCode)}`);
-    }
-    // Offsets have no sequence numbers, so under either protocol a delayed request could overwrite newer offsets.
-    const request = { ...producer, connection: context };
-    if (this.#lateRequests.rejects('commit offsets', request)) {
-      throw new KafkaError(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, 'the offsets may be outdated');
-    }
-    this.#lateRequests.accepted('commit offsets', request);
-    return guard;
-  }
 }

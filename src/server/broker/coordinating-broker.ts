@@ -11,7 +11,7 @@ import type { BrokerServices } from '../../broker/services.ts';
 import { DeadLetters } from '../../broker/share/dead-letters.ts';
 import { SharePartitions } from '../../broker/share/share-partitions.ts';
 import { StreamsTopicCreation } from '../../broker/topics/streams-topic-creation.ts';
-import { OffsetAdmission } from '../../broker/transactions/join-transaction.ts';
+import { OffsetAdmission } from '../../broker/transactions/offset-admission.ts';
 import { writeTxnMarkers } from '../../broker/transactions/txn-markers.ts';
 import type { ApiRow } from '../../network/server/handler.ts';
 
