@@ -2,7 +2,7 @@
  * A transaction that the producer reports as committed is completely visible, and one that it reports as aborted is
  * invisible, whichever requests are lost or delayed. Like Kafka's, the coordinator here does not recognize late requests.
  */
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { Seeded } from '../../../src/base/seeded.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
 import { TransactionError } from '../../../src/client/producer/transaction/transaction-error.ts';
@@ -19,6 +19,7 @@ import {
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { FakeCluster, type FakeRequest } from '../support/fake-cluster.ts';
 import { FakeTransactions } from '../support/fake-transactions.ts';
+import { outcome, type Started, start, write } from './transactional-producer.ts';
 
 const SEED = process.env['KTS_TEST_SEED'] ?? '1';
 const TRANSACTIONS = 150;
@@ -163,4 +164,54 @@ it.each([
   expect(reported.committed.filter((offset) => !coordinator.visible.has(offset))).toEqual([]);
   expect(reported.aborted.filter((offset) => coordinator.visible.has(offset))).toEqual([]);
   expect(Math.min(reported.committed.length, reported.aborted.length)).toBeGreaterThan(reported.inDoubt.length);
+});
+
+describe('with the first protocol', () => {
+  function loseFirstCommit(): Started {
+    const started = start(1);
+    const { cluster } = started;
+    cluster.fate = ({ name }) => (name === 'EndTxn' && cluster.count(name) === 1 ? 'lose' : 'answer');
+    return started;
+  }
+
+  it.each([
+    [5, [0, 0, 1, 1]],
+    [2, [0, 0, 0, 0]],
+  ])('a lost request and InitProducerId v%i lead to commits in the epochs %j', async (version, epochs) => {
+    const started = loseFirstCommit();
+    started.cluster.newest.set('InitProducerId', version);
+    for (const value of ['a', 'b', 'c']) expect(await write(started, value)).toBeUndefined();
+    const commits = started.cluster.requests.filter(({ name }) => name === 'EndTxn');
+    expect(commits.map(({ body }) => body.producerEpoch)).toEqual(epochs);
+  });
+
+  it('a commit succeeds even if the new epoch is rejected', async () => {
+    const started = loseFirstCommit();
+    started.transactions.isFenced = true;
+    expect(await write(started, 'a')).toBeUndefined();
+    expect(await write(started, 'b')).toMatchObject({ outcome: 'over', mayBeCommitted: false });
+  });
+
+  it('an abort fails if the coordinator has committed the transaction', async () => {
+    const { cluster, producer, transactions } = start(1);
+    transactions.refusals.set('EndTxn', [ErrorCode.INVALID_TXN_STATE]);
+    const aborted = producer.transaction(async (tx) => {
+      await tx.send({ topic: 't', value: 'a' });
+      throw new Error('abort');
+    });
+    expect(await cluster.until(outcome(aborted))).toMatchObject({ outcome: 'over', mayBeCommitted: true });
+  });
+
+  it('no partition is added after the abort', async () => {
+    const { cluster, producer, transactions } = start(1);
+    transactions.refusals.set('AddPartitionsToTxn', Array(100).fill(ErrorCode.CONCURRENT_TRANSACTIONS));
+    await cluster.until(producer.initTransactions());
+    producer.beginTransaction();
+    void outcome(producer.send({ topic: 't', value: 'never' }));
+    await cluster.run(100);
+    await cluster.until(producer.abortTransaction(), 200);
+    await cluster.run(100);
+    const names = cluster.requests.map(({ name }) => name);
+    expect(names.slice(names.indexOf('EndTxn'))).not.toContain('AddPartitionsToTxn');
+  });
 });

@@ -4,15 +4,12 @@ import vm from 'node:vm';
 import { afterEach, describe, expect, it } from 'vitest';
 import { KtsError } from '../../../src/base/kts-error.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
-import { Producer } from '../../../src/client/producer/producer.ts';
 import type { Data } from '../../../src/client/producer/record.ts';
-import type { ProducerSettings } from '../../../src/client/producer/settings.ts';
 import type { Transaction } from '../../../src/client/producer/transaction/transaction.ts';
 import { classifyErrorCode, TransactionError } from '../../../src/client/producer/transaction/transaction-error.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
-import { FakeCluster } from '../support/fake-cluster.ts';
-import { FakeTransactions } from '../support/fake-transactions.ts';
+import { outcome, type Started, start, write } from './transactional-producer.ts';
 
 v8.setFlagsFromString('--expose-gc');
 const collectGarbage = vm.runInNewContext('gc') as () => void;
@@ -22,25 +19,6 @@ const open: { abort(error: Error): void }[] = [];
 afterEach(() => {
   for (const one of open.splice(0)) one.abort(new Error('the test is over'));
 });
-
-function start(level = 2, settings: Partial<ProducerSettings> = {}) {
-  const cluster = new FakeCluster();
-  cluster.topic('t', 2);
-  const transactions = new FakeTransactions(cluster, level);
-  const view = cluster.view();
-  const producer = new Producer(view, { transactionalId: 'tx', lingerMs: 0, ...settings });
-  open.push(producer);
-  return { cluster, transactions, view, producer };
-}
-
-type Started = ReturnType<typeof start>;
-
-const outcome = <T>(promise: Promise<T>): Promise<T | Error> => promise.catch((error: Error) => error);
-
-/** Runs a transaction with one record, and returns its outcome. */
-function write({ cluster, producer }: Started, value: string): Promise<unknown> {
-  return cluster.until(outcome(producer.transaction((tx) => void tx.send({ topic: 't', value }))));
-}
 
 describe.each([0, 1, 2])('with transaction.version %i', (level) => {
   it('a transaction is visible after its commit, and never after an abort', async () => {
@@ -267,56 +245,6 @@ describe('a commit without a response', () => {
     cluster.fate = () => 'answer';
     expect(await write(started, 'c')).toBeUndefined();
     expect(transactions.visible('t').toSorted()).toEqual(['a', 'b', 'c']);
-  });
-});
-
-describe('with the first protocol', () => {
-  function loseFirstCommit(): Started {
-    const started = start(1);
-    const { cluster } = started;
-    cluster.fate = ({ name }) => (name === 'EndTxn' && cluster.count(name) === 1 ? 'lose' : 'answer');
-    return started;
-  }
-
-  it.each([
-    [5, [0, 0, 1, 1]],
-    [2, [0, 0, 0, 0]],
-  ])('a lost request and InitProducerId v%i lead to commits in the epochs %j', async (version, epochs) => {
-    const started = loseFirstCommit();
-    started.cluster.newest.set('InitProducerId', version);
-    for (const value of ['a', 'b', 'c']) expect(await write(started, value)).toBeUndefined();
-    const commits = started.cluster.requests.filter(({ name }) => name === 'EndTxn');
-    expect(commits.map(({ body }) => body.producerEpoch)).toEqual(epochs);
-  });
-
-  it('a commit succeeds even if the new epoch is rejected', async () => {
-    const started = loseFirstCommit();
-    started.transactions.isFenced = true;
-    expect(await write(started, 'a')).toBeUndefined();
-    expect(await write(started, 'b')).toMatchObject({ outcome: 'over', mayBeCommitted: false });
-  });
-
-  it('an abort fails if the coordinator has committed the transaction', async () => {
-    const { cluster, producer, transactions } = start(1);
-    transactions.refusals.set('EndTxn', [ErrorCode.INVALID_TXN_STATE]);
-    const aborted = producer.transaction(async (tx) => {
-      await tx.send({ topic: 't', value: 'a' });
-      throw new Error('abort');
-    });
-    expect(await cluster.until(outcome(aborted))).toMatchObject({ outcome: 'over', mayBeCommitted: true });
-  });
-
-  it('no partition is added after the abort', async () => {
-    const { cluster, producer, transactions } = start(1);
-    transactions.refusals.set('AddPartitionsToTxn', Array(100).fill(ErrorCode.CONCURRENT_TRANSACTIONS));
-    await cluster.until(producer.initTransactions());
-    producer.beginTransaction();
-    void outcome(producer.send({ topic: 't', value: 'never' }));
-    await cluster.run(100);
-    await cluster.until(producer.abortTransaction(), 200);
-    await cluster.run(100);
-    const names = cluster.requests.map(({ name }) => name);
-    expect(names.slice(names.indexOf('EndTxn'))).not.toContain('AddPartitionsToTxn');
   });
 });
 
