@@ -399,3 +399,19 @@ it('is completed at startup if the node was killed in the last step', async () =
   broker = await broker.restart('killed', { directories: 2 });
   expect([log().directory, log().logEndOffset]).toEqual([to, 2]);
 });
+
+it('switches only when a deletion since the announcement is durable in the new directory', async () => {
+  broker.append('t', 'a', 'b');
+  const [from, to] = [log().directory, other()];
+  const before = broker.assigned.length;
+  await move(to);
+  await told(before + 1);
+  log().deleteRecordsBefore(1);
+  await log().start.checkpoint();
+  assign(to);
+  expect(log().directory).toBe(from);
+  assign(from);
+  await told(before + 3);
+  assign(to);
+  expect([log().directory, log().start.durableOffset]).toEqual([to, 1]);
+});
