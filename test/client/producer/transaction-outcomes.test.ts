@@ -192,6 +192,15 @@ describe('with the first protocol', () => {
     expect(await write(started, 'b')).toMatchObject({ outcome: 'over', mayBeCommitted: false });
   });
 
+  it('a rejected epoch does not hide the commit that the next transaction resolves', async () => {
+    const started = start(1, { maxBlockMs: 1_000 });
+    started.cluster.fate = ({ name }) => (name === 'EndTxn' ? 'lose' : 'answer');
+    expect(await write(started, 'a')).toMatchObject({ outcome: 'unknown' });
+    started.cluster.fate = () => 'answer';
+    started.transactions.isFenced = true;
+    expect(await write(started, 'b')).toMatchObject({ outcome: 'over', mayBeCommitted: true });
+  });
+
   it('an abort fails if the coordinator has committed the transaction', async () => {
     const { cluster, producer, transactions } = start(1);
     transactions.refusals.set('EndTxn', [ErrorCode.INVALID_TXN_STATE]);

@@ -241,7 +241,10 @@ export class TransactionManager implements IdentitySource {
 
   /** Completes a transaction whose commit or abort got no response. */
   async settle(): Promise<void> {
-    if (this.#state === 'ending') await this.#end();
+    if (this.#state !== 'ending') return;
+    await this.#end();
+    // The commit succeeded, but the new epoch was rejected. That error is the program's only report of the commit.
+    if (this.#failure?.cause instanceof Error) this.#close(this.#failure.cause, true);
   }
 
   /** Sends at most one EndTxn at a time, even if the producer closes concurrently. */
