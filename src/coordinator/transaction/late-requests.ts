@@ -13,6 +13,8 @@ import type { Clock } from '../../runtime/runtime.ts';
 
 /** Requests that were delayed together arrive together, whereas a retry follows the client's backoff. */
 const MIN_RETRY_DELAY_MS = 10;
+/** Applications such as Flink use a new producer id for every transaction. */
+const MAX_IDLE_MS = 3_600_000;
 const MAX_PRODUCERS = 10_000;
 const MAX_CONNECTIONS = 16;
 
@@ -45,6 +47,7 @@ interface ProducerHistory {
 export class LateRequests {
   readonly #clock: Clock;
   readonly #logger: Logger;
+  /** By producer id, least recently used first. */
   readonly #producers = new Map<number, ProducerHistory>();
 
   constructor(clock: Clock, logger: Logger) {
@@ -82,6 +85,7 @@ export class LateRequests {
     const { producerId, producerEpoch, connection } = request;
     if (connection?.connectedAtMs === undefined) return;
     const known = this.#producers.get(producerId);
+    if (known === undefined) this.#forgetIdleProducers();
     const history = known ?? newHistory(producerEpoch);
     setNewest(this.#producers, producerId, history, MAX_PRODUCERS);
     if (producerEpoch < history.producerEpoch) return;
@@ -94,6 +98,14 @@ export class LateRequests {
       for (const each of retried) history.reconnectedAtMs.set(each, connection.connectedAtMs);
     }
     markUsed(history, connection.connectionId, this.#clock.monotonicMs());
+  }
+
+  #forgetIdleProducers(): void {
+    const idleBeforeMs = this.#clock.monotonicMs() - MAX_IDLE_MS;
+    for (const [producerId, { lastUsedAtMs }] of this.#producers) {
+      if (Math.max(...lastUsedAtMs.values()) >= idleBeforeMs) return;
+      this.#producers.delete(producerId);
+    }
   }
 }
 

@@ -3,9 +3,11 @@
  * several connections is never locked out.
  */
 import { describe, expect, it } from 'vitest';
+import { SILENT_LOGGER } from '../../../src/base/logger.ts';
 import { Seeded } from '../../../src/base/seeded.ts';
-import type { ClientConnection } from '../../../src/coordinator/transaction/late-requests.ts';
+import { type ClientConnection, LateRequests } from '../../../src/coordinator/transaction/late-requests.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { SimulatedTime } from '../group/harness.ts';
 import { type Harness, ID, init, restart, startCoordinator, topic } from './harness.ts';
 
 const SEEDS = [1, 2, 3, 4].map((run) => `${process.env['KTS_TEST_SEED'] ?? 1}/${run}`);
@@ -111,4 +113,18 @@ it('rejects a delayed commit whose retry was served by another coordinator', asy
   client.harness = await restart(client.harness);
   await client.sendAll(['add', await client.connect()]);
   expect(await client.send('commit', abandoned)).toBe(CONCURRENT_TRANSACTIONS);
+});
+
+it('forgets the producers that have been idle for an hour', () => {
+  const time = new SimulatedTime();
+  const lateRequests = new LateRequests(time, SILENT_LOGGER);
+  const request = (producerId: number, connectedAtMs: number) => {
+    const connection = { connectionId: `connection-${connectedAtMs}`, connectedAtMs };
+    return { transactionalId: ID, producerId, producerEpoch: 0, connection };
+  };
+  for (const producerId of [1, 2, 1, 3]) {
+    time.now += 40 * 60_000;
+    lateRequests.accepted('end a transaction', request(producerId, 1));
+  }
+  expect([1, 2, 3].filter((id) => lateRequests.rejects('end a transaction', request(id, 0)))).toEqual([1, 3]);
 });
