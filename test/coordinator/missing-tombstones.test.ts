@@ -1,6 +1,7 @@
 /** Every coordinator serves clients from a log that lacks tombstones. See group/repair for generated group histories. */
 import { describe, expect, it } from 'vitest';
 import { Seeded } from '../../src/base/seeded.ts';
+import { encodeRecord } from '../../src/coordinator/group/group-records.ts';
 import { partitionFor } from '../../src/coordinator/partition-for.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { compacted, logsOf } from './compacted-logs.ts';
@@ -39,6 +40,18 @@ describe('the group coordinator', () => {
     await settle(next, moved);
     expect(moved.partitions).toBe('t0 t1');
     expect((await start(logs)).coordinator.consumers.describe(['g'])[0]?.members).toMatchObject([{ memberId: 'live' }]);
+  });
+
+  it('replaces a share group that is followed by a committed offset', async () => {
+    const harness = await start();
+    await settleShares(harness, new ShareMember(harness, 'm'));
+    const times = { commitTimestampMs: harness.time.now, expireTimestampMs: -1 };
+    const value = { offset: 5, leaderEpoch: 0, metadata: '', topicId: T, ...times };
+    const commit = encodeRecord({ kind: 'offset-commit', group: 'g', topic: 't', partition: 0, value });
+    const partition = partitionFor('g', groups.PARTITIONS);
+    const next = await start(logsOf([...harness.logs.raw(partition), commit], partition));
+    expect(groups.stateOf(next)).toBe('Empty');
+    expect(next.warnings).toEqual([expect.stringContaining('replaced the share group')]);
   });
 
   it("restores a share group's missing partition state, and keeps the rest", async () => {

@@ -83,11 +83,13 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
   }
 
   replay(offset: number, producerId: number, record: GroupRecord, timestampMs: number): void {
-    if (this.#repair === null) this.#replay(offset, producerId, record, timestampMs);
-    else this.#repair.observe(offset, record, () => this.#replay(offset, producerId, record, timestampMs));
+    // Most loaded records are offsets, which `observe` would slow down.
+    if (record.kind === 'offset-commit') this.#replayOffset(offset, producerId, record);
+    else if (this.#repair === null) this.#replayGroup(offset, record, timestampMs);
+    else this.#repair.observe(offset, record, () => this.#replayGroup(offset, record, timestampMs));
   }
 
-  #replay(offset: number, producerId: number, record: GroupRecord, timestampMs: number): void {
+  #replayGroup(offset: number, record: GroupRecord, timestampMs: number): void {
     if (CONSUMER_RECORDS.has(record)) {
       this.#consumerReplay.replay(offset, record, timestampMs);
       if (record.kind === 'consumer-epoch' && record.value === null) this.#classicGroups.onConsumerGroupRemoved(offset);
@@ -101,14 +103,7 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
       this.#shareReplay.replay(offset, record);
       return;
     }
-    switch (record.kind) {
-      case 'offset-commit':
-        this.#replayOffset(offset, producerId, record);
-        break;
-      case 'group-metadata':
-        this.#classicGroups.replay(offset, record);
-        break;
-    }
+    if (record.kind === 'group-metadata') this.#classicGroups.replay(offset, record);
   }
 
   replayEndTransactionMarker(offset: number, producerId: number, isCommit: boolean): void {
@@ -121,7 +116,7 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
 
   onLoaded(): void {
     const { timeline, clock } = this.context;
-    this.#repair?.finish((record) => this.#replay(timeline.committedOffset, NO_PRODUCER_ID, record, clock.nowMs()));
+    this.#repair?.finish((record) => this.#replayGroup(timeline.committedOffset, record, clock.nowMs()));
     this.#repair = null;
     reportHangingOffsets(this.context);
     this.#classicGroups.onLoaded();
@@ -155,6 +150,7 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
     const type = groups.get(record.group)?.type;
     // A share group accepts no commits, so it was deleted before this one.
     if (record.value !== null && (type === undefined || type === 'share')) {
+      if (type === 'share') this.#repair?.onReplaced(record.group, type);
       groups.put(record.group, new ClassicGroup(record.group, clock.nowMs()), offset);
     }
     if (record.value !== null && producerId !== NO_PRODUCER_ID) {

@@ -36,8 +36,13 @@ export class LoadRepair {
     if (group === undefined) return;
     // Offsets that precede a group's own records create an empty classic group.
     const wasFree = before === undefined || (before instanceof ClassicGroup && before.memberCount === 0);
-    if (!wasFree && before.type !== group.type) this.#replaced.set(groupId, before.type);
+    if (!wasFree && before.type !== group.type) this.onReplaced(groupId, before.type);
     if ('memberId' in record) this.#noteMemberRecord(group, offset, record);
+  }
+
+  /** Called when a group of another type replaces a group that had no tombstones. */
+  onReplaced(groupId: string, previousType: GroupType): void {
+    this.#replaced.set(groupId, previousType);
   }
 
   #noteMemberRecord(group: Group, offset: number, record: Extract<GroupRecord, { memberId: string }>): void {
