@@ -71,3 +71,10 @@ it('applies the reset policy again after the offsets are deleted', async () => {
   await settle(harness, member);
   expect(startOffsets(harness, T, 2)).toEqual([-1, -1]);
 });
+
+it('treats the partitions that an offset reset omits as added, as Kafka does', async () => {
+  const { harness, member } = await start();
+  await harness.coordinator.shares.offsets.alter('g', new Map([[T, new Map([[0, 7]])]]));
+  await settle(harness, member);
+  expect(startOffsets(harness, T, 2)).toEqual([7, 0]);
+});
