@@ -1,7 +1,9 @@
 /** Locates byte ranges in a log's segments, using only indexes and batch headers. */
 
 import { BATCH_HEADER_BYTES, lastOffsetAt } from '../../protocol/batch/batch.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 import { EMPTY_SLICE, FetchSlice } from '../log/fetch-slice.ts';
+import type { LogConfig } from '../log/log-config.ts';
 import { corruptBatchError, found, walkHeaders } from './batch-scan.ts';
 import type { LogSegment } from './log-segment.ts';
 import type { AbortedTransaction } from './transaction-index.ts';
@@ -17,11 +19,18 @@ export interface ReadOptions {
   readonly mayPrefetch?: boolean;
   /**
    * If true, leading batches that compaction has emptied are skipped, except the last one before `maxOffset`. Some
-   * consumers treat a response without records as a record that is too large to fetch.
+   * consumers treat a response without records as a record that is too large to fetch. The inactive segments of a
+   * compacted log are also read without their later empty batches.
    */
   readonly skipsEmptyBatches?: boolean;
   /** A lower limit than maxBytes for a prefetch. */
   readonly maxPrefetchBytes?: number;
+}
+
+interface SegmentedLog {
+  readonly segments: readonly LogSegment[];
+  readonly logEndOffset: number;
+  readonly config: Pick<LogConfig, 'cleanupPolicy'>;
 }
 
 /** Index of the last segment whose base offset is <= `offset`; 0 when all are above. */
@@ -43,7 +52,7 @@ export function floorSegment(segments: readonly LogSegment[], offset: number): n
  * its segment.
  */
 export function sliceSegments(
-  log: { readonly segments: readonly LogSegment[]; readonly logEndOffset: number },
+  log: SegmentedLog,
   startOffset: number,
   maxBytes: number,
   options: ReadOptions,
@@ -59,7 +68,7 @@ export function sliceSegments(
     if (baseOffset >= options.maxOffset) return EMPTY_SLICE;
     if (batchSize === BATCH_HEADER_BYTES && options.skipsEmptyBatches) {
       const offset = skipEmptyBatches(segments.slice(i), position, options.maxOffset) ?? startOffset;
-      return sliceSegments(log, offset, maxBytes, { ...options, skipsEmptyBatches: false });
+      return withoutEmptyBatches(sliceSegments(log, offset, maxBytes, { ...options, skipsEmptyBatches: false }));
     }
     // Java consumers fail on a response that has record bytes but no complete batch.
     if (!options.minOneBatch && maxBytes < batchSize) return EMPTY_SLICE;
@@ -71,7 +80,9 @@ export function sliceSegments(
       const upToOffset = Math.min(segment.offsetIndex.offsetAtOrAfter(position + size) ?? nextBase, options.maxOffset);
       findAborted(segments, { fromOffset: startOffset, upToOffset }, options.aborted);
     }
-    return new FetchSlice(segment.log, position, size);
+    const slice = new FetchSlice(segment.log, position, size);
+    const mayBeCleaned = i < segments.length - 1 && log.config.cleanupPolicy.compact;
+    return mayBeCleaned && options.skipsEmptyBatches ? withoutEmptyBatches(slice) : slice;
   }
   return EMPTY_SLICE;
 }
@@ -90,6 +101,49 @@ function skipEmptyBatches(segments: readonly LogSegment[], position: number, max
     if (!continues) break;
   }
   return offset;
+}
+
+/**
+ * Omits the empty batches after the first batch: kafka-go panics on two in a row, and aiokafka fails on an emptied marker.
+ * Ending the slice before them instead would cost every consumer a round trip for each.
+ */
+function withoutEmptyBatches(slice: FetchSlice): FetchSlice {
+  const positions: number[] = [];
+  try {
+    slice.walkHeaders((_bytes, _at, position, size) => {
+      if (size === BATCH_HEADER_BYTES && position > 0) positions.push(position);
+      return true;
+    });
+  } catch (error) {
+    // The records before a corrupt batch stay readable. The read that starts at that batch reports it.
+    if (!(error instanceof KafkaError)) throw error;
+  }
+  return positions.length === 0 ? slice : new FilteredSlice(slice, positions);
+}
+
+/** A slice without the empty batches at the given positions. It can only be copied. */
+class FilteredSlice extends FetchSlice {
+  readonly #source: FetchSlice;
+  readonly #omitted: readonly number[];
+
+  constructor(source: FetchSlice, omitted: readonly number[]) {
+    super(null, 0, source.sizeInBytes - omitted.length * BATCH_HEADER_BYTES);
+    this.#source = source;
+    this.#omitted = omitted;
+  }
+
+  override copyTo(target: Uint8Array, position: number): void {
+    this.#source.coldReads = this.coldReads;
+    this.#source.wasCached = this.wasCached;
+    const bytes = this.#source.toBuffer();
+    let from = 0;
+    let to = position;
+    for (const end of this.#omitted) {
+      to += bytes.copy(target, to, from, end);
+      from = end + BATCH_HEADER_BYTES;
+    }
+    bytes.copy(target, to, from);
+  }
 }
 
 /** An aborted transaction is indexed in the segment that contains its marker, which may be far after its records. */
