@@ -1,12 +1,27 @@
 /**
  * Both engines use one directory in turn. Each continues from the other's data and cannot start while the other runs.
+ * Kafka ignores the files that only kts writes, and removes them with their topic.
  */
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { connect } from '../../../src/entry/client.ts';
+import { encodeOffsetHeader } from '../../../src/storage/directories/checkpoint-file.ts';
+import { ISR_CHECKPOINT, LOG_SUFFIX, offsetName, TOMBSTONE_CHECKPOINT } from '../../../src/storage/file-names.ts';
+import {
+  encodeManifest,
+  SET_ASIDE_MANIFEST,
+  SET_ASIDE_PREFIX,
+} from '../../../src/storage/set-aside/set-aside-files.ts';
+import { keyedBatch } from '../../storage/cleaner/support.ts';
+import { TOPIC_ID } from '../../storage/support.ts';
 import { runTool } from '../../support/run-tool.ts';
 import { type Engine, type Home, kts, makeHome, type RunningNode, startNode, TARGET } from './support/node.ts';
 import { KAFKA_JARS, kafka, kafkaOk } from './support/tools.ts';
+
+/** Compacted topics whose partition directories have kts's own files. */
+const TABLES = ['kept', 'deleted'];
+const SET_ASIDE = `${SET_ASIDE_PREFIX}0-1-epoch-0`;
 
 describe.skipIf(KAFKA_JARS === undefined)('the directory', () => {
   let home: Home;
@@ -21,7 +36,11 @@ describe.skipIf(KAFKA_JARS === undefined)('the directory', () => {
     ]);
 
   beforeAll(async () => {
-    home = await makeHome();
+    home = await makeHome({
+      'log.cleaner.backoff.ms': '200',
+      'log.initial.task.delay.ms': '100',
+      'log.segment.delete.delay.ms': '100',
+    });
   });
 
   afterAll(async () => {
@@ -42,6 +61,39 @@ describe.skipIf(KAFKA_JARS === undefined)('the directory', () => {
     return paths.filter((file) => fs.statSync(file).size > 0);
   }
 
+  const pathOf = (...names: readonly string[]) => path.join(home.logDirectory, ...names);
+  const runOwn = async (tool: string, ...args: readonly string[]) =>
+    (await runTool([tool, '--bootstrap-server', home.bootstrap, ...args], { mode: 'strict' })).stdout;
+  const readTable = (topic: string) =>
+    runOwn('console-consumer', '--topic', topic, '--partition', '0', '--offset', 'earliest', '--max-messages', '2');
+
+  async function compactTables(): Promise<void> {
+    await using client = connect({ bootstrapServers: home.bootstrap, logger: null });
+    const configs = { 'cleanup.policy': 'compact', 'segment.ms': '1000' };
+    await client.createTopics(TABLES.map((name) => ({ name, partitions: 1, configs })));
+    const producer = client.producer();
+    for (const topic of TABLES) {
+      await producer.send({ topic, key: 'a', value: 'cleaned', timestamp: Date.now() - 60_000 });
+      await producer.send({ topic, key: 'b', value: 'active' });
+      if (TARGET !== 'kts') continue;
+      await expect.poll(() => fs.readdirSync(pathOf(`${topic}-0`))).toContain(TOMBSTONE_CHECKPOINT);
+    }
+  }
+
+  /** Adds the files that a node writes only if its partitions have other replicas. */
+  function addReplicaFiles(): void {
+    fs.writeFileSync(pathOf(ISR_CHECKPOINT), `${encodeOffsetHeader(1)}${TOPIC_ID} 0 1 0 0 2 1\n`);
+    for (const topic of TABLES) {
+      const directory = pathOf(`${topic}-0`, SET_ASIDE);
+      const range = { truncatedTo: 0, startOffset: 0, endOffset: 1, logEndOffset: 1 };
+      const manifest = encodeManifest({ topic, partition: 0, createdMs: Date.now(), ...range });
+      const batch = keyedBatch([{ key: 'a', value: 'truncated' }]);
+      fs.mkdirSync(directory);
+      fs.writeFileSync(path.join(directory, offsetName(0) + LOG_SUFFIX), batch);
+      fs.writeFileSync(path.join(directory, SET_ASIDE_MANIFEST), manifest);
+    }
+  }
+
   it('is first written by kts, which locks Kafka out', async () => {
     await on(TARGET, async () => {
       await run('topics', ['--create', '--topic', 'shared', '--config', 'retention.ms=86400000']);
@@ -57,9 +109,11 @@ describe.skipIf(KAFKA_JARS === undefined)('the directory', () => {
         '--timeout-ms',
         '30000',
       ]);
+      await compactTables();
       const other = await kafka('server-start', [home.properties]);
       expect(other.code).not.toBe(0);
     });
+    addReplicaFiles();
   });
 
   it('Kafka accepts every file', async () => {
@@ -74,7 +128,10 @@ describe.skipIf(KAFKA_JARS === undefined)('the directory', () => {
       expect(await consume(2)).toBe('one\ntwo\n');
       expect(await run('topics', ['--describe', '--topic', 'shared'])).toContain('retention.ms=86400000');
       expect(await run('consumer-groups', ['--describe', '--group', 'g'])).toMatch(/^g +shared +0 +2 +2 +0/m);
+      for (const topic of TABLES) expect(await readTable(topic)).toBe('cleaned\nactive\n');
+      await runOwn('topics', '--delete', '--topic', 'deleted');
       await produce('three\n');
+      await expect.poll(() => fs.globSync(pathOf('deleted-0*'))).toEqual([]);
       const other = await kts(['server-start', home.properties]);
       expect(other.code).not.toBe(0);
     });
@@ -86,7 +143,12 @@ describe.skipIf(KAFKA_JARS === undefined)('the directory', () => {
       expect(await run('consumer-groups', ['--describe', '--group', 'g'])).toMatch(/^g +shared +0 +2 +3 +1/m);
       await produce('four\n');
       expect(await consume(4)).toBe('one\ntwo\nthree\nfour\n');
+      expect(await readTable('kept')).toBe('cleaned\nactive\n');
+      expect(await runOwn('topics', '--list', '--exclude-internal')).toBe('kept\nshared\n');
+      expect(node?.output()).not.toMatch(/\.kts_\w+_checkpoint|set-aside/);
     });
+    expect(fs.existsSync(pathOf(ISR_CHECKPOINT))).toBe(true);
+    expect((await runTool(['export', '--set-aside', pathOf('kept-0', SET_ASIDE)])).stdout).toContain('"truncated"');
   });
 
   it.each([
