@@ -69,6 +69,23 @@ public class JavaTour {
         return found;
     }
 
+    /** Prints the records for the test to compare. */
+    static void compacted(List<String> names) throws Exception {
+        Map<String, Object> settings = Map.of(
+            "bootstrap.servers", bootstrap, "auto.offset.reset", "earliest", "isolation.level", "read_committed",
+            "fetch.max.wait.ms", 50);
+        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            consumer.assign(names.stream().map(name -> new TopicPartition(name, 0)).toList());
+            until("the last record", () -> {
+                for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofSeconds(1))) {
+                    System.out.println("record " + record.topic() + " " + record.offset());
+                    if (record.key().equals("end")) return true;
+                }
+                return false;
+            });
+        }
+    }
+
     static void makeTopics() throws Exception {
         Map<String, String> configs = Map.of("retention.ms", "86400000");
         admin.createTopics(topics.stream().map(name -> new NewTopic(name, 2, (short) 1).configs(configs)).toList()).all().get();
@@ -215,6 +232,7 @@ public class JavaTour {
         topics = List.of(prefix + "-a", prefix + "-b", prefix + "-c");
         group = prefix + "-group";
         admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
+        step("compacted", () -> compacted(List.of(words).subList(2, words.length)));
         step("make_topics", JavaTour::makeTopics);
         step("list_everything", JavaTour::listEverything);
         step("describe", JavaTour::describe);

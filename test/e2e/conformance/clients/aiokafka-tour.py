@@ -4,7 +4,7 @@ import asyncio
 from aiokafka import AIOKafkaConsumer, AIOKafkaProducer, TopicPartition
 from aiokafka.admin import AIOKafkaAdminClient, NewPartitions, NewTopic, RecordsToDelete
 from aiokafka.admin.config_resource import ConfigResource, ConfigResourceType
-from steps import BOOTSTRAP, TIMEOUT_S, PREFIX, expect, report
+from steps import BOOTSTRAP, COMPACTED, TIMEOUT_S, PREFIX, expect, print_record, report
 
 TOPICS = [f"{PREFIX}-{name}" for name in ("a", "b", "c")]
 GROUP = f"{PREFIX}-group"
@@ -36,7 +36,7 @@ async def describe(admin):
     expect(len((await admin.describe_cluster())["brokers"]), 1)
 
 
-def reading(group, *topics):
+def reading(group, *topics, **settings):
     return AIOKafkaConsumer(
         *topics,
         bootstrap_servers=BOOTSTRAP,
@@ -44,12 +44,21 @@ def reading(group, *topics):
         auto_offset_reset="earliest",
         enable_auto_commit=False,
         metadata_max_age_ms=1000,
+        **settings,
     )
 
 
 async def read(consumer, count):
     async with asyncio.timeout(TIMEOUT_S):
         return [await consumer.getone() for _ in range(count)]
+
+
+async def compacted(_admin):
+    consumer = reading(None, *COMPACTED, isolation_level="read_committed", fetch_max_wait_ms=50)
+    async with consumer, asyncio.timeout(TIMEOUT_S):
+        async for record in consumer:
+            if print_record(record.topic, record.offset, record.key):
+                break
 
 
 async def all_codecs(_admin):
@@ -140,7 +149,10 @@ async def delete(admin):
 async def tour():
     admin = AIOKafkaAdminClient(bootstrap_servers=BOOTSTRAP)
     await admin.start()
-    works = (make_topics, list_everything, describe, all_codecs, regular_expression, rebalance, group_offsets, offsets, configs, delete)
+    works = (
+        compacted, make_topics, list_everything, describe, all_codecs, regular_expression, rebalance, group_offsets, offsets,
+        configs, delete,
+    )
     for work in works:
         try:
             await work(admin)

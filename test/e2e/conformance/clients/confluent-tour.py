@@ -14,7 +14,7 @@ from confluent_kafka.admin import (
     ResourcePatternType,
     ResourceType,
 )
-from steps import BOOTSTRAP, PREFIX, expect, step, until
+from steps import BOOTSTRAP, COMPACTED, PREFIX, expect, print_record, step, until
 
 TOPICS = [f"{PREFIX}-{name}" for name in ("a", "b", "c")]
 GROUP = f"{PREFIX}-group"
@@ -73,6 +73,16 @@ def read(consumers, count):
 
     until(is_read, poll)
     return found
+
+
+def compacted():
+    consumer = reading(f"{PREFIX}-compacted", **{"isolation.level": "read_committed", "fetch.wait.max.ms": 50})
+    consumer.assign([TopicPartition(topic, 0, 0) for topic in COMPACTED])
+    while True:
+        [[message]] = read([consumer], 1)
+        if print_record(message.topic(), message.offset(), message.key()):
+            break
+    consumer.close()
 
 
 def all_codecs():
@@ -185,6 +195,7 @@ def delete():
 
 
 for work in (
-    make_topics, list_everything, describe, all_codecs, regular_expression, rebalance, group_offsets, offsets, configs, acls, delete,
+    compacted, make_topics, list_everything, describe, all_codecs, regular_expression, rebalance, group_offsets, offsets, configs,
+    acls, delete,
 ):
     step(work.__name__, work)

@@ -75,6 +75,22 @@ func read(ctx context.Context, from *kgo.Client, count int) ([]*kgo.Record, erro
 	return records, nil
 }
 
+func readCompacted(ctx context.Context) error {
+	consumer := client(kgo.ConsumeTopics(compacted...), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.FetchMaxWait(50*time.Millisecond))
+	defer consumer.Close()
+	for {
+		records, err := read(ctx, consumer, 1)
+		if err != nil {
+			return err
+		}
+		for _, record := range records {
+			if printRecord(record.Topic, record.Offset, record.Key) {
+				return nil
+			}
+		}
+	}
+}
+
 func allCodecs(ctx context.Context) error {
 	codecs := []kgo.CompressionCodec{kgo.NoCompression(), kgo.GzipCompression(), kgo.SnappyCompression(), kgo.Lz4Compression(), kgo.ZstdCompression()}
 	for number, codec := range codecs {
@@ -277,6 +293,7 @@ func remove(ctx context.Context) error {
 
 func main() {
 	try([]step{
+		{"compacted", readCompacted},
 		{"make_topics", makeTopics}, {"list_everything", listEverything}, {"describe", describe}, {"all_codecs", allCodecs},
 		{"regular_expression", regularExpression}, {"rebalance", rebalance}, {"group_offsets", groupOffsets},
 		{"offsets", offsets}, {"configs", configs}, {"acls", acls}, {"delete", remove},

@@ -86,6 +86,24 @@ func byConnection(ctx context.Context) error {
 	return errors.Join(err, batch.Close(), expect(len(brokers), 1), expect(first, 0), expect(last, 2), expect(string(message.Value), "one"))
 }
 
+func readCompacted(ctx context.Context) error {
+	ended := make(chan error, len(compacted))
+	for _, topic := range compacted {
+		reader := kafka.NewReader(kafka.ReaderConfig{Brokers: []string{bootstrap}, Topic: topic, MaxWait: 200 * time.Millisecond, IsolationLevel: kafka.ReadCommitted})
+		go func() {
+			defer reader.Close()
+			for {
+				message, err := reader.ReadMessage(ctx)
+				if err != nil || printRecord(topic, message.Offset, message.Key) {
+					ended <- err
+					return
+				}
+			}
+		}()
+	}
+	return <-ended
+}
+
 func allCodecs(ctx context.Context) error {
 	for number, codec := range []kafka.Compression{0, kafka.Gzip, kafka.Snappy, kafka.Lz4, kafka.Zstd} {
 		writer := &kafka.Writer{Addr: kafka.TCP(bootstrap), Topic: topics[1], Compression: codec, BatchTimeout: 20 * time.Millisecond, RequiredAcks: kafka.RequireAll}
@@ -256,6 +274,7 @@ func remove(ctx context.Context) error {
 
 func main() {
 	try([]step{
+		{"compacted", readCompacted},
 		{"make_topics", makeTopics}, {"list_everything", listEverything}, {"by_connection", byConnection}, {"all_codecs", allCodecs},
 		{"write_to_new_topic", writeToNewTopic}, {"rebalance", rebalance}, {"group_offsets", groupOffsets}, {"offsets", offsets}, {"configs", configs}, {"delete", remove},
 	})

@@ -16,7 +16,7 @@ from kafka.admin import (
     ResourceType,
 )
 from kafka.errors import SecurityDisabledError
-from steps import BOOTSTRAP, PREFIX, expect, step, until
+from steps import BOOTSTRAP, COMPACTED, PREFIX, expect, print_record, step, until
 
 IS_OLD = int(kafka.__version__.split(".")[0]) < 3
 # Version 3 forgets an assignment that arrives after its poll has timed out, and a subscriber's second join begins 100 ms after
@@ -93,6 +93,17 @@ def read(consumer, count):
     until(is_read)
     member.stop()
     return member.records
+
+
+def compacted():
+    isolation = {} if IS_OLD else {"isolation_level": "read_committed"}
+    consumer = KafkaConsumer(
+        **CONNECTION, **isolation, auto_offset_reset="earliest", fetch_max_wait_ms=50, consumer_timeout_ms=FIRST_POLL_MS
+    )
+    consumer.assign([TopicPartition(topic, 0) for topic in COMPACTED])
+    has_ended = any(print_record(record.topic, record.offset, record.key) for record in consumer)
+    consumer.close()
+    expect(has_ended, True)
 
 
 def all_codecs():
@@ -216,7 +227,8 @@ def delete():
 
 
 for work in (
-    make_topics, list_everything, describe, all_codecs, regular_expression, rebalance, group_offsets, offsets, configs, acls, delete,
+    compacted, make_topics, list_everything, describe, all_codecs, regular_expression, rebalance, group_offsets, offsets, configs,
+    acls, delete,
 ):
     step(work.__name__, work)
 admin.close()

@@ -6,7 +6,7 @@ import kafkajs from 'kafkajs';
 import lz4 from 'lz4-napi';
 import snappy from 'snappy';
 
-const [bootstrap, prefix] = process.argv.slice(2);
+const [bootstrap, prefix, ...compacted] = process.argv.slice(2);
 const TIMEOUT_MS = 30_000;
 const topics = ['a', 'b', 'c'].map((name) => `${prefix}-${name}`);
 const groupId = `${prefix}-group`;
@@ -65,6 +65,20 @@ async function member(group, subscription) {
 }
 
 const steps = {
+  /** Prints the records for the test to compare. */
+  async compacted() {
+    const consumer = kafka.consumer({ groupId: `${prefix}-compacted`, maxWaitTimeInMs: 50 });
+    let hasEnded = false;
+    await consumer.connect();
+    await consumer.subscribe({ topics: compacted, fromBeginning: true });
+    await consumer.run({
+      async eachMessage({ topic, message }) {
+        console.log(`record ${topic} ${message.offset}`);
+        hasEnded = String(message.key) === 'end';
+      },
+    });
+    await until('the last record', () => hasEnded).finally(() => consumer.disconnect());
+  },
   async make_topics() {
     const configEntries = [{ name: 'retention.ms', value: '86400000' }];
     await admin.createTopics({ topics: topics.map((topic) => ({ topic, numPartitions: 2, configEntries })) });

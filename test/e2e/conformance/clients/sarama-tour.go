@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/IBM/sarama"
 )
@@ -98,6 +99,35 @@ func take(ctx context.Context, from <-chan *sarama.ConsumerMessage, count int) (
 		}
 	}
 	return messages, nil
+}
+
+func readCompacted(ctx context.Context) error {
+	config := settings()
+	config.Consumer.IsolationLevel = sarama.ReadCommitted
+	config.Consumer.MaxWaitTime = 50 * time.Millisecond
+	consumer, err := sarama.NewConsumer([]string{bootstrap}, config)
+	if err != nil {
+		return err
+	}
+	defer consumer.Close()
+	ctx, end := context.WithCancel(ctx)
+	defer end()
+	for _, topic := range compacted {
+		partition, err := consumer.ConsumePartition(topic, 0, sarama.OffsetOldest)
+		if err != nil {
+			return err
+		}
+		defer partition.AsyncClose()
+		go func() {
+			for message := range partition.Messages() {
+				if printRecord(topic, message.Offset, message.Key) {
+					end()
+				}
+			}
+		}()
+	}
+	<-ctx.Done()
+	return expect(ctx.Err(), context.Canceled)
 }
 
 func allCodecs(ctx context.Context) error {
@@ -352,6 +382,7 @@ func remove(ctx context.Context) error {
 
 func main() {
 	try([]step{
+		{"compacted", readCompacted},
 		{"make_topics", makeTopics}, {"list_everything", listEverything}, {"describe", describe}, {"all_codecs", allCodecs},
 		{"transactions", transactions}, {"rebalance", rebalance}, {"group_offsets", groupOffsets}, {"offsets", offsets},
 		{"configs", configs}, {"quotas", quotas}, {"delete", remove},

@@ -14,6 +14,7 @@ const patience = 30 * time.Second
 var (
 	bootstrap = os.Args[1]
 	prefix    = os.Args[2]
+	compacted = os.Args[3:]
 	topics    = []string{prefix + "-a", prefix + "-b", prefix + "-c"}
 	group     = prefix + "-group"
 )
@@ -48,6 +49,12 @@ func until(ctx context.Context, isDone func() (bool, error)) error {
 		case <-time.After(50 * time.Millisecond):
 		}
 	}
+}
+
+// printRecord prints a record of a compacted topic for the test to compare, and reports whether it is the last one.
+func printRecord(topic string, offset int64, key []byte) bool {
+	fmt.Println("record", topic, offset)
+	return string(key) == "end"
 }
 
 func expect[T comparable](actual, expected T) error {

@@ -4,6 +4,7 @@ import time
 import traceback
 
 BOOTSTRAP, PREFIX = sys.argv[1], sys.argv[2]
+COMPACTED = sys.argv[3:]
 TIMEOUT_S = 30
 
 
@@ -30,6 +31,12 @@ def until(is_done, pause=lambda: time.sleep(0.05)):
         if time.monotonic() > end:
             raise TimeoutError(f"{is_done.__name__} did not come about")
         pause()
+
+
+def print_record(topic, offset, key):
+    """Prints a record of a compacted topic for the test to compare. Returns whether it is the last one."""
+    print(f"record {topic} {offset}", flush=True)
+    return key == b"end"
 
 
 def expect(actual, expected):
