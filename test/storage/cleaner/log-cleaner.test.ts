@@ -1,6 +1,7 @@
 import { closeSync, openSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { RecordBatch } from '../../../src/protocol/batch/batch.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import type { Thread } from '../../../src/runtime/runtime.ts';
 import { DEFAULT_CLEANER_SETTINGS } from '../../../src/storage/cleaner/cleaner-settings.ts';
@@ -411,6 +412,20 @@ describe('emptied batches', () => {
     manager.start();
     await cleaned(log);
     expect([log.segments.length, readAll(log).filter(({ recordCount }) => recordCount === 0)]).toEqual([2, []]);
+  });
+
+  it("are omitted from the middle of a consumer's read", async () => {
+    const manager = await open();
+    const log = logOf(manager);
+    for (const [producerId, key] of [...'abbbcc'].entries())
+      log.appendAsLeader(keyedBatch([{ key, value: 'v' }], { producerId, producerEpoch: 0, baseSequence: 0 }), 1);
+    log.highWatermark = 6;
+    log.roll();
+    manager.start();
+    await cleaned(log);
+    const slice = log.read(0, 1 << 20, { maxOffset: 6, minOneBatch: true, skipsEmptyBatches: true });
+    expect(RecordBatch.all(slice.toBuffer()).map(({ baseOffset }) => baseOffset)).toEqual([0, 3, 5]);
+    expect(readAll(log)).toHaveLength(6);
   });
 
   it('are skipped for consumers across segments, except the last visible one', async () => {
