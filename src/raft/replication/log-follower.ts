@@ -26,6 +26,7 @@ import type { OffsetAndEpoch } from '../log/raft-log.ts';
 import type { Fetched, FetchRequest, NodeAddress, RaftResponse, ReplicaKey } from '../messages.ts';
 import type { SnapshotId } from '../raft-client.ts';
 import type { RaftActions, RaftState } from '../raft-state.ts';
+import { checkUncommitted } from './committed-loss.ts';
 import { downloadSnapshot } from './snapshot-download.ts';
 
 /** How long the leader may park a fetch when there are no new records. Kafka uses the same value. */
@@ -212,6 +213,7 @@ export class LogFollower {
     const { log, quorum, options } = this.#state;
     const own = log.endOffsetForEpoch(diverging.epoch);
     const offset = own.epoch === diverging.epoch ? Math.min(own.offset, diverging.offset) : own.offset;
+    if (quorum.canVote) checkUncommitted(log, offset, options.directory);
     assert(
       offset >= quorum.highWatermark,
       `the leader of epoch ${quorum.epoch} asks to truncate committed metadata: to ${offset}, below the high watermark ${quorum.highWatermark}`,
