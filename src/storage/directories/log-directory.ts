@@ -15,7 +15,7 @@ import {
   RECOVERY_POINT_CHECKPOINT,
 } from '../file-names.ts';
 import { GroupCommit } from '../log/group-commit.ts';
-import type { LogContext } from '../log/log-context.ts';
+import { isOutOfSpace, type LogContext } from '../log/log-context.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
 import { hasTransactionIndexes } from '../recovery/transaction-index-mark.ts';
 import { CorruptCheckpointError, type OffsetCheckpoint, readOffsetCheckpoint } from './checkpoint-file.ts';
@@ -159,6 +159,17 @@ export class LogDirectory {
     this.hasTransactionIndexes = hasTransactionIndexes(this.#files, this.path, { cleanShutdown, lockFile });
     // Apache Kafka deletes its lock file on a clean shutdown.
     this.cleanShutdown = cleanShutdown && { ...cleanShutdown, isByKts: lockFile && this.hasTransactionIndexes };
+    this.#createRecoveryCheckpoint();
+  }
+
+  /** A backup without this file, if restored over the directory, would pair old segments with newer recovery points. */
+  #createRecoveryCheckpoint(): void {
+    const { path } = this.#recoveryPoints;
+    try {
+      if (this.#files.statSync(path) === null) this.#files.writeFileSync(path, '');
+    } catch (error) {
+      if (!isOutOfSpace(error)) throw error;
+    }
   }
 
   readCheckpoints(): LoadedCheckpoints {

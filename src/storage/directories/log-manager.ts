@@ -284,7 +284,7 @@ export class LogManager {
     });
     await this.deferred.recoverAll(this.#options);
     // The new checkpoints hide that a log was found shortened, which an abandoned start has not reported.
-    const hidesLoss = !this.#hasStarted && [...this.logs()].some(({ gaps }) => gaps.hasLostEnd);
+    const hidesLoss = !this.#hasStarted && [...this.logs()].some(({ gaps }) => gaps.mayBeShortened);
     const epoch = hidesLoss ? UNKNOWN_BROKER_EPOCH : brokerEpoch;
     await this.tasks.eachDirectory(async (directory) => {
       const closing = closeDirectory({ ...this.#options, logger: this.#logger }, directory, epoch);

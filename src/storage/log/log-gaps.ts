@@ -9,15 +9,15 @@ interface GappedLog {
 }
 
 export class LogGaps {
-  /** Whether the log ended before its checkpointed recovery point, so that it has lost records that were durable. */
-  readonly hasLostEnd: boolean;
+  /** Whether the log may have lost records that were durable. */
+  readonly mayBeShortened: boolean;
   readonly #log: GappedLog;
   #offsets: readonly number[];
 
-  constructor(log: GappedLog, offsets: readonly number[], hasLostEnd: boolean) {
+  constructor(log: GappedLog, offsets: readonly number[], mayBeShortened: boolean) {
     this.#log = log;
     this.#offsets = offsets;
-    this.hasLostEnd = hasLostEnd;
+    this.mayBeShortened = mayBeShortened;
   }
 
   get first(): number | null {

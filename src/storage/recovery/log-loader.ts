@@ -18,7 +18,6 @@ import {
   LEADER_EPOCH_CHECKPOINT,
   LOG_SUFFIX,
   OFFSET_NAME_LENGTH,
-  offsetName,
   offsetOfName,
   PARTITION_METADATA,
   SNAPSHOT_SUFFIX,
@@ -57,6 +56,8 @@ export interface LoadedLog {
    * checkpoints.
    */
   readonly gaps: readonly number[];
+  /** Whether the log ends before its recovery point, or is not what a clean shutdown left. */
+  readonly mayBeShortened: boolean;
   readonly epochs: LeaderEpochCache;
   /** The entries of `leader-epoch-checkpoint`. */
   readonly storedEpochs: readonly EpochEntry[];
@@ -107,10 +108,8 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
     changed = true;
     logEndOffset = openActive(context, options, segments);
   }
-  if (options.clean && !changed && wasLeftOpen(segments.at(-1) as LogSegment, logEndOffset, names)) {
-    context.logger.warn(`${options.path} was not closed by the last clean shutdown; the log is recovered`);
-    for (const segment of segments) segment.closeFiles();
-    return loadLog(context, { ...options, clean: false });
+  if (options.clean && !changed && differsFromClosedLog(options, segments.at(-1) as LogSegment, logEndOffset, names)) {
+    return reloadChanged(context, options, segments);
   }
   if (segments.at(-1)?.misplacedAt !== null) {
     logEndOffset = rollAfterCorruption(context, options, segments);
@@ -144,6 +143,7 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
     logStartOffset,
     logEndOffset,
     gaps,
+    mayBeShortened: logEndOffset < options.recoveryPoint,
     epochs,
     storedEpochs,
     producers,
@@ -152,6 +152,12 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
     // The node may have been killed before the first flush.
     isNew: isCreated || !options.clean,
   };
+}
+
+function reloadChanged(context: LogContext, options: OpenLogOptions, opened: readonly LogSegment[]): LoadedLog {
+  context.logger.warn(`${options.path} has changed since the last clean shutdown; the log is recovered`);
+  for (const segment of opened) segment.closeFiles();
+  return { ...loadLog(context, { ...options, clean: false }), mayBeShortened: true };
 }
 
 function restartAt(
@@ -168,11 +174,19 @@ function restartAt(
 }
 
 /**
- * Closing a log leaves a producer snapshot at its end. A partition directory without one may be a copy from a running
- * node, whose epochs and transaction index were partly in memory.
+ * Closing a log leaves its newest producer snapshot and its recovery point at its end. Otherwise files have been restored
+ * from a copy, so records may be missing, and the epochs and the transaction index may be incomplete.
  */
-function wasLeftOpen(active: LogSegment, logEndOffset: number, names: readonly string[]): boolean {
-  return active.size > 0 && active.misplacedAt === null && !names.includes(offsetName(logEndOffset) + SNAPSHOT_SUFFIX);
+function differsFromClosedLog(
+  { recoveryPoint }: OpenLogOptions,
+  active: LogSegment,
+  logEndOffset: number,
+  names: readonly string[],
+): boolean {
+  if (active.misplacedAt !== null) return false;
+  const snapshotOffset = names.reduce((newest, name) => Math.max(newest, offsetOfName(name, SNAPSHOT_SUFFIX)), -1);
+  const hasFinalSnapshot = active.size === 0 ? snapshotOffset <= logEndOffset : snapshotOffset === logEndOffset;
+  return !hasFinalSnapshot || recoveryPoint < active.baseOffset;
 }
 
 /** A tiered log may start before its first segment. */

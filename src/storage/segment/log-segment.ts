@@ -402,6 +402,8 @@ export class LogSegment {
       for (const index of this.#indexes) index.get(this.#isNew).truncateTo(endOffset);
     });
     this.log.truncate(position);
+    // The next start would take an empty transaction index for a corrupt one.
+    if (this.transactionIndex.entries === 0) this.#indexes[2].reset((path) => this.#pool.files.removeSync(path));
     this.size = position;
     this.#bytesSinceIndexEntry = 0;
     if (position === 0) {

@@ -4,7 +4,15 @@ import { DiskDirectory, sizeOf } from '../../support/sim/disk.ts';
 import type { SimNode } from '../../support/sim/sim-node.ts';
 import { WORLD_OWNER } from '../../support/sim/world.ts';
 
-export const DAMAGES = ['replace', 'replaceOne', 'restore', 'restoreLog', 'removeLog', 'removeVisible'] as const;
+export const DAMAGES = [
+  'replace',
+  'replaceOne',
+  'restore',
+  'overlay',
+  'restoreLog',
+  'removeLog',
+  'removeVisible',
+] as const;
 export type Damage = (typeof DAMAGES)[number] | 'replaceAll';
 
 export class Disks {
@@ -40,6 +48,11 @@ export class Disks {
       restore: () => {
         for (const one of names) disk.root.set(one, old.entries.get(one) as DiskDirectory);
       },
+      overlay: () => {
+        // With several directories, a log could end up in two of them, and the broker would not start.
+        if (names.length === 1) overlay(old.entries.get(name) as DiskDirectory, directory);
+        else apply.restore();
+      },
       restoreLog: () => {
         for (const log of logs) {
           const oldLog = (old.entries.get(name) as DiskDirectory).entries.get(log);
@@ -60,4 +73,14 @@ export class Disks {
     disk.usedBytes = sizeOf(disk.root);
     node.format();
   }
+}
+
+/** Like `cp -a`, which leaves the files that the copy lacks. */
+function overlay(from: DiskDirectory, to: DiskDirectory): void {
+  for (const [name, entry] of from.entries) {
+    const existing = to.entries.get(name);
+    if (entry instanceof DiskDirectory && existing instanceof DiskDirectory) overlay(entry, existing);
+    else to.set(name, entry);
+  }
+  to.sync();
 }

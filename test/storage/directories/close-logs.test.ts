@@ -32,7 +32,8 @@ async function open(epoch: number | null, fileSystem: FileSystem | null = null) 
 }
 
 const read = (...names: string[]) => fs.readFileSync(join(directory, ...names), 'utf8');
-const has = (...names: string[]) => fs.existsSync(join(directory, ...names));
+const isWritten = (...names: string[]) =>
+  (fs.statSync(join(directory, ...names), { throwIfNoEntry: false })?.size ?? 0) > 0;
 
 it('opens no index of an idle log, and writes nothing for it although its leader epoch changes', async () => {
   await (await open(0)).manager.shutdown();
@@ -44,13 +45,13 @@ it('opens no index of an idle log, and writes nothing for it although its leader
   expect(writes.flatMap(({ mock }) => mock.calls.map(([path]) => path)).filter((path) => /t-\d/.test(path))).toEqual(
     [],
   );
-  expect(has('.kafka_cleanshutdown')).toBe(true);
+  expect(isWritten('.kafka_cleanshutdown')).toBe(true);
 });
 
 it('syncs the file system before it renames the epoch files, and again before the checkpoints', async () => {
   const seen: boolean[][] = [];
   const sync = async () => {
-    seen.push([has('t-0', 'leader-epoch-checkpoint'), has('recovery-point-offset-checkpoint')]);
+    seen.push([isWritten('t-0', 'leader-epoch-checkpoint'), isWritten('recovery-point-offset-checkpoint')]);
   };
   const { manager, files } = await open(4, { contains: (path) => !path.endsWith('t-1'), sync });
   const synced = vi.spyOn(files, 'noteSynced');
@@ -72,7 +73,7 @@ it('does not retry a failed sync of the file system, and leaves the directory to
   const synced = vi.spyOn(files, 'noteSynced');
   await manager.shutdown();
   expect([sync.mock.calls.length, synced.mock.calls.length]).toEqual([1, 0]);
-  expect([has('.kafka_cleanshutdown'), has('recovery-point-offset-checkpoint')]).toEqual([false, false]);
+  expect([isWritten('.kafka_cleanshutdown'), isWritten('recovery-point-offset-checkpoint')]).toEqual([false, false]);
   const again = await open(null);
   expect(again.logs.map((log) => readAll(log).length)).toEqual([1, 1, 0]);
   again.manager.abandon();

@@ -94,6 +94,26 @@ describe('LogManager', () => {
     second.manager.abandon();
   });
 
+  it.each([
+    ['its end', false, null],
+    ['its middle', true, 1],
+  ])('distrusts a log that lost %s when a backup was copied over it', async (_, rolls, gapAt) => {
+    const first = await open({ directories: [a] });
+    const log = first.manager.getOrCreateLog(request('t'));
+    log.appendAsLeader(batch(), 0);
+    await log.flush();
+    fs.cpSync(a, b, { recursive: true, filter: (path) => !path.endsWith('.lock') });
+    log.appendAsLeader(batch(), 0);
+    if (rolls) log.roll();
+    log.appendAsLeader(batch(), 0);
+    await first.manager.shutdown(42);
+    fs.cpSync(b, a, { recursive: true });
+
+    const { manager } = await open({ directories: [a] });
+    expect(manager.getLog('t', 0)?.gaps).toMatchObject({ mayBeShortened: true, first: gapAt });
+    manager.abandon();
+  });
+
   it('rejects a directory that another manager has locked', async () => {
     const { manager } = await open();
     await expect(open()).rejects.toThrow(/Failed to acquire lock on file .lock in/);

@@ -92,6 +92,8 @@ class Scenario {
   #truncate(offset: number): void {
     this.written = this.written.filter(({ last }) => last < offset);
     this.log.truncateTo(offset);
+    const index = this.log.segments.at(-1)?.pathOf('.txnindex') as string;
+    expect(this.#context.files.statSync(index)?.size, 'an empty index counts as corrupt').not.toBe(0);
   }
 
   async #restart(clean: boolean): Promise<void> {

@@ -12,6 +12,7 @@ import { offsetName } from '../../../src/storage/file-names.ts';
 import { FilePool } from '../../../src/storage/file-pool.ts';
 import { encodePartitionMetadata } from '../../../src/storage/log/partition-metadata.ts';
 import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
+import { encodeProducerSnapshot } from '../../../src/storage/producers/producer-snapshot.ts';
 import { upgradeOldSegments } from '../../../src/storage/recovery/old-segments.ts';
 import { TransactionIndex } from '../../../src/storage/segment/transaction-index.ts';
 import { OLD_MESSAGES } from '../../protocol/old-messages.ts';
@@ -341,6 +342,8 @@ it('are split into several segments if necessary, each with its aborted transact
       const aborted = { producerId: 9, firstOffset: END, lastOffset: END + 1, lastStableOffset: END + 2 };
       index.append(aborted);
       index.seal();
+      // Without a final snapshot, the log would be recovered, and the index rebuilt.
+      runtime.files.writeFileSync(join(PATH, `${offsetName(END + 2)}.snapshot`), encodeProducerSnapshot([], 0));
       expect(await upgradeOldSegments(context, { path: PATH, config }, 700)).toBe(2);
       const { manager, log } = await open(runtime);
       expect(log.segments.length).toBeGreaterThan(3);
