@@ -20,10 +20,12 @@ export function leaderWaitTexts(waits: readonly LeaderWait[]): string[] {
   return [...byBrokers].map(([brokers, group]) => {
     const named = group.slice(0, MAX_NAMED_PARTITIONS).map(({ topic, partition }) => `${topic}-${partition}`);
     const more = group.length > named.length ? ` and ${counted(group.length - named.length, 'other partition')}` : '';
-    const { topic, partition } = group.length === 1 ? (group[0] as LeaderWait) : { topic: 'TOPIC', partition: 'N' };
+    const { topic, partition } = group[0] as LeaderWait;
+    const scope =
+      group.length === 1 ? `--topic ${topic} --partition ${partition}` : 'with --topic TOPIC or --all-topic-partitions';
     return (
       `${named.join(', ')}${more} ${group.length === 1 ? 'is' : 'are'} waiting for ${brokers}, which may have records that the available replicas lack. ` +
-      `To elect a leader now and accept the loss of those records, run kts leader-election --election-type unclean --topic ${topic} --partition ${partition}`
+      `Start ${brokers}, or accept the loss of those records: kts leader-election --election-type unclean ${scope}`
     );
   });
 }

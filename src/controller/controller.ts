@@ -37,6 +37,7 @@ import {
   type OperationContext,
   type OperationResult,
 } from './operation.ts';
+import { uncleanElectionLines } from './partitions/election-waits.ts';
 import { LogReports } from './partitions/log-reports.ts';
 import { PERIODIC_TASKS, type PeriodicTask, SOON_MS } from './periodic-tasks.ts';
 import { scramLogLines } from './users/scram-log-lines.ts';
@@ -217,6 +218,7 @@ export class Controller implements RaftListener {
       const lastOffset = this.#append(epoch, values, isDivisible);
       assert(lastOffset === after.offset, `${name}: raft appended at an unexpected offset`);
       this.#options.loader?.onScheduled({ epoch, baseOffset, records, values });
+      for (const line of uncleanElectionLines(this.#image, this.#logReports, records)) this.#logger.info(line);
       this.#image = after;
       this.#logScramChanges(delta);
       this.#lastScheduledOffset = lastOffset;

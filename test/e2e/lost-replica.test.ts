@@ -33,6 +33,7 @@ it('names the awaited broker, elects the best replica on request, and keeps the 
 
   expect((await kts(election)).exitCode).toBe(0);
   await expect.poll(() => cluster.leaderOf('orders')).toBe(2);
+  expect(logged(/Electing broker 2 for orders-0 .*end offset 1; .*end offset 2; broker 3: not reported/)).toBeDefined();
   await cluster.restartBroker(3);
   await expect.poll(() => logged(/--set-aside/)).toBeDefined();
   const { stdout } = await runTool(['export', '--set-aside', `${logged(/--set-aside (\S+)/)?.[1]}`]);

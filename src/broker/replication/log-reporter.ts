@@ -51,7 +51,7 @@ export class LogReporter implements MetadataPublisher {
       for (const { partitionId, replicas, isr, elr } of topic.partitions) {
         if (replicas.length === 1 || !(isr.includes(this.#nodeId) || elr.includes(this.#nodeId))) continue;
         const log = this.#logOf(topic, partitionId);
-        if (log === null || log.gaps.hasLostEnd) found.push({ topicId: topic.id, partitionId });
+        if (log === null || log.gaps.mayBeShortened) found.push({ topicId: topic.id, partitionId });
       }
     }
     return found;

@@ -187,7 +187,7 @@ function repairText(one: Repair): string {
     case 'elect-unclean':
       return (
         `${counted(one.partitionCount, 'partition')} ${one.partitionCount === 1 ? 'waits' : 'wait'} for broker ${one.broker}, which may have records that the other replicas lack. ` +
-        `With Apache Kafka, starting it with an empty disk can erase those replicas. Only if every unavailable replica has lost its data, accept that loss${one.partitionCount === 1 ? '' : ' for each partition'}`
+        `Unless all nodes run kts, starting it with an empty disk can erase those replicas. Only if every unavailable replica has lost its data, accept that loss${one.partitionCount === 1 ? '' : ' for each partition'}`
       );
     case 'drain':
       return `Move the replicas off broker ${one.broker}`;

@@ -23,7 +23,7 @@ export function setAsideSource(command: Command, path: string): ExportSource {
     throw new CommandError(`${path} ${problem}`, {
       stage: 'run',
       exitCode: EXIT.notFound,
-      hint: "name one of a broker's log.dirs, or the directory from its log",
+      hint: "name one of a broker's log.dirs, a partition directory, or the path in the broker's warning",
     });
   }
   const progress = { count: 0 };

@@ -1,5 +1,6 @@
 /** Finds and reads records that were set aside, as a `read_committed` consumer would have seen them. */
 import { join } from 'node:path';
+import { counted } from '../../base/plural.ts';
 import { baseOffsetAt, crcMatches, isControlAt, isTransactionalAt, producerIdAt } from '../../protocol/batch/batch.ts';
 import { isEndTxnAt, readEndTxnMarker } from '../../protocol/batch/control-batch.ts';
 import { forEachRecord, type RecordCursor } from '../../protocol/batch/record.ts';
@@ -46,7 +47,10 @@ export function readSetAside(
         else if (isCommitted) visit(record, directory);
       });
     });
-    if (undecided > 0) omissions.push(`${path} has records of transactions that had not ended (${undecided})`);
+    if (undecided > 0)
+      omissions.push(
+        `${path} has ${counted(undecided, 'record')} of transactions that had not ended; kts dump-log shows them`,
+      );
     if (endOffset < logEndOffset)
       omissions.push(`offsets ${endOffset} to ${logEndOffset - 1} were not kept in ${path}`);
     return omissions;

@@ -7,6 +7,7 @@
  */
 import { join } from 'node:path';
 import { causeText, type Logger } from '../../base/logger.ts';
+import { counted } from '../../base/plural.ts';
 import { SET_ASIDE_BYTES, SET_ASIDE_MS } from '../../config/keys/kts-keys.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { SpaceGuard } from '../directories/space-guard.ts';
@@ -22,6 +23,7 @@ import {
   type SetAsideManifest,
 } from './set-aside-files.ts';
 
+const HOUR_MS = 3_600_000;
 const MAX_CONCURRENT_COPIES = 8;
 
 export interface SetAsideLimits {
@@ -158,7 +160,7 @@ export class SetAsideRecords {
     if (endOffset > startOffset) {
       logger.warn(
         `Offsets ${startOffset} to ${endOffset - 1} of ${log.name} ${status}, but must be truncated to follow the leader. ` +
-          `They are set aside for ${limits.retentionMs} ms (${SET_ASIDE_MS}); read them with kts export --set-aside ${join(log.path, name)}`,
+          `They are set aside for ${counted(Number((limits.retentionMs / HOUR_MS).toPrecision(3)), 'hour')} (${SET_ASIDE_MS}); read them with kts export --set-aside ${join(log.path, name)}`,
       );
     }
     if (endOffset < logEndOffset) {

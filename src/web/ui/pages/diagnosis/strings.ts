@@ -55,7 +55,7 @@ export const text = defineStrings({
     whatToDo: 'What to do: ',
     tip: 'Tip: ',
     electUnclean: (broker: number, command: string) =>
-      `The leader election waits for broker ${broker}, which may have records that the other replicas lack. With Apache Kafka, starting it with an empty disk can erase those replicas. Only if every unavailable replica has lost its data, accept that loss for each partition: ${command}`,
+      `The leader election waits for broker ${broker}, which may have records that the other replicas lack. Unless all nodes run kts, starting it with an empty disk can erase those replicas. Only if every unavailable replica has lost its data, accept that loss for each partition: ${command}`,
     startNodes: (count: number, nodes: string) =>
       count === 0
         ? 'Start the controllers that are down, or restore the network between them.'
@@ -144,7 +144,7 @@ export const text = defineStrings({
     whatToDo: '处理方法：',
     tip: '建议：',
     electUnclean: (broker, command) =>
-      `Leader 选举正在等待 Broker ${broker}，它可能存有其他副本缺少的消息。在 Apache Kafka 中，以空磁盘启动它可能会清空其他副本。仅当所有不可用副本的数据都无法恢复时，才逐个分区接受这一损失：${command}`,
+      `Leader 选举正在等待 Broker ${broker}，它可能存有其他副本缺少的消息。除非所有节点都运行 kts，否则以空磁盘启动它可能会清空其他副本。仅当所有不可用副本的数据都无法恢复时，才逐个分区接受这一损失：${command}`,
     startNodes: (count, nodes) =>
       count === 0 ? '启动已停止的控制器，或恢复它们之间的网络。' : `重新启动节点 ${nodes}，或恢复其网络连接。`,
     advice: {
