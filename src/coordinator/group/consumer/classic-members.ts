@@ -194,13 +194,14 @@ export class ClassicMembers {
 
   #require(group: ConsumerGroup, request: HeartbeatRequest): ConsumerMember {
     const member = this.#find(group, request);
+    if (!usesClassicProtocol(member)) throw unknownMember(group, request.memberId);
     if (member.epoch === request.generationId) return member;
     const { memberId, generationId } = request;
     const message = `The generation ${generationId} is not the epoch ${member.epoch} of member ${memberId}.`;
     throw new KafkaError(ErrorCode.ILLEGAL_GENERATION, message);
   }
 
-  /** An administrator identifies static members by instance id alone, whichever protocol they use. */
+  /** An administrator can remove members of either protocol, and identifies static ones by instance id alone. */
   #leaving(group: ConsumerGroup, leaving: LeavingMember): ConsumerMember {
     const { memberId, groupInstanceId } = leaving;
     if (memberId !== UNKNOWN_MEMBER_ID || groupInstanceId === null) return this.#find(group, leaving);
@@ -217,7 +218,7 @@ export class ClassicMembers {
       instanceId === null
         ? group.latest.members.get(memberId)
         : requireStatic(group.staticMember(instanceId), { memberId, instanceId });
-    if (member === undefined || !usesClassicProtocol(member)) throw unknownMember(group, memberId);
+    if (member === undefined) throw unknownMember(group, memberId);
     return member;
   }
 }

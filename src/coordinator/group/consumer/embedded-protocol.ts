@@ -45,10 +45,19 @@ export function readSubscription(
 
 /** A member that has not synced has an empty assignment. */
 export function readAssignment(image: MetadataImage, bytes: Uint8Array): TopicPartitions[] {
-  if (bytes.length === 0) return [];
+  return withIds(image, decodeAssignment(bytes).assignedPartitions);
+}
+
+/** Reports whether the client's assignor added its own data to an assignment. */
+export function hasUserData(assignment: Uint8Array): boolean {
+  return (decodeAssignment(assignment).userData?.length ?? 0) > 0;
+}
+
+function decodeAssignment(bytes: Uint8Array) {
+  if (bytes.length === 0) return { assignedPartitions: [], userData: null };
   const version = versionOf(bytes);
   try {
-    return withIds(image, decodePrefix(consumerProtocolAssignment, version, bytes, 2).value.assignedPartitions);
+    return decodePrefix(consumerProtocolAssignment, version, bytes, 2).value;
   } catch (error) {
     throw error instanceof ProtocolError ? malformed(error) : error;
   }

@@ -14,7 +14,7 @@ import { toTopicPartitions } from './assignment.ts';
 import { ConsumerGroup } from './consumer-group.ts';
 import { assignmentValue, type ConsumerMember, MemberState, usesClassicProtocol } from './consumer-member.ts';
 import { replayInto } from './consumer-replay.ts';
-import { readAssignment, readSubscription, writeAssignment } from './embedded-protocol.ts';
+import { hasUserData, readAssignment, readSubscription, writeAssignment } from './embedded-protocol.ts';
 import { hashOfTopics, type Members } from './subscriptions.ts';
 
 /** Converts a classic group into a consumer group and adds the records for it. Throws if the upgrade is not allowed. */
@@ -30,6 +30,13 @@ export function upgraded(context: GroupContext, classic: ClassicGroup, records: 
   if (classic.protocolType !== CONSUMER_PROTOCOL_TYPE) reject('the group does not use the consumer embedded protocol');
   if (classic.memberCount > config.consumer.maxSize) reject('the group size exceeds the consumer group maximum size');
   const members = consumerMembers(context, classic) ?? reject('the embedded consumer protocol is malformed');
+  // The broker's assignors cannot produce the data on which such members rely.
+  if ([...classic.members()].some(({ assignment }) => hasUserData(assignment))) {
+    reject(
+      'an unsupported custom assignor is in use. Please refer to the documentation or switch to a default assignor ' +
+        'before re-attempting the upgrade',
+    );
+  }
   for (const member of classic.members()) {
     classic.respondToJoin(member, joinError(ErrorCode.REBALANCE_IN_PROGRESS, member.memberId));
     classic.respondToSync(member, syncError(ErrorCode.REBALANCE_IN_PROGRESS));

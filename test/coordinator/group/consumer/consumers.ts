@@ -52,8 +52,8 @@ export class Topics {
 }
 
 /** An assignment as a classic group's leader sends it. */
-export function assignmentOf(topic: string, partitions: number[]): Buffer {
-  const assignment = { assignedPartitions: [{ topic, partitions }], userData: null };
+export function assignmentOf(topic: string, partitions: number[], userData: Buffer | null = null): Buffer {
+  const assignment = { assignedPartitions: [{ topic, partitions }], userData };
   return Buffer.concat([Buffer.from([0, 1]), encodeMessage(consumerProtocolAssignment, 1, assignment)]);
 }
 

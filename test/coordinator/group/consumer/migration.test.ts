@@ -22,7 +22,7 @@ class ClassicConsumer {
   generationId = -1;
   partitions: readonly number[] = [];
 
-  async join(lead: number[] = []): Promise<void> {
+  async join(lead: number[] = [], userData: Buffer | null = null): Promise<void> {
     const joining = join(harness, {
       memberId: this.memberId,
       protocols: [{ name: 'range', metadata: subscription('t') }],
@@ -33,7 +33,7 @@ class ClassicConsumer {
     this.memberId = joined.memberId;
     this.generationId = joined.generationId;
     const isLeader = joined.leader === joined.memberId;
-    const bytes = assignmentOf('t', lead);
+    const bytes = assignmentOf('t', lead, userData);
     const synced = await harness.coordinator.syncGroup({
       ...{ groupId: 'g', groupInstanceId: null, protocolType: 'consumer', protocolName: 'range' },
       ...{ memberId: this.memberId, generationId: this.generationId },
@@ -301,4 +301,30 @@ it("give classic members the group's session timeout to find a new coordinator",
   expect(harness.coordinator.consumers.describe(['g'])[0]?.members).toHaveLength(2);
   await harness.time.advance(1_000);
   expect(await classic.beat()).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
+});
+
+it('stay classic and stable when an assignment has user data', async () => {
+  const classic = new ClassicConsumer();
+  await classic.join([0, 1, 2, 3], Buffer.of(1));
+  await expect(new TestConsumer(harness, 'new').beat()).rejects.toMatchObject({
+    code: ErrorCode.GROUP_ID_NOT_FOUND,
+    message: expect.stringContaining('an unsupported custom assignor is in use'),
+  });
+  expect([typeOf(), await classic.beat()]).toEqual(['classic', ErrorCode.NONE]);
+});
+
+it('upgrade when the user data of the assignments is empty', async () => {
+  await new ClassicConsumer().join([0, 1, 2, 3], Buffer.of());
+  await new TestConsumer(harness, 'new').beat();
+  expect(typeOf()).toBe('consumer');
+});
+
+it('let an administrator remove a member that uses the consumer protocol', async () => {
+  const [removed, remaining] = [new TestConsumer(harness, 'removed'), new TestConsumer(harness, 'remaining')];
+  await settle(harness, removed, remaining);
+  const leaving = ['removed', 'unknown'].map((memberId) => ({ memberId, groupInstanceId: null, reason: null }));
+  const { members } = await harness.coordinator.leaveGroup('g', leaving);
+  expect(members.map(({ errorCode }) => errorCode)).toEqual([ErrorCode.NONE, ErrorCode.UNKNOWN_MEMBER_ID]);
+  await settle(harness, remaining);
+  expect(remaining.partitions).toBe('t0 t1 t2 t3');
 });
