@@ -237,6 +237,7 @@ export class GroupCoordinator implements Coordinator {
    * Throws a KafkaError if the whole commit is rejected.
    */
   async commitTransactionalOffsets(
+    apiVersion: number,
     request: CommitRequest,
     producer: Pick<TransactionalWrite, 'producerId' | 'producerEpoch'>,
     verify: (partition: number) => Promise<VerificationGuard | null>,
@@ -247,7 +248,7 @@ export class GroupCoordinator implements Coordinator {
     const guard = await verify(partition).catch((error: unknown) => {
       throw error instanceof KafkaError ? asCoordinatorError(error) : error;
     });
-    return this.#runtime.write(partition, (shard) => shard.offsets.commitInTransaction(request), {
+    return this.#runtime.write(partition, (shard) => shard.offsets.commitInTransaction(apiVersion, request), {
       ...producer,
       guard,
     });

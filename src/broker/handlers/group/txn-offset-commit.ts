@@ -58,6 +58,7 @@ async function commit(
   const { transactionalId, producerId, producerEpoch } = request;
   const transaction = { transactionalId, producerId, producerEpoch };
   const committing = deps.coordinator.commitTransactionalOffsets(
+    apiVersion,
     {
       groupId: request.groupId,
       memberId: request.memberId,

@@ -59,7 +59,10 @@ export interface FetchedOffset {
 /** The first version that supports this error. Older clients get ILLEGAL_GENERATION for an unknown group. */
 const GROUP_ID_NOT_FOUND_FROM = 9;
 
-/** Maps errors to one that transactional clients understand: a member that cannot be matched is treated as a zombie. */
+/** The first version of TxnOffsetCommit that has the same errors as OffsetCommit. */
+const TRANSACTIONAL_ERRORS_UNMAPPED_FROM = 6;
+
+/** Maps errors to one that older transactional clients understand: an unmatched member is treated as a zombie. */
 const TRANSACTIONAL_ERRORS: ReadonlyMap<number, number> = new Map([
   [ErrorCode.GROUP_ID_NOT_FOUND, ErrorCode.ILLEGAL_GENERATION],
   [ErrorCode.STALE_MEMBER_EPOCH, ErrorCode.ILLEGAL_GENERATION],
@@ -85,11 +88,11 @@ export class GroupOffsets {
   }
 
   /** TxnOffsetCommit. The records belong to the transaction and take effect with its end marker. */
-  commitInTransaction(request: CommitRequest): GroupResult<readonly PartitionsResult[]> {
+  commitInTransaction(apiVersion: number, request: CommitRequest): GroupResult<readonly PartitionsResult[]> {
     const errorCode = this.#commitError({ ...request, isTransactional: true });
     if (errorCode !== ErrorCode.NONE) {
-      const code = TRANSACTIONAL_ERRORS.get(errorCode) ?? errorCode;
-      throw new KafkaError(code, `transactional commit to group ${request.groupId} rejected`);
+      const mapped = apiVersion < TRANSACTIONAL_ERRORS_UNMAPPED_FROM ? TRANSACTIONAL_ERRORS.get(errorCode) : undefined;
+      throw new KafkaError(mapped ?? errorCode, `transactional commit to group ${request.groupId} rejected`);
     }
     return this.#records(request, -1);
   }

@@ -15,6 +15,7 @@ import {
 } from '../../../../src/protocol/batch/batch.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../../../src/protocol/kafka-error.ts';
+import { TestConsumer } from '../consumer/consumers.ts';
 import {
   deleteTopic,
   elect,
@@ -41,6 +42,7 @@ async function commit(
     partition = 0,
     ...rest
   }: Partial<CommitRequest> & { producerId?: number; producerEpoch?: number; partition?: number } = {},
+  apiVersion = 5,
 ): Promise<number | undefined> {
   const commits = [
     { partitionIndex: partition, committedOffset: offset, committedLeaderEpoch: -1, committedMetadata: 'm' },
@@ -56,6 +58,7 @@ async function commit(
   };
   try {
     const responses = await harness.coordinator.commitTransactionalOffsets(
+      apiVersion,
       request,
       { producerId, producerEpoch },
       async (verified) => (verified === PARTITION ? GUARD : null),
@@ -207,9 +210,21 @@ describe('a transactional commit', () => {
     expect(await commit(harness, 1, { memberId: joined.value.memberId, generationId: 1 })).toBe(ErrorCode.NONE);
   });
 
+  it.each([
+    [5, ErrorCode.ILLEGAL_GENERATION, ErrorCode.ILLEGAL_GENERATION],
+    [6, ErrorCode.GROUP_ID_NOT_FOUND, ErrorCode.STALE_MEMBER_EPOCH],
+  ])('gets the errors of version %i for an unknown group and a wrong member epoch', async (version, unknown, stale) => {
+    const harness = await startCoordinator();
+    const member = { memberId: 'm', generationId: 99 };
+    expect(await commit(harness, 1, member, version)).toBe(unknown);
+    await new TestConsumer(harness, 'm').beat();
+    expect(await commit(harness, 1, member, version)).toBe(stale);
+  });
+
   it('is not written when its verification fails', async () => {
     const harness = await startCoordinator();
     const rejected = harness.coordinator.commitTransactionalOffsets(
+      5,
       { groupId: 'g', memberId: '', groupInstanceId: null, generationId: -1, retentionTimeMs: -1, topics: [] },
       { producerId: 7, producerEpoch: 3 },
       () => Promise.reject(new KafkaError(ErrorCode.INVALID_TXN_STATE, 'not a part of the transaction')),
