@@ -20,8 +20,12 @@ export interface TopicPartitionsWithEpochs extends TopicPartitions {
   readonly assignmentEpochs: readonly number[] | null;
 }
 
+/** Each topic's partitions are in ascending order, whatever the order in which they were assigned. */
 export function toTopicPartitions(assignment: ReadonlyMap<Uuid, { keys(): Iterable<number> }>): TopicPartitions[] {
-  return Array.from(assignment, ([topicId, partitions]) => ({ topicId, partitions: [...partitions.keys()] }));
+  return Array.from(assignment, ([topicId, partitions]) => ({
+    topicId,
+    partitions: [...partitions.keys()].sort((a, b) => a - b),
+  }));
 }
 
 export function fromTopicPartitions(topics: readonly TopicPartitions[]): Assignment {

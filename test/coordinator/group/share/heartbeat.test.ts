@@ -29,6 +29,13 @@ describe('a share group', () => {
     expect(member).toMatchObject({ epoch: 3, partitions: '0 1 2 3', intervalMs: 5_000 });
   });
 
+  it('lists assigned partitions in ascending order', async () => {
+    const { harness } = await withTopic(40);
+    await settle(harness, new ShareMember(harness, 'm'));
+    const [topic] = describeGroup(harness)?.members[0]?.assignment.topicPartitions ?? [];
+    expect(topic?.partitions).toEqual(Array.from({ length: 40 }, (_, partition) => partition));
+  });
+
   it('shares partitions evenly among members', async () => {
     const { harness } = await withTopic(2);
     const members = ['a', 'b', 'c', 'd', 'e'].map((name) => new ShareMember(harness, name));
