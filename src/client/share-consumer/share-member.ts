@@ -188,6 +188,11 @@ export class ShareMember {
       this.#epoch = 0;
       this.#isSubscriptionSent = false;
       this.#options.onAssigned([]);
+    } else if (errorCode === ErrorCode.UNSUPPORTED_VERSION) {
+      throw toKafkaError(
+        errorCode,
+        errorMessage ?? 'Share groups need the feature share.version at level 1 or higher.',
+      );
     } else if (!errorRow(errorCode).retriable) throw toKafkaError(errorCode, errorMessage);
   }
 

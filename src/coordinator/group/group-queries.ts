@@ -70,12 +70,9 @@ export class GroupQueries {
     const isOtherType = groups.get(groupId, 'committed') !== undefined;
     const isError = apiVersion >= GROUP_ID_NOT_FOUND_FROM;
     const message = isOtherType ? `Group ${groupId} is not a classic group.` : `Group ${groupId} not found.`;
-    // Kafka's tools first try ConsumerGroupDescribe, which returns INVALID_GROUP_ID for an empty id. They may fall back
-    // to this API, which must return the same error.
-    const errorCode = groupId === '' ? ErrorCode.INVALID_GROUP_ID : ErrorCode.GROUP_ID_NOT_FOUND;
     return {
-      errorCode: isError ? errorCode : ErrorCode.NONE,
-      errorMessage: isError && groupId !== '' ? message : null,
+      errorCode: isError ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.NONE,
+      errorMessage: isError ? message : null,
       groupId,
       groupState: 'Dead',
       protocolType: '',

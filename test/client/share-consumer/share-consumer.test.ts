@@ -243,7 +243,10 @@ describe('ShareConsumer', () => {
   it('fails immediately if the brokers do not support share groups', async () => {
     const { fake, poll } = start([1]);
     fake.answers.set('ShareGroupHeartbeat', () => refusedHeartbeat(ErrorCode.UNSUPPORTED_VERSION));
-    await expect(poll()).rejects.toMatchObject({ code: ErrorCode.UNSUPPORTED_VERSION });
+    await expect(poll()).rejects.toMatchObject({
+      code: ErrorCode.UNSUPPORTED_VERSION,
+      message: expect.stringContaining('share.version'),
+    });
     fake.newest.set('ShareFetch', -1);
     await expect(poll()).rejects.toThrow('share groups need brokers of Apache Kafka 4.1 or later');
   });

@@ -19,6 +19,7 @@ import {
   type GroupHandlerDeps,
   requesterOf,
   requireFeature,
+  unlessDisabled,
 } from './group-handler-deps.ts';
 
 export function consumerGroupHeartbeatRow(deps: GroupHandlerDeps): ApiRow {
@@ -42,7 +43,8 @@ export function consumerGroupHeartbeatRow(deps: GroupHandlerDeps): ApiRow {
       const result = await deps.coordinator.consumers.heartbeat(requester, request);
       return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, ...result };
     },
-    errorResponse: (_request, errorCode, errorMessage) => {
+    errorResponse: (_request, errorCode, message) => {
+      const errorMessage = unlessDisabled(errorCode, message);
       return { throttleTimeMs: 0, errorCode, errorMessage, memberEpoch: 0, heartbeatIntervalMs: 0 };
     },
   });
@@ -69,7 +71,7 @@ export function consumerGroupDescribeRow(deps: GroupHandlerDeps): ApiRow {
     },
     errorResponse: ({ groupIds }, errorCode, errorMessage) => ({
       throttleTimeMs: 0,
-      groups: groupIds.map((groupId) => rejectedGroup(groupId, errorCode, errorMessage)),
+      groups: groupIds.map((groupId) => rejectedGroup(groupId, errorCode, unlessDisabled(errorCode, errorMessage))),
     }),
   });
 }

@@ -86,6 +86,11 @@ export function requireFeature(
   throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, `${groups} need the feature ${feature} at level 1 or higher.`);
 }
 
+/** As in Kafka, the heartbeat and describe APIs of a disabled group type return no message. Clients supply their own. */
+export function unlessDisabled(errorCode: number, errorMessage: string | null): string | null {
+  return errorCode === ErrorCode.UNSUPPORTED_VERSION ? null : errorMessage;
+}
+
 export function requesterOf(context: RequestContext): Requester {
   return {
     apiVersion: context.apiVersion,

@@ -18,6 +18,7 @@ import {
   type GroupHandlerDeps,
   requesterOf,
   requireFeature,
+  unlessDisabled,
 } from './group-handler-deps.ts';
 
 export function shareGroupHeartbeatRow(deps: GroupHandlerDeps): ApiRow {
@@ -31,7 +32,8 @@ export function shareGroupHeartbeatRow(deps: GroupHandlerDeps): ApiRow {
       const result = await deps.coordinator.shares.heartbeat(requesterOf(context), request);
       return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, ...result };
     },
-    errorResponse: (_request, errorCode, errorMessage) => {
+    errorResponse: (_request, errorCode, message) => {
+      const errorMessage = unlessDisabled(errorCode, message);
       return { throttleTimeMs: 0, errorCode, errorMessage, memberEpoch: 0, heartbeatIntervalMs: 0 };
     },
   });
@@ -53,7 +55,7 @@ export function shareGroupDescribeRow(deps: GroupHandlerDeps): ApiRow {
     },
     errorResponse: ({ groupIds }, errorCode, errorMessage) => ({
       throttleTimeMs: 0,
-      groups: groupIds.map((groupId) => rejectedGroup(groupId, errorCode, errorMessage)),
+      groups: groupIds.map((groupId) => rejectedGroup(groupId, errorCode, unlessDisabled(errorCode, errorMessage))),
     }),
   });
 }

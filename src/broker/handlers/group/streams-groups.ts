@@ -35,6 +35,7 @@ import {
   type GroupHandlerDeps,
   requesterOf,
   requireFeature,
+  unlessDisabled,
 } from './group-handler-deps.ts';
 
 const GROUPS = 'Streams groups';
@@ -57,7 +58,11 @@ function heartbeatRow(deps: GroupHandlerDeps): ApiRow {
       return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, ...withCreation(deps, context, result) };
     },
     errorResponse: (_request, errorCode, errorMessage) => ({
-      ...{ throttleTimeMs: 0, errorCode, errorMessage: explanation(errorCode, errorMessage) },
+      ...{
+        throttleTimeMs: 0,
+        errorCode,
+        errorMessage: unlessDisabled(errorCode, explanation(errorCode, errorMessage)),
+      },
       ...{ memberId: '', memberEpoch: 0, heartbeatIntervalMs: 0, acceptableRecoveryLagLegacy: 0 },
       ...{ taskOffsetIntervalMs: 0, status: [], endpointInformationEpoch: 0 },
     }),
@@ -150,7 +155,9 @@ function describeRow(deps: GroupHandlerDeps): ApiRow {
     },
     errorResponse: ({ groupIds }, errorCode, errorMessage) => ({
       throttleTimeMs: 0,
-      groups: groupIds.map((groupId) => rejectedStreamsGroup(groupId, errorCode, errorMessage)),
+      groups: groupIds.map((groupId) =>
+        rejectedStreamsGroup(groupId, errorCode, unlessDisabled(errorCode, errorMessage)),
+      ),
     }),
   });
 }

@@ -19,6 +19,10 @@ import { isRetriable } from '../../unreachable-error.ts';
 import type { GroupMemberOptions, Membership } from './classic-member.ts';
 
 const HEARTBEAT = api(consumerGroupHeartbeatRequest, consumerGroupHeartbeatResponse);
+
+/** Brokers send no message with this error. */
+const PROTOCOL_DISABLED =
+  'Consumer groups need the feature group.version at level 1 or higher, and consumer in group.coordinator.rebalance.protocols.';
 const LEAVE_EPOCH = -1;
 /** Leaves temporarily: a static member that returns keeps its partitions. */
 const STATIC_LEAVE_EPOCH = -2;
@@ -244,8 +248,10 @@ export class HeartbeatMember implements Membership {
     const isGroupGone = errorCode === ErrorCode.GROUP_ID_NOT_FOUND && this.#epoch > 0;
     if (isGroupGone || errorCode === ErrorCode.UNKNOWN_MEMBER_ID || errorCode === ErrorCode.FENCED_MEMBER_EPOCH)
       this.lost();
-    else if (!errorRow(errorCode).retriable)
-      throw toKafkaError(errorCode, errorMessage, { group: this.#options.groupId });
+    else if (!errorRow(errorCode).retriable) {
+      const fallback = errorCode === ErrorCode.UNSUPPORTED_VERSION ? PROTOCOL_DISABLED : null;
+      throw toKafkaError(errorCode, errorMessage ?? fallback, { group: this.#options.groupId });
+    }
   }
 
   #send(memberEpoch: number, changes: HeartbeatFields, timeoutMs: number) {

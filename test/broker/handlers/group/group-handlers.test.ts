@@ -113,7 +113,7 @@ describe('consumer groups', () => {
       readonly beats: readonly number[];
       readonly describes: readonly number[];
     }) => {
-      const rejected = { errorCode: ErrorCode.UNSUPPORTED_VERSION };
+      const rejected = { errorCode: ErrorCode.UNSUPPORTED_VERSION, errorMessage: null };
       for (const key of keys.beats) expect(await broker.ask(key, 1, emptyRequest(key, 1))).toMatchObject(rejected);
       for (const key of keys.describes)
         expect((await broker.ask(key, 1, emptyRequest(key, 1))).groups).toMatchObject([rejected]);
@@ -430,7 +430,8 @@ describe('groups', () => {
     const broker = await start();
     const { memberId } = await member(broker);
     const includes = version >= 3 ? { includeAuthorizedOperations: true } : {};
-    const { groups } = await broker.ask(15, version, { groups: ['g', 'none'], ...includes });
+    const { groups } = await broker.ask(15, version, { groups: ['g', 'none', ''], ...includes });
+    expect(groups[2]).toMatchObject({ groupId: '', errorCode: groups[1].errorCode });
     expect(groups[0]).toMatchObject({
       errorCode: 0,
       groupState: 'Stable',
