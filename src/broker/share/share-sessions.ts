@@ -24,6 +24,8 @@ export interface ShareSession {
   /** The epoch expected in the next request. */
   epoch: number;
   readonly partitions: Map<string, TopicIdPartition>;
+  /** Keys of the partitions that are new or last had an error. The next fetch lists them even without records. */
+  readonly unconfirmed: Set<string>;
   /** Removes the connection-close listener. */
   removeCloseListener: (() => void) | null;
 }
@@ -55,7 +57,14 @@ export class ShareSessions {
     const previous = this.#byGroup.get(groupId)?.get(memberId);
     if (previous !== undefined) this.end(previous);
     if (this.#size >= maxSessions) return null;
-    const session: ShareSession = { groupId, memberId, epoch: 1, partitions: new Map(), removeCloseListener: null };
+    const session: ShareSession = {
+      groupId,
+      memberId,
+      epoch: 1,
+      partitions: new Map(),
+      unconfirmed: new Set(),
+      removeCloseListener: null,
+    };
     add(session, partitions);
     const members = this.#byGroup.get(groupId) ?? new Map<string, ShareSession>();
     this.#byGroup.set(groupId, members.set(memberId, session));
@@ -93,11 +102,19 @@ export function updateSession(
   forgotten: readonly TopicIdPartition[],
 ): void {
   add(session, added);
-  for (const one of forgotten) session.partitions.delete(keyOf(one));
+  for (const one of forgotten) {
+    session.partitions.delete(keyOf(one));
+    session.unconfirmed.delete(keyOf(one));
+  }
 }
 
-function add({ partitions }: ShareSession, added: readonly TopicIdPartition[]): void {
-  for (const one of added) if (!partitions.has(keyOf(one))) partitions.set(keyOf(one), one);
+function add({ partitions, unconfirmed }: ShareSession, added: readonly TopicIdPartition[]): void {
+  for (const one of added) {
+    const key = keyOf(one);
+    if (partitions.has(key)) continue;
+    partitions.set(key, one);
+    unconfirmed.add(key);
+  }
 }
 
 export function keyOf({ topicId, partition }: TopicIdPartition): string {

@@ -43,6 +43,20 @@ describe('a member of a share group', () => {
     expect(await b.fetch()).toEqual(['10-14 x1']);
   });
 
+  it('sees a partition without records only in the first response of its session', async () => {
+    const [a] = await start(0);
+    const { responses } = await a.ask().answer;
+    expect(responses).toMatchObject([{ partitions: [{ partitionIndex: 0, errorCode: 0, acquiredRecords: [] }] }]);
+    expect((await a.ask().answer).responses).toEqual([]);
+  });
+
+  it('sees a partition without records once after adding it to its session', async () => {
+    const [a] = await start(0);
+    await a.ask({ topics: [] }).answer;
+    expect((await a.ask().answer).responses).toHaveLength(1);
+    expect((await a.ask().answer).responses).toEqual([]);
+  });
+
   it('waits for the thread pool to load old records from a busy disk', async () => {
     const [a] = await start();
     harness.time.sleep(3000);

@@ -119,11 +119,13 @@ async function openSession(
 interface Fetched {
   readonly throttleTimeMs: number;
   readonly shared: readonly SharedRecords[];
+  /** The partitions that were read, with or without records. */
+  readonly polled: readonly SharePartition[];
   /** Partitions that cannot be read here. */
   readonly rejected: readonly (TopicIdPartition & { readonly errorCode: number })[];
 }
 
-const NOTHING: Fetched = { throttleTimeMs: 0, shared: [], rejected: [] };
+const NOTHING: Fetched = { throttleTimeMs: 0, shared: [], polled: [], rejected: [] };
 
 async function fetchRecords(operation: ShareFetchOperation): Promise<Fetched> {
   const { services, context, request, requester, session, led } = operation;
@@ -148,7 +150,7 @@ async function fetchRecords(operation: ShareFetchOperation): Promise<Fetched> {
   };
   const { timers } = services.runtime;
   const shared = await fetchShared(params, { timers, onConnectionClosed: (run) => context.onConnectionClosed(run) });
-  return { ...withinQuota(services, context, shared), rejected };
+  return { ...withinQuota(services, context, shared), polled: open, rejected };
 }
 
 /** Rotates the partitions so that each request starts with a different one. */
@@ -169,9 +171,9 @@ function withinQuota(services: BrokerServices, context: RequestContext, shared: 
 }
 
 function buildResponse(
-  { services, context, requester }: ShareFetchOperation,
+  { services, context, requester, session }: ShareFetchOperation,
   outcomes: readonly AcknowledgementOutcome[],
-  { throttleTimeMs, shared, rejected }: Fetched,
+  { throttleTimeMs, shared, polled, rejected }: Fetched,
 ): Response {
   const responses = new Map<string, readonly [string, PartitionResponse]>();
   const leaders = new CurrentLeaders(services, context.listenerName);
@@ -194,6 +196,11 @@ function buildResponse(
     from.partition.metrics.bytesOut += records?.sizeInBytes ?? 0;
     add(from.key, { errorCode, acquiredRecords: [...acquired], records: records ?? EMPTY_BYTES });
   }
+  for (const { key, canAcquire } of session.unconfirmed.size > 0 ? polled : []) {
+    if (!canAcquire) continue;
+    if (session.unconfirmed.delete(keyOf(key)) && !responses.has(keyOf(key))) add(key, { errorCode: ErrorCode.NONE });
+  }
+  for (const [key, [, { errorCode }]] of responses) if (errorCode !== ErrorCode.NONE) session.unconfirmed.add(key);
   for (const { errorCode: acknowledgeErrorCode, errorMessage: acknowledgeErrorMessage, ...one } of outcomes) {
     const [, partitionData] = responses.get(keyOf(one)) ?? [];
     add(one, { errorCode: ErrorCode.NONE, ...partitionData, acknowledgeErrorCode, acknowledgeErrorMessage });
