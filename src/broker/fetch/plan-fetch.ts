@@ -3,7 +3,6 @@
  * straight from the segment files into the frame.
  */
 import type { Logger } from '../../base/logger.ts';
-import { ZERO_UUID } from '../../base/uuid.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -317,11 +316,6 @@ function failedRead(entry: CachedPartition, errorCode: number): PartitionRead {
     preferredReplica: -1,
     remote: null,
   };
-}
-
-/** Returns the key that groups a response by topic: the topic id, or the name in versions without ids. */
-export function topicKey(request: FetchPartitionRequest): string {
-  return request.topicId === ZERO_UUID ? request.topic : request.topicId;
 }
 
 // Selects a consumer's read replica (KIP-392) like Kafka's RackAwareReplicaSelector: the leader if it is in the

@@ -29,7 +29,6 @@ import {
   preferredReplica,
   resolvePartition,
   selectsByRack,
-  topicKey,
 } from '../fetch/plan-fetch.ts';
 import { AWAITED_WAIT_MS } from '../partition/awaited-followers.ts';
 import type { Partition } from '../partition/partition.ts';
@@ -286,17 +285,17 @@ function afterResolving(access: PartitionAccess): PartitionAccess {
 
 function buildResponse(operation: FetchOperation, result: FetchResult): Response {
   const { sessionContext, context } = operation;
-  const topics = new Map<string, { topic: string; topicId: string; partitions: PartitionResponse[] }>();
+  const topics: { topic: string; topicId: string; partitions: PartitionResponse[] }[] = [];
   let leaders: CurrentLeaders | null = null;
   countBytes(operation, result);
   for (const read of result.reads) {
     if (!mustInclude(sessionContext, read)) continue;
     const wanted = read.entry.request;
-    const key = topicKey(wanted);
-    let topic = topics.get(key);
-    if (!topic) {
+    // Partitions keep the order in which they were read (KIP-74), so a topic can appear more than once.
+    let topic = topics.at(-1);
+    if (topic?.topicId !== wanted.topicId || topic.topic !== wanted.topic) {
       topic = { topic: wanted.topic, topicId: wanted.topicId, partitions: [] };
-      topics.set(key, topic);
+      topics.push(topic);
     }
     let partitionData = partitionResponse(read, operation.access.requester);
     if (includesLeader(read.errorCode) && context.apiVersion >= LEADERS_SINCE) {
@@ -313,7 +312,7 @@ function buildResponse(operation: FetchOperation, result: FetchResult): Response
     throttleTimeMs,
     errorCode: 0,
     sessionId: sessionContext.session?.id ?? 0,
-    responses: [...topics.values()],
+    responses: topics,
   };
   return leaders === null ? base : { ...base, nodeEndpoints: leaders.nodeEndpoints };
 }
@@ -396,10 +395,10 @@ function unauthorizedPartitions(
   const names = new Map<CachedPartition, string>();
   for (const entry of entries) {
     const { topic, topicId } = entry.request;
-    const name = topic !== '' ? topic : topics.byId(topicId)?.name;
+    const name = context.apiVersion < 13 ? topic : topics.byId(topicId)?.name;
     if (name !== undefined) names.set(entry, name);
     // The id may become known while the fetch waits for the disk, and the topic would then be read unauthorized.
-    else if (context.apiVersion >= 13) rejected.set(entry, ErrorCode.UNKNOWN_TOPIC_ID);
+    else rejected.set(entry, ErrorCode.UNKNOWN_TOPIC_ID);
   }
   const readable = authorization.filterByAuthorized(
     context,

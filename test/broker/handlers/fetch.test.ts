@@ -118,6 +118,20 @@ describe('a fetch', () => {
     },
   );
 
+  it.each([12, 13])('v%i keeps the order of partitions whose topics alternate', async (version) => {
+    const wanted = [{ partition: 1 }, { topic: 'u', id: topicId(1) }, { partition: 0 }];
+    const { responses } = await ask(wanted, { version }).answer;
+    expect(responses).toMatchObject([1, 0, 0].map((partitionIndex) => ({ partitions: [{ partitionIndex }] })));
+  });
+
+  it('authorizes an empty topic name like any other', async () => {
+    const authorizer = { authorize: () => false, authorizeByResourceType: () => false };
+    const secured = await BrokerHarness.start({ authorizer });
+    onTestFinished(() => secured.remove());
+    const { responses } = await secured.ask(FETCH, 12, request([{ topic: '' }], {})).answer;
+    expect(responses[0].partitions[0].errorCode).toBe(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+  });
+
   it('returns the whole batch that contains the offset, as stored', async () => {
     broker.partition('t').append(records({ compression: CODEC.gzip }, 'a', 'b', 'c'), false);
     const response = await fetch({ fetchOffset: 2 });
