@@ -44,12 +44,14 @@ export class DirectoryTasks {
     const period = intervals.flushSchedulerMs < 2 ** 63 ? intervals.flushSchedulerMs : '9223372036854775807';
     logger.info(`Starting log flusher with a default period of ${period} ms.`);
     const firstMs = intervals.initialTaskDelayMs;
+    // In Kafka, the initial delay does not postpone this check.
+    const firstExpiryMs = Math.min(firstMs, intervals.producerExpiryCheckMs);
     for (const { path } of directories) {
       scheduler.every(intervals.retentionCheckMs, firstMs, () => this.deleteOldSegments(path));
       scheduler.every(intervals.flushSchedulerMs, firstMs, () => this.flushDirtyLogs(path));
       scheduler.every(intervals.offsetCheckpointMs, firstMs, () => this.checkpointOffsets(path));
       scheduler.every(intervals.highWatermarkCheckpointMs, 0, () => this.checkpointHighWatermarks(path));
-      scheduler.every(intervals.producerExpiryCheckMs, firstMs, () => this.#expireProducers(path));
+      scheduler.every(intervals.producerExpiryCheckMs, firstExpiryMs, () => this.#expireProducers(path));
     }
   }
 

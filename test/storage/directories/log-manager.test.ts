@@ -333,6 +333,15 @@ describe('LogManager', () => {
     expect([torn?.gapAt, torn?.logStartOffset, torn?.logEndOffset]).toEqual([null, 2, 2]);
   });
 
+  it('expires producers before the initial task delay has passed', async () => {
+    const { manager, timers } = await open({ directories: [a], intervals: { producerExpiryCheckMs: 500 } });
+    const expire = vi.spyOn(manager.getOrCreateLog(request('t', 0)).producers, 'expire');
+    manager.start();
+    timers.advance(500);
+    await until(() => expire.mock.calls.length > 0);
+    await manager.shutdown(1);
+  });
+
   it('writes checkpoints, applies retention and expires producers in the background', async () => {
     const { manager, timers, clock } = await open({ directories: [a] });
     manager.start();
