@@ -93,3 +93,9 @@ export function markedPartitionDirectory(
   const suffix = `-${partition}.${uniqueHex}-${kind}`;
   return topic.slice(0, Math.max(1, MAX_NAME_LENGTH - suffix.length)) + suffix;
 }
+
+/** Start-up finds a future log's partition by its directory name, so that name must hold the whole topic name. */
+export function canNameFutureLog(topic: string, partition: number): boolean {
+  const uniqueHex = '0'.repeat(32);
+  return `${partitionDirectory(topic, partition)}.${uniqueHex}-future`.length <= MAX_NAME_LENGTH;
+}

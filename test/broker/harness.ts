@@ -4,7 +4,7 @@
  */
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { BrokerMetadataPublisher } from '../../src/broker/broker-metadata-publisher.ts';
 import { FetchSessionCache } from '../../src/broker/fetch/fetch-session.ts';
 import { alterConfigsRows } from '../../src/broker/handlers/alter-configs.ts';
@@ -66,6 +66,8 @@ export const topicId = (n: number): string => `TTTTTTTTTTTTTTTTTTTT${String.from
 export interface HarnessOptions {
   readonly properties?: Readonly<Record<string, string>>;
   readonly directories?: number;
+  /** Makes the paths in `log.dirs` relative to the working directory. */
+  readonly hasRelativePaths?: boolean;
   readonly files?: Files;
   readonly defersLogs?: boolean;
   readonly fetchSessionSlots?: number;
@@ -139,7 +141,8 @@ export class BrokerHarness {
 
   static async start(options: HarnessOptions = {}): Promise<BrokerHarness> {
     const root = fs.mkdtempSync(join(tmpdir(), 'kts-broker-'));
-    const directories = DIRECTORY_IDS.slice(0, options.directories ?? 1).map((_, i) => join(root, `d${i}`));
+    const parent = options.hasRelativePaths ? relative('.', root) : root;
+    const directories = DIRECTORY_IDS.slice(0, options.directories ?? 1).map((_, i) => join(parent, `d${i}`));
     const config = BrokerConfig.from(
       new Map([...NODE, ['log.dirs', directories.join(',')], ...Object.entries(options.properties ?? {})]),
     );

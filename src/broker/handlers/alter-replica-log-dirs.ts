@@ -1,4 +1,5 @@
 /** AlterReplicaLogDirs: moves replicas to other log directories of this broker (KIP-113). */
+import { resolve } from 'node:path';
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
@@ -7,6 +8,8 @@ import {
   alterReplicaLogDirsResponse,
 } from '../../protocol/messages/alter-replica-log-dirs.ts';
 import { Operation } from '../../security/authorizer/acl.ts';
+import { requestDirectory } from '../../storage/directories/log-placement.ts';
+import { canNameFutureLog, partitionDirectory } from '../../storage/file-names.ts';
 import type { BrokerServices } from '../services.ts';
 
 export function alterReplicaLogDirsRow(services: BrokerServices): ApiRow {
@@ -35,12 +38,17 @@ export function alterReplicaLogDirsRow(services: BrokerServices): ApiRow {
 }
 
 function moveOne(services: BrokerServices, path: string, { topic, id }: { topic: string; id: number }): number {
-  const directory = services.logs.directories.find((one) => one.path === path);
+  if (!canNameFutureLog(topic, id)) return ErrorCode.INVALID_TOPIC_EXCEPTION;
+  const { directories } = services.logs;
+  // DescribeLogDirs returns absolute paths, but `log.dirs` may have relative ones.
+  const directory = directories.find((one) => one.path === path || resolve(one.path) === path);
   if (directory === undefined) return ErrorCode.LOG_DIR_NOT_FOUND;
   if (directory.offline) return ErrorCode.KAFKA_STORAGE_ERROR;
   if (directory.isCordoned) return ErrorCode.INVALID_REPLICA_ASSIGNMENT;
   const partition = services.replicas.get(topic, id);
-  // Kafka also remembers the directory for a replica that is assigned later. In kts the controller chooses it.
-  if (partition === undefined) return ErrorCode.REPLICA_NOT_AVAILABLE;
-  return services.moves.begin(partition, path);
+  if (partition !== undefined) return services.moves.begin(partition, directory.path);
+  requestDirectory(directories, partitionDirectory(topic, id), directory);
+  const errorCode = services.absentPartitionError(topic, id);
+  // Reassignment tools retry on REPLICA_NOT_AVAILABLE until the replica has arrived.
+  return errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER ? ErrorCode.REPLICA_NOT_AVAILABLE : errorCode;
 }

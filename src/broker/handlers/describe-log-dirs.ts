@@ -1,5 +1,8 @@
 /** DescribeLogDirs: lists the log directories, their replicas and their disk usage (KIP-113, KIP-827). */
+import { resolve } from 'node:path';
 import type { Steps } from '../../base/steps.ts';
+import { MV } from '../../metadata/features.ts';
+import { metadataVersionOf } from '../../metadata/image.ts';
 import { type ApiRow, apiRow, SlicedResponse } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
@@ -47,16 +50,19 @@ function* describeLogDirs(services: BrokerServices, request: DescribeLogDirsRequ
     if (future !== null) add(future, log.logEndOffset);
     yield;
   }
+  // Below this version the controller does not know about cordons, and keeps placing replicas on the broker.
+  const supportsCordons = metadataVersionOf(services.image()) >= MV.cordonedDirs;
   const results = services.logs.directories.map((directory) => {
+    const logDir = resolve(directory.path);
     const space = spaceOf(services, directory);
-    if (space === null) return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, logDir: directory.path, topics: [] };
+    if (space === null) return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, logDir, topics: [] };
     return {
       errorCode: ErrorCode.NONE,
-      logDir: directory.path,
+      logDir,
       topics: hosted.get(directory.path)?.topics ?? [],
       totalBytes: space.totalBytes,
       usableBytes: space.usableBytes,
-      isCordoned: directory.isCordoned,
+      isCordoned: supportsCordons && directory.isCordoned,
     };
   });
   return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, results };

@@ -67,6 +67,8 @@ export class LogDirectory {
   id: Uuid = MIGRATING_DIR;
   /** If set, new replicas are placed elsewhere (`cordoned.log.dirs`). Can change at run time. */
   isCordoned = false;
+  /** Names of logs that do not exist yet, and that an administrator wants in this directory. */
+  readonly requestedLogs = new Set<string>();
   /** The reason why the directory is offline; null while it is online. */
   failure: string | null = null;
   /** The number of appends rejected because the disk was full. */

@@ -196,6 +196,7 @@ export class LogManager {
         logStartOffset: 0,
       });
       this.#table.add(directory, log);
+      for (const { requestedLogs } of this.directories) requestedLogs.delete(name);
       this.#logger.info(
         `Created log for partition ${name} in ${log.path} with properties ${overridesText(request.overrides)}`,
       );

@@ -6,11 +6,21 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import type { LogDirectory } from './log-directory.ts';
 
+/** Limits the memory for requests whose replicas never arrive. The oldest request is forgotten. */
+const MAX_REQUESTED_LOGS = 100_000;
+
+/** Remembers, until the node stops, where to create a log that does not exist yet (KIP-113). */
+export function requestDirectory(directories: readonly LogDirectory[], name: string, target: LogDirectory): void {
+  for (const { requestedLogs } of directories) requestedLogs.delete(name);
+  const [oldest = name] = target.requestedLogs.add(name);
+  if (target.requestedLogs.size > MAX_REQUESTED_LOGS) target.requestedLogs.delete(oldest);
+}
+
 /**
- * Returns the online directory for a new log: the one that the controller assigned, or else the uncordoned one with the
- * fewest logs. A cordoned directory is used if there is no other, because the replica may have been assigned before all
- * were cordoned. If a failed attempt left a partition directory, it is reused, because two directories of one partition
- * would prevent the node from starting.
+ * Returns the online directory for a new log: the one that the controller assigned or an administrator requested, or
+ * else the uncordoned one with the fewest logs. A cordoned directory is used if there is no other, because the replica
+ * may have been assigned before all were cordoned. If a failed attempt left a partition directory, it is reused,
+ * because two directories of one partition would prevent the node from starting.
  */
 export function chooseDirectory(
   directories: readonly LogDirectory[],
@@ -24,7 +34,9 @@ export function chooseDirectory(
     const existing = live.find((directory) => files.statSync(join(directory.path, name)) !== null);
     if (existing !== undefined) return existing;
   }
-  const wanted = live.find((directory) => directory.id === id && id !== ZERO_UUID);
+  const wanted =
+    live.find((directory) => directory.id === id && id !== ZERO_UUID) ??
+    live.find((directory) => directory.requestedLogs.has(name) && rank(directory) === 0);
   if (wanted !== undefined) return wanted;
   const emptiest = live.toSorted((a, b) => rank(a) - rank(b) || logCount(a) - logCount(b))[0];
   if (emptiest === undefined) throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, 'No log directory is online');

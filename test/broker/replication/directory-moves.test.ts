@@ -1,8 +1,10 @@
 /** Replica moves between log directories, using real logs. */
 import fs from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { LOST_DIR } from '../../../src/base/uuid.ts';
+import { LOST_DIR, UNASSIGNED_DIR } from '../../../src/base/uuid.ts';
+import { MV } from '../../../src/metadata/features.ts';
+import { metadataRecord } from '../../../src/metadata/records.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import { FaultyFiles } from '../../storage/faulty-files.ts';
@@ -36,8 +38,8 @@ const other = (): string => broker.directories.find((path) => path !== log().dir
 const idOf = (path: string): string => DIRECTORY_IDS[broker.directories.indexOf(path)] as string;
 const values = () => readAll(log()).map(({ baseOffset }) => baseOffset);
 
-async function move(path: string): Promise<number> {
-  const answer = await broker.ask(34, 2, { dirs: [{ path, topics: [{ name: 't', partitions: [0] }] }] }).answer;
+async function move(path: string, name = 't'): Promise<number> {
+  const answer = await broker.ask(34, 2, { dirs: [{ path, topics: [{ name, partitions: [0] }] }] }).answer;
   return answer.results[0].partitions[0].errorCode;
 }
 
@@ -155,8 +157,9 @@ it('waits while records may be missing from the log', async () => {
 
 it('rejects unknown directories, offline directories and replicas that are not hosted', async () => {
   expect(await move('/nowhere')).toBe(ErrorCode.LOG_DIR_NOT_FOUND);
-  const { answer } = broker.ask(34, 2, { dirs: [{ path: other(), topics: [{ name: 'u', partitions: [0] }] }] });
-  expect((await answer).results[0].partitions[0].errorCode).toBe(ErrorCode.REPLICA_NOT_AVAILABLE);
+  expect(await move(other(), 'u')).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+  broker.apply(...topicRecords('u', { id: topicId(1), replicas: [2], leader: 2 }));
+  expect(await move(other(), 'u')).toBe(ErrorCode.REPLICA_NOT_AVAILABLE);
   broker.logs.failDirectory(other(), 'the disk is gone', new Error('EIO'));
   expect(await move(other())).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
 });
@@ -414,4 +417,39 @@ it('switches only when a deletion since the announcement is durable in the new d
   await told(before + 3);
   assign(to);
   expect([log().directory, log().start.durableOffset]).toEqual([to, 1]);
+});
+
+it('creates a later replica in the directory that was last requested for it', async () => {
+  await move(other(), 'u');
+  await move(log().directory, 'u');
+  broker.apply(...topicRecords('u', { id: topicId(1), directories: [UNASSIGNED_DIR] }));
+  expect(broker.partition('u').log.directory).toBe(log().directory);
+});
+
+it.each([
+  [213, ErrorCode.NONE],
+  [214, ErrorCode.INVALID_TOPIC_EXCEPTION],
+])("moves a replica only if the future log's name can hold a topic name of %i characters", async (length, code) => {
+  const name = 'x'.repeat(length);
+  broker.apply(...topicRecords(name, { id: topicId(1) }));
+  expect(await move(other(), name)).toBe(code);
+});
+
+const described = async () => (await broker.ask(35, 5, { topics: null }).answer).results;
+
+it('describes relative directories by their absolute paths, and accepts both forms', async () => {
+  broker = await BrokerHarness.start({ directories: 2, hasRelativePaths: true });
+  brokers.push(broker);
+  broker.withTopics({ t: { partitions: 1 } });
+  expect(await described()).toMatchObject(broker.directories.map((path) => ({ logDir: resolve(path) })));
+  expect([await move(resolve(other())), await move(other())]).toEqual([ErrorCode.NONE, ErrorCode.NONE]);
+});
+
+it.each([
+  [MV.cordonedDirs - 1, false],
+  [MV.cordonedDirs, true],
+])('reports a cordon at metadata version %i as %s', async (featureLevel, isCordoned) => {
+  for (const directory of broker.logs.directories) directory.isCordoned = true;
+  broker.apply(metadataRecord('featureLevel', 0, { name: 'metadata.version', featureLevel }));
+  expect(await described()).toMatchObject([{ isCordoned }, { isCordoned }]);
 });
