@@ -17,8 +17,10 @@ export class LogLevels {
     this.#root = root;
   }
 
+  /** Also registers the enclosing packages, whose levels the logger inherits. */
   register(name: string): void {
-    this.#names.add(name);
+    if (this.#names.has(name)) return;
+    for (let end = name.length; end > 0; end = name.lastIndexOf('.', end - 1)) this.#names.add(name.slice(0, end));
   }
 
   has(name: string): boolean {
@@ -44,7 +46,7 @@ export class LogLevels {
     this.#own.delete(name);
   }
 
-  /** Returns every logger created so far with its effective level, sorted by name. */
+  /** Returns every registered logger and package with its effective level, sorted by name. */
   all(): (readonly [name: string, level: LogLevel])[] {
     const names = [...this.#names].sort();
     return [[ROOT_LOGGER, this.#root], ...names.map((name) => [name, this.levelOf(name)] as const)];

@@ -21,8 +21,28 @@ const SET = 0;
 const DELETE = 1;
 const OPERATION_NAMES = ['SET', 'DELETE', 'APPEND', 'SUBTRACT'];
 
+/** Kafka's tools change only listed loggers, so these are listed even if the node has not used them. */
+const WELL_KNOWN_LOGGERS = [
+  'kafka.authorizer.logger',
+  'kafka.log.LogCleaner',
+  'kafka.network.RequestChannel$',
+  'kafka.request.logger',
+  'kafka.server.ControllerServer',
+  'kafka.server.KafkaRequestHandler',
+  'kafka.server.ReplicaFetcherThread',
+  'org.apache.kafka.controller',
+  'org.apache.kafka.server.quota.ClientQuotaManager$ThrottledChannelReaper',
+  'org.apache.kafka.storage.internals.log.LogCleaner',
+  'state.change.logger',
+];
+
+function levelsOf({ levels }: Logger): LogLevels | undefined {
+  for (const name of WELL_KNOWN_LOGGERS) levels?.register(name);
+  return levels;
+}
+
 export function describeLoggers(logger: Logger, names: readonly string[] | null): DescribedConfig[] {
-  const all = logger.levels?.all() ?? [];
+  const all = levelsOf(logger)?.all() ?? [];
   return all
     .filter(([name]) => names === null || names.includes(name))
     .map(([name, value]) => ({
@@ -39,7 +59,7 @@ export function describeLoggers(logger: Logger, names: readonly string[] | null)
 
 /** Applies the changes atomically: if one is invalid, none is applied. */
 export function alterLoggers(logger: Logger, changes: readonly LoggerChange[], validateOnly: boolean): void {
-  const { levels } = logger;
+  const levels = levelsOf(logger);
   if (levels === undefined) throw new KafkaError(ErrorCode.INVALID_REQUEST, 'This node has no configurable loggers.');
   for (const change of changes) checkChange(levels, change);
   if (validateOnly) return;

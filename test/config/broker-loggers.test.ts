@@ -25,13 +25,27 @@ function alter(changes: readonly LoggerChange[], validateOnly = false): string |
   }
 }
 
+const USED = ['root', 'kafka.log.LogManager', 'kafka.server.KafkaApis'];
 const SET = { configOperation: 0 } as const;
 const DELETE = { configOperation: 1, value: null } as const;
 
 describe('log levels', () => {
   it('are listed with the root logger first, or filtered by name', () => {
-    expect(levels()).toEqual(['root=INFO', 'kafka.log.LogManager=INFO', 'kafka.server.KafkaApis=INFO']);
+    expect(levels().slice(0, 2)).toEqual(['root=INFO', 'kafka=INFO']);
     expect(levels(['root', 'x'])).toEqual(['root=INFO']);
+  });
+
+  it('can be set for a package', () => {
+    alter([
+      { name: 'kafka', value: 'WARN', ...SET },
+      { name: 'kafka.log', value: 'DEBUG', ...SET },
+    ]);
+    expect(levels(USED)).toEqual(['root=INFO', 'kafka.log.LogManager=DEBUG', 'kafka.server.KafkaApis=WARN']);
+  });
+
+  it("can be set for Kafka's well-known loggers before the node uses them", () => {
+    expect(alter([{ name: 'kafka.authorizer.logger', value: 'DEBUG', ...SET }])).toBe(null);
+    expect(levels()).toContain('kafka.authorizer.logger=DEBUG');
   });
 
   it('can be set and reset', () => {
@@ -41,7 +55,7 @@ describe('log levels', () => {
         { name: 'root', value: 'WARN', ...SET },
       ]),
     ).toBe(null);
-    expect(levels()).toEqual(['root=WARN', 'kafka.log.LogManager=TRACE', 'kafka.server.KafkaApis=WARN']);
+    expect(levels(USED)).toEqual(['root=WARN', 'kafka.log.LogManager=TRACE', 'kafka.server.KafkaApis=WARN']);
     expect(alter([{ name: 'kafka.log.LogManager', ...DELETE }])).toBe(null);
     expect(levels(['kafka.log.LogManager'])).toEqual(['kafka.log.LogManager=WARN']);
   });
