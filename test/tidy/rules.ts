@@ -17,7 +17,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   security: LOWER,
   http: ['base', 'runtime', 'security'],
   network: [...LOWER, 'security'],
-  handlers: SPEAKING,
+  handlers: [...SPEAKING, 'metadata'],
   'object-store': ['base', 'runtime'],
   storage: [...LOWER, 'object-store'],
   raft: LOWER,

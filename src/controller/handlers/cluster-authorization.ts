@@ -12,7 +12,7 @@ import type { Authorization } from '../../security/authorizer/authorization.ts';
 const BY_RESOURCE: ReadonlySet<ApiName> = new Set<ApiName>([
   ...(['CreateTopics', 'DeleteTopics', 'CreatePartitions'] as const),
   ...(['AlterConfigs', 'IncrementalAlterConfigs', 'DescribeConfigs'] as const),
-  ...(['CreateAcls', 'DeleteAcls', 'DescribeAcls', 'CreateDelegationToken'] as const),
+  ...(['CreateAcls', 'DeleteAcls', 'DescribeAcls', 'CreateDelegationToken', 'DescribeDelegationToken'] as const),
 ]);
 
 /** APIs that require a different operation on controllers than on brokers. */

@@ -1,4 +1,4 @@
-/** Delegation tokens: the active controller creates, renews and expires them. Brokers describe them. */
+/** Delegation tokens: the active controller creates, renews and expires them. Any node describes them. */
 
 import {
   authorizeOwner,
@@ -7,6 +7,7 @@ import {
   tokenOwner,
   tokenRows,
 } from '../../handlers/delegation-tokens.ts';
+import { describeDelegationTokenRow } from '../../handlers/describe-delegation-token.ts';
 import type { ApiRow, RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { rejectTokenRequest } from '../../security/tokens/delegation-token.ts';
@@ -20,7 +21,17 @@ function requireAllowed(context: RequestContext): void {
   if (context.principal.tokenAuthenticated) rejectTokenRequest(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
 }
 
-export function delegationTokenRows({ controller, authorization }: ControllerDeps): ApiRow[] {
+export function delegationTokenRows(deps: ControllerDeps): ApiRow[] {
+  const { controller, authorization } = deps;
+  const describeRow = describeDelegationTokenRow({
+    authorization,
+    image: () => controller.committedImage,
+    secretKey: () => controller.config.delegationTokens?.secretKey ?? null,
+  });
+  return [...changeRows(deps), describeRow];
+}
+
+function changeRows({ controller, authorization }: ControllerDeps): ApiRow[] {
   const changed = async (
     name: string,
     operation: typeof renewToken,

@@ -1,4 +1,5 @@
-/** SCRAM credentials: AlterUserScramCredentials. Brokers serve DescribeUserScramCredentials themselves. */
+/** SCRAM credentials: AlterUserScramCredentials and DescribeUserScramCredentials. */
+import { describeScramCredentialsRow } from '../../handlers/describe-scram-credentials.ts';
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import {
   type AlterUserScramCredentialsRequest,
@@ -18,8 +19,9 @@ function rejectedUsers(
   return { throttleTimeMs: 0, results: [...users].map((user) => ({ user, errorCode, errorMessage })) };
 }
 
-export function scramRows({ controller }: ControllerDeps): ApiRow[] {
+export function scramRows({ controller, authorization }: ControllerDeps): ApiRow[] {
   return [
+    describeScramCredentialsRow({ authorization, image: () => controller.committedImage }),
     apiRow({
       request: alterUserScramCredentialsRequest,
       response: alterUserScramCredentialsResponse,

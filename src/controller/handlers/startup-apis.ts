@@ -1,20 +1,13 @@
 /** The APIs that nodes need to start up. A controller loads the others in the background, or on their first request. */
 import type { ApiRow } from '../../network/server/handler.ts';
-import { APIS, type Api, type ApiName } from '../../protocol/apis.ts';
+import { APIS, type Api } from '../../protocol/apis.ts';
 import { brokerRows } from './broker-rows.ts';
 import { withClusterAuthorization } from './cluster-authorization.ts';
 import type { ControllerDeps } from './deps.ts';
 
-/** Kafka's controllers advertise these APIs but do not implement them. */
-const UNIMPLEMENTED: ReadonlySet<ApiName> = new Set<ApiName>([
-  'DescribeDelegationToken',
-  'DescribeUserScramCredentials',
-]);
-
 /** Every API that a controller serves once all handlers are loaded. */
 export const CONTROLLER_APIS: readonly Api[] = APIS.filter(
-  ({ name, listeners }) =>
-    name !== 'ApiVersions' && listeners.some((kind) => kind === 'controller') && !UNIMPLEMENTED.has(name),
+  ({ name, listeners }) => name !== 'ApiVersions' && listeners.some((kind) => kind === 'controller'),
 );
 
 /** See `controllerHandlers`. */

@@ -5,7 +5,6 @@
 
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { describeClientQuotasRow } from '../../broker/handlers/client-quotas.ts';
-import { describeScramCredentialsRow } from '../../broker/handlers/scram-credentials.ts';
 import { isInternalTopic } from '../../coordinator/internal-topics.ts';
 import type { TopicImage } from '../../metadata/image.ts';
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
@@ -24,7 +23,7 @@ type ScramResponse = Encodable<typeof alterUserScramCredentialsResponse>;
 
 export function adminRows(deps: ListenerDeps): ApiRow[] {
   const services = { authorization: deps.authorization, image: () => deps.controller.committedImage };
-  return [topicMetadataRow(deps), describeScramCredentialsRow(services), describeClientQuotasRow(services)];
+  return [topicMetadataRow(deps), describeClientQuotasRow(services)];
 }
 
 /** Describes topics and names no broker, so that the client keeps sending its requests to this listener. */

@@ -12,7 +12,9 @@ import { createTopicsRequest, createTopicsResponse } from '../../../src/protocol
 import { deleteTopicsRequest } from '../../../src/protocol/messages/delete-topics.ts';
 import { describeClusterRequest } from '../../../src/protocol/messages/describe-cluster.ts';
 import { describeConfigsRequest } from '../../../src/protocol/messages/describe-configs.ts';
+import { describeDelegationTokenRequest } from '../../../src/protocol/messages/describe-delegation-token.ts';
 import { describeQuorumRequest } from '../../../src/protocol/messages/describe-quorum.ts';
+import { describeUserScramCredentialsRequest } from '../../../src/protocol/messages/describe-user-scram-credentials.ts';
 import { envelopeRequest, type envelopeResponse } from '../../../src/protocol/messages/envelope.ts';
 import { incrementalAlterConfigsRequest } from '../../../src/protocol/messages/incremental-alter-configs.ts';
 import { defaultPrincipalData } from '../../../src/protocol/messages/principal.ts';
@@ -391,5 +393,20 @@ describe('Envelope', () => {
       clientHostAddress: Buffer.from([127, 0, 0, 1]),
     });
     expect(answer).toMatchObject({ errorCode: ErrorCode.NOT_CONTROLLER, responseData: null });
+  });
+});
+
+describe('credentials', () => {
+  it('are described only to clients that may describe the cluster', async () => {
+    const describeUser = async (authorization: Authorization) =>
+      ask((await started(authorization)).rows, describeUserScramCredentialsRequest, 0, { users: [{ name: 'u' }] });
+    expect(await describeUser(ALLOW_ALL)).toMatchObject({ results: [{ errorCode: ErrorCode.RESOURCE_NOT_FOUND }] });
+    const denying = new Authorization({ authorize: () => false, authorizeByResourceType: () => false });
+    expect(await describeUser(denying)).toMatchObject({ errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED });
+  });
+
+  it('of delegation tokens are not described to anonymous clients', async () => {
+    const response = await ask((await started()).rows, describeDelegationTokenRequest, 3, { owners: null });
+    expect(response).toMatchObject({ errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED });
   });
 });
