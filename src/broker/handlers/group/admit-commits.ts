@@ -24,11 +24,10 @@ export function admitCommits(
 ) {
   const image = deps.image();
   const builder = new CommitResponseBuilder(byId);
-  const named = topics.map((topic) => ({ name: (byId ? image.topics.byId(topic.topicId)?.name : topic.name) ?? '' }));
-  const requested = named.filter(({ name }) => name !== '');
+  const requested = byId ? topics.flatMap(({ topicId }) => image.topics.byId(topicId) ?? []) : topics;
   const readable = allowedTopics(deps.authorization, context, 'READ', requested);
   const admitted: CommitTopic[] = [];
-  for (const [i, topic] of topics.entries()) {
+  for (const topic of topics) {
     const known = byId ? image.topics.byId(topic.topicId) : image.topics.byName(topic.name);
     const reject = (code: number) =>
       builder.add(
@@ -36,8 +35,8 @@ export function admitCommits(
         topic.topicId,
         topic.partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: code })),
       );
-    const wanted = named[i]?.name ?? '';
-    if (wanted !== '' && !readable.has(wanted)) {
+    const wanted = byId ? known?.name : topic.name;
+    if (wanted !== undefined && !readable.has(wanted)) {
       reject(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
       continue;
     }

@@ -19,7 +19,7 @@ import {
   type GroupHandlerDeps,
   requesterOf,
   requireFeature,
-  unlessDisabled,
+  specificMessage,
 } from './group-handler-deps.ts';
 
 export function consumerGroupHeartbeatRow(deps: GroupHandlerDeps): ApiRow {
@@ -44,7 +44,7 @@ export function consumerGroupHeartbeatRow(deps: GroupHandlerDeps): ApiRow {
       return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, ...result };
     },
     errorResponse: (_request, errorCode, message) => {
-      const errorMessage = unlessDisabled(errorCode, message);
+      const errorMessage = specificMessage(errorCode, message);
       return { throttleTimeMs: 0, errorCode, errorMessage, memberEpoch: 0, heartbeatIntervalMs: 0 };
     },
   });
@@ -71,7 +71,7 @@ export function consumerGroupDescribeRow(deps: GroupHandlerDeps): ApiRow {
     },
     errorResponse: ({ groupIds }, errorCode, errorMessage) => ({
       throttleTimeMs: 0,
-      groups: groupIds.map((groupId) => rejectedGroup(groupId, errorCode, unlessDisabled(errorCode, errorMessage))),
+      groups: groupIds.map((groupId) => rejectedGroup(groupId, errorCode, specificMessage(errorCode, errorMessage))),
     }),
   });
 }

@@ -86,9 +86,18 @@ export function requireFeature(
   throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, `${groups} need the feature ${feature} at level 1 or higher.`);
 }
 
-/** As in Kafka, the heartbeat and describe APIs of a disabled group type return no message. Clients supply their own. */
-export function unlessDisabled(errorCode: number, errorMessage: string | null): string | null {
-  return errorCode === ErrorCode.UNSUPPORTED_VERSION ? null : errorMessage;
+const SELF_EXPLANATORY_ERRORS: ReadonlySet<number> = new Set([
+  ErrorCode.UNSUPPORTED_VERSION,
+  ErrorCode.NOT_COORDINATOR,
+  ErrorCode.COORDINATOR_NOT_AVAILABLE,
+  ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+  ErrorCode.GROUP_AUTHORIZATION_FAILED,
+  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+]);
+
+/** As in Kafka, the heartbeat and describe APIs return some errors without a message. Clients supply their own. */
+export function specificMessage(errorCode: number, errorMessage: string | null): string | null {
+  return SELF_EXPLANATORY_ERRORS.has(errorCode) ? null : errorMessage;
 }
 
 export function requesterOf(context: RequestContext): Requester {

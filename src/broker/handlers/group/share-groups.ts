@@ -18,7 +18,7 @@ import {
   type GroupHandlerDeps,
   requesterOf,
   requireFeature,
-  unlessDisabled,
+  specificMessage,
 } from './group-handler-deps.ts';
 
 export function shareGroupHeartbeatRow(deps: GroupHandlerDeps): ApiRow {
@@ -33,7 +33,7 @@ export function shareGroupHeartbeatRow(deps: GroupHandlerDeps): ApiRow {
       return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, ...result };
     },
     errorResponse: (_request, errorCode, message) => {
-      const errorMessage = unlessDisabled(errorCode, message);
+      const errorMessage = specificMessage(errorCode, message);
       return { throttleTimeMs: 0, errorCode, errorMessage, memberEpoch: 0, heartbeatIntervalMs: 0 };
     },
   });
@@ -55,7 +55,7 @@ export function shareGroupDescribeRow(deps: GroupHandlerDeps): ApiRow {
     },
     errorResponse: ({ groupIds }, errorCode, errorMessage) => ({
       throttleTimeMs: 0,
-      groups: groupIds.map((groupId) => rejectedGroup(groupId, errorCode, unlessDisabled(errorCode, errorMessage))),
+      groups: groupIds.map((groupId) => rejectedGroup(groupId, errorCode, specificMessage(errorCode, errorMessage))),
     }),
   });
 }

@@ -35,7 +35,7 @@ import {
   type GroupHandlerDeps,
   requesterOf,
   requireFeature,
-  unlessDisabled,
+  specificMessage,
 } from './group-handler-deps.ts';
 
 const GROUPS = 'Streams groups';
@@ -61,7 +61,7 @@ function heartbeatRow(deps: GroupHandlerDeps): ApiRow {
       ...{
         throttleTimeMs: 0,
         errorCode,
-        errorMessage: unlessDisabled(errorCode, explanation(errorCode, errorMessage)),
+        errorMessage: specificMessage(errorCode, errorMessage),
       },
       ...{ memberId: '', memberEpoch: 0, heartbeatIntervalMs: 0, acceptableRecoveryLagLegacy: 0 },
       ...{ taskOffsetIntervalMs: 0, status: [], endpointInformationEpoch: 0 },
@@ -156,7 +156,7 @@ function describeRow(deps: GroupHandlerDeps): ApiRow {
     errorResponse: ({ groupIds }, errorCode, errorMessage) => ({
       throttleTimeMs: 0,
       groups: groupIds.map((groupId) =>
-        rejectedStreamsGroup(groupId, errorCode, unlessDisabled(errorCode, errorMessage)),
+        rejectedStreamsGroup(groupId, errorCode, specificMessage(errorCode, errorMessage)),
       ),
     }),
   });

@@ -106,6 +106,13 @@ describe('FindCoordinator', () => {
   });
 });
 
+it.each([68, 76, 88])('heartbeat API %i has a message only if it adds to the error code', async (key) => {
+  const row = (await start()).rows.get(key) as ApiRow;
+  const respond = (errorCode: number) => row.errorResponse({} as never, errorCode, 'text', {} as never);
+  expect(respond(ErrorCode.NOT_COORDINATOR)).toMatchObject({ errorMessage: null });
+  expect(respond(ErrorCode.INVALID_REQUEST)).toMatchObject({ errorMessage: 'text' });
+});
+
 describe('consumer groups', () => {
   it('are rejected when disabled on the cluster or the node', async () => {
     const broker = await start();
