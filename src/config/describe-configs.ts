@@ -172,6 +172,11 @@ function unknownFirst(names: readonly string[]): string[] {
   return [unknown, known].flatMap((some) => inSetOrder(some, (name) => name));
 }
 
+/** As in Kafka, this includes every key with a listener prefix, even one that can be altered. */
+function isListedAsReadOnly(name: string): boolean {
+  return name.startsWith('listener.name.') || (brokerKey(name)?.update ?? 'read-only') === 'read-only';
+}
+
 /** Describes every defined key of this node, and any unknown key that is set. */
 export function describeBrokerConfigs(names: readonly string[] | null, context: DescribeContext): DescribedConfig[] {
   const current = withDynamicConfigs(context.config, context.dynamic);
@@ -189,7 +194,7 @@ export function describeBrokerConfigs(names: readonly string[] | null, context: 
       : (context.dynamic.node.get(name) ?? context.dynamic.cluster.get(name) ?? current.values.given.get(name) ?? null);
     const value = BROKER_KEYS.has(name) && !isSensitive(row) ? text : displayValue(row, text);
     const chain = brokerChain(name, context, isSensitive(row));
-    return entry({ name, row, value, chain, readOnly: (row?.update ?? 'read-only') === 'read-only' }, context);
+    return entry({ name, row, value, chain, readOnly: isListedAsReadOnly(name) }, context);
   });
 }
 
@@ -205,7 +210,7 @@ export function describeDefaultBrokerConfigs(
       const chain = brokerChain(name, context, isSensitive(row)).filter(
         ({ source }) => source === ConfigSource.DYNAMIC_DEFAULT_BROKER,
       );
-      const readOnly = (row?.update ?? 'read-only') === 'read-only';
+      const readOnly = isListedAsReadOnly(name);
       return entry({ name, row, value: displayValue(row, text), chain, readOnly }, context);
     });
 }

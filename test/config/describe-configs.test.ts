@@ -175,3 +175,12 @@ describe('the order of the keys', () => {
     ]);
   });
 });
+
+it('lists a key with a listener prefix as read-only, like Kafka', () => {
+  const prefixed = 'listener.name.x.ssl.keystore.type';
+  const dynamic = { ...context.dynamic, node: new Map([[prefixed, 'JKS']]) };
+  expect(describeBrokerConfigs([prefixed, 'ssl.keystore.type'], { ...context, dynamic })).toMatchObject([
+    { name: prefixed, readOnly: true },
+    { name: 'ssl.keystore.type', readOnly: false },
+  ]);
+});

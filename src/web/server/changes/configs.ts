@@ -5,6 +5,7 @@ import { describeEntityConfigs, entityNames } from '../../../admin/configs/confi
 import { unknownKey } from '../../../admin/configs/known-configs.ts';
 import { configWarnings } from '../../../admin/warnings/config-warnings.ts';
 import { type ConfigEntry, ConfigSource } from '../../../client/admin/configs.ts';
+import { brokerKey } from '../../../config/config-layers.ts';
 import type { Cluster } from '../cluster.ts';
 import { HttpError } from '../http-error.ts';
 import { type Resource, WHOLE_CLUSTER } from '../permissions.ts';
@@ -45,6 +46,11 @@ async function currentEntries(cluster: Cluster, { type, name }: Entity): Promise
   return (await describeEntityConfigs(admin, type, [name], { all: true }))[0]?.entries ?? [];
 }
 
+/** Brokers list every key with a listener prefix as read-only, although many can be altered. */
+function isDynamicListenerKey(name: string): boolean {
+  return name.startsWith('listener.name.') && (brokerKey(name)?.update ?? 'read-only') !== 'read-only';
+}
+
 /** A synonym such as `log.retention.hours` may have another unit, so it is shown with its name. */
 function synonymText(key: string, synonym: ConfigEntry['synonyms'][number] | undefined): string | null {
   if (synonym === undefined || synonym.value === null) return null;
@@ -64,7 +70,9 @@ export const configChanges = [
     ),
     handle: async ({ input, cluster, access }) => {
       access.require('view', resourceOf(input));
-      const entries = (await currentEntries(cluster, input)).filter(({ isReadOnly }) => !isReadOnly);
+      const entries = (await currentEntries(cluster, input)).filter(
+        ({ name, isReadOnly }) => !isReadOnly || isDynamicListenerKey(name),
+      );
       return entries.map(({ name, value, source, isSensitive }) => {
         const isSecret = isSensitive || SECRET_KEY.test(name);
         return { key: name, value: isSecret ? null : value, isSet: source === ownSource(input), isSecret };
