@@ -32,6 +32,11 @@ export const MAX_WAITING = 1000;
  * connections would never be reached in time.
  */
 const MAX_QUEUE_TIME_MS = 5000;
+/**
+ * Kafka's idle acceptor closes throttled connections at this interval. With only the computed delay, a client that
+ * reconnects at once would open twice as many connections as its limit.
+ */
+const MIN_REJECTION_DELAY_MS = 500;
 
 interface Waiting extends Arrival {
   readonly arrivedMs: number;
@@ -137,7 +142,9 @@ export class ConnectionRates {
       return;
     }
     const reason = `Rejected connection from /${arrival.address}, address has reached its connection_creation_rate.`;
-    this.#timers.after(waitMs, () => arrival.rejectConnection(reason), { unref: true });
+    this.#timers.after(Math.max(waitMs, MIN_REJECTION_DELAY_MS), () => arrival.rejectConnection(reason), {
+      unref: true,
+    });
   }
 
   #listener(name: string): { readonly rate: SampledRate; readonly waiting: Waiting[] } {

@@ -79,3 +79,12 @@ it('a client that disconnects while waiting uses no slot', () => {
   h.time.advance(10_000);
   expect(h.server.connections.size).toBe(0);
 });
+
+it('an address just over its quota waits half a second before it can reconnect', () => {
+  quotas.connection.setLimit('10.0.0.1', undefined, 10);
+  const rejected = Array.from({ length: 11 }, () => connect('10.0.0.1')).at(-1);
+  h.time.advance(499);
+  expect(rejected?.isClosed).toBe(false);
+  h.time.advance(1);
+  expect(rejected?.isClosed).toBe(true);
+});
