@@ -38,7 +38,8 @@ export async function ensembleView(servers: readonly Address[], runtime: Runtime
 async function viewOf(address: Address, runtime: Runtime): Promise<EnsembleView | null> {
   const [controllers, brokers] =
     (await describeController(address, [EndpointType.controllers, EndpointType.brokers], runtime)) ?? [];
-  if (controllers?.errorCode !== 0) return null;
+  // At an old metadata version the response has an error, but still names the cluster.
+  if (!controllers?.clusterId) return null;
   // Apache Kafka's controllers do not list brokers.
   const known = brokers?.errorCode === 0 ? brokers.brokers : [];
   const active = controllers.brokers.find(({ brokerId }) => brokerId === controllers.controllerId);

@@ -1,6 +1,8 @@
 /** Cluster administration: nodes, the metadata quorum, features and log directories. */
+
 import { KTS_VERSION } from '../../base/versions.ts';
 import { api } from '../../network/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../../protocol/messages/api-versions.ts';
 import { describeClusterRequest, describeClusterResponse } from '../../protocol/messages/describe-cluster.ts';
 import { describeLogDirsRequest, describeLogDirsResponse } from '../../protocol/messages/describe-log-dirs.ts';
@@ -77,7 +79,9 @@ async function askForCluster(cluster: ClusterClient, options: DescribeClusterOpt
     },
     { operation: LIST_NODES },
   );
-  if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
+  // Below metadata version 3.7-IV0, a kts controller cannot list the controllers but still serves admin requests.
+  const isPartial = response.errorCode === ErrorCode.UNSUPPORTED_VERSION && response.clusterId !== '';
+  if (response.errorCode !== 0 && !isPartial) throw toKafkaError(response.errorCode, response.errorMessage);
   const nodes = response.brokers.map(({ brokerId: id, host, port, rack, isFenced }) => ({
     id,
     host,

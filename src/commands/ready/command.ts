@@ -173,7 +173,7 @@ export default class Ready extends Command<Error | undefined> {
       for (const one of parseAddresses(address)) {
         const asked = describeController(one, [EndpointType.controllers], runtime, security);
         const [cluster] = (await asked.catch(() => null)) ?? [];
-        if (cluster?.errorCode === 0 && cluster.controllerId >= 0) return;
+        if (cluster?.clusterId && cluster.controllerId >= 0) return;
       }
       if (deadline.passed) break;
       await pause(runtime, POLL_MS);

@@ -1,4 +1,6 @@
 /** Requests about the quorum: DescribeQuorum and DescribeCluster. */
+import { MV } from '../../metadata/features.ts';
+import { type MetadataImage, metadataVersionOf } from '../../metadata/image.ts';
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { describeClusterRequest, describeClusterResponse } from '../../protocol/messages/describe-cluster.ts';
@@ -133,8 +135,7 @@ function describeClusterRow({ controller, raft }: ControllerDeps): ApiRow {
       }
       return {
         throttleTimeMs: 0,
-        errorCode: ErrorCode.NONE,
-        errorMessage: null,
+        ...registrationStatus(controller.committedImage),
         endpointType,
         clusterId: controller.config.clusterId,
         controllerId: raft.leaderAndEpoch().leaderId,
@@ -143,6 +144,19 @@ function describeClusterRow({ controller, raft }: ControllerDeps): ApiRow {
     },
     errorResponse: (_request, errorCode, errorMessage) => clusterError(errorCode, errorMessage),
   });
+}
+
+/**
+ * Controllers register only from metadata version 3.7-IV0 on (KIP-919). Without an error, a client would wait for the
+ * empty list to fill. The response still names the cluster and its leader, for readiness checks.
+ */
+function registrationStatus(image: MetadataImage) {
+  const version = metadataVersionOf(image);
+  if (version === MV.unset || version >= MV.controllerRegistration) {
+    return { errorCode: ErrorCode.NONE, errorMessage: null };
+  }
+  const errorMessage = 'Direct-to-controller communication is not supported with the current MetadataVersion.';
+  return { errorCode: ErrorCode.UNSUPPORTED_VERSION, errorMessage };
 }
 
 export function quorumRows(deps: ControllerDeps): ApiRow[] {

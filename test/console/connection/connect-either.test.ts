@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import type { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { Metadata } from '../../../src/client/cluster/metadata.ts';
 import { activeController } from '../../../src/console/connection/connect-either.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { commandContext } from '../../support/run-tool.ts';
 
 it('knows every controller if none is active, because each one serves its own configs and log levels', async () => {
@@ -18,4 +19,10 @@ it('knows every controller if none is active, because each one serves its own co
   const any = { metadata, call } as unknown as ClusterClient;
   expect(await activeController(commandContext(), any)).toBe(any);
   expect(metadata.broker(2)).toMatchObject({ host: 'c2', port: 9093 });
+});
+
+it('stays with a controller whose metadata version is too old to list the controllers', async () => {
+  const call = async () => ({ errorCode: ErrorCode.UNSUPPORTED_VERSION, clusterId: 'c', controllerId: 1, brokers: [] });
+  const any = { metadata: new Metadata(), call } as unknown as ClusterClient;
+  expect(await activeController(commandContext(), any)).toBe(any);
 });

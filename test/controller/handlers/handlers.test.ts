@@ -328,6 +328,14 @@ describe('DescribeQuorum', () => {
 });
 
 describe('DescribeCluster', () => {
+  it('fails at a metadata version without controller registrations, but names the leader', async () => {
+    const { controller, raft } = await Harness.started({ levels: { 'metadata.version': 14 } });
+    const rows = controllerHandlers({ controller, raft, authorization: ALLOW_ALL, node: null });
+    const request = { includeClusterAuthorizedOperations: false, endpointType: 2 };
+    const response = await ask(new Map(rows.map((row) => [row.apiKey, row])), describeClusterRequest, 1, request);
+    expect(response).toMatchObject({ errorCode: ErrorCode.UNSUPPORTED_VERSION, controllerId: 1 });
+  });
+
   it('supports only the controller endpoint type', async () => {
     const { rows } = await started();
     const ofBrokers = await ask(rows, describeClusterRequest, 1, { includeClusterAuthorizedOperations: false });
