@@ -51,7 +51,7 @@ export function cacheDirectory(): string {
 }
 
 /** Returns the cache directory `name` after `install` has filled it once, or null if that fails. */
-function installed(name: string, install: (home: string) => boolean): string | null {
+export function installed(name: string, install: (home: string) => boolean): string | null {
   const home = path.join(cacheDirectory(), name);
   const complete = path.join(home, 'complete');
   if (fs.existsSync(complete)) return home;
@@ -61,7 +61,7 @@ function installed(name: string, install: (home: string) => boolean): string | n
 }
 
 /** Returns the directory with the jars that a POM names for this version of `project`, or null. */
-function fetchJars(project: string, version: string, pom: string, ...options: readonly string[]): string | null {
+export function fetchJars(project: string, version: string, pom: string, ...options: readonly string[]): string | null {
   if (!runs('java', '-version')) return null;
   return installed(`${project}-${version}`, (home) => {
     const goal = ['dependency:copy-dependencies', `-DoutputDirectory=${home}`, `-D${project}.version=${version}`];

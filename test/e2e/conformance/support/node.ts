@@ -16,7 +16,7 @@ import { type Finished, finish, javaArguments, kafka } from './tools.ts';
 export type Engine = 'kts' | 'kafka';
 
 export const TARGET: Engine = process.env['KTS_TEST_TARGET'] === 'kafka' ? 'kafka' : 'kts';
-const BIN = path.resolve(import.meta.dirname, '../../../../bin/kts.js');
+export const BIN = path.resolve(import.meta.dirname, '../../../../bin/kts.js');
 const READY_TIMEOUT_MS = 180_000;
 
 export function kts(args: readonly string[], input?: string | Buffer): Promise<Finished> {

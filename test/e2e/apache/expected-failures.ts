@@ -1,0 +1,3 @@
+import type { ExpectedFailure } from './verdict.ts';
+
+export const EXPECTED_FAILURES: readonly ExpectedFailure[] = [];
