@@ -57,7 +57,12 @@ export class TransactionError extends KafkaError {
   /** Whether the transaction may have been committed despite this error. Only with `unknown` and `over`. */
   readonly mayBeCommitted: boolean;
 
-  constructor(outcome: TransactionOutcome, cause: Error, transaction: TransactionNames, mayBeCommitted = false) {
+  constructor(
+    outcome: TransactionOutcome,
+    cause: Error,
+    transaction: TransactionNames,
+    mayBeCommitted = outcome === 'unknown',
+  ) {
     const doubt = outcome === 'over' && mayBeCommitted ? ' The last transaction may have been committed.' : '';
     const code = cause instanceof KafkaError ? cause.code : ErrorCode.UNKNOWN_SERVER_ERROR;
     super(isUnreachable(cause) ? ErrorCode.REQUEST_TIMED_OUT : code, messageOf(outcome, cause, transaction) + doubt, {
