@@ -84,7 +84,8 @@ export interface RaftClient {
   /**
    * Schedules the values for appending as one batch and returns the last offset. They are committed once `onCommit`
    * delivers them. Throws a NotLeaderError if this node is not the leader in `epoch`, and a KafkaError if the values
-   * exceed the maximum batch size.
+   * exceed the maximum batch size. `epoch` must come from `onLeaderChange`, because followers take a value as proof
+   * that the start of its epoch is committed.
    */
   scheduleAppend(epoch: number, values: readonly Uint8Array[]): number;
   /** Gives up leadership, because the caller's state cannot be trusted after a failed log operation. */

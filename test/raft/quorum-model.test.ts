@@ -103,9 +103,9 @@ let written = 0;
 
 function write(world: QuorumWorld): void {
   const leader = world.leader();
-  if (leader === null) return;
+  if (leader === null || leader.watcher.activeEpoch === null) return;
   try {
-    leader.node.scheduleAppend(leader.node.leaderAndEpoch().epoch, [Buffer.from(`v${written++}`)]);
+    leader.node.scheduleAppend(leader.watcher.activeEpoch, [Buffer.from(`v${written++}`)]);
   } catch (error) {
     expect((error as Error).name).toBe('NotLeaderError');
   }

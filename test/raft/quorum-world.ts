@@ -90,6 +90,8 @@ class Watcher implements RaftListener {
   readonly #id: number;
   #next = 0;
   state: string[] = [];
+  /** The epoch in which this node was told that it leads. Like a controller, it may write only in that epoch. */
+  activeEpoch: number | null = null;
 
   constructor(world: QuorumWorld, id: number) {
     this.#world = world;
@@ -114,7 +116,9 @@ class Watcher implements RaftListener {
     this.#world.agree(`state before ${this.#next}`, this.state.join(' '), this.#id);
   }
 
-  onLeaderChange(_leader: LeaderAndEpoch): void {}
+  onLeaderChange({ leaderId, epoch }: LeaderAndEpoch): void {
+    this.activeEpoch = leaderId === this.#id ? epoch : null;
+  }
 
   get next(): number {
     return this.#next;
