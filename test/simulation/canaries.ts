@@ -47,6 +47,7 @@ export const CANARIES: readonly Canary[] = [
   },
   {
     name: 'a leader that answers before its followers have the record',
+    firstSeed: 15,
     shape: 'combined',
     says: /is lost|is gone|went back|had .* at offset/,
     plant: () => {

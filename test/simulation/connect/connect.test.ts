@@ -4,13 +4,19 @@ import { OffsetTable } from '../../../src/connect/tasks/offsets/offset-table.ts'
 import { outside } from '../../support/sim/outside.ts';
 import { runConnectSeed } from './scenario.ts';
 
-it.each(['1', '2'])('delivers every record through a source and a sink with seed %s', (seed) =>
+const MAX_SEEDS = 10;
+
+// Any change to the engine changes the faults of a seed, so seeds run until two of them have restarted a worker.
+it('delivers every record through a source and a sink while workers restart', () =>
   outside(() => {
-    const { failure, starts, records } = runConnectSeed(seed);
-    expect(failure).toBeNull();
-    expect(Math.min(starts, records)).toBeGreaterThan(1);
-  }),
-);
+    let seedsWithRestarts = 0;
+    for (let seed = 1; seed <= MAX_SEEDS && seedsWithRestarts < 2; seed++) {
+      const { failure, starts, records } = runConnectSeed(String(seed));
+      expect(failure, `seed ${seed}`).toBeNull();
+      if (starts > 1 && records > 1) seedsWithRestarts++;
+    }
+    expect(seedsWithRestarts).toBe(2);
+  }));
 
 it('detects a source that forgets its offsets', () => {
   const spy = vi.spyOn(OffsetTable.prototype, 'offsets').mockReturnValue([]);

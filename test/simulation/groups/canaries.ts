@@ -7,7 +7,7 @@ import { type Canary, replace } from '../planted-bug.ts';
 export const NEWER_GROUP_CANARIES: readonly Canary[] = [
   {
     name: 'a leader that gives records to every member that asks',
-    firstSeed: 4,
+    firstSeed: 12,
     shape: 'one',
     groups: ['share'],
     says: /belongs to .*, and .* is given it/,

@@ -69,7 +69,7 @@ const CANARIES: readonly Omit<Canary, 'tiered'>[] = [
   },
   {
     name: 'a follower that is restored without its producers',
-    firstSeed: 3,
+    firstSeed: 5,
     shape: 'oneController',
     says: /after a restore, .* producer/,
     plant: () => {
@@ -83,7 +83,7 @@ const CANARIES: readonly Omit<Canary, 'tiered'>[] = [
   },
   {
     name: 'a broker that leaves the remains of its failed uploads',
-    firstSeed: 5,
+    firstSeed: 15,
     shape: 'one',
     says: /(the object|an unfinished upload of) .* remains/,
     plant: () => replace(UploadRemains.prototype, 'run', { value: async () => {} }),
