@@ -21,23 +21,27 @@ const SET = 0;
 const DELETE = 1;
 const OPERATION_NAMES = ['SET', 'DELETE', 'APPEND', 'SUBTRACT'];
 
-/** Kafka's tools change only listed loggers, so these are listed even if the node has not used them. */
-const WELL_KNOWN_LOGGERS = [
+/** Kafka's tools change only listed loggers, so these are listed before the node has used them. */
+const LAZY_LOGGERS = [
   'kafka.authorizer.logger',
   'kafka.log.LogCleaner',
+  'kafka.server.ReplicaFetcherThread',
+  'org.apache.kafka.controller',
+];
+
+/** kts writes nothing to these loggers of Kafka. They are listed so that scripts that set their levels do not fail. */
+const SILENT_LOGGERS = [
   'kafka.network.RequestChannel$',
   'kafka.request.logger',
   'kafka.server.ControllerServer',
   'kafka.server.KafkaRequestHandler',
-  'kafka.server.ReplicaFetcherThread',
-  'org.apache.kafka.controller',
   'org.apache.kafka.server.quota.ClientQuotaManager$ThrottledChannelReaper',
   'org.apache.kafka.storage.internals.log.LogCleaner',
   'state.change.logger',
 ];
 
 function levelsOf({ levels }: Logger): LogLevels | undefined {
-  for (const name of WELL_KNOWN_LOGGERS) levels?.register(name);
+  for (const name of [...LAZY_LOGGERS, ...SILENT_LOGGERS]) levels?.register(name);
   return levels;
 }
 
@@ -69,6 +73,9 @@ export function alterLoggers(logger: Logger, changes: readonly LoggerChange[], v
     logger.info(
       configOperation === DELETE ? `Unset the log level of ${name}` : `Updated the log level of ${name} to ${value}`,
     );
+    if (configOperation === SET && SILENT_LOGGERS.includes(name)) {
+      logger.warn(`The log level of ${name} has no effect, because kts does not write to that logger.`);
+    }
   }
 }
 

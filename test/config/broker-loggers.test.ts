@@ -43,6 +43,15 @@ describe('log levels', () => {
     expect(levels(USED)).toEqual(['root=INFO', 'kafka.log.LogManager=DEBUG', 'kafka.server.KafkaApis=WARN']);
   });
 
+  it('cause a warning if kts does not write to the logger', () => {
+    const lines: string[] = [];
+    logger = createLogger({ name: 'kafka.server.KafkaApis', nowMs: () => 0, write: (line) => lines.push(line) });
+    alter(['kafka.authorizer.logger', 'kafka.request.logger'].map((name) => ({ name, value: 'DEBUG', ...SET })));
+    expect(lines.filter((line) => line.includes('WARN'))).toEqual([
+      expect.stringContaining('kafka.request.logger has no effect'),
+    ]);
+  });
+
   it("can be set for Kafka's well-known loggers before the node uses them", () => {
     expect(alter([{ name: 'kafka.authorizer.logger', value: 'DEBUG', ...SET }])).toBe(null);
     expect(levels()).toContain('kafka.authorizer.logger=DEBUG');
