@@ -1,4 +1,5 @@
 /** Starts moves of replicas between the log directories of their brokers, and determines their state. */
+import { posix } from 'node:path';
 import { alterReplicaLogDirs, type ReplicaMove } from '../../client/admin/partitions.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
@@ -10,6 +11,7 @@ import type { StepOptions } from './steps.ts';
 
 const RETRY_MS = 100;
 const TIMEOUT_MS = 10_000;
+const NOT_CREATED_YET: readonly number[] = [ErrorCode.REPLICA_NOT_AVAILABLE, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION];
 
 export type MovesOutcome =
   | { readonly outcome: 'started' }
@@ -34,7 +36,7 @@ export async function startMoves(
   while (pending.length > 0) {
     const results = await alterReplicaLogDirs(cluster, pending);
     for (const [i, error] of results.entries()) {
-      if (error === null || error.code === ErrorCode.REPLICA_NOT_AVAILABLE) continue;
+      if (error === null || NOT_CREATED_YET.includes(error.code)) continue;
       return { outcome: 'move refused', move: pending[i] as ReplicaMove, error };
     }
     onStep?.({ step: 'moves started', moves: replicasInOrder(pending.filter((_, i) => results[i] === null)) });
@@ -61,10 +63,20 @@ export interface MoveProgress extends ReplicaMove {
   readonly future: string | null;
 }
 
+/**
+ * Reports whether `planned` names the directory that a broker described. Brokers describe absolute paths, but a plan may
+ * repeat a relative entry of `log.dirs`. The broker's working directory is unknown, so only the ends are compared.
+ */
+export function isPlannedDirectory(described: string, planned: string): boolean {
+  const normalize = (path: string) => posix.normalize(`${path.replaceAll('\\', '/')}/`);
+  const [actual, wanted] = [normalize(described), normalize(planned)];
+  return actual === wanted || actual.endsWith(`/${wanted.replace(/^(\.\.\/)+/, '')}`);
+}
+
 function stateOf(move: ReplicaMove, current: string | undefined, future: string | undefined): MoveState {
   if (current === undefined) return 'missing';
-  if (future === undefined) return current === move.directory ? 'complete' : 'cancelled';
-  return future === move.directory ? 'in progress' : 'elsewhere';
+  if (future === undefined) return isPlannedDirectory(current, move.directory) ? 'complete' : 'cancelled';
+  return isPlannedDirectory(future, move.directory) ? 'in progress' : 'elsewhere';
 }
 
 export async function moveProgress(

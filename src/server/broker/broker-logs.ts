@@ -1,5 +1,5 @@
 /** Opens a broker's log directories according to its configuration. */
-
+import { resolve } from 'node:path';
 import type { AssertionFailure } from '../../base/assert.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
@@ -35,7 +35,7 @@ export function cordonDirectories({ directories }: LogManager, config: BrokerCon
   const cordoned = config['cordoned.log.dirs'] ?? [];
   let hasChanged = false;
   for (const directory of directories) {
-    const isCordoned = cordoned.includes('*') || cordoned.includes(directory.path);
+    const isCordoned = cordoned.some((entry) => entry === '*' || resolve(entry) === resolve(directory.path));
     if (isCordoned !== directory.isCordoned) hasChanged = true;
     directory.isCordoned = isCordoned;
   }
