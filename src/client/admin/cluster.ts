@@ -1,5 +1,4 @@
 /** Cluster administration: nodes, the metadata quorum, features and log directories. */
-
 import { KTS_VERSION } from '../../base/versions.ts';
 import { api } from '../../network/api.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';

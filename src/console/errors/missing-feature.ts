@@ -7,10 +7,11 @@ import { CommandError } from '../command-error.ts';
 /** Returns any other error unchanged. */
 export function missingFeature(feature: string, error: unknown): unknown {
   if (!(error instanceof KafkaError) || error.code !== ErrorCode.UNSUPPORTED_VERSION) return error;
+  const setting = /consumer|streams/.test(feature) ? ', and check group.coordinator.rebalance.protocols' : '';
   return new CommandError(`these brokers do not support ${feature}`, {
     stage: 'run',
     exitCode: EXIT.refused,
-    hint: 'the brokers are too old or the feature is disabled; see kts features describe and kts features upgrade',
+    hint: `the brokers are too old or the feature is disabled; see kts features describe and kts features upgrade${setting}`,
     strictText: error.message,
     cause: error,
   });

@@ -58,11 +58,9 @@ function heartbeatRow(deps: GroupHandlerDeps): ApiRow {
       return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, ...withCreation(deps, context, result) };
     },
     errorResponse: (_request, errorCode, errorMessage) => ({
-      ...{
-        throttleTimeMs: 0,
-        errorCode,
-        errorMessage: specificMessage(errorCode, errorMessage),
-      },
+      throttleTimeMs: 0,
+      errorCode,
+      errorMessage: specificMessage(errorCode, errorMessage),
       ...{ memberId: '', memberEpoch: 0, heartbeatIntervalMs: 0, acceptableRecoveryLagLegacy: 0 },
       ...{ taskOffsetIntervalMs: 0, status: [], endpointInformationEpoch: 0 },
     }),

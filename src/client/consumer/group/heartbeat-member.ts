@@ -20,7 +20,7 @@ import type { GroupMemberOptions, Membership } from './classic-member.ts';
 
 const HEARTBEAT = api(consumerGroupHeartbeatRequest, consumerGroupHeartbeatResponse);
 
-/** Brokers send no message with this error. */
+/** Brokers send no message with UNSUPPORTED_VERSION. */
 const PROTOCOL_DISABLED =
   'Consumer groups need the feature group.version at level 1 or higher, and consumer in group.coordinator.rebalance.protocols.';
 const LEAVE_EPOCH = -1;
