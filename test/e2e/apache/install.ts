@@ -14,12 +14,15 @@ function runOrThrow(command: string, args: readonly string[]): void {
   if (status !== 0) throw new Error(`could not build the adapter: ${command} exited with code ${status}`);
 }
 
-/** Returns the class path of the tests, or null if a JDK or the jars are unavailable. */
+/** Returns the class path of the tests, or null without a JDK or Maven. Throws if Maven cannot fetch the jars. */
 export function installTests(): string | null {
   if (!runs('javac', '-version')) return null;
   const jars = fetchJars('kafka-tests', KAFKA_VERSION, path.join(import.meta.dirname, 'pom.xml'));
   const older = fetchJars('kafka-tests', OLDER_VERSION, path.join(import.meta.dirname, 'older', 'pom.xml'));
-  if (jars === null || older === null) return null;
+  if (jars === null || older === null) {
+    if (runs('mvn', '-version')) throw new Error("Maven could not fetch Apache Kafka's test jars");
+    return null;
+  }
   const libraries = path.join(jars, '*');
   const olderJar = path.join(older, `kafka_2.13-${OLDER_VERSION}-test.jar`);
   const sources = fs.globSync('*.java', { cwd: ADAPTER }).map((name) => path.join(ADAPTER, name));

@@ -10,6 +10,8 @@ import { ADAPTER } from './install.ts';
 import type { TestResult } from './verdict.ts';
 
 export const PORTS_PER_JVM = 49;
+/** The last line of a complete result file. The exit code is not enough, because a tool under test can exit with 0. */
+const END_MARKER = 'end';
 
 export interface JvmOptions {
   readonly classPath: string;
@@ -57,7 +59,10 @@ export async function runClass({ className, methods = '.*' }: Selection, options
   fs.rmSync(cwd, { recursive: true, force: true, maxRetries: 3 });
 
   const lines = fs.readFileSync(resultFile, 'utf8').split('\n').slice(0, -1);
-  const results = lines.map((line) => JSON.parse(line) as TestResult);
-  if (code === 0) return results;
-  return [...results, { method: '', invocation: 1, status: 'failed', message: `the JVM exited with code ${code}` }];
+  const results = lines.filter((line) => line !== END_MARKER).map((line) => JSON.parse(line) as TestResult);
+  if (code === 0 && lines.at(-1) === END_MARKER) return results;
+  return [
+    ...results,
+    { method: '', invocation: 1, status: 'failed', message: `the JVM exited early with code ${code}` },
+  ];
 }

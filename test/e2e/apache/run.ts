@@ -61,6 +61,7 @@ async function runQueuedClasses(firstPort: number): Promise<void> {
   }
 }
 
+console.log(`running ${queue.length} classes against ${TARGET}`);
 const jobs: Promise<void>[] = [];
 while (jobs.length < Number(values.jobs)) jobs.push(runQueuedClasses(await freePortsInARow(PORTS_PER_JVM)));
 await Promise.all(jobs);

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +34,7 @@ final class KtsNode {
   private final List<Path> logs = new CopyOnWriteArrayList<>();
   private volatile Process process;
   private volatile boolean isReady;
+  private volatile Throwable crash;
 
   private KtsNode(SharedServer shared) {
     this.shared = shared;
@@ -51,6 +53,11 @@ final class KtsNode {
 
   static void killAll() {
     all().forEach(KtsNode::kill);
+  }
+
+  /** A node that exits by itself fails the test, even if the test does not notice. */
+  static Optional<Throwable> firstCrash() {
+    return all().stream().flatMap(node -> Optional.ofNullable(node.crash).stream()).findFirst();
   }
 
   static void forgetAll() {
@@ -79,7 +86,7 @@ final class KtsNode {
 
   synchronized void start() throws IOException, InterruptedException {
     if (isRunning()) return;
-    isReady = false;
+    markStopped();
     if (isController() && !wasStarted()) writeDirectoryId();
     var home = Files.createTempDirectory("node");
     var log = home.resolve("output");
@@ -122,7 +129,7 @@ final class KtsNode {
 
   void stop() throws InterruptedException {
     if (process == null) return;
-    isReady = false;
+    markStopped();
     process.destroy();
     if (process.waitFor(1, TimeUnit.MINUTES)) return;
     kill();
@@ -131,12 +138,19 @@ final class KtsNode {
 
   void kill() {
     if (process == null) return;
-    isReady = false;
+    markStopped();
     try {
       process.destroyForcibly().waitFor();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private void markStopped() {
+    if (wasStarted() && !process.isAlive() && isReady) {
+      crash = new AssertionError("node " + config.nodeId() + " exited by itself with code " + process.exitValue());
+    }
+    isReady = false;
   }
 
   void printLogs(PrintStream output) {

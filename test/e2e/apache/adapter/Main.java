@@ -19,8 +19,8 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.opentest4j.AssertionFailedError;
 
 /**
- * Runs the integration tests of one class, and writes one line of JSON for each result. Stack traces and the logs of a
- * failed test's nodes go to standard output.
+ * Runs the integration tests of one class, and writes one line of JSON for each result and then the line "end". Stack
+ * traces and the logs of a failed test's nodes go to standard output.
  *
  * Arguments: the result file, the class, and a regex for the names of its methods.
  */
@@ -51,6 +51,7 @@ public final class Main implements TestExecutionListener, PostDiscoveryFilter {
         .configurationParameter("junit.jupiter.execution.timeout.default", "180s")
         .build();
     LauncherFactory.create().execute(request, main);
+    main.results.println("end");
     // A failed test can leave client threads running.
     System.exit(0);
   }
@@ -77,9 +78,11 @@ public final class Main implements TestExecutionListener, PostDiscoveryFilter {
   @Override
   public void executionFinished(TestIdentifier test, TestExecutionResult result) {
     KtsNode.killAll();
-    var error = Unsupported.takeFirst().or(result::getThrowable).orElse(null);
+    var unsupported = Unsupported.takeFirst();
+    var adapterError = KtsNode.firstCrash().or(() -> unsupported);
+    var error = adapterError.or(result::getThrowable).orElse(null);
     if (error != null) {
-      boolean isAborted = result.getStatus() == TestExecutionResult.Status.ABORTED;
+      boolean isAborted = adapterError.isEmpty() && result.getStatus() == TestExecutionResult.Status.ABORTED;
       report(test, isAborted ? "skipped" : "failed", summary(error));
       LOG.println("=== " + test.getUniqueId() + " " + test.getDisplayName());
       error.printStackTrace(LOG);

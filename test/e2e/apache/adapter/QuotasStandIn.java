@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.metrics.Measurable;
+import org.apache.kafka.common.metrics.MetricConfig;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.metrics.Quota;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -18,6 +19,7 @@ import org.apache.kafka.server.quota.ClientRequestQuotaManager;
 import org.apache.kafka.server.quota.ControllerMutationQuotaManager;
 import org.apache.kafka.server.quota.QuotaFactory;
 import org.apache.kafka.server.quota.ReplicationQuotaManager;
+import scala.Option;
 
 /**
  * Stands in for a node's quota managers and ConnectionQuotas. The limits come from the node's metadata, so a test can
