@@ -4,6 +4,11 @@ import { type BuildOptions, build, type Plugin } from 'esbuild';
 import { writeCompact } from './compact.ts';
 import { DIST, ROOT } from './files.ts';
 
+/** esbuild wraps each lazily evaluated module in a function that repeats its path and the file's strict mode. */
+function shortenWrappers(code: string): string {
+  return code.replace(/(?<=__esm\(\{\s+)"[^"]+"\(\) \{(\s+"use strict";)?/g, 'init() {');
+}
+
 /** Returns the files that it has written, and the files whose code they contain. */
 export async function buildSingleFiles(options: BuildOptions, rewrite: (text: string, file: string) => string) {
   const rewriting: Plugin = {
@@ -32,6 +37,6 @@ export async function buildSingleFiles(options: BuildOptions, rewrite: (text: st
     write: false,
     metafile: true,
   });
-  const written = await Promise.all(outputFiles.map(({ path, text }) => writeCompact(path, text)));
+  const written = await Promise.all(outputFiles.map(({ path, text }) => writeCompact(path, shortenWrappers(text))));
   return { written, inputs: Object.values(metafile.outputs).flatMap(({ inputs }) => Object.keys(inputs)) };
 }
