@@ -132,7 +132,27 @@ export const CLASSES: readonly string[] = [
   'kafka.server.ApiVersionsResponseIntegrationTest',
 ];
 
-export const CI_PART: readonly string[] = [];
+/** About five minutes on two cores, from every area. The longest classes come first. */
+export const CI_PART: readonly string[] = [
+  'ConsumerProtocolMigrationTest',
+  'LeaveGroupRequestTest',
+  'FetchRequestTest',
+  'ProducerCompressionTest',
+  'ReconfigurableQuorumIntegrationTest',
+  'EligibleLeaderReplicasIntegrationTest',
+  'ClientQuotasRequestTest',
+  'TxnOffsetCommitRequestTest',
+  'AclCommandTest',
+  'SaslScramSslEndToEndAuthorizationTest#testProduceConsumeViaSubscribe',
+  'AuthorizerIntegrationTest#testAuthorizationWithTopicExisting',
+  'DelegationTokenRequestsTest',
+  'WriteTxnMarkersRequestTest',
+  'DeleteRecordsRequestTest',
+  'AlterReplicaLogDirsRequestTest',
+  'ShareGroupDescribeRequestTest',
+  'DynamicConfigTest',
+  'EdgeCaseRequestTest',
+];
 
 export interface Selection {
   readonly className: string;

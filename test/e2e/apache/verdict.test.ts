@@ -49,16 +49,15 @@ describe('a run', () => {
     expect(judge({ ...WHOLE_CLASS, methods: 'testA' }, [PASSED], listing('testB'))).toEqual([{ outcome: 'passed' }]);
   });
 
-  it('fails if a class ran no test', () => {
+  it('fails if a class ran no test, or skipped one', () => {
     expect(outcomes([], [])).toEqual(['failed']);
-    expect(outcomes([{ ...PASSED, status: 'skipped' }], [])).toEqual(['failed']);
+    expect(outcomes([PASSED, { ...PASSED, status: 'skipped' }], [])).toEqual(['passed', 'failed']);
   });
 
-  it('counts expected failures and skipped tests separately', () => {
-    const others = (['passed', 'failed', 'skipped'] as const).map((status) => ({ ...PASSED, method: 'testB', status }));
+  it('counts expected failures separately', () => {
+    const others = (['passed', 'failed'] as const).map((status) => ({ ...PASSED, method: 'testB', status }));
     expect(summarize(judge(WHOLE_CLASS, [FAILED, ...others], listing('testA')))).toEqual([
       'expected failures (Java plugin): 1',
-      'skipped: 1',
       '1 passed, 1 failed',
     ]);
   });

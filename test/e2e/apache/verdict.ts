@@ -10,7 +10,12 @@ export interface TestResult {
   readonly message: string;
 }
 
-export type FailureKind = 'deliberate difference' | 'unspecified order' | 'Java plugin' | 'JVM internals';
+export type FailureKind =
+  | 'deliberate difference'
+  | 'unspecified order'
+  | 'Java plugin'
+  | 'JVM internals'
+  | 'faulty test';
 
 export interface ExpectedFailure {
   readonly kind: FailureKind;
@@ -24,7 +29,7 @@ export interface ExpectedFailure {
 }
 
 export type Verdict =
-  | { readonly outcome: 'passed' | 'skipped' | FailureKind }
+  | { readonly outcome: 'passed' | FailureKind }
   | { readonly outcome: 'failed'; readonly problem: string };
 
 function names(test: string, { method, invocation }: TestResult): boolean {
@@ -35,6 +40,7 @@ function judgeTest(name: string, result: TestResult, expected: ExpectedFailure |
   const { method, invocation, status, message } = result;
   const title = method === '' ? name : `${name}#${method}[${invocation}]`;
   const failed = (problem: string): Verdict => ({ outcome: 'failed', problem: `${title}: ${problem}` });
+  if (status === 'skipped') return failed(`was skipped, or started no node. ${message}`);
   if (expected === undefined) return status === 'failed' ? failed(message) : { outcome: status };
   if (status !== 'failed') {
     return expected.isIntermittent ? { outcome: status } : failed(`${status}, but is listed as an expected failure`);
@@ -49,9 +55,7 @@ export function judge(
   expectedFailures: readonly ExpectedFailure[],
 ): Verdict[] {
   const name = simpleName(className);
-  if (results.every(({ status }) => status === 'skipped')) {
-    return [{ outcome: 'failed', problem: `${name}: no test ran` }];
-  }
+  if (results.length === 0) return [{ outcome: 'failed', problem: `${name}: no test ran` }];
   const listed = expectedFailures.flatMap((entry) => (entry.tests[name] ?? []).map((test) => ({ test, entry })));
   const verdicts = results.map((result) => {
     return judgeTest(name, result, listed.find(({ test }) => names(test, result))?.entry);
@@ -64,12 +68,11 @@ export function judge(
   return verdicts;
 }
 
-/** The closing lines of a run. Expected failures and skipped tests count neither as passed nor as failed. */
+/** The closing lines of a run. Expected failures count neither as passed nor as failed. */
 export function summarize(verdicts: readonly Verdict[]): string[] {
-  const { passed = [], failed = [], skipped = [], ...expected } = Object.groupBy(verdicts, ({ outcome }) => outcome);
+  const { passed = [], failed = [], ...expected } = Object.groupBy(verdicts, ({ outcome }) => outcome);
   return [
     ...Object.entries(expected).map(([kind, { length }]) => `expected failures (${kind}): ${length}`),
-    ...(skipped.length > 0 ? [`skipped: ${skipped.length}`] : []),
     `${passed.length} passed, ${failed.length} failed`,
   ];
 }

@@ -107,9 +107,9 @@ final class KtsNode {
   /** The harness formats a controller with a random directory id, and gives it another one in memory. */
   private void writeDirectoryId() throws IOException {
     var directory = config.metadataLogDir();
-    try (var stream = Files.newOutputStream(Path.of(directory, "meta.properties"))) {
-      shared.metaPropsEnsemble().logDirProps().get(directory).toProperties().store(stream, null);
-    }
+    var id = shared.metaPropsEnsemble().logDirProps().get(directory).directoryId().orElseThrow();
+    var file = Path.of(directory, "meta.properties");
+    Files.writeString(file, Files.readString(file).replaceAll("(?m)^directory\\.id=.*", "directory.id=" + id));
   }
 
   private ProcessBuilder command(Path home) throws IOException {

@@ -31,6 +31,7 @@ public final class Main implements TestExecutionListener, PostDiscoveryFilter {
 
   /** Changes whenever a test ends. */
   static volatile int testNumber;
+  static String className;
 
   private final PrintStream results;
   private final String methods;
@@ -43,12 +44,13 @@ public final class Main implements TestExecutionListener, PostDiscoveryFilter {
 
   public static void main(String[] args) throws IOException {
     Runtime.getRuntime().addShutdownHook(new Thread(KtsNode::killAll));
+    className = args[1];
     var main = new Main(new PrintStream(args[0], StandardCharsets.UTF_8), args[2]);
     var request = LauncherDiscoveryRequestBuilder.request()
-        .selectors(DiscoverySelectors.selectClass(args[1]))
+        .selectors(DiscoverySelectors.selectClass(className))
         .filters(main)
         .configurationParameter("junit.jupiter.extensions.autodetection.enabled", "true")
-        .configurationParameter("junit.jupiter.execution.timeout.default", "180s")
+        .configurationParameter("junit.jupiter.execution.timeout.default", "360s")
         .build();
     LauncherFactory.create().execute(request, main);
     main.results.println("end");

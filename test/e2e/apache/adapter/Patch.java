@@ -46,7 +46,9 @@ import net.bytebuddy.implementation.bind.annotation.This;
 import net.bytebuddy.matcher.ElementMatcher;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.network.Selector;
+import org.apache.kafka.common.test.TestKitNodes;
 import org.apache.kafka.common.test.api.ClusterConfig;
+import org.apache.kafka.raft.KafkaRaftClient;
 import org.apache.kafka.server.ServerSocketFactory;
 import org.apache.kafka.server.UncleanLeaderElectionTest;
 import org.apache.kafka.server.common.MetadataVersion;
@@ -82,6 +84,9 @@ public final class Patch {
     redirect(EndToEndAuthorizationTest.class, named("confirmReauthenticationMetrics"), JmxCheck.class);
     redirect(QuotaTestClients.class, named("verifyThrottleTimeRequestChannelMetric"), JmxCheck.class);
     redirect(UncleanLeaderElectionTest.class, named("getLeaderElectionCount"), UncleanElections.class);
+    redirect(TestKitNodes.Builder.class, named("setCombined"), SeparateRoles.class);
+    // A stand-in is a subclass, and this class is final.
+    new ByteBuddy().redefine(KafkaRaftClient.class).modifiers(Modifier.PUBLIC).make().saveIn(output);
     stubKerberosServer();
     OlderTests.install(new File(args[1]), output);
   }
@@ -147,6 +152,14 @@ public final class Patch {
       var values = new HashMap<String, Object>(original.call());
       if (!ON_KAFKA) values.put(NodeMetrics.PORT_KEY, null);
       return values;
+    }
+  }
+
+  /** These classes ask only for combined nodes and then stop brokers, which kts cannot do without their controllers. */
+  public static final class SeparateRoles {
+    public static TestKitNodes.Builder call(
+        @This TestKitNodes.Builder builder, @SuperCall Callable<TestKitNodes.Builder> original) throws Exception {
+      return Main.className.matches(".*\\.(TransactionsTest|ResetConsumerGroupOffsetTest)") ? builder : original.call();
     }
   }
 
