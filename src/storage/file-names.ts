@@ -24,6 +24,8 @@ export const CLEAN_SHUTDOWN_FILE = '.kafka_cleanshutdown';
 export const TRANSACTION_INDEX_MARK = '.kts_transaction_indexes';
 /** A kts-specific file in a log directory. */
 export const ISR_CHECKPOINT = '.kts_isr_checkpoint';
+/** A kts-specific file in a log directory. */
+export const SEGMENT_CHECKPOINT = '.kts_segment_checkpoint';
 /** A kts-specific file in the directory of a compacted partition. */
 export const TOMBSTONE_CHECKPOINT = '.kts_tombstone_checkpoint';
 export const META_PROPERTIES = 'meta.properties';

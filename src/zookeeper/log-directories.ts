@@ -13,6 +13,7 @@ import {
   LOCK_FILE,
   METADATA_TOPIC_DIRECTORY,
   REMOTE_STORE_FILE,
+  SEGMENT_CHECKPOINT,
   TOMBSTONE_CHECKPOINT,
   TRANSACTION_INDEX_MARK,
 } from '../storage/file-names.ts';
@@ -21,7 +22,13 @@ import type { EnsembleView } from './ensemble-view.ts';
 type Directories = Pick<BrokerConfig, 'logDirs' | 'metadataLogDir'>;
 
 /** Hidden files that describe the logs beside them. `rm -rf DIR/*` leaves them behind. */
-const LOG_STATE_FILES = [CLEAN_SHUTDOWN_FILE, ISR_CHECKPOINT, TOMBSTONE_CHECKPOINT, TRANSACTION_INDEX_MARK];
+const LOG_STATE_FILES = [
+  CLEAN_SHUTDOWN_FILE,
+  ISR_CHECKPOINT,
+  SEGMENT_CHECKPOINT,
+  TOMBSTONE_CHECKPOINT,
+  TRANSACTION_INDEX_MARK,
+];
 /** Entries that do not prevent a directory from counting as empty. */
 const IGNORED_ENTRIES: ReadonlySet<string> = new Set(['lost+found', LOCK_FILE, REMOTE_STORE_FILE, ...LOG_STATE_FILES]);
 /** Text logs, such as `server.log.2026-11-21-15`, which share the folder if log.dirs is KAFKA_HOME/logs. Segments begin with a digit. */

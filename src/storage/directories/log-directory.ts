@@ -13,16 +13,18 @@ import {
   LOCK_FILE,
   LOG_START_OFFSET_CHECKPOINT,
   RECOVERY_POINT_CHECKPOINT,
+  SEGMENT_CHECKPOINT,
 } from '../file-names.ts';
 import { GroupCommit } from '../log/group-commit.ts';
 import { isOutOfSpace, type LogContext } from '../log/log-context.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
-import { hasTransactionIndexes } from '../recovery/transaction-index-mark.ts';
+import { hasTransactionIndexes, wasKafkaKilled } from '../recovery/transaction-index-mark.ts';
 import { CorruptCheckpointError, type OffsetCheckpoint, readOffsetCheckpoint } from './checkpoint-file.ts';
 import { CheckpointWriter } from './checkpoint-writer.ts';
 import { type CleanShutdown, readCleanShutdownFile } from './clean-shutdown-file.ts';
 import { DiskMonitor } from './disk-monitor.ts';
 import { readMetaProperties } from './meta-properties.ts';
+import { SegmentCheckpoint } from './segment-checkpoint.ts';
 
 /** The content of the checkpoint files when the directory was opened. */
 export interface LoadedCheckpoints {
@@ -54,6 +56,7 @@ export interface FoundLog extends CheckpointedLog {
 export class LogDirectory {
   readonly path: string;
   readonly disk: DiskMonitor;
+  readonly segmentCheckpoint: SegmentCheckpoint;
   readonly logs = new Set<UnifiedLog>();
   /**
    * Logs that could not be opened, by name. Their checkpoint entries are preserved, because the next start-up may
@@ -94,14 +97,26 @@ export class LogDirectory {
     this.#files = runtime.files;
     this.#logger = logger;
     this.disk = new DiskMonitor(runtime.clock, path, logger);
+    const replaceFile = (file: string, content: string | Uint8Array) =>
+      this.disk.watchSync(runtime.files.replaceFile(file, content));
+    const mayWrite = () => this.isWritable;
+    this.segmentCheckpoint = new SegmentCheckpoint({
+      path: join(path, SEGMENT_CHECKPOINT),
+      files: runtime.files,
+      logger,
+      logs: this.logs,
+      isClosed: (name) => this.deferred.has(name) || this.unopened.has(name),
+      mayWrite,
+      replaceFile,
+    });
     const writer = (name: string, offsetOf: (log: CheckpointedLog) => number | null) =>
       new CheckpointWriter<CheckpointedLog>({
         path: join(path, name),
         runtime,
-        replaceFile: (file, content) => this.disk.watchSync(runtime.files.replaceFile(file, content)),
+        replaceFile,
         logs: () => [...this.unopened.values(), ...this.logs, ...this.deferred.values()],
         offsetOf,
-        mayWrite: () => this.isWritable,
+        mayWrite,
         isOptional: name === CLEANER_OFFSET_CHECKPOINT,
       });
     this.#recoveryPoints = writer(RECOVERY_POINT_CHECKPOINT, (log) => log.recoveryPoint);
@@ -161,6 +176,7 @@ export class LogDirectory {
     this.hasTransactionIndexes = hasTransactionIndexes(this.#files, this.path, { cleanShutdown, lockFile });
     // Apache Kafka deletes its lock file on a clean shutdown.
     this.cleanShutdown = cleanShutdown && { ...cleanShutdown, isByKts: lockFile && this.hasTransactionIndexes };
+    this.segmentCheckpoint.load(() => (cleanShutdown === null ? wasKafkaKilled(this.#files, this.path) : !lockFile));
     this.#createRecoveryCheckpoint();
   }
 
@@ -204,8 +220,9 @@ export class LogDirectory {
     return stale !== undefined && !this.logs.values().some((log) => log.name === name && log.topicId === stale.topicId);
   }
 
-  /** Writes the recovery point, log start offset and cleaner offset checkpoints. */
+  /** Writes the segment, recovery point, log start offset and cleaner offset checkpoints. */
   async writeOffsetCheckpoints(): Promise<void> {
+    await this.segmentCheckpoint.write();
     await this.#recoveryPoints.write();
     await this.writeStartOffsets();
     await this.writeCleanerOffsets();

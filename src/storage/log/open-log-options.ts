@@ -20,6 +20,8 @@ export interface OpenLogOptions {
   /** The checkpointed log start offset, or 0 if there is none. */
   readonly logStartOffset: number;
   readonly highWatermark?: number | undefined;
+  /** The log's line of the segment checkpoint, if it has one. */
+  readonly listedSegments?: readonly number[] | undefined;
   /** If true, the records before the first segment are tracked elsewhere, so their absence is not a gap. */
   readonly startsAnywhere?: boolean;
 }

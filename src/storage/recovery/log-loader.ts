@@ -20,7 +20,6 @@ import {
   OFFSET_NAME_LENGTH,
   offsetOfName,
   PARTITION_METADATA,
-  SNAPSHOT_SUFFIX,
   TIME_INDEX_SUFFIX,
   TXN_INDEX_SUFFIX,
 } from '../file-names.ts';
@@ -38,6 +37,7 @@ import { LogSegment, MAX_RELATIVE_OFFSET, type SegmentOptions } from '../segment
 import { discardSegment } from '../segment/segment-removal.ts';
 import { settleRenames } from './interrupted-swap.ts';
 import { epochsOfRecords, type RecoveryScope, recoverSegments, rejectOldFormat } from './log-recovery.ts';
+import { differsFromClosedLog, firstShortenedSegment } from './restored-files.ts';
 
 const INDEX_SUFFIXES = [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX];
 
@@ -56,7 +56,7 @@ export interface LoadedLog {
    * checkpoints.
    */
   readonly gaps: readonly number[];
-  /** Whether the log ends before its recovery point, or is not what a clean shutdown left. */
+  /** Whether the log ends before its recovery point, or is not what the node left. */
   readonly mayBeShortened: boolean;
   readonly epochs: LeaderEpochCache;
   /** The entries of `leader-epoch-checkpoint`. */
@@ -80,6 +80,8 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
   const topicId = loadTopicId(context, options, isNew);
   const names = isNew ? [] : settleRenames(context, options.path, files.listSync(options.path));
   const segments = openSegments(context, options, names);
+  const shortened = firstShortenedSegment(options, segments);
+  if (shortened !== undefined) return reloadChanged(context, options, segments, shortened.baseOffset + 1);
   const opened = [...segments];
   const scope = segmentScope(options, segments);
   const { epochs, storedEpochs } = loadEpochs(context, options, segments, names);
@@ -93,9 +95,7 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
   }
   let logStartOffset = options.logStartOffset;
   if (segments.length === 0) {
-    segments.push(
-      isNew ? createFirstSegment(context, scope, logStartOffset) : createSegment(context, scope, logStartOffset),
-    );
+    segments.push((isNew ? createFirstSegment : createSegment)(context, scope, logStartOffset));
     changed = true;
   }
   let logEndOffset: number;
@@ -154,10 +154,16 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
   };
 }
 
-function reloadChanged(context: LogContext, options: OpenLogOptions, opened: readonly LogSegment[]): LoadedLog {
-  context.logger.warn(`${options.path} has changed since the last clean shutdown; the log is recovered`);
+function reloadChanged(
+  context: LogContext,
+  options: OpenLogOptions,
+  opened: readonly LogSegment[],
+  intactEnd = options.recoveryPoint,
+): LoadedLog {
+  context.logger.warn(`${options.path} has changed since the node stopped; the log is recovered`);
   for (const segment of opened) segment.closeFiles();
-  return { ...loadLog(context, { ...options, clean: false }), mayBeShortened: true };
+  const recoveryPoint = Math.min(options.recoveryPoint, intactEnd);
+  return { ...loadLog(context, { ...options, clean: false, recoveryPoint }), mayBeShortened: true };
 }
 
 function restartAt(
@@ -171,22 +177,6 @@ function restartAt(
   );
   for (const segment of segments.splice(0)) discardSegment(context.files, segment);
   segments.push(createSegment(context, segmentScope(options, segments), logStartOffset));
-}
-
-/**
- * Closing a log leaves its newest producer snapshot and its recovery point at its end. Otherwise files have been restored
- * from a copy, so records may be missing, and the epochs and the transaction index may be incomplete.
- */
-function differsFromClosedLog(
-  { recoveryPoint }: OpenLogOptions,
-  active: LogSegment,
-  logEndOffset: number,
-  names: readonly string[],
-): boolean {
-  if (active.misplacedAt !== null) return false;
-  const snapshotOffset = names.reduce((newest, name) => Math.max(newest, offsetOfName(name, SNAPSHOT_SUFFIX)), -1);
-  const hasFinalSnapshot = active.size === 0 ? snapshotOffset <= logEndOffset : snapshotOffset === logEndOffset;
-  return !hasFinalSnapshot || recoveryPoint < active.baseOffset;
 }
 
 /** A tiered log may start before its first segment. */

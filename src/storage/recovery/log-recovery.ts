@@ -88,7 +88,7 @@ function recoverEach(context: LogContext, scope: RecoveryScope, withMarkers: Set
 function noteGap(context: LogContext, gaps: number[], offset: number, nextSegment: LogSegment): void {
   gaps.push(offset);
   context.logger.warn(
-    `Found a gap between offset ${offset} and the start of ${nextSegment.log.path}: the records were deleted, or were lost in a power failure`,
+    `Found a gap between offset ${offset} and the start of ${nextSegment.log.path}: the records were deleted, or were lost in a power failure or a restore`,
   );
 }
 

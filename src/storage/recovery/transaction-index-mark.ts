@@ -39,7 +39,7 @@ export function hasTransactionIndexes(
 }
 
 /** Only a running Kafka broker has indexes padded with zeros; every version of kts trims them when it opens the log. */
-function wasKafkaKilled(files: Files, directory: string): boolean {
+export function wasKafkaKilled(files: Files, directory: string): boolean {
   const logs = files.listSync(directory).filter((name) => parsePartitionDirectory(name)?.kind === 'live');
   return logs.slice(0, LOGS_TO_INSPECT).some((name) => {
     const path = join(directory, name);

@@ -6,6 +6,7 @@ import { LogReports } from '../../../src/controller/partitions/log-reports.ts';
 import { EmptyLogGuard } from '../../../src/raft/election/empty-log-guard.ts';
 import { TombstoneRemovals } from '../../../src/storage/cleaner/tombstone-removals.ts';
 import { IsrCheckpoint } from '../../../src/storage/directories/isr-checkpoint.ts';
+import { SegmentCheckpoint } from '../../../src/storage/directories/segment-checkpoint.ts';
 import { LogStart } from '../../../src/storage/log/log-start.ts';
 import { replace } from '../planted-bug.ts';
 import { type Episode, simulateDurability } from './scenario.ts';
@@ -30,6 +31,12 @@ const CANARIES: [name: string, episode: Episode, says: RegExp, plant: () => (() 
     'shutdown',
     LOST,
     () => [replace(LogReporter.prototype, 'incompleteReplicas', { value: () => [] })],
+  ],
+  [
+    'trust in a log that lacks a segment',
+    'shutdown',
+    LOST,
+    () => [replace(SegmentCheckpoint.prototype, 'storedFor', { value: () => undefined })],
   ],
   [
     'a wait for a replica that cannot have more',

@@ -10,6 +10,8 @@ export const DAMAGES = [
   'restore',
   'overlay',
   'restoreLog',
+  'overlayLog',
+  'removeSegment',
   'removeLog',
   'removeVisible',
 ] as const;
@@ -59,6 +61,15 @@ export class Disks {
           if (oldLog !== undefined) directory.set(log, oldLog);
         }
       },
+      overlayLog: () => {
+        for (const log of logs) {
+          const oldLog = (old.entries.get(name) as DiskDirectory).entries.get(log);
+          if (oldLog instanceof DiskDirectory) overlay(oldLog, directory.entries.get(log) as DiskDirectory);
+        }
+      },
+      removeSegment: () => {
+        for (const log of logs) removeSegment(directory.entries.get(log) as DiskDirectory, random);
+      },
       removeLog: () => {
         for (const log of logs) directory.delete(log);
       },
@@ -73,6 +84,13 @@ export class Disks {
     disk.usedBytes = sizeOf(disk.root);
     node.format();
   }
+}
+
+/** Keeps the first segment, because removing that one is a way to delete old records. */
+function removeSegment(log: DiskDirectory, random: Seeded): void {
+  const [, ...later] = [...log.entries.keys()].filter((name) => name.endsWith('.log')).sort();
+  if (later.length > 0) log.delete(random.pick(later));
+  log.sync();
 }
 
 /** Like `cp -a`, which leaves the files that the copy lacks. */

@@ -1,0 +1,85 @@
+/**
+ * Lists the inactive segments of each log in a directory, so that a start notices one that was removed, or overwritten by
+ * an older copy, without reading the others. It is kept outside the partition directories, which such a copy replaces.
+ *
+ * A stale list is safe, because the loader reads the end of each segment that the list lacks. It is written before the
+ * recovery points, so a log without a line had one segment at its recovery point, and recovery reads all of it.
+ * The file has Kafka's text checkpoint format, version 0, with lines `name baseOffset size baseOffset … baseOffset`.
+ */
+import type { Logger } from '../../base/logger.ts';
+import type { Files } from '../../runtime/runtime.ts';
+import { GroupCommit } from '../log/group-commit.ts';
+import { isOutOfSpace } from '../log/log-context.ts';
+import type { UnifiedLog } from '../log/unified-log.ts';
+import { CorruptCheckpointError, encodeOffsetHeader, readNumberRows } from './checkpoint-file.ts';
+
+interface SegmentCheckpointOptions {
+  readonly path: string;
+  readonly files: Files;
+  readonly logger: Logger;
+  readonly logs: ReadonlySet<UnifiedLog>;
+  /** Whether the directory has a log of that name that is not open. Its line is preserved. */
+  readonly isClosed: (name: string) => boolean;
+  readonly mayWrite: () => boolean;
+  readonly replaceFile: (path: string, content: string) => Promise<void>;
+}
+
+export class SegmentCheckpoint {
+  readonly #options: SegmentCheckpointOptions;
+  readonly #writes = new GroupCommit(() => this.#write());
+  #stored = new Map<string, readonly number[]>();
+  #writtenLines = '';
+
+  constructor(options: SegmentCheckpointOptions) {
+    this.#options = options;
+  }
+
+  /** Kafka's cleaner leaves gaps between segments, so the list is discarded if Kafka has used the directory since. */
+  load(wasUsedByKafka: () => boolean): void {
+    const { files, path, logger } = this.#options;
+    if (files.statSync(path) === null) return;
+    if (wasUsedByKafka()) files.removeSync(path);
+    try {
+      this.#stored = new Map(readNumberRows(files, path, 1).map(({ name, numbers }) => [name, numbers]));
+      this.#writtenLines = linesOf([...this.#stored]);
+    } catch (error) {
+      if (!(error instanceof CorruptCheckpointError)) throw error;
+      logger.error(`${error.message}; this start does not check the logs for missing segments`);
+      files.removeSync(path);
+    }
+  }
+
+  /** The base offsets and sizes that the file listed at start-up. */
+  storedFor(name: string): readonly number[] | undefined {
+    return this.#stored.get(name);
+  }
+
+  /** Concurrent calls share one write. */
+  write(): Promise<void> {
+    return this.#writes.run();
+  }
+
+  async #write(): Promise<void> {
+    const { path, logs, isClosed, mayWrite, replaceFile } = this.#options;
+    const rows = [...this.#stored].filter(([name]) => isClosed(name));
+    for (const log of logs) if (log.segments.length > 1) rows.push([log.name, numbersOf(log)]);
+    const lines = linesOf(rows);
+    if (lines === this.#writtenLines || !mayWrite()) return;
+    try {
+      await replaceFile(path, encodeOffsetHeader(rows.length) + lines);
+      this.#writtenLines = lines;
+    } catch (error) {
+      if (!isOutOfSpace(error)) throw error;
+    }
+  }
+}
+
+/** The list ends at an unresolved gap, so that the next start finds the gap again. */
+function numbersOf({ segments, gapAt }: UnifiedLog): number[] {
+  const listed = segments.filter(({ baseOffset }, i) => i === 0 || gapAt === null || baseOffset <= gapAt);
+  return listed.flatMap(({ baseOffset, size }) => [baseOffset, size]).slice(0, -1);
+}
+
+function linesOf(rows: readonly (readonly [string, readonly number[]])[]): string {
+  return rows.map(([name, numbers]) => `${name} ${numbers.join(' ')}\n`).join('');
+}

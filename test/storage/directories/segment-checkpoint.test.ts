@@ -1,0 +1,74 @@
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { offsetName } from '../../../src/storage/file-names.ts';
+import { batch } from '../support.ts';
+import { a, b, open, request, useDirectories } from './managers.ts';
+
+useDirectories();
+
+/** Writes four segments of two records, and copies the partition directory after the third record. */
+async function writeLog(isClean = true): Promise<void> {
+  const { manager } = await open({ directories: [a] });
+  const log = manager.getOrCreateLog(request('t'));
+  for (let offset = 0; offset < 8; offset++) {
+    if (offset > 0 && offset % 2 === 0) log.roll();
+    log.appendAsLeader(batch(), 0);
+    await log.flush();
+    if (offset === 2) fs.cpSync(log.path, join(b, 't-0'), { recursive: true });
+  }
+  await (isClean ? manager.shutdown(42) : manager.tasks.rewriteCheckpoints());
+  manager.abandon();
+}
+
+async function gapsAtNextStart({ leads = false } = {}) {
+  const { manager } = await open({ directories: [a] });
+  const gaps = manager.getLog('t', 0)?.gaps;
+  const found = [gaps?.first, gaps?.mayBeShortened];
+  if (leads) gaps?.accept();
+  await manager.shutdown(42);
+  return found;
+}
+
+const removeSegment = () => fs.rmSync(join(a, 't-0', `${offsetName(2)}.log`));
+const restoreCopy = () => fs.cpSync(join(b, 't-0'), join(a, 't-0'), { recursive: true });
+
+describe.each([
+  ['a clean shutdown', true],
+  ['a crash', false],
+])('after %s', (_, isClean) => {
+  it.each([
+    ['no gap in an untouched log', () => {}, null],
+    ['the gap of a removed segment', removeSegment, 2],
+    ['the gap of an old copy of the partition', restoreCopy, 3],
+  ])('finds %s', async (_name, change, gapAt) => {
+    await writeLog(isClean);
+    change();
+    expect(await gapsAtNextStart()).toEqual([gapAt, gapAt !== null]);
+  });
+});
+
+it('finds a gap at every start until the replica has led with it', async () => {
+  await writeLog();
+  removeSegment();
+  await gapsAtNextStart();
+  expect((await gapsAtNextStart({ leads: true }))[0]).toBe(2);
+  expect(await gapsAtNextStart()).toEqual([null, false]);
+});
+
+it("accepts the gaps that Kafka's cleaner has left since", async () => {
+  await writeLog();
+  removeSegment();
+  fs.rmSync(join(a, '.lock'));
+  expect(await gapsAtNextStart()).toEqual([null, false]);
+  expect(await gapsAtNextStart()).toEqual([null, false]);
+});
+
+it('reports a corrupt checkpoint and opens the logs', async () => {
+  await writeLog();
+  fs.writeFileSync(join(a, '.kts_segment_checkpoint'), '0\n7\n');
+  const { manager, logger } = await open({ directories: [a] });
+  expect(manager.getLog('t', 0)?.logEndOffset).toBe(8);
+  expect(logger.matching(/does not check the logs for missing segments/)).toHaveLength(1);
+  manager.abandon();
+});
