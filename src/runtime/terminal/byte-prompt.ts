@@ -13,6 +13,7 @@ const SURROGATE_BASE = 0xdc00;
 const CONTROL_PICTURES = 0x2400;
 /** In bracketed paste mode, a terminal encloses pasted text in these marks. */
 const PASTE = { on: '\x1b[?2004h', off: '\x1b[?2004l', start: '\x1b[200~', end: '\x1b[201~' };
+const KEY_SEQUENCE = /\x1b(?:\[[\d;]*|O)?./g;
 const HISTORY_LINES = 1000;
 /**
  * A long run of text without editing keys. Its first characters are left out, because they may end an escape sequence.
@@ -49,9 +50,21 @@ function literal(text: string, keys = '\t\r\n'): string {
  * terminal's own editor before raw mode began, where Ctrl-D leaves a NUL.
  */
 function typedKeys(text: string): string {
+  if (text.includes('\r') || (!text.includes('\n') && !text.endsWith('\0'))) return rawKeys(text);
   const keys = text.replaceAll('\0', '\x04');
-  const end = keys.includes('\r') ? 0 : keys.lastIndexOf('\n') + 1;
-  return literal(keys.slice(0, end), '\t\n\x03\x04') + keys.slice(end);
+  const end = keys.lastIndexOf('\n') + 1;
+  return literal(keys.slice(0, end), '\t\n\x03\x04') + rawKeys(keys.slice(end));
+}
+
+/**
+ * A typed key arrives on its own. Control characters that arrive together with text were pasted into a terminal without
+ * bracketed paste. A slow connection also groups keys, so Backspace, Ctrl-C and a final Ctrl-D keep their meaning.
+ */
+function rawKeys(text: string): string {
+  if (!/\P{Cc}/u.test(text.replace(KEY_SEQUENCE, ''))) return text;
+  let end = text.length;
+  while (text[end - 1] === '\x04') end--;
+  return literal(text.slice(0, end), '\t\r\n\x03\x7f') + text.slice(end);
 }
 
 function keysOf(text: string): string {
