@@ -1,6 +1,7 @@
 /** How a starting broker finds the controllers that `zookeeper.connect` names, and gets an id from them. */
 import type { Properties } from '../config/config-values.ts';
 import type { HostAndPort } from '../config/quorum-voters.ts';
+import { isFree } from '../runtime/net/free-address.ts';
 import { isResolvable } from '../runtime/net/host-names.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 import { pause } from '../runtime/scheduling/deadline.ts';
@@ -19,17 +20,6 @@ export const WAIT_STEP_MS = 100;
 export function connectionTimeoutMs(properties: Properties): number {
   const timeoutMs = Number(properties.get('zookeeper.connection.timeout.ms'));
   return Number.isFinite(timeoutMs) && timeoutMs > 0 ? timeoutMs : DEFAULT_CONNECTION_TIMEOUT_MS;
-}
-
-/** Whether the address belongs to this host and nothing listens on it. */
-export async function isFree(address: HostAndPort, runtime: Runtime): Promise<boolean> {
-  try {
-    const probe = await runtime.sockets.listen(address, (connection) => connection.destroy());
-    await probe.close();
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 /**

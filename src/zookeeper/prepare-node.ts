@@ -12,6 +12,7 @@ import { ConfigError } from '../config/config-error.ts';
 import type { Properties } from '../config/config-values.ts';
 import type { HostAndPort } from '../config/quorum-voters.ts';
 import { canRestrictAccess } from '../config/rules/access-restrictions.ts';
+import { isFree } from '../runtime/net/free-address.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 import { pause } from '../runtime/scheduling/deadline.ts';
 import { formatDirectories, randomClusterId } from '../server/format/format-directories.ts';
@@ -30,7 +31,7 @@ import {
 import { tidyOldProperties } from './config/copied-properties.ts';
 import { type EnsembleFile, readZooConfig, separateDirectory } from './config/zoo-config.ts';
 import { type EnsembleView, ensembleView } from './ensemble-view.ts';
-import { connectionTimeoutMs, FIRST_WAIT_MS, generateBrokerId, isFree, WAIT_STEP_MS } from './find-ensemble.ts';
+import { connectionTimeoutMs, FIRST_WAIT_MS, generateBrokerId, WAIT_STEP_MS } from './find-ensemble.ts';
 import { checkSameCluster, prepareEmptyDirectories, storedIdentity, wasItsOwnController } from './log-directories.ts';
 
 const UUID_BYTES = 16;

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createLogger } from '../../src/base/logger.ts';
 import type { BrokerConfig } from '../../src/config/broker-config.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
@@ -210,6 +210,24 @@ describe('a container that names a ZooKeeper', () => {
     expect(await startContainer(port)).toContain('node.id=1001, using the controllers');
     expect(await startContainer(port)).toContain('node.id=1001, using the controllers');
     expect(clusterOf(data())).toBe(clusterOf(join(root, 'zk', 'version-2', 'kraft')));
+  });
+
+  it('does not entrust the metadata of its volume to a controller without one', async () => {
+    const port = await startEnsemble();
+    const mount = (volume: string, path: string) =>
+      `2 1 8:1 /docker/volumes/${volume}/_data ${path} rw - ext4 /dev/sda rw\n`;
+    let mounts = mount('app_kafka', data()) + mount('a'.repeat(64), join(root, 'zk'));
+    const read = nodeRuntime.files.readFileSync.bind(nodeRuntime.files);
+    using _ = vi
+      .spyOn(nodeRuntime.files, 'readFileSync')
+      .mockImplementation((path) => (path === '/proc/self/mountinfo' ? Buffer.from(mounts) : read(path)));
+    expect(await startContainer(port, { KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '3' }, 1)).toContain('has no volume');
+    const own = { KAFKA_LISTENERS: 'INSIDE://127.0.0.1:0,CONTROLLER://127.0.0.1:0' };
+    expect(await startContainer(port, own)).toMatch(/a cluster of its own, because \S+ has no volume/);
+
+    rmSync(data(), { recursive: true });
+    mounts = mount('app_kafka', data()) + mount('app_zookeeper', join(root, 'zk'));
+    expect(await startContainer(port)).toContain('using the controllers');
   });
 
   it('does not expose a secured broker to the open controller without consent', async () => {

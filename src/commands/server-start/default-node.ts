@@ -5,6 +5,7 @@
 import { nodeSystemProperties } from '../../config/sources/java-options.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { defaultDataDirectory } from '../../console/data-directory.ts';
+import { isFree } from '../../runtime/net/free-address.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { clientListener } from '../../server/client-listener.ts';
 import { embeddedProperties } from '../../server/embedded-default.ts';
@@ -115,14 +116,7 @@ export class DefaultNode {
   }
 
   async #isFree(host: string, port: number): Promise<boolean> {
-    if (this.#lostPorts.has(port)) return false;
-    try {
-      const probe = await this.#context.runtime.sockets.listen({ host, port }, (connection) => connection.destroy());
-      await probe.close();
-      return true;
-    } catch {
-      return false;
-    }
+    return !this.#lostPorts.has(port) && isFree({ host, port }, this.#context.runtime);
   }
 }
 

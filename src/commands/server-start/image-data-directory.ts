@@ -4,7 +4,7 @@
  * volume.
  */
 
-import { mountPoints } from '../../console/image/mount-points.ts';
+import { mountPoints } from '../../runtime/files/mount-points.ts';
 import type { Files } from '../../runtime/runtime.ts';
 
 /** The only volume that the kts image declares, so any other mount was made on purpose. */

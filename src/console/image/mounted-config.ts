@@ -3,8 +3,8 @@
  * take precedence.
  */
 import { parseProperties } from '../../config/sources/properties.ts';
+import { mountPoints } from '../../runtime/files/mount-points.ts';
 import type { Files } from '../../runtime/runtime.ts';
-import { mountPoints } from './mount-points.ts';
 
 const NAME = 'server.properties';
 /** The configuration directories of Apache's and Bitnami's images, which are empty in the kts image. */

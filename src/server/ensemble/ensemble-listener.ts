@@ -8,6 +8,7 @@ import type { ApiRow } from '../../network/server/handler.ts';
 import { ApiKey } from '../../protocol/apis.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { DescribeClusterRequest } from '../../protocol/messages/describe-cluster.ts';
+import { isEphemeral } from '../../runtime/files/mount-points.ts';
 import { Operation } from '../../security/authorizer/acl.ts';
 import type { ListenerDeps, ListenerKind, ListenerNode } from '../../server/listeners/listener-kind.ts';
 import { adminRows, withAllMechanisms } from './admin-rows.ts';
@@ -28,9 +29,11 @@ export const ensembleListener: ListenerKind = {
   ],
 };
 
-function ensembleState({ config, port, metrics, quorum }: ListenerNode): EnsembleState {
+function ensembleState({ config, port, metrics, quorum, files }: ListenerNode): EnsembleState {
   const figures = quorum === null ? NO_QUORUM : quorumStats(config.nodeId, quorum);
-  return { ...figures, nodeId: config.nodeId, clientPort: port, dataDirectory: config.metadataLogDir, metrics };
+  const { nodeId, metadataLogDir: dataDirectory } = config;
+  const lacksVolume = () => isEphemeral(dataDirectory, files);
+  return { ...figures, nodeId, clientPort: port, dataDirectory, metrics, lacksVolume };
 }
 
 function quorumStats(nodeId: number, { raft, loader }: NonNullable<ListenerNode['quorum']>): QuorumStats {

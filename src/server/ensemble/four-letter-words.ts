@@ -22,12 +22,16 @@ export interface EnsembleState extends QuorumStats {
   readonly nodeId: number;
   readonly clientPort: number;
   readonly dataDirectory: string;
+  readonly lacksVolume: () => boolean;
   readonly metrics: Pick<NetworkMetrics, 'connectionsOpen' | 'requests' | 'responses'>;
 }
 
 /** The version of the last ZooKeeper that was part of Kafka. */
 const VERSION = `3.8.4-kts-${KTS_VERSION}, kts does not use ZooKeeper`;
 const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests\n';
+
+/** The line of `envi` that says whether the metadata is lost with the controller's container. */
+export const EPHEMERAL_KEY = 'kts.data.ephemeral';
 
 type WordHandler = (state: EnsembleState) => string;
 
@@ -42,8 +46,8 @@ const WORDS: Readonly<Record<string, WordHandler>> = {
   mntr: (state) => (state.mode === undefined ? NOT_SERVING : monitored(state)),
   conf: ({ clientPort, dataDirectory, nodeId }) =>
     lines('=', { clientPort, dataDir: dataDirectory, dataLogDir: dataDirectory, tickTime: 2000, serverId: nodeId }),
-  envi: ({ dataDirectory }) =>
-    `Environment:\n${lines('=', { 'zookeeper.version': VERSION, 'user.dir': dataDirectory })}`,
+  envi: ({ dataDirectory, lacksVolume }) =>
+    `Environment:\n${lines('=', { 'zookeeper.version': VERSION, 'user.dir': dataDirectory, [EPHEMERAL_KEY]: `${lacksVolume()}` })}`,
   cons: () => '\n',
 };
 

@@ -6,11 +6,13 @@ import type { BrokerConfig } from '../../config/broker-config.ts';
 import type { ControllerDeps } from '../../controller/handlers/deps.ts';
 import type { ApiRow } from '../../network/server/handler.ts';
 import type { NetworkMetrics } from '../../network/server/network-metrics.ts';
+import type { Files } from '../../runtime/runtime.ts';
 import type { QuorumNode } from '../quorum/quorum-node.ts';
 
 /** The node state from which a listener builds its replies. */
 export interface ListenerNode {
   readonly config: BrokerConfig;
+  readonly files: Files;
   /** The port as configured. */
   readonly port: number;
   /** The counters of all controller listeners together. */

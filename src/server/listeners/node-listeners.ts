@@ -301,9 +301,9 @@ export class NodeListeners {
   }
 
   #ofKind(kind: ListenerKind, options: ListenerOptions, isController: boolean): ListenerOptions {
-    const { config, quorum } = this.#options;
+    const { config, quorum, runtime } = this.#options;
     const { metrics } = this.#controller.server;
-    const node = () => ({ config, port: options.port, metrics, quorum: quorum() });
+    const node = () => ({ config, port: options.port, metrics, quorum: quorum(), files: runtime.files });
     const fourLetterReply = (word: string) => kind.fourLetterReply(word, node);
     if (!isController) return { ...options, fourLetterReply };
     const table = this.#controllerTable();

@@ -5,8 +5,8 @@
 import { dirname } from 'node:path';
 import type { Environment } from '../../config/sources/environment.ts';
 import { formatProperties, parseProperties } from '../../config/sources/properties.ts';
-import { mountPoints } from '../../console/image/mount-points.ts';
 import { mountedZooConfig } from '../../console/image/zookeeper-container.ts';
+import { mountPoints } from '../../runtime/files/mount-points.ts';
 import type { Files } from '../../runtime/runtime.ts';
 
 /** The image's zkServer.sh and its health check read the configuration here. */

@@ -5,6 +5,7 @@ import { BrokerConfig } from '../../../config/broker-config.ts';
 import { resolveProviders } from '../../../config/sources/config-providers.ts';
 import type { CommandContext } from '../../../console/command.ts';
 import { writePrivateFile } from '../../../runtime/files/private-files.ts';
+import { isFree } from '../../../runtime/net/free-address.ts';
 import type { Runtime } from '../../../runtime/runtime.ts';
 import { formatDirectories } from '../../../server/format/format-directories.ts';
 import { NO_FORMAT_OPTIONS } from '../../../server/format/format-options.ts';
@@ -26,21 +27,11 @@ const MAX_PORT = 32_000;
 const USUAL_PORT = 9092;
 const ATTEMPTS = 1_000;
 
-async function isFree({ sockets }: Runtime, port: number): Promise<boolean> {
-  try {
-    const listener = await sockets.listen({ host: '127.0.0.1', port }, (connection) => connection.destroy());
-    await listener.close();
-    return true;
-  } catch {
-    return false;
-  }
-}
-
 async function freePorts(runtime: Runtime, count: number): Promise<number[]> {
   const found = new Set<number>();
   for (let attempt = 0; found.size < count && attempt < ATTEMPTS; attempt++) {
     const port = MIN_PORT + runtime.random.int(MAX_PORT - MIN_PORT);
-    if (!found.has(port) && (await isFree(runtime, port))) found.add(port);
+    if (!found.has(port) && (await isFree({ host: '127.0.0.1', port }, runtime))) found.add(port);
   }
   if (found.size < count)
     throw new KtsError('could not find enough free ports', { hint: 'choose the first port with --port' });
@@ -49,7 +40,9 @@ async function freePorts(runtime: Runtime, count: number): Promise<number[]> {
 
 /** Returns 9092, which tutorials and clients expect, if the cluster's ports are free from there on. */
 export async function usualPortIfFree(runtime: Runtime, roles: readonly NodeRoles[]): Promise<number | undefined> {
-  const areFree = await Promise.all(consecutivePorts(roles, USUAL_PORT).map((port) => isFree(runtime, port)));
+  const areFree = await Promise.all(
+    consecutivePorts(roles, USUAL_PORT).map((port) => isFree({ host: '127.0.0.1', port }, runtime)),
+  );
   return areFree.includes(false) ? undefined : USUAL_PORT;
 }
 
@@ -59,7 +52,7 @@ export async function claimPorts(runtime: Runtime, roles: readonly NodeRoles[], 
   if (first === undefined) return freePorts(runtime, count);
   const ports = consecutivePorts(roles, first);
   for (const port of ports) {
-    if (port > 0 && port < 65_536 && (await isFree(runtime, port))) continue;
+    if (port > 0 && port < 65_536 && (await isFree({ host: '127.0.0.1', port }, runtime))) continue;
     throw new KtsError(`port ${port} is in use or invalid`, {
       hint: `the cluster needs ${count} free ports, starting at --port`,
     });
