@@ -4,7 +4,8 @@
  *
  * A stale list is safe, because the loader reads the end of each segment that the list lacks. It is written before the
  * recovery points, so a log without a line had one segment at its recovery point, and recovery reads all of it.
- * The file has Kafka's text checkpoint format, version 0, with lines `name baseOffset size baseOffset … baseOffset`.
+ * The file has Kafka's text checkpoint format, version 0, with lines `name epoch baseOffset size … baseOffset`,
+ * where `epoch` is the leader epoch of the last durable record.
  */
 import type { Logger } from '../../base/logger.ts';
 import type { Files } from '../../runtime/runtime.ts';
@@ -49,7 +50,7 @@ export class SegmentCheckpoint {
     }
   }
 
-  /** The base offsets and sizes that the file listed at start-up. */
+  /** The numbers of the log's line at start-up. */
   storedFor(name: string): readonly number[] | undefined {
     return this.#stored.get(name);
   }
@@ -75,9 +76,10 @@ export class SegmentCheckpoint {
 }
 
 /** The list ends at an unresolved gap, so that the next start finds the gap again. */
-function numbersOf({ segments, gapAt }: UnifiedLog): number[] {
+function numbersOf({ segments, gapAt, leaderEpochCache, recoveryPoint }: UnifiedLog): number[] {
   const listed = segments.filter(({ baseOffset }, i) => i === 0 || gapAt === null || baseOffset <= gapAt);
-  return listed.flatMap(({ baseOffset, size }) => [baseOffset, size]).slice(0, -1);
+  const epoch = Math.max(leaderEpochCache.epochFor(recoveryPoint - 1), 0);
+  return [epoch, ...listed.flatMap(({ baseOffset, size }) => [baseOffset, size]).slice(0, -1)];
 }
 
 function linesOf(rows: readonly (readonly [string, readonly number[]])[]): string {

@@ -37,7 +37,7 @@ import { LogSegment, MAX_RELATIVE_OFFSET, type SegmentOptions } from '../segment
 import { discardSegment } from '../segment/segment-removal.ts';
 import { settleRenames } from './interrupted-swap.ts';
 import { epochsOfRecords, type RecoveryScope, recoverSegments, rejectOldFormat } from './log-recovery.ts';
-import { differsFromClosedLog, firstShortenedSegment } from './restored-files.ts';
+import { differsFromClosedLog, firstRestoredOffset } from './restored-files.ts';
 
 const INDEX_SUFFIXES = [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX];
 
@@ -80,11 +80,11 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
   const topicId = loadTopicId(context, options, isNew);
   const names = isNew ? [] : settleRenames(context, options.path, files.listSync(options.path));
   const segments = openSegments(context, options, names);
-  const shortened = firstShortenedSegment(options, segments);
-  if (shortened !== undefined) return reloadChanged(context, options, segments, shortened.baseOffset + 1);
   const opened = [...segments];
   const scope = segmentScope(options, segments);
   const { epochs, storedEpochs } = loadEpochs(context, options, segments, names);
+  const restoredAt = firstRestoredOffset(options, segments, epochs);
+  if (restoredAt !== null) return reloadChanged(context, options, segments, restoredAt + 1);
   // When a log is created, the directory may already exist from an earlier attempt that hit a disk error.
   const isCreated = options.topicId !== null;
   let changed = isCreated;
@@ -163,7 +163,10 @@ function reloadChanged(
   context.logger.warn(`${options.path} has changed since the node stopped; the log is recovered`);
   for (const segment of opened) segment.closeFiles();
   const recoveryPoint = Math.min(options.recoveryPoint, intactEnd);
-  return { ...loadLog(context, { ...options, clean: false, recoveryPoint }), mayBeShortened: true };
+  return {
+    ...loadLog(context, { ...options, clean: false, recoveryPoint, listedSegments: undefined }),
+    mayBeShortened: true,
+  };
 }
 
 function restartAt(

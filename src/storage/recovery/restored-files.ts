@@ -1,18 +1,33 @@
 /** Detects that files of a log were removed, or overwritten by an older copy, while the node was down. */
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { offsetOfName, SNAPSHOT_SUFFIX } from '../file-names.ts';
+import type { LeaderEpochCache } from '../log/leader-epoch-cache.ts';
 import type { OpenLogOptions } from '../log/open-log-options.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
 
-/**
- * Returns the first inactive segment that ends before the next one starts, unless recovery will read it or the segment
- * checkpoint lists it as it is. kts leaves no such gap, even in a compacted log.
- */
-export function firstShortenedSegment(
-  { listedSegments: listed, clean, recoveryPoint, logStartOffset }: OpenLogOptions,
+/** Compares a log with its line of the segment checkpoint. Returns the offset to recover from, or null if it is intact. */
+export function firstRestoredOffset(
+  options: OpenLogOptions,
   segments: readonly LogSegment[],
+  epochs: LeaderEpochCache,
+): number | null {
+  if (options.listedSegments === undefined) return null;
+  const [durableEpoch = 0, ...listed] = options.listedSegments;
+  const shortened = firstShortenedSegment(options, segments, listed)?.baseOffset ?? null;
+  if (Math.max(epochs.latestEpoch, 0) >= durableEpoch) return shortened;
+  // With an old epoch checkpoint, a follower would truncate committed records while it can still be elected.
+  return Math.min(epochs.entries.at(-1)?.startOffset ?? 0, shortened ?? Number.POSITIVE_INFINITY);
+}
+
+/**
+ * Returns the first inactive segment that ends before the next one starts, unless recovery will read it or it is listed
+ * as it is. kts leaves no such gap, even in a compacted log.
+ */
+function firstShortenedSegment(
+  { clean, recoveryPoint, logStartOffset }: OpenLogOptions,
+  segments: readonly LogSegment[],
+  listed: readonly number[],
 ): LogSegment | undefined {
-  if (listed === undefined) return undefined;
   const unchanged = new Set<string>();
   for (let i = 0; i + 2 < listed.length; i += 2) unchanged.add(listed.slice(i, i + 3).join());
   return segments.find((segment, i) => {
@@ -26,8 +41,8 @@ function endsBefore(segment: LogSegment, offset: number): boolean {
   try {
     return !segment.locate(offset - 1);
   } catch (error) {
-    // Corruption is reported when it is read. Recovering from here would truncate the log at it.
-    if (error instanceof KafkaError) return false;
+    // A copy of a running node may end with a partial batch.
+    if (error instanceof KafkaError) return true;
     throw error;
   } finally {
     segment.closeFiles();

@@ -64,7 +64,10 @@ export class Disks {
       overlayLog: () => {
         for (const log of logs) {
           const oldLog = (old.entries.get(name) as DiskDirectory).entries.get(log);
-          if (oldLog instanceof DiskDirectory) overlay(oldLog, directory.entries.get(log) as DiskDirectory);
+          if (!(oldLog instanceof DiskDirectory)) continue;
+          // A power failure may have torn the copy of this file, which takes the replica offline with an error.
+          oldLog.delete('partition.metadata');
+          overlay(oldLog, directory.entries.get(log) as DiskDirectory);
         }
       },
       removeSegment: () => {

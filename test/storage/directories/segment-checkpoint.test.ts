@@ -13,7 +13,7 @@ async function writeLog(isClean = true): Promise<void> {
   const log = manager.getOrCreateLog(request('t'));
   for (let offset = 0; offset < 8; offset++) {
     if (offset > 0 && offset % 2 === 0) log.roll();
-    log.appendAsLeader(batch(), 0);
+    log.appendAsLeader(batch(), offset);
     await log.flush();
     if (offset === 2) fs.cpSync(log.path, join(b, 't-0'), { recursive: true });
   }
@@ -46,6 +46,14 @@ describe.each([
     change();
     expect(await gapsAtNextStart()).toEqual([gapAt, gapAt !== null]);
   });
+});
+
+it('rebuilds leader epochs that were restored from an old copy', async () => {
+  await writeLog();
+  fs.cpSync(join(b, 't-0', 'leader-epoch-checkpoint'), join(a, 't-0', 'leader-epoch-checkpoint'));
+  const { manager } = await open({ directories: [a] });
+  expect(manager.getLog('t', 0)?.leaderEpochCache.entries).toHaveLength(8);
+  manager.abandon();
 });
 
 it('finds a gap at every start until the replica has led with it', async () => {
