@@ -22,6 +22,8 @@ export interface OpenLogOptions {
   readonly highWatermark?: number | undefined;
   /** The log's line of the segment checkpoint, if it has one. */
   readonly listedSegments?: readonly number[] | undefined;
+  /** The checkpointed recovery point, if `recoveryPoint` was lowered because files had been restored. */
+  readonly checkpointedEnd?: number;
   /** If true, the records before the first segment are tracked elsewhere, so their absence is not a gap. */
   readonly startsAnywhere?: boolean;
 }

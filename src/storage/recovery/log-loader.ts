@@ -162,9 +162,10 @@ function reloadChanged(
 ): LoadedLog {
   context.logger.warn(`${options.path} has changed since the node stopped; the log is recovered`);
   for (const segment of opened) segment.closeFiles();
-  const recoveryPoint = Math.min(options.recoveryPoint, intactEnd);
+  const checkpointedEnd = options.recoveryPoint;
+  const recoveryPoint = Math.min(checkpointedEnd, intactEnd);
   return {
-    ...loadLog(context, { ...options, clean: false, recoveryPoint, listedSegments: undefined }),
+    ...loadLog(context, { ...options, clean: false, recoveryPoint, checkpointedEnd, listedSegments: undefined }),
     mayBeShortened: true,
   };
 }

@@ -72,14 +72,16 @@ function recoverEach(context: LogContext, scope: RecoveryScope, withMarkers: Set
     context.logger.info(
       `Recovering unflushed segment ${segment.baseOffset}. ${i - first + 1}/${segments.length - first} recovered for ${options.topic}-${options.partition}.`,
     );
-    const later = segments.slice(i + 1);
+    const next = segments[i + 1];
+    // A restored segment with a torn end leaves a gap. The durable segments after it may be the only copy of their records.
+    const keepsLater = next !== undefined && next.baseOffset <= (options.checkpointedEnd ?? -1);
+    const later = keepsLater ? [] : segments.slice(i + 1);
     const { end, isWhole, hasMarkers } = recoverSegment(context, scope, segment, (batches) => {
       moveAside(context, scope, { segment, batches }, later);
       discardTail(context.files, options.path, later);
     });
     if (hasMarkers) withMarkers.add(segment);
-    if (!isWhole) return { dropped: later.length, gaps };
-    const [next] = later;
+    if (!isWhole && !keepsLater) return { dropped: later.length, gaps };
     if (next !== undefined && end < next.baseOffset) noteGap(context, gaps, end, next);
   }
   return { dropped: 0, gaps };

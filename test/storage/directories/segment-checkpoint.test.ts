@@ -30,7 +30,8 @@ async function gapsAtNextStart({ leads = false } = {}) {
   return found;
 }
 
-const removeSegment = () => fs.rmSync(join(a, 't-0', `${offsetName(2)}.log`));
+const segmentPath = () => join(a, 't-0', `${offsetName(2)}.log`);
+const removeSegment = () => fs.rmSync(segmentPath());
 const restoreCopy = () => fs.cpSync(join(b, 't-0'), join(a, 't-0'), { recursive: true });
 
 describe.each([
@@ -41,6 +42,11 @@ describe.each([
     ['no gap in an untouched log', () => {}, null],
     ['the gap of a removed segment', removeSegment, 2],
     ['the gap of an old copy of the partition', restoreCopy, 3],
+    [
+      'the gap of a torn segment, and keeps the later ones',
+      () => fs.truncateSync(segmentPath(), batch().length + 5),
+      3,
+    ],
   ])('finds %s', async (_name, change, gapAt) => {
     await writeLog(isClean);
     change();
