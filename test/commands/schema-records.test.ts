@@ -355,3 +355,11 @@ it('says that a search without a registry has seen values with a schema', async 
     expect(stderr, args[0]).toContain('seem to have a schema');
   }
 });
+
+it.each([
+  ['generate', ['-n', '1'], /-key,.*-value,/s],
+  ['console-producer', ['--reader-property', 'parse.key=true'], /-value,.*-key,/s],
+])('%s keeps the order in which it registers schemas', async (command, args, order) => {
+  const schemas = ['--key-schema', file('status.avsc'), '--value-schema', file('order.avsc')];
+  expect((await kts([command, `order-of-${command}`, ...args, ...schemas])).stderr).toMatch(order);
+});

@@ -78,7 +78,7 @@ async function lineEncoders(
   if (options.has('key-schema') && !options.has('key') && !booleanProperty(properties, 'parse.key')) {
     throw usageError('--key-schema requires lines with keys', 'add --key-separator TEXT or --key KEY');
   }
-  return optionEncoders(context, options, topic);
+  return optionEncoders(context, options, topic, { first: 'value' });
 }
 
 export async function schemaParser(

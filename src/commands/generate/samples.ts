@@ -45,7 +45,7 @@ async function encodersOf(context: CommandContext, options: ParsedOptions, topic
   for (const part of ['key', 'value'] as const) {
     if (registry && !options.has(part) && (await ifFound(registry.versions(`${topic}-${part}`)))) latest.push(part);
   }
-  return optionEncoders(context, options, topic, latest);
+  return optionEncoders(context, options, topic, { first: 'key', latest });
 }
 
 /** Returns the time in a record. With --start-time, it advances at the rate, or else by one second per record. */

@@ -66,19 +66,22 @@ async function prepareEncoder(
 
 /**
  * Registers schema files only after both parts have been checked, and never in a dry run. The parts in `latest` use their
- * registered schemas unless an option names another.
+ * registered schemas unless an option names another. `first` is registered first, which decides the ids in a new registry.
  */
 export async function optionEncoders(
   context: CommandContext,
   options: ParsedOptions,
   topic: string,
-  latest: readonly SchemaPart[] = [],
+  { first, latest = [] }: { readonly first: SchemaPart; readonly latest?: readonly SchemaPart[] },
 ): Promise<Record<SchemaPart, RecordEncoder | undefined>> {
   const prepare = (part: SchemaPart) =>
     prepareEncoder(context, options, { topic, part, ...(latest.includes(part) && { schema: 'latest' }) });
-  const [value, key] = [await prepare('value'), await prepare('key')];
-  return {
-    value: typeof value === 'function' ? await value() : value,
-    key: typeof key === 'function' ? await key() : key,
-  };
+  const second = first === 'key' ? 'value' : 'key';
+  const prepared = [
+    [first, await prepare(first)],
+    [second, await prepare(second)],
+  ] as const;
+  const encoders: Record<SchemaPart, RecordEncoder | undefined> = { key: undefined, value: undefined };
+  for (const [part, encoder] of prepared) encoders[part] = typeof encoder === 'function' ? await encoder() : encoder;
+  return encoders;
 }
