@@ -94,6 +94,14 @@ export async function translateZookeeperOption(
     argv: rest,
     hints: [...hints, ...translated.hints],
     beside: async (runContext, options) => {
+      // A new replication factor can still be declined or rejected after the configs have changed.
+      if (options.has('replication-factor')) {
+        throw usageError(
+          '--replication-factor cannot be combined with --config or --delete-config',
+          'change the replication factor with a separate topics --alter',
+          'Option "[replication-factor]" can\'t be used with option "[alter]"',
+        );
+      }
       // Throws for an invalid count before the configs change.
       options.integer('partitions');
       const { changeTopicConfigs } = await import('./topic-configs.ts');

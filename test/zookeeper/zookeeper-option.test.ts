@@ -55,9 +55,14 @@ describe('--zookeeper', () => {
   it.each([
     ['--dry-run', 0],
     ['--partitions=x', 2],
+    ['-r 2', 2],
+    ['-r 1 -p 9', 2],
   ])('leaves the topic configs unchanged with %s', async (option, exitCode) => {
     const line = `topics --zookeeper 127.0.0.1:${port} --alter --topic t --config retention.ms=5 ${option}`;
-    expect(await runTool(line.split(' '))).toMatchObject({ exitCode });
+    expect(await runTool(line.split(' '))).toMatchObject({
+      exitCode,
+      stderr: expect.not.stringContaining('permission'),
+    });
     expect(await describeTopic()).not.toContain('retention.ms');
   });
 

@@ -4,7 +4,13 @@ import { resolve } from 'node:path';
 import { EXIT } from '../../base/kts-error.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
-import { type KtsProcess, ktsNodes, nodeArguments, propertiesPathOf } from '../../console/nodes/kts-processes.ts';
+import {
+  type KtsProcess,
+  ktsNodes,
+  nodeArguments,
+  propertiesArgumentOf,
+  propertiesPathOf,
+} from '../../console/nodes/kts-processes.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { nodeFollowedFiles } from '../../runtime/files/followed-files.ts';
 import { ownProcesses, terminate } from '../../runtime/node/node-children.ts';
@@ -61,7 +67,7 @@ export default class ServerStop extends Command<readonly number[]> {
     if (/^\d+$/.test(word)) return this.#matches(node, undefined, Number(word));
     const path = propertiesPathOf(node);
     // A script may repeat the relative path of the start in another directory.
-    if (this.context.runtime.files.statSync(word) === null && node.words.includes(word)) return true;
+    if (this.context.runtime.files.statSync(word) === null && propertiesArgumentOf(node) === word) return true;
     // Installations are often reached through a link such as /opt/kafka.
     const { realPath } = nodeFollowedFiles;
     return path !== undefined && realPath(path) === realPath(resolve(word));

@@ -65,10 +65,15 @@ export interface NodeArguments {
   readonly port: number | undefined;
 }
 
+/** Returns a running node's properties file as it was typed, if the node was started with one. */
+export function propertiesArgumentOf({ words }: KtsProcess): string | undefined {
+  return words.find((arg, at) => !arg.startsWith('-') && !words[at - 1]?.startsWith('--'));
+}
+
 /** Returns the absolute path of a running node's properties file, if it was started with one. */
-export function propertiesPathOf({ pid, words }: KtsProcess): string | undefined {
-  const file = words.find((arg, at) => !arg.startsWith('-') && !words[at - 1]?.startsWith('--'));
-  return file === undefined ? undefined : resolve(workingDirectoryOf(pid) ?? '.', file);
+export function propertiesPathOf(node: KtsProcess): string | undefined {
+  const file = propertiesArgumentOf(node);
+  return file === undefined ? undefined : resolve(workingDirectoryOf(node.pid) ?? '.', file);
 }
 
 /** Reads the command line of a running node. Returns undefined if its properties file cannot be read. */

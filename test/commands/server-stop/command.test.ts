@@ -18,7 +18,9 @@ let unknown: ChildProcess;
 
 /** Starts a process that looks like a node. */
 async function startAs(file: string): Promise<ChildProcess> {
-  const child = spawn(process.execPath, [join(scratch, 'kts.js'), 'kafka.Kafka', file], { cwd: scratch });
+  const child = spawn(process.execPath, [join(scratch, 'kts.js'), 'kafka.Kafka', file, '--override', 'a=b'], {
+    cwd: scratch,
+  });
   await new Promise((resolve) => child.stdout.once('data', resolve));
   return child;
 }
@@ -54,8 +56,8 @@ it('accepts the path as the node was started with it, from any directory', async
   expect(await meant('--node-id', NODE_ID, 'node.properties')).toEqual([String(known.pid)]);
 });
 
-it('stops nothing if one argument names no node', async () => {
-  expect(await runTool(['server-stop', '--dry-run', NODE_ID, 'stop'])).toMatchObject({ exitCode: 3, stdout: '' });
+it.each(['stop', 'a=b'])('stops nothing if the argument %s names no node', async (word) => {
+  expect(await runTool(['server-stop', '--dry-run', NODE_ID, word])).toMatchObject({ exitCode: 3, stdout: '' });
 });
 
 it("does not assume node 1 or the controller role if the node's file cannot be read", async () => {
