@@ -261,6 +261,7 @@ export default class Balance extends Command<Outcome> {
   }
 
   override async show(outcome: Outcome): Promise<Shown> {
-    return { data: this.#isDryRun ? { dryRun: true, ...outcome } : outcome, sheets: [] };
+    const brokers = 'moves' in outcome && outcome.brokers?.map((broker) => ({ ...broker, brokerId: broker.id }));
+    return { data: { ...(this.#isDryRun && { dryRun: true }), ...outcome, ...(brokers && { brokers }) }, sheets: [] };
   }
 }

@@ -1,6 +1,6 @@
 /** `kts mirror status` and `kts mirror verify`. */
 import { EXIT } from '../../base/kts-error.ts';
-import { counted } from '../../base/plural.ts';
+import { counted, plural } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
 import { countText, spanText } from '../../console/show/quantity.ts';
 import type { Column } from '../../console/show/shown.ts';
@@ -69,8 +69,10 @@ export async function verify(invocation: Invocation): Promise<Result> {
     partitions.reduce((total, one) => total + one[key], 0);
   const [equal, different, oneSided, pending] = [sum('equal'), sum('different'), sum('oneSided'), sum('pending')];
   for (const text of incomplete) report(invocation, `incomplete: ${text}`);
+  // Scripts match the piped text.
+  const unit = invocation.context.output.outIsTerminal ? ` record${plural(equal)}` : '';
   const lines = [
-    `Compared ${counted(partitions.length, 'partition')}: ${countText(equal)} equal, ${countText(different)} different.`,
+    `Compared ${counted(partitions.length, 'partition')}: ${countText(equal)}${unit} equal, ${countText(different)} different.`,
     ...partitions.flatMap(({ topic, partition, firstDifference }) =>
       firstDifference === null ? [] : [printable(`${topic}-${partition}: ${firstDifference}`)],
     ),

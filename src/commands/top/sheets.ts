@@ -37,6 +37,7 @@ function plainRates({ messagesPerSecond, bytesPerSecond, sizeBytes }: Rates) {
     messagesPerSecond: exactValue(messagesPerSecond),
     bytesPerSecond: exactValue(bytesPerSecond),
     sizeBytes: exactValue(sizeBytes),
+    recordsPerSecond: exactValue(messagesPerSecond),
   };
 }
 

@@ -114,6 +114,8 @@ it('mirrors records, groups, ACLs and schemas with read access to the source, an
   expect(await (await fetch(`${target.schemaRegistryUrl}/schemas/ids/1`)).json()).toMatchObject({ schema: '"string"' });
   const { offset } = (await target.read('orders'))[2] ?? {};
   expect(await target.waitForCommit('billing', 'orders')).toBe(offset);
+  const terminal = { columns: 80, rows: 24 };
+  expect((await runTool(['mirror', 'verify', ...FROM, ...TO], { terminal })).stdout).toContain('3 records equal');
   expect(await mirror('verify', ...FROM, ...TO)).toMatchObject({
     exitCode: 0,
     stdout: 'Compared 1 partition: 3 equal, 0 different.\n',
