@@ -132,11 +132,16 @@ async function runParsed(
     context.output.flush();
     return 0;
   }
+  if (context.mode === 'default') options.rejectRepeated();
   const resolved = context.mode === 'strict' ? options : resolvePositionals(table, options, argv);
   if (mayRun !== undefined && !(await mayRun(resolved))) return EXIT.refused;
-  const run = async (given: CommandContext): Promise<number> => {
+  const execute = async (given: CommandContext): Promise<number> => {
     if (beside !== undefined && (await beside(given, resolved)) === 'done') return 0;
     return runWithOptions(commandClass, resolved, { ...given, options: resolved });
+  };
+  const run = async (given: CommandContext): Promise<number> => {
+    if (context.mode === 'strict' || !options.has('dry-run')) return execute(given);
+    return (await import('../console/connection/permission-notice.ts')).withPermissionNotice(given, execute);
   };
   if (!options.has('debug')) return run(context);
   return (await import('../console/debug/debug-log.ts')).withDebugLog(context, run);

@@ -2,6 +2,7 @@
  * The base class of all commands. `run` does the work and returns data, and `render` prints that data. A command never
  * exits the process, reads the environment only through its context, and throws on every failure.
  */
+import type { ClientSettings } from '../client/settings.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 import type { CommandError } from './command-error.ts';
 import type { Input } from './input.ts';
@@ -65,6 +66,8 @@ export interface CommandContext {
   readonly options?: ParsedOptions;
   /** Set by the runner if --debug is given. */
   readonly debug?: DebugLog;
+  /** Receives the settings of each client that the command creates. Set by the runner in a dry run. */
+  readonly onClient?: (settings: ClientSettings) => void;
   /** The terminal; opened only when something is drawn. */
   readonly terminal?: Terminal;
   /** State that a command keeps between the repetitions of --watch. */

@@ -96,6 +96,17 @@ describe.skipIf(process.platform === 'win32')('kts cluster on several hosts', ()
     expect(existsSync(join(home, 'config'))).toBe(false);
   });
 
+  it.each(['start', 'stop', 'restart', 'rolling-restart'])('previews no %s if no host is reachable', async (action) => {
+    const file = join(home, 'gone.conf');
+    writeFileSync(
+      file,
+      `address=127.0.0.1\nnode id=1 host=gone port=${await freePort()} controller-port=${await freePort()} dir=/kafka`,
+    );
+    const { code, stdout } = await cluster(action, '--file', file, '--dry-run');
+    expect(stdout).toBe('');
+    expect(code).toBeGreaterThan(2);
+  });
+
   it('creates, starts, restarts and stops the nodes of an inventory', async () => {
     const file = join(home, 'two.conf');
     const ports = [await freePort(), await freePort(), await freePort()];
@@ -128,6 +139,17 @@ describe.skipIf(process.platform === 'win32')('kts cluster on several hosts', ()
     const preview = async (action: string) => (await cluster(action, '--file', file, '--dry-run')).stdout;
     expect(await preview('stop')).toBe('Would stop node 1 on h1.\nWould stop node 2 on h2.\n');
     expect(await preview('rolling-restart')).toBe('Would restart node 2 on h2.\nWould restart node 1 on h1.\n');
+    expect(await preview('restart')).toBe('Would restart node 1 on h1.\nWould restart node 2 on h2.\n');
+    const broken = join(home, 'broken.conf');
+    writeFileSync(broken, lines.join('\n').replace('host=h2', 'host=gone'));
+    expect(await cluster('restart', '--file', broken, '--dry-run')).toMatchObject({
+      code: 5,
+      stdout: 'Would stop node 1 on h1.\n',
+    });
+    expect(await cluster('exec', '--file', broken, '--dry-run', 'echo ran')).toMatchObject({
+      code: 5,
+      stdout: 'Would run on h1: echo ran\n',
+    });
     const rolled = await cluster('rolling-restart', '--file', file);
     expect(rolled).toMatchObject({ code: 0, stderr: '' });
     expect(rolled.stdout.replace(/ \(.*\)/g, '').split('\n')).toEqual([

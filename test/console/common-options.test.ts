@@ -191,6 +191,7 @@ describe('parsing', () => {
     ['topics -host h', 'unknown option --host'],
     ['tail t --from-beginning --from 1h', '--from-beginning cannot be combined with --from 1h'],
     ['copy --topic a --topic b', '--topic was given more than once'],
+    ['copy a b -b no-port --original-topic c --original-topic d', '--original-topic was given more than once'],
     ['generate t --output csv', 'use one of text, json, yaml'],
     ['delegation-tokens --create --watch', '--watch requires a read-only action'],
     ['cluster status -b h:1 --dir d', '--dir cannot be combined'],

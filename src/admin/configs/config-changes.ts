@@ -204,8 +204,9 @@ async function alterCredentials(
     if (wanted !== undefined) upsertions.push(wanted);
   }
   requireBrokers(client);
-  // AlterUserScramCredentials has no validate-only mode.
-  if (!validateOnly) {
+  // AlterUserScramCredentials has no validate-only mode, so only the connection can be checked.
+  if (validateOnly) await client.cluster.refresh([]);
+  else {
     await alterScramCredentials(client.cluster, user, { upsertions, deletions: removed.filter(isScram) });
   }
   return null;

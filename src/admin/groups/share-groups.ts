@@ -46,31 +46,28 @@ export async function shareGroup(
   return { group: { ...described, offsets: inOrder(offsets) }, gaps: gaps.filter((gap) => !isDeleted(gap)) };
 }
 
-/** Does not delete a group of another type that has the same name. */
-async function deleteShareGroup(
-  { coordinators }: GroupsClient,
-  id: string,
-  listed: ListedGroup | undefined,
-): Promise<KafkaError | null> {
+/** A group of another type that has the same name counts as missing, so that it is not deleted. */
+function stateError(id: string, listed: ListedGroup | undefined): KafkaError | null {
   if (listed === undefined) {
     return new KafkaError(ErrorCode.GROUP_ID_NOT_FOUND, `Group '${id}' is not a share group.`);
   }
-  if (listed.state === 'Empty') return deleteGroup(coordinators, id);
+  if (listed.state === 'Empty') return null;
   return new KafkaError(ErrorCode.NON_EMPTY_GROUP, `Share group '${id}' is not EMPTY.`);
 }
 
-/** Deletes the given share groups, or all of them if `ids` is undefined. */
+/** Deletes the given share groups, or all of them if `ids` is undefined. `validateOnly` only checks their states. */
 export async function deleteShareGroups(
   client: GroupsClient,
   ids: readonly string[] | undefined,
-  options: ListingOptions = {},
+  { validateOnly = false, ...options }: ListingOptions & { readonly validateOnly?: boolean } = {},
 ): Promise<DeletedGroups> {
   const groups = await requireGroups(client.cluster, { type: 'Share' }, ids, options);
   const listed = new Map(groups.map((group) => [group.id, group]));
   const deleted: string[] = [];
   const failed: { group: string; error: KafkaError }[] = [];
   for (const group of new Set(ids ?? listed.keys())) {
-    const error = await deleteShareGroup(client, group, listed.get(group));
+    const error =
+      stateError(group, listed.get(group)) ?? (validateOnly ? null : await deleteGroup(client.coordinators, group));
     if (error === null) deleted.push(group);
     else failed.push({ group, error });
   }

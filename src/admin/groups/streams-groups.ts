@@ -80,11 +80,15 @@ export interface DeletedStreamsGroups extends DeletedGroups {
   readonly kept: readonly (KeptTopic & { readonly group: string })[];
 }
 
-/** Deletes the given streams groups, or all of them if `ids` is undefined. */
+/** Deletes the given streams groups, or all of them if `ids` is undefined. `validateOnly` only checks their states. */
 export async function deleteStreamsGroups(
   client: GroupsClient,
   ids: readonly string[] | undefined,
-  { withTopics = false, ...options }: ListingOptions & { readonly withTopics?: boolean } = {},
+  {
+    withTopics = false,
+    validateOnly = false,
+    ...options
+  }: ListingOptions & { readonly withTopics?: boolean; readonly validateOnly?: boolean } = {},
 ): Promise<DeletedStreamsGroups> {
   const groups = await requireGroups(client.cluster, { type: 'Streams' }, ids, options);
   const listed = new Map(groups.map((one) => [one.id, one.state]));
@@ -95,8 +99,8 @@ export async function deleteStreamsGroups(
   for (const group of new Set(ids ?? listed.keys())) {
     const obstacle = stateError(group, listed.get(group));
     // Read the topics first, because the group's topology is deleted with the group.
-    const topics = withTopics && obstacle === null ? await internalTopics(client, group) : [];
-    const error = obstacle ?? (await deleteGroup(client.coordinators, group));
+    const topics = withTopics && !validateOnly && obstacle === null ? await internalTopics(client, group) : [];
+    const error = obstacle ?? (validateOnly ? null : await deleteGroup(client.coordinators, group));
     if (error !== null) failed.push({ group, error });
     else {
       deleted.push(group);

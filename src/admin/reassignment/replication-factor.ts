@@ -1,9 +1,9 @@
 /** Plans a new replication factor for topics. Replicas are only added or removed, so as little as possible is copied. */
-import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import type { AdminClient } from '../admin-client.ts';
 import { type LogDirectories, logDirectories } from '../cluster/log-directories.ts';
 import { inOrder, partitionText } from '../topics/partition-list.ts';
+import { balanceRejection } from './balance-plan.ts';
 import { findTopics, liveBrokers, ongoingReassignments, withCordons, withSizes } from './cluster-state.ts';
 import { addReplica, type LayoutBroker, resize, type TargetBroker } from './layout.ts';
 import type { PlacedPartition } from './plan.ts';
@@ -20,16 +20,12 @@ export interface ReplicaChange extends PlacedPartition {
   readonly copyBytes: number | null;
 }
 
-function rejection(message: string, hint: string): KtsError {
-  return new KtsError(message, { hint, exitCode: EXIT.refused });
-}
-
 /** Drops surplus replicas that are offline or out of sync. A reassignment that keeps them instead may never finish. */
 function withoutLagging(current: CurrentPartition, factor: number, isOnline: (id: number) => boolean): number[] {
   const { replicas, isr, leader } = current;
   const name = partitionText(current);
   if (!isOnline(leader)) {
-    throw rejection(`partition ${name} has no leader`, `start one of its brokers: ${replicas.join(', ')}`);
+    throw balanceRejection(`partition ${name} has no leader`, `start one of its brokers: ${replicas.join(', ')}`);
   }
   const lagging = new Set([...replicas.filter((id) => !isOnline(id)), ...replicas.filter((id) => !isr.includes(id))]);
   const dropped = [...lagging].slice(0, Math.max(0, replicas.length - factor));
@@ -37,7 +33,7 @@ function withoutLagging(current: CurrentPartition, factor: number, isOnline: (id
   const offline = kept.find((id) => !isOnline(id));
   if (offline === undefined) return kept;
   const hint = `start the broker, or move its replicas with: kts balance --drain ${offline}`;
-  throw rejection(`partition ${name} has a replica on broker ${offline}, which is offline`, hint);
+  throw balanceRejection(`partition ${name} has a replica on broker ${offline}, which is offline`, hint);
 }
 
 /** Returns the partitions that change. Among brokers with equally many of these replicas, `bytes` decides. */
@@ -53,7 +49,7 @@ export function planReplicaChanges(
   const changing = partitions.filter(({ replicas }) => replicas.length !== factor);
   if (changing.length > 0 && factor > open.length) {
     const message = `cannot set replication factor ${factor}: only ${counted(open.length, 'broker')} can hold replicas`;
-    throw rejection(message, 'choose a lower factor, or start or uncordon more brokers');
+    throw balanceRejection(message, 'choose a lower factor, or start or uncordon more brokers');
   }
   const layouts = changing.map((current) => {
     const replicas: LayoutBroker[] = [];
@@ -63,7 +59,7 @@ export function planReplicaChanges(
     // A new assignment cannot name a cordoned broker, and replacing its replica is more than was asked for.
     if (cordoned.length > Math.max(0, kept.length - factor)) {
       const hint = `uncordon the broker, or move its replicas with: kts balance --drain ${cordoned[0]}`;
-      throw rejection(
+      throw balanceRejection(
         `partition ${partitionText(current)} needs its replica on broker ${cordoned[0]}, which is cordoned`,
         hint,
       );
@@ -88,7 +84,7 @@ export async function proposeReplicationFactor(
   const moving = (await ongoingReassignments(client)).find(({ topic }) => names.includes(topic));
   if (moving !== undefined) {
     const hint = 'wait until kts reassign-partitions --list no longer shows it';
-    throw rejection(`partition ${partitionText(moving)} is being reassigned`, hint);
+    throw balanceRejection(`partition ${partitionText(moving)} is being reassigned`, hint);
   }
   const [{ topics }, online, described] = await Promise.all([
     findTopics(client, names),

@@ -8,10 +8,15 @@ export interface PlannedStep {
   readonly host?: string;
 }
 
-export function stepsResult(steps: readonly PlannedStep[]): { readonly text: string; readonly shown: Shown } {
+/** `isComplete` is false if the state of some nodes is unknown. */
+export function stepsResult(
+  steps: readonly PlannedStep[],
+  isComplete = true,
+): { readonly text: string; readonly shown: Shown } {
   const lines = steps.map(({ action, id, host }) => {
     const what = action === 'delete' ? `node ${id} and its data` : `node ${id}`;
     return `Would ${action} ${what}${host === undefined ? '' : ` on ${host}`}.\n`;
   });
-  return { text: lines.join('') || 'Nothing would change.\n', shown: { data: { dryRun: true, steps }, sheets: [] } };
+  const text = steps.length === 0 && isComplete ? 'Nothing would change.\n' : lines.join('');
+  return { text, shown: { data: { dryRun: true, steps }, sheets: [] } };
 }

@@ -153,7 +153,11 @@ export async function unregister(
   const connection = await open(context, options);
   let { cluster } = connection;
   try {
-    if (options.has('dry-run')) return { lines: [`Would unregister ${kind} ${id}.`], shown };
+    if (options.has('dry-run')) {
+      // Fails if the cluster cannot be reached.
+      await describe(connection);
+      return { lines: [`Would unregister ${kind} ${id}.`], shown };
+    }
     if (connection.endpointType === CONTROLLERS) cluster = await activeController(context, cluster);
     if (kind === 'broker') await unregisterBroker(cluster, id);
     else {

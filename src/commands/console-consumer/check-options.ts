@@ -35,7 +35,7 @@ function parseOffset(options: ParsedOptions): number | 'earliest' | 'latest' {
 export async function planConsume(context: CommandContext, options: ParsedOptions): Promise<ConsumePlan> {
   const strict = context.mode === 'strict';
   const hasPattern = options.has('include');
-  const fallback = strict || hasPattern || options.has('topic') ? undefined : defaultTopic(context);
+  const fallback = hasPattern || options.has('topic') ? undefined : defaultTopic(context);
   const hasTopic = options.has('topic') || fallback !== undefined;
   if (strict ? hasTopic === hasPattern : hasTopic && hasPattern) {
     throw usageError(

@@ -106,7 +106,7 @@ export default class ConsoleProducer extends Command<LineDelivery | undefined> {
 
   #namedTopic(): string | undefined {
     const { context, options } = this;
-    const named = options.value('topic') ?? (this.strict ? undefined : defaultTopic(context));
+    const named = options.value('topic') ?? defaultTopic(context);
     if (named === undefined && this.strict) {
       throw usageError(
         'missing topic name',

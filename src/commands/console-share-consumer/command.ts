@@ -39,7 +39,7 @@ export default class ConsoleShareConsumer extends Command {
   async run(): Promise<void> {
     const { context, options } = this;
     const bootstrap = await bootstrapOf(context, options, 'Missing required argument "[bootstrap-server]"');
-    const topic = options.value('topic') ?? (this.strict ? undefined : defaultTopic(context));
+    const topic = options.value('topic') ?? defaultTopic(context);
     if (topic === undefined) {
       const strictText = '--topic is a required argument';
       throw usageError('missing topic name', 'kts console-share-consumer TOPIC', strictText);

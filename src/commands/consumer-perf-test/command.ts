@@ -88,7 +88,7 @@ export default class ConsumerPerfTest extends PerfCommand<Read> {
   #topics(): readonly string[] | RegExp {
     const { context, options } = this;
     const pattern = options.value('include');
-    const fallback = this.strict || pattern !== undefined ? undefined : defaultTopic(context);
+    const fallback = pattern !== undefined ? undefined : defaultTopic(context);
     const topic = options.value('topic') ?? fallback;
     if ((topic === undefined) === (pattern === undefined)) {
       throw usageError(

@@ -67,8 +67,6 @@ export default class Copy extends Command<Summary> {
 
   async run(): Promise<Summary> {
     const names = this.#topicNames();
-    // Throws if the option is repeated, before the target topic is created.
-    this.options.value('original-topic');
     const isRaw = !this.options.has('where');
     const unused = isRaw ? DECODING_NAMES.find((name) => this.options.has(name)) : undefined;
     if (unused !== undefined)
@@ -87,8 +85,6 @@ export default class Copy extends Command<Summary> {
 
   #topicNames(): TopicNames {
     const { options } = this;
-    // Throws if --topic is repeated, because the second value would become the target.
-    options.value('topic');
     const [from, to] = options.words;
     const hasTargetCluster = ['to-bootstrap-server', 'to-command-config', 'to-profile'].some((name) =>
       options.has(name),

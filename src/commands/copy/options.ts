@@ -24,12 +24,13 @@ export const copyTable = tool({
   summary: 'copy a topic within a cluster or to another cluster',
   word: { name: 'FROM TO', help: 'the source and target topics; when copying to another cluster, TO defaults to FROM' },
   options: [
-    { ...argumentOption('--topic', 'the source topic, instead of the argument FROM'), many: false },
+    { ...argumentOption('--topic', 'the source topic, instead of the argument FROM'), many: false, once: true },
     FROM,
     TO,
     PARTITION,
     WHERE,
     value('--original-topic', 'TOPIC', 'copy only the dead letters whose headers name this topic and no other', {
+      once: true,
       ktsOnly: true,
     }),
     flag('--follow', 'keep copying new records until Ctrl-C', { short: '-f', ktsOnly: true }),

@@ -75,8 +75,8 @@ export default class E2eLatency extends PerfCommand<Latencies | LoadPreview> {
     const properties = await clientProperties(context, options.value('command-config'));
     const { settings } = await producerPlan(context, new Map([...properties, ['acks', acks]]));
     const checked = await checkProperties(context, 'consumer', properties);
-    if (options.has('dry-run')) return new LoadPreview(bootstrap, topic, records);
     const cluster = connect(context, { bootstrap, clientId: CLIENT_ID, checked });
+    if (options.has('dry-run')) return LoadPreview.of(cluster, topic, records);
     const latencies = new Latencies();
     const progress = startProgress(context, () => `${counted(latencies.count, 'round trip')} completed`);
     try {

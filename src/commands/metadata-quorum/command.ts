@@ -80,6 +80,12 @@ export default class MetadataQuorum extends Command<QuorumResult> {
     }
   }
 
+  /** Fails a dry run if the quorum cannot be described. Kafka's tool does not connect in a dry run. */
+  async #requireQuorum(): Promise<void> {
+    if (this.strict) return;
+    await this.#withConnection((cluster) => quorumStatus(cluster, this.options.has('bootstrap-controller')));
+  }
+
   async #describe(): Promise<QuorumResult> {
     const { options } = this;
     const [isStatus, isReplication, isHuman] = ['status', 'replication', 'human-readable'].map((name) =>
@@ -107,7 +113,10 @@ export default class MetadataQuorum extends Command<QuorumResult> {
     const { voter, endpoints } = await controllerOfFile(context, file);
     const what = `controller ${voter.id} with directory id ${voter.directoryId} and endpoints: ${endpointsText(endpoints)}`;
     const shown = { data: { dryRun: options.has('dry-run'), added: voter }, sheets: [] };
-    if (options.has('dry-run')) return { lines: [`DRY RUN of adding ${what}`], shown };
+    if (options.has('dry-run')) {
+      await this.#requireQuorum();
+      return { lines: [`DRY RUN of adding ${what}`], shown };
+    }
     await this.#withConnection((cluster) => addVoter(cluster, voter, endpoints));
     return { lines: [`Added ${what}`], shown };
   }
@@ -139,6 +148,7 @@ export default class MetadataQuorum extends Command<QuorumResult> {
       sheets: [],
     };
     if (options.has('dry-run')) {
+      await this.#requireQuorum();
       const more = isUnregistered ? [`DRY RUN of unregistering KRaft controller ${voter.id}`] : [];
       return { lines: [`DRY RUN of removing ${what}`, ...more], shown };
     }

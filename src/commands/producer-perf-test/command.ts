@@ -67,7 +67,7 @@ export default class ProducerPerfTest extends PerfCommand<Measured | LoadPreview
 
   async run(): Promise<Measured | LoadPreview> {
     const { context, options } = this;
-    const topic = options.value('topic') ?? (this.strict ? undefined : defaultTopic(context));
+    const topic = options.value('topic') ?? defaultTopic(context);
     if (topic === undefined) throw usageError('missing topic name', 'kts producer-perf-test TOPIC');
     const properties = await perfProperties(context, options, 'producer');
     const bootstrap = await perfBootstrapServers(context, options, properties, NO_BROKERS);
@@ -85,8 +85,8 @@ export default class ProducerPerfTest extends PerfCommand<Measured | LoadPreview
         `Warmup first ${load.warmup} records. Steady state results will print after the complete test summary.`,
       );
     const plan = await producerPlan(context, properties, true);
-    if (options.has('dry-run')) return new LoadPreview(bootstrap, topic, load.records);
     const cluster = connect(context, { bootstrap, clientId: CLIENT_ID, checked: plan.checked });
+    if (options.has('dry-run')) return LoadPreview.of(cluster, topic, load.records);
     try {
       if (!this.strict) await awaitTopic(cluster, topic);
       const producer = new Producer(cluster, plan.settings);

@@ -85,7 +85,7 @@ export default class ShareConsumerPerfTest extends PerfCommand<Measured> {
 
   #plan(): SharedPlan {
     const { context, options } = this;
-    const topic = options.value('topic') ?? (this.strict ? undefined : defaultTopic(context));
+    const topic = options.value('topic') ?? defaultTopic(context);
     if (topic === undefined) {
       throw usageError(
         'missing topic name',

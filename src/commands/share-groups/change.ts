@@ -3,6 +3,7 @@
 import type { GroupsClient } from '../../admin/groups/groups.ts';
 import { deleteShareGroups, resetShareGroup, SHARE_GROUPS } from '../../admin/groups/share-groups.ts';
 import { deleteShareGroupOffsets, shareGroupOffsets } from '../../client/admin/share-groups.ts';
+import { toKafkaError } from '../../client/error-text.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { partialFailure } from '../../console/errors/partial-failure.ts';
@@ -15,6 +16,7 @@ import { resetOffsets, resetText } from '../../console/groups/reset.ts';
 import type { GroupActionResult } from '../../console/groups/result.ts';
 import { showReset } from '../../console/groups/show.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
 
 const HINT = 'kts share-groups --describe shows the group';
 
@@ -55,11 +57,12 @@ export async function removeShareGroups(
   options: ParsedOptions,
 ): Promise<GroupActionResult> {
   const groups = options.has('all-groups') ? undefined : groupsOf(context, options);
-  if (isDryRun(context, options))
-    return previewDeletion(client, context, { kind: 'share', groups, objectsOf: async (group) => [`group ${group}`] });
-  const result = await deleteShareGroups(client, groups, {
-    isStrict: context.mode === 'strict',
-  });
+  const validateOnly = isDryRun(context, options);
+  const result = await deleteShareGroups(client, groups, { isStrict: context.mode === 'strict', validateOnly });
+  if (validateOnly) {
+    const objectsOf = async (group: string) => [`group ${group}`];
+    return previewDeletion(client, context, { kind: 'share', validated: result, objectsOf });
+  }
   const { deleted } = result;
   if (context.mode === 'strict' || result.failed.length === 0) return { texts: [{ out: deleteText(result, 'share') }] };
   const failed = await withDenials(client, result.failed);
@@ -70,19 +73,38 @@ export async function removeShareGroups(
   return { texts: deleted.length === 0 ? [] : [{ out: deleteText({ deleted, failed: [] }, 'share') }], failure };
 }
 
+/** The coordinator rejects a topic without offsets with the same error code as a topic that does not exist. */
+async function previewOffsetDeletion(
+  client: GroupsClient,
+  context: CommandContext,
+  group: string,
+  topics: readonly string[],
+): Promise<GroupActionResult> {
+  const validated = await deleteShareGroups(client, [group], { validateOnly: true });
+  const stored = validated.failed.length > 0 ? [] : await shareGroupOffsets(client.coordinators, group);
+  const offsets = stored.filter(({ topic }) => topics.includes(topic));
+  const objectsOf = async () => offsets.map(({ topic, partition }) => `the offset of ${topic}-${partition}`);
+  const preview = await previewDeletion(client, context, { kind: 'share', validated, objectsOf });
+  const missing = topics.filter((name) => !offsets.some(({ topic }) => topic === name));
+  if (preview.failure !== undefined || missing.length === 0) return preview;
+  await client.cluster.refresh(missing);
+  const causes = missing.map((topic) => {
+    const code = client.cluster.metadata.topic(topic)?.errorCode;
+    return code
+      ? toKafkaError(code)
+      : toKafkaError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'There is no offset information to delete.');
+  });
+  const lines = causes.map(({ message }, at) => `${missing[at]}: ${message}`);
+  return { ...preview, failure: partialFailure(context, lines, { of: topics.length, hint: HINT, causes }) };
+}
+
 export async function removeShareOffsets(
   client: GroupsClient,
   context: CommandContext,
   options: ParsedOptions,
 ): Promise<GroupActionResult> {
   const group = oneGroup(context, options);
-  if (isDryRun(context, options)) {
-    const objectsOf = async () =>
-      (await shareGroupOffsets(client.coordinators, group))
-        .filter(({ topic }) => options.values('topic').includes(topic))
-        .map(({ topic, partition }) => `the offset of ${topic}-${partition}`);
-    return previewDeletion(client, context, { kind: 'share', groups: [group], objectsOf });
-  }
+  if (isDryRun(context, options)) return previewOffsetDeletion(client, context, group, options.values('topic'));
   const { error, topics } = await deleteShareGroupOffsets(client.coordinators, group, options.values('topic'));
   const head = error === null ? '' : `\nError: ${error.message}\n`;
   const rows = topics

@@ -198,7 +198,8 @@ export async function removeStreamsGroups(change: StreamsChange): Promise<GroupA
       `group ${group}`,
       ...(withTopics ? await internalTopics(client, group) : []).map((topic) => `topic ${topic}`),
     ];
-    return previewDeletion(client, context, { kind: 'streams', groups, objectsOf });
+    const validated = await deleteStreamsGroups(client, groups, { validateOnly: true });
+    return previewDeletion(client, context, { kind: 'streams', validated, objectsOf });
   }
   const result = await deleteStreamsGroups(client, groups, { withTopics, isStrict: context.mode === 'strict' });
   const { deleted, kept } = result;
@@ -267,6 +268,7 @@ export async function removeStreamsOffsets({
     result.partitions.flatMap(({ topic, partition, error }) =>
       error === null ? [`the offset of ${topic}-${partition}`] : [],
     );
-  const preview = await previewDeletion(client, context, { kind: 'streams', groups: [group], objectsOf });
+  const validated = await deleteStreamsGroups(client, [group], { validateOnly });
+  const preview = await previewDeletion(client, context, { kind: 'streams', validated, objectsOf });
   return { ...preview, failure: preview.failure ?? failure };
 }

@@ -5,6 +5,7 @@ import { partitionText } from '../../admin/topics/partition-list.ts';
 import { type TransactionsClient, transactionAt } from '../../admin/transactions.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { abortTransaction, fenceProducer, type TransactionToAbort } from '../../client/admin/transactions.ts';
+import { OffsetSpec, requireOffsets } from '../../client/offsets.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { partitionOf, transactionOf } from './describe.ts';
@@ -61,7 +62,13 @@ async function abort(client: TransactionsClient, options: ParsedOptions, isDryRu
   const one = await transactionToAbort(client, options);
   const name = partitionText(one);
   const data = { dryRun: isDryRun, topic: one.topic, partition: one.partition, producerId: one.producerId };
-  if (isDryRun) return { lines: [`Would abort the transaction of producer ${one.producerId} in ${name}.`], data };
+  if (isDryRun) {
+    // With --producer-id nothing has been requested yet. This fails unless the leader of the partition responds.
+    await requireOffsets(client.cluster, [
+      { topic: one.topic, partition: one.partition, timestamp: OffsetSpec.latest },
+    ]);
+    return { lines: [`Would abort the transaction of producer ${one.producerId} in ${name}.`], data };
+  }
   const spec = `AbortTransactionSpec(topicPartition=${name}, producerId=${one.producerId}, producerEpoch=${one.producerEpoch}, coordinatorEpoch=${one.coordinatorEpoch})`;
   await withFailureMessage(`Failed to abort transaction ${spec}`, abortTransaction(client.cluster, one));
   return { lines: [], data };

@@ -89,7 +89,7 @@ export default class VerifiableConsumer extends Command {
 
   #plan(): ReadEventsPlan {
     const { context, options } = this;
-    const topic = options.value('topic') ?? (this.strict ? undefined : defaultTopic(context));
+    const topic = options.value('topic') ?? defaultTopic(context);
     if (topic === undefined) throw usageError('missing topic name', 'kts verifiable-consumer TOPIC');
     const count = options.integerOrDefault('max-messages');
     return {

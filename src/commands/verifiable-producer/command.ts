@@ -39,8 +39,8 @@ export default class VerifiableProducer extends Command {
     const given = await verifiableProperties(context, options, 'producer.config');
     // Retries are off unless the file enables them, so that failed deliveries are visible.
     const { checked, settings } = await producerPlan(context, new Map([['acks', acks], ['retries', '0'], ...given]));
-    if (options.has('dry-run')) return this.print(new LoadPreview(bootstrap, plan.topic, plan.count).text);
     const cluster = connect(context, { bootstrap, clientId: 'producer-1', checked });
+    if (options.has('dry-run')) return this.print((await LoadPreview.of(cluster, plan.topic, plan.count)).text);
     using stop = new StopRequest(context);
     const events = new Events(context);
     const startMs = clock.monotonicMs();
@@ -64,7 +64,7 @@ export default class VerifiableProducer extends Command {
 
   #plan(): NumbersPlan {
     const { context, options } = this;
-    const topic = options.value('topic') ?? (this.strict ? undefined : defaultTopic(context));
+    const topic = options.value('topic') ?? defaultTopic(context);
     if (topic === undefined) throw usageError('missing topic name', 'kts verifiable-producer TOPIC');
     const count = options.integerOrDefault('max-messages');
     const rate = options.integerOrDefault('throughput');

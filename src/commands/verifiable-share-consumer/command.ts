@@ -78,7 +78,7 @@ export default class VerifiableShareConsumer extends Command {
 
   #plan(): ShareEventsPlan {
     const { context, options } = this;
-    const topic = options.value('topic') ?? (this.strict ? undefined : defaultTopic(context));
+    const topic = options.value('topic') ?? defaultTopic(context);
     if (topic === undefined) throw usageError('missing topic name', 'kts verifiable-share-consumer TOPIC');
     const mode = (options.valueOrDefault('acknowledgement-mode') as string).toLowerCase();
     if (mode !== 'auto' && mode !== 'sync' && mode !== 'async') {

@@ -94,6 +94,7 @@ export function connect(context: CommandContext, options: ConnectOptions): Clust
     },
   });
   if (listenerCheck !== undefined) listenerCheck.cluster = cluster;
+  context.onClient?.(cluster.settings);
   return cluster;
 }
 

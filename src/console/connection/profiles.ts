@@ -119,7 +119,9 @@ export function profileSource({ options, env }: CommandContext, name: string, ad
   return { addresses, origin, isImplicitProfile: true };
 }
 
+/** Returns the topic of KTS_TOPIC or the profile. Kafka's tools have no default topic, so strict mode has none. */
 export function defaultTopic(context: CommandContext): string | undefined {
+  if (context.mode === 'strict') return undefined;
   const topic = context.env['KTS_TOPIC'] || undefined;
   const profileTopic = () => selectedProfile(context, { isRequired: false })?.topic;
   const selected = context.options?.has('profile') ? (profileTopic() ?? topic) : (topic ?? profileTopic());

@@ -1,9 +1,5 @@
 /** `--dry-run` for the deletions of `share-groups` and `streams-groups`. */
-import { requireGroups } from '../../admin/groups/all-groups.ts';
-import type { GroupsClient } from '../../admin/groups/groups.ts';
-import { toKafkaError } from '../../client/error-text.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
-import type { KafkaError } from '../../protocol/kafka-error.ts';
+import type { DeletedGroups, GroupsClient } from '../../admin/groups/groups.ts';
 import type { CommandContext } from '../command.ts';
 import { partialFailure } from '../errors/partial-failure.ts';
 import { failureHint, withDenials } from './group-error.ts';
@@ -11,8 +7,8 @@ import type { GroupActionResult } from './result.ts';
 
 interface Deletion {
   readonly kind: 'share' | 'streams';
-  /** Undefined for all groups of this kind. */
-  readonly groups: readonly string[] | undefined;
+  /** The result of deleting the groups with `validateOnly`. Offsets can be deleted in the same states. */
+  readonly validated: DeletedGroups;
   /** Names what would be deleted, such as `group jobs`. */
   readonly objectsOf: (group: string) => Promise<readonly string[]>;
 }
@@ -20,24 +16,18 @@ interface Deletion {
 export async function previewDeletion(
   client: GroupsClient,
   context: CommandContext,
-  { kind, groups, objectsOf }: Deletion,
+  { kind, validated, objectsOf }: Deletion,
 ): Promise<GroupActionResult> {
-  const listed = await requireGroups(client.cluster, { type: kind === 'share' ? 'Share' : 'Streams' }, groups, {});
-  const states = new Map(listed.map(({ id, state }) => [id, state]));
-  const ids = new Set(groups ?? states.keys());
-  const rejected: { group: string; error: KafkaError }[] = [];
   let out = '';
-  for (const group of ids) {
-    const state = states.get(group);
-    if (state === undefined) rejected.push({ group, error: toKafkaError(ErrorCode.GROUP_ID_NOT_FOUND) });
-    else if (state !== 'Empty') rejected.push({ group, error: toKafkaError(ErrorCode.NON_EMPTY_GROUP) });
-    else for (const object of await objectsOf(group)) out += `Would delete ${object}.\n`;
+  for (const group of validated.deleted) {
+    for (const object of await objectsOf(group)) out += `Would delete ${object}.\n`;
   }
-  const failed = await withDenials(client, rejected);
+  const failed = await withDenials(client, validated.failed);
+  const of = validated.deleted.length + failed.length;
   const causes = failed.map(({ error }) => error);
   const lines = failed.map(({ group, error }) => `group '${group}' would not change: ${error.message}`);
   return {
     texts: [{ out }],
-    failure: partialFailure(context, lines, { of: ids.size, hint: failureHint(kind, causes), causes }),
+    failure: partialFailure(context, lines, { of, hint: failureHint(kind, causes), causes }),
   };
 }

@@ -31,6 +31,11 @@ export interface OptionRow {
   readonly ktsOnly: boolean | 'wrapper';
   /** The option may be given several times. */
   readonly many: boolean;
+  /**
+   * Default mode rejects a second value before the command starts. Other options are rejected only when the command
+   * reads their single value, because scripts may repeat an option that the action does not use.
+   */
+  readonly once?: boolean | undefined;
   /** The option takes all arguments up to the next option. */
   readonly takesAll: boolean;
   /** The option is only valid together with one of these (without dashes), like joptsimple's availableIf. */
@@ -121,6 +126,7 @@ interface RowOptions {
   readonly replacedBy?: string;
   readonly ktsOnly?: boolean | 'wrapper';
   readonly many?: boolean;
+  readonly once?: boolean;
   readonly takesAll?: boolean;
   readonly onlyWith?: readonly string[];
 }
@@ -139,6 +145,7 @@ function row(name: string, arg: OptionRow['arg'], metavar: string, help: string,
     deprecated: options.deprecated ?? options.replacedBy !== undefined,
     ktsOnly: options.ktsOnly ?? false,
     many: options.many ?? false,
+    once: options.once,
     takesAll: options.takesAll ?? false,
     onlyWith: options.onlyWith ?? [],
   };

@@ -76,6 +76,11 @@ export class ParsedOptions {
     return new ParsedOptions([...this.#rows.values()], given, [], this.subcommand, this.sequence);
   }
 
+  /** Throws if an option that is marked `once` has several values. */
+  rejectRepeated(): void {
+    for (const name of this.names()) if (this.row(name)?.once) this.value(name);
+  }
+
   has(name: string): boolean {
     return this.#given.has(name);
   }

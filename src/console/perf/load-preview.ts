@@ -1,5 +1,6 @@
 /** `--dry-run` for the tools that write test records. */
 import { counted } from '../../base/plural.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { topicNameProblem } from '../../protocol/topic-name.ts';
 import { usageError } from '../command-error.ts';
 import type { Shown } from '../show/shown.ts';
@@ -8,8 +9,18 @@ export class LoadPreview {
   readonly text: string;
   readonly shown: Shown;
 
-  /** `records` is infinite for a tool that runs until it is stopped. */
-  constructor(bootstrap: string, topic: string, records: number) {
+  /** Checks that the cluster responds, and closes its client. `records` is infinite for a tool that runs until stopped. */
+  static async of(cluster: ClusterClient, topic: string, records: number): Promise<LoadPreview> {
+    try {
+      const preview = new LoadPreview(String(cluster.settings.bootstrapServers), topic, records);
+      await cluster.refresh([]);
+      return preview;
+    } finally {
+      cluster.close();
+    }
+  }
+
+  private constructor(bootstrap: string, topic: string, records: number) {
     const problem = topicNameProblem(topic);
     if (problem !== null) throw usageError(`invalid topic name '${topic}'`, problem);
     const isLimited = Number.isFinite(records);

@@ -123,6 +123,7 @@ describe('precedence', () => {
   it('of the topic: environment, profile', () => {
     expect(defaultTopic(context({ KTS_TOPIC: 'of-env' }))).toBe('of-env');
     expect(defaultTopic(context())).toBe('of-profile');
+    expect(defaultTopic({ ...context({ KTS_TOPIC: 'of-env' }), mode: 'strict' })).toBeUndefined();
   });
 
   it('ignores the environment and profiles in strict mode', async () => {

@@ -34,6 +34,8 @@ import { planRollingRestart, type RollingWork, rollingRestart } from './rolling-
 
 const POLL_MS = 250;
 
+type Actions = Partial<Record<'running' | 'stopped', PlannedStep['action']>>;
+
 export interface FleetResult {
   readonly exitCode: number;
   /** The text to print at the end. Per-host lines have already been printed as they arrived. */
@@ -118,15 +120,22 @@ export class FleetCommand {
     return this.#options.has('dry-run');
   }
 
+  /** Finds the running nodes, and reports the hosts that cannot be reached. */
+  async #probe(nodes: readonly FleetNode[]) {
+    const pids = await fleetPids(nodes, this.#work);
+    const reached = nodes.filter(({ id }) => !pids.has(id) || pids.get(id) !== undefined);
+    return { pids, reached, isComplete: reached.length === nodes.length };
+  }
+
   /** Lists what would be done to the running and the stopped nodes. Nodes on unreachable hosts are reported instead. */
-  async #preview(actions: Partial<Record<'running' | 'stopped', PlannedStep['action']>>): Promise<FleetResult> {
-    const pids = await fleetPids(this.#nodes, this.#work);
-    const reached = this.#nodes.filter(({ id }) => !pids.has(id) || pids.get(id) !== undefined);
+  async #preview(ifAllReached: Actions, otherwise = ifAllReached): Promise<FleetResult> {
+    const { pids, reached, isComplete } = await this.#probe(this.#nodes);
+    const actions = isComplete ? ifAllReached : otherwise;
     const steps = reached.flatMap(({ id, host }) => {
       const action = pids.has(id) ? actions.running : actions.stopped;
       return action === undefined ? [] : [{ action, id, host }];
     });
-    return { ...stepsResult(steps), exitCode: reached.length < this.#nodes.length ? EXIT.unreachable : EXIT.ok };
+    return { ...stepsResult(steps, isComplete), exitCode: isComplete ? EXIT.ok : EXIT.unreachable };
   }
 
   async #start(): Promise<FleetResult> {
@@ -172,7 +181,8 @@ export class FleetCommand {
   }
 
   async #restart(): Promise<FleetResult> {
-    if (this.#isDryRun) return this.#preview({ running: 'restart', stopped: 'start' });
+    // No node is started unless all have stopped.
+    if (this.#isDryRun) return this.#preview({ running: 'restart', stopped: 'start' }, { running: 'stop' });
     const stopped = await this.#stopNodes(this.#nodes);
     if (worstExit(stopped) === EXIT.ok) return this.#start();
     throw new KtsError('some nodes did not stop, so none were started', {
@@ -253,8 +263,9 @@ export class FleetCommand {
     const line = words.length === 1 ? (words[0] as string) : words.map(shellQuoted).join(' ');
     const hosts = this.#nodes.filter(({ host }, at) => this.#nodes.findIndex((node) => node.host === host) === at);
     if (this.#isDryRun) {
-      const text = hosts.map(({ host }) => `Would run on ${host}: ${line}\n`).join('');
-      return { exitCode: EXIT.ok, text, shown: { data: null, sheets: [] } };
+      const { reached, isComplete } = await this.#probe(hosts);
+      const text = reached.map(({ host }) => `Would run on ${host}: ${line}\n`).join('');
+      return { exitCode: isComplete ? EXIT.ok : EXIT.unreachable, text, shown: { data: null, sheets: [] } };
     }
     const exitCode = await this.#stream(hosts, () => line, false);
     return { exitCode, text: '', shown: { data: null, sheets: [] } };
