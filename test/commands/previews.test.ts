@@ -41,7 +41,7 @@ const FILES = {
     profiles: { admin: profileOf('admin'), viewer: profileOf('viewer'), down: { bootstrapServer: down } },
   }),
   'plan.json': '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2]}]}',
-  'state.yaml': 'version: 1\ntopics:\n  fresh:\n    partitions: 1\n',
+  'state.yaml': 'version: 1\ntopics:\n  - name: fresh\n    partitions: 1\n',
   'schemas.json': '{"format":"kts-schemas","version":1,"subjects":[]}',
   'schema.avsc': '"string"',
   'connector.json': '{"name":"c","config":{"connector.class":"FileStreamSource"}}',
