@@ -1,6 +1,6 @@
 # One kts node. It listens on port 9092 and keeps its data in /var/lib/kts, or in a volume mounted at another image's path:
 #   docker build -t kts . && docker run -p 9092:9092 -v kts:/var/lib/kts kts
-# It accepts the variables, commands and paths of the Apache, Confluent, Bitnami, wurstmeister and Debezium images: see docs/guides/containers.md.
+# It accepts the variables, commands and paths of the Apache, Confluent, Bitnami, wurstmeister and Debezium images: see docs/guides/deploy/containers.md.
 
 FROM node:24-slim AS build
 WORKDIR /kts

@@ -88,7 +88,7 @@ function addAlias(directory: string): void {
 
 function pack(directory: string, fields: { name: string; description: string }, tarball: string): void {
   writeFile(path.join(directory, 'package.json'), `${JSON.stringify({ ...fields, ...commonFields() }, null, 2)}\n`);
-  const readme = `# ${fields.name}\n\n${fields.description}. See docs/guides/packaging.md in the kts repository.\n`;
+  const readme = `# ${fields.name}\n\n${fields.description}. See docs/guides/develop/packaging.md in the kts repository.\n`;
   writeFile(path.join(directory, 'README.md'), readme);
   // A shell is needed on Windows, where npm is a batch file.
   const packed = path.join(directory, execSync('npm pack --silent', { cwd: directory, encoding: 'utf8' }).trim());

@@ -1,4 +1,4 @@
-/** A source connector and a transform for `plugin.path`. See docs/guides/connect-plugins.md. */
+/** A source connector and a transform for `plugin.path`. See docs/guides/integrate/connect-plugins.md. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   fieldValue,

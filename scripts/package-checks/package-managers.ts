@@ -34,7 +34,7 @@ const DEPENDENCIES = {
 };
 
 function guideBlock(pattern: RegExp): string {
-  const guide = fs.readFileSync(path.join(ROOT, 'docs/guides/kafkajs.md'), 'utf8');
+  const guide = fs.readFileSync(path.join(ROOT, 'docs/guides/develop/kafkajs.md'), 'utf8');
   const block = guide.matchAll(/```\w+\n([^`]+)```/g).find(([, text]) => pattern.test(text!));
   assert.ok(block, `the guide has no code block that matches ${pattern}`);
   return block[1]!;

@@ -12,7 +12,7 @@
  *
  * Closing the client closes all that it created: producers deliver their records, consumers commit and leave their group.
  * `createProducer`, `createConsumer`, `createShareConsumer` and `createAdmin` take Java's configuration.
- * See docs/guides/client.md.
+ * See docs/guides/develop/client.md.
  */
 
 import { isObject } from '../base/is-object.ts';

@@ -10,7 +10,7 @@
  * } satisfies TransformPlugin;
  * ```
  *
- * See docs/guides/connect-plugins.md.
+ * See docs/guides/integrate/connect-plugins.md.
  */
 
 export { decimalPlainText, parseDecimal } from '../connect/data/decimal.ts';

@@ -8,7 +8,7 @@
  * await producer.send({ topic: 'orders', messages: [{ key: 'k', value: 'v' }] });
  * ```
  *
- * See docs/guides/kafkajs.md.
+ * See docs/guides/develop/kafkajs.md.
  */
 import '../runtime/process/check-node-version.ts';
 import * as api from './kafkajs-api.ts';

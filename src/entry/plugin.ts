@@ -12,7 +12,7 @@
  * }
  * ```
  *
- * See docs/guides/plugins.md.
+ * See docs/guides/develop/plugins.md.
  */
 import '../runtime/process/check-node-version.ts';
 import type { Interfaces } from '@oclif/core';

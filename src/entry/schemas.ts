@@ -8,7 +8,7 @@
  * const order = await registry.deserialize(serialize({ id: 1 }));
  * ```
  *
- * See docs/guides/schemas.md.
+ * See docs/guides/records/schemas.md.
  */
 import '../runtime/process/check-node-version.ts';
 

@@ -7,7 +7,7 @@
  * await cluster.killBroker(await cluster.leaderOf('orders'));
  * ```
  *
- * See docs/guides/testing.md.
+ * See docs/guides/develop/testing.md.
  */
 import '../runtime/process/check-node-version.ts';
 import { nodeRuntime } from '../runtime/node/node-runtime.ts';

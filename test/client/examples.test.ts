@@ -74,10 +74,10 @@ describe('the program in the README', () => {
   });
 });
 
-describe('the programs in docs/guides/embedded-broker.md', () => {
+describe('the programs in docs/guides/develop/embedded-broker.md', () => {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'kts-embedded-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
-  const page = readFileSync(path.join(ROOT, 'docs/guides/embedded-broker.md'), 'utf8');
+  const page = readFileSync(path.join(ROOT, 'docs/guides/develop/embedded-broker.md'), 'utf8');
   const programs = [...page.matchAll(/^```js\n([\s\S]*?)^```/gm)].map(([, text = ''], index) => ({ index, text }));
 
   it.each(programs)('run without errors: $index', async ({ index, text }) => {
@@ -88,13 +88,13 @@ describe('the programs in docs/guides/embedded-broker.md', () => {
   });
 });
 
-describe('the program in docs/guides/client.md about transactions', () => {
+describe('the program in docs/guides/develop/client.md about transactions', () => {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'kts-client-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   it('writes a label for each parcel', async () => {
     const section =
-      readFileSync(path.join(ROOT, 'docs/guides/client.md'), 'utf8').split('\n## Transactions\n')[1] ?? '';
+      readFileSync(path.join(ROOT, 'docs/guides/develop/client.md'), 'utf8').split('\n## Transactions\n')[1] ?? '';
     const text = /^```ts\n([\s\S]*?)^```/m.exec(section)?.[1] ?? '';
     const before = [
       `import { connect } from 'kts/client';`,

@@ -154,8 +154,8 @@ function page(): string {
     '# Client API',
     '<!-- Generated from the sources by `npx vitest run test/client/reference.test.ts -u`. Do not edit. -->',
     'Every export of `kts/client` and `kts/broker`, with options and defaults. The root export, `kts`, has all of them.\n' +
-      'For an introduction, see [the client guide](../guides/client.md) and\n' +
-      '[testing with the embedded broker](../guides/embedded-broker.md).',
+      'For an introduction, see [the client guide](../guides/develop/client.md) and\n' +
+      '[testing with the embedded broker](../guides/develop/embedded-broker.md).',
     ['Options', 'Objects', 'Functions', 'Admin functions', 'Errors', 'Constants', 'Types', 'Deprecated names']
       .map((title) => `[${title}](#${title.toLowerCase().replace(' ', '-')})`)
       .join(' · '),

@@ -29,7 +29,7 @@ A later source overrides an earlier one:
 
 1. The default in the tables below.
 2. The properties file. A node without a file uses single-node defaults and the \`KAFKA_*\` variables instead; see
-   [Containers](../guides/containers.md).
+   [Containers](../guides/deploy/containers.md).
 3. \`--override KEY=VALUE\`.
 4. A dynamic config for all brokers: \`kts configs --alter --entity-type brokers --entity-default\`.
 5. A dynamic config for one broker, topic or group.
@@ -61,7 +61,7 @@ const VARIABLES: readonly (readonly [names: string, description: string])[] = [
   ['KTS_BOOTSTRAP_SERVER', 'The brokers for commands that are given no `--bootstrap-server`.'],
   [
     'KTS_PLUGIN_DIR',
-    'The directory of [plugins](../guides/plugins.md), as an absolute path. Defaults to `kts/plugins` below `XDG_DATA_HOME`.',
+    'The directory of [plugins](../guides/develop/plugins.md), as an absolute path. Defaults to `kts/plugins` below `XDG_DATA_HOME`.',
   ],
   ['KTS_PROFILE', 'The connection profile to use, like `--profile`.'],
   ['KTS_SCHEMA_REGISTRY', 'The schema registry for commands that are given no `--schema-registry`.'],
@@ -80,13 +80,13 @@ const VARIABLES: readonly (readonly [names: string, description: string])[] = [
   ],
   [
     'KTS_ALLOW_OPEN_ZOOKEEPER',
-    'With `true`, a secured broker in the image joins the [controllers that replace ZooKeeper](../guides/containers.md#zookeeper-era-files).',
+    'With `true`, a secured broker in the image joins the [controllers that replace ZooKeeper](../guides/deploy/containers.md#zookeeper-era-files).',
   ],
   ['KTS_COMPLETION_WORDS', 'The arguments to complete, one per line. The completion script for PowerShell sets it.'],
   ['KTS_COMMAND', 'The command name that `server-start` shows in its suggestions. `npm start` sets it.'],
   ['KTS_STACK', 'Prints the stack trace of an error, and Node.js warnings.'],
   ['KTS_SOURCE', 'In a checkout, runs the TypeScript sources instead of the build.'],
-  ['KAFKA_*', 'Broker keys for a node without a properties file; see [Containers](../guides/containers.md#variables).'],
+  ['KAFKA_*', 'Broker keys for a node without a properties file; see [Containers](../guides/deploy/containers.md#variables).'],
   ['KAFKA_OPTS', 'Java system properties; see [JVM options](#jvm-options).'],
   ['CLUSTER_ID', 'The cluster id with which a node that is configured by variables formats a new data directory.'],
   ['LOG_DIR', 'The directory of `server.log`. A background node defaults to `$XDG_STATE_HOME/kts/logs`.'],
@@ -100,7 +100,7 @@ const VARIABLES: readonly (readonly [names: string, description: string])[] = [
   ['NO_COLOR', 'Disables colours. `CI` and `TERM=dumb` disable both colours and progress indicators.'],
   [
     'ZOOCFG ZOOCFGDIR ZOO_LOG_DIR',
-    'The file and directories of `zkServer.sh`; see [ZooKeeper-era setups](../guides/zookeeper.md).',
+    'The file and directories of `zkServer.sh`; see [ZooKeeper-era setups](../guides/deploy/zookeeper.md).',
   ],
 ];
 

@@ -30,7 +30,7 @@ const PLACE_ORDER = `
     await client.producer().send({ topic: 'orders', value: 'tea' });
   }`;
 
-const PROGRAMS = [...programsIn('docs/guides/testing.md'), `${PLACE_ORDER}\n${programsIn('README.md')[1]}`];
+const PROGRAMS = [...programsIn('docs/guides/develop/testing.md'), `${PLACE_ORDER}\n${programsIn('README.md')[1]}`];
 
 it.each(PROGRAMS.map((text, index) => ({ text, index })))(
   'documented program $index passes and exits',

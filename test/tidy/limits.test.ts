@@ -200,7 +200,7 @@ This page is generated from the constants in \`src\` by \`npx vitest run test/ti
 | Regex for transactions or client metrics, with repeats expanded | ${count(MAX_EXPANDED_LENGTH)} tokens | The regex is rejected. |
 | Topology description of a streams group | ${size(TOPOLOGY_DESCRIPTIONS_MAX_BYTES)} | The description is not stored. |
 | Topology descriptions on one node | ${size(TOPOLOGY_DESCRIPTIONS_MAX_HELD_BYTES)} | The oldest are dropped, and requested from the application again when needed. |
-| A worker's unfinished records (\`maxBufferedRecords\`, \`maxBufferedBytes\`) | ${count(DEFAULT_WORKER_SETTINGS.maxBufferedRecords)} and ${size(DEFAULT_WORKER_SETTINGS.maxBufferedBytes)} | A partition that has used its [share](../guides/services.md#process-records-concurrently) waits. |
+| A worker's unfinished records (\`maxBufferedRecords\`, \`maxBufferedBytes\`) | ${count(DEFAULT_WORKER_SETTINGS.maxBufferedRecords)} and ${size(DEFAULT_WORKER_SETTINGS.maxBufferedBytes)} | A partition that has used its [share](../guides/develop/services.md#process-records-concurrently) waits. |
 
 ## Incomplete results
 
@@ -251,7 +251,7 @@ editions are not supported.
 
 By default, a node limits neither the number of connections nor the rate of connections, bytes or requests. Set
 \`max.connections\`, \`max.connections.per.ip\`, \`max.connection.creation.rate\` or client quotas to do so; see
-[operations](../guides/operations.md). The following limits always apply.
+[operations](../guides/operate/operations.md). The following limits always apply.
 
 | Limit | Value | When it is exceeded |
 |---|---|---|

@@ -1,4 +1,4 @@
-# docs/guides/kubernetes.md explains how to install and operate the chart.
+# docs/guides/deploy/kubernetes.md explains how to install and operate the chart.
 
 image:
   # Required. Build the image with `npm run build:image`, and push it to a registry that the cluster can reach.

@@ -22,7 +22,7 @@ const USAGE = `npm run drills -- NAME [OPTIONS]
   tools      Apache Kafka's own tools on a cluster of three; --engines
   mixed      kts and Apache Kafka in one cluster; --rounds N (1), --only NAME,...
   upgrade    a cluster of Apache Kafka 4.3.1 and kts goes up to the Kafka of today, node by node, under load
-  moving     from Apache Kafka to kts and back, with the commands of docs/guides/migration.md
+  moving     from Apache Kafka to kts and back, with the commands of docs/guides/move/migration.md
   textbook   the drills of a textbook, as they are typed, with what they print
 `;
 

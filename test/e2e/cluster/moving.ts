@@ -1,5 +1,5 @@
 /**
- * Moves a cluster from Apache Kafka to kts with the commands of docs/guides/migration.md, read from that page, under producers,
+ * Moves a cluster from Apache Kafka to kts with the commands of docs/guides/move/migration.md, read from that page, under producers,
  * consumers and groups: first by reassignment, node by node; then back to Kafka in place, and to kts in place again.
  */
 import { spawn } from 'node:child_process';
@@ -15,7 +15,7 @@ import { verifyBytes } from './support/verify.ts';
 
 type AcknowledgeType = (line: string) => void;
 
-const PAGE = path.resolve(import.meta.dirname, '../../../docs/guides/migration.md');
+const PAGE = path.resolve(import.meta.dirname, '../../../docs/guides/move/migration.md');
 const TOPICS = [{ name: 'moving', partitions: 4 }];
 const TOOLS: Readonly<Record<string, string>> = {
   'kafka-topics.sh': 'org.apache.kafka.tools.TopicCommand',
@@ -31,7 +31,7 @@ function commandsOf(heading: string): string[] {
   const page = fs.readFileSync(PAGE, 'utf8');
   const section = new RegExp(`^#+ ${heading}\\n([\\s\\S]*?)(?=^#+ |(?![\\s\\S]))`, 'm').exec(page)?.[1];
   const blocks = [...(section ?? '').matchAll(/^```sh\n([\s\S]*?)^```/gm)].flatMap(([, text]) => text ?? []);
-  if (blocks.length === 0) throw new Error(`docs/guides/migration.md has no commands below "${heading}"`);
+  if (blocks.length === 0) throw new Error(`docs/guides/move/migration.md has no commands below "${heading}"`);
   return blocks.flatMap((text) => text.trim().split('\n'));
 }
 

@@ -39,11 +39,11 @@ const COMMANDS = [
 ].join('\n');
 const guide = (name: string) => pageText(`docs/guides/${name}.md`);
 const CONCEPTS = guide('concepts');
-const DEPLOYMENT = guide('deployment');
-const OPERATIONS = guide('operations');
-const MONITORING = guide('monitoring');
-const MANAGED = guide('managed-services');
-const MIGRATION = guide('migration');
+const DEPLOYMENT = guide('deploy/deployment');
+const OPERATIONS = guide('operate/operations');
+const MONITORING = guide('operate/monitoring');
+const MANAGED = guide('deploy/managed-services');
+const MIGRATION = guide('move/migration');
 
 /** The commands that are not run, each with its reason. */
 const NOT_RUN: Readonly<Record<string, string>> = {

@@ -6,7 +6,7 @@ it('docs/reference/metrics.md is up to date', async () => {
   const head = [
     '# Metrics',
     '',
-    'Every metric that a node exposes to Prometheus. [Monitoring](../guides/monitoring.md) explains how to enable the endpoint.',
+    'Every metric that a node exposes to Prometheus. [Monitoring](../guides/operate/monitoring.md) explains how to enable the endpoint.',
     'Names in the same row are aliases of one metric, so that dashboards built on different exporter rules all work.',
     '',
     'This page is generated from `src/server/metrics` by `npx vitest run test/server/metrics/reference.test.ts -u`.',

@@ -54,7 +54,7 @@ const TYPES = [
 
 const PAGE = `# Testing API
 
-The operations of a [test cluster](../guides/testing.md). This page is generated from their definitions.
+The operations of a [test cluster](../guides/develop/testing.md). This page is generated from their definitions.
 
 - In JavaScript, they are asynchronous methods of the object that \`startCluster\` returns. Only \`clientSettings\` is synchronous.
   A result with one field is unwrapped, so \`leaderOf\` resolves to a number.
