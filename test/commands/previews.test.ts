@@ -209,7 +209,7 @@ const HTTP_PREVIEWS = [
     'reset-offsets c',
   ).map((line) => `${line} --connect-url http://${down}`),
 ];
-/** These previews describe local data or processes. `fleet.test.ts` has the hosts that are down. */
+/** These previews describe local data or processes. `fleet.long.test.ts` has the hosts that are down. */
 const WITHOUT_SERVER = [
   ...[
     'generate',

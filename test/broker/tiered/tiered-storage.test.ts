@@ -1,4 +1,4 @@
-/** The main job of tiered storage on a real node. `tiered-failures.test.ts` has the bad states. */
+/** The main job of tiered storage on a real node. `tiered-failures.long.test.ts` has the bad states. */
 import fs from 'node:fs';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';

@@ -1,4 +1,4 @@
-/** A new command or route needs a row in the table of readers.test.ts, or a reason why it has none. */
+/** A new command or route needs a row in the table of readers.long.test.ts, or a reason why it has none. */
 import { expect, it } from 'vitest';
 import { tableOf } from '../../../src/commands/all-options.ts';
 import { COMMANDS } from '../../../src/commands/table.ts';
