@@ -1,73 +1,105 @@
-// Tests run in worker threads and mostly share modules, because a process per file would cost more than most files take.
+// `--mode` selects the suite (test/support/suites.ts). This file decides how each test file runs.
 import fs from 'node:fs';
 import { availableParallelism } from 'node:os';
+import path from 'node:path';
 import process from 'node:process';
 import { defineConfig } from 'vitest/config';
 import { parseCLI } from 'vitest/node';
 import { longestFirst } from './test/support/longest-first.ts';
-import { type Suite, selectFiles, suiteOf } from './test/support/suites.ts';
+import { type Suite, selectFiles, suiteOf, testFiles } from './test/support/suites.ts';
+
+const CORES = availableParallelism();
+/** Long enough for a heavily loaded machine. */
+const TIMEOUT_MS = 120_000;
 
 const LONGEST = [
-  ...['test/e2e/degraded/readers.long.test.ts', 'test/e2e/times/round-trip.long.test.ts'],
-  ...['test/commands/transcripts/single-node.long.test.ts', 'test/simulation/simulation.long.test.ts'],
   ...[
-    'test/simulation/more-canaries.long.test.ts',
-    'test/simulation/determinism.long.test.ts',
-    'test/e2e/packaging/guides.long.test.ts',
+    'degraded/readers.long',
+    'times/round-trip.long',
+    'transcripts/single-node.long',
+    'simulation/worker/worker.long',
   ],
-  ...['test/simulation/canaries.long.test.ts', 'test/e2e/tutorials/ensemble-failover.long.test.ts'],
-];
+  ...['incidents.long', 'simulation/canaries.long', 'guides.long', 'ensemble-failover.long', 'plugins.long'],
+  ...[
+    'tool-parity',
+    'transcripts',
+    'streams',
+    'transactions',
+    'share-consumer',
+    'kafka-tools',
+    'compacted',
+    'soak',
+    'tiered-exchange',
+    'tiered-s3',
+    'flume',
+    'mirror-maker',
+    's3-store',
+    'test-cluster',
+    'tracers',
+    'bad-disks',
+    'directory',
+    'disk-full',
+    'mixed-group',
+    'transactions-directory',
+  ].map((name) => `conformance/${name}`),
+].map((name) => `/${name}.test.ts`);
 
-/**
- * These files share the modules of their worker, so they must not leave state behind in a module. Tests in other folders
- * start whole nodes and processes, or check which modules are loaded.
- */
-const SHARING = [
-  ...['admin', 'base', 'broker', 'client', 'config', 'console', 'controller', 'coordinator', 'metadata', 'network'],
-  ...['protocol', 'raft', 'runtime', 'security', 'storage'],
-  'commands/*',
-  'handlers',
-  'schemas',
-  'sources/tail',
-  'registry',
-].map((folder) => `test/${folder}/**/*.test.ts`);
+/** Tests in these folders check which modules and handles a thread has, or change prototypes and globals. */
+const ISOLATED = /^test\/(?:bin|e2e|kafkajs|simulation|testing)\//;
+/** These conformance tests use all cores, measure memory, or compare a terminal's screen. */
+const EXCLUSIVE = /\/(?:clients|hostile|secured-clients|terminal)\.test\.ts$/;
 
-/** Long enough for a heavily loaded machine. */
-const timeoutMs = 120_000;
+/** One test may start several JVMs while another file does the same. */
+const CONFORMANCE = { pool: 'forks', maxConcurrency: 3, testTimeout: 300_000, hookTimeout: 300_000 };
 
-const sharing = new Set(fs.globSync(SHARING));
-const all = fs.globSync('test/**/*.test.ts').filter((file) => !/node_modules|fixtures\//.test(file));
-const suite: Suite =
-  ({ 'test:long': 'long', 'test:browser': 'browser' } as const)[process.env['npm_lifecycle_event'] as 'test:long'] ??
-  'main';
-const files = selectFiles(
-  all,
-  [suite],
-  process.env['VITEST'] ? parseCLI(['vitest', ...process.argv.slice(2)]).filter : [],
-);
-const projectOf = (file: string) =>
-  suiteOf(file) === 'main' && sharing.has(file) && !fs.readFileSync(file, 'utf8').includes('vi.mock(')
-    ? 'sharing'
-    : suiteOf(file);
-const projects = [...Map.groupBy(files, projectOf)].map(([name, include]) => ({
-  name,
-  include,
-  isolate: name !== 'sharing',
-  fileParallelism: name !== 'browser',
-}));
+const PROJECTS = {
+  // These files share the modules of their worker, so they must not leave state behind in a module.
+  sharing: { isolate: false },
+  isolated: {},
+  mocking: { experimental: { viteModuleRunner: true } },
+  browser: { maxWorkers: 2, sequence: { groupOrder: 1 } },
+  conformance: { ...CONFORMANCE, maxWorkers: CORES + 1, sequence: { groupOrder: 2 } },
+  exclusive: { ...CONFORMANCE, fileParallelism: false, sequence: { groupOrder: 3 } },
+};
+
+function projectOf(file: string): keyof typeof PROJECTS {
+  const suite = suiteOf(file);
+  if (suite === 'browser') return 'browser';
+  if (suite === 'conformance' || suite === 'heavy') return EXCLUSIVE.test(file) ? 'exclusive' : 'conformance';
+  if (fs.readFileSync(file, 'utf8').includes('vi.mock(')) return 'mocking';
+  return suite === 'long' || ISOLATED.test(file) ? 'isolated' : 'sharing';
+}
+
+// Workers, their threads and the processes that tests start then strip and compile each source file only once.
+process.env['NODE_COMPILE_CACHE'] ??= path.resolve('node_modules/.cache/kts-tests');
+
+// Other tools load this file too, with arguments of their own.
+const { filter, options } = parseCLI(['vitest', ...(process.env['VITEST'] ? process.argv.slice(2) : [])]);
+const groups = Map.groupBy(selectFiles(testFiles(), (options.mode ?? 'main') as Suite, filter), projectOf);
+const needsPrograms = groups.has('conformance') || groups.has('exclusive');
+
+const COMMON = {
+  pool: 'threads',
+  // Node.js loads TypeScript itself. Vite's runner turns every import into a getter, which slows the engine down.
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+  setupFiles: ['test/support/compile-cache.ts'],
+  // Many tests wait for processes and timers.
+  maxWorkers: CORES + 2,
+  // Concurrent tests are those that wait for seconds, such as tools that look for a broker.
+  maxConcurrency: 20,
+  testTimeout: TIMEOUT_MS,
+  hookTimeout: TIMEOUT_MS,
+  expect: { poll: { timeout: TIMEOUT_MS / 2 } },
+};
 
 export default defineConfig({
   test: {
-    projects: projects.map((test) => ({ extends: true, test })),
-    pool: 'threads',
-    // Two more than there are cores, since many tests wait for processes and timers.
-    maxWorkers: availableParallelism() + 2,
+    projects: [...groups].map(([name, include]) => ({
+      extends: false,
+      test: { ...COMMON, ...PROJECTS[name], name, include },
+    })),
+    globalSetup: needsPrograms ? ['test/e2e/conformance/support/global-setup.ts'] : [],
     sequence: { sequencer: longestFirst(LONGEST) },
-    // Concurrent tests are those that wait for seconds, such as tools that look for a broker.
-    maxConcurrency: 20,
-    testTimeout: timeoutMs,
-    hookTimeout: timeoutMs,
-    expect: { poll: { timeout: timeoutMs / 2 } },
     reporters: ['default'],
   },
 });

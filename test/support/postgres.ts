@@ -13,7 +13,7 @@ import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 import { freePort } from './free-port.ts';
 
 const PROGRAMS = findPostgres();
-/** scripts/conformance.mjs installs PostgreSQL, and reports it as left out if that fails. */
+/** scripts/conformance-programs.ts installs PostgreSQL, and reports it as left out if that fails. */
 export const HAS_POSTGRES = PROGRAMS !== null;
 const START_TIMEOUT_MS = 120_000;
 const SETTINGS = {

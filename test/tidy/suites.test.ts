@@ -10,7 +10,7 @@ const FILES = [MAIN, LONG, BROWSER, CONFORMANCE];
 
 it('puts each file into exactly one suite', () => {
   const suites = ['main', 'long', 'browser', 'conformance'] as const;
-  expect(suites.map((suite) => selectFiles(FILES, [suite], []))).toEqual(FILES.map((file) => [file]));
+  expect(suites.map((suite) => selectFiles(FILES, suite, []))).toEqual(FILES.map((file) => [file]));
 });
 
 it.each([
@@ -23,9 +23,9 @@ it.each([
   [['test/a'], [MAIN]],
   [['kcat'], [CONFORMANCE]],
 ])('runs the named files from any suite (%#)', (filters, selected) => {
-  expect(selectFiles(FILES, ['main'], filters)).toEqual(selected);
+  expect(selectFiles(FILES, 'main', filters)).toEqual(selected);
 });
 
 it('fails if one of several names matches no file', () => {
-  expect(() => selectFiles(FILES, ['main'], [MAIN, 'test/a/slow.test.ts'])).toThrow("matches 'test/a/slow.test.ts'");
+  expect(() => selectFiles(FILES, 'main', [MAIN, 'test/a/slow.test.ts'])).toThrow("matches 'test/a/slow.test.ts'");
 });

@@ -123,7 +123,7 @@ async function tour(api: Api, file: string): Promise<Record<string, unknown>> {
   return responses;
 }
 
-// Skipped without Java, which scripts/conformance.mjs reports.
+// Skipped without Java, which scripts/conformance-programs.ts reports.
 it.skipIf(KAFKA_JARS === undefined)(
   "hands file connectors to Java's worker and takes them back, without a gap or a duplicate",
   async () => {

@@ -53,7 +53,7 @@ function launch(command: string, args: string[]) {
   return { output: () => output, stop: async () => child.kill('SIGTERM') && (await exited)[0] };
 }
 
-// Skipped without Java, which scripts/conformance.mjs reports.
+// Skipped without Java, which scripts/conformance-programs.ts reports.
 it.skipIf(KAFKA_JARS === undefined)(
   'takes over from MirrorMaker and hands back, without a gap or a duplicate',
   async () => {

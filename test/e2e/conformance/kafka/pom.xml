@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Apache Kafka's own tools and broker, which the conformance checks run beside kts. scripts/conformance.mjs copies the jars. -->
+<!-- Apache Kafka's own tools and broker, which the conformance checks run beside kts. scripts/conformance-programs.ts copies the jars. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>kts</groupId>

@@ -1,5 +1,5 @@
 /**
- * The global setup of the conformance tests. It records the classes that a Kafka tool loads in a class data sharing
+ * Records the classes that a Kafka tool loads in a class data sharing
  * archive, which halves the start time of the hundreds of tools that the tests run.
  */
 import { once } from 'node:events';
@@ -10,7 +10,7 @@ import path from 'node:path';
 import process from 'node:process';
 import { finish, javaArguments, KAFKA_JARS } from './tools.ts';
 
-export async function setup(): Promise<(() => void) | undefined> {
+export async function archiveClasses(): Promise<(() => void) | undefined> {
   if (KAFKA_JARS === undefined) return undefined;
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-classes-'));
   const archive = path.join(folder, 'tools.jsa');

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import process from 'node:process';
 
-/** Set by scripts/conformance.mjs if it could install them. */
+/** Set by scripts/conformance-programs.ts if it could install them. */
 export const AVRO_JARS = process.env['KTS_TEST_AVRO_JARS'];
 export const SCHEMA_PYTHON = process.env['KTS_TEST_SCHEMA_PYTHON'];
 

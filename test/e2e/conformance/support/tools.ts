@@ -1,4 +1,4 @@
-/** Runs Kafka's tools and kcat, as far as scripts/conformance.mjs has found them. */
+/** Runs Kafka's tools and kcat, as far as scripts/conformance-programs.ts has found them. */
 import { spawn } from 'node:child_process';
 import path from 'node:path';
 import process from 'node:process';

@@ -1,0 +1,68 @@
+/** Finds or installs the programs of the conformance tests: kcat and PostgreSQL with apt, the rest in the user's cache. */
+import { fetchApplications } from './foreign-applications.ts';
+import { fetchClients } from './foreign-clients.ts';
+import {
+  AIVEN_KAFKA_VERSION,
+  FORMER_KAFKAS,
+  fetchAivenPlugin,
+  fetchAvro,
+  fetchConnect,
+  fetchConnectPlugin,
+  fetchKafka,
+  fetchMirrorMaker,
+  fetchPytestPython,
+  fetchSchemaPython,
+  fetchSeaweed,
+  installKcat,
+  installPostgres,
+} from './foreign-programs.ts';
+
+/** Installs only what the test files can need, sets their variables in `env`, and returns what is missing. */
+export function installPrograms(files: readonly string[], env: NodeJS.ProcessEnv): string[] {
+  const leftOut: string[] = [];
+  const mayRun = (name: string) => files.some((file) => file.includes(name));
+  if (installKcat()) env['KTS_TEST_KCAT'] = '1';
+  else leftOut.push('kcat: not on this machine and apt could not install it');
+  const jars = fetchKafka();
+  if (jars !== null) env['KTS_TEST_KAFKA_JARS'] = jars;
+  else leftOut.push("Kafka's own tools: they need java, and mvn once for the jars");
+  // Fetch the jars here, because Maven's repository does not support two test files doing so at once.
+  if (mayRun('formatted') || mayRun('old-brokers')) for (const version of FORMER_KAFKAS) fetchKafka(version);
+  if (mayRun('mirror-maker') && jars !== null) fetchMirrorMaker();
+  if (mayRun('tiered') && jars !== null && fetchKafka(AIVEN_KAFKA_VERSION) !== null) fetchAivenPlugin();
+  if (mayRun('connect')) {
+    if (!installPostgres()) leftOut.push('PostgreSQL: not on this machine and apt could not install it');
+    if (jars !== null) {
+      fetchConnect();
+      for (const plugin of ['debezium', 'jdbc'] as const) fetchConnectPlugin(plugin);
+    }
+  }
+  if (mayRun('clients')) {
+    const found = fetchClients();
+    env['KTS_TEST_CLIENTS'] = JSON.stringify(found.clients);
+    leftOut.push(...found.leftOut);
+  }
+  if (mayRun('avro')) {
+    const avro = fetchAvro();
+    if (avro !== null) env['KTS_TEST_AVRO_JARS'] = avro;
+    else leftOut.push('Apache Avro: it needs a JDK, and mvn once for the jars');
+  }
+  if (mayRun('protobuf') || mayRun('json-schema') || mayRun('connect-registry')) {
+    const python = fetchSchemaPython();
+    if (python !== null) env['KTS_TEST_SCHEMA_PYTHON'] = python;
+    else leftOut.push("Google's protobuf and jsonschema: they need python3 with venv, and pip once");
+  }
+  if (mayRun('test-cluster')) {
+    const python = fetchPytestPython();
+    if (python !== null) env['KTS_TEST_PYTEST_PYTHON'] = python;
+    else leftOut.push('the pytest fixtures: they need python3 with venv, and pip once');
+  }
+  if (mayRun('s3') || mayRun('tiered')) {
+    const weed = fetchSeaweed();
+    if (weed !== null) env['KTS_TEST_WEED'] = weed;
+    else leftOut.push('SeaweedFS: it needs weed on the PATH, or micromamba once');
+  }
+  const wanted = (['streams', 'flink', 'spring'] as const).filter(mayRun);
+  for (const name of fetchApplications(wanted, env)) leftOut.push(`${name}: it needs a JDK, and mvn once for the jars`);
+  return leftOut;
+}
