@@ -88,14 +88,13 @@ describe('the programs in docs/guides/develop/embedded-broker.md', () => {
   });
 });
 
-describe('the program in docs/guides/develop/client.md about transactions', () => {
+describe('the program in docs/guides/develop/transactions.md', () => {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'kts-client-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   it('writes a label for each parcel', async () => {
-    const section =
-      readFileSync(path.join(ROOT, 'docs/guides/develop/client.md'), 'utf8').split('\n## Transactions\n')[1] ?? '';
-    const text = /^```ts\n([\s\S]*?)^```/m.exec(section)?.[1] ?? '';
+    const page = readFileSync(path.join(ROOT, 'docs/guides/develop/transactions.md'), 'utf8');
+    const text = /^```ts\n([\s\S]*?)^```/m.exec(page)?.[1] ?? '';
     const before = [
       `import { connect } from 'kts/client';`,
       `const client = connect({ bootstrapServers: process.env['KTS_BOOTSTRAP_SERVER'] });`,

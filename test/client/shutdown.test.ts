@@ -1,4 +1,4 @@
-/** The shutdown patterns of docs/guides/develop/client.md: `client.close` is called from outside while records are processed. */
+/** The shutdown patterns of docs/guides/develop/consuming.md: `client.close` is called from outside while records are processed. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../src/entry/broker.ts';
 import { type Client, connect } from '../../src/entry/client.ts';

@@ -23,9 +23,13 @@ function comparable(command: string, output: string): string[] {
   return command.startsWith('kts console-consumer') ? lines.sort() : lines;
 }
 
+const GUIDE = 'docs/guides/getting-started.md';
+
 describe.skipIf(!hasScript).concurrent('the shown output', () => {
-  it.for(['docs/guides/getting-started.md', 'README.zh-CN.md'])('is real in %s', async (page, { onTestFinished }) => {
-    const [start, ...session] = sessionOf(pageText(page));
+  it.for([GUIDE, 'README.md', 'README.zh-CN.md'])('is real in %s', async (page, { onTestFinished }) => {
+    // The READMEs start the node with `npm start`, and do not show its output.
+    const [start] = sessionOf(pageText(GUIDE));
+    const session = sessionOf(pageText(page)).filter(({ command }) => command !== start?.command);
     expect(start?.command).toBe('kts server-start');
     const [port, controllerPort] = [await freePort(), await freePort()];
     const shell = new Shell({ KTS_BOOTSTRAP_SERVER: `localhost:${port}` });

@@ -16,6 +16,7 @@ import {
   propertiesOf,
   Shell,
   sectionOf,
+  sessionOf,
   type Typed,
 } from './support/typed-pages.ts';
 
@@ -48,7 +49,7 @@ const MIGRATION = guide('move/migration');
 /** The commands that are not run, each with its reason. */
 const NOT_RUN: Readonly<Record<string, string>> = {
   'git clone <this repository> kts': 'the checkout exists',
-  'cd kts': 'the shell starts in a folder with bin and README.md',
+  'cd kts': 'the shell starts in a folder with bin',
   'npm start': 'installs and builds (test/bin/setup.test.ts); the test starts the node itself',
   'npm install git+https://HOST/PATH/kts.git': 'no such host; npm run package:check installs from git',
   'kts dump-log orders --from 10m --grep error':
@@ -65,13 +66,11 @@ const NOT_RUN: Readonly<Record<string, string>> = {
   'kafka-features.sh --bootstrap-server "$BOOTSTRAP" upgrade --feature kraft.version=1': 'is for a static quorum',
 };
 
-const READ_README = 'kts console-consumer --topic quickstart --group readers --from-beginning --timeout-ms 3000';
 /** Each request of the command has only 1.5 s, which a busy machine can exceed. */
 const STATUS = '{ out=$(kts cluster status) && echo "$out"; } || kts cluster status';
 
 /** Replacements for commands that run until Ctrl-C, need preparation, or have a short timeout. */
 const REPLACEMENTS: Readonly<Record<string, string>> = {
-  [READ_README]: `${READ_README.replace('3000', '60000')} --max-messages ${README.split('\n').length - 1}`,
   'kts cluster status': STATUS,
   'kts consumer-groups --describe --watch 2': 'until_it_prints kts consumer-groups --describe --watch 2',
   'kts client-metrics --clients --watch': 'kts client-metrics --clients',
@@ -154,9 +153,6 @@ describe.skipIf(process.platform === 'win32').concurrent('the documented command
     fs.writeFileSync(path.join(shell.folder, 'server.properties'), own.properties);
     const soon = "SOON='--override group.initial.rebalance.delay.ms=0'";
     const output = await type(shell, `${README}\n${sectionOf(DEPLOYMENT, 'One node')}`, own.places, soon);
-    expect(output.get('kts topics --create --topic quickstart --partitions 3')).toBe('Created topic quickstart.\n');
-    expect(output.get(READ_README)).toBe(README);
-    expect(output.get('kts consumer-groups --describe --group readers')).toContain('quickstart');
     expect(output.get('kts server-start server.properties')).toMatch(/works\n$/);
 
     const another = await localNode();
@@ -187,7 +183,8 @@ describe.skipIf(process.platform === 'win32').concurrent('the documented command
       ['9192', `${first}`],
       ['9193', `${first + 1}`],
     ] as const;
-    const output = await type(newShell(`localhost:${first}`), CONCEPTS, places);
+    const block = ['```sh', ...sessionOf(CONCEPTS).map(({ command }) => command), '```'].join('\n');
+    const output = await type(newShell(`localhost:${first}`), block, places);
     expect(output.get('kts console-consumer --topic visits --group analytics --max-messages 1')).toBe('cart\n');
     expect(output.get('kts topics --describe --topic visits')).toContain('ReplicationFactor: 3');
   });
