@@ -20,7 +20,11 @@ import {
   type Typed,
 } from './support/typed-pages.ts';
 
-const README = pageText('README.md');
+/** Appends the commands of a page's `console` blocks as a `sh` block, so that they run too. */
+const withSession = (text: string) =>
+  [text, '```sh', ...sessionOf(text).map(({ command }) => command), '```'].join('\n');
+
+const README = withSession(pageText('README.md'));
 /** The page of commands, and what people wrote on those of single commands. */
 const COMMANDS = [
   pageText('docs/reference/commands.md'),
@@ -39,7 +43,7 @@ const COMMANDS = [
   ].map((name) => notesOf(pageText(`docs/reference/commands/${name}.md`))),
 ].join('\n');
 const guide = (name: string) => pageText(`docs/guides/${name}.md`);
-const CONCEPTS = guide('concepts');
+const CONCEPTS = withSession(guide('concepts'));
 const DEPLOYMENT = guide('deploy/deployment');
 const OPERATIONS = guide('operate/operations');
 const MONITORING = guide('operate/monitoring');
@@ -153,6 +157,7 @@ describe.skipIf(process.platform === 'win32').concurrent('the documented command
     fs.writeFileSync(path.join(shell.folder, 'server.properties'), own.properties);
     const soon = "SOON='--override group.initial.rebalance.delay.ms=0'";
     const output = await type(shell, `${README}\n${sectionOf(DEPLOYMENT, 'One node')}`, own.places, soon);
+    expect(output.get('kts consumer-groups --describe readers')).toContain('greetings');
     expect(output.get('kts server-start server.properties')).toMatch(/works\n$/);
 
     const another = await localNode();
@@ -183,8 +188,7 @@ describe.skipIf(process.platform === 'win32').concurrent('the documented command
       ['9192', `${first}`],
       ['9193', `${first + 1}`],
     ] as const;
-    const block = ['```sh', ...sessionOf(CONCEPTS).map(({ command }) => command), '```'].join('\n');
-    const output = await type(newShell(`localhost:${first}`), block, places);
+    const output = await type(newShell(`localhost:${first}`), CONCEPTS, places);
     expect(output.get('kts console-consumer --topic visits --group analytics --max-messages 1')).toBe('cart\n');
     expect(output.get('kts topics --describe --topic visits')).toContain('ReplicationFactor: 3');
   });
