@@ -16,10 +16,15 @@ import {
   propertiesOf,
   Shell,
   sectionOf,
+  sessionOf,
   type Typed,
 } from './support/typed-pages.ts';
 
-const README = pageText('README.md');
+/** Appends the commands of a page's `console` blocks as a `sh` block, so that they run too. */
+const withSession = (text: string) =>
+  [text, '```sh', ...sessionOf(text).map(({ command }) => command), '```'].join('\n');
+
+const README = withSession(pageText('README.md'));
 /** The page of commands, and what people wrote on those of single commands. */
 const COMMANDS = [
   pageText('docs/reference/commands.md'),
@@ -38,7 +43,7 @@ const COMMANDS = [
   ].map((name) => notesOf(pageText(`docs/reference/commands/${name}.md`))),
 ].join('\n');
 const guide = (name: string) => pageText(`docs/guides/${name}.md`);
-const CONCEPTS = guide('concepts');
+const CONCEPTS = withSession(guide('concepts'));
 const DEPLOYMENT = guide('deploy/deployment');
 const OPERATIONS = guide('operate/operations');
 const MONITORING = guide('operate/monitoring');
@@ -48,7 +53,7 @@ const MIGRATION = guide('move/migration');
 /** The commands that are not run, each with its reason. */
 const NOT_RUN: Readonly<Record<string, string>> = {
   'git clone <this repository> kts': 'the checkout exists',
-  'cd kts': 'the shell starts in a folder with bin and README.md',
+  'cd kts': 'the shell starts in a folder with bin',
   'npm start': 'installs and builds (test/bin/setup.test.ts); the test starts the node itself',
   'npm install git+https://HOST/PATH/kts.git': 'no such host; npm run package:check installs from git',
   'kts dump-log orders --from 10m --grep error':
@@ -65,13 +70,11 @@ const NOT_RUN: Readonly<Record<string, string>> = {
   'kafka-features.sh --bootstrap-server "$BOOTSTRAP" upgrade --feature kraft.version=1': 'is for a static quorum',
 };
 
-const READ_README = 'kts console-consumer --topic quickstart --group readers --from-beginning --timeout-ms 3000';
 /** Each request of the command has only 1.5 s, which a busy machine can exceed. */
 const STATUS = '{ out=$(kts cluster status) && echo "$out"; } || kts cluster status';
 
 /** Replacements for commands that run until Ctrl-C, need preparation, or have a short timeout. */
 const REPLACEMENTS: Readonly<Record<string, string>> = {
-  [READ_README]: `${READ_README.replace('3000', '60000')} --max-messages ${README.split('\n').length - 1}`,
   'kts cluster status': STATUS,
   'kts consumer-groups --describe --watch 2': 'until_it_prints kts consumer-groups --describe --watch 2',
   'kts client-metrics --clients --watch': 'kts client-metrics --clients',
@@ -154,9 +157,7 @@ describe.skipIf(process.platform === 'win32').concurrent('the documented command
     fs.writeFileSync(path.join(shell.folder, 'server.properties'), own.properties);
     const soon = "SOON='--override group.initial.rebalance.delay.ms=0'";
     const output = await type(shell, `${README}\n${sectionOf(DEPLOYMENT, 'One node')}`, own.places, soon);
-    expect(output.get('kts topics --create --topic quickstart --partitions 3')).toBe('Created topic quickstart.\n');
-    expect(output.get(READ_README)).toBe(README);
-    expect(output.get('kts consumer-groups --describe --group readers')).toContain('quickstart');
+    expect(output.get('kts consumer-groups --describe readers')).toContain('greetings');
     expect(output.get('kts server-start server.properties')).toMatch(/works\n$/);
 
     const another = await localNode();
