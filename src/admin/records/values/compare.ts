@@ -1,6 +1,6 @@
 /**
- * The comparison of values that filters and SQL share. docs/guides/records/queries.md states its rules. A value is what
- * `JsonDocument` returns, and an operand is the other side of the comparison, prepared once for all records.
+ * The comparison of values that filters and SQL share. docs/reference/records/queries.md states its rules. A value is
+ * what `JsonDocument` returns, and an operand is the other side of the comparison, prepared once for all records.
  */
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { compareMoments, type Moment, momentOf, momentsOf, type TimeContext, writtenMoment } from './moment.ts';
