@@ -1,4 +1,4 @@
-/** Runs the commands of docs/guides/security.md, in order, against the nodes that the guide configures. */
+/** Runs the commands of the security and OAuth guides, in order, against the nodes that the guides configure. */
 import { generateKeyPairSync, sign } from 'node:crypto';
 import { once } from 'node:events';
 import fs from 'node:fs';
@@ -13,12 +13,13 @@ import { commandsOf, pageText, Shell, sectionOf } from './support/typed-pages.ts
 const ONE_NODE = 'Secure one node';
 const PASSWORDS = 'Add users with passwords';
 const CLUSTER = 'Secure a three-node cluster';
+const OAUTH_CLIENT = 'Connect a client';
 const PROVIDER = 'https://id.example.com';
 const DENIED_EXIT = 4;
 
 /** The guide with free ports, and a shell in an empty folder. */
 async function openGuide() {
-  let page = pageText('docs/guides/security.md');
+  let page = pageText('docs/guides/security.md') + pageText('docs/guides/deploy/oauth.md');
   const ports = new Map<string, number>();
   for (const [port] of page.matchAll(/(?<=localhost:)\d+/g)) ports.set(port, ports.get(port) ?? (await freePort()));
   page = page.replace(/(?<=localhost:)\d+/g, (port) => String(ports.get(port)));
@@ -28,7 +29,6 @@ async function openGuide() {
   onTestFinished(() => shell.close());
   return {
     shell,
-    ports,
     commands: (heading: string) => commandsOf(sectionOf(page, heading)),
     properties: (heading: string) =>
       [...sectionOf(page, heading).matchAll(/^```properties\n([\s\S]*?)^```/gm)].map(([, code = '']) => code),
@@ -88,17 +88,18 @@ describe.skipIf(process.platform === 'win32')('the security guide', { timeout: 3
   });
 
   it('authenticates a client with OAuth', async () => {
-    const { shell, ports, commands, properties, save } = await openGuide();
+    const { shell, commands, properties, save } = await openGuide();
     const provider = await startProvider();
-    const [listener, client] = properties('Use OAuth').map((text) => text.replaceAll(PROVIDER, provider));
+    const [listener, client] = ['Configure the node', OAUTH_CLIENT]
+      .flatMap(properties)
+      .map((text) => text.replaceAll(PROVIDER, provider));
     save('server.properties', `${properties(ONE_NODE)[0]}${listener}`);
     save('billing.properties', client);
     const typed = await run(
       shell,
       [
         ...commands(ONE_NODE).filter((command) => !command.includes('alice') || command.includes('certificates')),
-        'kts acls --add --allow-principal User:billing --producer --topic orders',
-        `kts topics --list --bootstrap-server localhost:${ports.get('9095')} --command-config billing.properties`,
+        ...commands(OAUTH_CLIENT),
       ],
       `export KAFKA_OPTS=-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=${provider}/keys`,
     );
