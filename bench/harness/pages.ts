@@ -7,7 +7,7 @@ import type { Measurement } from './results.ts';
 import { TABLES } from './tables.ts';
 
 export const RESULT_FILE = 'bench/results.json';
-export const PAGES = ['README.md', 'docs/benchmarks.md', 'docs/guides/operate/operations.md'];
+export const PAGES = ['README.md', 'docs/benchmarks.md', 'docs/guides/operate/sizing.md'];
 
 const BLOCK = /(<!-- figures: ([\w-]+) -->\n)[\s\S]*?(<!-- \/figures -->)/g;
 const PLACEHOLDER = /\{([\w-]+)\.([\w-]+)\}/g;

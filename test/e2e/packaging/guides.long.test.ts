@@ -40,7 +40,7 @@ const COMMANDS = [
 const guide = (name: string) => pageText(`docs/guides/${name}.md`);
 const CONCEPTS = guide('concepts');
 const DEPLOYMENT = guide('deploy/deployment');
-const OPERATIONS = guide('operate/operations');
+const OPERATIONS = ['operate/partitions', 'operate/operations', 'operate/troubleshooting'].map(guide).join('\n');
 const MONITORING = guide('operate/monitoring');
 const MANAGED = guide('deploy/managed-services');
 const MIGRATION = guide('move/migration');
@@ -217,7 +217,7 @@ describe.skipIf(process.platform === 'win32').concurrent('the documented command
     const inPlace = `kts shims shims > shims.log; BOOTSTRAP=${port(2)},${port(3)} OLD=1 CONFIG=${file(1)}`;
     await type(shell, ['Prerequisites', 'In place'].map((one) => sectionOf(MIGRATION, one)).join('\n'), [], inPlace);
     const replaced = `BOOTSTRAP=${port(1)},${port(3)} OLD=2 CONFIG=${file(4)} BROKERS=1,3,4`;
-    const sections = ['Add a node', 'Move the partitions', 'Remove the old node'];
+    const sections = ['By reassignment', 'Add a node', 'Move the partitions', 'Remove the old node'];
     const gone = await type(shell, sections.map((one) => sectionOf(MIGRATION, one)).join('\n'), [], replaced);
     expect([...gone.values()].at(-1)).toBe('Broker 2 is no longer registered.\n');
     const status = async () => (await shell.type(['kts cluster status']))[0]?.stdout;
