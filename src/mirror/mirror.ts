@@ -11,7 +11,7 @@ import { Producer } from '../client/producer/producer.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import { Deadline, pause } from '../runtime/scheduling/deadline.ts';
-import { blocked, note, Problems, reasonOf } from './problems.ts';
+import { blocked, note, Problems, reasonOf, WARNING } from './problems.ts';
 import type { Totals } from './run/copier.ts';
 import { Session, type SessionHost } from './run/session.ts';
 import { WriteFailures } from './run/write-failures.ts';
@@ -96,9 +96,9 @@ export class Mirror implements SessionHost {
   }
 
   async #claim(): Promise<void> {
-    const { name, target, replicationFactor } = this.options;
+    const { name, target, replicationFactor, report } = this.options;
     try {
-      await createStateTopic(target, name, replicationFactor);
+      await createStateTopic(target, name, replicationFactor, (message) => report(WARNING + message));
       await this.readControl();
       await writeControl(target, name, (state) => state.set('owner', [], { instance: this.instance }));
     } catch (cause) {

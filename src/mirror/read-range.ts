@@ -1,22 +1,12 @@
 /** Reads the committed records and the bounds of partitions. An incomplete read is an error. */
 import { gapError } from '../admin/completeness/gap-summary.ts';
 import { type FoundOffsets, lookUpOffsets } from '../admin/completeness/offset-lookup.ts';
+import { readCommitted } from '../admin/state-topic/read.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
-import { Consumer } from '../client/consumer/consumer.ts';
 import type { ConsumerRecord } from '../client/consumer/record.ts';
 import type { ConsumerSettings } from '../client/consumer/settings.ts';
 import { OffsetSpec, partitionKey, type TopicPartition } from '../client/offsets.ts';
-import { ErrorCode } from '../protocol/error-codes.ts';
-import { KafkaError } from '../protocol/kafka-error.ts';
 
-const POLL_MS = 5;
-const SETTINGS = {
-  readCommitted: true,
-  offsetReset: 'earliest',
-  autoCommit: false,
-  allowAutoCreate: false,
-  fetchMaxWaitMs: 20,
-} as const;
 /** A broker returns the first batch even if it is larger. */
 const FIRST_BATCH = { partitionMaxBytes: 32 * 1024 };
 
@@ -45,32 +35,17 @@ export function offsetIn(found: FoundOffsets, { topic, partition }: TopicPartiti
 }
 
 /** Yields the records from `start`, or from the log start offset if that is higher. `end` must not exceed `stable`. */
-export async function* readRange(
+export function readRange(
   cluster: ClusterClient,
   { topic, partition }: TopicPartition,
   start: number,
   end: number,
   settings: Partial<ConsumerSettings> = {},
 ): AsyncGenerator<readonly ConsumerRecord[]> {
-  if (start >= end) return;
-  const consumer = new Consumer<Buffer, Buffer>(cluster, { ...SETTINGS, ...settings });
-  try {
-    consumer.assign([{ topic, partition, offset: start }]);
-    for (let position = start, deadline = cluster.deadline(); position < end; ) {
-      const records = (await consumer.poll(POLL_MS)).filter(({ offset }) => offset < end);
-      if (records.length > 0) yield records;
-      const next = await consumer.position(topic, partition);
-      if (next > position) [position, deadline] = [next, cluster.deadline()];
-      else if (deadline.passed) {
-        throw new KafkaError(
-          ErrorCode.REQUEST_TIMED_OUT,
-          `${topic}-${partition} cannot be read from offset ${position}`,
-        );
-      }
-    }
-  } finally {
-    consumer.abort();
-  }
+  return readCommitted(cluster, topic, new Map([[partition, end]]), {
+    ...settings,
+    starts: new Map([[partition, start]]),
+  });
 }
 
 export async function firstRecord(

@@ -74,3 +74,7 @@ export class MissingFieldError extends ProtocolError {
     this.version = version;
   }
 }
+
+export function hasErrorCode(error: unknown, ...codes: readonly number[]): boolean {
+  return error instanceof KafkaError && codes.includes(error.code);
+}

@@ -31,7 +31,8 @@ export default class ZkCli extends Command<void> {
   async run(): Promise<void> {
     const { server, command } = this.#parse();
     this.#servers = zookeeperServers(server);
-    const shell = new ZkShell({ clock: this.context.runtime.clock, connect: () => this.#connect() });
+    const warn = (message: string) => this.context.output.err(`kts: warning: ${message}\n`);
+    const shell = new ZkShell({ clock: this.context.runtime.clock, warn, connect: () => this.#connect() });
     this.context.output.err(
       `Connecting to ${server}\nkts: kts does not use ZooKeeper; this shell shows the cluster metadata as a ZooKeeper tree\n`,
     );

@@ -23,6 +23,7 @@ import {
 
 export interface ShellOptions {
   readonly clock: Clock;
+  readonly warn: (message: string) => void;
   /** Reads the current cluster; `admin` is null while no broker runs. */
   readonly connect: () => Promise<{ readonly view: EnsembleView; readonly admin: Admin | null }>;
 }
@@ -148,7 +149,7 @@ export class ZkShell {
     if (!tree.has(parentOf(whole))) throw new ShellError(`Node does not exist: ${whole}`);
     const now = this.#options.clock.nowMs();
     const node = { data: data ?? null, version: 0, createdMs: now, modifiedMs: now };
-    await writeUserZnodes(await this.#admin(), [[whole, node]]);
+    await writeUserZnodes(await this.#admin(), [[whole, node]], this.#options.warn);
     return [`Created ${whole}`];
   }
 
@@ -159,7 +160,7 @@ export class ZkShell {
     const { tree, node } = await this.#node(path);
     checkVersion(node, path, asked);
     const changed = { ...node, data, version: node.version + 1, modifiedMs: this.#options.clock.nowMs() };
-    await writeUserZnodes(await this.#admin(), [[path, changed]]);
+    await writeUserZnodes(await this.#admin(), [[path, changed]], this.#options.warn);
     return flags.has('s') ? statLines(tree, path, changed) : [];
   }
 
@@ -169,7 +170,7 @@ export class ZkShell {
     const { tree, node } = await this.#node(path);
     checkVersion(node, path, asked);
     if (path === ROOT || childrenOf(tree, path).length > 0) throw new ShellError(`Node not empty: ${path}`);
-    await writeUserZnodes(await this.#admin(), [[path, null]]);
+    await writeUserZnodes(await this.#admin(), [[path, null]], this.#options.warn);
     return [];
   }
 
@@ -188,6 +189,7 @@ export class ZkShell {
     await writeUserZnodes(
       admin,
       withDescendants(tree, path).map((one) => [one, null] as const),
+      this.#options.warn,
     );
     return [];
   }

@@ -1,9 +1,11 @@
 /** Creates the topics that a task writes to, and chooses their settings from `topic.creation.*` (KIP-158). */
+
+import { createIfMissing } from '../../admin/topics/create-if-missing.ts';
 import { KtsError } from '../../base/kts-error.ts';
-import { createTopics, type NewTopic } from '../../client/admin/topics.ts';
+import type { NewTopic } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { waitForTopics } from '../../client/cluster/wait-for-topics.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
+import { isUnknownTopic } from '../../client/cluster/wait-for-topics.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 import { getList, subConfig } from '../plugin/config.ts';
 import type { ConfigKey, Properties } from '../plugin/plugin.ts';
 import { checkCount, checkRegex, defineKey, type KeyGroups, topicRegex } from './config/connector-keys.ts';
@@ -14,21 +16,25 @@ const DEFAULT_GROUP = 'default';
 
 /** Creates the topic unless it exists. `keys` names the settings to correct if the cluster rejects the topic. */
 export async function ensureTopic(cluster: ClusterClient, topic: NewTopic, keys: string): Promise<void> {
-  const { name } = topic;
-  const { topics } = await cluster.refresh([name]);
-  if (topics[0]?.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return;
-  const error = (await createTopics(cluster, [topic])).get(name);
-  if (error && error.code !== ErrorCode.TOPIC_ALREADY_EXISTS) {
-    if (isOutage(error)) throw error;
-    throw new KtsError(`cannot create the topic ${name}: ${errorLine(error)}`, { hint: `create it, or check ${keys}` });
-  }
-  await waitForTopics(cluster, [name]);
+  if (!(await cluster.refresh([topic.name])).topics.some(isUnknownTopic)) return;
+  await createIfMissing(cluster, topic).catch((error) => Promise.reject(creationError(error, keys)));
+}
+
+/** Adds a hint to the cluster's rejection of a topic. An outage stays retriable. */
+export function creationError(error: unknown, keys: string): unknown {
+  if (!(error instanceof KafkaError) || isOutage(error)) return error;
+  return new KtsError(errorLine(error), { hint: `create it, or check ${keys}` });
 }
 
 /** Reads `partitions`, `replication.factor` and topic configs from settings without their prefix. */
 export function newTopic(name: string, settings: Properties): NewTopic {
   const { partitions, 'replication.factor': replicas, ...configs } = settings;
-  return { name, partitions: Number(partitions ?? -1), replicationFactor: Number(replicas ?? -1), configs };
+  return {
+    name,
+    partitions: Number(partitions ?? -1),
+    replicationFactor: replicas === undefined ? undefined : Number(replicas),
+    configs,
+  };
 }
 
 function namedGroups(config: Properties): string[] {

@@ -1,6 +1,6 @@
 /** The config and status of all connectors, as this worker has read them from the two logs. */
 import type { Runtime } from '../../runtime/runtime.ts';
-import { Changes } from './changes.ts';
+import { Changes } from '../../runtime/scheduling/changes.ts';
 import { CONNECTOR, type Job } from './job.ts';
 import { ConfigState, type RestartRequest } from './state/config-state.ts';
 import type { Replay, StateLog } from './state/state-log.ts';

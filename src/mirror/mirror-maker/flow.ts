@@ -1,5 +1,5 @@
 /** What distinguishes a flow of MirrorMaker from a plain mirror, besides the replication policy in its selection. */
-import type { CompactedTopic } from '../compacted-topic.ts';
+import type { StateTopic } from '../../admin/state-topic/prepare.ts';
 
 export interface Flow {
   /** The source's alias in the keys of `offsets`. */
@@ -7,8 +7,8 @@ export interface Flow {
   /** The group that MirrorMaker's workers join in the target. */
   readonly workerGroup: string;
   /** The topic in which MirrorMaker stores its positions. */
-  readonly offsets: CompactedTopic;
-  readonly checkpoints: CompactedTopic | undefined;
+  readonly offsets: StateTopic;
+  readonly checkpoints: StateTopic | undefined;
   /** Whether group offsets are committed in the target. */
   readonly commitsGroups: boolean;
   /** Whether a topic that was never mirrored starts at its end. */

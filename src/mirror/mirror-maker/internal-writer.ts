@@ -2,10 +2,11 @@
  * Writes one of MirrorMaker's compacted topics. It uses no transaction, because the readers of these topics also see aborted
  * records by default.
  */
+
+import { ensureStateTopic, type StateTopic } from '../../admin/state-topic/prepare.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Producer } from '../../client/producer/producer.ts';
-import { type CompactedTopic, createCompactedTopic } from '../compacted-topic.ts';
 import type { InternalRecord } from './records.ts';
 
 const SETTINGS = { allowAutoCreate: false, lingerMs: 0, requestTimeoutMs: 15_000, deliveryTimeoutMs: 20_000 };
@@ -14,13 +15,13 @@ const textOf = (bytes: InternalRecord['value']): string | null => bytes?.toStrin
 
 export class InternalWriter {
   readonly #cluster: ClusterClient;
-  readonly #topic: CompactedTopic;
+  readonly #topic: StateTopic;
   #producer: Producer | undefined;
   /** The values of the previous call, by key. */
   #written = new Map<string | null, string | null>();
   #isClosed = false;
 
-  constructor(cluster: ClusterClient, topic: CompactedTopic) {
+  constructor(cluster: ClusterClient, topic: StateTopic) {
     this.#cluster = cluster;
     this.#topic = topic;
   }
@@ -30,7 +31,7 @@ export class InternalWriter {
     const changed = records.filter(({ key, value }) => this.#written.get(textOf(key)) !== textOf(value));
     if (changed.length === 0) return;
     try {
-      if (this.#producer === undefined) await createCompactedTopic(this.#cluster, this.#topic);
+      if (this.#producer === undefined) await ensureStateTopic(this.#cluster, this.#topic);
       await confirm?.();
       if (this.#isClosed) return;
       this.#producer ??= new Producer(this.#cluster, SETTINGS);

@@ -1,6 +1,7 @@
 /** Turns an mm2.properties file into the flows and heartbeats to run. A key that would change records is an error. */
+
+import type { StateTopic } from '../../admin/state-topic/prepare.ts';
 import { ConfigError, invalidValue } from '../../config/config-error.ts';
-import type { CompactedTopic } from '../compacted-topic.ts';
 import { DEFAULT_INTERVALS, type MirrorOptions, matcher, topicSelector } from '../settings.ts';
 import { clientPrefixes, clientProperties } from './client-properties.ts';
 import { FileKeys } from './file-keys.ts';
@@ -55,7 +56,7 @@ export interface FlowPlan extends Pair {
 export interface HeartbeatPlan extends Pair {
   readonly target: Properties;
   readonly policy: ReplicationPolicy;
-  readonly topic: CompactedTopic;
+  readonly topic: StateTopic;
   readonly intervalMs: number;
 }
 

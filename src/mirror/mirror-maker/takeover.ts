@@ -1,16 +1,14 @@
 /** Finds out whether MirrorMaker has stopped, and how far it had copied. */
 import { gapError } from '../../admin/completeness/gap-summary.ts';
 import { describeTopicIfExists } from '../../admin/records/copy/target.ts';
+import { readCommitted, stateEnds } from '../../admin/state-topic/read.ts';
 import { KtsError } from '../../base/kts-error.ts';
-import { mapConcurrently } from '../../base/map-concurrently.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { partitionKey } from '../../client/offsets.ts';
 import { hasMembers, listGroupStates } from '../list-groups.ts';
-import { findBounds, offsetIn, readRange } from '../read-range.ts';
+import { findBounds, offsetIn } from '../read-range.ts';
 import type { Flow } from './flow.ts';
 import { nextOffsetIn, placeIn } from './records.ts';
-
-const CONCURRENCY = 8;
 
 /** With `needsCertainty`, it throws if a coordinator does not respond. */
 export async function isMirrorMakerRunning(
@@ -27,29 +25,21 @@ export async function isMirrorMakerRunning(
 /** Returns the next source offset of each partition, by `partitionKey`. */
 export async function readPositions(target: ClusterClient, flow: Flow): Promise<Map<string, number>> {
   const topic = flow.offsets.name;
-  const places = ((await describeTopicIfExists(target, topic))?.partitions ?? []).map((_, partition) => ({
-    topic,
-    partition,
-  }));
-  const [ends, stable] = [await findBounds(target, places, 'end'), await findBounds(target, places, 'stable')];
-  if (places.some((place) => offsetIn(stable, place) < offsetIn(ends, place)))
-    throw new KtsError(`${topic} has an open transaction of MirrorMaker, which will time out`);
   const positions = new Map<string, number>();
-  await mapConcurrently(
-    places,
-    async (place) => {
-      for await (const records of readRange(target, place, 0, offsetIn(stable, place))) {
-        for (const { key, value, offset } of records) {
-          const copied = placeIn(key, flow.sourceAlias);
-          if (copied === undefined) continue;
-          const next = value === null ? 0 : nextOffsetIn(value);
-          if (next === undefined)
-            throw new KtsError(`offset ${offset} of ${topic}-${place.partition} is not a position`);
-          positions.set(partitionKey(copied.topic, copied.partition), next);
-        }
-      }
-    },
-    CONCURRENCY,
-  );
+  if ((await describeTopicIfExists(target, topic)) === undefined) return positions;
+  const ends = await stateEnds(target, topic);
+  const places = [...ends].map(([partition, end]) => ({ topic, partition, end }));
+  const stable = await findBounds(target, places, 'stable');
+  if (places.some((place) => offsetIn(stable, place) < place.end))
+    throw new KtsError(`${topic} has an open transaction of MirrorMaker, which will time out`);
+  for await (const records of readCommitted(target, topic, ends)) {
+    for (const { key, value, partition, offset } of records) {
+      const copied = placeIn(key, flow.sourceAlias);
+      if (copied === undefined) continue;
+      const next = value === null ? 0 : nextOffsetIn(value);
+      if (next === undefined) throw new KtsError(`offset ${offset} of ${topic}-${partition} is not a position`);
+      positions.set(partitionKey(copied.topic, copied.partition), next);
+    }
+  }
   return positions;
 }

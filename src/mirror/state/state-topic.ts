@@ -1,11 +1,14 @@
 /** The compacted topic in the target cluster that stores a mirror's state. */
 
 import { describeTopicIfExists } from '../../admin/records/copy/target.ts';
+import { prepareStateTopic } from '../../admin/state-topic/prepare.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Producer } from '../../client/producer/producer.ts';
-import { createCompactedTopic } from '../compacted-topic.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { hasErrorCode } from '../../protocol/kafka-error.ts';
+import { reasonOf } from '../problems.ts';
 import { boundOf, readRange } from '../read-range.ts';
 import { MirrorState, PARTITIONS } from './state.ts';
 
@@ -31,11 +34,18 @@ export async function createStateTopic(
   cluster: ClusterClient,
   name: string,
   replicationFactor: number | undefined,
+  warn: (message: string) => void,
 ): Promise<void> {
   const topic = stateTopicOf(name);
   const partitions = Object.keys(PARTITIONS).length;
-  const count = await createCompactedTopic(cluster, { name: topic, partitions, replicationFactor, configs: CONFIGS });
-  if (count === undefined || count >= partitions) return;
+  const wanted = { name: topic, partitions, replicationFactor, preferredConfigs: () => CONFIGS };
+  const count = await prepareStateTopic(cluster, { ...wanted, content: "the mirror's progress", warn }).catch(
+    (cause) => {
+      if (!hasErrorCode(cause, ErrorCode.INVALID_REPLICATION_FACTOR)) throw cause;
+      throw new KtsError(reasonOf(cause), { hint: 'lower the replication factor', exitCode: EXIT.refused, cause });
+    },
+  );
+  if (count >= partitions) return;
   const hint = `create it with ${partitions} partitions and cleanup.policy=compact`;
   throw new KtsError(`the topic ${topic} has only one partition`, { hint, exitCode: EXIT.refused });
 }

@@ -1,17 +1,17 @@
 /** Finds the selected topics, creates them and their partitions in the target, and hands them to the copier. */
 import { describeTopicConfigs } from '../../admin/records/topic-settings.ts';
+import { createIfMissing } from '../../admin/topics/create-if-missing.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { counted } from '../../base/plural.ts';
 import { throwFirstError } from '../../base/throw-first.ts';
 import type { ConfigEntry } from '../../client/admin/configs.ts';
-import { createPartitions, createTopics } from '../../client/admin/topics.ts';
+import { createPartitions } from '../../client/admin/topics.ts';
 import type { TopicView } from '../../client/cluster/metadata.ts';
-import { waitForTopics } from '../../client/cluster/wait-for-topics.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { isHeartbeats, targetTopicOf } from '../mirror-maker/policy.ts';
 import { isMirrorMakerRunning } from '../mirror-maker/takeover.ts';
-import { blocked, isDenied, needing, note, type Problem, reasonOf } from '../problems.ts';
+import { blocked, needing, note, type Problem, reasonOf } from '../problems.ts';
 import { boundOf, findBounds, firstRecord } from '../read-range.ts';
 import type { Copier } from '../run/copier.ts';
 import type { TopicCopies } from '../run/partition-copy.ts';
@@ -206,11 +206,9 @@ export class TopicSync {
     const { replicationFactor = Math.min(partitions[0]?.replicas.length || 1, target.metadata.brokers.length) } =
       this.#options;
     const configs = this.#wantedConfigs(await this.#configsOf('source', sourceName), false);
-    const outcomes = await createTopics(target, [{ name, partitions: partitions.length, replicationFactor, configs }]);
-    if (isDenied(outcomes.get(name))) throw new KtsError(`the target denies Create on ${name}`);
-    throwFirstError(outcomes.values(), ErrorCode.TOPIC_ALREADY_EXISTS);
-    if (outcomes.get(name) === null) report(`created topic ${name} with ${counted(partitions.length, 'partition')}`);
-    await waitForTopics(target, [name]);
+    const creating = createIfMissing(target, { name, partitions: partitions.length, replicationFactor, configs });
+    if (await needing('target', `Create on ${name}`, creating))
+      report(`created topic ${name} with ${counted(partitions.length, 'partition')}`);
     const created = target.metadata.topic(name);
     if (created === undefined || created.errorCode !== ErrorCode.NONE)
       throw new KtsError('the target does not list it yet');

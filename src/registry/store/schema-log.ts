@@ -9,12 +9,11 @@
  * by a NOOP record, which makes the broker check the sequence again.
  */
 import { isAscii } from 'node:buffer';
-import { causeText } from '../../base/logger.ts';
+import { StateFollower } from '../../admin/state-topic/follow.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { Consumer } from '../../client/consumer/consumer.ts';
 import { type FetchedPartition, visitRecords } from '../../client/consumer/fetch/fetched-partition.ts';
 import { toKafkaError } from '../../client/error-text.ts';
-import { OffsetSpec, partitionKey, requireOffsets } from '../../client/offsets.ts';
+import { OffsetSpec } from '../../client/offsets.ts';
 import { api } from '../../network/api.ts';
 import {
   addSequence,
@@ -28,7 +27,7 @@ import { useNativeCrc } from '../../protocol/batch/crc32c.ts';
 import type { RecordCursor } from '../../protocol/batch/record.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { produceRequest, produceResponse } from '../../protocol/messages/produce.ts';
-import { type Deadline, pause } from '../../runtime/scheduling/deadline.ts';
+import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 import { RegistryError, RegistryErrorCode } from '../../schemas/registry-api.ts';
 import { CONFIG_HEADER, isConfigKey, type LogRecord, NOOP_RECORD } from './records.ts';
 import type { RegistryState } from './state.ts';
@@ -43,10 +42,8 @@ const PRODUCER_ACTIVE_MS = 60_000;
 /** How long a change may take, including its wait for earlier changes. */
 export const WRITE_TIMEOUT_MS = 15_000;
 const REFRESH_TIMEOUT_MS = 2_000;
-const POLL_MS = 5_000;
 /** Above the default, so that the start needs fewer round trips. */
 const FETCH_BYTES = 4 * 1024 * 1024;
-const RETRY_MS = 1_000;
 /** Another instance has used the sequence number. */
 const CONFLICTS: readonly number[] = [ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, ErrorCode.DUPLICATE_SEQUENCE_NUMBER];
 const TOO_LARGE: readonly number[] = [ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.RECORD_LIST_TOO_LARGE];
@@ -83,30 +80,30 @@ function textDecoder(batches: Buffer): (bytes: Buffer | null) => string | null {
 
 export class SchemaLog {
   readonly #options: SchemaLogOptions;
-  readonly #consumer: Consumer;
-  /** The offset of the next record to replay. */
-  #position = 0;
+  readonly #follower: StateFollower;
   #nextSequence = 0;
   /** The timestamp of the last batch that any instance wrote. */
   #lastWriteMs = Number.NEGATIVE_INFINITY;
   /** The records of the append in flight that have not been read back. */
   #unconfirmed: Set<string> | undefined;
-  readonly #waiters = new Set<() => void>();
-  #readFailure: string | undefined;
   #lastChange: Promise<unknown> = Promise.resolve();
 
   constructor(options: SchemaLogOptions) {
     this.#options = options;
-    const settings = { offsetReset: 'earliest', allowAutoCreate: false, fetchMaxWaitMs: POLL_MS } as const;
-    this.#consumer = new Consumer(options.cluster, { ...settings, partitionMaxBytes: FETCH_BYTES });
+    const settings = { partitionMaxBytes: FETCH_BYTES };
+    this.#follower = new StateFollower({ ...options, partitions: 1, settings, replay: (one) => this.#replay(one) });
+  }
+
+  /** The offset of the next record to replay. */
+  get #position(): number {
+    return this.#follower.positions[0] ?? 0;
   }
 
   /** Resolves when the whole topic has been read. Later records are replayed as they arrive. */
   async start(deadline: Deadline): Promise<void> {
     useNativeCrc();
-    this.#position = await this.#offset(OffsetSpec.earliest, deadline);
-    this.#consumer.assign([{ topic: this.#options.topic, partition: 0, offset: this.#position }]);
-    void this.#follow();
+    this.#follower.positions[0] = await this.#offset(OffsetSpec.earliest, deadline);
+    this.#follower.start();
     await this.#catchUp(deadline);
   }
 
@@ -144,8 +141,7 @@ export class SchemaLog {
   }
 
   close(): void {
-    this.#consumer.abort();
-    for (const wake of this.#waiters) wake();
+    this.#follower.close();
   }
 
   /** Resolves when the state includes every change that any instance had acknowledged before the call. */
@@ -223,7 +219,7 @@ export class SchemaLog {
   }
 
   #timeout(): RegistryError {
-    const reason = this.#readFailure === undefined ? '' : `: ${this.#readFailure}`;
+    const reason = this.#follower.failure === undefined ? '' : `: ${this.#follower.failure}`;
     return new RegistryError(
       RegistryErrorCode.TIMEOUT,
       `Timed out waiting for the topic ${this.#options.topic}${reason}`,
@@ -231,9 +227,7 @@ export class SchemaLog {
   }
 
   async #offset(timestamp: number, deadline: Deadline): Promise<number> {
-    const { cluster, topic } = this.#options;
-    const offsets = await requireOffsets(cluster, [{ topic, partition: 0, timestamp }], { deadline });
-    return offsets.get(partitionKey(topic, 0))?.offset ?? 0;
+    return (await this.#follower.offsets(timestamp, deadline))[0]?.offset ?? 0;
   }
 
   #readTo(offset: number, deadline: Deadline): Promise<void> {
@@ -241,46 +235,17 @@ export class SchemaLog {
   }
 
   async #until(isReached: () => boolean, deadline: Deadline): Promise<void> {
-    while (!isReached()) {
-      if (deadline.passed || this.#consumer.isClosed) throw this.#timeout();
-      const { promise, resolve } = Promise.withResolvers<void>();
-      const timer = this.#options.cluster.runtime.timers.after(deadline.leftMs, resolve);
-      this.#waiters.add(resolve);
-      await promise;
-      this.#waiters.delete(resolve);
-      timer.cancel();
-    }
+    if (!(await this.#follower.progress.until(isReached, deadline.leftMs))) throw this.#timeout();
   }
 
-  async #follow(): Promise<void> {
-    const { cluster, topic, warn } = this.#options;
-    while (!this.#consumer.isClosed) {
-      try {
-        const fetched = await this.#consumer.nextBatches(POLL_MS);
-        if (fetched !== undefined) this.#replay(fetched);
-      } catch (error) {
-        if (this.#consumer.isClosed) return;
-        const failure = error instanceof Error ? error.message : causeText(error);
-        if (failure !== this.#readFailure) warn(`cannot read the topic ${topic}: ${failure}`);
-        this.#readFailure = failure;
-        this.#consumer.seek(topic, 0, this.#position);
-        await pause(cluster.runtime, RETRY_MS);
-      }
-    }
-  }
-
-  #replay(fetched: FetchedPartition): void {
+  #replay(fetched: FetchedPartition): boolean {
     const { state, topic, warn } = this.#options;
     if (fetched.offset < this.#position) {
       warn(`the topic ${topic} was truncated or recreated, and is read again`);
       state.clear();
       this.#nextSequence = 0;
       this.#lastWriteMs = Number.NEGATIVE_INFINITY;
-      if (fetched.offset > 0) {
-        this.#position = 0;
-        this.#consumer.seekToBeginning();
-        return;
-      }
+      if (fetched.offset > 0) return false;
     }
     const textOf = textDecoder(fetched.records);
     let isFromKts = false;
@@ -301,10 +266,7 @@ export class SchemaLog {
     };
     visitRecords(fetched, true, onRecord, onBatch);
     this.#learnSequence(fetched.records);
-    this.#position = fetched.nextOffset;
-    this.#readFailure = undefined;
-    this.#consumer.recycle(fetched);
-    for (const wake of this.#waiters) wake();
+    return true;
   }
 
   /** Reads the batch headers, because compaction keeps a producer's last batch even if it removes all its records. */

@@ -2,10 +2,10 @@
  * The compacted topic to which positions are committed, in the same transaction as the lines. Collectors share it. The
  * key is `collector/epoch/file`, and the value is JSON with the file's state.
  */
+
+import { prepareStateTopic } from '../../admin/state-topic/prepare.ts';
 import { fetchReplicas } from '../../client/admin/replica-fetch.ts';
-import { createTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { waitForTopics } from '../../client/cluster/wait-for-topics.ts';
 import { toKafkaError } from '../../client/error-text.ts';
 import { OffsetSpec, partitionKey, requireOffsets } from '../../client/offsets.ts';
 import { forEachBatch, isControlAt, nextOffsetAt, producerIdAt } from '../../protocol/batch/batch.ts';
@@ -16,7 +16,6 @@ import type { CommittedState } from './position-store.ts';
 
 const VERSION = 1;
 const FETCH_BYTES = 1 << 20;
-const MAX_REPLICAS = 3;
 /** Every start reads the topic, and compaction never touches the active segment. */
 const SEGMENT_BYTES = 16 << 20;
 
@@ -29,27 +28,17 @@ export function encodePosition(record: PositionRecord): string {
   return JSON.stringify({ version: VERSION, ...record });
 }
 
-export async function ensurePositionTopic(cluster: ClusterClient, name: string): Promise<void> {
-  await cluster.refresh([name]);
-  const code = cluster.metadata.topic(name)?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-  if (code === ErrorCode.TOPIC_AUTHORIZATION_FAILED) throw toKafkaError(code);
-  if (code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return;
-  const create = async (replicationFactor: number | undefined, more: Record<string, string>) => {
-    const configs = { 'cleanup.policy': 'compact', ...more };
-    const error = (await createTopics(cluster, [{ name, partitions: 1, replicationFactor, configs }])).get(name);
-    return error?.code === ErrorCode.TOPIC_ALREADY_EXISTS ? null : error;
-  };
-  const replicas = Math.min(MAX_REPLICAS, cluster.metadata.brokers.length);
-  // With fewer brokers online than its default replication factor, a cluster may require more in-sync replicas.
-  let error = await create(replicas, {
+export async function preparePositionTopic(
+  cluster: ClusterClient,
+  name: string,
+  warn: (message: string) => void,
+): Promise<void> {
+  const preferredConfigs = (replicas: number) => ({
     'segment.bytes': String(SEGMENT_BYTES),
+    // With fewer brokers online than its default replication factor, a cluster may require more in-sync replicas.
     'min.insync.replicas': String(Math.max(1, replicas - 1)),
   });
-  // Managed services restrict these settings.
-  if (error?.code === ErrorCode.POLICY_VIOLATION || error?.code === ErrorCode.INVALID_CONFIG)
-    error = await create(undefined, {});
-  if (error) throw error;
-  await waitForTopics(cluster, [name]);
+  await prepareStateTopic(cluster, { name, partitions: 1, preferredConfigs, content: 'file positions', warn });
 }
 
 /**

@@ -237,6 +237,8 @@ export class Sender {
       producer,
       transactionalId: this.#usesTransactions ? (producer.transactionalId ?? `kts-tail-${store.id}`) : undefined,
       positionTopic: settings.positionTopic,
+      // A reconnect does not repeat the warnings of the start.
+      warn: this.delivery === undefined ? settings.warn : () => undefined,
       isIdempotent: this.#isIdempotent,
       maxRecordBytes: this.#maxRecordBytes,
     });

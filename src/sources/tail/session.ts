@@ -11,7 +11,7 @@ import { Producer } from '../../client/producer/producer.ts';
 import { DEFAULT_PRODUCER_SETTINGS, type ProducerSettings } from '../../client/producer/settings.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { TOPIC_NAME_HINT, topicNameProblem } from '../../protocol/topic-name.ts';
-import { ensurePositionTopic, type PositionRecord, readPositions } from './position-topic.ts';
+import { type PositionRecord, preparePositionTopic, readPositions } from './position-topic.ts';
 
 /** Large batches need fewer requests. The buffer bounds the collector's memory. */
 const PRODUCER_DEFAULTS = { batchBytes: 256 * 1024, bufferBytes: 8 << 20, maxBlockMs: 15_000 };
@@ -30,6 +30,7 @@ export interface SessionOptions {
   /** Undefined for at-least-once delivery. */
   readonly transactionalId: string | undefined;
   readonly positionTopic: string;
+  readonly warn: (message: string) => void;
   readonly isIdempotent: boolean;
   readonly maxRecordBytes: number;
 }
@@ -96,10 +97,10 @@ export class Session {
 
   /** Ends the transaction of an earlier producer, and returns the committed positions of this collector. */
   async recover(id: string): Promise<Map<string, PositionRecord>> {
-    const { cluster, positionTopic } = this.#options;
+    const { cluster, positionTopic, warn } = this.#options;
     if (!this.isTransactional) return new Map();
     await this.#producer.initTransactions();
-    await ensurePositionTopic(cluster, positionTopic);
+    await preparePositionTopic(cluster, positionTopic, warn);
     return readPositions(cluster, positionTopic, id);
   }
 

@@ -259,7 +259,7 @@ describe('the start', () => {
   });
 
   it.each([
-    [{ 'status.storage.replication.factor': '3' }, 'cannot create the status topic'],
+    [{ 'status.storage.replication.factor': '3' }, /cannot create the topic \S+-status/],
     [
       { 'value.converter': 'com.example.Converter' },
       "invalid value.converter: kts has no converter 'com.example.Converter'",

@@ -2,15 +2,18 @@
  * The offsets of one source connector (KIP-618). With `offsets.storage.topic` or exactly-once delivery, the connector's own
  * clients write them. If that topic is not the worker's, it takes precedence and the worker's topic receives a copy.
  */
+
+import { prepareStateTopic } from '../../../admin/state-topic/prepare.ts';
 import { KtsError } from '../../../base/kts-error.ts';
 import type { ClientValues } from '../../../client/config/client-config.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { subConfig } from '../../plugin/config.ts';
 import type { Properties, SourceOffset } from '../../plugin/plugin.ts';
 import { connectorClient, openCluster, workerClient } from '../config/clients.ts';
 import { errorLine } from '../failures.ts';
 import { isExactlyOnce } from '../source/fencing.ts';
 import type { TaskHost } from '../task.ts';
-import { ensureTopic, newTopic } from '../topic-creation.ts';
+import { creationError, newTopic } from '../topic-creation.ts';
 import { partitionId } from './offset-json.ts';
 import type { OffsetChange } from './offset-store.ts';
 import { OffsetTopic } from './offset-topic.ts';
@@ -69,22 +72,20 @@ export class SourceOffsets {
   async open(): Promise<void> {
     if (this.own === undefined || (await this.#isWorkerTopic(this.own.topic))) return;
     this.#isSeparate = true;
-    const { worker } = this.#host;
+    const { worker, logger } = this.#host;
     const admin = openCluster(
       this.#host,
       connectorClient(worker, this.#config, 'admin'),
       `connector-adminclient-${this.#connector}`,
     );
+    const { topic: _topic, 'file.filename': _file, ...settings } = subConfig(worker, 'offset.storage.');
+    const topic = newTopic(this.own.topic, { partitions: '25', ...settings });
     try {
-      const replicas = Math.min(3, (await admin.refresh([])).brokers.length);
-      const { topic: _topic, 'file.filename': _file, ...settings } = subConfig(worker, 'offset.storage.');
-      const complete = {
-        partitions: '25',
-        'replication.factor': String(replicas),
-        ...settings,
-        'cleanup.policy': 'compact',
-      };
-      await ensureTopic(admin, newTopic(this.own.topic, complete), "the worker's offset.storage.* settings");
+      await prepareStateTopic(admin, { ...topic, content: 'source offsets', warn: (message) => logger.warn(message) });
+    } catch (error) {
+      // The admin client may have other credentials than the clients that use the topic.
+      if (admin.metadata.topic(topic.name)?.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) return;
+      throw creationError(error, "the worker's offset.storage.* settings");
     } finally {
       admin.close();
     }

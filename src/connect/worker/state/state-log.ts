@@ -1,17 +1,14 @@
 /** A compacted topic of JSON records that a worker follows and appends to. State changes only when a record is replayed. */
+
+import { StateFollower } from '../../../admin/state-topic/follow.ts';
 import { causeText, type Logger } from '../../../base/logger.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
-import { Consumer } from '../../../client/consumer/consumer.ts';
 import { type FetchedPartition, visitRecords } from '../../../client/consumer/fetch/fetched-partition.ts';
-import { OffsetSpec, requireOffsets } from '../../../client/offsets.ts';
+import { OffsetSpec } from '../../../client/offsets.ts';
 import { Producer } from '../../../client/producer/producer.ts';
-import { pause } from '../../../runtime/scheduling/deadline.ts';
-import { Changes } from '../changes.ts';
 
 /** How long a write to an internal topic, or a read to its end, may take. */
 export const STORE_TIMEOUT_MS = 30_000;
-const POLL_MS = 5_000;
-const RETRY_MS = 1_000;
 
 /** A null value is a tombstone. */
 export type StateRecord = readonly [key: string, value: object | null];
@@ -48,29 +45,25 @@ export interface TopicLogOptions {
 export class TopicLog implements StateLog {
   readonly #options: TopicLogOptions;
   readonly #replay: Replay;
-  readonly #consumer: Consumer;
+  readonly #follower: StateFollower;
   readonly #producer: Producer;
-  readonly #progress: Changes;
-  /** The offset of the next record to replay, by partition. */
-  readonly #positions: number[];
-  #readFailure: string | undefined;
-  #failedReads = 0;
 
   constructor(options: TopicLogOptions, replay: Replay) {
-    const { cluster, topic, partitions } = options;
+    const { cluster, logger } = options;
     this.#options = options;
     this.#replay = replay;
-    this.#progress = new Changes(cluster.runtime);
-    this.#positions = new Array<number>(partitions).fill(0);
-    // A Java worker with exactly-once support writes the config topic in transactions.
-    const reading = { offsetReset: 'earliest', readCommitted: true, fetchMaxWaitMs: POLL_MS } as const;
-    this.#consumer = new Consumer(cluster, { ...reading, allowAutoCreate: false });
+    this.#follower = new StateFollower({
+      ...options,
+      // A Java worker with exactly-once support writes the config topic in transactions.
+      settings: { readCommitted: true },
+      replay: (fetched) => this.#replayBatches(fetched),
+      warn: (message) => logger.warn(message),
+    });
     // Like Java's, this producer needs no IdempotentWrite permission, and keeps the order with one request in flight.
     const writing = { idempotent: false, maxInFlight: 1, lingerMs: 0, allowAutoCreate: false };
     const timeouts = { deliveryTimeoutMs: STORE_TIMEOUT_MS, maxBlockMs: STORE_TIMEOUT_MS };
     this.#producer = new Producer(cluster, { ...writing, ...timeouts, requestTimeoutMs: STORE_TIMEOUT_MS / 2 });
-    this.#consumer.assign(this.#positions.map((_, partition) => ({ topic, partition })));
-    void this.#follow();
+    this.#follower.start();
   }
 
   async append(records: readonly StateRecord[]): Promise<void> {
@@ -92,52 +85,28 @@ export class TopicLog implements StateLog {
   }
 
   close(): void {
-    this.#consumer.abort();
+    this.#follower.close();
     this.#producer.abort(new Error('the worker has stopped'));
-    this.#progress.close();
   }
 
-  async #offsets(timestamp: number): Promise<Position[]> {
-    const { cluster, topic } = this.#options;
-    const queries = this.#positions.map((_, partition) => ({ topic, partition, timestamp }));
-    return [...(await requireOffsets(cluster, queries, { deadline: cluster.deadline(STORE_TIMEOUT_MS) })).values()];
+  #offsets(timestamp: number): Promise<Position[]> {
+    return this.#follower.offsets(timestamp, this.#options.cluster.deadline(STORE_TIMEOUT_MS));
   }
 
   /** A partition that was added while the worker runs is not followed. */
   #hasRead(ends: readonly Position[]): boolean {
-    return ends.every(({ partition, offset }) => (this.#positions[partition] ?? offset) >= offset);
+    return ends.every(({ partition, offset }) => (this.#follower.positions[partition] ?? offset) >= offset);
   }
 
   async #readTo(ends: readonly Position[]): Promise<void> {
     // The cause of an earlier failure may be gone.
-    const failedReads = this.#failedReads;
-    await this.#progress.until(() => this.#hasRead(ends) || this.#failedReads > failedReads, STORE_TIMEOUT_MS);
+    const { failedReads, progress } = this.#follower;
+    await progress.until(() => this.#hasRead(ends) || this.#follower.failedReads > failedReads, STORE_TIMEOUT_MS);
     if (this.#hasRead(ends)) return;
-    throw new Error(`cannot read the topic ${this.#options.topic}: ${this.#readFailure ?? 'timed out'}`);
+    throw new Error(`cannot read the topic ${this.#options.topic}: ${this.#follower.failure ?? 'timed out'}`);
   }
 
-  async #follow(): Promise<void> {
-    const { cluster, topic, logger } = this.#options;
-    while (!this.#consumer.isClosed) {
-      try {
-        const fetched = await this.#consumer.nextBatches(POLL_MS);
-        this.#readFailure = undefined;
-        if (fetched !== undefined) this.#replayBatches(fetched);
-        this.#progress.notify();
-      } catch (error) {
-        if (this.#consumer.isClosed) return;
-        const failure = causeText(error);
-        if (failure !== this.#readFailure) logger.warn(`cannot read the topic ${topic}: ${failure}`);
-        this.#readFailure = failure;
-        this.#failedReads++;
-        this.#progress.notify();
-        for (const [partition, offset] of this.#positions.entries()) this.#consumer.seek(topic, partition, offset);
-        await pause(cluster.runtime, RETRY_MS, { unref: true });
-      }
-    }
-  }
-
-  #replayBatches(fetched: FetchedPartition): void {
+  #replayBatches(fetched: FetchedPartition): boolean {
     const { topic, logger } = this.#options;
     visitRecords(fetched, true, ({ key, value, offset }) => {
       try {
@@ -148,8 +117,7 @@ export class TopicLog implements StateLog {
         logger.warn(`skipping the record at offset ${offset} of ${topic}-${fetched.partition}: ${reason}`);
       }
     });
-    this.#positions[fetched.partition] = fetched.nextOffset;
-    this.#consumer.recycle(fetched);
+    return true;
   }
 }
 

@@ -1,5 +1,5 @@
 /** Lets callers wait for a condition on state that announces its changes. */
-import type { Runtime } from '../../runtime/runtime.ts';
+import type { Runtime } from '../runtime.ts';
 
 export class Changes {
   readonly #runtime: Runtime;
