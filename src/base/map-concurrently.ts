@@ -15,6 +15,6 @@ export async function mapConcurrently<Item, Result>(
       next = items.length;
     }
   };
-  await Promise.all(Array.from({ length: concurrency }, worker));
+  await Promise.all(Array.from({ length: Math.min(concurrency, items.length) }, worker));
   return results;
 }

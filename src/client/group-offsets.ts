@@ -22,6 +22,7 @@ import { streamsAssignments } from './admin/streams-groups.ts';
 import type { CallOptions, ClusterClient } from './cluster/cluster-client.ts';
 import { Coordinators, isCoordinatorGone } from './cluster/coordinator.ts';
 import { toKafkaError } from './error-text.ts';
+import { mayHaveMembers } from './group-state.ts';
 import { partitionKey, type TopicPartition } from './offsets.ts';
 import { isUnreachable } from './unreachable-error.ts';
 
@@ -85,10 +86,6 @@ export async function offsetsOfGroups(
 function groupErrorCode(code: number): number | undefined {
   if (isCoordinatorGone(code)) throw toKafkaError(code);
   return code === 0 || code === ErrorCode.GROUP_ID_NOT_FOUND ? undefined : code;
-}
-
-function mayHaveMembers({ state }: ListedGroup): boolean {
-  return state !== 'Empty' && state !== 'Dead';
 }
 
 /** All `groups` have the same type. */

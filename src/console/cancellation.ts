@@ -4,14 +4,15 @@
  */
 export class Cancellation {
   readonly #waits = new Set<() => void>();
-  #isCancelled = false;
+  readonly #controller = new AbortController();
+  readonly signal = this.#controller.signal;
 
   get isCancelled(): boolean {
-    return this.#isCancelled;
+    return this.signal.aborted;
   }
 
   cancel(): void {
-    this.#isCancelled = true;
+    this.#controller.abort();
     for (const end of this.#waits) end();
   }
 
@@ -19,7 +20,7 @@ export class Cancellation {
   async race<Result>(work: Promise<Result>): Promise<Result | undefined> {
     const ended = Promise.withResolvers<undefined>();
     const end = () => ended.resolve(undefined);
-    if (this.#isCancelled) end();
+    if (this.signal.aborted) end();
     this.#waits.add(end);
     try {
       return await Promise.race([ended.promise, work]);

@@ -3,6 +3,7 @@
  * of committed offsets, and production the advance of high watermarks. An interval in which an offset may have been
  * reset, a leader has moved or a sample is missing makes the affected rates lower bounds or unknown.
  */
+import { mayHaveMembers } from '../../client/group-state.ts';
 import type { Gap } from '../completeness/gap.ts';
 import { exact, gapsOf, type Measured, sumOf, unknown } from '../completeness/measured.ts';
 import type { GroupDelay, PartitionDelay } from '../groups/group-delays.ts';
@@ -86,10 +87,6 @@ function advance(before: number | undefined, now: number | undefined): number | 
   return before === undefined || now === undefined || now < before ? undefined : now - before;
 }
 
-function hasMembers(group: GroupDelay | undefined): boolean {
-  return group !== undefined && group.state !== 'Empty' && group.state !== 'Dead';
-}
-
 /** Brokers accept a reset only while a group has no members, so only a group that `isActive` has read what it commits. */
 function consumedRecords(
   before: PartitionDelay,
@@ -108,7 +105,7 @@ function consumedRecords(
 
 function flowsOf(group: GroupDelay, before: TrafficSample, now: TrafficSample): Flow[] {
   const earlier = before.groups.get(group.id);
-  const isActive = hasMembers(earlier) && hasMembers(group);
+  const isActive = [earlier, group].every((one) => one !== undefined && mayHaveMembers(one));
   const positions = new Map(earlier?.partitions.map((one) => [`${one.partition} ${one.topic}`, one]));
   const flows = new Map<string, Flow>();
   for (const position of group.partitions) {

@@ -1,9 +1,10 @@
 /** The history of one group across snapshots: its rebalances, and how long each committed offset has not moved. */
+import { mayHaveMembers } from '../../client/group-state.ts';
 import { exactValue } from '../completeness/measured.ts';
 import type { GroupDelay, PartitionDelay } from '../groups/group-delays.ts';
 import { isRebalancing } from '../groups/partition-lag.ts';
 import { partitionText } from '../topics/partition-list.ts';
-import { hasMembers, type RebalanceTrend, rebalanceTrend } from './rebalance-trends.ts';
+import { type RebalanceTrend, rebalanceTrend } from './rebalance-trends.ts';
 
 /** A group's longest pause is remembered for this many grace periods. */
 const PAUSE_PERIODS = 60;
@@ -61,7 +62,7 @@ export function groupTrend(group: GroupDelay, before: GroupTrend | undefined, st
     pause: before && longestPause(group, before, rebalances, step),
     rebalances,
     idleSinceMs: hasIdle ? (before?.idleSinceMs ?? atMs) : undefined,
-    hasMembers: hasMembers(group),
+    hasMembers: mayHaveMembers(group),
   };
 }
 
@@ -101,7 +102,7 @@ function positionTrends(group: GroupDelay, previous: GroupTrend | undefined, ste
       (delay.committed as number) > (previous?.positions.get(key)?.offset ?? Number.POSITIVE_INFINITY);
     if (hasAdvanced && (exactValue(delay.behindMs) ?? graceMs) >= graceMs / 2) busy.add(memberOf.get(key));
   }
-  const hasStarted = previous?.hasMembers === false && hasMembers(group);
+  const hasStarted = previous?.hasMembers === false && mayHaveMembers(group);
   for (const delay of open) {
     const key = partitionText(delay);
     const member = memberOf.get(key);

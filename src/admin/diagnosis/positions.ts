@@ -1,4 +1,5 @@
 /** Joins the committed offsets of groups with their logs and their trends. */
+import { mayHaveMembers } from '../../client/group-state.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import type { PartitionSnapshot } from '../cluster/snapshot.ts';
 import { exactValue, gapsOf } from '../completeness/measured.ts';
@@ -6,7 +7,6 @@ import { isCopyGroup } from '../records/copy/progress.ts';
 import { partitionText } from '../topics/partition-list.ts';
 import type { Examination } from './examination.ts';
 import type { PositionTrend } from './group-trends.ts';
-import { hasMembers } from './rebalance-trends.ts';
 
 /** The longest that a slow group may pause, in grace periods. */
 const SLOW_PERIODS = 10;
@@ -54,7 +54,7 @@ export function openPositions({ snapshot, trends, graceMs }: Examination): OpenP
       positions.push({
         group: group.id,
         kind,
-        hasMembers: hasMembers(group),
+        hasMembers: mayHaveMembers(group),
         topic,
         partition,
         offset,

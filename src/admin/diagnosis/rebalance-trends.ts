@@ -2,6 +2,7 @@
  * The rebalances of one group across snapshots. A rolling deployment replaces each member once, whereas a fault recurs:
  * the new members leave again, or the group rebalances although its members stay the same.
  */
+import { mayHaveMembers } from '../../client/group-state.ts';
 import type { GroupDelay } from '../groups/group-delays.ts';
 import { isRebalancing } from '../groups/partition-lag.ts';
 
@@ -33,16 +34,12 @@ export interface RebalanceTrend {
   readonly recurredAtMs: number;
 }
 
-export function hasMembers({ state }: GroupDelay): boolean {
-  return state !== 'Empty' && state !== 'Dead';
-}
-
 export function rebalanceTrend(
   group: GroupDelay,
   before: RebalanceTrend | undefined,
   { atMs, graceMs }: { readonly atMs: number; readonly graceMs: number },
 ): RebalanceTrend {
-  const ids = hasMembers(group) ? group.members?.idHashes : [];
+  const ids = mayHaveMembers(group) ? group.members?.idHashes : [];
   const known = before?.joinedAtMs;
   const isSame = ids === undefined || (ids.length === known?.size && ids.every((id) => known.has(id)));
   const joinedAtMs = isSame

@@ -15,6 +15,7 @@ import {
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { Coordinators } from '../../client/cluster/coordinator.ts';
 import { toKafkaError } from '../../client/error-text.ts';
+import { mayHaveMembers } from '../../client/group-state.ts';
 import { OffsetSpec, partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -127,7 +128,7 @@ export interface DeletedGroups {
 async function predictDeleteError(client: GroupsClient, group: string): Promise<KafkaError | null> {
   try {
     const { state } = await describeGroup(client.cluster, client.coordinators, group);
-    return state === 'Empty' || state === 'Dead' ? null : toKafkaError(ErrorCode.NON_EMPTY_GROUP);
+    return mayHaveMembers({ state }) ? toKafkaError(ErrorCode.NON_EMPTY_GROUP) : null;
   } catch (error) {
     if (error instanceof KafkaError) return error;
     throw error;

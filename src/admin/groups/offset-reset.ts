@@ -6,6 +6,7 @@
 import { isObject } from '../../base/is-object.ts';
 import { describeGroup, fetchOffsets } from '../../client/admin/groups.ts';
 import { toKafkaError } from '../../client/error-text.ts';
+import { mayHaveMembers } from '../../client/group-state.ts';
 import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import { checkFields } from '../../client/options/check-options.ts';
 import { custom, listOf, type OptionTable } from '../../client/options/option.ts';
@@ -97,7 +98,7 @@ interface ResetClient extends GroupsClient {
 async function checkInactive(client: ResetClient, group: string): Promise<void> {
   try {
     const state = await client.keeper.stateOf(client, group);
-    if (state !== 'Empty' && state !== 'Dead') throw new PlanRejected({ outcome: 'group is active', group, state });
+    if (mayHaveMembers({ state })) throw new PlanRejected({ outcome: 'group is active', group, state });
   } catch (error) {
     if (!(error instanceof KafkaError && error.code === ErrorCode.GROUP_ID_NOT_FOUND)) throw error;
   }

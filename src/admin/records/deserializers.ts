@@ -1,4 +1,5 @@
 /** Implements the deserializers of Kafka's Java client. Each returns a printable value. */
+import { excerpt } from '../../base/excerpt.ts';
 import { javaDoubleText, javaFloatText } from '../../base/java/double.ts';
 
 export type Deserialize = (bytes: Buffer) => string | Buffer;
@@ -52,10 +53,7 @@ function uuid(bytes: Buffer): string {
     const digits = groups.map((group, i) => group.padStart(12, '0').slice(-(UUID_DIGITS[i] as number)));
     return digits.join('-').toLowerCase();
   }
-  throw new DeserializationError(
-    `'${text.length > 40 ? `${text.slice(0, 40)}…` : text}' is not a UUID`,
-    'Error parsing data into UUID',
-  );
+  throw new DeserializationError(`'${excerpt(text, 40)}' is not a UUID`, 'Error parsing data into UUID');
 }
 
 function boolean(bytes: Buffer): string {

@@ -1,5 +1,6 @@
 /** The file that holds the contents of a schema registry: how it is built and how it is read. */
 import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { tryJson } from '../../base/try-json.ts';
 import {
   contextOf,
   GLOBAL_CONTEXT,
@@ -90,12 +91,8 @@ export async function exportSchemas(client: RegistryClient): Promise<SchemaExpor
 export function parseSchemaExport(text: string, name: string): SchemaExport {
   const invalid = (reason: string): KtsError =>
     new KtsError(`${name} ${reason}`, { hint: 'use a file written by kts schemas export', exitCode: EXIT.usage });
-  let file: SchemaExport | null;
-  try {
-    file = JSON.parse(text);
-  } catch {
-    throw invalid('is not valid JSON');
-  }
+  const file = tryJson(text) as SchemaExport | null | undefined;
+  if (file === undefined) throw invalid('is not valid JSON');
   if (file?.format !== FORMAT || !Array.isArray(file.subjects)) throw invalid('is not an export of schemas');
   if (file.version !== FORMAT_VERSION) throw invalid(`has format version ${file.version}, which this kts cannot read`);
   const isVersion = (entry: ExportedVersion | null): boolean =>

@@ -3,13 +3,13 @@
  * records from a topic that is created here, and an existing topic from which it could is rejected or reported.
  */
 import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { describeConfigs, ResourceType } from '../../client/admin/configs.ts';
 import type { NewTopic } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { errorText, toKafkaError } from '../../client/error-text.ts';
 import { isRetriable } from '../../client/unreachable-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { hasErrorCode } from '../../protocol/kafka-error.ts';
+import { describeTopicConfigs } from '../records/topic-settings.ts';
 import { createIfMissing } from '../topics/create-if-missing.ts';
 
 const DEFAULT_REPLICAS = 3;
@@ -41,12 +41,12 @@ export async function prepareStateTopic(cluster: ClusterClient, topic: StateTopi
       exitCode: EXIT.refused,
     });
   }
-  const [configs] = await describeConfigs(cluster, [{ type: ResourceType.topic, name }]).catch((error: unknown) => {
+  const configs = await describeTopicConfigs(cluster, name).catch((error: unknown) => {
     // Java's Connect worker skips the check without the DescribeConfigs permission, so existing ACLs often omit it.
     if (warn !== undefined || hasErrorCode(error, ErrorCode.TOPIC_AUTHORIZATION_FAILED)) return [];
     throw error;
   });
-  const policy = configs?.entries.find((entry) => entry.name === 'cleanup.policy')?.value?.trim();
+  const policy = configs.find((entry) => entry.name === 'cleanup.policy')?.value?.trim();
   if (policy === undefined || policy === 'compact') return partitions;
   const problem = `the topic ${name} has cleanup.policy=${policy}, which would delete ${content}`;
   const hint = `run kts configs --alter --topic ${name} --add-config cleanup.policy=compact`;

@@ -2,6 +2,7 @@
  * Follows the partitions of `__remote_log_metadata` that hold the events of some user partitions. Each read continues
  * where the previous one ended. A partition that was not read to its high watermark yields a reason, never its segments.
  */
+import { serially } from '../../base/serially.ts';
 import { fetchReplicas } from '../../client/admin/replica-fetch.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { ChunkReader, endOf } from '../../client/consumer/fetch/fetched-partition.ts';
@@ -40,7 +41,7 @@ export class MetadataReader {
   readonly #cluster: ClusterClient;
   #topicId: string | undefined;
   #shards: readonly Shard[] = [];
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #inTurn = serially();
 
   constructor(cluster: ClusterClient) {
     this.#cluster = cluster;
@@ -49,9 +50,7 @@ export class MetadataReader {
   /** The results are in the order of `wanted`. No further fetch is sent after `waitMs`. */
   read(wanted: readonly TopicIdPartition[], waitMs: number): Promise<(RemoteSegments | Cause)[]> {
     // Overlapping reads would apply the same events twice.
-    const result = this.#queue.then(() => this.#read(wanted, this.#cluster.deadline(waitMs)));
-    this.#queue = result.catch(() => undefined);
-    return result;
+    return this.#inTurn(() => this.#read(wanted, this.#cluster.deadline(waitMs)));
   }
 
   async #read(wanted: readonly TopicIdPartition[], deadline: Deadline): Promise<(RemoteSegments | Cause)[]> {

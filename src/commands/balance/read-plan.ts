@@ -1,6 +1,7 @@
 /** Reads the moves of a plan that `kts balance --output json` has printed. */
 import { BALANCE_PLAN_VERSION, type BalanceMove } from '../../admin/reassignment/balance-plan.ts';
 import { planFault } from '../../admin/reassignment/plan.ts';
+import { tryJson } from '../../base/try-json.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { readText } from '../../console/files/text-file.ts';
@@ -16,12 +17,8 @@ export async function readMoves(context: CommandContext, path: string): Promise<
   const invalid = (problem: string) =>
     usageError(`'${path}' is not a balance plan: ${problem}`, 'create one with kts balance --output json');
   const text = await readText(context, path);
-  let plan: { version?: unknown; moves?: unknown } | null;
-  try {
-    plan = JSON.parse(text);
-  } catch {
-    throw invalid('invalid JSON');
-  }
+  const plan = tryJson(text) as { version?: unknown; moves?: unknown } | null | undefined;
+  if (plan === undefined) throw invalid('invalid JSON');
   if (plan?.version !== BALANCE_PLAN_VERSION) throw invalid(`its version is not ${BALANCE_PLAN_VERSION}`);
   const { moves } = plan;
   if (!Array.isArray(moves) || !moves.every(isMove)) throw invalid("'moves' is missing or invalid");

@@ -1,4 +1,5 @@
 /** The properties of Confluent's Avro, Protobuf and JSON Schema readers, which select the schemas of a producer. */
+import { tryJson } from '../../base/try-json.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { readText } from '../../console/files/text-file.ts';
@@ -57,13 +58,9 @@ function plainEncoder(className: string): PartEncoder | undefined {
 function jsonProperty<T>(properties: Properties, name: string, kind: 'array' | 'object'): T | undefined {
   const text = properties.get(name);
   if (text === undefined) return undefined;
-  try {
-    const json: unknown = JSON.parse(text);
-    const items: unknown[] = [json].flat();
-    if (Array.isArray(json) === (kind === 'array') && items.every((one) => one instanceof Object)) return json as T;
-  } catch {
-    // Reported below.
-  }
+  const json = tryJson(text);
+  const items: unknown[] = [json].flat();
+  if (Array.isArray(json) === (kind === 'array') && items.every((one) => one instanceof Object)) return json as T;
   throw usageError(`${name} must be a JSON ${kind === 'array' ? 'array of objects' : kind}, not ${quoted(text)}`);
 }
 

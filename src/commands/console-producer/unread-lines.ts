@@ -2,6 +2,7 @@
 
 import type { Input } from '../../console/input.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import { pause } from '../../runtime/scheduling/deadline.ts';
 
 const QUIET_MS = 50;
 const MAX_SCANNED_BYTES = 1 << 26;
@@ -16,11 +17,10 @@ export interface UnreadLines {
 
 export async function unreadLines(input: Input, runtime: Runtime): Promise<UnreadLines> {
   const slice = Buffer.alloc(SLICE_BYTES);
-  const quiet = () => new Promise<undefined>((resolve) => runtime.timers.after(QUIET_MS, () => resolve(undefined)));
   let lines = 0;
   let last = NEWLINE;
   for (let total = 0; total < MAX_SCANNED_BYTES; ) {
-    const size = await Promise.race([input.read(slice, 0), quiet()]);
+    const size = await Promise.race([input.read(slice, 0), pause(runtime, QUIET_MS)]);
     if (size === undefined) break;
     // The last line may have no line break.
     if (size === 0) return { lines: last === NEWLINE ? lines : lines + 1, isCut: false };

@@ -4,6 +4,7 @@
  */
 
 import { recordData } from '../../admin/records/record-view.ts';
+import { tryJson } from '../../base/try-json.ts';
 import type { BulkOutput } from '../../console/consumer/bulk-output.ts';
 import {
   type RecordFormat,
@@ -35,12 +36,7 @@ function parsed(text: string | undefined): unknown {
   if (!text.startsWith('{')) return text;
   const exact = (_: string, value: unknown, context?: { readonly source?: string }) =>
     typeof value === 'number' && Number.isInteger(value) && !Number.isSafeInteger(value) ? context?.source : value;
-  try {
-    return JSON.parse(text, exact);
-  } catch {
-    // The text looked like JSON but is not valid JSON.
-    return text;
-  }
+  return tryJson(text, exact) ?? text;
 }
 
 const asBytes = (text: string | undefined) => (text === undefined ? null : Buffer.from(text));

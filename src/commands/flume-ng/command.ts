@@ -11,6 +11,7 @@ import { serviceLogger } from '../../console/service-logger.ts';
 import { SIGNAL_EXIT, stopExitCode } from '../../console/stop-exit-code.ts';
 import { versionText } from '../../console/version-text.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
+import { pause } from '../../runtime/scheduling/deadline.ts';
 import { describeFlow, startAgent } from '../../sources/flume/agent.ts';
 import { readAgentFile } from '../../sources/flume/agent-file.ts';
 import type { AgentHost } from '../../sources/flume/components.ts';
@@ -102,10 +103,10 @@ export default class FlumeNg extends Command<void> {
 
   async #runAgent(path: string, host: AgentHost, plan: (bytes: Buffer) => Promise<AgentPlan>): Promise<void> {
     let ended: { why: StopReason } | { error: unknown } | undefined;
-    let wake = (): void => undefined;
+    const stop = new AbortController();
     const end = (outcome: typeof ended): void => {
       ended ??= outcome;
-      wake();
+      stop.abort();
     };
     const fail = (error: unknown) => end({ error });
     let bytes = this.#read(path);
@@ -114,11 +115,7 @@ export default class FlumeNg extends Command<void> {
     try {
       let agent = await startAgent(first, host, fail);
       while (ended === undefined) {
-        const next = Promise.withResolvers<void>();
-        wake = next.resolve;
-        const timer = host.runtime.timers.after(RELOAD_CHECK_MS, wake);
-        await next.promise;
-        timer.cancel();
+        await pause(host.runtime, RELOAD_CHECK_MS, { signal: stop.signal });
         if (ended !== undefined || this.options.has('no-reload-conf')) continue;
         let changed: AgentPlan;
         try {

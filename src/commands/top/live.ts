@@ -9,6 +9,7 @@ import { Cancellation } from '../../console/cancellation.ts';
 import type { CommandContext, StopReason, Terminal } from '../../console/command.ts';
 import { draw } from '../../console/output.ts';
 import { paints } from '../../console/show/paint.ts';
+import { pause } from '../../runtime/scheduling/deadline.ts';
 import { renderFrame, type Section, type View } from './frame.ts';
 import { ORDERS, type Order } from './sheets.ts';
 
@@ -43,7 +44,6 @@ export class LiveTop {
   #error: string | undefined;
   #activity: ClusterActivity | undefined;
   #draw: () => void = () => undefined;
-  #wake: () => void = () => undefined;
 
   constructor(options: LiveOptions) {
     this.#options = options;
@@ -59,7 +59,7 @@ export class LiveTop {
     const releases = [
       context.onStop((why) => {
         this.#stoppedBy = why;
-        this.#end();
+        this.#stopped.cancel();
       }),
       terminal.takeScreen?.() ?? (() => undefined),
       terminal.onKey?.((typed) => this.#type(typed)) ?? (() => undefined),
@@ -68,7 +68,7 @@ export class LiveTop {
     try {
       this.#draw();
       for (let ms = FIRST_INTERVAL_MS; !this.#stopped.isCancelled; ms = this.#options.everyMs) {
-        await this.#wait(ms);
+        await pause(context.runtime, ms, { signal: this.#stopped.signal });
         if (this.#stopped.isCancelled || this.#isPaused) continue;
         // Unresponsive brokers must not delay quitting.
         await this.#stopped.race(this.#sample(false));
@@ -96,16 +96,11 @@ export class LiveTop {
   }
 
   #press(key: string): void {
-    if (QUIT_KEYS.has(key)) this.#end();
+    if (QUIT_KEYS.has(key)) this.#stopped.cancel();
     else if (Object.hasOwn(SECTION_KEYS, key)) this.#section = SECTION_KEYS[key];
     else if (key === 's') this.#order = ORDERS[(ORDERS.indexOf(this.#order) + 1) % ORDERS.length] as Order;
     else if (key === 'p' || key === ' ') this.#isPaused = !this.#isPaused;
     if (!this.#stopped.isCancelled) this.#draw();
-  }
-
-  #end(): void {
-    this.#stopped.cancel();
-    this.#wake();
   }
 
   #print({ columns, rows }: Terminal, paint: Parameters<typeof renderFrame>[3]): void {
@@ -122,16 +117,5 @@ export class LiveTop {
     // Overwrite the previous frame in a single write, without clearing first, to avoid flicker.
     draw(output, `${HOME}${lines.map((line) => `${line}${CLEAR_LINE}`).join('\r\n')}${CLEAR_BELOW}`);
     output.flush();
-  }
-
-  #wait(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = this.#options.context.runtime.timers.after(ms, resolve);
-      this.#wake = () => {
-        timer.cancel();
-        resolve();
-      };
-      if (this.#stopped.isCancelled) this.#wake();
-    });
   }
 }

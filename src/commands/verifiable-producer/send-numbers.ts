@@ -9,7 +9,6 @@ import { nextTurn } from '../../runtime/scheduling/deadline.ts';
 const MAX_PENDING = 10_000;
 /** How often the send loop yields to the event loop, so that requests and responses are processed. */
 const YIELD_INTERVAL_MS = 2;
-const MAX_TIMER_MS = 2 ** 31 - 1;
 
 export interface NumbersPlan {
   readonly topic: string;
@@ -55,7 +54,7 @@ export class NumberSender {
   async #until(dueMs: number, stop: StopRequest): Promise<void> {
     const { clock, timers } = this.#producer.cluster.runtime;
     const nowMs = clock.monotonicMs();
-    if (dueMs > nowMs) await stop.pause(Math.min(dueMs - nowMs, MAX_TIMER_MS));
+    if (dueMs > nowMs) await stop.pause(dueMs - nowMs);
     else if (nowMs - this.#lastYieldMs < YIELD_INTERVAL_MS) return;
     else await nextTurn(timers);
     this.#lastYieldMs = clock.monotonicMs();

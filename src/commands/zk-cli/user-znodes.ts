@@ -2,7 +2,6 @@
  * Znodes that users create, such as `/zk_test`. Each znode is a record in a compacted single-partition topic, with the
  * path as its key. A tombstone deletes the znode.
  */
-
 import { prepareStateTopic } from '../../admin/state-topic/prepare.ts';
 import { readCommitted, stateEnds } from '../../admin/state-topic/read.ts';
 import type { Admin } from '../../client/admin/admin.ts';

@@ -5,6 +5,7 @@ import type { ClientValues } from '../../client/config/client-config.ts';
 import type { ClientSettings } from '../../client/settings.ts';
 import { waitAtMost } from '../../client/wait-at-most.ts';
 import type { Timers } from '../../runtime/runtime.ts';
+import { pause } from '../../runtime/scheduling/deadline.ts';
 import type { Properties, TaskContext } from '../plugin/plugin.ts';
 import { openCluster } from './config/clients.ts';
 import type { Secrets } from './config/secrets.ts';
@@ -26,10 +27,9 @@ export function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise
 }
 
 /** Rejects with the signal's reason if it aborts first. */
-export function sleep(timers: Timers, ms: number, signal: AbortSignal): Promise<void> {
-  const { promise, resolve } = Promise.withResolvers<void>();
-  const timer = timers.after(Math.min(ms, MAX_DELAY_MS), resolve);
-  return unlessAborted(promise, signal).finally(() => timer.cancel());
+export async function sleep(timers: Timers, ms: number, signal: AbortSignal): Promise<void> {
+  await pause({ timers }, ms, { signal });
+  signal.throwIfAborted();
 }
 
 function workerMs(worker: Properties, key: string, defaultMs: number): number {

@@ -1,5 +1,4 @@
 /** Creates the topics that a task writes to, and chooses their settings from `topic.creation.*` (KIP-158). */
-
 import { createIfMissing } from '../../admin/topics/create-if-missing.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import type { NewTopic } from '../../client/admin/topics.ts';

@@ -1,5 +1,6 @@
 /** Tracks whether a long-running command has been asked to stop, and provides waits that end as soon as it is. */
 import type { Timers } from '../../runtime/runtime.ts';
+import { pause } from '../../runtime/scheduling/deadline.ts';
 import { Cancellation } from '../cancellation.ts';
 import type { CommandContext, StopReason } from '../command.ts';
 import { SIGNAL_EXIT, stopExitCode } from '../stop-exit-code.ts';
@@ -39,12 +40,8 @@ export class StopRequest {
   }
 
   /** Resolves after `ms`, or earlier if the command is asked to stop. */
-  async pause(ms: number): Promise<void> {
-    if (this.isRequested) return;
-    const over = Promise.withResolvers<void>();
-    const timer = this.#timers.after(ms, over.resolve);
-    await this.until(over.promise);
-    timer.cancel();
+  pause(ms: number): Promise<void> {
+    return pause({ timers: this.#timers }, ms, { signal: this.#end.signal });
   }
 
   /** Restores the default signal handling. */

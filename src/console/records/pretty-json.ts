@@ -3,6 +3,7 @@
  * numbers, duplicate names and the order of names are preserved.
  */
 import { printable } from '../../base/printable.ts';
+import { tryJson } from '../../base/try-json.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
@@ -34,12 +35,7 @@ export type PrettyJson = (text: string, placement?: JsonPlacement) => string | u
 
 function isJsonContainer(text: string): boolean {
   if (text.length > MAX_PRETTY_LENGTH || !/^\s*[{[]/.test(text)) return false;
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
+  return tryJson(text) !== undefined;
 }
 
 function unicodeEscape(character: string): string {

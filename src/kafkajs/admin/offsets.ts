@@ -4,6 +4,7 @@ import { commitOffsets } from '../../client/admin/groups.ts';
 import { deleteRecords } from '../../client/admin/partitions.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
+import { mayHaveMembers } from '../../client/group-state.ts';
 import { OffsetSpec, partitionKey, requireOffsets } from '../../client/offsets.ts';
 import { api } from '../../network/api.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -166,10 +167,7 @@ async function setOffsets(
   partitions: SeekEntry[],
 ): Promise<void> {
   const { state } = await describeGroup(cluster, groupId);
-  ensure(
-    state === 'Empty' || state === 'Dead',
-    `The consumer group must have no running instances, current state: ${state}`,
-  );
+  ensure(!mayHaveMembers({ state }), `The consumer group must have no running instances, current state: ${state}`);
   const outcomes = await commitOffsets(new Coordinators(cluster), groupId, flattenOffsets([{ topic, partitions }]));
   for (const { error } of outcomes.values()) if (error !== null) throw error;
 }

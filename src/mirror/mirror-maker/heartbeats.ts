@@ -1,5 +1,6 @@
 /** Writes MirrorMaker's heartbeats. A failure is only reported, because the cluster may be a source that is read-only. */
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { pause } from '../../runtime/scheduling/deadline.ts';
 import { isDenied, reasonOf } from '../problems.ts';
 import { InternalWriter } from './internal-writer.ts';
 import type { HeartbeatPlan } from './plan.ts';
@@ -15,11 +16,7 @@ export async function emitHeartbeats(
 ): Promise<void> {
   const { runtime } = target;
   const writer = new InternalWriter(target, topic);
-  let wake = (): void => undefined;
-  signal.addEventListener('abort', () => {
-    writer.close();
-    wake();
-  });
+  signal.addEventListener('abort', () => writer.close());
   for (let isFailing = false; !signal.aborted; ) {
     try {
       await writer.write([heartbeatRecord(policy.sourceAlias, policy.targetAlias, runtime.clock.nowMs())]);
@@ -31,10 +28,6 @@ export async function emitHeartbeats(
         report(`warning: cannot write heartbeats to ${targetAlias}: ${reasonOf(error)}${way}`);
       isFailing = true;
     }
-    const next = Promise.withResolvers<void>();
-    wake = next.resolve;
-    const timer = runtime.timers.after(isFailing ? RETRY_MS : intervalMs, wake);
-    if (!signal.aborted) await next.promise;
-    timer.cancel();
+    await pause(runtime, isFailing ? RETRY_MS : intervalMs, { signal });
   }
 }

@@ -2,7 +2,6 @@
  * Writes one of MirrorMaker's compacted topics. It uses no transaction, because the readers of these topics also see aborted
  * records by default.
  */
-
 import { ensureStateTopic, type StateTopic } from '../../admin/state-topic/prepare.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';

@@ -1,5 +1,4 @@
 /** Turns an mm2.properties file into the flows and heartbeats to run. A key that would change records is an error. */
-
 import type { StateTopic } from '../../admin/state-topic/prepare.ts';
 import { ConfigError, invalidValue } from '../../config/config-error.ts';
 import { DEFAULT_INTERVALS, type MirrorOptions, matcher, topicSelector } from '../settings.ts';

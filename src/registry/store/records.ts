@@ -2,6 +2,7 @@
  * The records of the `_schemas` topic, in Confluent's format. Compaction compares the bytes of keys, so the order of
  * their fields and their escaping are part of the format.
  */
+import { tryJson } from '../../base/try-json.ts';
 import type { RegistrySchema, SubjectConfig } from '../../schemas/registry-api.ts';
 
 /** A record of the topic as text. A null value is a tombstone. */
@@ -138,11 +139,7 @@ function leadingFields(value: string): ValueFields | undefined {
   if (nextFieldAt !== value.length - LIVE_ENDING.length + 1) return undefined;
   const plain = PLAIN_START.exec(value);
   if (plain !== null) return { id: Number(plain[1]), schemaType: (plain[2] ?? 'AVRO') as RegistrySchema['schemaType'] };
-  try {
-    return JSON.parse(`${value.slice(0, schemaAt)}}`);
-  } catch {
-    return undefined;
-  }
+  return tryJson(`${value.slice(0, schemaAt)}}`) as ValueFields | undefined;
 }
 
 /** Throws if `value` is invalid. */

@@ -10,6 +10,7 @@
  */
 import { isAscii } from 'node:buffer';
 import { StateFollower } from '../../admin/state-topic/follow.ts';
+import { serially } from '../../base/serially.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { type FetchedPartition, visitRecords } from '../../client/consumer/fetch/fetched-partition.ts';
 import { toKafkaError } from '../../client/error-text.ts';
@@ -86,7 +87,7 @@ export class SchemaLog {
   #lastWriteMs = Number.NEGATIVE_INFINITY;
   /** The records of the append in flight that have not been read back. */
   #unconfirmed: Set<string> | undefined;
-  #lastChange: Promise<unknown> = Promise.resolve();
+  readonly #inTurn = serially();
 
   constructor(options: SchemaLogOptions) {
     this.#options = options;
@@ -117,7 +118,7 @@ export class SchemaLog {
   /** Stores the change that `plan` derives from the current state. `plan` runs again if another instance writes first. */
   change<Result>(plan: () => Change<Result> | Promise<Change<Result>>): Promise<Result> {
     const deadline = this.#options.cluster.deadline(WRITE_TIMEOUT_MS);
-    const done = this.#lastChange.then(async () => {
+    return this.#inTurn(async () => {
       await this.#storing(this.#catchUp(deadline));
       let hasWrittenNoop = false;
       while (!deadline.passed) {
@@ -136,8 +137,6 @@ export class SchemaLog {
       }
       throw this.#timeout();
     });
-    this.#lastChange = done.catch(() => undefined);
-    return done;
   }
 
   close(): void {

@@ -1,5 +1,4 @@
 /** Creates the topic that stores the schemas, or checks that an existing topic cannot lose or reorder them. */
-
 import { prepareStateTopic } from '../../admin/state-topic/prepare.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';

@@ -1,14 +1,22 @@
 /** Delays and deadlines. */
 import type { Runtime, Timers } from '../runtime.ts';
 
-/** With `unref`, the pause does not keep the process alive. */
+/** Resolves after `ms`, or as soon as `signal` aborts. With `unref`, the pause does not keep the process alive. */
 export function pause(
   { timers }: { readonly timers: Pick<Timers, 'after'> },
   ms: number,
-  options?: { readonly unref?: boolean },
+  options?: { readonly unref?: boolean; readonly signal?: AbortSignal },
 ): Promise<void> {
+  const signal = options?.signal;
+  if (signal?.aborted) return Promise.resolve();
   return new Promise((resolve) => {
-    timers.after(Math.max(0, ms), resolve, options);
+    const end = (): void => {
+      timer.cancel();
+      signal?.removeEventListener('abort', end);
+      resolve();
+    };
+    const timer = timers.after(Math.max(0, ms), signal === undefined ? resolve : end, options);
+    signal?.addEventListener('abort', end);
   });
 }
 

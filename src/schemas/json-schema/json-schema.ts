@@ -1,5 +1,6 @@
 /** The JSON Schema format behind the common interface of schema.ts. Records are validated when written, not when read. */
 import { isUtf8 } from 'node:buffer';
+import { tryJson } from '../../base/try-json.ts';
 import { compareSchemas } from '../comparison.ts';
 import { type FieldPath, SchemaDataError } from '../errors.ts';
 import { type Json, JsonNumber, parseRecordJson, parseSchemaJson, printJson } from '../json.ts';
@@ -107,12 +108,7 @@ function payloadText(payload: Buffer): string {
 }
 
 function isOneLineOfJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return !/[\n\r\t]/.test(text);
-  } catch {
-    return false;
-  }
+  return tryJson(text) !== undefined && !/[\n\r\t]/.test(text);
 }
 
 function toValue(json: Json): unknown {

@@ -4,6 +4,7 @@
  */
 import type { KeyObject } from 'node:crypto';
 import { isObject } from '../../base/is-object.ts';
+import { tryJson } from '../../base/try-json.ts';
 import { cryptoModule } from '../../runtime/modules/builtin-modules.ts';
 
 export type Claims = Readonly<Record<string, unknown>>;
@@ -31,12 +32,8 @@ const ALGORITHMS = [
 ];
 
 function objectOf(part: string): Claims | undefined {
-  try {
-    const value: unknown = JSON.parse(Buffer.from(part, 'base64url').toString('utf8'));
-    return isObject(value) ? (value as Claims) : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = tryJson(Buffer.from(part, 'base64url').toString('utf8'));
+  return isObject(value) ? (value as Claims) : undefined;
 }
 
 const textOf = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);

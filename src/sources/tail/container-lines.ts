@@ -2,6 +2,7 @@
  * The log formats of container runtimes, and the joining of their partial lines. A runtime writes a long line in parts,
  * usually of 16 KiB, and the parts of standard output and standard error can alternate.
  */
+import { jsonFields } from '../../base/try-json.ts';
 
 /** One line of a log file: a line of the container's output, or a part of it. */
 export interface ContainerEntry {
@@ -44,13 +45,7 @@ function parseCri(line: Buffer): ContainerEntry | undefined {
 
 /** Docker's `json-file` driver ends the text of a last part with a line feed. `attrs` has the labels that it adds. */
 function parseDocker(line: Buffer): ContainerEntry | undefined {
-  let fields: Record<string, unknown>;
-  try {
-    fields = JSON.parse(line.toString());
-  } catch {
-    return undefined;
-  }
-  const { log = '', stream, time, attrs } = fields;
+  const { log = '', stream, time, attrs } = jsonFields(line.toString());
   if (typeof log !== 'string' || (stream !== 'stdout' && stream !== 'stderr') || typeof time !== 'string')
     return undefined;
   const labels = Object.entries(attrs ?? {}).filter(([, value]) => typeof value === 'string');

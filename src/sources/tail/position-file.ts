@@ -2,6 +2,7 @@
  * The position file of Flume's TAILDIR source: `[{"inode":2496,"pos":12,"file":"/var/log/app.log"}]`. Flume cannot
  * read an entry that has a further field.
  */
+import { tryJson } from '../../base/try-json.ts';
 
 export interface FlumePosition {
   /** In decimal, because an inode may exceed the exact range of a number. */
@@ -18,13 +19,9 @@ export function formatPositions(positions: readonly FlumePosition[]): string {
 }
 
 function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text, (key, value, context?: { source?: string }) =>
-      key === 'inode' && typeof value === 'number' ? context?.source : value,
-    );
-  } catch {
-    return undefined;
-  }
+  return tryJson(text, (key, value, context?: { source?: string }) =>
+    key === 'inode' && typeof value === 'number' ? context?.source : value,
+  );
 }
 
 function isPosition(value: unknown): value is FlumePosition {

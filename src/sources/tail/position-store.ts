@@ -12,6 +12,7 @@ import { KtsError } from '../../base/kts-error.ts';
 import { causeText } from '../../base/logger.ts';
 import { randomHex } from '../../base/random-hex.ts';
 import { decodeText } from '../../base/text-encoding.ts';
+import { jsonFields } from '../../base/try-json.ts';
 import type { FileLock, Runtime } from '../../runtime/runtime.ts';
 import { crc32 } from './fingerprint.ts';
 import { LineFormats } from './line-format.ts';
@@ -136,12 +137,7 @@ export class PositionStore {
   #readSnapshot(): Snapshot | undefined {
     const text = this.#read(this.#stateFile);
     if (text === undefined) return undefined;
-    let snapshot: Partial<Snapshot> = {};
-    try {
-      snapshot = Object(JSON.parse(text));
-    } catch {
-      // Reported below.
-    }
+    const snapshot: Partial<Snapshot> = jsonFields(text);
     if ((snapshot.version ?? 0) > VERSION) {
       throw new KtsError(`${this.#stateFile} has version ${snapshot.version}, which this kts cannot read`, {
         hint: 'upgrade kts, or delete that file to continue from the position file',

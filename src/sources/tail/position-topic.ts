@@ -2,7 +2,6 @@
  * The compacted topic to which positions are committed, in the same transaction as the lines. Collectors share it. The
  * key is `collector/epoch/file`, and the value is JSON with the file's state.
  */
-
 import { prepareStateTopic } from '../../admin/state-topic/prepare.ts';
 import { fetchReplicas } from '../../client/admin/replica-fetch.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';

@@ -4,6 +4,7 @@
  * own JSON text, with numbers exactly as they were written.
  */
 
+import { excerpt } from '../../../base/excerpt.ts';
 import { isObject } from '../../../base/is-object.ts';
 import type { Header } from '../../../client/producer/record.ts';
 import { EXPORT_FIELD, EXPORT_VERSION } from '../export-format.ts';
@@ -51,8 +52,7 @@ const MAX_QUOTED_CHARACTERS = 60;
 type Fields = Readonly<Record<string, unknown>>;
 
 function quote(value: unknown): string {
-  const json = JSON.stringify(value);
-  return json.length > MAX_QUOTED_CHARACTERS ? `${json.slice(0, MAX_QUOTED_CHARACTERS)}…` : json;
+  return excerpt(JSON.stringify(value), MAX_QUOTED_CHARACTERS);
 }
 
 /** Returns the position of the quote that closes the string starting at `open`, or the end of the text. */

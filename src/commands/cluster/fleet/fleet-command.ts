@@ -1,6 +1,7 @@
 /** The subcommands of `kts cluster` for a multi-host cluster. */
 
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { mapConcurrently } from '../../../base/map-concurrently.ts';
 import { plural } from '../../../base/plural.ts';
 import type { ClientSettings } from '../../../client/settings.ts';
 import type { CommandContext } from '../../../console/command.ts';
@@ -27,7 +28,7 @@ import {
   worstExit,
 } from './fleet-nodes.ts';
 import { factsOf, tryAddresses } from './host-facts.ts';
-import { mapConcurrently, runOnHost } from './host-shell.ts';
+import { runOnHost } from './host-shell.ts';
 import type { Fleet, FleetNode } from './inventory.ts';
 import { logScript } from './node-scripts.ts';
 import { planRollingRestart, type RollingWork, rollingRestart } from './rolling-restart.ts';
@@ -232,7 +233,7 @@ export class FleetCommand {
     const { output } = this.#context;
     const labels = this.#labels();
     const limit = keepsInput ? nodes.length : this.#work.limit;
-    const codes = await mapConcurrently(nodes, limit, async (node) => {
+    const runOn = async (node: FleetNode) => {
       const result = await runOnHost(this.#context, node, script(node), {
         keepsInput,
         onLine: (line, stream) => {
@@ -245,7 +246,8 @@ export class FleetCommand {
       });
       if (result.failure !== undefined) this.#report(unreachedOutcome(node, result.failure));
       return result.exitCode;
-    });
+    };
+    const codes = await mapConcurrently(nodes, runOn, limit);
     return Math.max(...codes);
   }
 
@@ -273,7 +275,7 @@ export class FleetCommand {
 
   async #doctor(): Promise<FleetResult> {
     const { limit } = this.#work;
-    const facts = await mapConcurrently(this.#nodes, limit, (node) => factsOf(this.#context, node));
+    const facts = await mapConcurrently(this.#nodes, (node) => factsOf(this.#context, node), limit);
     for (const { node, unreached } of facts)
       if (unreached !== undefined) this.#report(unreachedOutcome(node, unreached));
     const reached = facts.filter(({ unreached }) => unreached === undefined);
@@ -282,12 +284,13 @@ export class FleetCommand {
         ? []
         : advertisedAddresses(properties).map((address) => ({ to: node, address: withHost(address, node) })),
     );
-    const probes = await mapConcurrently(reached, limit, async ({ node }) => {
+    const probeFrom = async ({ node }: (typeof reached)[number]) => {
       const others = targets.filter(({ to }) => to.host !== node.host);
       const probe = await tryAddresses(this.#context, node, others);
       if (probe.failure !== undefined) this.#report(unreachedOutcome(node, probe.failure));
       return probe;
-    });
+    };
+    const probes = await mapConcurrently(reached, probeFrom, limit);
     const tried = probes.flatMap((probe) => probe.tried);
     const findings = diagnose(facts, tried, this.#fleet.clusterId);
     const isAllReached = reached.length === facts.length && probes.every(({ failure }) => failure === undefined);

@@ -1,9 +1,10 @@
 /** Starts and stops the nodes of a multi-host cluster concurrently, in the order that the quorum requires. */
 import { EXIT } from '../../../base/kts-error.ts';
+import { mapConcurrently } from '../../../base/map-concurrently.ts';
 import type { CommandContext } from '../../../console/command.ts';
 import { hasBroker, hasController } from '../layout.ts';
 import { stopOrder } from '../local/node-processes.ts';
-import { failureHint, mapConcurrently, runOnHost } from './host-shell.ts';
+import { failureHint, runOnHost } from './host-shell.ts';
 import type { FleetNode } from './inventory.ts';
 import { pidScript, type StopSettings, startScript, stopScript } from './node-scripts.ts';
 
@@ -74,11 +75,12 @@ export async function fleetPids(
   { context, limit, onOutcome }: FleetWork,
 ): Promise<Map<number, number | undefined>> {
   const pids = new Map<number, number | undefined>();
-  await mapConcurrently(nodes, limit, async (node) => {
+  const findPid = async (node: FleetNode) => {
     const outcome = await runScript(context, node, pidScript(node), SCRIPT_TIMEOUT_MS);
     if (isFailure(outcome)) onOutcome(outcome);
     if (outcome.kind !== 'absent') pids.set(node.id, outcome.pid);
-  });
+  };
+  await mapConcurrently(nodes, findPid, limit);
   return pids;
 }
 
@@ -89,11 +91,12 @@ async function inStages(
 ): Promise<NodeOutcome[]> {
   const outcomes: NodeOutcome[] = [];
   for (const stage of stages) {
-    const ended = await mapConcurrently(stage, limit, async (node) => {
+    const run = async (node: FleetNode) => {
       const outcome = await work(node);
       onOutcome(outcome);
       return outcome;
-    });
+    };
+    const ended = await mapConcurrently(stage, run, limit);
     outcomes.push(...ended);
   }
   return outcomes;

@@ -187,18 +187,3 @@ export function failureHint(failure: string, node: FleetNode): string | undefine
   if (failure === PROFILE_FAILURE) return 'use exit and exec in ~/.profile and /etc/profile only in interactive shells';
   return undefined;
 }
-
-/** Runs at most `limit` calls of `work` at a time, and returns the results in the order of the items. */
-export async function mapConcurrently<Item, Result>(
-  items: readonly Item[],
-  limit: number,
-  work: (item: Item) => Promise<Result>,
-): Promise<Result[]> {
-  const results: Result[] = [];
-  let next = 0;
-  const worker = async (): Promise<void> => {
-    for (let at = next++; at < items.length; at = next++) results[at] = await work(items[at] as Item);
-  };
-  await Promise.all(Array.from({ length: Math.min(limit, items.length) }, worker));
-  return results;
-}

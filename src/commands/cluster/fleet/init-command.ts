@@ -2,6 +2,7 @@
 
 import { dirname } from 'node:path';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { mapConcurrently } from '../../../base/map-concurrently.ts';
 import { randomUuid } from '../../../base/uuid.ts';
 import type { CommandContext } from '../../../console/command.ts';
 import { usageError } from '../../../console/command-error.ts';
@@ -10,8 +11,8 @@ import type { ParsedOptions } from '../../../console/parser/parsed-options.ts';
 import { parallelOf } from '../arguments.ts';
 import type { NodeRoles } from '../layout.ts';
 import type { FleetResult } from './fleet-command.ts';
-import { mapConcurrently } from './host-shell.ts';
 import { resolveFleet, setUpNode } from './init-fleet.ts';
+import type { FleetNode } from './inventory.ts';
 import { type Fleet, fleetText, parseFleet } from './inventory.ts';
 import { plannedText } from './plan-fleet.ts';
 import { fleetPath, readFleet } from './select-cluster.ts';
@@ -84,13 +85,14 @@ export async function initFleet(
     output.flush();
   }
   const overrides = parsePairs(options.values('override'));
-  const results = await mapConcurrently(fleet.nodes, parallelOf(options), async (node) => {
+  const setUp = async (node: FleetNode) => {
     const one = await setUpNode(context, node, fleet, overrides);
     if (one.exitCode === EXIT.ok) output.out(`${one.text}\n`);
     else output.err(`kts: ${one.text}\n`);
     output.flush();
     return one;
-  });
+  };
+  const results = await mapConcurrently(fleet.nodes, setUp, parallelOf(options));
   const exitCode = Math.max(...results.map((one) => one.exitCode));
   const named = options.has('file') ? ` --file ${options.value('file')}` : '';
   const next =

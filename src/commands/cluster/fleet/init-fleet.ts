@@ -4,11 +4,12 @@
  */
 import { posix } from 'node:path';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { mapConcurrently } from '../../../base/map-concurrently.ts';
 import type { CommandContext } from '../../../console/command.ts';
 import { shellQuoted } from '../../../console/shell-words.ts';
 import { hasController, propertiesText } from '../layout.ts';
 import { outcomeLine, unreachedOutcome } from './fleet-nodes.ts';
-import { failureHint, mapConcurrently, runOnHost } from './host-shell.ts';
+import { failureHint, runOnHost } from './host-shell.ts';
 import type { Fleet, FleetNode } from './inventory.ts';
 import { fleetProperties, quorumOf } from './plan-fleet.ts';
 
@@ -57,7 +58,7 @@ async function resolveNode(context: CommandContext, node: FleetNode): Promise<Fl
 }
 
 export async function resolveFleet(context: CommandContext, fleet: Fleet, limit: number): Promise<Fleet> {
-  return { ...fleet, nodes: await mapConcurrently(fleet.nodes, limit, (node) => resolveNode(context, node)) };
+  return { ...fleet, nodes: await mapConcurrently(fleet.nodes, (node) => resolveNode(context, node), limit) };
 }
 
 /** Reports `formatted`, `kept` if the node was already formatted, or `failed REASON`. */

@@ -3,6 +3,7 @@
  * is split until the bad records are alone, and those are reported.
  */
 import { excerpt } from '../../../base/excerpt.ts';
+import { pause } from '../../../runtime/scheduling/deadline.ts';
 import { DataError } from '../../data/data-error.ts';
 import type { SinkRecord } from '../../data/record.ts';
 import { RetriableError, type SinkContext, type SinkTask } from '../../plugin/plugin.ts';
@@ -128,23 +129,9 @@ export class JdbcSinkTask implements SinkTask {
         if (!isPassing(error)) throw error;
         if (retries >= maxRetries || signal.aborted) throw new RetriableError(error.message);
         logger.warn(`${error.message}; retrying in ${retryDelayMs} ms`);
-        await this.#pause(retryDelayMs);
+        await pause(this.#context.runtime, retryDelayMs, { signal });
       }
     }
-  }
-
-  /** Ends early when the task is to stop. */
-  #pause(delayMs: number): Promise<void> {
-    const { runtime, signal } = this.#context;
-    return new Promise((resolve) => {
-      const end = (): void => {
-        timer.cancel();
-        signal.removeEventListener('abort', end);
-        resolve();
-      };
-      const timer = runtime.timers.after(delayMs, end);
-      signal.addEventListener('abort', end);
-    });
   }
 
   async #connect(): Promise<Database> {

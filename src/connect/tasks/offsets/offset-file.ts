@@ -2,6 +2,7 @@
 import { dirname } from 'node:path';
 import { KtsError } from '../../../base/kts-error.ts';
 import { causeText } from '../../../base/logger.ts';
+import { serially } from '../../../base/serially.ts';
 import type { Runtime } from '../../../runtime/runtime.ts';
 import type { OffsetChange, OffsetStore } from './offset-store.ts';
 import { OffsetTable } from './offset-table.ts';
@@ -46,14 +47,10 @@ export function openOffsetFile(runtime: Runtime, path: string): OffsetStore {
     entries = changed;
     for (const record of records) table.apply(record);
   };
-  let writing: Promise<void> = Promise.resolve();
+  const inTurn = serially();
   return {
-    read: (connector) => writing.then(() => table.offsets(connector)),
-    write(connector, changes) {
-      const saved = writing.then(() => save(connector, changes));
-      writing = saved.catch(() => undefined);
-      return saved;
-    },
-    close: () => writing,
+    read: (connector) => inTurn(() => table.offsets(connector)),
+    write: (connector, changes) => inTurn(() => save(connector, changes)),
+    close: () => inTurn(() => undefined),
   };
 }

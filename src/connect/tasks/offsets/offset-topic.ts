@@ -1,7 +1,7 @@
 /** Source offsets in a compacted topic, which is read on demand. */
-
 import { readCommitted, stateEnds } from '../../../admin/state-topic/read.ts';
 import { KtsError } from '../../../base/kts-error.ts';
+import { serially } from '../../../base/serially.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { Producer } from '../../../client/producer/producer.ts';
 import { getString } from '../../plugin/config.ts';
@@ -24,7 +24,7 @@ export class OffsetTopic implements OffsetStore {
   /** The next offset to read in each partition. */
   #positions = new Map<number, number>();
   #readAtMs = 0;
-  #reading: Promise<unknown> = Promise.resolve();
+  readonly #inTurn = serially();
 
   /** The store closes the clients. */
   constructor(topic: string, reader: ClusterClient, writer: ClusterClient = reader) {
@@ -34,9 +34,7 @@ export class OffsetTopic implements OffsetStore {
   }
 
   read(connector: string, signal?: AbortSignal): Promise<SourceOffset[]> {
-    const offsets = this.#reading.then(() => this.#catchUp(signal)).then(() => this.#table.offsets(connector));
-    this.#reading = offsets.catch(() => undefined);
-    return offsets;
+    return this.#inTurn(() => this.#catchUp(signal).then(() => this.#table.offsets(connector)));
   }
 
   async #catchUp(signal: AbortSignal | undefined): Promise<void> {

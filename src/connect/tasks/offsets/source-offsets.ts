@@ -2,7 +2,6 @@
  * The offsets of one source connector (KIP-618). With `offsets.storage.topic` or exactly-once delivery, the connector's own
  * clients write them. If that topic is not the worker's, it takes precedence and the worker's topic receives a copy.
  */
-
 import { prepareStateTopic } from '../../../admin/state-topic/prepare.ts';
 import { KtsError } from '../../../base/kts-error.ts';
 import type { ClientValues } from '../../../client/config/client-config.ts';

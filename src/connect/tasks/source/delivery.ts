@@ -1,4 +1,5 @@
 /** The two ways to commit a source task's offsets: after its records (at least once), or in their transaction (exactly once). */
+import { serially } from '../../../base/serially.ts';
 import { ignoreRejection } from '../../../client/ignore-rejection.ts';
 import type { Producer } from '../../../client/producer/producer.ts';
 import { TransactionError } from '../../../client/producer/transaction/transaction-error.ts';
@@ -28,16 +29,6 @@ export interface DeliveryParts {
   readonly pending: PendingBatches;
   readonly offsets: SourceOffsets;
   readonly onCommitted: (offsets: ReadonlyMap<string, SourceOffset>) => Promise<void>;
-}
-
-/** Returns a function that runs its operations one at a time. */
-function serially(): (operation: () => Promise<void>) => Promise<void> {
-  let last: Promise<void> = Promise.resolve();
-  return (operation) => {
-    const result = last.then(operation);
-    last = result.catch(() => undefined);
-    return result;
-  };
 }
 
 export function atLeastOnce({ attempt, pending, offsets, onCommitted }: DeliveryParts): Delivery {

@@ -1,5 +1,4 @@
 /** Creates a worker's internal topic, or checks that an existing topic cannot lose or reorder its records. */
-
 import { prepareStateTopic, type StateTopic } from '../../../admin/state-topic/prepare.ts';
 import { KtsError } from '../../../base/kts-error.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';

@@ -1,5 +1,4 @@
 /** A compacted topic of JSON records that a worker follows and appends to. State changes only when a record is replayed. */
-
 import { StateFollower } from '../../../admin/state-topic/follow.ts';
 import { causeText, type Logger } from '../../../base/logger.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';

@@ -2,6 +2,7 @@
 import { KtsError } from '../../../base/kts-error.ts';
 import { causeText } from '../../../base/logger.ts';
 import { type StreamingProgram, startProgram } from '../../../runtime/process/streaming-program.ts';
+import { pause } from '../../../runtime/scheduling/deadline.ts';
 import type { AgentHost, Source } from '../components.ts';
 import type { EventDelivery } from '../delivery.ts';
 import { newEvent } from '../event.ts';
@@ -68,13 +69,13 @@ export function planExec(section: Section, host: AgentHost): Source {
               readStderr(program),
               readStdout(program, context.delivery),
             ]);
-            if (signal.isStopped) return;
+            if (signal.aborted) return;
             log.warn(`${name}: the command ended with ${status}${lastError === undefined ? '' : `: ${lastError}`}`);
             if (!restarts) return;
-            await signal.pause(throttleMs);
-            if (signal.isStopped) return;
+            await pause(host.runtime, throttleMs, { signal });
+            if (signal.aborted) return;
             program = await launch();
-            if (signal.isStopped) program.stop();
+            if (signal.aborted) program.stop();
           }
         },
         () => program.stop(),

@@ -9,6 +9,7 @@ import { Consumer } from '../../../client/consumer/consumer.ts';
 import type { ConsumerRecord } from '../../../client/consumer/record.ts';
 import { isRetriable } from '../../../client/unreachable-error.ts';
 import { TOPIC_NAME_HINT, topicNameProblem } from '../../../protocol/topic-name.ts';
+import { pause } from '../../../runtime/scheduling/deadline.ts';
 import type { AgentHost, Source } from '../components.ts';
 import type { Write } from '../delivery.ts';
 import { decodeEvent, type FlumeEvent, newEvent } from '../event.ts';
@@ -76,11 +77,11 @@ function planReader(section: Section, host: AgentHost, { topics, isAvro, offsetR
       const warn = (error: unknown) => host.log.warn(`${section.path}: ${causeText(error)}`);
       return runLoop(section.path, host, context, async (signal) => {
         try {
-          while (!signal.isStopped) {
+          while (!signal.aborted) {
             const records = await consumer.poll(POLL_MS).catch((error) => {
               if (!isRetriable(error)) throw error;
               warn(error);
-              return signal.pause(POLL_MS).then(() => []);
+              return pause(host.runtime, POLL_MS, { signal }).then(() => []);
             });
             if (records.length === 0) continue;
             const events = records.map((record) => {

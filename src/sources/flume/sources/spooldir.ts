@@ -5,12 +5,14 @@
 import { basename, join, resolve } from 'node:path';
 import { TextDecoder } from 'node:util';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { tryJson } from '../../../base/try-json.ts';
 import type { FileStat } from '../../../runtime/runtime.ts';
+import { pause } from '../../../runtime/scheduling/deadline.ts';
 import type { AgentHost, Source } from '../components.ts';
 import type { EventDelivery } from '../delivery.ts';
 import { type EventHeaders, newEvent } from '../event.ts';
 import type { Section } from '../section.ts';
-import { runLoop, type StopSignal } from './source-loop.ts';
+import { runLoop } from './source-loop.ts';
 
 const CHUNK_BYTES = 262_144;
 const PROGRESS_VERSION = 1;
@@ -97,9 +99,9 @@ class Spooler {
     this.#progressFile = join(settings.trackerDirectory, `kts-${name}.json`);
   }
 
-  async run(signal: StopSignal): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     let previous = new Set<string>();
-    while (!signal.isStopped) {
+    while (!signal.aborted) {
       const found = this.#list(this.#settings.directory, 0);
       const interrupted = this.#readProgress()?.file;
       const direction = this.#settings.order === 'youngest' ? -1 : 1;
@@ -109,8 +111,8 @@ class Spooler {
         .sort((a, b) => direction * (a.modifiedMs - b.modifiedMs) || (a.path < b.path ? -1 : 1))
         .sort((a, b) => Number(b.path === interrupted) - Number(a.path === interrupted));
       previous = new Set(found.map(stateOf));
-      for (const file of ready) if (!signal.isStopped) await this.#spoolOrReject(file, signal);
-      await signal.pause(this.#settings.pollMs);
+      for (const file of ready) if (!signal.aborted) await this.#spoolOrReject(file, signal);
+      await pause(this.#host.runtime, this.#settings.pollMs, { signal });
     }
   }
 
@@ -131,18 +133,14 @@ class Spooler {
     const { files } = this.#host.runtime;
     if (files.statSync(this.#progressFile) === null) return undefined;
     const text = files.readFileSync(this.#progressFile).toString();
-    try {
-      const progress = JSON.parse(text);
-      if (progress.version === PROGRESS_VERSION && Number.isInteger(progress.events)) return progress;
-    } catch {
-      // Reported below, like an unknown version.
-    }
+    const progress = Object(tryJson(text));
+    if (progress.version === PROGRESS_VERSION && Number.isInteger(progress.events)) return progress;
     throw new KtsError(`${this.#progressFile} is corrupt or was written by a newer kts`, {
       hint: 'delete it to send the unfinished file from its beginning',
     });
   }
 
-  async #spoolOrReject(file: SpoolFile, signal: StopSignal): Promise<void> {
+  async #spoolOrReject(file: SpoolFile, signal: AbortSignal): Promise<void> {
     const problem = await this.#spool(file, signal);
     if (problem === undefined) return;
     this.#rejected.add(stateOf(file));
@@ -150,7 +148,7 @@ class Spooler {
   }
 
   /** Returns the reason if the file cannot be sent. */
-  async #spool(file: SpoolFile, signal: StopSignal): Promise<string | undefined> {
+  async #spool(file: SpoolFile, signal: AbortSignal): Promise<string | undefined> {
     const { files } = this.#host.runtime;
     const { suffix, deletes, charset, onInvalidText, fileHeader, basenameHeader } = this.#settings;
     const { path } = file;
@@ -174,7 +172,7 @@ class Spooler {
       const unsent = lines.slice(Math.max(0, sent - events));
       events += lines.length;
       if (unsent.length === 0) continue;
-      if (signal.isStopped) return undefined;
+      if (signal.aborted) return undefined;
       await this.#delivery.sendUntilStored(
         this.#delivery.route(unsent.map((line) => newEvent(Buffer.from(line), headers))),
       );

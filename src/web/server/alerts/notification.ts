@@ -1,4 +1,5 @@
 /** A notification, and its text in English and Chinese. One notification covers all alerts of a rule that changed. */
+import { excerpt } from '../../../base/excerpt.ts';
 import {
   describeMeasurement,
   describeThreshold,
@@ -47,8 +48,7 @@ const WORDS = {
 
 /** Keeps a name on its line, so that it cannot pose as another part of the message. */
 function printable(name: string, maxLength: number): string {
-  const short = name.length > maxLength ? `${name.slice(0, maxLength).toWellFormed()}…` : name;
-  return short.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, '\uFFFD');
+  return excerpt(name, maxLength).replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, '\uFFFD');
 }
 
 /** Every message starts with `[kts]`, which can serve as a bot's required keyword. */

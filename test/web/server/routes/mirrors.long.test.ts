@@ -39,7 +39,7 @@ async function open(options: Partial<DashboardOptions> = {}) {
 
 async function report(name: string, status: Partial<StatusEntry>): Promise<void> {
   const client = target.connect();
-  await createStateTopic(client, name, 1);
+  await createStateTopic(client, name, 1, expect.unreachable);
   const defaults = { instance: 'one', atMs: Date.now(), phase: 'stopped', groups: 0, problems: [] } as const;
   const entry = { ...defaults, isTransactional: true, appends: false, selection: EVERYTHING, ...status };
   await writeControl(client, name, (state) => state.set('status', [], entry));
@@ -108,7 +108,7 @@ it('names a mirror that is silent, unreadable or of a later version, and shows t
   await report('denied', {});
   await report('later', {});
   await target.cluster.produce('_kts-mirror.later', [{ key: '["status"]', value: '{"v":99}', partition: 1 }]);
-  await createStateTopic(target.connect(), 'new', 1);
+  await createStateTopic(target.connect(), 'new', 1, expect.unreachable);
   await target.cluster.addFault({ api: 'Fetch', topic: '_kts-mirror.denied', error: 'TOPIC_AUTHORIZATION_FAILED' });
   const { get } = await open();
   const unreadable = { phase: 'unreadable', problemCounts: null, reportedLag: null };
