@@ -41,7 +41,9 @@ type Warn = (message: string) => void;
 
 async function openSourceOffsets(warn: Warn): Promise<void> {
   const worker = { 'bootstrap.servers': bootstrapServers, 'offset.storage.partitions': '1' };
-  const host = { runtime, env: {}, worker, logger: { ...SILENT_LOGGER, warn }, offsets: { topic: 'other' } };
+  // The clients warn about a stopped broker through the same logger.
+  const logger = { ...SILENT_LOGGER, warn: (line: string) => line.startsWith('kts client') || warn(line) };
+  const host = { runtime, env: {}, worker, logger, offsets: { topic: 'other' } };
   const offsets = new SourceOffsets(host as unknown as TaskHost, 'c', { 'offsets.storage.topic': 'offsets' });
   await offsets.open().finally(() => offsets.close());
 }

@@ -36,7 +36,10 @@ it('continues from a position that only the topic has, and commits each line onc
   const value = JSON.stringify({ version: 1, sequence: 2, run: 'r1', file: releasedState(logs, 'app.log') });
   await using broker = await startBroker();
   await using client = connect({ bootstrapServers: broker.bootstrapServers, logger: null });
-  await client.createTopics(['logs', '_kts-tail-positions'].map((name) => ({ name, partitions: 1 })));
+  await client.createTopics([
+    { name: 'logs', partitions: 1 },
+    { name: '_kts-tail-positions', partitions: 1, configs: { 'cleanup.policy': 'compact' } },
+  ]);
   const producer = client.producer({ transactionalId: 'kts-tail-c1' });
   await producer.transaction(() => producer.send({ topic: '_kts-tail-positions', key: 'c1/e1/f0', value }));
   const options = { files: [logs.at('app.log')], topic: 'logs', positionFile: logs.at('state/positions.json') };
