@@ -2,6 +2,8 @@
  * The parser for every time and duration that users give to kts. It accepts only forms that have a single meaning:
  * `01/12/2026` is rejected, because it is January in some countries and December in others.
  */
+
+import { monthIndex } from '../../base/java/calendar.ts';
 import { DAY_MS, instantOf, LOCAL_ZONE, MAX_DATE_MS, parseOffset, type TimeZone, UTC } from '../../base/time-zone.ts';
 
 const UNIT_MS = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: DAY_MS, w: 604_800_000 } as const;
@@ -57,8 +59,6 @@ export function looksLikeEpochSeconds(value: number): boolean {
   return value >= 1e9 && value < 4_102_444_800;
 }
 
-const MONTHS = 'january february march april may june july august september october november december'.split(' ');
-
 /** Kafka's performance tests put a colon before the milliseconds. */
 const CLOCK = String.raw`(?<hour>\d{1,2}):(?<minute>\d{2})(?::(?<second>\d{2})(?:(?:[.,]|:(?=\d{3}))(?<fraction>\d{1,9}))?)?(?: ?(?<half>[AP]M))?`;
 /** Abbreviations such as CST and IST are not accepted, because each of them names several time zones. */
@@ -106,9 +106,7 @@ function clockOf(fields: DateFields, midnightMs: number): WrittenTime | undefine
 }
 
 function midnightOf({ year = '', month = '', day = '' }: DateFields): number | undefined {
-  const index = /^\d/.test(month)
-    ? Number(month) - 1
-    : MONTHS.findIndex((name) => name.startsWith(month.toLowerCase()));
+  const index = /^\d/.test(month) ? Number(month) - 1 : monthIndex(month);
   const date = new Date(0);
   const ms = date.setUTCFullYear(Number(year), index, Number(day));
   // A date that does not exist, such as June 31, moves to another month.

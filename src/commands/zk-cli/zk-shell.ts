@@ -2,6 +2,8 @@
  * The commands of ZooKeeper's shell, for cluster metadata and for znodes that users create. Each command returns the
  * lines to print, or throws a ShellError.
  */
+
+import { DATE_TO_STRING, dateFormatter } from '../../base/java/date-format.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Clock } from '../../runtime/runtime.ts';
@@ -233,17 +235,7 @@ function numbered(tree: Tree, path: string): string {
   return `${path}${String(Math.max(-1, ...used) + 1).padStart(10, '0')}`;
 }
 
-const DAYS = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'] as const;
-const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'] as const;
-
-/** Prints a time like Java's Date, in UTC. */
-function dateText(ms: number): string {
-  const date = new Date(ms);
-  const two = (value: number) => String(value).padStart(2, '0');
-  const time = `${two(date.getUTCHours())}:${two(date.getUTCMinutes())}:${two(date.getUTCSeconds())}`;
-  const day = `${DAYS[date.getUTCDay()]} ${MONTHS[date.getUTCMonth()]} ${two(date.getUTCDate())}`;
-  return `${day} ${time} UTC ${date.getUTCFullYear()}`;
-}
+const dateText = dateFormatter(DATE_TO_STRING);
 
 /** ZooKeeper's transaction numbers have no meaning here. */
 function statLines(tree: Tree, path: string, node: Znode): string[] {

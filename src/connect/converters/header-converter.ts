@@ -4,7 +4,7 @@
  * these as strings. Text that looks like an array or a map also stays a string.
  */
 import { isUtf8 } from 'node:buffer';
-import { dateParser } from '../data/date-parser.ts';
+import { dateParser } from '../../base/java/date-parser.ts';
 import type { TypedValue } from '../data/record.ts';
 import { decimalSchema, REQUIRED } from '../data/schema-builders.ts';
 import { Decimal } from '../data/value.ts';

@@ -1,8 +1,9 @@
 /** Prints values as Java's Connect does in UTC. Bytes are printed in base64, where Java may print an object's address. */
+
+import { DATE_TO_STRING, dateFormatter } from '../../base/java/date-format.ts';
 import { javaDoubleText, javaFloatText } from '../../base/java/double.ts';
 import { DAY_MS } from '../../base/time-zone.ts';
 import { DataError } from './data-error.ts';
-import { dateFormatter } from './date-format.ts';
 import { decimalText } from './decimal.ts';
 import { valueAt } from './fields.ts';
 import type { Schema } from './schema.ts';
@@ -15,7 +16,7 @@ export const ISO_PATTERNS = {
   timestamp: "yyyy-MM-dd'T'HH:mm:ss.SSS'Z'",
 } as const;
 
-const javaDateText = dateFormatter('EEE MMM dd HH:mm:ss zzz y');
+const javaDateText = dateFormatter(DATE_TO_STRING);
 const isoDate = dateFormatter(ISO_PATTERNS.date);
 const isoTime = dateFormatter(ISO_PATTERNS.time);
 const isoTimestamp = dateFormatter(ISO_PATTERNS.timestamp);

@@ -1,6 +1,7 @@
 /** The transforms that decide where a record goes, and the predicates. */
+
+import { dateFormatter } from '../../base/java/date-format.ts';
 import { DataError } from '../data/data-error.ts';
-import { dateFormatter } from '../data/date-format.ts';
 import { dateAt } from '../data/logical-types.ts';
 import { getString } from '../plugin/config.ts';
 import type { PredicatePlugin, TransformPlugin } from '../plugin/plugin.ts';

@@ -1,9 +1,10 @@
 /** The TimestampConverter transform, which converts between text, epoch numbers and Connect's temporal types, in UTC. */
+
+import { dateFormatter } from '../../base/java/date-format.ts';
+import { dateParser } from '../../base/java/date-parser.ts';
 import { DAY_MS } from '../../base/time-zone.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { DataError } from '../data/data-error.ts';
-import { dateFormatter } from '../data/date-format.ts';
-import { dateParser } from '../data/date-parser.ts';
 import { fieldIndex } from '../data/fields.ts';
 import { dateAt, kindOf } from '../data/logical-types.ts';
 import type { Schema, StructSchema } from '../data/schema.ts';
@@ -37,7 +38,7 @@ function converter(
   if (target === 'string' && pattern === '') throw new ConfigError('target.type=string needs a date pattern in format');
   const format = dateFormatter(pattern);
   // With any other target, the pattern can only be meant for parsing, so an unsupported one is rejected at once.
-  let parse = target === 'string' ? undefined : dateParser(pattern);
+  let parse = target === 'string' ? undefined : dateParser(pattern, DataError);
   const unit = NANOS_PER_UNIT[getString(config, 'unix.precision') as keyof typeof NANOS_PER_UNIT];
 
   function epochMs(value: Value): number {
@@ -46,7 +47,7 @@ function converter(
     if (typeof value !== 'string')
       throw new DataError(`TimestampConverter cannot read ${describeValue(value)} as a time`);
     if (pattern === '') throw new DataError('TimestampConverter needs a date pattern in format to read a string');
-    parse ??= dateParser(pattern);
+    parse ??= dateParser(pattern, DataError);
     return parse(value);
   }
 

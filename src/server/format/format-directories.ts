@@ -3,6 +3,7 @@
  * files as Kafka's tool, with `meta.properties` last, so that a directory with that file is complete.
  */
 import { join } from 'node:path';
+import { DATE_TO_STRING, dateFormatter } from '../../base/java/date-format.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { randomUuid, type Uuid } from '../../base/uuid.ts';
 import { ConfigError } from '../../config/config-error.ts';
@@ -208,7 +209,7 @@ function formatDirectory(runtime: FormatRuntime, config: FormatConfig, plan: For
     ['version', '1'],
     ['cluster.id', plan.clusterId],
   ];
-  const text = formatProperties(lines, `\n${javaDate(nowMs)}`);
+  const text = formatProperties(lines, `\n${dateFormatter(DATE_TO_STRING)(nowMs)}`);
   files.replaceFileSync(join(directory, 'meta.properties'), text);
 }
 
@@ -275,16 +276,4 @@ function recordText(record: MetadataRecord): string {
 function bootstrapMetadataText(records: readonly MetadataRecord[], metadataVersion: number): string {
   const texts = records.map((record) => `ApiMessageAndVersion(${recordText(record)} at version ${record.version})`);
   return `BootstrapMetadata(records=[${texts.join(', ')}], metadataVersionLevel=${metadataVersion}, source=format command)`;
-}
-
-const DAYS = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
-const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
-
-/** Formats the date line that Java writes in a properties file: `Sat Nov 21 16:25:44 UTC 2026`. */
-function javaDate(nowMs: number): string {
-  const date = new Date(nowMs);
-  const two = (n: number): string => String(n).padStart(2, '0');
-  const time = [date.getUTCHours(), date.getUTCMinutes(), date.getUTCSeconds()].map(two).join(':');
-  const day = `${DAYS[date.getUTCDay()]} ${MONTHS[date.getUTCMonth()]} ${two(date.getUTCDate())}`;
-  return `${day} ${time} UTC ${date.getUTCFullYear()}`;
 }

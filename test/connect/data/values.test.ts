@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { calendarDate, epochDay } from '../../../src/base/java/calendar.ts';
+import { dateFormatter } from '../../../src/base/java/date-format.ts';
+import { dateParser } from '../../../src/base/java/date-parser.ts';
 import { javaFloatText } from '../../../src/base/java/double.ts';
-import { calendarDate, epochDay } from '../../../src/connect/data/calendar.ts';
-import { dateFormatter } from '../../../src/connect/data/date-format.ts';
-import { dateParser } from '../../../src/connect/data/date-parser.ts';
 import {
   decimalFromBytes,
   decimalPlainText,

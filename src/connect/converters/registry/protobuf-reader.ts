@@ -1,4 +1,6 @@
 /** Maps a Protobuf message to Connect as Confluent's ProtobufData does, and reads its values. */
+
+import { calendarDate, epochDay } from '../../../base/java/calendar.ts';
 import { DAY_MS } from '../../../base/time-zone.ts';
 import { PayloadReader } from '../../../schemas/payload-reader.ts';
 import { type EnumType, type Field, isMessage, type MessageType } from '../../../schemas/protobuf/linker.ts';
@@ -7,7 +9,6 @@ import type { OptionValue, Scalar } from '../../../schemas/protobuf/syntax.ts';
 import { isWrapper } from '../../../schemas/protobuf/well-known.ts';
 import { defaultSlot, parseMessage, type Slot, unquoted } from '../../../schemas/protobuf/wire.ts';
 import { unframe } from '../../../schemas/wire-format.ts';
-import { calendarDate, epochDay } from '../../data/calendar.ts';
 import { DataError } from '../../data/data-error.ts';
 import { decimalFromBytes } from '../../data/decimal.ts';
 import { dateAt, fromPrimitive } from '../../data/logical-types.ts';

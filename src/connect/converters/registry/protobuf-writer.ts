@@ -2,6 +2,8 @@
  * Maps a Connect schema to proto3 as Confluent's ProtobufData does, and writes its values. Unlike Confluent, kts gives
  * a map's keys and values the label `optional` too, so that their nulls are preserved.
  */
+
+import { calendarDate } from '../../../base/java/calendar.ts';
 import { inMapOrder } from '../../../base/java/order.ts';
 import { DAY_MS } from '../../../base/time-zone.ts';
 import { WIRE } from '../../../base/wire-reader.ts';
@@ -9,7 +11,6 @@ import { PayloadWriter } from '../../../schemas/payload-writer.ts';
 import { builtInImport } from '../../../schemas/protobuf/built-in-imports.ts';
 import { printProto } from '../../../schemas/protobuf/printer.ts';
 import { isScalar } from '../../../schemas/protobuf/syntax.ts';
-import { calendarDate } from '../../data/calendar.ts';
 import { DataError } from '../../data/data-error.ts';
 import { decimalToBytes } from '../../data/decimal.ts';
 import { kindOf, type LogicalKind, toPrimitive } from '../../data/logical-types.ts';

@@ -1,9 +1,9 @@
 /** The interceptors that come with Flume, with the same keys and defaults. */
 import { isUtf8 } from 'node:buffer';
+import { jodaParser } from '../../../base/java/date-parser.ts';
 import { addressesOf, canonicalHostName } from '../../../runtime/net/host-names.ts';
 import type { AgentHost, ComponentTypes, Interceptor } from '../components.ts';
 import type { Section } from '../section.ts';
-import { timeParser } from './time-pattern.ts';
 
 type Plan = (section: Section, host: AgentHost) => Interceptor | Promise<Interceptor>;
 
@@ -67,7 +67,7 @@ function groupSerializer(section: Section): (text: string) => string | undefined
   if (type.toLowerCase() === 'default' || type === 'PassThroughSerializer') return (text) => text;
   if (type !== 'MillisSerializer')
     throw section.invalid('type', 'use default or RegexExtractorInterceptorMillisSerializer with its package');
-  const parse = timeParser(section.required('pattern'));
+  const parse = jodaParser(section.required('pattern'));
   if (parse === undefined) throw section.invalid('pattern', 'the supported fields are y, M, d, H, m, s, S and Z');
   return (text) => parse(text)?.toString();
 }

@@ -1,8 +1,9 @@
 /** The syslogtcp and syslogudp sources. They parse RFC 3164 and RFC 5424 messages into the same headers as Flume. */
+
+import { monthIndex } from '../../../base/java/calendar.ts';
 import { serveDatagrams } from '../../../runtime/net/stream-server.ts';
 import type { AgentHost, Source } from '../components.ts';
 import { type FlumeEvent, newEvent } from '../event.ts';
-import { MONTHS } from '../interceptors/time-pattern.ts';
 import type { Section } from '../section.ts';
 import { type Line, LineSplitter } from './line-splitter.ts';
 import { listenAddress, MAX_NETWORK_LINE_LENGTH, networkSource, streamSource } from './network.ts';
@@ -21,7 +22,7 @@ const DATAGRAM_OVERHEAD_BYTES = 2_048;
 function timeOf(text: string, nowMs: number): number {
   if (/^\d/.test(text)) return Date.parse(text);
   const [name = '', ...numbers] = text.split(/[\s:]+/);
-  const month = MONTHS.indexOf(name.toLowerCase());
+  const month = monthIndex(name);
   const year = new Date(nowMs).getFullYear();
   const times = [year + 1, year, year - 1].map((one) => new Date(one, month, ...numbers.map(Number)).getTime());
   return month < 0 ? Number.NaN : (times.find((ms) => ms <= nowMs + MONTH_MS) ?? Number.NaN);

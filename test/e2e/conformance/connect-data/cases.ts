@@ -1,6 +1,7 @@
 /** Generates the cases that kts and Java both run. */
+
+import { dateFormatter } from '../../../../src/base/java/date-format.ts';
 import type { Seeded } from '../../../../src/base/seeded.ts';
-import { dateFormatter } from '../../../../src/connect/data/date-format.ts';
 import { structOf } from '../../../../src/connect/data/fields.ts';
 import type { SinkRecord, TypedValue } from '../../../../src/connect/data/record.ts';
 import type { Schema } from '../../../../src/connect/data/schema.ts';

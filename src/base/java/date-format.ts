@@ -1,9 +1,6 @@
-/**
- * Formats times with the patterns of Java's SimpleDateFormat, in UTC and the US English locale. A pattern that Java
- * rejects is rejected.
- */
-import { KtsError } from '../../base/kts-error.ts';
-import { DAY_MS } from '../../base/time-zone.ts';
+/** Formats times with the patterns of Java's SimpleDateFormat, in the US English locale. */
+import { KtsError } from '../kts-error.ts';
+import { DAY_MS, LOCAL_ZONE, offsetText } from '../time-zone.ts';
 import { type CalendarDate, calendarDate, epochDay, MONTHS, WEEKDAYS, weekday } from './calendar.ts';
 
 /** Literal text, or a pattern letter and how often it is repeated. */
@@ -12,6 +9,8 @@ export type PatternPart = string | { readonly letter: string; readonly width: nu
 interface Instant extends CalendarDate {
   readonly days: number;
   readonly msOfDay: number;
+  readonly offsetMs: number;
+  readonly isLocal: boolean;
 }
 
 type FieldFormat = (instant: Instant, width: number) => string | number;
@@ -27,6 +26,12 @@ const monthText: FieldFormat = ({ month }, width) => (width < 3 ? month : nameTe
 function yearText(year: number, width: number): number {
   const yearOfEra = year > 0 ? year : 1 - year;
   return width === 2 ? yearOfEra % 100 : yearOfEra;
+}
+
+function zoneName({ days, msOfDay, offsetMs, isLocal }: Instant, width: number): string {
+  if (!isLocal) return width < 4 ? 'UTC' : 'Coordinated Universal Time';
+  const format = new Intl.DateTimeFormat('en-US', { timeZoneName: width < 4 ? 'short' : 'long' });
+  return format.formatToParts(days * DAY_MS + msOfDay - offsetMs).at(-1)?.value ?? '';
 }
 
 const FIELDS: Readonly<Record<string, FieldFormat>> = {
@@ -50,33 +55,56 @@ const FIELDS: Readonly<Record<string, FieldFormat>> = {
   m: ({ msOfDay }) => Math.floor(msOfDay / 60_000) % 60,
   s: ({ msOfDay }) => Math.floor(msOfDay / 1000) % 60,
   S: ({ msOfDay }) => msOfDay % 1000,
-  z: (_, width) => (width < 4 ? 'UTC' : 'Coordinated Universal Time'),
-  Z: () => '+0000',
-  X: () => 'Z',
+  z: zoneName,
+  Z: ({ offsetMs }) => (offsetMs === 0 ? '+0000' : offsetText(offsetMs).replace(':', '')),
+  X: ({ offsetMs }, width) =>
+    width > 2 ? offsetText(offsetMs) : offsetText(offsetMs).replace(width === 1 ? /:.*/ : ':', ''),
 };
 
 /** An escaped quote, quoted text, a run of one letter, or any other character. */
 const TOKEN = /''|'((?:[^']|'')*)'(?!')|([a-zA-Z])\2*|[\s\S]/g;
 
-export function patternParts(pattern: string): PatternPart[] {
+/** Receives each token that Java rejects, and Java's message. If it returns, a token that is not a field is literal text. */
+type OnInvalid = (token: string, javaMessage: string) => void;
+
+export function patternParts(pattern: string, onInvalid = rejectionOf(pattern)): PatternPart[] {
   return [...pattern.matchAll(TOKEN)].map(([token, quoted, letter]) => {
-    if (token === "'") throw new KtsError(`the date pattern ${pattern} has an unclosed quote`);
+    if (token === "'") onInvalid(token, 'Unterminated quote');
     if (letter === undefined) return (quoted ?? token).replaceAll("''", "'");
-    if (FIELDS[letter] === undefined || (letter === 'X' && token.length > 3)) {
-      throw new KtsError(
-        `the date pattern ${pattern} has the unknown field ${token}; put literal text in single quotes`,
-      );
-    }
-    return { letter, width: token.length };
+    if (letter === 'X' && token.length > 3) onInvalid(token, `invalid ISO 8601 format: length=${token.length}`);
+    if (letter in FIELDS) return { letter, width: token.length };
+    onInvalid(token, `Illegal pattern character '${letter}'`);
+    return token;
   });
 }
 
-export function dateFormatter(pattern: string): (ms: number) => string {
-  const parts = patternParts(pattern);
+function rejectionOf(pattern: string): OnInvalid {
+  return (token) => {
+    const problem =
+      token === "'" ? 'an unclosed quote' : `the unknown field ${token}; put literal text in single quotes`;
+    throw new KtsError(`the date pattern ${pattern} has ${problem}`);
+  };
+}
+
+/** By default, times are in UTC and a pattern that Java rejects throws a KtsError. */
+export function dateFormatter(
+  pattern: string,
+  { isLocal = false, onInvalid = rejectionOf(pattern) } = {},
+): (ms: number) => string {
+  const parts = patternParts(pattern, onInvalid);
   return (ms) => {
-    const days = Math.floor(ms / DAY_MS);
+    const offsetMs = isLocal ? LOCAL_ZONE(ms) : 0;
+    const days = Math.floor((ms + offsetMs) / DAY_MS);
     const { year, month, day } = calendarDate(days);
-    const instant: Instant = { year, month, day, days, msOfDay: ms - days * DAY_MS };
+    const instant: Instant = {
+      year,
+      month,
+      day,
+      days,
+      msOfDay: Math.floor(ms) + offsetMs - days * DAY_MS,
+      offsetMs,
+      isLocal,
+    };
     let text = '';
     for (const part of parts) {
       if (typeof part === 'string') text += part;
@@ -88,3 +116,6 @@ export function dateFormatter(pattern: string): (ms: number) => string {
     return text;
   };
 }
+
+/** The pattern of Java's `Date.toString`: `Sat Nov 21 16:25:44 UTC 2026`. */
+export const DATE_TO_STRING = 'EEE MMM dd HH:mm:ss zzz y';

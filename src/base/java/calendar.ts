@@ -1,5 +1,5 @@
 /** Java's GregorianCalendar in UTC. Unlike JavaScript's calendar, it is Julian before 15 October 1582. */
-import { DAY_MS } from '../../base/time-zone.ts';
+import { DAY_MS } from '../time-zone.ts';
 
 export const MONTHS: readonly string[] =
   'January February March April May June July August September October November December'.split(' ');
@@ -44,4 +44,10 @@ export function epochDay({ year, month, day }: CalendarDate): number {
 /** Returns 0 for Sunday and 6 for Saturday. */
 export function weekday(days: number): number {
   return (((days + 4) % 7) + 7) % 7;
+}
+
+/** Returns 0 for `January` or a prefix such as `jan`, in any case, and -1 for text that starts no month's name. */
+export function monthIndex(text: string): number {
+  const prefix = text.toLowerCase();
+  return MONTHS.findIndex((name) => name.toLowerCase().startsWith(prefix));
 }
