@@ -1,6 +1,6 @@
 /** Applies the options that `kts schema-registry` and `kts connect` share to the service's properties. */
 import { resolve } from 'node:path';
-import { addressText } from '../base/address-text.ts';
+import { addressText, withoutBrackets } from '../base/address-text.ts';
 import { splitList } from '../config/listeners.ts';
 import type { CommandContext } from '../console/command.ts';
 import { usageError } from '../console/command-error.ts';
@@ -55,7 +55,7 @@ export async function applyListener(
       'use --override listeners=…',
     );
   }
-  const address = addressText({ host: (host ?? oldHost ?? '').replace(/^\[|\]$/g, ''), port: port ?? Number(oldPort) });
+  const address = addressText({ host: withoutBrackets(host ?? oldHost ?? ''), port: port ?? Number(oldPort) });
   properties.set('listeners', `${cert === undefined ? scheme : 'https'}://${address}`);
   if (cert === undefined || key === undefined) return;
   for (const name of ['location', 'password']) properties.delete(`${tlsPrefix}ssl.keystore.${name}`);

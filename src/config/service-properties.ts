@@ -1,4 +1,6 @@
 /** Reads the properties of a service with an HTTP API, such as the schema registry or a Connect worker. */
+
+import { withoutBrackets } from '../base/address-text.ts';
 import { decodeText } from '../base/text-encoding.ts';
 import type { Files } from '../runtime/runtime.ts';
 import { ConfigError } from './config-error.ts';
@@ -46,7 +48,7 @@ export function parseHttpListener(text: string): { host: string; port: number; i
   if (scheme === undefined || Number(port) > 65_535) {
     throw new ConfigError(`invalid listener '${text}'`, { hint: 'write http://HOST:PORT or https://HOST:PORT' });
   }
-  return { host: host.replace(/^\[|\]$/g, '') || '0.0.0.0', port: Number(port), isSecure: scheme.length === 5 };
+  return { host: withoutBrackets(host) || '0.0.0.0', port: Number(port), isSecure: scheme.length === 5 };
 }
 
 /** `source` is the setting that names the file. */

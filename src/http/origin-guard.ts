@@ -3,6 +3,8 @@
  * and the origin check defeats cross-site requests. Programs send neither Origin nor Sec-Fetch-Site, so only the Host
  * check applies to them.
  */
+
+import { hostOf } from '../base/address-text.ts';
 import { isAddress } from '../base/ip-address.ts';
 
 export interface GuardedRequest {
@@ -32,10 +34,7 @@ export interface OriginPolicy {
 
 /** Returns the name or address in a Host header, in lower case and without the port and the brackets. */
 export function hostName(host: string): string {
-  return host
-    .replace(/:\d+$/, '')
-    .replace(/^\[(.*)\]$/, '$1')
-    .toLowerCase();
+  return hostOf(host).toLowerCase();
 }
 
 /** An address, a name without a dot, and a name below these reserved domains cannot be registered on the internet. */

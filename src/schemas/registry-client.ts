@@ -2,6 +2,8 @@
  * A client of Confluent's schema registry REST API. It uses only the routes that compatible registries also serve, and
  * caches nothing.
  */
+
+import { percentDecoded } from '../base/http-url.ts';
 import { KtsError } from '../base/kts-error.ts';
 import { MAX_REFERENCES, MAX_TOTAL_SCHEMA_BYTES } from './limits.ts';
 import {
@@ -14,7 +16,7 @@ import {
   type SubjectConfig,
   type SubjectVersion,
 } from './registry-api.ts';
-import { type Method, percentDecoded, type RegistryClientOptions, RegistryTransport } from './registry-transport.ts';
+import { type Method, type RegistryClientOptions, RegistryTransport } from './registry-transport.ts';
 
 export { MAX_RESPONSE_BYTES, type RegistryClientOptions } from './registry-transport.ts';
 

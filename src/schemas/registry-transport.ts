@@ -3,6 +3,7 @@
  * status is retried at the same URL before the next URL is tried.
  */
 import { backoffMs, jittered } from '../base/backoff.ts';
+import { serviceUrl } from '../base/http-url.ts';
 import { EXIT, KtsError } from '../base/kts-error.ts';
 import { type HttpResponse, httpRequest } from '../runtime/net/http-client.ts';
 import { nodeRandom } from '../runtime/node/node-time.ts';
@@ -55,36 +56,18 @@ export function isTemporaryStatus(status: number): boolean {
   return status === 408 || status === 429 || status >= 500;
 }
 
-/** Percent-decodes a part of a URL. A lone `%` is taken literally. */
-export function percentDecoded(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
-}
-
 function parseEndpoint(text: string, options: RegistryClientOptions): Endpoint {
-  const url = URL.parse(text.includes('://') ? text : `http://${text}`);
-  if (
-    url === null ||
-    !/^https?:$/.test(url.protocol) ||
-    url.search !== '' ||
-    url.hash !== '' ||
-    url.pathname.includes('@')
-  ) {
-    // The text is not quoted, because it may contain a password.
+  const url = serviceUrl(text, options.userInfo);
+  if (url === undefined) {
     throw new KtsError('invalid schema registry URL', {
       hint: 'use http://HOST:PORT or https://HOST:PORT, and percent-encode special characters in a password',
       exitCode: EXIT.usage,
     });
   }
-  const { userInfo, bearerToken, logicalCluster, identityPoolId } = options;
-  const basic = url.username === '' ? userInfo : percentDecoded(`${url.username}:${url.password}`);
-  const bearer = bearerToken === undefined ? undefined : `Bearer ${bearerToken}`;
-  const authorization = basic === undefined ? bearer : `Basic ${Buffer.from(basic).toString('base64')}`;
+  const { bearerToken, logicalCluster, identityPoolId } = options;
+  const authorization = url.authorization ?? (bearerToken === undefined ? undefined : `Bearer ${bearerToken}`);
   return {
-    base: `${url.origin}${url.pathname}`.replace(/\/+$/, ''),
+    base: url.base,
     headers: {
       accept: `${REGISTRY_CONTENT_TYPE}, application/json`,
       ...(authorization && { authorization }),

@@ -1,12 +1,12 @@
 /** Sends requests to a Connect worker. A request that a rebalance has rejected is repeated until its timeout. */
 import { backoffMs } from '../../base/backoff.ts';
 import { excerpt } from '../../base/excerpt.ts';
+import { serviceUrl } from '../../base/http-url.ts';
 import { EXIT, KtsError, type KtsErrorDetails } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
 import { type HttpResponse, httpRequest } from '../../runtime/net/http-client.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
-import { percentDecoded } from '../../schemas/registry-transport.ts';
 import { rawJSON } from '../records/values/number.ts';
 import { redactor } from './secrets.ts';
 import type { ConnectorAdminOptions } from './types.ts';
@@ -73,9 +73,8 @@ export class ConnectTransport {
 
   constructor(options: ConnectorAdminOptions, runtime: Pick<Runtime, 'clock' | 'timers'>) {
     const { url: text, timeoutMs = DEFAULT_TIMEOUT_MS } = options;
-    const url = URL.parse(String(text).includes('://') ? text : `http://${text ?? ''}`);
-    if (url === null || !/^https?:$/.test(url.protocol) || /[?#@,]/.test(url.pathname + url.search + url.hash)) {
-      // The text is not quoted, because it may contain a password.
+    const url = serviceUrl(String(text ?? ''), options.userInfo);
+    if (url === undefined || url.base.includes(',')) {
       throw new KtsError('invalid Kafka Connect URL', {
         hint: 'use one http://HOST:PORT or https://HOST:PORT, and percent-encode special characters in a password',
         exitCode: EXIT.usage,
@@ -87,12 +86,11 @@ export class ConnectTransport {
         exitCode: EXIT.usage,
       });
     }
-    const userInfo = url.username === '' ? options.userInfo : percentDecoded(`${url.username}:${url.password}`);
-    this.url = `${url.origin}${url.pathname}`.replace(/\/+$/, '');
+    this.url = url.base;
     this.#headers = {
       accept: 'application/json',
       'content-type': 'application/json',
-      ...(userInfo && { authorization: `Basic ${Buffer.from(userInfo).toString('base64')}` }),
+      ...(url.authorization && { authorization: url.authorization }),
     };
     this.#tls = options.tls;
     this.#timeoutMs = timeoutMs;

@@ -2,6 +2,8 @@
  * Works out who may do what on a topic, by the rules of Kafka's StandardAuthorizer. Brokers hide the values of
  * `super.users` and `allow.everyone.if.no.acl.found`, so a result says only whether they are set.
  */
+
+import { withoutBrackets } from '../../base/address-text.ts';
 import { hostAddress, isAddress } from '../../base/ip-address.ts';
 import type { Acl } from '../../client/admin/acls.ts';
 import { describeConfigs, ResourceType } from '../../client/admin/configs.ts';
@@ -74,7 +76,7 @@ function coversHost(outer: string, inner: string): boolean {
   if (outer === WILDCARD || outer === inner) return true;
   const [address = '', length] = inner.split('/');
   const isNarrower = length === undefined || Number(length) >= Number(outer.split('/')[1]);
-  return isNarrower && rangeOf(outer)?.contains(address.replace(/^\[|\]$/g, '')) === true;
+  return isNarrower && rangeOf(outer)?.contains(withoutBrackets(address)) === true;
 }
 
 function decide(acls: readonly Acl[], operation: Decision['operation']): Decision {

@@ -2,6 +2,8 @@
  * CreateAcls and DeleteAcls: each ACL and each filter gets its own result, in request order, and all records form one
  * batch. Creating an existing ACL is not an error and writes no second record.
  */
+
+import { addressRange, isRange } from '../../base/address-range.ts';
 import { randomUuid } from '../../base/uuid.ts';
 import { type StoredAcl, storedAcls } from '../../metadata/acls.ts';
 import { METADATA_VERSIONS, MV } from '../../metadata/features.ts';
@@ -21,7 +23,6 @@ import {
   ResourceType,
 } from '../../security/authorizer/acl.ts';
 import { type AclFilterFields, matchesAcl } from '../../security/authorizer/acl-filter.ts';
-import { addressRange, isRange } from '../../security/authorizer/address-range.ts';
 import { MAX_RECORDS_PER_USER_OPERATION, type OperationContext, type OperationResult } from '../operation.ts';
 
 function reject(message: string): never {

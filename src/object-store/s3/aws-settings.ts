@@ -1,9 +1,9 @@
 /** The settings that AWS's tools take from the environment and from the shared `config` and `credentials` files. */
 import { join } from 'node:path';
 import { asError } from '../../base/as-error.ts';
-import { isLoopbackHost } from '../../base/ip-address.ts';
 import { printable } from '../../base/printable.ts';
-import type { HttpProxy } from '../../runtime/net/http-client.ts';
+import type { HttpProxy } from '../../runtime/net/proxy.ts';
+import { environmentProxy } from '../../runtime/net/proxy.ts';
 import type { Processes } from '../../runtime/process/processes.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import { ObjectStoreError } from '../object-store.ts';
@@ -90,22 +90,8 @@ export class AwsSettings {
     return path && this.readFile(path, 'the CA bundle');
   }
 
-  /** Follows HTTPS_PROXY, HTTP_PROXY and NO_PROXY. A loopback address is always reached directly. */
-  proxyFor({ protocol, hostname, host }: URL): HttpProxy | undefined {
-    const either = (name: string) => this.variable(name.toLowerCase()) ?? this.variable(name);
-    const name = protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY';
-    const text = either(name);
-    if (text === undefined || isLoopbackHost(hostname)) return undefined;
-    const excluded = (either('NO_PROXY') ?? '').toLowerCase().match(/[^\s,]+/g) ?? [];
-    const matches = (domain: string) => [hostname, host].some((each) => `.${each}`.endsWith(`.${domain}`));
-    if (excluded.some((entry) => entry === '*' || matches(entry.replace(/^\*?\./, '')))) return undefined;
-    const url = URL.parse(text.includes('://') ? text : `http://${text}`);
-    if (url?.protocol !== 'http:') throw rejected(`${name} must have the form http://HOST:PORT`);
-    const login = `${url.username}:${url.password}`.replace(/%([\da-f]{2})/gi, (_, hex: string) =>
-      String.fromCharCode(Number.parseInt(hex, 16)),
-    );
-    const authorization = url.username === '' ? undefined : `Basic ${btoa(login)}`;
-    return { host: url.hostname.replace(/^\[|\]$/g, ''), port: Number(url.port || 80), authorization };
+  proxyFor(url: URL): HttpProxy | undefined {
+    return environmentProxy(url, this.#environment.env, rejected);
   }
 
   readFile(path: string, what: string): string {

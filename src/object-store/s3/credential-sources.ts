@@ -104,7 +104,8 @@ interface Call extends HttpRoute {
 async function call(source: string, { signal }: CredentialSearch, request: Call): Promise<HttpResponse> {
   const { method = 'GET', headers = {}, body = '', timeoutMs = TIMEOUT_MS, ...target } = request;
   try {
-    return await httpRequest({ ...target, timeoutMs, signal }, { method, headers, body });
+    // A proxy must not see the credentials of a container or an instance.
+    return await httpRequest({ proxyFor: () => undefined, ...target, timeoutMs, signal }, { method, headers, body });
   } catch (error) {
     throw failure(source, asError(error).message, true);
   }

@@ -5,20 +5,15 @@
 import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import type { Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
+import { withoutBrackets } from '../../base/address-text.ts';
 import type { ClientTls } from '../runtime.ts';
-
-export interface HttpProxy {
-  readonly host: string;
-  readonly port: number;
-  /** The value of the Proxy-Authorization header. */
-  readonly authorization?: string | undefined;
-}
+import { defaultProxy, type HttpProxy } from './proxy.ts';
 
 /** How to reach a server. */
 export interface HttpRoute {
   /** Absent: the CAs that Node trusts. */
   readonly tls?: ClientTls | undefined;
-  /** Returns the proxy for a URL, or undefined for a direct connection. */
+  /** Returns the proxy for a URL, or undefined for a direct connection. Absent: `defaultProxy`. */
   readonly proxyFor?: ((url: URL) => HttpProxy | undefined) | undefined;
 }
 
@@ -93,7 +88,7 @@ async function exchange(first: HttpRequest, target: HttpTarget, follows = true):
   const signal = target.signal === undefined ? timeout : AbortSignal.any([timeout, target.signal]);
   let request = first;
   for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
-    const proxy = target.proxyFor?.(request.url);
+    const proxy = (target.proxyFor ?? defaultProxy)(request.url);
     try {
       const response = await send(request, { tls: target.tls, proxy, signal });
       if (!follows || !REDIRECTS.includes(response.statusCode) || response.headers.location === undefined) {
@@ -144,7 +139,7 @@ async function send({ url, method, headers, body }: HttpRequest, transport: Tran
     import('node:tls'),
     import('../node/node-tls.ts'),
   ]);
-  const host = url.hostname.replace(/^\[|\]$/g, '');
+  const host = withoutBrackets(url.hostname);
   const port = Number(url.port || 443);
   const secure: ConnectionOptions = { host, port, ...clientOptions(host, transport.tls) };
   const tunnel = proxy && { socket: await openTunnel(`${url.hostname}:${port}`, proxy, signal) };
@@ -166,7 +161,7 @@ function proxyHeaders({ authorization }: HttpProxy): Record<string, string> {
 /** Returns the options that send a request without TLS through a proxy. */
 export function viaProxy(url: URL, headers: HttpRequest['headers'], proxy: HttpProxy): RequestOptions {
   const all = { ...headers, host: url.host, ...proxyHeaders(proxy) };
-  return { hostname: proxy.host, port: proxy.port, path: url.href, headers: all };
+  return { hostname: proxy.host, port: proxy.port, path: url.origin + url.pathname + url.search, headers: all };
 }
 
 export async function openTunnel(authority: string, proxy: HttpProxy, signal: AbortSignal): Promise<Socket> {

@@ -6,9 +6,11 @@ import http from 'node:http';
 import https from 'node:https';
 import type { Duplex } from 'node:stream';
 import { connect, createSecureContext } from 'node:tls';
+import { hostText } from '../../base/address-text.ts';
 import { nodeClock } from '../node/node-time.ts';
 import { nodeTimers } from '../node/node-timers.ts';
-import { type HttpProxy, openTunnel, USER_AGENT, viaProxy } from './http-client.ts';
+import { openTunnel, USER_AGENT, viaProxy } from './http-client.ts';
+import type { HttpProxy } from './proxy.ts';
 
 export interface ResponseHead {
   readonly status: number;
@@ -131,7 +133,7 @@ export class HttpPool {
     agent.createConnection = ({ host, port, servername }: https.RequestOptions, created) => {
       const done = created as (error: Error | null, socket?: Duplex) => void;
       const signal = AbortSignal.any([this.#closing.signal, AbortSignal.timeout(TUNNEL_TIMEOUT_MS)]);
-      openTunnel(`${host?.includes(':') ? `[${host}]` : host}:${port}`, proxy, signal)
+      openTunnel(`${hostText(host ?? '')}:${port}`, proxy, signal)
         .then((socket) => connect({ socket, host: host ?? undefined, servername, ...trust }))
         .then((socket) => done(null, socket), done);
       return undefined;

@@ -6,8 +6,8 @@
  * the shortest, and entries in the order of compareEntries. The first deny wins; otherwise the last allow.
  */
 
+import { type AddressRange, addressRange, isRange } from '../../base/address-range.ts';
 import { type Acl, Operation, PatternType, Permission, WILDCARD, WILDCARD_PRINCIPAL } from './acl.ts';
-import { type AddressRange, addressRange, isRange } from './address-range.ts';
 
 const { ALL, READ, WRITE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS } = Operation;
 

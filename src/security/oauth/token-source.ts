@@ -3,6 +3,7 @@
  * authenticates with a secret or a signed assertion. A token is reused for most of its lifetime and then refreshed.
  */
 import { fileURLToPath } from 'node:url';
+import { basicAuthorization } from '../../base/http-url.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { type HttpResponse, type HttpRoute, httpPost } from '../../runtime/net/http-client.ts';
 import { TokenError } from '../sasl/client-login.ts';
@@ -113,7 +114,7 @@ function tokenRequests(url: string, { value, module, runtime }: TokenLoginOption
   }
   const isEncoded = value(`${PREFIX}header.urlencode`) === 'true';
   const pair = isEncoded ? `${encodeURIComponent(id)}:${encodeURIComponent(secret)}` : `${id}:${secret}`;
-  const headers = { authorization: `Basic ${Buffer.from(pair, 'utf8').toString('base64')}` };
+  const headers = { authorization: basicAuthorization(pair) };
   return () => ({ headers, fields: grant });
 }
 

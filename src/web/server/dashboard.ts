@@ -1,6 +1,7 @@
 /** Starts the dashboard: an HTTP server that is an ordinary client of its clusters. */
 
 import { getRequestListener } from '@hono/node-server';
+import { hostText } from '../../base/address-text.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { randomHex } from '../../base/random-hex.ts';
 import { serveHttp } from '../../http/server.ts';
@@ -57,7 +58,7 @@ function listenError(error: NodeJS.ErrnoException, host: string, port: number): 
 
 /** Returns the host for the printed link. */
 function linkHost(host: string, isProtected: boolean): string {
-  if (!['127.0.0.1', '0.0.0.0', '::'].includes(host)) return host.includes(':') ? `[${host}]` : host;
+  if (!['127.0.0.1', '0.0.0.0', '::'].includes(host)) return hostText(host);
   // `localhost` can resolve to ::1, where another local user could listen and receive the credentials.
   return isProtected ? '127.0.0.1' : 'localhost';
 }

@@ -4,7 +4,7 @@
  * the ZOOKEEPER listener.
  */
 
-import { addressText } from '../../base/address-text.ts';
+import { addressText, withoutBrackets } from '../../base/address-text.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { decodeText } from '../../base/text-encoding.ts';
 import type { Properties } from '../../config/config-values.ts';
@@ -207,7 +207,7 @@ function member(myid: number, value: string, where: string): Member {
     myid,
     host: (match[1] ?? match[2]) as string,
     peerPort,
-    clientHost: clientHost.replace(/^\[(.*)\]$/, '$1'),
+    clientHost: withoutBrackets(clientHost),
     clientPort,
   };
 }

@@ -7,8 +7,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { beforeEach, expect, it, vi } from 'vitest';
-import { AwsSettings } from '../../../src/object-store/s3/aws-settings.ts';
-import { nodeFiles } from '../../../src/runtime/node/node-files.ts';
 import { nodeClock } from '../../../src/runtime/node/node-time.ts';
 import { S3Mock } from '../../support/s3-mock.ts';
 import { failureOf } from '../store-contract.ts';
@@ -181,17 +179,4 @@ it('quotes neither a token nor a malformed response', async () => {
   );
   failure = { status: 200, body: '{"SecretAccessKey": hunter2' };
   expect(await failureOf(open(ROLES.container()).remove('a'))).toMatch(/: the response is not a JSON object$/);
-});
-
-it.each([
-  ['https://b.s3.test', '', true],
-  ['https://b.s3.test', 'other, .s3.test', false],
-  ['https://b.s3.test', '3.test', true],
-  ['https://s3.test:9000', 's3.test:9000', false],
-  ['https://s3.test', '*', false],
-  ['https://localhost', '', false],
-  ['http://s3.test', '', false],
-])("chooses the route to %s with no_proxy='%s'", (url, no_proxy, isProxied) => {
-  const settings = new AwsSettings({ env: { HTTPS_PROXY: 'proxy:3128', no_proxy }, homeDirectory: home }, nodeFiles);
-  expect(settings.proxyFor(new URL(url))).toEqual(isProxied ? { host: 'proxy', port: 3128 } : undefined);
 });

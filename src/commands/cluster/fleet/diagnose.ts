@@ -1,6 +1,8 @@
 /**
  * Finds problems in the facts collected from a cluster's hosts. Each finding has a location, a problem and a remedy.
  */
+
+import { hostOf } from '../../../base/address-text.ts';
 import { isLoopbackHost } from '../../../base/ip-address.ts';
 import { hasBroker } from '../layout.ts';
 import type { DiskFacts, NodeFacts, TriedAddress } from './host-facts.ts';
@@ -36,10 +38,6 @@ function nodeIdOf(properties: ReadonlyMap<string, string>): string | undefined {
 export function advertisedAddresses(properties: ReadonlyMap<string, string>): string[] {
   const text = properties.get('advertised.listeners') || properties.get('listeners') || '';
   return text.split(',').flatMap((listener) => listener.trim().split('://')[1] ?? []);
-}
-
-function hostOf(address: string): string {
-  return address.slice(0, address.lastIndexOf(':')).replace(/^\[|\]$/g, '');
 }
 
 function checkConfig(facts: NodeFacts, isSingleHost: boolean): Finding[] {

@@ -1,6 +1,8 @@
 /**
  * Collects the facts for `kts cluster doctor`, with one script that inspects a node and one that tests connectivity.
  */
+
+import { withoutBrackets } from '../../../base/address-text.ts';
 import { parseProperties } from '../../../config/sources/properties.ts';
 import type { CommandContext } from '../../../console/command.ts';
 import { shellQuoted } from '../../../console/shell-words.ts';
@@ -165,7 +167,7 @@ export interface TriedAddress {
 function tryScript(addresses: readonly string[]): string {
   const pairs = addresses.map((address) => {
     const at = address.lastIndexOf(':');
-    return `try ${shellQuoted(address.slice(0, at).replace(/^\[|\]$/g, ''))} ${address.slice(at + 1)}`;
+    return `try ${shellQuoted(withoutBrackets(address.slice(0, at)))} ${address.slice(at + 1)}`;
   });
   return `limit() { if timeout 1 sh -c : 2>/dev/null; then timeout ${CONNECT_SECONDS} "$@"; else "$@"; fi; }
 try() {

@@ -4,6 +4,7 @@
  */
 
 import { dirname, posix } from 'node:path';
+import { hostOf, hostText } from '../../../base/address-text.ts';
 import { excerpt } from '../../../base/excerpt.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { nearestWord } from '../../../base/nearest.ts';
@@ -72,10 +73,6 @@ function portOf(settings: Settings, key: string, lineError: ErrorFactory): numbe
   const port = Number(text);
   if (/^\d+$/.test(text) && port > 0 && port < 65_536) return port;
   throw lineError(`invalid ${key} '${text}'`, 'use a port from 1 to 65535');
-}
-
-function hostText(host: string): string {
-  return host.includes(':') ? `[${host}]` : host;
 }
 
 function nodeOf(settings: Settings, lineError: ErrorFactory): FleetNode {
@@ -193,7 +190,7 @@ export function fleetText({ clusterId, client, nodes }: Fleet): string {
     '\n',
   );
   const rows = nodes.map((node) => {
-    const address = (node.brokerAddress ?? node.controllerAddress ?? '').replace(/:\d+$/, '').replace(/^\[|\]$/g, '');
+    const address = hostOf(node.brokerAddress ?? node.controllerAddress ?? '');
     const roles = node.roles === 'both' ? 'broker,controller' : node.roles;
     const file = node.file === posix.join(node.home, 'server.properties') ? undefined : node.file;
     const logs = node.logs === posix.join(node.home, 'logs') ? undefined : node.logs;

@@ -4,8 +4,8 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { excerpt } from '../../../base/excerpt.ts';
+import { percentDecoded } from '../../../base/http-url.ts';
 import { type Json, JsonNumber, type JsonObject, parseSchemaJson, printJson } from '../../../schemas/json.ts';
-import { percentDecoded } from '../../../schemas/registry-transport.ts';
 import { DataError } from '../../data/data-error.ts';
 import { schemaScale } from '../../data/decimal.ts';
 import { fieldSchema } from '../../data/fields.ts';

@@ -2,6 +2,8 @@
  * Presents the dashboard's client secret to a token endpoint. Providers disagree on how: RFC 6749 percent-encodes Basic
  * credentials, some providers do not decode them, and some accept only the method that the client was registered with.
  */
+
+import { basicAuthorization } from '../../../base/http-url.ts';
 import type { HttpResponse } from '../../../runtime/net/http-client.ts';
 
 export interface TokenRequest {
@@ -59,6 +61,6 @@ export class ClientSecret {
     if (method === 'post')
       return { headers, body: `${body}&${new URLSearchParams({ client_id: id, client_secret: secret })}` };
     const credentials = method === 'basic' ? `${encode(id)}:${encode(secret)}` : `${id}:${secret}`;
-    return { headers: { ...headers, authorization: `Basic ${Buffer.from(credentials).toString('base64')}` }, body };
+    return { headers: { ...headers, authorization: basicAuthorization(credentials) }, body };
   }
 }

@@ -1,6 +1,7 @@
 /** Finds the address of a client behind reverse proxies. The sign-in limits and the audit log depend on it. */
+
+import { addressRange, isRange } from '../../../base/address-range.ts';
 import { hostAddress, isAddress } from '../../../base/ip-address.ts';
-import { addressRange, isRange } from '../../../security/authorizer/address-range.ts';
 
 /** Whether the text is an address or a CIDR range. */
 export function isValidProxy(proxy: string): boolean {

@@ -2,7 +2,9 @@
  * CIDR address ranges in ACLs (KIP-1276): parses them as Kafka does, with Kafka's error messages, and tests whether
  * they contain a host.
  */
-import { addressBytes } from '../../base/ip-address.ts';
+
+import { withoutBrackets } from './address-text.ts';
+import { addressBytes } from './ip-address.ts';
 
 export interface AddressRange {
   contains(address: string): boolean;
@@ -48,7 +50,7 @@ function ipv6Range(text: string): Range {
     throw new RangeError(`Could not parse [${text}] - prefix length must be between 0 and 128`);
   }
   const address = text.slice(0, slash);
-  const bytes = bytesOrNull(address.replace(/^\[(.*)\]$/, '$1'));
+  const bytes = bytesOrNull(withoutBrackets(address));
   if (bytes === null) throw new RangeError(`Could not parse [${address}]`);
   if (bytes.length !== 16) throw new RangeError(`Could not parse [${address}] - not an IPv6 address`);
   return { bytes, prefixLength };

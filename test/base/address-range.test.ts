@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { addressRange } from '../../../src/security/authorizer/address-range.ts';
+import { addressRange } from '../../src/base/address-range.ts';
 
 const HOSTS = [
   ...['10.0.0.0', '10.0.0.1', '10.255.255.255', '11.0.0.0', '255.255.255.255'],
