@@ -1,7 +1,7 @@
 /** Fetches the positions of many groups with a few requests per broker, instead of one per group. */
 
 import { api } from '../network/api.ts';
-import { ErrorCode } from '../protocol/error-codes.ts';
+import { ErrorCode, isCoordinatorGone } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import {
   describeShareGroupOffsetsRequest,
@@ -20,7 +20,7 @@ import {
 } from './admin/groups.ts';
 import { streamsAssignments } from './admin/streams-groups.ts';
 import type { CallOptions, ClusterClient } from './cluster/cluster-client.ts';
-import { Coordinators, isCoordinatorGone } from './cluster/coordinator.ts';
+import { Coordinators } from './cluster/coordinator.ts';
 import { toKafkaError } from './error-text.ts';
 import { partitionKey, type TopicPartition } from './offsets.ts';
 import { isUnreachable } from './unreachable-error.ts';

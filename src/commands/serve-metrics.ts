@@ -1,19 +1,19 @@
 /** Serves the metrics of a long-running command in Prometheus' text format, at the address of its --metrics option. */
 import { causeText } from '../base/logger.ts';
+import { familyHeader, labelValue, PROMETHEUS_TYPE } from '../base/prometheus-text.ts';
 import { CommandError, usageError } from '../console/command-error.ts';
 import { startMetricsServer } from '../http/metrics-server.ts';
 import type { ListenerHandle } from '../runtime/runtime.ts';
 
 export function metricLabels(labels: Readonly<Record<string, string>>): string {
-  const escaped = (value: string) => value.replace(/[\\"]/g, '\\$&').replaceAll('\n', '\\n');
-  return `{${Object.entries(labels).map(([name, value]) => `${name}="${escaped(value)}"`)}}`;
+  return `{${Object.entries(labels).map(([name, value]) => `${name}="${labelValue(value)}"`)}}`;
 }
 
 /** A sample is a result of `metricLabels`, or an empty string, and its value. */
 export function metricFamily(name: string, help: string, samples: readonly (readonly [string, number])[]): string {
   const type = name.endsWith('_total') ? 'counter' : 'gauge';
   const lines = samples.map(([labels, value]) => `${name}${labels} ${value}\n`);
-  return `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n${lines.join('')}`;
+  return familyHeader(name, help, type) + lines.join('');
 }
 
 export async function serveMetrics(address: string, text: () => string | undefined): Promise<ListenerHandle> {
@@ -21,12 +21,12 @@ export async function serveMetrics(address: string, text: () => string | undefin
   if (port === undefined || Number(port) > 65_535) {
     throw usageError(`invalid address '${address}' for --metrics`, 'use PORT or HOST:PORT, such as 0.0.0.0:9405');
   }
-  const contentType = 'text/plain; version=0.0.4; charset=utf-8';
   try {
     return await startMetricsServer({ host, port: Number(port) }, (path) => {
       const body = path === '/metrics' ? text() : undefined;
-      if (body === undefined) return { status: 404, contentType, body: 'the metrics are at /metrics\n' };
-      return { status: 200, contentType, body };
+      if (body === undefined)
+        return { status: 404, contentType: PROMETHEUS_TYPE, body: 'the metrics are at /metrics\n' };
+      return { status: 200, contentType: PROMETHEUS_TYPE, body };
     });
   } catch (cause) {
     const hint = 'choose another address for --metrics';

@@ -5,6 +5,7 @@
  * separately.
  */
 import { javaDoubleText } from '../base/java/double.ts';
+import { javaDouble, javaInteger } from '../base/java/parse-number.ts';
 import { invalidValue } from './config-error.ts';
 
 export type ConfigType = 'BOOLEAN' | 'STRING' | 'INT' | 'SHORT' | 'LONG' | 'DOUBLE' | 'LIST' | 'CLASS' | 'PASSWORD';
@@ -96,13 +97,7 @@ export function configKeys(rows: readonly ConfigKey[]): ConfigKeys {
   return new Map(rows.map((row) => [row.name, row]));
 }
 
-const INTEGER = /^[+-]?[0-9]+$/;
-const DECIMAL = /^[+-]?(NaN|Infinity|([0-9]+\.?[0-9]*|\.[0-9]+)([eE][+-]?[0-9]+)?)[fFdD]?$/;
-const LIMITS = {
-  SHORT: [-32768n, 32767n],
-  INT: [-2147483648n, 2147483647n],
-  LONG: [-9223372036854775808n, 9223372036854775807n],
-} as const;
+const BITS = { SHORT: 16, INT: 32, LONG: 64 } as const;
 
 /** Java's String.trim: removes characters up to U+0020, but no other whitespace. */
 export function javaTrim(text: string): string {
@@ -114,18 +109,15 @@ export function javaTrim(text: string): string {
 }
 
 function wholeNumber(row: Pick<ConfigKey, 'name'>, type: 'SHORT' | 'INT' | 'LONG', raw: string): bigint {
-  const text = javaTrim(raw);
-  if (INTEGER.test(text)) {
-    const value = BigInt(text.startsWith('+') ? text.slice(1) : text);
-    if (value >= LIMITS[type][0] && value <= LIMITS[type][1]) return value;
-  }
+  const value = javaInteger(javaTrim(raw), BITS[type]);
+  if (value !== undefined) return value;
   throw invalidValue(row.name, raw, `Not a number of type ${type}`);
 }
 
 function decimalNumber(row: Pick<ConfigKey, 'name'>, raw: string): number {
-  const text = javaTrim(raw);
-  if (!DECIMAL.test(text)) throw invalidValue(row.name, raw, 'Not a number of type DOUBLE');
-  return Number(text.replace(/[fFdD]$/, ''));
+  const value = javaDouble(javaTrim(raw));
+  if (value !== undefined) return value;
+  throw invalidValue(row.name, raw, 'Not a number of type DOUBLE');
 }
 
 /** Like Kafka, drops duplicate entries. `ConfigValues.repeatedEntries` reports them. */

@@ -2,6 +2,8 @@
  * Generates scripts that are named like Kafka's and run kts in strict mode. They use only shell built-ins and absolute
  * paths, because programs call them over ssh with an empty PATH.
  */
+
+import { singleQuoted } from '../base/shell-words.ts';
 import {
   CONNECT_DISTRIBUTED_CLASS,
   CONNECT_STANDALONE_CLASS,
@@ -30,19 +32,16 @@ export interface ShimFile {
   readonly text: string;
 }
 
-/** Quotes a string for any POSIX shell. */
-export function quoted(text: string): string {
-  return `'${text.replaceAll("'", "'\\''")}'`;
-}
-
 /** The command that runs kts, for use in a script. */
 export function ktsCommand({ node, args }: ShimPaths): string {
-  return [node, ...args].map(quoted).join(' ');
+  return [node, ...args].map(singleQuoted).join(' ');
 }
 
 /** The first lines of every script. */
 export function scriptHead(paths: ShimPaths): string {
-  const lines = Object.entries({ KTS_STRICT: '1', ...paths.env }).map(([name, value]) => `${name}=${quoted(value)}`);
+  const lines = Object.entries({ KTS_STRICT: '1', ...paths.env }).map(
+    ([name, value]) => `${name}=${singleQuoted(value)}`,
+  );
   const names = ['KTS_STRICT', ...Object.keys(paths.env)].join(' ');
   return `#!/bin/sh\n# Runs kts in place of Kafka's script. This file is ${SHIM_MARK}; run that again instead of editing it.\n${lines.join('\n')}\nexport ${names}\n`;
 }
@@ -57,10 +56,10 @@ export LOG_DIR
 
 /** Returns a script that starts a node. If its first argument is `-daemon`, the node runs in the background. */
 export function nodeScript(paths: ShimPaths, { className, tool }: { className: string; tool: string }): string {
-  const node = `${paths.args.map(quoted).join(' ')} ${className} "$@"`;
+  const node = `${paths.args.map(singleQuoted).join(' ')} ${className} "$@"`;
   return `${scriptHead(paths)}${FOLDER}${LOG_DIR}[ "$1" = -daemon ] && exec ${ktsCommand(paths)} ${tool} "$@"
-[ -x ${quoted(paths.java)} ] && exec ${quoted(paths.java)} ${node}
-exec ${quoted(paths.node)} ${node}
+[ -x ${singleQuoted(paths.java)} ] && exec ${singleQuoted(paths.java)} ${node}
+exec ${singleQuoted(paths.node)} ${node}
 `;
 }
 

@@ -1,14 +1,7 @@
 /** The parts of an HTTP request, and the matching of its path against routes such as `/subjects/:subject`. */
-import type { HttpIncoming } from '../runtime/net/http-server.ts';
 
-/** Invalid percent-encoding is taken literally. */
-function decodeSegment(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
-}
+import { percentDecoded } from '../base/http-url.ts';
+import type { HttpIncoming } from '../runtime/net/http-server.ts';
 
 export class RoutedRequest {
   readonly method: string;
@@ -45,7 +38,7 @@ export class RoutedRequest {
 
   param(name: string): string | undefined {
     const segment = this.#segments[this.#route.indexOf(`:${name}`)];
-    return segment === undefined ? undefined : decodeSegment(segment);
+    return segment === undefined ? undefined : percentDecoded(segment);
   }
 
   query(name: string): string | undefined {

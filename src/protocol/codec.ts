@@ -71,6 +71,14 @@ export function encodeMessage<Out, In>(message: Message<Out, In>, version: numbe
   return encodeFrame((writer) => encodeInto(writer, message, version, value), Buffer.allocUnsafe);
 }
 
+/** Puts a 16-bit version or record type before an encoded message, as in coordinator records and the consumer protocol. */
+export function prefixed(prefix: number, body: Buffer): Buffer {
+  const bytes = Buffer.allocUnsafe(2 + body.length);
+  bytes.writeInt16BE(prefix);
+  body.copy(bytes, 2);
+  return bytes;
+}
+
 /** Builds a frame from several parts in one pass. `write` must encode only through the writer that it is given. */
 export function encodeFrame(write: (writer: Writer) => void, allocate: Allocate): Buffer {
   WRITER.start();

@@ -380,3 +380,11 @@ export function errorRow(code: number): ErrorRow {
 export function errorName(code: number): string {
   return errorRow(code).name;
 }
+
+export function isCoordinatorGone(code: number): boolean {
+  return (
+    code === ErrorCode.NOT_COORDINATOR ||
+    code === ErrorCode.COORDINATOR_NOT_AVAILABLE ||
+    code === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
+  );
+}

@@ -5,6 +5,7 @@
 
 import { percentDecoded } from '../base/http-url.ts';
 import { KtsError } from '../base/kts-error.ts';
+import { tryJson } from '../base/try-json.ts';
 import { MAX_REFERENCES, MAX_TOTAL_SCHEMA_BYTES } from './limits.ts';
 import {
   type IdentifiedSchema,
@@ -256,7 +257,7 @@ export class RegistryClient {
     const pairs = Object.entries(query).flatMap(([name, value]) => (value ? [[name, String(value)]] : []));
     const target = pairs.length === 0 ? path : `${path}?${new URLSearchParams(pairs)}`;
     const { status, text, url } = await this.#transport.send(method, target, body ? JSON.stringify(body) : '');
-    const json = parseJson(text);
+    const json = tryJson(text) ?? null;
     if (status >= 200 && status <= 299) {
       if (json === null) throw this.#unexpectedResponse();
       return json as T;
@@ -270,13 +271,5 @@ export class RegistryClient {
 
   #unexpectedResponse(): KtsError {
     return new KtsError(`${this.url} did not respond like a schema registry`, { hint: 'check the port and the path' });
-  }
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
   }
 }

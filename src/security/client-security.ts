@@ -5,8 +5,9 @@
 import { ConfigError } from '../config/config-error.ts';
 import type { SecurityProtocol } from '../config/listeners.ts';
 import type { ClientTls, Runtime } from '../runtime/runtime.ts';
-import { plainLogin, type SaslLogin, scramLogin, scramMechanism } from './sasl/client-login.ts';
+import { plainLogin, type SaslLogin, scramLogin } from './sasl/client-login.ts';
 import type { JaasModule } from './sasl/jaas.ts';
+import { scramMechanism } from './sasl/scram.ts';
 import { withDefaultStore } from './tls/default-stores.ts';
 
 /** Returns a key's value or its default, or null if it has neither. */

@@ -3,6 +3,7 @@
  * list the brokers, and the command connects to those. If no controller responds, the current command is suggested.
  */
 import { EXIT } from '../base/kts-error.ts';
+import { shellQuoted } from '../base/shell-words.ts';
 import type { HostAndPort } from '../config/quorum-voters.ts';
 import type { CommandContext } from '../console/command.ts';
 import { CommandError, usageError } from '../console/command-error.ts';
@@ -28,10 +29,6 @@ const BROKER_PORT = 9092;
 /** The tools whose requests the controller's ZOOKEEPER listener serves itself. */
 const DIRECT_TOOLS: ReadonlySet<string> = new Set(['topics', 'configs', 'acls']);
 
-function quoted(argument: string): string {
-  return /^[\w@%+=:,./-]+$/.test(argument) ? argument : `'${argument.replaceAll("'", "'\\''")}'`;
-}
-
 function hasOption(argv: readonly string[], ...names: readonly string[]): boolean {
   return argv.some((argument) => names.includes(tokenOf(argument)?.name ?? ''));
 }
@@ -46,7 +43,7 @@ function guessBrokers(zookeeper: string): string {
 export function withoutZookeeper(command: string, argv: readonly string[]): string {
   const { args, zookeeper } = extractZookeeper(argv);
   const line = hasOption(args, 'bootstrap-server') ? args : [...args, '--bootstrap-server', guessBrokers(zookeeper)];
-  return `${command} ${redactArguments(line).map(quoted).join(' ')}`;
+  return `${command} ${redactArguments(line).map(shellQuoted).join(' ')}`;
 }
 
 /**

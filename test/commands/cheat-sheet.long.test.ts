@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { shellWords } from '../../src/console/shell-words.ts';
+import { shellWords } from '../../src/base/shell-words.ts';
 import { connect } from '../../src/entry/client.ts';
 import { startCluster } from '../../src/entry/testing.ts';
 import { untilMetadataApplied } from '../support/metadata-barrier.ts';

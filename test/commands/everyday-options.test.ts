@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { shellWords } from '../../src/console/shell-words.ts';
+import { shellWords } from '../../src/base/shell-words.ts';
 import { startCluster } from '../../src/entry/testing.ts';
 import { runTool, type ToolOptions } from '../support/run-tool.ts';
 

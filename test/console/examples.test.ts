@@ -1,10 +1,10 @@
 /** Every example in help and in the reference is accepted by its command's parser. */
 import { describe, expect, it } from 'vitest';
+import { shellWords } from '../../src/base/shell-words.ts';
 import { ALL_TABLES, tableOf } from '../../src/commands/all-options.ts';
 import { defaultModeNames, type ToolTable } from '../../src/console/options/table.ts';
 import { parseArgparse4j } from '../../src/console/parser/argparse4j.ts';
 import { parseJoptsimple } from '../../src/console/parser/joptsimple.ts';
-import { shellWords } from '../../src/console/shell-words.ts';
 
 /** Returns the arguments of each `kts` command in a line, without the shell's own syntax. */
 function commandsIn(line: string): string[][] {

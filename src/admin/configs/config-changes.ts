@@ -2,6 +2,8 @@
  * Changes configs, quotas and credentials. Changes that brokers would ignore or misinterpret are detected before any
  * request is sent. If a broker rejects a change, the call rejects with its `KafkaError`.
  */
+
+import { javaDouble } from '../../base/java/parse-number.ts';
 import { alterConfigs, type ConfigChange } from '../../client/admin/configs.ts';
 import { alterClientQuotas, describeClientQuotas, type QuotaEntityPart } from '../../client/admin/quotas.ts';
 import {
@@ -146,13 +148,6 @@ function ipFault({ set, removed }: ConfigChanges): ConfigFault | null {
   return keys.length === 0 ? null : { fault: 'unexpected keys', type: 'ips', operation: 'set', keys };
 }
 
-/** Parses a number as Java's `Double.parseDouble` does. Returns undefined for invalid input. */
-function javaDouble(text: string): number | undefined {
-  const digits = text.trim();
-  if (!/^[+-]?(?:NaN|Infinity|(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?)[fFdD]?$/.test(digits)) return undefined;
-  return Number(digits.replace(/(?<=[\d.])[fFdD]$/, ''));
-}
-
 async function alterQuotas(
   client: AdminClient,
   entities: Entities,
@@ -167,7 +162,7 @@ async function alterQuotas(
   const entity: QuotaEntityPart[] = filter.map(({ type, name }) => ({ type, name: name ?? null }));
   const changes = new Map<string, number | null>();
   for (const [key, value] of set) {
-    const number = javaDouble(value);
+    const number = javaDouble(value.trim());
     if (number === undefined) return { fault: 'quota is no number', key, value };
     changes.set(key, number);
   }

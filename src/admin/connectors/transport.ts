@@ -4,6 +4,7 @@ import { excerpt } from '../../base/excerpt.ts';
 import { serviceUrl } from '../../base/http-url.ts';
 import { EXIT, KtsError, type KtsErrorDetails } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
+import { tryJson } from '../../base/try-json.ts';
 import { type HttpResponse, httpRequest } from '../../runtime/net/http-client.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
@@ -45,11 +46,7 @@ export function segment(name: string): string {
 function parseJson(text: string, isExact = false): unknown {
   const keepDigits = (_: string, value: unknown, context?: { source: string }) =>
     typeof value === 'number' && context !== undefined ? rawJSON(context.source) : value;
-  try {
-    return JSON.parse(text, isExact ? keepDigits : undefined);
-  } catch {
-    return undefined;
-  }
+  return tryJson(text, isExact ? keepDigits : undefined);
 }
 
 function messageOf({ text }: HttpResponse): string | undefined {

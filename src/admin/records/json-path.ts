@@ -1,4 +1,6 @@
 /** Reads fields of JSON documents for filters and SQL. Numbers keep all their digits. */
+
+import { tryJson } from '../../base/try-json.ts';
 import { exactNumber, LongNumber } from './values/number.ts';
 
 /** A field name, an array index, or null for every element of an array. */
@@ -21,11 +23,7 @@ export function parsePath(text: string, at: number): { readonly steps: PathStep[
 export function parseJson(text: string): unknown {
   // The check avoids the cost of an exception for most other text.
   if (!/^\s*(?:\{\s*["}]|\[)/.test(text) || !/[}\]]/.test(text.trimEnd().slice(-1))) return undefined;
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  return tryJson(text);
 }
 
 /** Returns the values at a path: none if it does not exist, and possibly several if it contains `[*]`. */

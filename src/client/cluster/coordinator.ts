@@ -4,7 +4,7 @@
  */
 
 import { type Api, api } from '../../network/api.ts';
-import { ErrorCode, errorRow } from '../../protocol/error-codes.ts';
+import { ErrorCode, errorRow, isCoordinatorGone } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { findCoordinatorRequest, findCoordinatorResponse } from '../../protocol/messages/find-coordinator.ts';
 import type { Deadline } from '../../runtime/scheduling/deadline.ts';
@@ -102,12 +102,4 @@ export class Coordinators {
       }
     }
   }
-}
-
-export function isCoordinatorGone(code: number): boolean {
-  return (
-    code === ErrorCode.NOT_COORDINATOR ||
-    code === ErrorCode.COORDINATOR_NOT_AVAILABLE ||
-    code === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
-  );
 }

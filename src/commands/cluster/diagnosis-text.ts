@@ -12,8 +12,8 @@ import {
 import { partitionText } from '../../admin/topics/partition-list.ts';
 import { counted, plural } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
+import { shellQuoted } from '../../base/shell-words.ts';
 import { sizeText } from '../../base/size-text.ts';
-import { shellQuoted } from '../../console/shell-words.ts';
 import { countText, spanText } from '../../console/show/quantity.ts';
 
 const LOCAL_RECORDS = 'Producers, and consumers of local records, are not affected.';

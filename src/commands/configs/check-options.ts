@@ -1,5 +1,6 @@
 /** Validates the option combinations of `configs` in the same order as Kafka's tool. */
 import { ENTITY_TYPES, type Entities } from '../../admin/configs/config-entities.ts';
+import { javaInteger } from '../../base/java/parse-number.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { type CommandError, usageError } from '../../console/command-error.ts';
@@ -97,11 +98,6 @@ function checkForms(options: ParsedOptions): void {
   }
 }
 
-function isJavaInt(word: string): boolean {
-  const number = Number(word);
-  return /^[+-]?\d+$/.test(word) && number >= -2147483648 && number <= 2147483647;
-}
-
 async function checkNames(options: ParsedOptions, { types, names }: Entities): Promise<void> {
   const [type] = types;
   const named = names.filter((name) => name !== '');
@@ -110,7 +106,7 @@ async function checkNames(options: ParsedOptions, { types, names }: Entities): P
   const isSingle = type === 'brokers' || type === 'broker-loggers' || type === 'ips';
   if (isSingle && named.length > 0) options.value('entity-name');
   if (type === 'brokers' || type === 'broker-loggers') {
-    const wrong = named.find((name) => !isJavaInt(name));
+    const wrong = named.find((name) => javaInteger(name) === undefined);
     if (wrong === undefined) return;
     const text = `The entity name for ${type} must be a valid integer broker id, but it is: ${wrong}`;
     throw usageError(`invalid broker id '${wrong}'`, 'a broker id is an integer', text);

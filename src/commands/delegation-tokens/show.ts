@@ -1,4 +1,6 @@
 /** Formats delegation tokens in the columns of kafka-delegation-tokens.sh, and as data. */
+
+import { dateFormatter } from '../../base/java/date-format.ts';
 import { zonedTimeText } from '../../base/time-zone.ts';
 import type { DelegationToken, Principal } from '../../client/admin/tokens.ts';
 import type { Shown } from '../../console/show/shown.ts';
@@ -11,12 +13,7 @@ export function principalText({ principalType, principalName }: Principal): stri
 }
 
 /** Formats a time as `2026-01-31T12:00` in the local time zone. */
-export function minuteText(ms: number): string {
-  const date = new Date(ms);
-  const two = (number: number) => String(number).padStart(2, '0');
-  const day = [date.getFullYear(), two(date.getMonth() + 1), two(date.getDate())].join('-');
-  return `${day}T${two(date.getHours())}:${two(date.getMinutes())}`;
-}
+export const minuteText = dateFormatter("y-MM-dd'T'HH:mm", { isLocal: true });
 
 export const zonedMinuteText = (ms: number): string => zonedTimeText(ms, 'minute');
 

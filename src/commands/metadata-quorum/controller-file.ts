@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { addressText } from '../../base/address-text.ts';
+import { javaInteger } from '../../base/java/parse-number.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import type { ControllerEndpoint, Voter } from '../../client/admin/nodes.ts';
 import { BrokerConfig, resolveEndpoint } from '../../config/broker-config.ts';
@@ -54,7 +55,7 @@ function strictNodeId(properties: Properties): number {
   const text = properties.get('node.id');
   if (text === undefined) throw invalidFile('node.id not found in configuration file');
   const id = Number(text);
-  if (!/^[+-]?\d+$/.test(text) || id !== (id | 0)) throw kafkaError(`For input string: "${text}"`);
+  if (javaInteger(text) === undefined) throw kafkaError(`For input string: "${text}"`);
   if (id < 0) throw invalidFile('node.id was negative in configuration file');
   if (!properties.get('process.roles')?.includes('controller')) {
     throw invalidFile("process.roles did not contain 'controller' in configuration file");

@@ -44,7 +44,7 @@ async function problemOf(service: Service, runtime: Runtime, timeoutMs: number):
   if (connection === undefined) return `does not listen on port ${port}`;
   connection.destroy();
   if (healthPath === undefined) return undefined;
-  const target = { url: `http://${addressText(service)}${healthPath}`, timeoutMs };
+  const target = { url: `http://${addressText(service)}${healthPath}`, timeoutMs, proxyFor: () => undefined };
   return httpRequest(target, { method: 'GET', headers: {}, body: '' }).then(
     ({ status }) => (status < 500 ? undefined : `is not ready: ${target.url} has the status ${status}`),
     () => `does not respond at ${target.url}`,

@@ -10,6 +10,7 @@ import {
 import { ANY_DIRECTORY, PLAN_VERSION } from '../../admin/reassignment/plan-file.ts';
 import { partitionText } from '../../admin/topics/partition-list.ts';
 import { inSetOrder, numbersInSetOrder, partitionsInSetOrder } from '../../base/java/order.ts';
+import { javaInteger } from '../../base/java/parse-number.ts';
 import type { ReplicaMove } from '../../client/admin/partitions.ts';
 import type { CommandContext } from '../../console/command.ts';
 import type { CommandError } from '../../console/command-error.ts';
@@ -50,7 +51,7 @@ export function parseBrokers(text: string): number[] {
   // Java's `split` drops trailing empty strings.
   const words = /^,+$/.test(text) ? [] : text.replace(/,+$/, '').split(',');
   const ids = words.map((word) => {
-    if (!/^[+-]?\d+$/.test(word) || (Number(word) | 0) !== Number(word)) {
+    if (javaInteger(word) === undefined) {
       throw fileError(`invalid broker id '${word}'`, `For input string: "${word}"`, 'for example --broker-list 1,2,3');
     }
     return Number(word);

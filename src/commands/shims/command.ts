@@ -1,10 +1,11 @@
 /** `kts shims`: writes scripts named like Kafka's that run this installation of kts on this Node. */
 import { dirname, join, resolve } from 'node:path';
 import { EXIT } from '../../base/kts-error.ts';
+import { singleQuoted } from '../../base/shell-words.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { classOfTool } from '../../console/java-classes.ts';
-import { quoted, SHIM_MARK, type ShimFile, shimFiles } from '../../console/shim-files.ts';
+import { SHIM_MARK, type ShimFile, shimFiles } from '../../console/shim-files.ts';
 import { findProgram, linkProgram, programPaths } from '../../runtime/node/node-children.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { ALL_TABLES } from '../all-options.ts';
@@ -74,7 +75,7 @@ export default class Shims extends Command<readonly string[]> {
     if (first === null || findProgram('jps', dirname(first), (beginning) => beginning.includes(SHIM_MARK)) !== null)
       return;
     this.context.output.err(
-      `kts: ${first} does not list kts nodes. To see both them and JVMs with jps, put the scripts first: export PATH=${quoted(directory)}:"$PATH"\n`,
+      `kts: ${first} does not list kts nodes. To see both them and JVMs with jps, put the scripts first: export PATH=${singleQuoted(directory)}:"$PATH"\n`,
     );
   }
 

@@ -1,4 +1,6 @@
 /** Validates the option combinations of `topics` in the same order as Kafka's tool. */
+
+import { shellQuoted } from '../../base/shell-words.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { defaultTopic } from '../../console/connection/profiles.ts';
@@ -99,18 +101,17 @@ export const FILTERS = [
 
 /** Older Kafka versions altered configs with `topics --alter`. Returns the equivalent `configs` command. */
 function configsCommand(context: CommandContext, options: ParsedOptions): string {
-  const quoted = (word: string) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
   const pairs = options.values('config').map((pair) => {
     const at = pair.indexOf('=');
     return pair.includes(',') && at >= 0 ? `${pair.slice(0, at)}=[${pair.slice(at + 1)}]` : pair;
   });
   const [topic] = topicsOf(context, options, 'alter');
-  const words = ['kts configs --alter', quoted(topic ?? 'NAME')];
-  if (pairs.length > 0) words.push('--add-config', quoted(pairs.join(',')));
+  const words = ['kts configs --alter', shellQuoted(topic ?? 'NAME')];
+  if (pairs.length > 0) words.push('--add-config', shellQuoted(pairs.join(',')));
   const removed = options.values('delete-config');
-  if (removed.length > 0) words.push('--delete-config', quoted(removed.join(',')));
+  if (removed.length > 0) words.push('--delete-config', shellQuoted(removed.join(',')));
   const bootstrap = options.value('bootstrap-server');
-  if (bootstrap !== undefined) words.push('--bootstrap-server', quoted(bootstrap));
+  if (bootstrap !== undefined) words.push('--bootstrap-server', shellQuoted(bootstrap));
   return words.join(' ');
 }
 

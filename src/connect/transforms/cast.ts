@@ -2,9 +2,10 @@
 import { excerpt } from '../../base/excerpt.ts';
 import { javaFloatText } from '../../base/java/double.ts';
 import { inMapOrder } from '../../base/java/order.ts';
+import { javaDouble, javaInteger } from '../../base/java/parse-number.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { DataError } from '../data/data-error.ts';
-import { decimalText, isDecimalText, truncatedDecimal } from '../data/decimal.ts';
+import { decimalText, truncatedDecimal } from '../data/decimal.ts';
 import { toPrimitive } from '../data/logical-types.ts';
 import type { Schema, StructSchema } from '../data/schema.ts';
 import { perSchema, schemaBasics, structSchema } from '../data/schema-builders.ts';
@@ -43,21 +44,16 @@ function toInteger(value: Value, bits: number, target: Target): bigint {
   if (typeof value === 'bigint' || typeof value === 'boolean') return BigInt.asIntN(bits, BigInt(value));
   if (typeof value === 'number') return BigInt.asIntN(bits, saturated(value, Math.max(bits, 32)));
   if (value instanceof Decimal) return BigInt.asIntN(bits, truncatedDecimal(value));
-  if (
-    typeof value === 'string' &&
-    /^[+-]?\d{1,100}$/.test(value) &&
-    BigInt.asIntN(bits, BigInt(value)) === BigInt(value)
-  ) {
-    return BigInt(value);
-  }
+  const integer = typeof value === 'string' ? javaInteger(value, bits) : undefined;
+  if (integer !== undefined) return integer;
   throw unfit(value, target);
 }
 
 function toFloat(value: Value, target: Target): number {
   if (typeof value === 'number' || typeof value === 'bigint' || typeof value === 'boolean') return Number(value);
   if (value instanceof Decimal) return Number(decimalText(value));
-  const text = typeof value === 'string' ? value.trim().replace(/(?<=[\d.])[fFdD]$/, '') : '';
-  if (isDecimalText(text) || /^[+-]?(?:NaN|Infinity)$/.test(text)) return Number(text);
+  const number = typeof value === 'string' ? javaDouble(value.trim()) : undefined;
+  if (number !== undefined) return number;
   throw unfit(value, target);
 }
 

@@ -3,10 +3,10 @@
  * in place of command names, and actions without their dashes. A suggestion is only printed, never run.
  */
 import { nearestWord } from '../../base/nearest.ts';
+import { shellQuoted } from '../../base/shell-words.ts';
 import type { ToolTable } from '../options/table.ts';
 import { plainName } from '../parser/parsed-options.ts';
 import { redactArguments } from '../redact-secrets.ts';
-import { shellQuoted } from '../shell-words.ts';
 
 /** Common synonyms for each action option. */
 const ACTIONS: Readonly<Record<string, readonly string[]>> = {

@@ -1,7 +1,6 @@
 /** Converts a failure to describe a share group or a streams group to a command error. */
 
-import { isCoordinatorGone } from '../../client/cluster/coordinator.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
+import { ErrorCode, isCoordinatorGone } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { CommandError } from '../command-error.ts';
 import { aclHint } from '../errors/acl-hint.ts';

@@ -8,7 +8,7 @@ import type { Logger } from '../../base/logger.ts';
 import type { MetadataDelta } from '../../metadata/delta.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { VerificationGuard } from '../../protocol/batch/append-origin.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
+import { ErrorCode, isCoordinatorGone } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
 import type { Coordinator, CoordinatorOptions, CoordinatorServices } from '../coordinator.ts';
@@ -35,15 +35,6 @@ import { expireOffsets } from './offsets/offset-expiration.ts';
 import { ShareGroups } from './share/share-groups.ts';
 import { StreamsGroups } from './streams/streams-groups.ts';
 import { TopologyDescriptions } from './streams/topology-descriptions.ts';
-
-/** The sender of markers handles only partition errors, so these are mapped to one that it retries. */
-function isCoordinatorGone(code: number): boolean {
-  return (
-    code === ErrorCode.NOT_COORDINATOR ||
-    code === ErrorCode.COORDINATOR_NOT_AVAILABLE ||
-    code === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
-  );
-}
 
 /** Classic-protocol members may belong to a consumer group. */
 function membersOf(shard: GroupShard, groupId: string): Pick<Membership, 'sync' | 'heartbeat' | 'leave'> {

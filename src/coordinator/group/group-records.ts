@@ -4,8 +4,8 @@
  * GroupMetadataValue 3, as Kafka does from metadata.version 4.3 on. All versions can be read.
  */
 import { ZERO_UUID } from '../../base/uuid.ts';
-import { int16At, setInt16At } from '../../protocol/batch/batch.ts';
-import { decodeMessage, encodeMessage } from '../../protocol/codec.ts';
+import { int16At } from '../../protocol/batch/batch.ts';
+import { decodeMessage, encodeMessage, prefixed } from '../../protocol/codec.ts';
 import {
   groupMetadataKey,
   groupMetadataValue,
@@ -125,11 +125,7 @@ function encodeOffset(value: OffsetAndMetadata): Buffer {
 
 /** `prefix` is the type for a key and the version for a value. */
 function versioned<Out, In>(message: Message<Out, In>, prefix: number, version: number, value: NoInfer<In>): Buffer {
-  const body = encodeMessage(message, version, value);
-  const bytes = Buffer.allocUnsafe(2 + body.length);
-  setInt16At(bytes, 0, prefix);
-  body.copy(bytes, 2);
-  return bytes;
+  return prefixed(prefix, encodeMessage(message, version, value));
 }
 
 /** Returns null for unknown record types. Throws a ProtocolError if the bytes are not a valid record. */

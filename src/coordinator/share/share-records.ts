@@ -2,8 +2,8 @@
  * The records of `__share_group_state`. A snapshot holds a share partition's whole state, and an update holds the
  * changes since. A key starts with a two-byte type and a value with a two-byte version.
  */
-import { int16At, setInt16At } from '../../protocol/batch/batch.ts';
-import { decodeMessage, encodeMessage } from '../../protocol/codec.ts';
+import { int16At } from '../../protocol/batch/batch.ts';
+import { decodeMessage, encodeMessage, prefixed } from '../../protocol/codec.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
 import {
   type ShareSnapshotValue,
@@ -38,13 +38,6 @@ export function encodeRecord(record: ShareRecord): RecordBytes {
   const key = prefixed(SNAPSHOT, encodeMessage(shareSnapshotKey, 0, record.key));
   if (record.snapshot === null) return { key, value: null };
   return { key, value: prefixed(VALUE_VERSION, encodeMessage(shareSnapshotValue, VALUE_VERSION, record.snapshot)) };
-}
-
-function prefixed(prefix: number, body: Buffer): Buffer {
-  const bytes = Buffer.allocUnsafe(2 + body.length);
-  setInt16At(bytes, 0, prefix);
-  body.copy(bytes, 2);
-  return bytes;
 }
 
 /** Returns null for unknown record types. Throws a ProtocolError if the bytes are not a valid record. */

@@ -3,8 +3,8 @@
  * Kafka, values use version 0 until `transaction.version` is 1, because older releases can read nothing else.
  */
 import { assert } from '../../base/assert.ts';
-import { int16At, setInt16At } from '../../protocol/batch/batch.ts';
-import { decodeMessage, encodeMessage } from '../../protocol/codec.ts';
+import { int16At } from '../../protocol/batch/batch.ts';
+import { decodeMessage, encodeMessage, prefixed } from '../../protocol/codec.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
 import {
   type TransactionLogValue,
@@ -54,13 +54,6 @@ export function encodeRecord({ transactionalId, metadata, valueVersion }: Transa
 
 function encodePartitions(partitions: TopicPartitions) {
   return Array.from(partitions, ([topic, indexes]) => ({ topic, partitionIds: [...indexes] }));
-}
-
-function prefixed(prefix: number, body: Buffer): Buffer {
-  const bytes = Buffer.allocUnsafe(2 + body.length);
-  setInt16At(bytes, 0, prefix);
-  body.copy(bytes, 2);
-  return bytes;
 }
 
 /** Returns null for unknown kinds of records. Throws a ProtocolError when the bytes are no record of Kafka. */

@@ -10,7 +10,8 @@ import { nodeRandom } from '../../runtime/node/node-time.ts';
 import { nodeTimers } from '../../runtime/node/node-timers.ts';
 import { type SocketFactory, socketsFrom, tlsSocketFactory } from '../../runtime/node/socket-factory.ts';
 import { bearerLogin } from '../../security/oauth/token-login.ts';
-import { type SaslLogin, scramLogin, scramMechanism } from '../../security/sasl/client-login.ts';
+import { type SaslLogin, scramLogin } from '../../security/sasl/client-login.ts';
+import { scramMechanism } from '../../security/sasl/scram.ts';
 import { KafkaJSSASLAuthenticationError } from '../errors.ts';
 import type { AuthenticationProviderArgs, KafkaConfig, Logger, Mechanism, SASLOptions } from '../types/config.ts';
 

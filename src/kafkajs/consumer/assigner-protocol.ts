@@ -2,18 +2,12 @@
  * Encodes subscriptions and assignments for partition assigners. The layout is always version 0 of Kafka's consumer
  * protocol, which is a prefix of the later ones; the version number in front is the assigner's own.
  */
-import { decodeMessage, encodeMessage } from '../../protocol/codec.ts';
+import { decodeMessage, encodeMessage, prefixed } from '../../protocol/codec.ts';
 import { consumerProtocolAssignment, consumerProtocolSubscription } from '../../protocol/messages/consumer-protocol.ts';
 import type { ISerializer, MemberAssignment, MemberMetadata } from '../types/cluster.ts';
 
 const VERSION_BYTES = 2;
 const EMPTY = Buffer.alloc(0);
-
-function versioned(version: number, body: Buffer): Buffer {
-  const bytes = Buffer.concat([Buffer.alloc(VERSION_BYTES), body]);
-  bytes.writeInt16BE(version ?? 0);
-  return bytes;
-}
 
 const bytesOf = (userData: Buffer | string | undefined) =>
   typeof userData === 'string' ? Buffer.from(userData) : (userData ?? EMPTY);
@@ -25,7 +19,7 @@ export const AssignerProtocol: {
 } = {
   MemberMetadata: {
     encode: ({ version, topics, userData }) =>
-      versioned(version, encodeMessage(consumerProtocolSubscription, 0, { topics, userData: bytesOf(userData) })),
+      prefixed(version ?? 0, encodeMessage(consumerProtocolSubscription, 0, { topics, userData: bytesOf(userData) })),
     decode(bytes) {
       if (bytes.length < VERSION_BYTES) return null;
       const { topics, userData } = decodeMessage(consumerProtocolSubscription, 0, bytes, VERSION_BYTES);
@@ -35,8 +29,8 @@ export const AssignerProtocol: {
   MemberAssignment: {
     encode({ version, assignment, userData }) {
       const assignedPartitions = Object.entries(assignment).map(([topic, partitions]) => ({ topic, partitions }));
-      return versioned(
-        version,
+      return prefixed(
+        version ?? 0,
         encodeMessage(consumerProtocolAssignment, 0, { assignedPartitions, userData: bytesOf(userData) }),
       );
     },

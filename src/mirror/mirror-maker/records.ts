@@ -1,5 +1,6 @@
 /** The records of MirrorMaker's internal topics. Numbers are big-endian, and a string has a 16-bit length. */
 import { isObject } from '../../base/is-object.ts';
+import { tryJson } from '../../base/try-json.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 
 const VERSION = Buffer.alloc(2);
@@ -51,17 +52,9 @@ export function positionRecord(cluster: string, { topic, partition }: TopicParti
   };
 }
 
-function parsed(bytes: Buffer | null): unknown {
-  try {
-    return JSON.parse(String(bytes));
-  } catch {
-    return undefined;
-  }
-}
-
 /** Returns the partition of a position's key, or undefined for the key of another connector or cluster. */
 export function placeIn(key: Buffer | null, cluster: string): TopicPartition | undefined {
-  const parts = parsed(key);
+  const parts = tryJson(String(key));
   if (!Array.isArray(parts) || parts[0] !== CONNECTOR || !isObject(parts[1])) return undefined;
   const { cluster: alias, topic, partition } = parts[1] as Record<string, unknown>;
   return alias === cluster && typeof topic === 'string' && typeof partition === 'number'
@@ -71,6 +64,6 @@ export function placeIn(key: Buffer | null, cluster: string): TopicPartition | u
 
 /** Returns the next offset to copy, or undefined if the value is not a position. */
 export function nextOffsetIn(value: Buffer): number | undefined {
-  const offset = (parsed(value) as { offset?: unknown } | null | undefined)?.offset;
+  const offset = (tryJson(String(value)) as { offset?: unknown } | null | undefined)?.offset;
   return typeof offset === 'number' && Number.isSafeInteger(offset) && offset >= -1 ? offset + 1 : undefined;
 }

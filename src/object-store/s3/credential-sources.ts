@@ -7,6 +7,7 @@ import { excerpt } from '../../base/excerpt.ts';
 import { isLoopbackHost } from '../../base/ip-address.ts';
 import { isObject } from '../../base/is-object.ts';
 import { printable } from '../../base/printable.ts';
+import { tryJson } from '../../base/try-json.ts';
 import { type HttpResponse, type HttpRoute, httpRequest } from '../../runtime/net/http-client.ts';
 import { ObjectStoreError } from '../object-store.ts';
 import { isEndpoint } from '../store-location.ts';
@@ -155,12 +156,7 @@ async function fromWebIdentity(
 
 function fromJson(source: string, response: HttpResponse): Credentials {
   const text = bodyOf(source, response);
-  let json: unknown;
-  try {
-    json = JSON.parse(text);
-  } catch {
-    // The parser's message would quote the text.
-  }
+  const json = tryJson(text);
   if (!isObject(json)) throw failure(source, 'the response is not a JSON object', true);
   return credentialsOf(source, [json['AccessKeyId'], json['SecretAccessKey'], json['Token'], json['Expiration']]);
 }

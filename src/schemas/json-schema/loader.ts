@@ -2,6 +2,8 @@
  * Loads a JSON Schema of draft 4, 6, 7, 2019-09 or 2020-12 into a graph in which the drafts no longer differ. A `$ref`
  * resolves only within the schema and its references; a URL is a name and is never fetched.
  */
+
+import { percentDecoded } from '../../base/http-url.ts';
 import { InvalidSchemaError, inReference, quoted, suggestion } from '../errors.ts';
 import { type Json, JsonNumber, type JsonObject, parseSchemaJson } from '../json.ts';
 import { describeValue } from '../values.ts';
@@ -237,11 +239,7 @@ function resolveUri(reference: string, base: string): [string, string] {
   const [path = '', fragment = ''] = reference.split('#');
   const uri = path === '' ? base : (URL.parse(path, base)?.href ?? path);
   if (uri.length > MAX_URI_LENGTH) throw new InvalidSchemaError(`${quoted(uri)} exceeds ${MAX_URI_LENGTH} characters`);
-  try {
-    return [uri, decodeURIComponent(fragment)];
-  } catch {
-    return [uri, fragment];
-  }
+  return [uri, percentDecoded(fragment)];
 }
 
 function fail({ pointer }: Place, problem: string): never {

@@ -4,6 +4,7 @@
  */
 import { fileURLToPath } from 'node:url';
 import { basicAuthorization } from '../../base/http-url.ts';
+import { jsonFields } from '../../base/try-json.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { type HttpResponse, type HttpRoute, httpPost } from '../../runtime/net/http-client.ts';
 import { TokenError } from '../sasl/client-login.ts';
@@ -79,7 +80,7 @@ function cached(fetch: () => Promise<BearerToken>, { value, runtime }: TokenLogi
 
 /** Returns 0 for a token without a readable `exp` claim, which is therefore used only once. */
 function expiryMs(token: string): number {
-  return Number(parseObject(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString('utf8'))['exp']) * 1000 || 0;
+  return Number(jsonFields(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString('utf8'))['exp']) * 1000 || 0;
 }
 
 interface TokenRequest {
@@ -175,7 +176,7 @@ async function requestToken(
     return { message: `${provider} cannot be reached: ${message}`, hint };
   }
   const { status, text, retryAfterMs } = response;
-  const body = parseObject(text);
+  const body = jsonFields(text);
   const field = (name: string): string => (typeof body[name] === 'string' ? body[name].trim() : '');
   if (status === 200 || status === 201) {
     const message = `${provider} returned no access_token`;
@@ -189,12 +190,4 @@ async function requestToken(
   }
   const hint = `check the client's credentials, ${PREFIX}scope and ${URL_KEY}`;
   return { message: `${provider} rejected the token request: ${reason}`, hint, isFinal: true };
-}
-
-function parseObject(text: string): Readonly<Record<string, unknown>> {
-  try {
-    return Object(JSON.parse(text));
-  } catch {
-    return {};
-  }
 }

@@ -1,6 +1,6 @@
 /** The client side of SASL authentication, for any mechanism. */
 import type { Random } from '../../runtime/runtime.ts';
-import { SCRAM_MECHANISMS, type ScramMechanism } from './scram.ts';
+import type { ScramMechanism } from './scram.ts';
 import { ScramClient } from './scram-client.ts';
 
 /** The address of the broker that a client authenticates to. */
@@ -57,10 +57,6 @@ export function plainLogin({ username, password }: Credentials): SaslLogin {
       yield Buffer.from(`\0${username}\0${password}`, 'utf8');
     },
   };
-}
-
-export function scramMechanism(name: string): ScramMechanism | undefined {
-  return SCRAM_MECHANISMS.find((mechanism) => mechanism.name === name);
 }
 
 function scramHint({ username, isToken }: Credentials): string {

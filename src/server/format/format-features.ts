@@ -1,4 +1,6 @@
 /** The features of a new cluster and their levels, from --release-version and --feature. */
+
+import { javaInteger } from '../../base/java/parse-number.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { ConfigError, ILLEGAL_ARGUMENT } from '../../config/config-error.ts';
 import {
@@ -44,8 +46,7 @@ export function parseFeatures(entries: readonly string[]): Map<string, number> {
     if (equals < 0) broken(entry, 'equals sign not found.');
     const [name, text] = [entry.slice(0, equals).trim(), entry.slice(equals + 1).trim()];
     const level = Number(text);
-    if (!/^[+-]?\d+$/.test(text) || level < -32768 || level > 32767)
-      broken(entry, `unable to parse ${text} as a short.`);
+    if (javaInteger(text, 16) === undefined) broken(entry, `unable to parse ${text} as a short.`);
     levels.set(name, level);
   }
   return levels;

@@ -7,6 +7,7 @@
  */
 import { Histogram } from '../../base/histogram.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
+import { familyHeader, labelValue } from '../../base/prometheus-text.ts';
 import { RecentRate } from '../../base/recent-rate.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Clock, Timers } from '../../runtime/runtime.ts';
@@ -138,7 +139,7 @@ class SeriesText {
     this.#names = names;
     // One family of exporter rules writes labels as Kafka does, another in lower case.
     this.#keys = labels.map((label) => [...new Set([label, label.toLowerCase()])]);
-    this.#texts = names.map((name) => `# HELP ${name} ${help}\n# TYPE ${name} ${typeOf(name, kind)}\n`);
+    this.#texts = names.map((name) => familyHeader(name, help, typeOf(name, kind)));
   }
 
   labels(sample: Sample<unknown>): string {
@@ -147,7 +148,7 @@ class SeriesText {
       const value = sample[i + 1] as string | number;
       // An empty label is omitted.
       if (value === '') continue;
-      const safe = typeof value === 'number' ? value : escaped(value);
+      const safe = typeof value === 'number' ? value : labelValue(value);
       for (const key of this.#keys[i] as readonly string[]) text += `${text === '' ? '' : ','}${key}="${safe}"`;
     }
     return text;
@@ -182,8 +183,4 @@ class SeriesText {
     // A name without any series is omitted.
     return this.#isEmpty ? '' : this.#texts.join('');
   }
-}
-
-function escaped(text: string): string {
-  return /["\\\n]/.test(text) ? text.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n') : text;
 }

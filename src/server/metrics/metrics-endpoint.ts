@@ -1,6 +1,7 @@
 /** A node's `GET /metrics` endpoint, on its own port. It is loaded only if `kts.metrics.port` is set. */
 import { addressText } from '../../base/address-text.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
+import { PROMETHEUS_TYPE } from '../../base/prometheus-text.ts';
 import { METRICS_PORT } from '../../config/keys/kts-keys.ts';
 import { type HttpReply, startMetricsServer } from '../../http/metrics-server.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
@@ -70,6 +71,6 @@ export class MetricsEndpoint {
   #respond(path: string): HttpReply {
     if (path !== PATH)
       return { status: 404, contentType: 'text/plain; charset=utf-8', body: `Not found. Metrics are at ${PATH}.\n` };
-    return { status: 200, contentType: 'text/plain; version=0.0.4; charset=utf-8', body: this.#exposition.text() };
+    return { status: 200, contentType: PROMETHEUS_TYPE, body: this.#exposition.text() };
   }
 }

@@ -3,6 +3,7 @@
  * indexes joined, and `.rsm-manifest` describes both. The manifest is written last and removed first.
  */
 import { isObject } from '../../base/is-object.ts';
+import { tryJson } from '../../base/try-json.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/object-store.ts';
 import { OFFSET_NAME_LENGTH, offsetName } from '../file-names.ts';
 import type { RemoteSegment, TopicIdPartition } from './remote-segments.ts';
@@ -108,7 +109,7 @@ export function corruptObject(store: ObjectStore, key: string, problem: string):
 }
 
 export async function readManifestAt(store: ObjectStore, key: string): Promise<Manifest> {
-  const manifest = parseJson((await store.get(key, MAX_MANIFEST_BYTES)).toString());
+  const manifest = tryJson((await store.get(key, MAX_MANIFEST_BYTES)).toString());
   if (!isObject(manifest)) throw corruptObject(store, key, 'it is not a JSON object');
   const unreadable = unreadableFeature(manifest);
   if (unreadable !== null) throw new UnreadableSegmentError(`${key} in ${store.location} ${unreadable}`);
@@ -136,14 +137,6 @@ function unreadableFeature({ version, compression, encryption }: Record<string, 
   if (version !== MANIFEST_VERSION) return `has manifest version ${JSON.stringify(version)}, which kts cannot read`;
   if (compression === true) return 'was written with compression.enabled, which kts cannot read';
   return isObject(encryption) ? 'was written with encryption.enabled, which kts cannot read' : null;
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
 }
 
 function isSize(value: unknown): value is number {

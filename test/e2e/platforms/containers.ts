@@ -9,7 +9,7 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import process from 'node:process';
 import { ROOT } from '../../../scripts/release/npm-packages.ts';
-import { quoted } from '../../../src/console/shim-files.ts';
+import { singleQuoted } from '../../../src/base/shell-words.ts';
 import { output } from './programs.ts';
 
 /** A directory in memory that disappears with the script. */
@@ -24,8 +24,8 @@ export const addressOf = (index: number): string => `10.99.0.${index + 2}`;
 export function createNetwork(hosts: readonly string[]): void {
   assert.equal(process.pid, 1, 'run this script with npm run test:platforms');
   shell(`mount -t tmpfs -o mode=755 kts /run; mkdir -p ${WORK}/bin ${WORK}/package; install -d -m 777 ${WORK}/cache
-    mount --rbind ${quoted(ROOT)} ${WORK}/package
-    touch ${WORK}/bin/node; mount --bind ${quoted(process.execPath)} ${WORK}/bin/node
+    mount --rbind ${singleQuoted(ROOT)} ${WORK}/package
+    touch ${WORK}/bin/node; mount --bind ${singleQuoted(process.execPath)} ${WORK}/bin/node
     ln -s ../package/bin/kts.js ${WORK}/bin/kts
     ip link set lo up; ip link add bridge0 type bridge; ip address add 10.99.0.1/24 dev bridge0; ip link set bridge0 up`);
   const lines = hosts.map((names, index) => `${addressOf(index)} ${names}\n`);

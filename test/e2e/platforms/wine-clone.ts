@@ -11,7 +11,7 @@ import path from 'node:path';
 import process from 'node:process';
 import { stripVTControlCharacters } from 'node:util';
 import { fetchPackage } from '../../../scripts/release/npm-packages.ts';
-import { quoted } from '../../../src/console/shim-files.ts';
+import { singleQuoted } from '../../../src/base/shell-words.ts';
 import { installed, output } from './programs.ts';
 import { prepareWine, runUnderWine, stopWine, windowsPath } from './wine.ts';
 
@@ -36,7 +36,7 @@ async function startAndInterrupt(cwd: string, variables: NodeJS.ProcessEnv): Pro
   const start = 'npm start -- --port 0 --data-dir data --override kts.ui.port=0';
   // Ctrl-C ends cmd.exe at once. As in an interactive shell, the terminal must stay open while the node stops.
   const session = [...command, 'sh', '-c', 'wine64 cmd /c "$0"; wineserver --wait', start];
-  const line = `stty cols 200 rows 50; exec ${session.map(quoted).join(' ')}`;
+  const line = `stty cols 200 rows 50; exec ${session.map(singleQuoted).join(' ')}`;
   const options = { cwd, env: { ...env, ...variables, npm_config_progress: 'false' }, timeout: TIMEOUT_MS };
   const terminal = spawn('script', ['--quiet', '--flush', '--command', line, '/dev/null'], options);
   const exited = once(terminal, 'exit');

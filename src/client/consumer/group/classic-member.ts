@@ -6,7 +6,7 @@
 
 import { asError } from '../../../base/as-error.ts';
 import { api } from '../../../network/api.ts';
-import { ErrorCode, errorRow } from '../../../protocol/error-codes.ts';
+import { ErrorCode, errorRow, isCoordinatorGone } from '../../../protocol/error-codes.ts';
 import { about } from '../../../protocol/kafka-error.ts';
 import { heartbeatRequest, heartbeatResponse } from '../../../protocol/messages/heartbeat.ts';
 import { type JoinGroupResponse, joinGroupRequest, joinGroupResponse } from '../../../protocol/messages/join-group.ts';
@@ -15,7 +15,7 @@ import { syncGroupRequest, syncGroupResponse } from '../../../protocol/messages/
 import type { TimerHandle } from '../../../runtime/runtime.ts';
 import type { MemberIdentity } from '../../admin/groups.ts';
 import type { ClusterClient } from '../../cluster/cluster-client.ts';
-import { type Coordinators, isCoordinatorGone } from '../../cluster/coordinator.ts';
+import type { Coordinators } from '../../cluster/coordinator.ts';
 import { toKafkaError } from '../../error-text.ts';
 import type { TopicPartition } from '../../offsets.ts';
 import { isRetriable } from '../../unreachable-error.ts';

@@ -4,7 +4,7 @@
  */
 import { randomUuid } from '../../../base/uuid.ts';
 import { api } from '../../../network/api.ts';
-import { ErrorCode, errorRow } from '../../../protocol/error-codes.ts';
+import { ErrorCode, errorRow, isCoordinatorGone } from '../../../protocol/error-codes.ts';
 import {
   type ConsumerGroupHeartbeatResponse,
   consumerGroupHeartbeatRequest,
@@ -12,7 +12,6 @@ import {
 } from '../../../protocol/messages/consumer-group-heartbeat.ts';
 import type { TimerHandle } from '../../../runtime/runtime.ts';
 import type { MemberIdentity } from '../../admin/groups.ts';
-import { isCoordinatorGone } from '../../cluster/coordinator.ts';
 import { toKafkaError } from '../../error-text.ts';
 import { partitionKey, type TopicPartition } from '../../offsets.ts';
 import { isRetriable } from '../../unreachable-error.ts';

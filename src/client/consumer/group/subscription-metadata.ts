@@ -1,5 +1,5 @@
 /** The subscriptions and assignments that members exchange through the coordinator, which does not parse them. */
-import { decodeMessage, encodeMessage } from '../../../protocol/codec.ts';
+import { decodeMessage, encodeMessage, prefixed } from '../../../protocol/codec.ts';
 import {
   consumerProtocolAssignment,
   consumerProtocolSubscription,
@@ -11,14 +11,6 @@ import type { AssignmentMember, GroupAssignor } from './assignors.ts';
 
 const SUBSCRIPTION_VERSION = 3;
 const ASSIGNMENT_VERSION = 3;
-
-/** Subscriptions and assignments begin with a version. */
-function versioned(version: number, body: Buffer): Buffer {
-  const bytes = Buffer.allocUnsafe(2 + body.length);
-  bytes.writeInt16BE(version, 0);
-  body.copy(bytes, 2);
-  return bytes;
-}
 
 function byTopic(list: readonly TopicPartition[]): { topic: string; partitions: number[] }[] {
   return groupByTopic(list).map(([topic, entries]) => ({ topic, partitions: entries.map((p) => p.partition) }));
@@ -42,7 +34,7 @@ export function encodeSubscription(assignor: GroupAssignor, own: OwnSubscription
     generationId: own.generation,
     rackId: own.rack === '' ? null : own.rack,
   });
-  return versioned(SUBSCRIPTION_VERSION, body);
+  return prefixed(SUBSCRIPTION_VERSION, body);
 }
 
 export function decodeMember(assignor: GroupAssignor, member: JoinGroupResponse['members'][number]): AssignmentMember {
@@ -69,7 +61,7 @@ export function encodeAssignment(partitions: readonly TopicPartition[]): Buffer 
   const body = encodeMessage(consumerProtocolAssignment, ASSIGNMENT_VERSION, {
     assignedPartitions: byTopic(partitions),
   });
-  return versioned(ASSIGNMENT_VERSION, body);
+  return prefixed(ASSIGNMENT_VERSION, body);
 }
 
 export function decodeAssignment(bytes: Buffer): TopicPartition[] {

@@ -2,13 +2,13 @@
 
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { plural } from '../../../base/plural.ts';
+import { shellQuoted } from '../../../base/shell-words.ts';
 import type { ClientSettings } from '../../../client/settings.ts';
 import type { CommandContext } from '../../../console/command.ts';
 import { usageError } from '../../../console/command-error.ts';
 import { checkProperties } from '../../../console/connection/connect.ts';
 import { readPropertiesFile } from '../../../console/files/properties-file.ts';
 import type { ParsedOptions } from '../../../console/parser/parsed-options.ts';
-import { shellQuoted } from '../../../console/shell-words.ts';
 import type { Shown } from '../../../console/show/shown.ts';
 import { pause } from '../../../runtime/scheduling/deadline.ts';
 import { parallelOf, selectedNodes, timeoutMsOf } from '../arguments.ts';

@@ -4,8 +4,8 @@
  */
 import { posix } from 'node:path';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { shellQuoted } from '../../../base/shell-words.ts';
 import type { CommandContext } from '../../../console/command.ts';
-import { shellQuoted } from '../../../console/shell-words.ts';
 import { hasController, propertiesText } from '../layout.ts';
 import { outcomeLine, unreachedOutcome } from './fleet-nodes.ts';
 import { failureHint, mapConcurrently, runOnHost } from './host-shell.ts';

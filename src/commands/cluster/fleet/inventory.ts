@@ -8,7 +8,7 @@ import { hostOf, hostText } from '../../../base/address-text.ts';
 import { excerpt } from '../../../base/excerpt.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { nearestWord } from '../../../base/nearest.ts';
-import { shellWords } from '../../../console/shell-words.ts';
+import { shellWords } from '../../../base/shell-words.ts';
 import type { LocalNode, NodeRoles } from '../layout.ts';
 
 /** Commands for this host run directly, without ssh. */

@@ -3,7 +3,7 @@
  * by the path of its properties file in the command line of a process, which works for both Apache Kafka and kts. Each
  * script reports its result as a last line that starts with a keyword.
  */
-import { shellQuoted } from '../../../console/shell-words.ts';
+import { shellQuoted } from '../../../base/shell-words.ts';
 import type { FleetNode } from './inventory.ts';
 
 /**

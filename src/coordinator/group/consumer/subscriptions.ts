@@ -37,10 +37,10 @@ export function membersWith(group: ConsumerGroup, member: ConsumerMember): Membe
 
 /** Returns the existing topics that a member subscribes to. */
 export function topicIdsOf(image: MetadataImage, group: ConsumerGroup, member: ConsumerMember): Set<Uuid> {
-  return existing(image, topicsOf(group.latest, member));
+  return existingTopics(image, topicsOf(group.latest, member));
 }
 
-function existing(image: MetadataImage, names: Iterable<string>): Set<Uuid> {
+export function existingTopics(image: MetadataImage, names: Iterable<string>): Set<Uuid> {
   const topicIds = new Set<Uuid>();
   for (const name of names) {
     const topic = image.topics.byName(name);
@@ -203,7 +203,7 @@ export class Subscriptions {
    */
   #commonTopicIds({ latest }: ConsumerGroup, [first]: readonly ConsumerMember[]): Set<Uuid> {
     const names = first === undefined ? [] : topicsOf(latest, first);
-    return existing(
+    return existingTopics(
       this.#context.image(),
       inSetOrder([...names], (name) => name),
     );

@@ -11,6 +11,7 @@ import type {
 } from '../../../protocol/messages/share-group-heartbeat.ts';
 import { sameAssignment } from '../consumer/assignment.ts';
 import { unknownMember } from '../consumer/members.ts';
+import { existingTopics } from '../consumer/subscriptions.ts';
 import { type GroupContext, type GroupResult, groupResult, type Requester } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
 import { timeoutsOf } from '../group-timeouts.ts';
@@ -27,7 +28,7 @@ import {
   topicPartitionsValue,
 } from './share-member.ts';
 import type { ShareSessions } from './share-sessions.ts';
-import { existingTopics, type ShareTarget, ShareTargets } from './share-targets.ts';
+import { type ShareTarget, ShareTargets } from './share-targets.ts';
 
 /** Members that are waiting for partitions get a short heartbeat interval. In Kafka they wait for a full interval. */
 const UNSETTLED_INTERVAL_MS = 100;

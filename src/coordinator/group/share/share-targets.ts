@@ -1,9 +1,8 @@
 /** Computes a share group's target assignment and decides when the group needs a new epoch. */
 import { inSetOrder } from '../../../base/java/order.ts';
-import type { Uuid } from '../../../base/uuid.ts';
-import type { MetadataImage } from '../../../metadata/image.ts';
 import { type Assignment, NO_ASSIGNMENT, sameAssignment } from '../consumer/assignment.ts';
 import { metadataHash } from '../consumer/metadata-hash.ts';
+import { existingTopics } from '../consumer/subscriptions.ts';
 import type { GroupContext } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
 import { mayAssign, timeoutsOf } from '../group-timeouts.ts';
@@ -136,13 +135,4 @@ export class ShareTargets {
 
 function isSame(a: ReadonlySet<number> | undefined, b: ReadonlySet<number>): boolean {
   return a !== undefined && a.size === b.size && a.isSubsetOf(b);
-}
-
-export function existingTopics(image: MetadataImage, names: Iterable<string>): Set<Uuid> {
-  const topicIds = new Set<Uuid>();
-  for (const name of names) {
-    const topic = image.topics.byName(name);
-    if (topic !== undefined) topicIds.add(topic.id);
-  }
-  return topicIds;
 }

@@ -7,6 +7,7 @@ import { placesText, summarizeGaps } from '../../../admin/completeness/gap-summa
 import { isObject } from '../../../base/is-object.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { MAX_DATE_MS } from '../../../base/time-zone.ts';
+import { tryJson } from '../../../base/try-json.ts';
 import type { Acl } from '../../../client/admin/acls.ts';
 import { topicNameProblem } from '../../../protocol/topic-name.ts';
 import { cryptoModule } from '../../../runtime/modules/builtin-modules.ts';
@@ -110,18 +111,10 @@ export function seal(content: Manifest | Index): string {
   return headOf(sha256(body)) + body;
 }
 
-function parseJson(bytes: Buffer): unknown {
-  try {
-    return JSON.parse(bytes.toString());
-  } catch {
-    return undefined;
-  }
-}
-
 function unseal(path: string, bytes: Buffer, isValid: Check): { content: unknown; checksum: string } {
   const bodyAt = bytes.indexOf('\n') + 1;
   const [head, body] = [bytes.subarray(0, bodyAt), bytes.subarray(bodyAt)];
-  const fields = parseJson(head);
+  const fields = tryJson(String(head));
   const version = isObject(fields) && fields['format'] === FORMAT ? fields['version'] : undefined;
   if (typeof version === 'number' && version !== FORMAT_VERSION) {
     const message = `${path} has format version ${version}, which this kts cannot read`;
@@ -129,7 +122,7 @@ function unseal(path: string, bytes: Buffer, isValid: Check): { content: unknown
   }
   const checksum = sha256(body);
   if (head.toString() !== headOf(checksum)) throw corruptFile(path, 'its checksum does not match');
-  const content = parseJson(body);
+  const content = tryJson(String(body));
   if (!isValid(content)) throw corruptFile(path, 'it has an invalid field');
   return { content, checksum };
 }

@@ -1,4 +1,6 @@
 /** Converts events to records, as Flume's Kafka sink and Kafka channel do. */
+
+import { dateFormatter } from '../../../base/java/date-format.ts';
 import { printable } from '../../../base/printable.ts';
 import { TOPIC_NAME_HINT, topicNameProblem } from '../../../protocol/topic-name.ts';
 import { type AgentHost, InvalidEventError, type KafkaSink } from '../components.ts';
@@ -10,20 +12,10 @@ import type { Section } from '../section.ts';
 const ESCAPE = /%\{([\w.-]+)\}|%(\w)/g;
 const QUOTED_LENGTH = 100;
 
-const twoDigits = (value: number): string => String(value).padStart(2, '0');
-
-const TIME_ESCAPES: Readonly<Record<string, (time: Date) => string | number>> = {
-  Y: (time) => time.getFullYear(),
-  y: (time) => twoDigits(time.getFullYear() % 100),
-  m: (time) => twoDigits(time.getMonth() + 1),
-  n: (time) => time.getMonth() + 1,
-  d: (time) => twoDigits(time.getDate()),
-  e: (time) => time.getDate(),
-  H: (time) => twoDigits(time.getHours()),
-  k: (time) => time.getHours(),
-  M: (time) => twoDigits(time.getMinutes()),
-  S: (time) => twoDigits(time.getSeconds()),
-};
+const TIME_PATTERNS = { Y: 'yyyy', y: 'yy', m: 'MM', n: 'M', d: 'dd', e: 'd', H: 'HH', k: 'H', M: 'mm', S: 'ss' };
+const TIME_ESCAPES = Object.fromEntries(
+  Object.entries(TIME_PATTERNS).map(([letter, pattern]) => [letter, dateFormatter(pattern, { isLocal: true })]),
+);
 
 function invalidHeader(name: string, value: string): InvalidEventError {
   return new InvalidEventError(`invalid ${name} '${printable(value.slice(0, QUOTED_LENGTH))}'`);
@@ -41,7 +33,7 @@ function expand(template: string, headers: EventHeaders): string {
     if (header !== undefined) return headers[header] ?? '';
     const timeMs = numberHeader(headers, 'timestamp', 15);
     if (timeMs === undefined) throw new InvalidEventError(`the topic ${template} needs a timestamp header`);
-    return String(TIME_ESCAPES[letter]?.(new Date(timeMs)));
+    return String(TIME_ESCAPES[letter]?.(timeMs));
   });
 }
 

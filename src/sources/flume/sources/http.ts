@@ -3,6 +3,7 @@
 import { TextDecoder } from 'node:util';
 import { isObject } from '../../../base/is-object.ts';
 import { causeText } from '../../../base/logger.ts';
+import { tryJson } from '../../../base/try-json.ts';
 import { readBody } from '../../../http/body.ts';
 import { serveHttp } from '../../../http/server.ts';
 import type { HttpIncoming } from '../../../runtime/net/http-server.ts';
@@ -26,12 +27,7 @@ function scalarText(value: unknown): string {
 function parseEvents(bytes: Buffer, contentType: string): FlumeEvent[] {
   const charset = /charset="?([\w-]+)/i.exec(contentType)?.[1] ?? 'utf-8';
   if (!/^utf-?8$/i.test(charset)) throw new InvalidEventError('the charset must be UTF-8');
-  let items: unknown;
-  try {
-    items = JSON.parse(new TextDecoder().decode(bytes));
-  } catch {
-    throw new InvalidEventError(EXPECTED);
-  }
+  const items = tryJson(new TextDecoder().decode(bytes));
   if (!Array.isArray(items)) throw new InvalidEventError(EXPECTED);
   if (items.length > MAX_REQUEST_EVENTS)
     throw new InvalidEventError(`the request exceeds ${MAX_REQUEST_EVENTS} events`);

@@ -4,6 +4,7 @@
  * A failure is permanent only if it is known to be, because providers add error codes without notice.
  */
 import { createHmac } from 'node:crypto';
+import { jsonFields } from '../../../base/try-json.ts';
 import { type HttpResponse, httpPostJson } from '../../../runtime/net/http-client.ts';
 import { type RejectedRecipient, sendMail } from '../../../runtime/net/mail.ts';
 import { type Notification, renderNotification } from './notification.ts';
@@ -104,18 +105,10 @@ const PROVIDERS: Readonly<Record<WebhookChannel['type'], Provider>> = {
   webhook: { body: ({ notification, text }) => ({ version: 1, ...notification, text }) },
 };
 
-function jsonObject(text: string): Record<string, unknown> {
-  try {
-    return Object(JSON.parse(text));
-  } catch {
-    return {};
-  }
-}
-
 /** No text of a response is reported, only known error codes, so that a channel cannot be used to read other servers. */
 function failureOf(type: WebhookChannel['type'], { status, text, retryAfterMs }: HttpResponse): Failure | undefined {
   const { reply } = PROVIDERS[type];
-  const fields = reply === undefined ? {} : jsonObject(text);
+  const fields = reply === undefined ? {} : jsonFields(text);
   // Older versions of Feishu confirm a message only with `StatusCode`.
   const code = reply && (fields[reply.code] ?? (type === 'feishu' ? fields['StatusCode'] : undefined));
   if (reply !== undefined && typeof code === 'number' && code !== 0) {

@@ -1,8 +1,8 @@
 /** Parsing, validating and writing the inventory. */
 import { describe, expect, it } from 'vitest';
+import { shellQuoted, shellWords } from '../../../../src/base/shell-words.ts';
 import { fleetText, parseFleet } from '../../../../src/commands/cluster/fleet/inventory.ts';
 import { fleetProperties, plannedText, quorumOf } from '../../../../src/commands/cluster/fleet/plan-fleet.ts';
-import { shellQuoted, shellWords } from '../../../../src/console/shell-words.ts';
 
 const ID = 'Zx1fGfVTQbWnX9r8aUuKgA';
 const REQUEST = {

@@ -6,7 +6,11 @@ export function shellWords(line: string): string[] {
   return pieces.map((piece) => piece.replace(/"([^"]*)"|'([^']*)'/g, (_, double, single) => double ?? single));
 }
 
-/** Quotes a word, if necessary, so that any POSIX shell reads it literally. */
+export function singleQuoted(text: string): string {
+  return `'${text.replaceAll("'", "'\\''")}'`;
+}
+
+/** Quotes a word, if necessary, so that any POSIX shell reads it literally. zsh expands a leading `=`. */
 export function shellQuoted(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+  return /^(?!=)[\w@%+=:,./-]+$/.test(word) ? word : singleQuoted(word);
 }
