@@ -4,12 +4,16 @@
  */
 import { streamBody } from '../runtime/net/http-server.ts';
 import type { ListenerHandle } from '../runtime/runtime.ts';
+import { checkOrigin, type OriginPolicy } from './origin-guard.ts';
 import { acceptsGzip, serveHttp } from './server.ts';
 
 export const MAX_CONNECTIONS = 32;
 const REQUEST_TIMEOUT_MS = 10_000;
 /** Longer than the interval between two scrapes. */
 const IDLE_TIMEOUT_MS = 120_000;
+
+/** Scrapers and proxies use any name for a host, even for a loopback address. */
+const POLICY: OriginPolicy = { isExpectedHost: () => true, foreignAccess: 'links' };
 
 export interface HttpReply {
   readonly status: number;
@@ -30,6 +34,12 @@ export function startMetricsServer(
   return serveHttp({ host, port, ...limits }, async ({ method, url = '/', headers }, response) => {
     if (method !== 'GET' && method !== 'HEAD') {
       response.writeHead(405, { allow: 'GET, HEAD' }).end();
+      return;
+    }
+    if (checkOrigin({ method, header: (name) => headers[name]?.toString() }, POLICY) !== 'allowed') {
+      response
+        .writeHead(403, { 'content-type': 'text/plain' })
+        .end('web pages cannot request metrics; open the URL directly\n');
       return;
     }
     const { status, contentType, body } = handle(url.split('?', 1)[0] as string);

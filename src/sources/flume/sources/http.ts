@@ -5,6 +5,8 @@ import { isObject } from '../../../base/is-object.ts';
 import { causeText } from '../../../base/logger.ts';
 import { tryJson } from '../../../base/try-json.ts';
 import { readBody } from '../../../http/body.ts';
+import { checkOrigin, type OriginPolicy } from '../../../http/origin-guard.ts';
+import { RoutedRequest } from '../../../http/routed-request.ts';
 import { serveHttp } from '../../../http/server.ts';
 import type { HttpIncoming } from '../../../runtime/net/http-server.ts';
 import { type AgentHost, InvalidEventError, type Source } from '../components.ts';
@@ -15,6 +17,7 @@ import { type Intake, listenAddress, MAX_REQUEST_EVENTS, MAX_SOURCE_REQUEST_BYTE
 
 const JSON_HANDLER = 'org.apache.flume.source.http.JSONHandler';
 const EXPECTED = 'the body must be a JSON array such as [{"headers":{"name":"value"},"body":"text"}]';
+const ALLOWED_ORIGINS = 'kts.allowedOrigins';
 const TOO_LARGE = `the request exceeds ${MAX_SOURCE_REQUEST_BYTES} bytes`;
 
 type Response = readonly [status: number, text: string];
@@ -63,14 +66,34 @@ async function handle(request: HttpIncoming, intake: Intake): Promise<Response> 
   }
 }
 
+/**
+ * Flume accepts events from any web page, so without a list of origins the first such request only causes a warning. Host
+ * needs no check: a browser can send a body only with an Origin header, which shows a rebound name too.
+ */
+function originGuard(section: Section): (request: HttpIncoming, intake: Intake) => Response | undefined {
+  const allowedOrigins = section.list(ALLOWED_ORIGINS);
+  const policy: OriginPolicy = { isExpectedHost: () => true, allowedOrigins, foreignAccess: 'none' };
+  let hasWarned = false;
+  return (incoming, intake) => {
+    const request = new RoutedRequest(incoming);
+    if (hasWarned || checkOrigin(request, policy) === 'allowed') return undefined;
+    if (allowedOrigins.length > 0) return [403, `this web origin is not listed in ${ALLOWED_ORIGINS}`];
+    hasWarned = true;
+    const hint = `set ${section.path}.${ALLOWED_ORIGINS} to a list of origins, none or *`;
+    intake.warn(request.address, `accepted a request from a web page; ${hint}`);
+    return undefined;
+  };
+}
+
 export function planHttp(section: Section, host: AgentHost): Source {
   const address = listenAddress(section, 'bind', '0.0.0.0');
   if ((section.text('handler') ?? JSON_HANDLER) !== JSON_HANDLER) {
     throw section.invalid('handler', `the only supported handler is ${JSON_HANDLER}`);
   }
+  const guard = originGuard(section);
   return networkSource(section, host, { protocol: 'http', address }, (intake) =>
     serveHttp(address, async (request, response) => {
-      const [status, text] = await handle(request, intake);
+      const [status, text] = guard(request, intake) ?? (await handle(request, intake));
       response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8' });
       response.end(text === '' ? '' : `${text}\n`);
     }),
