@@ -9,10 +9,10 @@ import {
 } from '../protocol/messages/describe-share-group-offsets.ts';
 import { offsetFetchRequest, offsetFetchResponse } from '../protocol/messages/offset-fetch.ts';
 import { askAllBrokers, type Silence } from './admin/all-brokers.ts';
+import { fetchOffsets } from './admin/committed-offsets.ts';
 import {
   classicAssignments,
   consumerAssignments,
-  fetchOffsets,
   type GroupMembers,
   isOfConsumers,
   type ListedGroup,

@@ -15,56 +15,7 @@
  * See docs/guides/develop/client.md.
  */
 
-import { isObject } from '../base/is-object.ts';
-import { throwFirstError } from '../base/throw-first.ts';
 import '../runtime/process/check-node-version.ts';
-import { Admin } from '../client/admin/admin.ts';
-import { ResourceType } from '../client/admin/configs.ts';
-import type { ListedTopic, NewTopic, TopicDescription } from '../client/admin/topics.ts';
-import { ClusterClient } from '../client/cluster/cluster-client.ts';
-import { waitForTopics } from '../client/cluster/wait-for-topics.ts';
-import { type ClientKind, clientReport, clientSettings, clientValues } from '../client/config/client-config.ts';
-import { consumerSettings } from '../client/config/consumer-config.ts';
-import { producerSettings } from '../client/config/producer-config.ts';
-import { shareConsumerSettings } from '../client/config/share-consumer-config.ts';
-import { Consumer } from '../client/consumer/consumer.ts';
-import { describeValue } from '../client/describe-value.ts';
-import type { Logger } from '../client/events/logger.ts';
-import type { ClientMetrics } from '../client/events/metrics.ts';
-import { checkOptions, rejectForeignBootstrapKeys } from '../client/options/check-options.ts';
-import { type ConnectConfig, type ConnectOptions, connectConfigOf } from '../client/options/connect-options.ts';
-import {
-  type AnyConsumerOptions,
-  type ConsumerOptions,
-  checkConsumer,
-  consumerSettingsOf,
-} from '../client/options/consumer-options.ts';
-import {
-  type AnyProducerOptions,
-  checkProducer,
-  type ProducerOptions,
-  producerSettingsOf,
-} from '../client/options/producer-options.ts';
-import {
-  type AnyShareConsumerOptions,
-  checkShareConsumer,
-  type ShareConsumerOptions,
-  shareConsumerSettingsOf,
-} from '../client/options/share-consumer-options.ts';
-import { type WorkerOptions, workerConfigOf } from '../client/options/worker-options.ts';
-import { Producer } from '../client/producer/producer.ts';
-import type { Data } from '../client/producer/record.ts';
-import { ShareConsumer } from '../client/share-consumer/share-consumer.ts';
-import { enableTracing } from '../client/tracing/tracing.ts';
-import { Worker } from '../client/worker/worker.ts';
-import { ConfigError } from '../config/config-error.ts';
-import { withLibrdkafkaKeys } from '../config/keys/librdkafka-keys.ts';
-import { resolveProviders } from '../config/sources/config-providers.ts';
-import { parseProperties } from '../config/sources/properties.ts';
-import { KafkaError } from '../protocol/kafka-error.ts';
-import { nodeRuntime } from '../runtime/node/node-runtime.ts';
-import { nodeProcesses } from '../runtime/process/processes.ts';
-import { emitWarning } from '../runtime/process/warnings.ts';
 
 export {
   type AclAdditions,
@@ -166,9 +117,10 @@ export type {
   LogDirectoryReplica,
   QuorumDescription,
 } from '../client/admin/cluster.ts';
+export type { CommittedOffset } from '../client/admin/committed-offsets.ts';
 export type { ConfigChange, ConfigEntry, Resource, ResourceConfigs } from '../client/admin/configs.ts';
 export { ConfigSource, ResourceType } from '../client/admin/configs.ts';
-export type { CommittedOffset, GroupDescription, GroupMember, ListedGroup } from '../client/admin/groups.ts';
+export type { GroupDescription, GroupMember, ListedGroup } from '../client/admin/groups.ts';
 export type { ControllerEndpoint, Voter } from '../client/admin/nodes.ts';
 export type { OngoingReassignment, Reassignment, RecordsToDelete, ReplicaMove } from '../client/admin/partitions.ts';
 export type { ClientQuotas, QuotaEntityPart, QuotaFilterPart } from '../client/admin/quotas.ts';
@@ -195,6 +147,7 @@ export type {
   TransactionFilter,
   TransactionToAbort,
 } from '../client/admin/transactions.ts';
+export { Client, connect } from '../client/client.ts';
 export type { Consumer } from '../client/consumer/consumer.ts';
 export { CorruptBatchError } from '../client/consumer/corrupt-batch-error.ts';
 export { RecordDeserializationError } from '../client/consumer/deserialization-error.ts';
@@ -211,6 +164,15 @@ export { WakeupError } from '../client/consumer/wakeup-error.ts';
 export type { ClientEvents } from '../client/events/channels.ts';
 export type { Logger } from '../client/events/logger.ts';
 export type { ClientMetrics } from '../client/events/metrics.ts';
+export {
+  type ClientProperties,
+  createAdmin,
+  createConsumer,
+  createProducer,
+  createShareConsumer,
+  createWorker,
+  type FromPropertiesOptions,
+} from '../client/from-properties.ts';
 export type { OffsetQuery, OffsetResult, TopicPartition } from '../client/offsets.ts';
 export { OffsetSpec, partitionKey } from '../client/offsets.ts';
 export type { ConnectOptions } from '../client/options/connect-options.ts';
@@ -311,282 +273,3 @@ export {
   type Reassigned,
   topicsInTrouble,
 } from './deprecated.ts';
-
-/** Operations of IncrementalAlterConfigs. */
-const SET = 0 as const;
-const DELETE = 1 as const;
-
-function newCluster({ settings, logger, tracing }: ConnectConfig, isShared = false): ClusterClient {
-  const reporting = logger === undefined ? { warn: emitWarning } : logger === null ? {} : { logger };
-  const cluster = new ClusterClient({ runtime: nodeRuntime, settings, isShared, ...reporting });
-  enableTracing(cluster, tracing);
-  return cluster;
-}
-
-interface Closing {
-  readonly timeoutMs?: number;
-}
-
-/**
- * A set of connections to one cluster, shared by the producers, consumers and admin client that it creates. Get one
- * from `connect`.
- */
-export class Client implements AsyncDisposable {
-  readonly #cluster: ClusterClient;
-  readonly #open = new Set<{ close(options?: Closing): Promise<void> }>();
-  readonly #admin: Admin;
-
-  constructor(options?: ConnectOptions);
-  /** @internal For `kts/plugin`: Java's properties, which override the options. */
-  constructor(options: ConnectOptions, java: { properties: ClientProperties; warn: (line: string) => void });
-  constructor(options: ConnectOptions = {}, java?: { properties: ClientProperties; warn: (line: string) => void }) {
-    const { settings, logger, tracing } = connectConfigOf(options);
-    const overrides = java && readProperties('admin', java.properties, java.warn).settings;
-    this.#cluster = newCluster({ settings: { ...settings, ...overrides }, logger, tracing }, true);
-    this.#admin = new Admin(this.#cluster);
-  }
-
-  /** The admin client, which shares this client's connections. */
-  get admin(): Admin {
-    return this.#admin;
-  }
-
-  /** The counters of this client and its producers and consumers, and the lag of its consumers. */
-  get metrics(): ClientMetrics {
-    return this.#cluster.reporter.metrics;
-  }
-
-  /** Creates topics and waits until they can be used. Rejects with the first error. */
-  async createTopics(topics: readonly NewTopic[]): Promise<void> {
-    throwFirstError((await this.#admin.createTopics(topics)).values());
-    await waitForTopics(
-      this.#cluster,
-      topics.map(({ name }) => name),
-    );
-  }
-
-  /** Deletes topics. Rejects with the first error. */
-  async deleteTopics(names: readonly string[]): Promise<void> {
-    throwFirstError((await this.#admin.deleteTopics(names)).values());
-  }
-
-  /** Lists all topics, including internal ones. */
-  listTopics(): Promise<ListedTopic[]> {
-    return this.#admin.listTopics();
-  }
-
-  /** Describes topics in the given order. Rejects if a topic does not exist. */
-  async describeTopics(names: readonly string[]): Promise<TopicDescription[]> {
-    const found = await this.#admin.describeTopics(names);
-    return [...found.values()].map((topic) => {
-      if (topic instanceof KafkaError) throw topic;
-      return topic;
-    });
-  }
-
-  /** Sets topic configs; null resets a config to its default. Other configs are unchanged. */
-  async alterTopicConfigs(topic: string, configs: Readonly<Record<string, string | null>>): Promise<void> {
-    const resource = { type: ResourceType.topic, name: topic };
-    const changes = Object.entries(configs).map(([name, value]) => ({
-      resource,
-      name,
-      operation: value === null ? DELETE : SET,
-      value,
-    }));
-    await this.#admin.alterConfigs(changes);
-  }
-
-  /**
-   * Creates a producer, which by default is idempotent and waits for all in-sync replicas. Keys and values other than
-   * strings and bytes need a serializer.
-   */
-  producer<K extends Data = Data, V extends Data = Data>(): Producer<K, V>;
-  producer<K = Data, V = Data>(options: ProducerOptions<K, V>): Producer<K, V>;
-  producer<K, V>(options: AnyProducerOptions<K, V> = {}): Producer<K, V> {
-    const settings = checkProducer(producerSettingsOf(options));
-    const producer: Producer<K, V> = new Producer<K, V>(this.#cluster, settings, () => {
-      this.#open.delete(producer);
-    });
-    this.#open.add(producer);
-    return producer;
-  }
-
-  /**
-   * Creates a consumer. With a `groupId` it can `subscribe`; otherwise use `assign`. Keys and values are Buffers unless
-   * deserializers are set.
-   */
-  consumer<K extends Uint8Array = Buffer, V extends Uint8Array = Buffer>(): Consumer<K, V>;
-  consumer<K = Buffer, V = Buffer>(options: ConsumerOptions<K, V>): Consumer<K, V>;
-  consumer<K, V>(options: AnyConsumerOptions<K, V> = {}): Consumer<K, V> {
-    const settings = checkConsumer(consumerSettingsOf(options));
-    const consumer: Consumer<K, V> = new Consumer<K, V>(this.#cluster, settings, () => {
-      this.#open.delete(consumer);
-    });
-    this.#open.add(consumer);
-    return consumer;
-  }
-
-  /**
-   * Starts a worker, which calls a handler for each record of a group: concurrently, in order for each key, and with
-   * retries and dead letters.
-   */
-  worker<K = Buffer, V = Buffer>(options: WorkerOptions<K, V>): Worker {
-    const worker: Worker = new Worker(this.#cluster, workerConfigOf(options), () => {
-      this.#open.delete(worker);
-    });
-    this.#open.add(worker);
-    return worker;
-  }
-
-  /**
-   * Creates a share group consumer. The members of a share group share the records of a partition. Requires kts or
-   * Apache Kafka 4.1 or later.
-   */
-  shareConsumer<K = Buffer, V = Buffer>(options: ShareConsumerOptions<K, V>): ShareConsumer<K, V> {
-    const settings = checkShareConsumer(shareConsumerSettingsOf(options));
-    const consumer: ShareConsumer<K, V> = new ShareConsumer<K, V>(this.#cluster, settings, () => {
-      this.#open.delete(consumer);
-    });
-    this.#open.add(consumer);
-    return consumer;
-  }
-
-  /**
-   * Closes the client's consumers and workers, then its producers, then its connections. Each of them may take
-   * `timeoutMs` to finish its current work. Without `timeoutMs`, a consumer's slow record is not waited for, and the group
-   * delivers it again.
-   */
-  async close(options: Closing = {}): Promise<void> {
-    const all = [...this.#open];
-    try {
-      // Close consumers first, because a loop body may still produce for its current record.
-      await Promise.allSettled(all.filter((one) => !(one instanceof Producer)).map((one) => one.close(options)));
-      // The connections are needed until the last producer has delivered its records, even if a consumer failed to
-      // close.
-      const outcomes = await Promise.allSettled(all.map((one) => one.close(options)));
-      for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
-    } finally {
-      this.#cluster.close();
-    }
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.close();
-  }
-}
-
-/** Creates a client. Connections are opened on first use. */
-export function connect(options: ConnectOptions = {}): Client {
-  return new Client(options);
-}
-
-// ---- Java's configuration ----
-
-/** The default of batch.size. */
-const JAVA_BATCH_BYTES = 16_384;
-
-/**
- * Java client configuration: an object such as `{ 'bootstrap.servers': 'localhost:9092', 'linger.ms': 5 }`, a Map, or
- * the text of a `.properties` file.
- */
-export type ClientProperties =
-  | string
-  | ReadonlyMap<string, string>
-  | Readonly<Record<string, string | number | boolean>>;
-
-/** The options that `createProducer`, `createConsumer`, `createShareConsumer` and `createAdmin` have in common. */
-export interface FromPropertiesOptions {
-  /** Receives warnings about unknown keys and keys without effect. By default they are process warnings. */
-  readonly warn?: (line: string) => void;
-  /** The same as the `logger` option of `connect`. */
-  readonly logger?: Logger | null;
-  /** The same as the `tracing` option of `connect`. */
-  readonly tracing?: ConnectOptions['tracing'];
-}
-
-function mapOf(properties: ClientProperties): ReadonlyMap<string, string> {
-  if (typeof properties === 'string') return new Map(parseProperties(properties));
-  if (!isObject(properties)) {
-    const expected = "Java's configuration must be an object, a Map or the text of a .properties file";
-    throw new ConfigError(`${expected}, not ${describeValue(properties)}`);
-  }
-  const entries: Iterable<[string, unknown]> = properties instanceof Map ? properties : Object.entries(properties);
-  // Skip unset values, so that an unset environment variable does not become a group named "undefined".
-  const given = [...entries].filter(([, value]) => value !== undefined && value !== null);
-  return new Map(given.map(([key, value]) => [key, String(value)]));
-}
-
-function readProperties(kind: ClientKind, properties: ClientProperties, warn: (line: string) => void) {
-  const world = { env: nodeProcesses.env, files: nodeRuntime.files };
-  const resolved = withLibrdkafkaKeys(resolveProviders(mapOf(properties), world), world.files);
-  rejectForeignBootstrapKeys(resolved);
-  const values = clientValues(kind, resolved);
-  const settings = clientSettings(values, world.env['KAFKA_OPTS']);
-  for (const line of clientReport(values)) warn(line);
-  return { values, settings };
-}
-
-function fromProperties(
-  kind: ClientKind,
-  properties: ClientProperties,
-  options: FromPropertiesOptions,
-  isShared = false,
-) {
-  const { warn = emitWarning, logger, tracing } = checkOptions('createAdmin()', options);
-  const { values, settings } = readProperties(kind, properties, warn);
-  return { values, cluster: newCluster({ settings, logger, tracing }, isShared) };
-}
-
-/** Creates a producer from Java's configuration properties. It has its own connections, which close with it. */
-export function createProducer<K = Data, V = Data>(
-  properties: ClientProperties,
-  options: AnyProducerOptions<K, V> & FromPropertiesOptions = {},
-): Producer<K, V> {
-  const { warn, logger, tracing, ...rest } = { ...options };
-  const own = producerSettingsOf(rest);
-  const { values, cluster } = fromProperties('producer', properties, { warn, logger, tracing });
-  const settings = checkProducer({ batchBytes: JAVA_BATCH_BYTES, ...producerSettings(values), ...own });
-  return new Producer<K, V>(cluster, settings, () => cluster.close());
-}
-
-/** Creates a consumer from Java's configuration properties. It has its own connections, which close with it. */
-export function createConsumer<K = Buffer, V = Buffer>(
-  properties: ClientProperties,
-  options: AnyConsumerOptions<K, V> & FromPropertiesOptions = {},
-): Consumer<K, V> {
-  const { warn, logger, tracing, ...rest } = { ...options };
-  const own = consumerSettingsOf(rest);
-  const { values, cluster } = fromProperties('consumer', properties, { warn, logger, tracing });
-  const settings = checkConsumer({ ...consumerSettings(values), ...own });
-  return new Consumer<K, V>(cluster, settings, () => cluster.close());
-}
-
-/** Starts a worker from the configuration properties of a Java consumer. It has its own connections, which close with it. */
-export function createWorker<K = Buffer, V = Buffer>(
-  properties: ClientProperties,
-  options: WorkerOptions<K, V> & FromPropertiesOptions,
-): Worker {
-  const { warn, logger, tracing, ...rest } = { ...options };
-  const { values, cluster } = fromProperties('consumer', properties, { warn, logger, tracing }, true);
-  return new Worker(cluster, workerConfigOf(rest, consumerSettings(values)), () => cluster.close());
-}
-
-/** Creates a share consumer from Java's configuration properties. It has its own connections, which close with it. */
-export function createShareConsumer<K = Buffer, V = Buffer>(
-  properties: ClientProperties,
-  options: AnyShareConsumerOptions<K, V> & FromPropertiesOptions = {},
-): ShareConsumer<K, V> {
-  const { warn, logger, tracing, ...rest } = { ...options };
-  const own = shareConsumerSettingsOf(rest);
-  const { values, cluster } = fromProperties('share consumer', properties, { warn, logger, tracing });
-  const settings = checkShareConsumer({ ...shareConsumerSettings(values), ...own });
-  return new ShareConsumer<K, V>(cluster, settings, () => cluster.close());
-}
-
-/** Creates an admin client from Java's configuration properties. It has its own connections, which close with it. */
-export function createAdmin(properties: ClientProperties, options: FromPropertiesOptions = {}): Admin {
-  const { cluster } = fromProperties('admin', properties, options);
-  // As in Java, an admin client pushes metrics only if enable.metrics.push is set.
-  cluster.telemetry.opened({ kind: 'admin.client', labels: {} });
-  return new Admin(cluster, () => cluster.close());
-}

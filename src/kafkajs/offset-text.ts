@@ -1,5 +1,5 @@
 /** Offsets are strings in kafkajs and numbers in the client. */
-import { groupByTopic } from '../client/admin/groups.ts';
+import { groupByTopic } from '../client/admin/committed-offsets.ts';
 import type { OffsetToCommit } from '../client/consumer/record.ts';
 import { ensure } from './convert-error.ts';
 import type { TopicOffsets } from './types/cluster.ts';

@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { commitOffsets } from '../../src/client/admin/groups.ts';
+import { commitOffsets } from '../../src/client/admin/committed-offsets.ts';
 import { Coordinators } from '../../src/client/cluster/coordinator.ts';
 import { ALL_TABLES } from '../../src/commands/all-options.ts';
 import { checkProperties, connect } from '../../src/console/connection/connect.ts';

@@ -1,11 +1,10 @@
 /** Lists consumer groups, computes their lag, and deletes groups or their offsets. */
 
 import { mapConcurrently } from '../../base/map-concurrently.ts';
+import { deleteOffsets, fetchOffsets } from '../../client/admin/committed-offsets.ts';
 import {
   deleteGroup,
-  deleteOffsets,
   describeGroup,
-  fetchOffsets,
   type GroupDescription,
   type GroupMember,
   isOfConsumers,

@@ -4,7 +4,8 @@
  */
 
 import { isObject } from '../../base/is-object.ts';
-import { describeGroup, fetchOffsets } from '../../client/admin/groups.ts';
+import { fetchOffsets } from '../../client/admin/committed-offsets.ts';
+import { describeGroup } from '../../client/admin/groups.ts';
 import { toKafkaError } from '../../client/error-text.ts';
 import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import { checkFields } from '../../client/options/check-options.ts';

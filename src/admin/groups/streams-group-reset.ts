@@ -1,5 +1,5 @@
 /** Offset resets for streams groups. A group's input topics are the topics for which it has committed offsets. */
-import { fetchOffsets } from '../../client/admin/groups.ts';
+import { fetchOffsets } from '../../client/admin/committed-offsets.ts';
 import { partitionKey } from '../../client/offsets.ts';
 import type { GroupsClient, TopicSelection } from './groups.ts';
 import { planOffsetReset, type ResetOptions, type ResetPlan } from './offset-reset.ts';

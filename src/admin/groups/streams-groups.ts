@@ -1,6 +1,7 @@
 /** Streams groups: their lag, offset resets, and deletion together with their internal topics. */
 
-import { deleteGroup, fetchOffsets } from '../../client/admin/groups.ts';
+import { fetchOffsets } from '../../client/admin/committed-offsets.ts';
+import { deleteGroup } from '../../client/admin/groups.ts';
 import {
   assignedPartitions,
   describeStreamsGroup,

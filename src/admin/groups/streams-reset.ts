@@ -1,5 +1,5 @@
 /** Resets a Kafka Streams application: its group's offsets and its internal topics. */
-import { fetchOffsets } from '../../client/admin/groups.ts';
+import { fetchOffsets } from '../../client/admin/committed-offsets.ts';
 import { OffsetSpec, partitionKey, requireOffsets, type TopicPartition } from '../../client/offsets.ts';
 import type { GroupsClient } from './groups.ts';
 import { type PartitionOffset, planOffsetReset, type ResetPlan, type ResetTarget } from './offset-reset.ts';

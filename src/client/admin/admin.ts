@@ -22,6 +22,13 @@ import {
   updateFeatures,
 } from './cluster.ts';
 import {
+  type CommittedOffset,
+  commitOffsets,
+  deleteOffsets,
+  fetchOffsets,
+  type PartitionOutcomes,
+} from './committed-offsets.ts';
+import {
   alterConfigs,
   type ConfigChange,
   describeConfigs,
@@ -32,16 +39,11 @@ import {
 } from './configs.ts';
 import { withGroupContext, withPartitionContext, withTopicContext } from './error-context.ts';
 import {
-  type CommittedOffset,
-  commitOffsets,
   deleteGroup,
-  deleteOffsets,
   describeGroup,
-  fetchOffsets,
   type GroupDescription,
   type ListedGroup,
   listGroups,
-  type PartitionOutcomes,
   removeMembers,
 } from './groups.ts';
 import {

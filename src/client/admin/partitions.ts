@@ -23,7 +23,7 @@ import { callController, controllerError } from '../cluster/controller.ts';
 import { askLeaders } from '../cluster/partition-leaders.ts';
 import { toKafkaError } from '../error-text.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
-import { groupByTopic } from './groups.ts';
+import { groupByTopic } from './committed-offsets.ts';
 
 const DELETE_RECORDS = api(deleteRecordsRequest, deleteRecordsResponse);
 const ELECT_LEADERS = api(electLeadersRequest, electLeadersResponse);

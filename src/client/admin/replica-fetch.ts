@@ -5,7 +5,7 @@ import { fetchRequest, fetchResponse } from '../../protocol/messages/fetch.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import type { AbortedTransaction } from '../consumer/fetch/fetched-partition.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
-import { groupByTopic } from './groups.ts';
+import { groupByTopic } from './committed-offsets.ts';
 
 const FETCH = api(fetchRequest, fetchResponse);
 /** Kafka's replica id for a debugging consumer, which may fetch from any replica. */

@@ -18,7 +18,7 @@ import type { ClusterClient } from '../cluster/cluster-client.ts';
 import type { Coordinators } from '../cluster/coordinator.ts';
 import { toKafkaError } from '../error-text.ts';
 import type { TopicPartition } from '../offsets.ts';
-import { groupByTopic } from './groups.ts';
+import { groupByTopic } from './committed-offsets.ts';
 
 const DESCRIBE = api(shareGroupDescribeRequest, shareGroupDescribeResponse);
 const DESCRIBE_OFFSETS = api(describeShareGroupOffsetsRequest, describeShareGroupOffsetsResponse);

@@ -20,7 +20,7 @@ import { askLeaders } from '../cluster/partition-leaders.ts';
 import { toKafkaError } from '../error-text.ts';
 import type { TopicPartition } from '../offsets.ts';
 import { askAllBrokers, type Silence } from './all-brokers.ts';
-import { groupByTopic } from './groups.ts';
+import { groupByTopic } from './committed-offsets.ts';
 
 const DESCRIBE_PRODUCERS = api(describeProducersRequest, describeProducersResponse);
 const DESCRIBE_TRANSACTIONS = api(describeTransactionsRequest, describeTransactionsResponse);

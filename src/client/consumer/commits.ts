@@ -14,7 +14,7 @@ import {
   fetchOffsets,
   type MemberIdentity,
   type PartitionOutcomes,
-} from '../admin/groups.ts';
+} from '../admin/committed-offsets.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import type { Coordinators } from '../cluster/coordinator.ts';
 import { toKafkaError } from '../error-text.ts';

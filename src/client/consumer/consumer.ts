@@ -6,7 +6,7 @@
 
 import { KtsError } from '../../base/kts-error.ts';
 import { isCalledByStream } from '../../runtime/modules/stream-caller.ts';
-import type { CommittedOffset } from '../admin/groups.ts';
+import type { CommittedOffset } from '../admin/committed-offsets.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { Coordinators } from '../cluster/coordinator.ts';
 import type { PartitionLag } from '../events/participants.ts';

@@ -4,7 +4,7 @@
  */
 import { KtsError } from '../../base/kts-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import type { MemberIdentity } from '../admin/groups.ts';
+import type { MemberIdentity } from '../admin/committed-offsets.ts';
 import { toKafkaError } from '../error-text.ts';
 import { partitionKey } from '../offsets.ts';
 import type { DeliveredRecords } from './delivered-records.ts';

@@ -17,7 +17,7 @@ import {
 import { partitionText } from '../../admin/topics/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import { commitOffsets } from '../../client/admin/groups.ts';
+import { commitOffsets } from '../../client/admin/committed-offsets.ts';
 import { describeStreamsGroup } from '../../client/admin/streams-groups.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';

@@ -14,7 +14,8 @@ import { DATE_TIME_FORMS, parseDateTime, parseDuration, parseSpan } from '../../
 import { inSetOrder, partitionsInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { zonedTimeText } from '../../base/time-zone.ts';
-import { commitOffsets, describeGroup } from '../../client/admin/groups.ts';
+import { commitOffsets } from '../../client/admin/committed-offsets.ts';
+import { describeGroup } from '../../client/admin/groups.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';

@@ -1,6 +1,6 @@
 /** The admin methods for the offsets of topics and of groups. */
 
-import { commitOffsets } from '../../client/admin/groups.ts';
+import { commitOffsets } from '../../client/admin/committed-offsets.ts';
 import { deleteRecords } from '../../client/admin/partitions.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';

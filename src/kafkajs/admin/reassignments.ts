@@ -1,5 +1,5 @@
 /** The admin methods that move replicas. */
-import { groupByTopic } from '../../client/admin/groups.ts';
+import { groupByTopic } from '../../client/admin/committed-offsets.ts';
 import { alterReassignments, listReassignments } from '../../client/admin/partitions.ts';
 import { partitionKey } from '../../client/offsets.ts';
 import type { Connection } from '../connection/connection.ts';

@@ -1,5 +1,5 @@
 /** The round-robin assigner, and the adapter through which the client runs any kafkajs assigner. */
-import { groupByTopic } from '../../client/admin/groups.ts';
+import { groupByTopic } from '../../client/admin/committed-offsets.ts';
 import { type GroupAssignor, roundrobin } from '../../client/consumer/group/assignors.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import type { Assigner, Assignment, PartitionAssigner } from '../types/cluster.ts';

@@ -3,13 +3,16 @@
 import type { AssertionFailure } from '../../base/assert.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isSamePath } from '../../base/same-path.ts';
+import { UNASSIGNED_DIR, type Uuid } from '../../base/uuid.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { SET_ASIDE_BYTES, SET_ASIDE_MS, ZERO_COPY } from '../../config/keys/kts-keys.ts';
 import { topicConfig } from '../../config/topic-config.ts';
+import type { MetadataImage } from '../../metadata/image.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { CleanerSettings } from '../../storage/cleaner/cleaner-settings.ts';
 import { LogManager } from '../../storage/directories/log-manager.ts';
 import type { DirectoryFailure, ProducerSettings } from '../../storage/directories/log-manager-options.ts';
+import type { UnifiedLog } from '../../storage/log/unified-log.ts';
 
 export interface BrokerLogsOptions {
   readonly config: BrokerConfig;
@@ -88,4 +91,13 @@ export function producerSettings(config: BrokerConfig): ProducerSettings {
     idExpirationMs: config['producer.id.expiration.ms'],
     verifiesTransactions: config['transaction.partition.verification.enable'],
   };
+}
+
+/** The directory that the metadata assigns to a log, or null if this broker has no such replica. */
+export function assignedDirectory(image: MetadataImage, nodeId: number, log: UnifiedLog): Uuid | null {
+  const topic = image.topics.byName(log.topic);
+  const state = topic?.id === log.topicId ? topic.partitions[log.partition] : undefined;
+  return state?.replicas.includes(nodeId)
+    ? (state.directories[state.replicas.indexOf(nodeId)] ?? UNASSIGNED_DIR)
+    : null;
 }

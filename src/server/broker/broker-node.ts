@@ -4,8 +4,7 @@
  */
 
 import { assert } from '../../base/assert.ts';
-import type { Logger } from '../../base/logger.ts';
-import { UNASSIGNED_DIR, type Uuid } from '../../base/uuid.ts';
+import type { Uuid } from '../../base/uuid.ts';
 import { BrokerMetadataPublisher } from '../../broker/broker-metadata-publisher.ts';
 import type { BrokerRequests } from '../../broker/broker-requests.ts';
 import { endpointOf } from '../../broker/cluster-nodes.ts';
@@ -44,7 +43,7 @@ import type { ShareCoordinator } from '../../coordinator/share/share-coordinator
 import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.ts';
 import { caughtUpPublisher } from '../../metadata/caught-up-publisher.ts';
 import { dynamicBrokerConfigs } from '../../metadata/dynamic-broker-configs.ts';
-import { MV, SUPPORTED_FEATURES } from '../../metadata/features.ts';
+import { MV } from '../../metadata/features.ts';
 import { type MetadataImage, metadataVersionOf } from '../../metadata/image.ts';
 import type { Address } from '../../network/address.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
@@ -56,17 +55,19 @@ import {
   allocateProducerIdsRequest,
   allocateProducerIdsResponse,
 } from '../../protocol/messages/allocate-producer-ids.ts';
-import type { Runtime } from '../../runtime/runtime.ts';
 import type { Authorization } from '../../security/authorizer/authorization.ts';
-import type { LogManager } from '../../storage/directories/log-manager.ts';
-import type { UnifiedLog } from '../../storage/log/unified-log.ts';
-import type { ControllerChannels } from '../channel/controller-channels.ts';
 import type { AdvertisedEndpoint } from '../listeners/node-listeners.ts';
-import type { QuorumNode } from '../quorum/quorum-node.ts';
 import { AlterPartitionManager } from './alter-partition-manager.ts';
 import { AssignmentsManager } from './assignments-manager.ts';
-import { BrokerLifecycle } from './broker-lifecycle.ts';
-import { cleanerSettings, cordonDirectories, openBrokerLogs, producerSettings } from './broker-logs.ts';
+import type { BrokerLifecycle } from './broker-lifecycle.ts';
+import {
+  assignedDirectory,
+  cleanerSettings,
+  cordonDirectories,
+  openBrokerLogs,
+  producerSettings,
+} from './broker-logs.ts';
+import { createLifecycle, type RegistrationOptions } from './broker-registration.ts';
 import type { CoordinatingBrokerOptions } from './coordinating-broker.ts';
 import type { RemoteStore } from './remote-store.ts';
 
@@ -77,18 +78,10 @@ const SESSION_EVICTION_MS = 120_000;
 /** The memory budget for responses that clients have not yet received. Above it, responses are made smaller. */
 const RESPONSE_BUDGET_BYTES = 96 * 1024 * 1024;
 
-export interface BrokerNodeOptions {
-  readonly config: BrokerConfig;
-  readonly clusterId: string;
-  readonly incarnationId: Uuid;
-  readonly runtime: Runtime;
+export interface BrokerNodeOptions extends RegistrationOptions {
   /** Security for connections to other brokers. */
   readonly security: ChannelSecurity;
-  readonly logger: Logger;
-  readonly logs: LogManager;
-  readonly quorum: QuorumNode;
   readonly authorization: Authorization;
-  readonly channels: ControllerChannels;
   readonly responseBytes: () => number;
   readonly quotas: ClientQuotas;
   /** Called when the node cannot continue. */
@@ -241,12 +234,16 @@ export class BrokerNode {
     };
   }
 
-  /** Registers the broker, hosts its assigned partitions, and resolves once clients can be served. */
+  /**
+   * Registers the broker, hosts its assigned partitions, and resolves once clients can be served. Strays are renamed only
+   * after the metadata has caught up, because an older image would miss assigned logs, and before the publisher hosts
+   * any partition. The broker is unfenced after both, so it is not elected for a partition that it cannot serve yet.
+   */
   async start(endpoints: readonly AdvertisedEndpoint[]): Promise<void> {
     const { config, logs, quorum, runtime, channels, logger } = this.#options;
     const { loader } = quorum;
     const reporter = new LogReporter(config.nodeId, logs, () => lifecycle.sendHeartbeatNow());
-    const lifecycle = this.#makeLifecycle(endpoints, reporter);
+    const lifecycle = createLifecycle(this.#options, endpoints, reporter);
     this.#lifecycle = lifecycle;
     if (this.#hasLeft) lifecycle.stop();
     this.#assignmentsManager = new AssignmentsManager({
@@ -519,41 +516,6 @@ export class BrokerNode {
     };
   }
 
-  #makeLifecycle(endpoints: readonly AdvertisedEndpoint[], reporter: LogReporter): BrokerLifecycle {
-    const { config, clusterId, incarnationId, runtime, logger, logs, quorum, channels } = this.#options;
-    return new BrokerLifecycle({
-      runtime,
-      logger: logger.named('kafka.server.BrokerLifecycleManager'),
-      channel: channels.heartbeat,
-      registration: {
-        brokerId: config.nodeId,
-        clusterId,
-        incarnationId,
-        listeners: endpoints,
-        features: SUPPORTED_FEATURES.map(({ name, min, max }) => ({
-          name,
-          minSupportedVersion: min,
-          maxSupportedVersion: max,
-        })),
-        rack: config.rack,
-        logDirs: logs.liveDirectories.map((directory) => directory.id).sort(),
-        previousBrokerEpoch: logs.previousBrokerEpoch,
-        reportsLogs: true,
-      },
-      heartbeatIntervalMs: config.brokerHeartbeatIntervalMs,
-      heartbeatTimeoutMs: config.brokerSessionTimeoutMs / 3,
-      registrationTimeoutMs: config['initial.broker.registration.timeout.ms'],
-      shutdownTimeoutMs: CONTROLLED_SHUTDOWN_MS,
-      appliedOffset: () => quorum.loader.image.offset,
-      offlineLogDirs: () => logs.directories.filter((directory) => directory.offline).map((directory) => directory.id),
-      cordonedLogDirs: () => logs.directories.filter(({ isCordoned }) => isCordoned).map((directory) => directory.id),
-      replicaLogs: () => reporter.reports(),
-      metadataVersion: () => metadataVersionOf(quorum.loader.image),
-      describeQuorum: () => quorum.describe(),
-      isQuorumGone: () => quorum.isGone(),
-    });
-  }
-
   async #allocateProducerIds() {
     const response = await this.#options.channels.forwarding.send(
       allocateProducerIdsRequest,
@@ -573,14 +535,3 @@ export class BrokerNode {
 const STILL_LOADING: BrokerServices['transactions'] = {
   verifyOrAdd: () => Promise.resolve(() => ErrorCode.COORDINATOR_LOAD_IN_PROGRESS),
 };
-
-/** The longest that an unresponsive controller can keep a node from stopping. */
-const CONTROLLED_SHUTDOWN_MS = 5 * 60_000;
-
-function assignedDirectory(image: MetadataImage, nodeId: number, log: UnifiedLog): Uuid | null {
-  const topic = image.topics.byName(log.topic);
-  const state = topic?.id === log.topicId ? topic.partitions[log.partition] : undefined;
-  return state?.replicas.includes(nodeId)
-    ? (state.directories[state.replicas.indexOf(nodeId)] ?? UNASSIGNED_DIR)
-    : null;
-}

@@ -1,6 +1,6 @@
 /** Waits for a group's assignment, its commits, and the end of its lag. */
 import { counted } from '../../base/plural.ts';
-import { fetchOffsets } from '../../client/admin/groups.ts';
+import { fetchOffsets } from '../../client/admin/committed-offsets.ts';
 import { shareGroupOffsets } from '../../client/admin/share-groups.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';

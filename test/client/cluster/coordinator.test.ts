@@ -1,6 +1,6 @@
 /** The lookup of group and transaction coordinators. */
 import { expect, it } from 'vitest';
-import { fetchOffsets } from '../../../src/client/admin/groups.ts';
+import { fetchOffsets } from '../../../src/client/admin/committed-offsets.ts';
 import { Coordinators } from '../../../src/client/cluster/coordinator.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';

@@ -18,7 +18,7 @@ vi.mock('../../../src/admin/groups/streams-group-reset.ts', () => ({
 const committed = vi.fn(async () => new Map());
 const deleted = vi.fn(async (): Promise<readonly KeptTopic[]> => []);
 const removed = vi.fn();
-vi.mock('../../../src/client/admin/groups.ts', () => ({ commitOffsets: () => committed() }));
+vi.mock('../../../src/client/admin/committed-offsets.ts', () => ({ commitOffsets: () => committed() }));
 vi.mock('../../../src/admin/groups/streams-groups.ts', () => ({
   internalTopics: async (_client: unknown, group: string) => [`${group}-counts-changelog`, `${group}-by-repartition`],
   deleteInternalTopics: (_client: unknown, ...topics: unknown[]) => deleted(...(topics as [])),

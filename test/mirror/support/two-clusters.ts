@@ -1,6 +1,6 @@
 /** Two test clusters, and mirrors between them with short intervals. */
 import { afterAll, afterEach, expect } from 'vitest';
-import { commitOffsets, fetchOffsets } from '../../../src/client/admin/groups.ts';
+import { commitOffsets, fetchOffsets } from '../../../src/client/admin/committed-offsets.ts';
 import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { Coordinators } from '../../../src/client/cluster/coordinator.ts';
 import { type ClusterOptions, startCluster } from '../../../src/entry/testing.ts';

@@ -4,7 +4,7 @@
  * source's committed records once and in order, and with every group before the same record.
  */
 import { KtsError } from '../../../src/base/kts-error.ts';
-import { commitOffsets, fetchOffsets } from '../../../src/client/admin/groups.ts';
+import { commitOffsets, fetchOffsets } from '../../../src/client/admin/committed-offsets.ts';
 import { createTopics } from '../../../src/client/admin/topics.ts';
 import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { Coordinators } from '../../../src/client/cluster/coordinator.ts';

@@ -3,7 +3,7 @@
  * network. After a cutover the target must have the source's committed records once and in order, and every group must
  * continue with the same record.
  */
-import { commitOffsets, fetchOffsets } from '../../../src/client/admin/groups.ts';
+import { commitOffsets, fetchOffsets } from '../../../src/client/admin/committed-offsets.ts';
 import { createPartitions, createTopics } from '../../../src/client/admin/topics.ts';
 import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { Coordinators } from '../../../src/client/cluster/coordinator.ts';

@@ -5,7 +5,7 @@
  * copied from the beginning. It also includes a hash of the selection, so each selection has its own progress.
  */
 import { createHash } from 'node:crypto';
-import { fetchOffsets } from '../../../client/admin/groups.ts';
+import { fetchOffsets } from '../../../client/admin/committed-offsets.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../../client/cluster/coordinator.ts';
 import type { OffsetToCommit } from '../../../client/consumer/record.ts';

@@ -10,7 +10,7 @@ import { FetchSessionHandler, type SessionFetch } from '../../../network/client/
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { type FetchResponse, fetchRequest, fetchResponse } from '../../../protocol/messages/fetch.ts';
 import type { Encodable } from '../../../protocol/schema.ts';
-import { groupByTopic } from '../../admin/groups.ts';
+import { groupByTopic } from '../../admin/committed-offsets.ts';
 import type { ClusterClient } from '../../cluster/cluster-client.ts';
 import type { ConsumerSettings } from '../settings.ts';
 

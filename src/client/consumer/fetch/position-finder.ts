@@ -3,7 +3,7 @@
  * batched across partitions.
  */
 import { ErrorCode, errorRow } from '../../../protocol/error-codes.ts';
-import type { CommittedOffset } from '../../admin/groups.ts';
+import type { CommittedOffset } from '../../admin/committed-offsets.ts';
 import type { ClusterClient } from '../../cluster/cluster-client.ts';
 import { toKafkaError } from '../../error-text.ts';
 import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../../offsets.ts';

@@ -11,7 +11,7 @@ import {
   offsetForLeaderEpochRequest,
   offsetForLeaderEpochResponse,
 } from '../../../protocol/messages/offset-for-leader-epoch.ts';
-import { groupByTopic } from '../../admin/groups.ts';
+import { groupByTopic } from '../../admin/committed-offsets.ts';
 import type { ClusterClient } from '../../cluster/cluster-client.ts';
 import { toKafkaError } from '../../error-text.ts';
 import { partitionKey } from '../../offsets.ts';

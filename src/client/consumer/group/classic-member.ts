@@ -13,7 +13,7 @@ import { type JoinGroupResponse, joinGroupRequest, joinGroupResponse } from '../
 import { leaveGroupRequest, leaveGroupResponse } from '../../../protocol/messages/leave-group.ts';
 import { syncGroupRequest, syncGroupResponse } from '../../../protocol/messages/sync-group.ts';
 import type { TimerHandle } from '../../../runtime/runtime.ts';
-import type { MemberIdentity } from '../../admin/groups.ts';
+import type { MemberIdentity } from '../../admin/committed-offsets.ts';
 import type { ClusterClient } from '../../cluster/cluster-client.ts';
 import type { Coordinators } from '../../cluster/coordinator.ts';
 import { toKafkaError } from '../../error-text.ts';

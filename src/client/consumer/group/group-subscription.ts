@@ -7,7 +7,7 @@ import { asError } from '../../../base/as-error.ts';
 import { KtsError } from '../../../base/kts-error.ts';
 import { ErrorCode, errorRow } from '../../../protocol/error-codes.ts';
 import type { TimerHandle } from '../../../runtime/runtime.ts';
-import type { MemberIdentity } from '../../admin/groups.ts';
+import type { MemberIdentity } from '../../admin/committed-offsets.ts';
 import type { ClusterClient } from '../../cluster/cluster-client.ts';
 import type { Coordinators } from '../../cluster/coordinator.ts';
 import { toKafkaError } from '../../error-text.ts';

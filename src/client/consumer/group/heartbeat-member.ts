@@ -11,7 +11,7 @@ import {
   consumerGroupHeartbeatResponse,
 } from '../../../protocol/messages/consumer-group-heartbeat.ts';
 import type { TimerHandle } from '../../../runtime/runtime.ts';
-import type { MemberIdentity } from '../../admin/groups.ts';
+import type { MemberIdentity } from '../../admin/committed-offsets.ts';
 import { toKafkaError } from '../../error-text.ts';
 import { partitionKey, type TopicPartition } from '../../offsets.ts';
 import { isRetriable } from '../../unreachable-error.ts';

@@ -3,7 +3,7 @@
  * the least loaded members, and a partition moves only if its owner has at least two more than another member that
  * could take it.
  */
-import { groupByTopic } from '../../admin/groups.ts';
+import { groupByTopic } from '../../admin/committed-offsets.ts';
 import { partitionKey, type TopicPartition } from '../../offsets.ts';
 import type { Assignment, AssignmentMember, Assignor } from './assignors.ts';
 

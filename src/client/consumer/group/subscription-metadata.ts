@@ -5,7 +5,7 @@ import {
   consumerProtocolSubscription,
 } from '../../../protocol/messages/consumer-protocol.ts';
 import type { JoinGroupResponse } from '../../../protocol/messages/join-group.ts';
-import { groupByTopic } from '../../admin/groups.ts';
+import { groupByTopic } from '../../admin/committed-offsets.ts';
 import type { TopicPartition } from '../../offsets.ts';
 import type { AssignmentMember, GroupAssignor } from './assignors.ts';
 

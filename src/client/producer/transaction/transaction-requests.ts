@@ -16,7 +16,7 @@ import { endTxnRequest, endTxnResponse } from '../../../protocol/messages/end-tx
 import { initProducerIdRequest, initProducerIdResponse } from '../../../protocol/messages/init-producer-id.ts';
 import { txnOffsetCommitRequest, txnOffsetCommitResponse } from '../../../protocol/messages/txn-offset-commit.ts';
 import { type Deadline, pause } from '../../../runtime/scheduling/deadline.ts';
-import { groupByTopic } from '../../admin/groups.ts';
+import { groupByTopic } from '../../admin/committed-offsets.ts';
 import type { ClusterClient } from '../../cluster/cluster-client.ts';
 import { Coordinators } from '../../cluster/coordinator.ts';
 import type { OffsetToCommit } from '../../consumer/record.ts';

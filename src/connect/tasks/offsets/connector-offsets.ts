@@ -1,6 +1,6 @@
 /** Reads, alters and resets the offsets of a connector (KIP-875). The caller ensures that a changed connector is stopped. */
 import { Admin } from '../../../client/admin/admin.ts';
-import type { PartitionOutcomes } from '../../../client/admin/groups.ts';
+import type { PartitionOutcomes } from '../../../client/admin/committed-offsets.ts';
 import type { TopicPartition } from '../../../client/offsets.ts';
 import { isTopicName } from '../../../client/topic-name.ts';
 import { ConfigError } from '../../../config/config-error.ts';

@@ -5,7 +5,8 @@ import { describeTopicConfigs, portableConfigs } from '../../../admin/records/to
 import { KtsError } from '../../../base/kts-error.ts';
 import { mapConcurrently } from '../../../base/map-concurrently.ts';
 import { type Acl, describeAcls } from '../../../client/admin/acls.ts';
-import { fetchOffsets, listGroups } from '../../../client/admin/groups.ts';
+import { fetchOffsets } from '../../../client/admin/committed-offsets.ts';
+import { listGroups } from '../../../client/admin/groups.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../../client/cluster/coordinator.ts';
 import type { TopicView } from '../../../client/cluster/metadata.ts';

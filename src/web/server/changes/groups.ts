@@ -13,7 +13,7 @@ import { planStreamsGroupReset } from '../../../admin/groups/streams-group-reset
 import { deleteStreamsGroups, STREAMS_GROUPS } from '../../../admin/groups/streams-groups.ts';
 import { inOrder, partitionText } from '../../../admin/topics/partition-list.ts';
 import { throwFirstError } from '../../../base/throw-first.ts';
-import { commitOffsets, fetchOffsets } from '../../../client/admin/groups.ts';
+import { commitOffsets, fetchOffsets } from '../../../client/admin/committed-offsets.ts';
 import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../../../client/offsets.ts';
 import type { Cluster } from '../cluster.ts';
 import { HttpError } from '../http-error.ts';
