@@ -9,10 +9,6 @@ const MAX_DECIMAL_DIGITS = 150_000;
 const MAX_DECIMAL_BYTES = Math.ceil((MAX_DECIMAL_DIGITS * Math.log2(10)) / 8) + 1;
 const DECIMAL = /^([+-]?)(?=\.?\d)(\d*)(?:\.(\d*))?(?:[eE]([+-]?\d+))?$/;
 
-export function isDecimalText(text: string): boolean {
-  return DECIMAL.test(text);
-}
-
 /** Parses text such as `-12.50` or `1E+3`. The scale is the one that the text shows. */
 export function parseDecimal(text: string): Decimal {
   const match = DECIMAL.exec(text);
