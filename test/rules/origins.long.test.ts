@@ -1,27 +1,40 @@
-/** Host and origin checks: the policy of each server in src/http/README.md. test/http has the cases of `checkOrigin`. */
+/** Host and origin checks: the policies in src/http/README.md. test/http has the cases of `checkOrigin`. */
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../src/entry/broker.ts';
+import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
+import { startDashboard } from '../../src/web/server/dashboard.ts';
 import { freePort } from '../support/free-port.ts';
 import { runTool } from '../support/run-tool.ts';
+import { startTestRegistry } from '../support/schema-registry.ts';
 
 const PAGE = { origin: 'https://site.example', 'sec-fetch-site': 'cross-site' };
 let broker: Broker;
+let registry: Awaited<ReturnType<typeof startTestRegistry>>;
+let dashboard: Awaited<ReturnType<typeof startDashboard>>;
 let metricsPort: number;
 
 beforeAll(async () => {
   metricsPort = await freePort();
   broker = await startBroker({
-    ui: true,
-    schemaRegistry: true,
-    connect: true,
     properties: { 'kts.metrics.port': metricsPort },
+  });
+  const { bootstrapServers } = broker;
+  registry = await startTestRegistry(bootstrapServers, 'schemas');
+  dashboard = await startDashboard({
+    runtime: nodeRuntime,
+    port: 0,
+    clusters: [{ name: 'c', settings: { bootstrapServers } }],
   });
 });
 
-afterAll(() => broker.stop());
+afterAll(async () => {
+  await dashboard?.close();
+  await registry?.close();
+  await broker?.stop();
+});
 
 async function statusOf(url: string, headers: Record<string, string>, body?: string): Promise<number> {
   const [response] = await once(
@@ -32,15 +45,14 @@ async function statusOf(url: string, headers: Record<string, string>, body?: str
 }
 
 it.each([
-  ['a program', {}, [200, 200, 200, 200]],
-  ['a program that uses a DNS name', { host: 'kafka.corp.example' }, [403, 403, 403, 200]],
-  ["another site's script", PAGE, [403, 200, 403, 403]],
-  ["another site's link", { 'sec-fetch-site': 'cross-site', 'sec-fetch-dest': 'document' }, [403, 200, 403, 200]],
-])("the dashboard's API, the registry, Connect and the metrics port respond to %s", async (_, headers, statuses) => {
+  ['a program', {}, [200, 200, 200]],
+  ['a program that uses a DNS name', { host: 'kafka.corp.example' }, [403, 403, 200]],
+  ["another site's script", PAGE, [403, 200, 403]],
+  ["another site's link", { 'sec-fetch-site': 'cross-site', 'sec-fetch-dest': 'document' }, [403, 200, 200]],
+])("the dashboard's API, the registry and the metrics port respond to %s", async (_, headers, statuses) => {
   const urls = [
-    new URL('/api/session', broker.uiUrl).href,
-    `${broker.schemaRegistryUrl}/subjects`,
-    `${broker.connectUrl}/connectors`,
+    `http://127.0.0.1:${dashboard.port}/api/session`,
+    `${registry.url}/subjects`,
     `http://localhost:${metricsPort}/metrics`,
   ];
   expect(await Promise.all(urls.map((url) => statusOf(url, headers)))).toEqual(statuses);

@@ -1,8 +1,9 @@
 /** A schema registry whose topic is a list in memory. It serves the real REST API, and needs no broker. */
 import { onTestFinished } from 'vitest';
+import { LOGIN_LIMITS } from '../../src/http/basic-login.ts';
 import { LoginThrottle } from '../../src/http/login-throttle.ts';
 import { serveHttp } from '../../src/http/server.ts';
-import { createApp, LOGIN_LIMITS } from '../../src/registry/http/app.ts';
+import { createApp } from '../../src/registry/http/app.ts';
 import { Registration } from '../../src/registry/registration.ts';
 import { SchemaParser } from '../../src/registry/schema-parser.ts';
 import type { LogRecord } from '../../src/registry/store/records.ts';

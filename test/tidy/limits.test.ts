@@ -28,7 +28,6 @@ import { LINE_SLACK_BYTES } from '../../src/commands/console-producer/feed.ts';
 import { MAX_FILE_SERIES } from '../../src/commands/tail-source/metrics.ts';
 import { BROKER_KEYS } from '../../src/config/keys/broker-keys.ts';
 import { KTS_BROKER_KEYS, SET_ASIDE_BYTES, STALL_TIMEOUT } from '../../src/config/keys/kts-keys.ts';
-import { MAX_WRONG_PASSWORDS as CONNECT_MAX_WRONG_PASSWORDS } from '../../src/connect/rest/guards.ts';
 import { MAX_BODY_BYTES as CONNECT_MAX_BODY_BYTES } from '../../src/connect/rest/request.ts';
 import { MAX_HEAP_MB as CONNECT_MAX_HEAP_MB } from '../../src/connect/worker/connect-thread.ts';
 import { MAX_NAME_LENGTH as MAX_CONNECTOR_NAME_LENGTH } from '../../src/connect/worker/connector-request.ts';
@@ -44,6 +43,7 @@ import {
   MAX_BYTES as TOPOLOGY_DESCRIPTIONS_MAX_BYTES,
   MAX_HELD_BYTES as TOPOLOGY_DESCRIPTIONS_MAX_HELD_BYTES,
 } from '../../src/coordinator/group/streams/topology-descriptions.ts';
+import { MAX_WRONG_PASSWORDS } from '../../src/http/basic-login.ts';
 import { MAX_CONNECTIONS } from '../../src/http/metrics-server.ts';
 import { MAX_MATCH_MS } from '../../src/mirror/inspect/status.ts';
 import { MAX_SEARCHED_OFFSETS } from '../../src/mirror/mirror-maker/inherited-offsets.ts';
@@ -63,7 +63,6 @@ import { DEFAULT_MAX_DECOMPRESSED_BYTES } from '../../src/protocol/batch/record.
 import { MAX_ELEMENTS, MAX_STRING_BYTES } from '../../src/protocol/compiler/reader.ts';
 import { MAX_DECOMPRESSED_BYTES } from '../../src/protocol/otlp/reader.ts';
 import { MAX_TOPIC_NAME_LENGTH } from '../../src/protocol/topic-name.ts';
-import { MAX_WRONG_PASSWORDS } from '../../src/registry/http/app.ts';
 import { MAX_BODY_BYTES as REGISTRY_MAX_BODY_BYTES } from '../../src/registry/http/http-request.ts';
 import { MAX_SUBJECT_LENGTH } from '../../src/registry/http/request.ts';
 import { MAX_LISTED_BYTES, MAX_LISTED_SCHEMAS } from '../../src/registry/http/routes.ts';
@@ -359,7 +358,7 @@ The avro, http, netcat and syslog sources apply these limits each on their own.
 |---|---|---|
 | Request to the REST API | ${size(CONNECT_MAX_BODY_BYTES)} | The request fails with status 413. |
 | Connector name | ${count(MAX_CONNECTOR_NAME_LENGTH)} characters | The request fails with status 400. |
-| Different wrong passwords from one address within five minutes | ${count(CONNECT_MAX_WRONG_PASSWORDS)} | Its requests get status 429 until the five minutes have passed. |
+| Different wrong passwords from one address within five minutes | ${count(MAX_WRONG_PASSWORDS)} | Its requests get status 429 until the five minutes have passed. |
 | Time to write to an internal topic, or to read it to its end | ${seconds(CONNECT_STORE_TIMEOUT_MS)} | The request fails with status 500. The change may still take effect. |
 | Heap of a worker beside a node | ${size(CONNECT_MAX_HEAP_MB * 2 ** 20)} | The worker stops, and the node keeps running. |
 

@@ -16,15 +16,6 @@ import { CommandError, usageError } from '../../console/command-error.ts';
 import { MAX_ITERATIONS } from '../../security/sasl/scram.ts';
 import { noSuchBroker } from './describe.ts';
 
-function invalidArgument(message: string, hint: string | undefined, strictText: string): CommandError {
-  return new CommandError(message, {
-    stage: 'usage',
-    exitCode: EXIT.usage,
-    strictText,
-    ...(hint === undefined ? {} : { hint }),
-  });
-}
-
 function notFound(message: string, hint: string, strictText: string): CommandError {
   return new CommandError(message, { stage: 'run', exitCode: EXIT.notFound, strictText, hint });
 }
@@ -35,12 +26,12 @@ function unexpectedKeys({ type, operation, keys }: FaultOf<'unexpected keys'>): 
   const inSet = inSetOrder(keys, (key) => key);
   if (type === 'ips') {
     const text = `Only connection quota configs can be added for 'ips' using --bootstrap-server. Unexpected config names: ${inSet.join(', ')}`;
-    return invalidArgument(`${keys.join(', ')}: only connection quotas can be set for ips`, IP_QUOTAS.join(', '), text);
+    return usageError(`${keys.join(', ')}: only connection quotas can be set for ips`, IP_QUOTAS.join(', '), text);
   }
   const kind = type === 'clients' ? 'quota' : 'quota and SCRAM credential';
   const credentials = type === 'users' ? `; credentials: ${SCRAM_MECHANISMS.join(', ')}` : '';
   const verb = operation === 'set' ? 'added' : 'deleted';
-  return invalidArgument(
+  return usageError(
     `${keys.join(', ')}: only ${kind} configs can be set for ${type}`,
     `quotas: ${QUOTAS.join(', ')}${credentials}`,
     `Only ${kind} configs can be ${verb} for '${type}' using --bootstrap-server. Unexpected config names: ${inSet.join(',')}`,
@@ -53,15 +44,15 @@ function credentialError({ mechanism, problem, iterations }: FaultOf<'credential
   switch (problem) {
     case 'no password': {
       const strictText = `Invalid credential property ${mechanism.replaceAll('-', '_')}=[hidden]`;
-      return invalidArgument(`${mechanism} requires a password`, example, strictText);
+      return usageError(`${mechanism} requires a password`, example, strictText);
     }
     case 'iterations are no number':
-      return invalidArgument(`${mechanism}: iterations must be a number`, example, noNumber);
+      return usageError(`${mechanism}: iterations must be a number`, example, noNumber);
     case 'too many iterations':
-      return invalidArgument(`${mechanism} allows at most ${MAX_ITERATIONS} iterations`, example, noNumber);
+      return usageError(`${mechanism} allows at most ${MAX_ITERATIONS} iterations`, example, noNumber);
     case 'too few iterations': {
       const strictText = `Iterations ${iterations} is less than the minimum ${MIN_ITERATIONS} required for ${mechanism}`;
-      return invalidArgument(`${mechanism} requires at least ${MIN_ITERATIONS} iterations`, example, strictText);
+      return usageError(`${mechanism} requires at least ${MIN_ITERATIONS} iterations`, example, strictText);
     }
   }
 }
@@ -84,12 +75,12 @@ function validationError(fault: ConfigFault): Error {
     case 'credential of all users': {
       const text =
         'The use of --entity-default or --user-defaults is not allowed with User SCRAM Credentials using --bootstrap-server.';
-      return invalidArgument('SCRAM credentials cannot be set for the default user', 'pass --user NAME', text);
+      return usageError('SCRAM credentials cannot be set for the default user', 'pass --user NAME', text);
     }
     case 'quotas beside credentials': {
       const text =
         "Cannot alter both quota and SCRAM credential configs simultaneously for 'users' using --bootstrap-server.";
-      return invalidArgument(
+      return usageError(
         'quotas and SCRAM credentials cannot be changed together',
         'use a separate command for each',
         text,
@@ -98,7 +89,7 @@ function validationError(fault: ConfigFault): Error {
     case 'quota is no number': {
       const { key, value } = fault;
       const strictText = `Cannot parse quota configuration value for ${key}: ${value}`;
-      return invalidArgument(`${key} must be a number, not '${value}'`, undefined, strictText);
+      return usageError(`${key} must be a number, not '${value}'`, undefined, strictText);
     }
     case 'quotas are not set': {
       const hint = 'kts configs --describe shows what is set';

@@ -1,15 +1,12 @@
 /** The checks that every request passes: its host and origin, and its credentials. */
 import type { Logger } from '../../base/logger.ts';
-import type { LoginLimits, LoginThrottle } from '../../http/login-throttle.ts';
+import { checkLogin } from '../../http/basic-login.ts';
+import type { LoginThrottle } from '../../http/login-throttle.ts';
 import { checkOrigin, isLocalName } from '../../http/origin-guard.ts';
 import type { RoutedRequest } from '../../http/routed-request.ts';
 import type { HttpOutgoing } from '../../runtime/net/http-server.ts';
 import { RequestError } from '../worker/request-error.ts';
 import { ALLOWED_HOSTS, type RestConfig, type RestListener } from './config.ts';
-
-export const MAX_WRONG_PASSWORDS = 20;
-/** Programs often share an account, so accounts are never locked. */
-export const LOGIN_LIMITS: LoginLimits = { address: MAX_WRONG_PASSWORDS, counters: 10_000 };
 
 export interface Guards {
   readonly config: RestConfig;
@@ -39,20 +36,8 @@ export function checkBrowser(request: RoutedRequest, { config, listener }: Guard
 export function checkCredentials(request: RoutedRequest, response: HttpOutgoing, guards: Guards): void {
   const { config, throttle, logger } = guards;
   if (config.auth === undefined) return;
-  const login = { address: request.address };
-  const seconds = throttle.waitSeconds(login);
-  if (seconds > 0) {
-    response.setHeader('retry-after', seconds);
-    throw new RequestError(429, `Too many wrong passwords from this address; try again in ${seconds} seconds`);
-  }
-  const authorization = request.header('authorization');
-  if (config.auth.check(authorization) === 'allowed') return;
-  if (authorization !== undefined) throttle.recordFailure(login, authorization);
-  if (throttle.waitSeconds(login) > 0) {
-    logger.warn(
-      `${login.address} has tried ${MAX_WRONG_PASSWORDS} wrong passwords, and is blocked for up to five minutes`,
-    );
-  }
-  response.setHeader('www-authenticate', 'Basic realm="Kafka Connect", charset="UTF-8"');
-  throw new RequestError(401, 'User cannot access the resource.');
+  const warn = (message: string) => logger.warn(message);
+  const login = { auth: config.auth, realm: 'Kafka Connect', throttle, warn, StatusError: RequestError };
+  if (checkLogin(request, response, login) !== 'allowed')
+    throw new RequestError(401, 'User cannot access the resource.');
 }

@@ -4,6 +4,7 @@ import { isLoopbackHost } from '../../base/ip-address.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { causeText } from '../../base/logger.ts';
 import { ConfigError } from '../../config/config-error.ts';
+import { LOGIN_LIMITS } from '../../http/basic-login.ts';
 import { applyCors } from '../../http/cors.ts';
 import { LoginThrottle } from '../../http/login-throttle.ts';
 import { serveHttp } from '../../http/server.ts';
@@ -14,7 +15,7 @@ import type { PluginContext } from '../plugin/plugin.ts';
 import { failureText } from '../worker/failure-text.ts';
 import { RequestError } from '../worker/request-error.ts';
 import type { RestConfig, RestListener } from './config.ts';
-import { checkBrowser, checkCredentials, type Guards, LOGIN_LIMITS } from './guards.ts';
+import { checkBrowser, checkCredentials, type Guards } from './guards.ts';
 import { type Reply, RestRequest } from './request.ts';
 import { ROUTES, type RouteDeps, STARTING } from './routes.ts';
 

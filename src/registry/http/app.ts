@@ -4,8 +4,9 @@
  */
 
 import { causeText } from '../../base/logger.ts';
+import { checkLogin } from '../../http/basic-login.ts';
 import { applyCors } from '../../http/cors.ts';
-import type { LoginLimits, LoginThrottle } from '../../http/login-throttle.ts';
+import type { LoginThrottle } from '../../http/login-throttle.ts';
 import { checkOrigin, isLocalName } from '../../http/origin-guard.ts';
 import type { HttpIncoming, HttpOutgoing } from '../../runtime/net/http-server.ts';
 import { InvalidSchemaError } from '../../schemas/errors.ts';
@@ -15,9 +16,6 @@ import { invalidSchema } from '../schema-parser.ts';
 import { HttpRequest } from './http-request.ts';
 import { type Handler, ROUTES, type RouteDeps } from './routes.ts';
 
-export const MAX_WRONG_PASSWORDS = 20;
-/** Clients often share an account, so accounts are never locked. */
-export const LOGIN_LIMITS: LoginLimits = { address: MAX_WRONG_PASSWORDS, counters: 10_000 };
 /** Another instance may have registered the missing item a moment ago. */
 const MISSING: readonly number[] = [
   RegistryErrorCode.SUBJECT_NOT_FOUND,
@@ -60,25 +58,14 @@ function checkBrowser(request: HttpRequest, { allowedOrigins, reliesOnLoopback, 
 
 function checkCredentials(request: HttpRequest, response: HttpOutgoing, options: AppOptions): void {
   const { auth, openPaths, throttle, warn } = options;
-  const { path, address } = request;
+  const { path } = request;
   const isOpen = (open: string): boolean =>
     open.endsWith('/*') ? `${path}/`.startsWith(open.slice(0, -1)) : path === open;
   if (auth === undefined || openPaths.some(isOpen)) return;
-  const seconds = throttle.waitSeconds({ address });
-  if (seconds > 0) {
-    response.setHeader('retry-after', seconds);
-    throw new RegistryError(429, `Too many wrong passwords from this address; try again in ${seconds} seconds`);
-  }
-  const authorization = request.header('authorization');
-  const verdict = auth.check(authorization);
-  if (verdict === 'forbidden') throw new RegistryError(403, 'The user has none of the roles in authentication.roles');
+  const login = { auth, realm: 'schema registry', throttle, warn, StatusError: RegistryError };
+  const verdict = checkLogin(request, response, login);
   if (verdict === 'allowed') return;
-  // Clients send their password with every request, so only different passwords are counted.
-  if (authorization !== undefined) throttle.recordFailure({ address }, authorization);
-  if (throttle.waitSeconds({ address }) > 0) {
-    warn(`${address} has tried ${MAX_WRONG_PASSWORDS} wrong passwords, and is blocked for up to five minutes`);
-  }
-  response.setHeader('www-authenticate', 'Basic realm="schema registry", charset="UTF-8"');
+  if (verdict === 'forbidden') throw new RegistryError(403, 'The user has none of the roles in authentication.roles');
   throw new RegistryError(401, 'Unauthorized: the schema registry needs a valid user name and password');
 }
 

@@ -3,9 +3,9 @@ import fs from 'node:fs';
 import http from 'node:http';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { MAX_WRONG_PASSWORDS } from '../../../src/connect/rest/guards.ts';
 import { MAX_BODY_BYTES } from '../../../src/connect/rest/request.ts';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
+import { MAX_WRONG_PASSWORDS } from '../../../src/http/basic-login.ts';
 import {
   linesOf,
   quickWorker,

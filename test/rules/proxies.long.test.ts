@@ -148,7 +148,7 @@ describe('the clients', () => {
   it('S3 always follows the variables, but never for the credentials of an instance', async () => {
     const remove = (env: Record<string, string>) => () =>
       openStore(
-        { type: 's3', bucket: 'b', prefix: '', region: 'eu-west-1', endpoint: url, isPathStyle: true },
+        { kind: 's3', bucket: 'b', prefix: '', region: 'eu-west-1', endpoint: url, isPathStyle: true },
         { env: { HTTP_PROXY: proxy, ...env } },
       ).remove('a');
     expect(await routesOf(remove({ AWS_ACCESS_KEY_ID: 'a', AWS_SECRET_ACCESS_KEY: 'b' }), {})).toEqual([
