@@ -181,7 +181,8 @@ async function loginOf(sasl: SaslSettings, { clock, random, timers }: Runtime) {
       return typeof token === 'string' ? { value: token } : token;
     });
   }
-  const { plainLogin, scramLogin, scramMechanism } = await import('../../security/sasl/client-login.ts');
+  const { plainLogin, scramLogin } = await import('../../security/sasl/client-login.ts');
+  const { scramMechanism } = await import('../../security/sasl/scram.ts');
   const mechanism = scramMechanism(sasl.mechanism.toUpperCase());
   return mechanism === undefined ? plainLogin(sasl) : scramLogin(mechanism, sasl, random);
 }
