@@ -1,6 +1,5 @@
 /** Basic authentication with a limit on wrong passwords, for the registry and Connect. */
 import type { HttpOutgoing } from '../runtime/net/http-server.ts';
-import type { BasicAuth, Verdict } from '../security/basic-auth.ts';
 import type { LoginLimits, LoginThrottle } from './login-throttle.ts';
 import type { RoutedRequest } from './routed-request.ts';
 
@@ -9,7 +8,7 @@ export const MAX_WRONG_PASSWORDS = 20;
 export const LOGIN_LIMITS: LoginLimits = { address: MAX_WRONG_PASSWORDS, counters: 10_000 };
 
 interface BasicLogin {
-  readonly auth: BasicAuth;
+  readonly auth: { check(authorization: string | undefined): 'allowed' | 'unauthenticated' | 'forbidden' };
   readonly realm: string;
   readonly throttle: LoginThrottle;
   readonly warn: (message: string) => void;
@@ -17,7 +16,7 @@ interface BasicLogin {
 }
 
 /** Throws for a blocked address before it checks the password, so that further guesses reveal nothing. */
-export function checkLogin(request: RoutedRequest, response: HttpOutgoing, login: BasicLogin): Verdict {
+export function checkLogin(request: RoutedRequest, response: HttpOutgoing, login: BasicLogin) {
   const { auth, realm, throttle, warn, StatusError } = login;
   const { address } = request;
   const seconds = throttle.waitSeconds({ address });
