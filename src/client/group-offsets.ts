@@ -1,7 +1,7 @@
 /** Fetches the positions of many groups with a few requests per broker, instead of one per group. */
 
 import { api } from '../network/api.ts';
-import { ErrorCode } from '../protocol/error-codes.ts';
+import { ErrorCode, isCoordinatorGone } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import {
   describeShareGroupOffsetsRequest,
@@ -9,10 +9,10 @@ import {
 } from '../protocol/messages/describe-share-group-offsets.ts';
 import { offsetFetchRequest, offsetFetchResponse } from '../protocol/messages/offset-fetch.ts';
 import { askAllBrokers, type Silence } from './admin/all-brokers.ts';
+import { fetchOffsets } from './admin/committed-offsets.ts';
 import {
   classicAssignments,
   consumerAssignments,
-  fetchOffsets,
   type GroupMembers,
   isOfConsumers,
   type ListedGroup,
@@ -20,7 +20,7 @@ import {
 } from './admin/groups.ts';
 import { streamsAssignments } from './admin/streams-groups.ts';
 import type { CallOptions, ClusterClient } from './cluster/cluster-client.ts';
-import { Coordinators, isCoordinatorGone } from './cluster/coordinator.ts';
+import { Coordinators } from './cluster/coordinator.ts';
 import { toKafkaError } from './error-text.ts';
 import { mayHaveMembers } from './group-state.ts';
 import { partitionKey, type TopicPartition } from './offsets.ts';

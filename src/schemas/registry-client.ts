@@ -2,7 +2,10 @@
  * A client of Confluent's schema registry REST API. It uses only the routes that compatible registries also serve, and
  * caches nothing.
  */
+
+import { percentDecoded } from '../base/http-url.ts';
 import { KtsError } from '../base/kts-error.ts';
+import { tryJson } from '../base/try-json.ts';
 import { MAX_REFERENCES, MAX_TOTAL_SCHEMA_BYTES } from './limits.ts';
 import {
   type IdentifiedSchema,
@@ -14,7 +17,7 @@ import {
   type SubjectConfig,
   type SubjectVersion,
 } from './registry-api.ts';
-import { type Method, percentDecoded, type RegistryClientOptions, RegistryTransport } from './registry-transport.ts';
+import { type Method, type RegistryClientOptions, RegistryTransport } from './registry-transport.ts';
 
 export { MAX_RESPONSE_BYTES, type RegistryClientOptions } from './registry-transport.ts';
 
@@ -254,7 +257,7 @@ export class RegistryClient {
     const pairs = Object.entries(query).flatMap(([name, value]) => (value ? [[name, String(value)]] : []));
     const target = pairs.length === 0 ? path : `${path}?${new URLSearchParams(pairs)}`;
     const { status, text, url } = await this.#transport.send(method, target, body ? JSON.stringify(body) : '');
-    const json = parseJson(text);
+    const json = tryJson(text) ?? null;
     if (status >= 200 && status <= 299) {
       if (json === null) throw this.#unexpectedResponse();
       return json as T;
@@ -268,13 +271,5 @@ export class RegistryClient {
 
   #unexpectedResponse(): KtsError {
     return new KtsError(`${this.url} did not respond like a schema registry`, { hint: 'check the port and the path' });
-  }
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
   }
 }
