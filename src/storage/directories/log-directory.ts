@@ -26,6 +26,9 @@ import { DiskMonitor } from './disk-monitor.ts';
 import { readMetaProperties } from './meta-properties.ts';
 import { SegmentCheckpoint } from './segment-checkpoint.ts';
 
+/** Kafka preallocates 10 MiB by default, whereas the entries of a full segment take 2 MiB. */
+const PREALLOCATED_INDEX_BYTES = 4 << 20;
+
 /** The content of the checkpoint files when the directory was opened. */
 export interface LoadedCheckpoints {
   readonly recoveryPoints: OffsetCheckpoint;
@@ -176,7 +179,9 @@ export class LogDirectory {
     this.hasTransactionIndexes = hasTransactionIndexes(this.#files, this.path, { cleanShutdown, lockFile });
     // Apache Kafka deletes its lock file on a clean shutdown.
     this.cleanShutdown = cleanShutdown && { ...cleanShutdown, isByKts: lockFile && this.hasTransactionIndexes };
-    this.segmentCheckpoint.load(() => (cleanShutdown === null ? wasKafkaKilled(this.#files, this.path) : !lockFile));
+    this.segmentCheckpoint.load(() =>
+      cleanShutdown === null ? wasKafkaKilled(this.#files, this.path, PREALLOCATED_INDEX_BYTES) : !lockFile,
+    );
     this.#createRecoveryCheckpoint();
   }
 

@@ -37,7 +37,7 @@ import { LogSegment, MAX_RELATIVE_OFFSET, type SegmentOptions } from '../segment
 import { discardSegment } from '../segment/segment-removal.ts';
 import { settleRenames } from './interrupted-swap.ts';
 import { epochsOfRecords, type RecoveryScope, recoverSegments, rejectOldFormat } from './log-recovery.ts';
-import { differsFromClosedLog, firstRestoredOffset } from './restored-files.ts';
+import { differsFromClosedLog, endOfUncleanedSegment, firstRestoredOffset } from './restored-files.ts';
 
 const INDEX_SUFFIXES = [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX];
 
@@ -83,7 +83,7 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
   const opened = [...segments];
   const scope = segmentScope(options, segments);
   const { epochs, storedEpochs } = loadEpochs(context, options, segments, names);
-  const restoredAt = firstRestoredOffset(options, segments, epochs);
+  const restoredAt = firstRestoredOffset(options, segments, epochs) ?? endOfUncleanedSegment(options, segments);
   if (restoredAt !== null) return reloadChanged(context, options, segments, restoredAt + 1);
   // When a log is created, the directory may already exist from an earlier attempt that hit a disk error.
   const isCreated = options.topicId !== null;
@@ -164,10 +164,16 @@ function reloadChanged(
   for (const segment of opened) segment.closeFiles();
   const checkpointedEnd = options.recoveryPoint;
   const recoveryPoint = Math.min(checkpointedEnd, intactEnd);
-  return {
-    ...loadLog(context, { ...options, clean: false, recoveryPoint, checkpointedEnd, listedSegments: undefined }),
-    mayBeShortened: true,
-  };
+  const loaded = loadLog(context, {
+    ...options,
+    clean: false,
+    recoveryPoint,
+    checkpointedEnd,
+    listedSegments: undefined,
+  });
+  const gapAt = endOfUncleanedSegment(options, opened);
+  const isFirstGap = gapAt !== null && gapAt < (loaded.gaps[0] ?? loaded.logEndOffset);
+  return { ...loaded, gaps: isFirstGap ? [gapAt, ...loaded.gaps] : loaded.gaps, mayBeShortened: true };
 }
 
 function restartAt(

@@ -20,6 +20,27 @@ export function firstRestoredOffset(
 }
 
 /**
+ * Returns the end of the first segment that has regained records which the cleaner had removed. The later segments may
+ * have lost the tombstones of those records, so this is a gap although no offset is missing. After a crash the list is
+ * stale, and the cleaner itself may have changed the segment.
+ */
+export function endOfUncleanedSegment(
+  { clean, listedSegments = [] }: OpenLogOptions,
+  segments: readonly LogSegment[],
+): number | null {
+  if (!clean) return null;
+  const [, ...listed] = listedSegments;
+  const first = segments.findIndex(({ baseOffset }) => baseOffset === listed[0]);
+  for (let i = 0; first >= 0 && 2 * i + 2 < listed.length; i++) {
+    const [segment, next] = segments.slice(first + i, first + i + 2);
+    const [size = 0, end = 0] = listed.slice(2 * i + 1, 2 * i + 3);
+    if (segment === undefined || next === undefined || next.baseOffset > end) break;
+    if (next.baseOffset < end || segment.size > size) return next.baseOffset;
+  }
+  return null;
+}
+
+/**
  * Returns the first inactive segment that ends before the next one starts, unless recovery will read it or it is listed
  * as it is. kts leaves no such gap, even in a compacted log.
  */

@@ -38,24 +38,27 @@ export function hasTransactionIndexes(
   return false;
 }
 
-/** Only a running Kafka broker has indexes padded with zeros; every version of kts trims them when it opens the log. */
-export function wasKafkaKilled(files: Files, directory: string): boolean {
+/**
+ * Only a running Kafka broker has indexes padded with zeros; every version of kts trims them when it opens the log. A power
+ * failure can zero an index too, which `minIndexBytes` excludes.
+ */
+export function wasKafkaKilled(files: Files, directory: string, minIndexBytes = INDEX_ENTRY_BYTES): boolean {
   const logs = files.listSync(directory).filter((name) => parsePartitionDirectory(name)?.kind === 'live');
   return logs.slice(0, LOGS_TO_INSPECT).some((name) => {
     const path = join(directory, name);
     if (files.statSync(path)?.isDirectory !== true) return false;
     const names = files.listSync(path).filter((file) => file.endsWith(INDEX_SUFFIX));
     const active = names.sort().at(-1);
-    return active !== undefined && endsWithZeros(files, join(path, active));
+    return active !== undefined && endsWithZeros(files, join(path, active), minIndexBytes);
   });
 }
 
-function endsWithZeros(files: Files, path: string): boolean {
+function endsWithZeros(files: Files, path: string, minBytes: number): boolean {
   const file = files.openSync(path, 'r');
   try {
     const last = Buffer.alloc(INDEX_ENTRY_BYTES, 1);
     const size = file.sizeSync();
-    if (size >= INDEX_ENTRY_BYTES) file.readSync(last, 0, INDEX_ENTRY_BYTES, size - INDEX_ENTRY_BYTES);
+    if (size >= minBytes) file.readSync(last, 0, INDEX_ENTRY_BYTES, size - INDEX_ENTRY_BYTES);
     return last.every((byte) => byte === 0);
   } finally {
     file.close();

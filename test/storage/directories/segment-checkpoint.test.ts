@@ -62,6 +62,22 @@ it('rebuilds leader epochs that were restored from an old copy', async () => {
   manager.abandon();
 });
 
+it('does not take an index that a power failure has zeroed for a sign of Kafka', async () => {
+  await writeLog(false);
+  removeSegment();
+  fs.writeFileSync(join(a, 't-0', `${offsetName(6)}.index`), Buffer.alloc(16));
+  expect(await gapsAtNextStart()).toEqual([2, true]);
+});
+
+it('distrusts the records after a segment that was restored to its state before compaction', async () => {
+  await writeLog();
+  const uncleaned = fs.readFileSync(segmentPath());
+  fs.writeFileSync(segmentPath(), uncleaned.subarray(batch().length));
+  expect(await gapsAtNextStart()).toEqual([null, false]);
+  fs.writeFileSync(segmentPath(), uncleaned);
+  expect(await gapsAtNextStart()).toEqual([4, true]);
+});
+
 it('finds a gap at every start until the replica has led with it', async () => {
   await writeLog();
   removeSegment();
