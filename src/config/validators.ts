@@ -1,5 +1,5 @@
 /** The validators that the key tables use. Each fails with Kafka's message. */
-import { isoDurationMs } from '../base/iso-duration.ts';
+import { parseIsoDuration } from '../base/duration.ts';
 import { ConfigError, invalidValue } from './config-error.ts';
 import type { ConfigValue, Validator } from './config-key.ts';
 
@@ -89,16 +89,13 @@ export const throttledReplicas: Validator = (name, value, text) => {
   );
 };
 
-/** The ISO-8601 durations that `by_duration:` accepts: no years or months. */
-const DURATION = /^[+-]?P(?=.)([+-]?[0-9]+D)?(T(?=.)([+-]?[0-9]+H)?([+-]?[0-9]+M)?([+-]?[0-9]+(\.[0-9]{0,9})?S)?)?$/i;
-
 function offsetReset(strategies: readonly string[]): Validator {
   return (name, value: ConfigValue, text) => {
     if (typeof value === 'string') {
       if (strategies.includes(value)) return;
       if (value.startsWith('by_duration:')) {
         const duration = value.slice('by_duration:'.length);
-        if (DURATION.test(duration) && isoDurationMs(duration) >= 0) return;
+        if ((parseIsoDuration(duration) ?? -1) >= 0) return;
       }
     }
     throw invalidValue(

@@ -1,26 +1,20 @@
 /** Converts durations and sizes in config values, such as `retention.ms=7d`, to and from the numbers that brokers take. */
+import { parseSpan, UNIT_MS } from '../../base/duration.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { parseSpan } from '../records/time.ts';
 
 const TIME_KEY_MS: Readonly<Record<string, number>> = { ms: 1, seconds: 1000, minutes: 60_000, hours: 3_600_000 };
 const TIME_KEY = /\.(ms|seconds|minutes|hours)$/;
 const SIZE_KEY = /(?:\.bytes|\.buffer\.size|\.throttled\.rate|\.bytes\.per\.second|_byte_rate)$/;
-const SIZE = /^(\d+(?:\.\d+)?) ?(?:([kmgt])(i?)(b?)|b)$/i;
+const SIZE = /^(\d+(?:\.\d+)?) *(?:([kmgt])(i?)(b?)|b)$/i;
 
-type Units = readonly (readonly [name: string, factor: number])[];
+const EXACT_UNITS = {
+  ms: (['d', 'h', 'm', 's'] as const).map((name) => [name, UNIT_MS[name]] as const),
+  bytes: ['TiB', 'GiB', 'MiB', 'KiB'].map((name, index) => [name, 1024 ** (4 - index)] as const),
+};
 
-const TIME_UNITS: Units = [
-  ['d', 86_400_000],
-  ['h', 3_600_000],
-  ['m', 60_000],
-  ['s', 1000],
-];
-const SIZE_UNITS: Units = [
-  ['TiB', 2 ** 40],
-  ['GiB', 2 ** 30],
-  ['MiB', 2 ** 20],
-  ['KiB', 2 ** 10],
-];
+export function unitOfKey(key: string): 'ms' | 'bytes' | undefined {
+  return key.endsWith('.ms') ? 'ms' : SIZE_KEY.test(key) ? 'bytes' : undefined;
+}
 
 function invalidValue(key: string, value: string, reason: string): KtsError {
   return new KtsError(`invalid value '${value}' for ${key}: ${reason}`, { exitCode: EXIT.usage });
@@ -64,7 +58,7 @@ export function expandUnits(configs: Iterable<readonly [string, string]>): Map<s
 /** Writes a number with the largest unit that represents it exactly. `expandUnit` reverses this. */
 export function withUnit(key: string, value: string): string {
   if (!/^[1-9]\d{0,14}$/.test(value)) return value;
-  const units = key.endsWith('.ms') ? TIME_UNITS : SIZE_KEY.test(key) ? SIZE_UNITS : [];
-  const unit = units.find(([, factor]) => Number(value) % factor === 0);
+  const keyUnit = unitOfKey(key);
+  const unit = keyUnit && EXACT_UNITS[keyUnit].find(([, factor]) => Number(value) % factor === 0);
   return unit === undefined ? value : `${Number(value) / unit[1]}${unit[0]}`;
 }

@@ -1,51 +1,12 @@
 /**
- * The parser for every time and duration that users give to kts. It accepts only forms that have a single meaning:
+ * The parser for every time that users give to kts. It accepts only forms that have a single meaning:
  * `01/12/2026` is rejected, because it is January in some countries and December in others.
  */
+import { parseSpan, UNIT_MS } from '../../base/duration.ts';
 import { DAY_MS, instantOf, LOCAL_ZONE, MAX_DATE_MS, parseOffset, type TimeZone, UTC } from '../../base/time-zone.ts';
-
-const UNIT_MS = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: DAY_MS, w: 604_800_000 } as const;
 
 /** The absolute forms that `parseDateTime` accepts, for error messages. */
 export const DATE_TIME_FORMS = '2026-01-31, 2026-01-31T12:00, 2026-01-31T12:00:00Z, or milliseconds since 1970';
-
-/** Parses an ISO 8601 duration of days or smaller units (`PT1H30M`, `P1DT2H`, `-PT5S`) to milliseconds, as Java does. */
-export function parseDuration(text: string): number | undefined {
-  const pattern = /^([-+]?)P(?:([-+]?\d+)D)?(?:T(?:([-+]?\d+)H)?(?:([-+]?\d+)M)?(?:([-+]?\d+(?:\.\d{1,9})?)S)?)?$/i;
-  const match = pattern.exec(text);
-  if (match === null || /[pt]$/i.test(text)) return undefined;
-  const [, sign, days, hours, minutes, seconds] = match;
-  const ms = Number(days ?? 0) * UNIT_MS.d + Number(hours ?? 0) * UNIT_MS.h + Number(minutes ?? 0) * UNIT_MS.m;
-  const total = ms + Math.floor(Number(seconds ?? 0) * 1000);
-  return sign === '-' ? -total : total;
-}
-
-/** Parses a timeout or an interval: any form of `parseSpan`, or a plain number of milliseconds. */
-export function parsePeriod(text: string): number | undefined {
-  const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)?$/.exec(text.trim());
-  if (match !== null) return Number(match[1]) * UNIT_MS[(match[2] ?? 'ms') as keyof typeof UNIT_MS];
-  const ms = parseSpan(text);
-  return ms !== undefined && ms >= 0 ? ms : undefined;
-}
-
-/** Abbreviates `10 minutes ago` to `10m` and `2 days` to `2d`. Returns any other text unchanged. */
-function abbreviate(text: string): string {
-  const match = /^(\d+(?:\.\d+)?)\s*(ms|[smhdw])?(?:ec|econd|in|inute|our|ay|eek)?s?(?:\s+ago)?$/.exec(text.trim());
-  return match?.[2] === undefined ? text : `${match[1]}${match[2]}`;
-}
-
-/** Parses `10m`, `1h30m`, `2d`, `500ms`, `10 minutes ago` or `PT10M` to milliseconds. A number without a unit is invalid. */
-export function parseSpan(input: string): number | undefined {
-  const text = abbreviate(input);
-  const iso = parseDuration(text);
-  if (iso !== undefined) return iso;
-  if (!/^(?:\d+(?:\.\d+)?(?:ms|[smhdw]))+$/.test(text)) return undefined;
-  let ms = 0;
-  for (const [, number, unit] of text.matchAll(/(\d+(?:\.\d+)?)(ms|[smhdw])/g)) {
-    ms += Number(number) * UNIT_MS[unit as keyof typeof UNIT_MS];
-  }
-  return Math.round(ms);
-}
 
 /** Returns whether a number is in the range that milliseconds since 1970 have from 2001 to 2286. */
 export function looksLikeEpochMillis(value: number): boolean {

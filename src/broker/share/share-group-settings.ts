@@ -1,5 +1,5 @@
 /** The share group settings that partition leaders use, from the broker's and the group's configs. */
-import { isoDurationMs } from '../../base/iso-duration.ts';
+import { parseIsoDuration } from '../../base/duration.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { ConfigResourceType, configsOf, type MetadataImage } from '../../metadata/image.ts';
 
@@ -53,5 +53,5 @@ export function shareGroupSettings(config: BrokerConfig, image: MetadataImage, g
 /** The format was validated when the config was set. */
 function offsetReset(text: string): ShareOffsetReset {
   if (text === 'earliest' || text === 'latest') return text;
-  return { durationMs: isoDurationMs(text.slice(text.indexOf(':') + 1)) };
+  return { durationMs: parseIsoDuration(text.slice(text.indexOf(':') + 1)) ?? 0 };
 }

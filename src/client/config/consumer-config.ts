@@ -1,5 +1,5 @@
 /** Converts Java's consumer configuration to Consumer settings, and rejects the same conflicts as Java's consumer. */
-import { isoDurationMs } from '../../base/iso-duration.ts';
+import { parseIsoDuration } from '../../base/duration.ts';
 import { CONFIG_EXCEPTION, ConfigError, ILLEGAL_ARGUMENT } from '../../config/config-error.ts';
 import { ASSIGNORS } from '../consumer/group/assignors.ts';
 import { type ConsumerSettings, DEFAULT_CONSUMER_SETTINGS, type OffsetReset } from '../consumer/settings.ts';
@@ -103,5 +103,5 @@ function assignorNamed(className: string): string {
 export function offsetReset(text: string): OffsetReset {
   const word = text.toLowerCase();
   if (word === 'earliest' || word === 'latest' || word === 'none') return word;
-  return { durationMs: isoDurationMs(text.slice(text.indexOf(':') + 1)) };
+  return { durationMs: parseIsoDuration(text.slice(text.indexOf(':') + 1)) ?? 0 };
 }

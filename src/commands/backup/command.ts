@@ -1,5 +1,5 @@
 /** `kts backup`: adds a backup to a directory, and lists, verifies and removes the backups there. */
-import { parseSpan } from '../../admin/records/time.ts';
+import { parseSpan } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';

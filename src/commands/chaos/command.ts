@@ -1,6 +1,7 @@
 /** `kts chaos`: runs a program against a test cluster while faults strike, and checks its output. */
+
 import { dirname } from 'node:path';
-import { parsePeriod } from '../../admin/records/time.ts';
+import { parsePeriod } from '../../base/duration.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { Command, type CommandContext, type StopReason } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';

@@ -2,13 +2,15 @@
  * `client-metrics --clients`: shows the metrics that clients have pushed. By default one table lists all clients, with
  * the figures that reveal a slow one. A client that is given by name is shown with all its metrics.
  */
+
 import type { AdminClient } from '../../admin/admin-client.ts';
 import { type PushingClient, pushedMetrics } from '../../admin/cluster/pushed-metrics.ts';
+import { spanText } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { fitTable } from '../../console/show/fit-table.ts';
-import { countText, spanText } from '../../console/show/quantity.ts';
+import { countText } from '../../console/show/quantity.ts';
 import type { Cell, Column, Mark, Sheet, Shown } from '../../console/show/shown.ts';
 import type { MetricPoint } from '../../protocol/otlp/reader.ts';
 

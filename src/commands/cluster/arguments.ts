@@ -1,6 +1,7 @@
 /** Reads the options that several subcommands of `kts cluster` share. */
+
 import { join, resolve } from 'node:path';
-import { parsePeriod } from '../../admin/records/time.ts';
+import { parsePeriod } from '../../base/duration.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { defaultDataDirectory } from '../../console/data-directory.ts';

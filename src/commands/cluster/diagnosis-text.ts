@@ -1,4 +1,5 @@
 /** Words a diagnosis for the terminal. */
+
 import {
   type AffectedPartitions,
   type BrokerShare,
@@ -10,11 +11,12 @@ import {
   type Symptom,
 } from '../../admin/diagnosis/finding.ts';
 import { partitionText } from '../../admin/topics/partition-list.ts';
+import { spanText } from '../../base/duration.ts';
 import { counted, plural } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
 import { sizeText } from '../../base/size-text.ts';
 import { shellQuoted } from '../../console/shell-words.ts';
-import { countText, spanText } from '../../console/show/quantity.ts';
+import { countText } from '../../console/show/quantity.ts';
 
 const LOCAL_RECORDS = 'Producers, and consumers of local records, are not affected.';
 const NAMED = 3;

@@ -1,14 +1,14 @@
 /** `cluster doctor` for a cluster that is given by its address. It diagnoses the cluster through the Kafka protocol. */
+
 import type { Diagnosis } from '../../admin/diagnosis/finding.ts';
 import { DEFAULT_DURATION_MS, observeCluster } from '../../admin/diagnosis/observe.ts';
-import { parseSpan } from '../../admin/records/time.ts';
+import { parseSpan, spanText } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { printGaps } from '../../console/errors/report-gaps.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { spanText } from '../../console/show/quantity.ts';
 import type { Sheet } from '../../console/show/shown.ts';
 import { causeText, diagnosisLines } from './diagnosis-text.ts';
 import type { ClusterResult } from './node-commands.ts';

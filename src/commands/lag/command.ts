@@ -7,8 +7,8 @@ import { BRIEF_WAITS } from '../../admin/completeness/offset-lookup.ts';
 import { listAllGroups } from '../../admin/groups/all-groups.ts';
 import { type Delay, type GroupDelay, GroupDelays, isConsoleGroup } from '../../admin/groups/group-delays.ts';
 import { isCopyGroup } from '../../admin/records/copy/progress.ts';
-import { parseSpan } from '../../admin/records/time.ts';
 import { wordPattern } from '../../admin/topics/topic-arguments.ts';
+import { parseSpan, spanText } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { counted } from '../../base/plural.ts';
@@ -18,7 +18,7 @@ import { CommandError, usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { reportFigureGaps } from '../../console/errors/report-gaps.ts';
 import { delayData, measuredText } from '../../console/show/measured-text.ts';
-import { countText, growthText, spanText } from '../../console/show/quantity.ts';
+import { countText, growthText } from '../../console/show/quantity.ts';
 import type { Cell, Column, Mark, Sheet, Shown } from '../../console/show/shown.ts';
 import { lagTable } from './options.ts';
 

@@ -1,5 +1,5 @@
 /** What the subcommands of `kts mirror` receive and return. */
-import { parsePeriod } from '../../admin/records/time.ts';
+import { parsePeriod } from '../../base/duration.ts';
 import { printable } from '../../base/printable.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { CommandContext } from '../../console/command.ts';
@@ -33,5 +33,5 @@ export function durationOf({ options }: Invocation, name: string): number {
   const ms = /^[\d.]*[1-9][\d.]*$/.test(text) ? undefined : parsePeriod(text);
   if (ms === undefined)
     throw usageError(`invalid --${name} '${text}'`, 'use a duration with a unit, such as 500ms, 30s or 5m');
-  return Math.round(ms);
+  return ms;
 }

@@ -3,7 +3,7 @@
  * scripts and health checks.
  */
 
-import { parsePeriod } from '../../admin/records/time.ts';
+import { parsePeriod } from '../../base/duration.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Command } from '../../console/command.ts';

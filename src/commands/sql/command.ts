@@ -3,8 +3,8 @@
 import type { TopicCoverage } from '../../admin/records/sql/load-table.ts';
 import { type QueryLimits, type QueryResult, runQuery } from '../../admin/records/sql/query.ts';
 import { parseStatement } from '../../admin/records/sql/statement.ts';
-import { parseSpan } from '../../admin/records/time.ts';
 import { NoMatchingTopicError } from '../../admin/records/topic-selection.ts';
+import { parseSpan } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { Command } from '../../console/command.ts';

@@ -5,9 +5,10 @@ import type { Rates } from '../../admin/cluster/cluster-sampler.ts';
 import { summarizeGaps } from '../../admin/completeness/gap-summary.ts';
 import { exactValue, rankOf } from '../../admin/completeness/measured.ts';
 import type { GroupDelay } from '../../admin/groups/group-delays.ts';
+import { spanText } from '../../base/duration.ts';
 import { sizeText } from '../../base/size-text.ts';
 import { delayData, measuredText } from '../../console/show/measured-text.ts';
-import { countText, growthText, spanText } from '../../console/show/quantity.ts';
+import { countText, growthText } from '../../console/show/quantity.ts';
 import type { Cell, Column, Mark, Sheet } from '../../console/show/shown.ts';
 
 export const ORDERS = ['messages', 'bytes', 'size', 'name'] as const;

@@ -1,11 +1,12 @@
 /** The local and remote sizes of a tiered topic, as table columns and as data. */
+
 import { type Gap, numberOf } from '../../admin/completeness/gap.ts';
 import { type Measured, measured, sumOf } from '../../admin/completeness/measured.ts';
 import { remoteFigure, remoteLogOf, type TieredPartition } from '../../admin/tiered/tiered-partition.ts';
+import { spanText } from '../../base/duration.ts';
 import { counted } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
 import { measuredText } from '../../console/show/measured-text.ts';
-import { spanText } from '../../console/show/quantity.ts';
 import type { Cell, Column, Sheet } from '../../console/show/shown.ts';
 
 const COLUMNS: readonly Column[] = [

@@ -10,7 +10,8 @@ import {
   type ResetPlan,
   type ResetTarget,
 } from '../../admin/groups/offset-reset.ts';
-import { DATE_TIME_FORMS, parseDateTime, parseDuration, parseSpan } from '../../admin/records/time.ts';
+import { DATE_TIME_FORMS, parseDateTime } from '../../admin/records/time.ts';
+import { parseIsoDuration, parseSpan } from '../../base/duration.ts';
 import { inSetOrder, partitionsInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { zonedTimeText } from '../../base/time-zone.ts';
@@ -124,7 +125,7 @@ function parseKafkaDateTime(text: string): number {
 
 /** Default mode also accepts durations such as `2h`, which Kafka's tool rejects. */
 function durationOf(text: string, mode: CommandContext['mode']): number {
-  const ms = mode === 'strict' ? parseDuration(text) : parseSpan(text);
+  const ms = mode === 'strict' ? parseIsoDuration(text) : parseSpan(text);
   if (ms !== undefined) return ms;
   throw new CommandError(`'${text}' is not a duration`, {
     stage: 'run',

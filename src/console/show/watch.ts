@@ -5,6 +5,7 @@
  */
 
 import { stripVTControlCharacters } from 'node:util';
+import { parsePeriod } from '../../base/duration.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { zonedTimeText } from '../../base/time-zone.ts';
 import { Cancellation } from '../cancellation.ts';
@@ -73,7 +74,7 @@ class FrameOutput implements Output {
 function secondsOf(options: ParsedOptions): number {
   const text = options.value('watch');
   if (text === undefined) return DEFAULT_SECONDS;
-  const seconds = /^\d+(?:\.\d+)?s?$/.test(text) ? Number.parseFloat(text) : Number.NaN;
+  const seconds = (parsePeriod(text, 1000) ?? Number.NaN) / 1000;
   if (!(seconds >= MIN_SECONDS && seconds <= 86_400)) {
     throw usageError(`--watch must be a number of seconds, not '${text}'`, 'for example --watch 5');
   }

@@ -1,15 +1,15 @@
 /** Formats numbers, sizes, durations and times. An unavailable value is shown as a dash, never as zero. */
 
+import { unitOfKey } from '../../admin/configs/config-units.ts';
+import { durationText, SHOWN_UNITS } from '../../base/duration.ts';
 import { plural } from '../../base/plural.ts';
 import { scaledSize } from '../../base/size-text.ts';
 import { LOCAL_ZONE } from '../../base/time-zone.ts';
-import { defineStrings, locale } from './language.ts';
+import { language, locale } from './language.ts';
 
 type Value = number | null | undefined;
 
 const UNKNOWN = '–';
-const UNITS = defineStrings({ en: ['d', 'h', 'min', 's'], zh: ['天', '小时', '分', '秒'] });
-const UNIT_SECONDS = [86_400, 3_600, 60, 1];
 const integers = new Intl.NumberFormat(locale, { maximumFractionDigits: 0 });
 const decimals = new Intl.NumberFormat(locale, { maximumFractionDigits: 1 });
 
@@ -35,7 +35,7 @@ export function formatBytes(value: Value): string {
 /** The units in which a chart's axis can show the values of a format, from the smallest. */
 export function unitsOf(format: (value: Value) => string): { size: number; name: string }[] {
   if (format === formatDuration) {
-    return UNIT_SECONDS.map((seconds, index) => ({ size: seconds * 1000, name: UNITS[index] as string })).reverse();
+    return SHOWN_UNITS.map((unit) => ({ size: unit.ms, name: unit[language] })).reverse();
   }
   if (format !== formatBytes) return [{ size: 1, name: '' }];
   return [0, 1, 2, 3, 4, 5].map((power) => ({ size: 1024 ** power, name: scaledSize(1024 ** power).unit }));
@@ -53,13 +53,14 @@ export function unbroken(text: string): string {
 
 /** The two largest units, such as `4 min 12 s`. */
 export function formatDuration(ms: Value): string {
-  if (ms == null) return UNKNOWN;
-  if (ms < 10_000) return `${decimals.format(ms / 1000)} ${UNITS[3]}`;
-  const seconds = Math.round(ms / 1000);
-  const index = UNIT_SECONDS.findIndex((size) => seconds >= size);
-  const size = UNIT_SECONDS[index] as number;
-  const rest = Math.floor((seconds % size) / (UNIT_SECONDS[index + 1] ?? 1));
-  return `${Math.floor(seconds / size)} ${UNITS[index]}${rest > 0 ? ` ${rest} ${UNITS[index + 1]}` : ''}`;
+  return ms == null ? UNKNOWN : durationText(ms, language);
+}
+
+/** The readable form of a config value that is a duration or a size, which exposes a missing or extra zero. */
+export function formatConfigAmount(key: string, value: string): string | undefined {
+  const unit = unitOfKey(key);
+  if (unit === undefined || !Number.isSafeInteger(Number(value)) || Number(value) < 1000) return undefined;
+  return (unit === 'ms' ? formatDuration : formatBytes)(Number(value));
 }
 
 /** The local time with its zone, such as `2026-03-01 14:06:55 UTC+8`. */

@@ -1,20 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { parseDateTime, parseSpan, parseTime } from '../../../src/admin/records/time.ts';
+import { parseDateTime, parseTime } from '../../../src/admin/records/time.ts';
 import { namedZone } from '../../../src/base/time-zone.ts';
 
 const NOW = Date.parse('2026-01-31T12:00:00Z');
 
-describe('durations and relative times', () => {
-  it.each([
-    ['500ms', 500],
-    ['1h30m', 5_400_000],
-    ['1.5h', 5_400_000],
-    ['2d', 172_800_000],
-    ['1w', 604_800_000],
-  ])('%s', (text, ms) => {
-    expect(parseSpan(text)).toBe(ms);
-  });
-
+describe('relative times', () => {
   it('reads a time of day as its latest occurrence in local time', () => {
     const clock = (ms: number) => new Date(ms).toTimeString().slice(0, 5);
     expect(parseTime(clock(NOW - 3_600_000), NOW)).toBe(NOW - 3_600_000);

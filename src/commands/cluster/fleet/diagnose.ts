@@ -1,7 +1,9 @@
 /**
  * Finds problems in the facts collected from a cluster's hosts. Each finding has a location, a problem and a remedy.
  */
+
 import { isLoopbackHost } from '../../../base/ip-address.ts';
+import { sizeText } from '../../../base/size-text.ts';
 import { hasBroker } from '../layout.ts';
 import type { DiskFacts, NodeFacts, TriedAddress } from './host-facts.ts';
 
@@ -69,16 +71,17 @@ function checkConfig(facts: NodeFacts, isSingleHost: boolean): Finding[] {
   return found;
 }
 
-function gib(kib: number): string {
-  return `${(kib / 1024 / 1024).toFixed(1)} GiB`;
-}
-
 function checkDisk(facts: NodeFacts, disk: DiskFacts): Finding[] {
   const report = reportOf(facts);
   const found: Finding[] = [];
   if (disk.freeKib < Math.min(MIN_FREE_KIB, disk.totalKib) || disk.freeKib < disk.totalKib * MIN_FREE_FRACTION) {
     const remedy = 'shorten retention (kts configs), move partitions (kts reassign-partitions), or add space';
-    found.push(report(`${disk.directory} has ${gib(disk.freeKib)} of ${gib(disk.totalKib)} free`, remedy));
+    found.push(
+      report(
+        `${disk.directory} has ${sizeText(disk.freeKib * 1024)} of ${sizeText(disk.totalKib * 1024)} free`,
+        remedy,
+      ),
+    );
   }
   if (disk.clusterId === undefined) {
     found.push(report(`${disk.directory} is not formatted`, 'format it with kts cluster init'));

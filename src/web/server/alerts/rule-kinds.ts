@@ -1,5 +1,5 @@
 /** The kinds of alert rules and their wording. Notifications and the browser code share this file. */
-import { durationText } from '../duration-text.ts';
+import { durationText } from '../../../base/duration.ts';
 
 export type Language = 'en' | 'zh';
 

@@ -1,6 +1,7 @@
 /** Edits the dynamic configs of topics, brokers and groups, and the log levels of brokers. */
 
 import { z } from 'zod';
+import { expandUnits } from '../../../admin/configs/config-units.ts';
 import { describeEntityConfigs, entityNames } from '../../../admin/configs/configs.ts';
 import { unknownKey } from '../../../admin/configs/known-configs.ts';
 import { configWarnings } from '../../../admin/warnings/config-warnings.ts';
@@ -93,7 +94,7 @@ export const configChanges = [
       const { type, name, remove } = body;
       // Broker configs include listeners and keystores.
       if (type === 'brokers') access.require('admin', WHOLE_CLUSTER);
-      const changes = { set: new Map(Object.entries(body.set)), removed: remove };
+      const changes = { set: expandUnits(Object.entries(body.set)), removed: remove };
       if (changes.set.size + remove.length === 0)
         throw new HttpError(400, "give at least one key in 'set' or 'remove'");
       const entries = new Map((await currentEntries(cluster, body)).map((entry) => [entry.name, entry]));

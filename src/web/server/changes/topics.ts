@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { optional } from '../../../admin/cluster/snapshot.ts';
 import { summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
 import { gapsOf, unknown } from '../../../admin/completeness/measured.ts';
+import { expandUnits } from '../../../admin/configs/config-units.ts';
 import { describeEntityConfigs } from '../../../admin/configs/configs.ts';
 import { portableConfigs } from '../../../admin/records/topic-settings.ts';
 import { deleteRecordsBefore } from '../../../admin/topics/delete-records.ts';
@@ -138,7 +139,8 @@ export const topicChanges = [
       configs: configValues.optional(),
     }),
     details: z.object({}),
-    plan: async ({ topic, ...settings }, cluster) => {
+    plan: async ({ topic, configs = {}, ...counts }, cluster) => {
+      const settings = { ...counts, configs: Object.fromEntries(expandUnits(Object.entries(configs))) };
       throwFirstError([await creationError(cluster, topic, settings, true)]);
       const apply = () => createTopic(cluster, topic, settings);
       const warnings = newTopicWarnings({ name: topic, ...settings });

@@ -1,8 +1,9 @@
 /** The dialog that sets or resets a config or a log level, and the menu on a broker's page. */
 
 import { useState } from 'preact/hooks';
+import { unitOfKey } from '../../../admin/configs/config-units.ts';
 import { useData } from '../api.ts';
-import { formatBytes, formatDuration } from '../format.ts';
+import { formatConfigAmount } from '../format.ts';
 import { defineStrings } from '../language.ts';
 import { useAllowed } from '../session.ts';
 import { DrainDialog, drainLabel } from './balance-dialog.tsx';
@@ -44,30 +45,10 @@ const strings = defineStrings({
   },
 });
 
-/** Adds the readable form of a duration or a size, which exposes a missing or extra zero. */
 function readable(key: string, value: string | null): string {
   if (value === null) return strings.default;
-  if (!/^\d{4,15}$/.test(value)) return value;
-  if (key.endsWith('.ms')) return `${value} (${formatDuration(Number(value))})`;
-  return key.endsWith('.bytes') ? `${value} (${formatBytes(Number(value))})` : value;
-}
-
-/** The units that a value may be typed in, by the last word of its key. */
-const UNITS: Readonly<Record<'ms' | 'bytes', readonly [RegExp, number][]>> = {
-  ms: [
-    [/^(?:s|sec|seconds?|秒)$/i, 1_000],
-    [/^(?:m|min|minutes?|分钟?)$/, 60_000],
-    [/^(?:h|hours?|小时)$/i, 3_600_000],
-    [/^(?:d|days?|天)$/i, 86_400_000],
-  ],
-  bytes: ['k', 'm', 'g', 't'].map((prefix, index) => [new RegExp(`^${prefix}i?b$`, 'i'), 1024 ** (index + 1)]),
-};
-
-/** Converts a value such as `3 days` to the number that Kafka expects. Other values are returned unchanged. */
-function withoutUnit(value: string, units: readonly [RegExp, number][] = []): string {
-  const [, number, unit = ''] = /^(\d+(?:\.\d+)?) *(\S+)$/.exec(value.trim()) ?? [];
-  const factor = units.find(([pattern]) => pattern.test(unit))?.[1];
-  return factor === undefined ? value : String(Math.round(Number(number) * factor));
+  const amount = formatConfigAmount(key, value);
+  return amount === undefined ? value : `${value} (${amount})`;
 }
 
 function ConfigDialog(props: { type: EntityType; name: string; title: string; initialKey?: string }) {
@@ -81,8 +62,8 @@ function ConfigDialog(props: { type: EntityType; name: string; title: string; in
   const isReset = wantsReset && entry?.isSet === true;
   const isLogger = type === 'broker-loggers';
   const value = typedValue ?? entry?.value ?? '';
-  const quantity = (['ms', 'bytes'] as const).find((name) => key.endsWith(`.${name}`));
-  const change = isReset ? { remove: [key] } : { set: { [key]: withoutUnit(value, quantity && UNITS[quantity]) } };
+  const quantity = unitOfKey(key);
+  const change = isReset ? { remove: [key] } : { set: { [key]: value } };
   const isComplete = key !== '' && (isReset || typedValue !== undefined);
   return (
     <ChangeDialog

@@ -1,6 +1,7 @@
 /** A field for an age or a duration, which shows how the typed text was read. */
+
 import { useState } from 'preact/hooks';
-import { durationText, parseDurationText } from '../../server/duration-text.ts';
+import { durationText, parsePeriod } from '../../../base/duration.ts';
 import { defineStrings, language } from '../language.ts';
 import { Field } from './dialog.tsx';
 
@@ -32,7 +33,7 @@ interface DurationFieldProps {
 export function DurationField({ label, unitMs, initialMs, maxMs = Infinity, name, onChange }: DurationFieldProps) {
   const [typed, setTyped] = useState(initialMs === undefined ? '' : exactText(initialMs));
   const read = (text: string): { ms?: number; problem?: string } => {
-    const ms = parseDurationText(text, unitMs);
+    const ms = parsePeriod(text.toLowerCase(), unitMs);
     if (ms === undefined) return { problem: strings.example };
     return ms > maxMs ? { problem: strings.atMost(exactText(maxMs)) } : { ms };
   };

@@ -1,4 +1,5 @@
 /** The table of a topic's or a broker's configs. */
+
 import type { Output, Resource } from '../api.ts';
 import { EditTopicConfig } from '../changes/configs.tsx';
 import { text as changeText } from '../changes/strings.ts';
@@ -6,7 +7,7 @@ import { CommandLine } from '../components/command-line.tsx';
 import { Card, EmptyState, Tag } from '../components/layout.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { type Column, SearchBox, Table } from '../components/table.tsx';
-import { formatBytes, formatDuration } from '../format.ts';
+import { formatConfigAmount } from '../format.ts';
 import { currentQuery } from '../router.ts';
 import { useAllowed } from '../session.ts';
 import { common } from '../strings.ts';
@@ -22,12 +23,10 @@ function Key({ name }: { name: string }) {
 function Value({ name, value, isSensitive }: Configs[number]) {
   if (isSensitive) return <Tag>{text.hidden}</Tag>;
   if (!value) return <span class="dim">{value === null ? text.notSet : text.empty}</span>;
-  const number = Number(value);
-  const format = name.endsWith('.ms') ? formatDuration : name.endsWith('.bytes') ? formatBytes : undefined;
-  const isReadable = format !== undefined && Number.isSafeInteger(number) && number >= 1000;
+  const amount = formatConfigAmount(name, value);
   return (
     <span class="wrap">
-      <code>{value}</code> {isReadable && <span class="dim">({format(number)})</span>}
+      <code>{value}</code> {amount && <span class="dim">({amount})</span>}
     </span>
   );
 }

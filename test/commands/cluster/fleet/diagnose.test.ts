@@ -60,7 +60,7 @@ describe('diagnose', () => {
     ['a directory of another cluster', withDisk({ clusterId: 'other' }), ['/a/data belongs to cluster other, not c']],
     ['a directory of another node', withDisk({ nodeId: '9' }), ['/a/data belongs to node 9']],
     ['an unformatted directory', withDisk({ clusterId: undefined, nodeId: undefined }), ['/a/data is not formatted']],
-    ['a full disk', withDisk({ freeKib: GIB / 2 }), ['/a/data has 0.5 GiB of 100.0 GiB free']],
+    ['a full disk', withDisk({ freeKib: GIB / 2 }), ['/a/data has 512 MiB of 100 GiB free']],
     ['a clock that is ahead', { clockAheadMs: 5_005 }, ['the clock is 5.0 s ahead']],
     ['a clock that is behind', { clockAheadMs: -3_000 }, ['the clock is 3.0 s behind']],
     ['a low open file limit', { openFiles: 1024 }, ['the open file limit is 1024']],
