@@ -1,7 +1,8 @@
 /** What a mirror copies, and how often it checks for changes. */
+
 import { COPY_PREFIX } from '../admin/records/copy/progress.ts';
 import { REMOTE_METADATA_TOPIC } from '../admin/topics/internal-topic.ts';
-import { javaPattern } from '../base/java/pattern.ts';
+import { wholeNameRegex } from '../base/java/pattern.ts';
 import { EXIT, KtsError } from '../base/kts-error.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import type { ProducerSettings } from '../client/producer/settings.ts';
@@ -64,8 +65,7 @@ const SKIPPED_GROUPS = ['__.*', 'console-consumer-.*', 'connect-.*', COPY_GROUPS
 export function matcher(patterns: readonly string[]): (name: string) => boolean {
   const regexes = patterns.map((pattern) => {
     try {
-      const { source, flags } = javaPattern(pattern);
-      return new RegExp(`^(?:${source})$`, flags);
+      return wholeNameRegex(pattern);
     } catch (cause) {
       const hint = 'use a name, or a regex such as orders.*';
       throw new KtsError(`invalid pattern '${pattern}'`, { hint, exitCode: EXIT.usage, cause });

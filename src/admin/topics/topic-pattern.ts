@@ -1,5 +1,5 @@
 /** Patterns of topic names, as Kafka's tools accept them. */
-import { javaPattern } from '../../base/java/pattern.ts';
+import { wholeNameRegex } from '../../base/java/pattern.ts';
 import type { ListedTopic } from '../../client/admin/topics.ts';
 import { compareNames } from './partition-list.ts';
 
@@ -19,8 +19,7 @@ export function topicPattern(raw: string): RegExp {
     .replaceAll(' ', '')
     .replace(/^["']+/, '')
     .replace(/["']+$/, '');
-  const { source, flags } = javaPattern(text);
-  return new RegExp(`^(?:${source})$`, /[uv]/.test(flags) ? flags : `${flags}u`);
+  return wholeNameRegex(text, 'u');
 }
 
 /**

@@ -4,7 +4,7 @@
  * matches would give clients different principal names than in Kafka.
  */
 
-export interface JavaPattern {
+interface JavaPattern {
   readonly source: string;
   /**
    * Contains `u` if the pattern uses Unicode properties, `v` if it has nested or intersected character classes, and `i`
@@ -51,12 +51,25 @@ const SHARED = /[dDwWsSbBnrtfxuck0-9]/;
  * Throws a SyntaxError for syntax that only Java supports. The message quotes the pattern, as JavaScript's own errors
  * do.
  */
-export function javaPattern(text: string): JavaPattern {
+function translate(text: string): JavaPattern {
   try {
     return new Translation(text).result();
   } catch (error) {
     throw new SyntaxError(`Invalid regular expression: ${text}: ${(error as Error).message}`);
   }
+}
+
+/** Compiles a regex that may match any part of a text. Throws a SyntaxError. */
+export function javaRegex(text: string, extraFlag: '' | 'g' | 'i' | 'u' = ''): RegExp {
+  const { source, flags } = translate(text);
+  // `v` implies `u`, and cannot be combined with it.
+  return new RegExp(source, flags.replace('v', 'u').includes(extraFlag) ? flags : flags + extraFlag);
+}
+
+/** Compiles a regex that must match a whole name. It is compiled alone first, or `a)|(b` would escape the anchors. */
+export function wholeNameRegex(text: string, extraFlag?: 'i' | 'u'): RegExp {
+  const { source, flags } = javaRegex(text, extraFlag);
+  return new RegExp(`^(?:${source})$`, flags);
 }
 
 /** Only a leading `(?i)` can become a flag; elsewhere it would apply to part of the pattern. */

@@ -6,7 +6,9 @@
  * If a provider has no value for a reference, Kafka leaves the text unchanged and then uses `${env:DATA}` as a
  * directory name or password. kts fails with an error that names the reference.
  */
+
 import { isAbsolute, join, normalize, sep } from 'node:path';
+import { wholeNameRegex } from '../../base/java/pattern.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import { ConfigError, invalidValue } from '../config-error.ts';
 import type { Properties } from '../config-values.ts';
@@ -78,7 +80,7 @@ function environmentProvider(params: Params, { env }: ProviderContext): Provider
   const pattern = params('allowlist.pattern') ?? '.*';
   let allowed: RegExp;
   try {
-    allowed = new RegExp(`^(?:${pattern})$`);
+    allowed = wholeNameRegex(pattern);
   } catch (error) {
     throw new ConfigError(`allowlist.pattern is not a valid regex: ${pattern}`, { hint: (error as Error).message });
   }

@@ -1,4 +1,5 @@
 /** Creates the topics that a task writes to, and chooses their settings from `topic.creation.*` (KIP-158). */
+import { wholeNameRegex } from '../../base/java/pattern.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { createTopics, type NewTopic } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -6,7 +7,7 @@ import { waitForTopics } from '../../client/cluster/wait-for-topics.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { getList, subConfig } from '../plugin/config.ts';
 import type { ConfigKey, Properties } from '../plugin/plugin.ts';
-import { checkCount, checkRegex, defineKey, type KeyGroups, topicRegex } from './config/connector-keys.ts';
+import { checkCount, checkRegex, defineKey, type KeyGroups } from './config/connector-keys.ts';
 import { errorLine, isOutage } from './failures.ts';
 
 const PREFIX = 'topic.creation.';
@@ -61,7 +62,7 @@ export function topicCreationKeys(worker: Properties, config: Properties): KeyGr
 /** Returns the topic as its first matching group defines it, or undefined if its creation is left to the brokers. */
 export function planTopic(worker: Properties, config: Properties, name: string): NewTopic | undefined {
   if (!usesTopicCreation(worker, config)) return undefined;
-  const matches = (key: string) => getList(config, PREFIX + key).some((regex) => topicRegex(regex).test(name));
+  const matches = (key: string) => getList(config, PREFIX + key).some((regex) => wholeNameRegex(regex).test(name));
   const group = namedGroups(config).find((one) => matches(`${one}.include`) && !matches(`${one}.exclude`));
   const {
     include: _include,

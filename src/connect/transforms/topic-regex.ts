@@ -2,9 +2,10 @@
  * Matches and rewrites topic names with Java's regex and replacement syntax. Results are cached by name, so that each
  * match can run under a time limit and a backtracking regex cannot block the other connectors.
  */
+
 import { asError } from '../../base/as-error.ts';
 import { excerpt } from '../../base/excerpt.ts';
-import { javaPattern } from '../../base/java/pattern.ts';
+import { javaRegex, wholeNameRegex } from '../../base/java/pattern.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { runWithTimeLimit } from '../../runtime/scheduling/time-limit.ts';
 import { DataError } from '../data/data-error.ts';
@@ -30,8 +31,8 @@ interface TopicRegex {
 
 function compile(pattern: string): TopicRegex {
   try {
-    const { source, flags } = javaPattern(pattern);
-    return { search: new RegExp(source, flags), whole: new RegExp(`^(?:${source})$`, flags), groups: groupsOf(source) };
+    const search = javaRegex(pattern);
+    return { search, whole: wholeNameRegex(pattern), groups: groupsOf(search.source) };
   } catch (error) {
     const reason = asError(error).message.replace(/^.*: /s, '');
     throw new ConfigError(

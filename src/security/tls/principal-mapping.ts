@@ -4,7 +4,7 @@
  * unchanged subject.
  */
 
-import { javaPattern } from '../../base/java/pattern.ts';
+import { javaRegex, wholeNameRegex } from '../../base/java/pattern.ts';
 import { ConfigError, ILLEGAL_ARGUMENT } from '../../config/config-error.ts';
 
 /** Returns the user name, or null if no rule applies, in which case the client is rejected. */
@@ -36,21 +36,20 @@ function parseRule(rule: string): PrincipalMapping {
     });
   }
   if (isDefault !== undefined) return (name) => name;
-  return replacing(compiled(pattern ?? ''), replacement ?? '', letters ?? '');
+  return replacing(pattern ?? '', replacement ?? '', letters ?? '');
 }
 
-function compiled(pattern: string): RegExp {
+function compiled(text: string): { pattern: RegExp; whole: RegExp } {
   try {
-    const { source, flags } = javaPattern(pattern);
-    return new RegExp(source, `g${flags}`);
+    return { pattern: javaRegex(text, 'g'), whole: wholeNameRegex(text) };
   } catch (cause) {
     throw new ConfigError(`ssl.principal.mapping.rules: ${(cause as Error).message}`, { exception: ILLEGAL_ARGUMENT });
   }
 }
 
 /** A rule applies only if its pattern matches the whole name. */
-function replacing(pattern: RegExp, replacement: string, letters: string): PrincipalMapping {
-  const whole = new RegExp(`^(?:${pattern.source})$`, pattern.flags.replace('g', ''));
+function replacing(regex: string, replacement: string, letters: string): PrincipalMapping {
+  const { pattern, whole } = compiled(regex);
   return (name) => {
     if (!whole.test(name)) return null;
     const user = name.replace(pattern, (...found: unknown[]) => {

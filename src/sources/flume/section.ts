@@ -2,7 +2,7 @@
  * The keys of an agent file below one prefix, such as `a1.sources.r1`. A section records which keys were read, so that
  * the rest can be reported. Errors name the full key.
  */
-import { javaPattern } from '../../base/java/pattern.ts';
+import { javaRegex, wholeNameRegex } from '../../base/java/pattern.ts';
 import { causeText } from '../../base/logger.ts';
 import { printable } from '../../base/printable.ts';
 import { ConfigError } from '../../config/config-error.ts';
@@ -80,8 +80,7 @@ export class Section {
   /** Compiles a Java regex. With `whole`, it must match the entire text. */
   regex(key: string, use: 'search' | 'whole' | 'global', pattern = this.required(key)): RegExp {
     try {
-      const { source, flags } = javaPattern(pattern);
-      return new RegExp(use === 'whole' ? `^(?:${source})$` : source, use === 'global' ? `${flags}g` : flags);
+      return use === 'whole' ? wholeNameRegex(pattern) : javaRegex(pattern, use === 'global' ? 'g' : '');
     } catch (error) {
       throw this.invalid(key, causeText(error).replace(/^.*: /, ''));
     }

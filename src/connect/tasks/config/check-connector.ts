@@ -1,4 +1,5 @@
 /** Checks a connector's whole config without contacting any other system. Validation and every task start use it. */
+import { wholeNameRegex } from '../../../base/java/pattern.ts';
 import { ConfigError } from '../../../config/config-error.ts';
 import { checkConfig, getList, withDefaults } from '../../plugin/config.ts';
 import type { ConfigKey, ConfigProblem, Connector, Properties } from '../../plugin/plugin.ts';
@@ -8,7 +9,7 @@ import { isExactlyOnce } from '../source/fencing.ts';
 import type { TaskHost } from '../task.ts';
 import { topicCreationKeys } from '../topic-creation.ts';
 import { overrideProblems } from './clients.ts';
-import { defineKey, type KeyGroups, topicRegex, workerKeyGroups } from './connector-keys.ts';
+import { defineKey, type KeyGroups, workerKeyGroups } from './connector-keys.ts';
 import { type ConverterRole, converterUse, type PluginUse, predicateUse, transformUses } from './plugin-uses.ts';
 import type { Secrets } from './secrets.ts';
 
@@ -36,7 +37,7 @@ function sinkProblems(config: Properties): ConfigProblem[] {
     return onBoth('topics and topics.regex are mutually exclusive options, but both are set.');
   }
   const deadLetters = config['errors.deadletterqueue.topic.name'] ?? '';
-  if (deadLetters === '' || !(regex === '' ? topics.includes(deadLetters) : topicRegex(regex).test(deadLetters)))
+  if (deadLetters === '' || !(regex === '' ? topics.includes(deadLetters) : wholeNameRegex(regex).test(deadLetters)))
     return [];
   const key = regex === '' ? 'topics' : 'topics.regex';
   return [

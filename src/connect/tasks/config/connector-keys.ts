@@ -1,5 +1,5 @@
 /** The keys of a connector's config that the worker reads, in the groups of Connect's validation response. */
-import { javaPattern } from '../../../base/java/pattern.ts';
+import { wholeNameRegex } from '../../../base/java/pattern.ts';
 import { causeText } from '../../../base/logger.ts';
 import { isTopicName } from '../../../client/topic-name.ts';
 import { atLeast, getList } from '../../plugin/config.ts';
@@ -20,15 +20,9 @@ export function defineKey(
   return { name, type, documentation, ...(defaultValue === undefined ? {} : { defaultValue }), ...constraints };
 }
 
-/** Compiles a Java regex that has to match a whole topic name. */
-export function topicRegex(text: string): RegExp {
-  const { source, flags } = javaPattern(text);
-  return new RegExp(`^(?:${new RegExp(source, flags).source})$`, flags);
-}
-
 export function checkRegex(text: string): string | undefined {
   try {
-    topicRegex(text);
+    wholeNameRegex(text);
     return undefined;
   } catch (error) {
     return causeText(error);

@@ -1,4 +1,5 @@
 /** Runs one attempt of a sink task. An offset is committed only after the connector has flushed the records before it. */
+import { wholeNameRegex } from '../../../base/java/pattern.ts';
 import { consumerSettings } from '../../../client/config/consumer-config.ts';
 import { Consumer } from '../../../client/consumer/consumer.ts';
 import type { ConsumerRecord, OffsetToCommit } from '../../../client/consumer/record.ts';
@@ -11,7 +12,6 @@ import { getList } from '../../plugin/config.ts';
 import type { SinkConnector, SinkTask } from '../../plugin/plugin.ts';
 import { type TaskPlan, unlessAborted } from '../attempt.ts';
 import { connectorClient, sinkGroupOf } from '../config/clients.ts';
-import { topicRegex } from '../config/connector-keys.ts';
 import { type BadRecord, ErrorPolicy } from '../error-policy.ts';
 import { errorLine, isOutage } from '../failures.ts';
 import type { Step } from '../pipeline.ts';
@@ -101,7 +101,7 @@ class SinkRunner {
     const regex = config['topics.regex'];
     control.onPauseChange = applyPause;
     attempt.signal.addEventListener('abort', () => consumer.wakeup());
-    consumer.subscribe(regex ? topicRegex(regex) : getList(config, 'topics'), {
+    consumer.subscribe(regex ? wholeNameRegex(regex) : getList(config, 'topics'), {
       onAssigned: applyPause,
       onRevoked: async (partitions) => {
         await this.#commit(consumer, task).catch(attempt.fail);

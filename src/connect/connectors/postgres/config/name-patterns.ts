@@ -1,10 +1,7 @@
 /** Debezium's lists of regexes, which match whole names and ignore case. */
-import { javaPattern } from '../../../../base/java/pattern.ts';
+import { wholeNameRegex } from '../../../../base/java/pattern.ts';
 
-function wholeName(text: string): RegExp {
-  const { source, flags } = javaPattern(text.trim());
-  return new RegExp(`^(?:${source})$`, flags.includes('i') ? flags : `${flags}i`);
-}
+const wholeName = (text: string): RegExp => wholeNameRegex(text.trim(), 'i');
 
 /** A comma separates the regexes, unless it is escaped or within braces. */
 export function namePatterns(list: string): RegExp[] {
