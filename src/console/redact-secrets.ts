@@ -1,20 +1,12 @@
 /** Redacts secrets in command arguments, so that they do not appear on screen or in the log of a script. */
-import { HIDDEN, isSecretKey } from '../config/keys/secret-keys.ts';
+import { HIDDEN, isSecretKey, isSecretPair } from '../config/keys/secret-keys.ts';
 
 /** In Kafka's tool, brackets enclose a value that contains commas. */
 export const NOT_IN_BRACKETS = '(?=[^\\]]*(?:\\[|$))';
 export const COMMA = new RegExp(`,${NOT_IN_BRACKETS}`);
-/** Secret config names in addition to those of a node's configuration. */
-const SECRET = /^\s*scram|token|auth\.user\.info/i;
 
 /** The value of this option is a secret. */
 const SECRET_OPTION = /^--?hmac$/;
-/** A misspelled SCRAM mechanism is not recognised by name, but its value still contains a password. */
-const SECRET_VALUE = /password\s*=/i;
-
-function isSecret(key: string, value: string): boolean {
-  return isSecretKey(key.trim()) || SECRET.test(key) || SECRET_VALUE.test(value);
-}
 
 /** For `--NAME=VALUE`. The option may be one that kts does not have, or a config key that was typed as an option. */
 function hasSecretValue(option: string): boolean {
@@ -28,7 +20,7 @@ export function redactUrls(text: string): string {
 }
 
 export function redactValue(key: string, value: string): string {
-  return isSecret(key, value) ? HIDDEN : redactUrls(value);
+  return isSecretPair(key, value) ? HIDDEN : redactUrls(value);
 }
 
 /** Returns the arguments with secrets redacted, including secrets in the wrong position. */
@@ -49,7 +41,7 @@ export function redactPairs(text: string): string {
   const pairs = text.split(COMMA);
   const secret = pairs.findIndex((pair) => {
     const at = pair.indexOf('=');
-    return at >= 0 && isSecret(pair.slice(0, at), pair.slice(at + 1));
+    return at >= 0 && isSecretPair(pair.slice(0, at), pair.slice(at + 1));
   });
   if (secret < 0) return text;
   const key = pairs[secret]?.split('=')[0]?.trim();

@@ -2,16 +2,15 @@
  * Hides the secrets in a connector's config, and restores them when an edited config comes back. A secret is a whole
  * value, recognised by its key, or a part of a value, such as the password in a JDBC URL.
  */
+
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
-import { HIDDEN } from '../../config/keys/secret-keys.ts';
+import { HIDDEN, isSecretKey } from '../../config/keys/secret-keys.ts';
 import type { ConnectorConfig } from './types.ts';
 
 /** Replaces a secret that differs from the stored one, so that a copy of the config cannot silently keep the old one. */
 export const NEW_SECRET = '[new secret]';
 
-const SECRET_KEY =
-  /passw(?:or)?d|passphrase|secret|credential|jaas|user\.info|authorization|connection[._-]?string|(?:[._-]pass|pwd|token|keyfile|license|https?[._]headers)$|(?:api|access|account|private|keystore|shared|signing|encryption|sas|ssl)[._-]?key$/i;
 /** A config provider's reference names a secret without revealing it. */
 const REFERENCE = /^\$\{[\w.-]+:[^{}]*\}$/;
 /** In each pattern, the first group precedes the secret, which is the second group. All prefixes are bounded. */
@@ -41,7 +40,7 @@ function replaceEmbedded(text: string, replace: (secret: string) => string): str
 }
 
 function isWholeSecret(key: string, value: string, passwords?: PasswordKeys): boolean {
-  return (SECRET_KEY.test(key) || passwords?.has(key) === true) && value !== '' && !REFERENCE.test(value.trim());
+  return (isSecretKey(key, 'likely') || passwords?.has(key) === true) && value !== '' && !REFERENCE.test(value.trim());
 }
 
 export function maskValue(key: string, value: string, passwords: PasswordKeys, mask = HIDDEN): string {

@@ -1,12 +1,28 @@
 /** Recognises keys whose values must not be shown, such as passwords. */
-const SECRET =
-  /password|secret|jaas|credential|\.key$|private|user\.info|session\.token|sas\.token|connection\.string/i;
+
+/** These keys name a secret, and are hidden everywhere. */
+const CERTAIN =
+  /passw(?:or)?d|passphrase|secret|jaas\.config|keystore\.key|(?:[._-]pass|pwd|token|credentials?|user\.info|authorization|connection[._-]?string|keyfile|key\.pem|license|https?[._]headers)$|(?:api|access|account|private|keystore|shared|signing|encryption|sas|ssl)[._-]?key$/i;
+/** Also matches a few plain settings, such as `basic.auth.credentials.source`. */
+const LIKELY = /credential|jaas|user\.info|authorization|connection[._-]?string/i;
+/** Also matches settings that users need to read, such as `table.field.event.key`. */
+const POSSIBLE = /\.key$|private|(?:session|sas)\.token/i;
+const LEVELS = { certain: [CERTAIN], likely: [CERTAIN, LIKELY], possible: [CERTAIN, LIKELY, POSSIBLE] };
 
 /** The placeholder that is printed instead of a secret. */
 export const HIDDEN = '[hidden]';
 
-export function isSecretKey(key: string): boolean {
-  return SECRET.test(key);
+/**
+ * Use `certain` where a key's declared type also marks secrets, and `likely` for the config of an unknown plugin. The
+ * default is for logs and messages, where hiding too much does no harm.
+ */
+export function isSecretKey(key: string, level: keyof typeof LEVELS = 'possible'): boolean {
+  return LEVELS[level].some((pattern) => pattern.test(key));
+}
+
+/** For a pair as a user has typed it. The value of a misspelled SCRAM mechanism still contains a password. */
+export function isSecretPair(key: string, value: string): boolean {
+  return isSecretKey(key.trim()) || /^\s*scram|token/i.test(key) || /password\s*=/i.test(value);
 }
 
 /** User info, in which an AWS secret may have unescaped slashes, or a parameter that is named like a secret. */

@@ -1,6 +1,8 @@
 /** Checks a flat config against a plugin's keys as Kafka's ConfigDef does, and reads typed values from a checked config. */
+
 import { excerpt } from '../../base/excerpt.ts';
 import { ConfigError } from '../../config/config-error.ts';
+import { HIDDEN } from '../../config/keys/secret-keys.ts';
 import type { ConfigKey, ConfigProblem, Properties } from './plugin.ts';
 
 const INTEGER_BITS: Readonly<Partial<Record<ConfigKey['type'], number>>> = { short: 16, int: 32, long: 64 };
@@ -45,7 +47,7 @@ export function checkConfig(keys: readonly ConfigKey[], config: Properties, pref
     const value = normalized(key, config) ?? '';
     const problem = valueProblem(key, value);
     if (problem === undefined) return [];
-    const shown = key.type === 'password' ? '[hidden]' : excerpt(value, 200);
+    const shown = key.type === 'password' ? HIDDEN : excerpt(value, 200);
     return { key: name, message: `Invalid value ${shown} for configuration ${name}: ${problem}` };
   });
 }

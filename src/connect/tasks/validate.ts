@@ -1,9 +1,10 @@
 /** Validates a connector's config, and reports the result in the shape of Connect's REST API. */
+import { HIDDEN, isSecretKey } from '../../config/keys/secret-keys.ts';
 import { unlessLate } from '../../runtime/scheduling/deadline.ts';
 import type { ConfigKey, ConfigProblem, Connector, Properties } from '../plugin/plugin.ts';
 import { CONNECTOR_GROUP, checkConnector, loadConnector } from './config/check-connector.ts';
 import { defineKey } from './config/connector-keys.ts';
-import { HIDDEN, hasReference, isSecretKey, Secrets } from './config/secrets.ts';
+import { hasReference, Secrets } from './config/secrets.ts';
 import { type StoredConnectors, sharedResourceProblems } from './config/shared-resources.ts';
 import { unknownKeys } from './config/unknown-keys.ts';
 import { errorLine } from './failures.ts';
@@ -129,7 +130,7 @@ export async function validateConnector(
   const configs = [...rows.values()].map(({ key: { name, type, defaultValue, choices }, definition }) => {
     const text = stored[name];
     const isLiteral = text !== undefined && !hasReference(text);
-    const isSecret = isLiteral && (type === 'password' || isSecretKey(name));
+    const isSecret = isLiteral && (type === 'password' || isSecretKey(name, 'certain'));
     const errors = problems.filter(({ key }) => key === name).map((problem) => secrets.redactProblem(problem, stored));
     const value = isSecret ? HIDDEN : (text ?? defaultValue ?? null);
     return { definition, value: { name, value, recommended_values: choices ?? [], errors, visible: true } };

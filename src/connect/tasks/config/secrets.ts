@@ -1,21 +1,17 @@
 /** Resolves the provider references in a connector's config, and keeps their values and all passwords out of messages. */
+
 import { causeText, type Logger } from '../../../base/logger.ts';
+import { HIDDEN, isSecretKey } from '../../../config/keys/secret-keys.ts';
 import { resolveProviders } from '../../../config/sources/config-providers.ts';
 import type { ConfigKey, ConfigProblem, Properties } from '../../plugin/plugin.ts';
 import type { WorkerContext } from '../task.ts';
 
-export const HIDDEN = '[hidden]';
 const REFERENCE = /\$\{[^}:]*:[^}]*\}/g;
-const SECRET_KEY = /password|secret|credentials?$|token$|jaas\.config$|user\.info$|keystore\.key$/i;
 /** Replacing a shorter value would garble a message, and reveal the value by doing so. */
 const MIN_SECRET_LENGTH = 4;
 
 export function hasReference(value: string | undefined): boolean {
   return value?.match(REFERENCE) != null;
-}
-
-export function isSecretKey(name: string): boolean {
-  return SECRET_KEY.test(name);
 }
 
 export class Secrets {
@@ -52,7 +48,7 @@ export class Secrets {
 
   addPasswords(config: Properties, keys: readonly ConfigKey[] = []): void {
     for (const [name, value] of Object.entries(config)) {
-      if (isSecretKey(name) || keys.some((key) => key.name === name && key.type === 'password'))
+      if (isSecretKey(name, 'certain') || keys.some((key) => key.name === name && key.type === 'password'))
         this.#add(value, HIDDEN);
     }
   }

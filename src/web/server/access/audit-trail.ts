@@ -2,7 +2,9 @@
  * Records one request in the audit log. The entry is written before the change starts, so a crash leaves a trace. Only
  * the fields that are listed here are recorded, so a new field with a secret stays out of the log.
  */
+
 import { printable } from '../../../base/printable.ts';
+import { isSecretKey } from '../../../config/keys/secret-keys.ts';
 import { describeError } from '../http-error.ts';
 import type { AuditEntry, AuditLog } from './audit-log.ts';
 
@@ -11,7 +13,8 @@ const DETAIL_FIELDS = [
   ...['type', 'kind', 'pattern', 'threshold', 'forSeconds', 'channelIds', 'isEnabled', 'ruleId', 'subject', 'minutes'],
   ...['partition', 'roles', 'permissions', 'clusters', 'topics', 'groups', 'days'],
 ];
-const SECRET_FIELD = /password|secret|jaas|keystore|url/i;
+/** A webhook's URL contains its token, and a keystore's path says where the private key is. */
+const isPrivate = (field: string) => isSecretKey(field) || /keystore|url/i.test(field);
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -38,7 +41,7 @@ function withoutSecrets(message: string, fields: Fields): string {
   const configs = typeof fields['set'] === 'object' ? fields['set'] : {};
   let text = message;
   for (const [name, value] of Object.entries({ ...fields, ...configs })) {
-    if (SECRET_FIELD.test(name) && typeof value === 'string' && value !== '') text = text.replaceAll(value, '<secret>');
+    if (isPrivate(name) && typeof value === 'string' && value !== '') text = text.replaceAll(value, '<secret>');
   }
   return text;
 }

@@ -7,6 +7,7 @@ import { unknownKey } from '../../../admin/configs/known-configs.ts';
 import { configWarnings } from '../../../admin/warnings/config-warnings.ts';
 import { type ConfigEntry, ConfigSource } from '../../../client/admin/configs.ts';
 import { brokerKey } from '../../../config/config-layers.ts';
+import { isSecretKey } from '../../../config/keys/secret-keys.ts';
 import type { Cluster } from '../cluster.ts';
 import { HttpError } from '../http-error.ts';
 import { type Resource, WHOLE_CLUSTER } from '../permissions.ts';
@@ -23,8 +24,8 @@ const entitySchema = z.object({
 
 type Entity = z.output<typeof entitySchema>;
 
-/** Matches secrets that the broker does not list, such as those of a new listener. */
-const SECRET_KEY = /password|secret|jaas\.config|keystore\.key/;
+/** Recognises secrets that the broker does not list, such as those of a new listener. A log level is never one. */
+const namesSecret = ({ type }: Entity, key: string) => type !== 'broker-loggers' && isSecretKey(key, 'certain');
 
 function resourceOf({ type, name }: Entity): Resource {
   if (type === 'topics') return { topic: name };
@@ -75,7 +76,7 @@ export const configChanges = [
         ({ name, isReadOnly }) => !isReadOnly || isDynamicListenerKey(name),
       );
       return entries.map(({ name, value, source, isSensitive }) => {
-        const isSecret = isSensitive || SECRET_KEY.test(name);
+        const isSecret = isSensitive || namesSecret(input, name);
         return { key: name, value: isSecret ? null : value, isSet: source === ownSource(input), isSecret };
       });
     },
@@ -105,7 +106,7 @@ export const configChanges = [
       const entities = { types: [type], names: [name] };
       await alterEntity(cluster, entities, changes, { validateOnly: true });
       const visible = <Value>(key: string, value: Value) =>
-        entries.get(key)?.isSensitive || SECRET_KEY.test(key) ? HIDDEN : value;
+        entries.get(key)?.isSensitive || namesSecret(body, key) ? HIDDEN : value;
       const inherited = (key: string) => entries.get(key)?.synonyms.find(({ source }) => source !== ownSource(body));
       const details = [...changes.set.keys(), ...remove].map((key) => ({
         key,
