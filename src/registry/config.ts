@@ -2,34 +2,28 @@
  * The registry's configuration, from the properties of Confluent's `schema-registry.properties`. A security setting
  * that kts cannot apply stops the start; any other unknown setting is a warning.
  */
+
 import { clientReport, clientSettings, clientValues } from '../client/config/client-config.ts';
 import type { ClientSettings } from '../client/settings.ts';
 import { ConfigError } from '../config/config-error.ts';
 import { PropertyReader, parseHttpListener, readNamedFile } from '../config/service-properties.ts';
 import { resolveProviders } from '../config/sources/config-providers.ts';
 import type { Environment } from '../config/sources/environment.ts';
-import { JAAS_FILE_PROPERTY, systemProperties } from '../config/sources/java-options.ts';
+import { JAAS_FILE_PROPERTY } from '../config/sources/java-options.ts';
 import { parseProperties } from '../config/sources/properties.ts';
 import type { Files, ServerTls } from '../runtime/runtime.ts';
 import { COMPATIBILITY_LEVELS } from '../schemas/registry-api.ts';
 import { BasicAuth } from '../security/basic-auth.ts';
-import { parseJaasFile } from '../security/sasl/jaas.ts';
+import { checkIgnoredKeys, jaasSection, readListenerTls, rejectEmpty, USERS_FILE } from '../security/http-service.ts';
 import type { TopicOptions } from './store/topic.ts';
 
 type Properties = ReadonlyMap<string, string>;
 
-/** The path of a password file. It replaces `authentication.method`, `authentication.realm` and the JAAS file. */
-export const USERS_FILE = 'kts.users.file';
 const STORE_PREFIX = 'kafkastore.';
 
 /** Keys that tune Confluent's leader election, JVM or logging, none of which kts has. */
 const WITHOUT_EFFECT =
   /^(?:debug|(?:leader|master)\.|kafkagroup\.|inter\.instance\.|schema\.registry\.(?:group\.id|inter\.instance\.)|log4j|jmx\.|cub\.|kafkastore\.(?:timeout\.ms|group\.id|connection\.url|zk\.)|config\.providers)/;
-/** Keys that restrict access or protect data. An unknown `kts.` key is a misspelling of USERS_FILE. */
-const SECURITY_KEY =
-  /^kts\.|ssl|tls|sasl|auth|secur|acl|rbac|kerberos|jaas|csrf|password|secret|token|sni\.|extension|initializor|forbidden|network\./;
-const TLS_KEY =
-  /^ssl\.(?:(?:key|trust)store\.(?:location|password|type|key|certificates|certificate\.chain)|key\.password|cipher\.suites|enabled\.protocols|client\.auth(?:entication)?|protocol|endpoint\.identification\.algorithm)$/;
 
 export interface RegistryListener {
   readonly host: string;
@@ -60,32 +54,16 @@ export function defaultListener(env: Environment, port: string | undefined): str
   return `http://${env['KTS_CONTAINER'] ? '0.0.0.0' : '127.0.0.1'}:${port?.trim() || 8081}`;
 }
 
-async function readTls(reader: PropertyReader, files: Files, isUsed: boolean): Promise<ServerTls | undefined> {
-  const keys = reader.unread.filter((key) => TLS_KEY.test(key));
-  const values = new Map(keys.map((key) => [key, reader.text(key)]));
+function readTls(reader: PropertyReader, files: Files, isUsed: boolean): Promise<ServerTls | undefined> {
   const legacy = reader.choice('ssl.client.auth', ['TRUE', 'FALSE']) === 'TRUE' ? 'REQUIRED' : 'NONE';
   const clientAuth = reader.choice('ssl.client.authentication', ['NONE', 'REQUESTED', 'REQUIRED']) ?? legacy;
-  const hasKey = values.has('ssl.keystore.location') || values.has('ssl.keystore.key');
-  if (!isUsed) {
-    if (!hasKey && clientAuth === 'NONE') return undefined;
-    throw new ConfigError('TLS is configured, but no listener uses it', { hint: 'set listeners=https://HOST:PORT' });
-  }
-  if (!hasKey) throw new ConfigError('an https listener needs a certificate', { hint: 'set ssl.keystore.location' });
-  if (clientAuth !== 'NONE' && !values.has('ssl.truststore.location') && !values.has('ssl.truststore.certificates')) {
-    throw new ConfigError('client certificates need a CA to check them', { hint: 'set ssl.truststore.location' });
-  }
-  values.set('ssl.client.auth', clientAuth.toLowerCase());
-  const { serverTls } = await import('../security/tls/tls-settings.ts');
-  return serverTls((key) => values.get(key) ?? null, files);
+  const isExpected = Boolean(reader.text('ssl.keystore.location') ?? reader.text('ssl.keystore.key'));
+  return readListenerTls(reader, files, { prefix: '', clientAuth, isExpected, isUsed });
 }
 
 /** Finds the password file as Confluent's registry does: in the JAAS section that is named like the realm. */
 function jaasUsersFile(realm: string | undefined, javaOptions: string, files: Files): string {
-  const system = systemProperties(javaOptions);
-  const path = system.get(JAAS_FILE_PROPERTY);
-  const sections =
-    path === undefined ? undefined : parseJaasFile(readNamedFile(files, path, JAAS_FILE_PROPERTY), system);
-  const [module, ...others] = sections?.get(realm ?? '') ?? [];
+  const [module, ...others] = jaasSection(realm ?? '', javaOptions, files);
   if (module === undefined) {
     throw new ConfigError(`authentication.method=BASIC needs users, but no JAAS file has a section '${realm ?? ''}'`, {
       hint: `set ${USERS_FILE}, or authentication.realm and -D${JAAS_FILE_PROPERTY} in SCHEMA_REGISTRY_OPTS`,
@@ -99,9 +77,7 @@ function jaasUsersFile(realm: string | undefined, javaOptions: string, files: Fi
 }
 
 function readAuth(reader: PropertyReader, javaOptions: string, files: Files): BasicAuth | undefined {
-  // An empty value, as from an unset shell variable, must not turn authentication off.
-  const empty = [USERS_FILE, 'authentication.method'].find((key) => reader.properties.get(key)?.trim() === '');
-  if (empty !== undefined) throw new ConfigError(`${empty} is empty`, { hint: 'give it a value, or remove it' });
+  rejectEmpty(reader, USERS_FILE, 'authentication.method');
   const isBasic = reader.choice('authentication.method', ['NONE', 'BASIC']) === 'BASIC';
   const [realm, roles] = [reader.text('authentication.realm'), reader.list('authentication.roles', '*')];
   const path = reader.text(USERS_FILE) ?? (isBasic ? jaasUsersFile(realm, javaOptions, files) : undefined);
@@ -140,17 +116,6 @@ function readClient(
   return { settings: { ...clientSettings(values, javaOptions), bootstrapServers }, warnings: clientReport(values) };
 }
 
-function checkUnread(reader: PropertyReader): string[] {
-  const unread = reader.unread.filter((key) => !WITHOUT_EFFECT.test(key)).sort();
-  const unsupported = unread.find((key) => SECURITY_KEY.test(key));
-  if (unsupported !== undefined) {
-    throw new ConfigError(`the security setting ${unsupported} is not supported by the schema registry`, {
-      hint: 'remove it; kts supports TLS, client certificates and basic authentication',
-    });
-  }
-  return unread.length === 0 ? [] : [`set, but without effect in kts: ${unread.join(', ')}`];
-}
-
 /** Throws a ConfigError that names the setting at fault. */
 export async function registryConfig(given: Properties, env: Environment, files: Files): Promise<RegistryConfig> {
   const reader = new PropertyReader(resolveProviders(given, { env, files }));
@@ -176,5 +141,6 @@ export async function registryConfig(given: Properties, env: Environment, files:
     allowedMethods: reader.list('access.control.allow.methods', 'GET,POST,HEAD').map((name) => name.toUpperCase()),
   };
   const { settings, warnings } = readClient(reader, javaOptions);
-  return { ...config, client: settings, warnings: [...warnings, ...checkUnread(reader)] };
+  const ignored = reader.unread.filter((key) => !WITHOUT_EFFECT.test(key));
+  return { ...config, client: settings, warnings: [...warnings, ...checkIgnoredKeys('schema registry', ignored)] };
 }

@@ -1,13 +1,15 @@
 /** `kts connect`: runs a distributed Connect worker, which needs no configuration file. */
+
 import { resolve } from 'node:path';
 import { connectProperties, defaultConnectListener } from '../../config/sources/connect-environment.ts';
-import { HTTPS_PREFIX, USERS_FILE } from '../../connect/rest/config.ts';
+import { HTTPS_PREFIX } from '../../connect/rest/config.ts';
 import { withWorkerDefaults } from '../../connect/worker/config.ts';
 import { Command } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { parsePairs, readPropertiesFile } from '../../console/files/properties-file.ts';
 import { oneLineFailure } from '../../console/one-line-failure.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
+import { USERS_FILE } from '../../security/http-service.ts';
 import { runWorker } from '../connect-run.ts';
 import { applyConnection, applyListener, usersFileOf } from '../service-options.ts';
 import { connectTable } from './options.ts';

@@ -1,25 +1,21 @@
 /** The settings of the REST API: listeners, TLS, authentication, and the names and origins that may reach it. */
+
 import { ConfigError } from '../../config/config-error.ts';
-import { SECURITY_LEVEL } from '../../config/keys/kts-keys.ts';
 import { type PropertyReader, parseHttpListener, readNamedFile } from '../../config/service-properties.ts';
 import { defaultConnectListener } from '../../config/sources/connect-environment.ts';
 import type { Environment } from '../../config/sources/environment.ts';
-import { JAAS_FILE_PROPERTY, systemProperties } from '../../config/sources/java-options.ts';
+import { JAAS_FILE_PROPERTY } from '../../config/sources/java-options.ts';
 import { parseProperties } from '../../config/sources/properties.ts';
 import type { CorsPolicy } from '../../http/cors.ts';
 import type { Files, ServerTls } from '../../runtime/runtime.ts';
 import { BasicAuth } from '../../security/basic-auth.ts';
-import { parseJaasFile } from '../../security/sasl/jaas.ts';
+import { jaasSection, readListenerTls, rejectEmpty, USERS_FILE } from '../../security/http-service.ts';
 
-/** The path of a password file, as for the schema registry. It replaces Kafka's extension and its JAAS file. */
-export const USERS_FILE = 'kts.users.file';
 export const ALLOWED_HOSTS = 'kts.allowed.hosts';
 export const HTTPS_PREFIX = 'listeners.https.';
 const BASIC_AUTH_EXTENSION = 'org.apache.kafka.connect.rest.basic.auth.extension.BasicAuthSecurityRestExtension';
 const LOGIN_MODULE = 'org.apache.kafka.connect.rest.basic.auth.extension.PropertyFileLoginModule';
 const JAAS_SECTION = 'KafkaConnect';
-const TLS_KEY =
-  /^ssl\.(?:(?:key|trust)store\.(?:location|password|type|key|certificates|certificate\.chain)|key\.password|cipher\.suites|enabled\.protocols|client\.auth|protocol|endpoint\.identification\.algorithm)$/;
 
 export interface RestListener {
   readonly host: string;
@@ -38,42 +34,19 @@ export interface RestConfig extends CorsPolicy {
 }
 
 /** As in Kafka, one key with the listener's prefix makes the listener ignore all keys without it. */
-async function readTls(reader: PropertyReader, prefix: string, isUsed: boolean, files: Files) {
-  const keys = [...reader.properties.keys()].filter(
-    (key) => key.startsWith(prefix) && TLS_KEY.test(key.slice(prefix.length)),
-  );
-  const values = new Map(keys.map((key) => [key.slice(prefix.length), reader.text(key)]));
+function readTls(reader: PropertyReader, prefix: string, isUsed: boolean, files: Files) {
   const choices = ['NONE', 'REQUESTED', 'REQUIRED'];
   const clientAuth = reader.choice(`${prefix}ssl.client.auth`, choices) ?? 'NONE';
-  if (!values.get('ssl.client.auth') && (reader.choice('ssl.client.auth', choices) ?? 'NONE') !== 'NONE') {
+  if (!reader.text(`${prefix}ssl.client.auth`) && (reader.choice('ssl.client.auth', choices) ?? 'NONE') !== 'NONE') {
     throw new ConfigError(`ssl.client.auth has no effect beside ${prefix}*`, { hint: `set ${prefix}ssl.client.auth` });
   }
-  if (!isUsed) {
-    if (prefix === '' && clientAuth === 'NONE') return undefined;
-    throw new ConfigError('TLS is configured, but no listener uses it', { hint: 'set listeners=https://HOST:PORT' });
-  }
-  if (!values.get('ssl.keystore.location') && !values.get('ssl.keystore.key')) {
-    throw new ConfigError('an https listener needs a certificate', {
-      hint: `set ${HTTPS_PREFIX}ssl.keystore.location`,
-    });
-  }
-  if (clientAuth !== 'NONE' && !values.get('ssl.truststore.location') && !values.get('ssl.truststore.certificates')) {
-    throw new ConfigError('client certificates need a CA to check them', {
-      hint: `set ${prefix}ssl.truststore.location`,
-    });
-  }
-  values.set('ssl.client.auth', clientAuth.toLowerCase()).set(SECURITY_LEVEL, reader.text(SECURITY_LEVEL));
-  const { serverTls } = await import('../../security/tls/tls-settings.ts');
-  return serverTls((key) => values.get(key) ?? null, files);
+  const options = { prefix, suggestedPrefix: HTTPS_PREFIX, clientAuth, isExpected: prefix !== '', isUsed };
+  return readListenerTls(reader, files, options);
 }
 
 /** Finds the password file as Kafka's extension does. */
 function jaasUsersFile(env: Environment, files: Files): string {
-  const system = systemProperties(env['KAFKA_OPTS']);
-  const path = system.get(JAAS_FILE_PROPERTY);
-  const sections =
-    path === undefined ? undefined : parseJaasFile(readNamedFile(files, path, JAAS_FILE_PROPERTY), system);
-  const [module, ...others] = sections?.get(JAAS_SECTION) ?? [];
+  const [module, ...others] = jaasSection(JAAS_SECTION, env['KAFKA_OPTS'], files);
   const file = module?.options.get('file');
   if (module?.loginModule === LOGIN_MODULE && file !== undefined && others.length === 0) return file;
   throw new ConfigError(`basic authentication needs a JAAS section ${JAAS_SECTION} with one PropertyFileLoginModule`, {
@@ -89,10 +62,7 @@ function readAuth(reader: PropertyReader, env: Environment, files: Files): Basic
       hint: 'remove it from rest.extension.classes; kts supports BasicAuthSecurityRestExtension',
     });
   }
-  // An empty value, as from an unset shell variable, must not turn authentication off.
-  if (reader.properties.get(USERS_FILE)?.trim() === '') {
-    throw new ConfigError(`${USERS_FILE} is empty`, { hint: 'give it a value, or remove it' });
-  }
+  rejectEmpty(reader, USERS_FILE);
   const usersFile = reader.text(USERS_FILE);
   if (usersFile === undefined && extensions.length === 0) return undefined;
   const path = usersFile ?? jaasUsersFile(env, files);

@@ -2,6 +2,7 @@
  * A worker's configuration, from the keys of Kafka's `connect-distributed.properties` and `connect-standalone.properties`.
  * A security setting takes effect or stops the start; any other unknown setting is a warning.
  */
+
 import { clientReport, clientSettings, clientValues } from '../../client/config/client-config.ts';
 import type { ClientSettings } from '../../client/settings.ts';
 import { ConfigError } from '../../config/config-error.ts';
@@ -11,6 +12,7 @@ import { PropertyReader } from '../../config/service-properties.ts';
 import { resolveProviders } from '../../config/sources/config-providers.ts';
 import type { Environment } from '../../config/sources/environment.ts';
 import type { Files } from '../../runtime/runtime.ts';
+import { checkIgnoredKeys } from '../../security/http-service.ts';
 import { subConfig } from '../plugin/config.ts';
 import type { Properties } from '../plugin/plugin.ts';
 import { HTTPS_PREFIX, type RestConfig, readRestConfig } from '../rest/config.ts';
@@ -31,9 +33,6 @@ const TASK_KEY =
 /** Keys for Java's class loading, logging and metrics, and for its requests between workers, none of which kts has. */
 const WITHOUT_EFFECT =
   /^(?:plugin\.discovery$|log4j|jmx\.|cub\.|metrics?\.|internal\.|inter\.worker\.|connect\.protocol$|worker\.(?:un)?sync\.|admin\.listeners$)/;
-/** Keys that restrict access or protect data. An unknown `kts.` key is a misspelling of one. */
-const SECURITY_KEY =
-  /^(?:kts|listeners)\.|ssl|tls|sasl|auth|secur|acl|rbac|kerberos|jaas|csrf|password|secret|token|extension|initializor|http\.headers/;
 
 export interface DistributedConfig {
   readonly group: GroupSettings;
@@ -160,16 +159,7 @@ function readClient(reader: PropertyReader, rest: RestConfig, env: Environment) 
   return { settings: clientSettings(values, env['KAFKA_OPTS']), warnings: clientReport(values) };
 }
 
-function checkUnread(reader: PropertyReader): string[] {
-  const unread = reader.unread.filter((key) => !TASK_KEY.test(key) && !WITHOUT_EFFECT.test(key)).sort();
-  const unsupported = unread.find((key) => SECURITY_KEY.test(key));
-  if (unsupported !== undefined) {
-    throw new ConfigError(`the security setting ${unsupported} is not supported by the Connect worker`, {
-      hint: 'remove it; the REST API supports TLS, client certificates and basic authentication',
-    });
-  }
-  return unread.length === 0 ? [] : [`set, but without effect in kts: ${unread.join(', ')}`];
-}
+const isIgnored = (key: string): boolean => !TASK_KEY.test(key) && !WITHOUT_EFFECT.test(key);
 
 /** Throws a ConfigError that names the setting at fault. */
 export async function workerConfig(
@@ -191,6 +181,6 @@ export async function workerConfig(
     pluginPath: reader.text('plugin.path'),
     tracksTopics: isEnabled(reader, 'topic.tracking.enable'),
     allowsTopicReset: isEnabled(reader, 'topic.tracking.allow.reset'),
-    warnings: [...client.warnings, ...checkUnread(reader)],
+    warnings: [...client.warnings, ...checkIgnoredKeys('Connect worker', reader.unread.filter(isIgnored))],
   };
 }
