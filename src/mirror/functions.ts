@@ -12,7 +12,7 @@ export interface MirrorNameOptions {
   readonly name?: string | undefined;
 }
 
-/** The options of `startMirror`. Topics and groups are names, or Java regexes for the whole name. */
+/** The options of `startMirror`. Topics and groups are names, patterns such as `orders-*`, or Java regexes for the whole name. */
 export interface StartMirrorOptions {
   /** The name of the mirror, if the target has several. Default: `default`. */
   readonly name?: string | undefined;

@@ -1,4 +1,5 @@
 /** Implements the calls of functions.ts: validates their options, and runs a mirror on a program's clients. */
+
 import { isPartition } from '../admin/option-checks.ts';
 import { isObject } from '../base/is-object.ts';
 import { KtsError } from '../base/kts-error.ts';
@@ -34,7 +35,7 @@ import { type SourceOffset, type Translation, translateOffsets } from './inspect
 import { verifyMirror } from './inspect/verify.ts';
 import { Mirror } from './mirror.ts';
 import { reasonOf, WARNING } from './problems.ts';
-import { DEFAULT_INTERVALS, EVERYTHING, type MirrorOptions } from './settings.ts';
+import { DEFAULT_INTERVALS, type MirrorOptions, selectionOf } from './settings.ts';
 import { StateReader } from './state/state-topic.ts';
 
 const DEFAULT_NAME = 'default';
@@ -124,12 +125,7 @@ export async function start(
   const mirror = new Mirror({
     ...{ name, source, target, replicationFactor, registries: await registriesOf(options), report: log },
     ...{ hasAcls: options.acls, appends: options.append, resumes: options.resume },
-    selection: {
-      topics: options.topics ?? EVERYTHING.topics,
-      excludedTopics: options.excludeTopics ?? [],
-      groups: options.groups ?? EVERYTHING.groups,
-      excludedGroups: options.excludeGroups ?? [],
-    },
+    selection: selectionOf(options),
     intervals: { ...DEFAULT_INTERVALS, commitMs: options.commitIntervalMs ?? DEFAULT_INTERVALS.commitMs },
   });
   signal?.throwIfAborted();

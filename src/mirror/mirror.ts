@@ -2,6 +2,7 @@
  * Keeps a target cluster in step with a source, until it is stopped, cut over or taken over by another instance. It only
  * reads from the source. After a failure it starts a new session, for as long as that takes.
  */
+
 import { BATCH_BYTES, isSameCluster } from '../admin/records/copy/plan.ts';
 import { AssertionFailure } from '../base/assert.ts';
 import { backoffMs } from '../base/backoff.ts';
@@ -15,7 +16,7 @@ import { blocked, note, Problems, reasonOf } from './problems.ts';
 import type { Totals } from './run/copier.ts';
 import { Session, type SessionHost } from './run/session.ts';
 import { WriteFailures } from './run/write-failures.ts';
-import { groupSelector, type MirrorOptions, topicSelector } from './settings.ts';
+import { groupSelector, type MirrorOptions, resumedSelection, topicSelector } from './settings.ts';
 import type { CutoverEntry } from './state/state.ts';
 import { createStateTopic, StateReader, stateTopicOf, writeControl } from './state/state-topic.ts';
 
@@ -42,7 +43,7 @@ export class TakenOverError extends FinalError {}
 export class CutOverError extends FinalError {}
 
 export class Mirror implements SessionHost {
-  readonly options: MirrorOptions;
+  options: MirrorOptions;
   readonly instance: string;
   readonly problems: Problems;
   readonly totals: Totals;
@@ -145,6 +146,9 @@ export class Mirror implements SessionHost {
       this.#isClaimRead = true;
       await this.readControl();
       if (this.#control.state.get('status')?.phase === 'cut-over' && this.#hasStarted) return 'cut-over';
+      // The session overwrites the stored selection, so it is read first, once the previous instance can no longer write.
+      const selection = resumedSelection(this.options, this.#control.state.get('status')?.selection);
+      this.options = { ...this.options, selection };
       this.session = new Session(this, producer, await new StateReader(target, name).read('progress'));
       return await this.session.run(onStarted);
     } finally {

@@ -4,9 +4,11 @@ import { COPY_PREFIX } from '../admin/records/copy/progress.ts';
 import { REMOTE_METADATA_TOPIC } from '../admin/topics/internal-topic.ts';
 import { wholeNameRegex } from '../base/java/pattern.ts';
 import { EXIT, KtsError } from '../base/kts-error.ts';
+import { expandWildcards } from '../base/name-pattern.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import type { ProducerSettings } from '../client/producer/settings.ts';
 import type { RegistryClient } from '../schemas/registry-client.ts';
+import type { BackupSelection } from './backup/types.ts';
 import type { Flow } from './mirror-maker/flow.ts';
 import { isMirrored, type ReplicationPolicy } from './mirror-maker/policy.ts';
 import { STATE_TOPIC_PREFIX } from './state/state-topic.ts';
@@ -19,11 +21,32 @@ export interface Selection {
   readonly excludedTopics: readonly string[];
   readonly groups: readonly string[];
   readonly excludedGroups: readonly string[];
+  /** Whether `orders-*` has a wildcard. Absent for MirrorMaker's files, and in state that kts 0.3 or older has stored. */
+  readonly hasWildcards?: boolean;
   /** Renames topics as MirrorMaker does. Its rules replace the lists of topics and groups that are skipped by default. */
   readonly policy?: ReplicationPolicy | undefined;
 }
 
-export const EVERYTHING: Selection = { topics: ['.*'], excludedTopics: [], groups: ['.*'], excludedGroups: [] };
+/** Builds a selection from the options of a command or a function. */
+export function selectionOf(options: BackupSelection): Selection {
+  const { topics = ['.*'], groups = ['.*'], excludeTopics = [], excludeGroups = [] } = options;
+  return { topics, excludedTopics: excludeTopics, groups, excludedGroups: excludeGroups, hasWildcards: true };
+}
+
+export const EVERYTHING = selectionOf({});
+
+/** A mirror whose patterns were stored as plain regexes keeps their meaning until it is started with other patterns. */
+export function resumedSelection({ selection, report }: MirrorOptions, stored: Selection | undefined): Selection {
+  if (!selection.hasWildcards || stored === undefined || stored.hasWildcards) return selection;
+  const listsOf = (one: Selection) => [one.topics, one.excludedTopics, one.groups, one.excludedGroups];
+  const lists = listsOf(selection);
+  const pattern = lists.flat().find((one) => expandWildcards(one) !== one);
+  if (pattern === undefined || JSON.stringify(lists) !== JSON.stringify(listsOf(stored))) return selection;
+  report(
+    `warning: this mirror still reads '${pattern}' as a regex; write '${expandWildcards(pattern)}' for a wildcard`,
+  );
+  return { ...selection, hasWildcards: false };
+}
 
 export interface Intervals {
   /** The time between two commits of a stream of records, unless the state needs one first. Each commit adds a break to the mapping of its partitions. */
@@ -62,10 +85,10 @@ const COPY_GROUPS = `\\Q${COPY_PREFIX}\\E.*`;
 const SKIPPED_GROUPS = ['__.*', 'console-consumer-.*', 'connect-.*', COPY_GROUPS];
 
 /** Throws if a pattern is invalid. */
-export function matcher(patterns: readonly string[]): (name: string) => boolean {
+export function matcher(patterns: readonly string[], hasWildcards = false): (name: string) => boolean {
   const regexes = patterns.map((pattern) => {
     try {
-      return wholeNameRegex(pattern);
+      return wholeNameRegex(hasWildcards ? expandWildcards(pattern) : pattern);
     } catch (cause) {
       const hint = 'use a name, or a regex such as orders.*';
       throw new KtsError(`invalid pattern '${pattern}'`, { hint, exitCode: EXIT.usage, cause });
@@ -74,22 +97,23 @@ export function matcher(patterns: readonly string[]): (name: string) => boolean 
   return (name) => patterns.includes(name) || regexes.some((regex) => regex.test(name));
 }
 
-function selector(included: readonly string[], excluded: readonly string[], skipped: readonly string[]) {
-  const [isIncluded, isExcluded, isSkipped] = [matcher(included), matcher(excluded), matcher(skipped)];
+function selector(included: readonly string[], excluded: readonly string[], skipped: string[], hasWildcards = false) {
+  const [isIncluded, isExcluded] = [matcher(included, hasWildcards), matcher(excluded, hasWildcards)];
+  const isSkipped = matcher(skipped);
   return (name: string): boolean =>
     isIncluded(name) && !isExcluded(name) && (included.includes(name) || !isSkipped(name));
 }
 
 /** Throws if a pattern is invalid. */
-export function topicSelector({ topics, excludedTopics, policy }: Selection): (name: string) => boolean {
+export function topicSelector({ topics, excludedTopics, policy, hasWildcards }: Selection): (name: string) => boolean {
   // The metadata of tiered storage refers to the topic ids and objects of its own cluster.
   const excluded = [...excludedTopics, REMOTE_METADATA_TOPIC, `\\Q${STATE_TOPIC_PREFIX}\\E.*`];
-  if (policy === undefined) return selector(topics, excluded, SKIPPED_TOPICS);
+  if (policy === undefined) return selector(topics, excluded, SKIPPED_TOPICS, hasWildcards);
   const isMatched = selector(topics, excluded, []);
   return (name) => isMirrored(policy, name, isMatched(name));
 }
 
 /** Throws if a pattern is invalid. */
-export function groupSelector({ groups, excludedGroups, policy }: Selection): (name: string) => boolean {
-  return selector(groups, excludedGroups, policy === undefined ? SKIPPED_GROUPS : [COPY_GROUPS]);
+export function groupSelector({ groups, excludedGroups, policy, hasWildcards }: Selection): (name: string) => boolean {
+  return selector(groups, excludedGroups, policy === undefined ? SKIPPED_GROUPS : [COPY_GROUPS], hasWildcards);
 }

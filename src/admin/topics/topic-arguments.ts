@@ -2,13 +2,13 @@
  * Resolves topic arguments of commands: a name, a wildcard pattern (`orders-*`), or a regex that matches whole names.
  * An argument that equals an existing topic's name selects only that topic, even if it contains regex characters.
  */
+import { expandWildcards } from '../../base/name-pattern.ts';
 import type { ListedTopic } from '../../client/admin/topics.ts';
 import { matchingTopics, topicPattern } from './topic-pattern.ts';
 
 /** Throws a SyntaxError for an invalid regex. */
 export function wordPattern(word: string): RegExp {
-  // A star after a dot, a closing bracket or a backslash is regex syntax. Any other star is a wildcard.
-  return topicPattern(word.replace(/(^|[^.)\]\\])\*/g, '$1.*'));
+  return topicPattern(expandWildcards(word));
 }
 
 export interface NamedTopics {

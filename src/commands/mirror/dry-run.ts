@@ -1,18 +1,23 @@
 /** `--dry-run` for `kts mirror run` and `kts mirror cutover`. Both only read. */
+
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
-import { type MirrorOptions, matcher, topicSelector } from '../../mirror/settings.ts';
-import { StateReader } from '../../mirror/state/state-topic.ts';
+import { type MirrorOptions, matcher, resumedSelection, topicSelector } from '../../mirror/settings.ts';
+import { StateReader, stateTopicOf } from '../../mirror/state/state-topic.ts';
 import { viewTopics } from '../../mirror/view-topics.ts';
 import { type Invocation, type Result, report } from './invocation.ts';
 
 export async function previewRun(invocation: Invocation, options: MirrorOptions): Promise<Result> {
-  const { source, target, selection, hasAcls, registries } = options;
+  const { name, source, target, hasAcls, registries } = options;
+  const targets = await viewTopics(target);
+  const stored = targets.has(stateTopicOf(name)) ? await new StateReader(target, name).read('control') : undefined;
+  const selection = resumedSelection(options, stored?.get('status')?.selection);
   const isSelected = topicSelector(selection);
-  const [sources, targets] = await Promise.all([viewTopics(source, isSelected), viewTopics(target)]);
+  const sources = await viewTopics(source, isSelected);
   for (const pattern of selection.topics) {
-    if (!sources.keys().some(matcher([pattern]))) report(invocation, `no topic of the source matches '${pattern}'`);
+    if (!sources.keys().some(matcher([pattern], selection.hasWildcards)))
+      report(invocation, `no topic of the source matches '${pattern}'`);
   }
   const topics = [...sources.values()]
     .filter(({ name, isInternal }) => !isInternal && isSelected(name))

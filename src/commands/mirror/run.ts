@@ -1,4 +1,5 @@
 /** `kts mirror run` and `kts mirror cutover`. */
+
 import { addressText } from '../../base/address-text.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
@@ -9,7 +10,7 @@ import { connectRegistry, optionsOf } from '../../console/connection/registry.ts
 import { stopExitCode } from '../../console/stop-exit-code.ts';
 import { cutOver } from '../../mirror/cutover.ts';
 import { Mirror } from '../../mirror/mirror.ts';
-import { DEFAULT_INTERVALS, EVERYTHING, type MirrorOptions, type Selection } from '../../mirror/settings.ts';
+import { DEFAULT_INTERVALS, type MirrorOptions, type Selection, selectionOf } from '../../mirror/settings.ts';
 import type { ListenerHandle } from '../../runtime/runtime.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
 import { previewCutover, previewRun } from './dry-run.ts';
@@ -18,14 +19,14 @@ import { durationOf, type Invocation, type Result, report } from './invocation.t
 /** How long a stop waits for the last commit. */
 const STOP_MS = 5_000;
 
-function selectionOf({ options }: Invocation): Selection {
+function givenSelection({ options }: Invocation): Selection {
   const [topics, groups] = [options.words, options.values('group')];
-  return {
-    topics: topics.length === 0 ? EVERYTHING.topics : topics,
-    excludedTopics: options.values('exclude-topic'),
-    groups: groups.length === 0 ? EVERYTHING.groups : groups,
-    excludedGroups: options.values('exclude-group'),
-  };
+  return selectionOf({
+    topics: topics.length === 0 ? undefined : topics,
+    excludeTopics: options.values('exclude-topic'),
+    groups: groups.length === 0 ? undefined : groups,
+    excludeGroups: options.values('exclude-group'),
+  });
 }
 
 async function registriesOf({ context, options, target }: Invocation): Promise<MirrorOptions['registries']> {
@@ -66,7 +67,7 @@ export async function run(invocation: Invocation): Promise<Result> {
   if (commitMs > DEFAULT_INTERVALS.syncMs)
     throw usageError(`--commit-interval must be at most ${DEFAULT_INTERVALS.syncMs / 1000}s`);
   const settings: MirrorOptions = {
-    ...{ name, replicationFactor, selection: selectionOf(invocation), registries: await registriesOf(invocation) },
+    ...{ name, replicationFactor, selection: givenSelection(invocation), registries: await registriesOf(invocation) },
     ...{ source: await invocation.connectSource(), target: target.cluster, producer: target.settings },
     ...{ hasAcls: options.has('acls'), appends: options.has('append'), resumes: options.has('resume') },
     intervals: { ...DEFAULT_INTERVALS, commitMs },

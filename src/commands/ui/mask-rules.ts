@@ -1,5 +1,7 @@
 /** Builds the rules for masking messages from `--mask`, `--mask-except` and kafka-ui's variables. */
+
 import { parsePath } from '../../admin/records/json-path.ts';
+import { expandWildcards } from '../../base/name-pattern.ts';
 import { usageError } from '../../console/command-error.ts';
 import { compileLinearRegex } from '../../runtime/linear-regex.ts';
 import type { FieldPath, FieldSelector, MaskRule } from '../../web/server/messages/masking.ts';
@@ -54,13 +56,16 @@ function selectorsOf(text: string): FieldSelector[] {
   return [...(text.includes('.') ? [] : [byName(text)]), ...paths.map(byPath)];
 }
 
-/** `orders-*` is a wildcard in other commands. As a regex it would match no such topic, and leave the data visible. */
+/** In a regex such as `logs-0*[1-9]`, the star may also repeat a character. Both readings apply, so no data stays visible. */
 export function topicMatcher(pattern: string, option: string, example: string): (topic: string) => boolean {
-  if (/[[({|\\+?^$]/.test(pattern)) return matcher(pattern, option);
+  if (/[[({|\\+?^$]/.test(pattern)) {
+    const readings = [pattern, expandWildcards(pattern)].map((regex) => matcher(regex, option));
+    return (topic) => readings.some((matches) => matches(topic));
+  }
   if (/[^\w.*-]/.test(pattern)) {
     throw usageError(`'${pattern}' in ${option} matches no topic name`, `give each topic its own option, ${example}`);
   }
-  return matcher(pattern.replace(/\.?\*+/g, '.*'), option);
+  return matcher(expandWildcards(pattern), option);
 }
 
 function parseRule(text: string, option: string, example: string) {

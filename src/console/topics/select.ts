@@ -1,7 +1,9 @@
 /** Selects the topics that match a pattern. */
+
 import { rejectHiddenTopic } from '../../admin/topics/hidden-topic.ts';
 import { escapeExistingNames, matchingTopics, topicPattern } from '../../admin/topics/topic-pattern.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { expandWildcards } from '../../base/name-pattern.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { type ListedTopic, listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -33,7 +35,7 @@ export function matching(
 
 /** Suggests the regex equivalent of a shell glob, or else the most similar topic name. */
 function suggestTopic(pattern: string, names: readonly string[]): string | undefined {
-  const asRegex = /^[\w.*-]+$/.test(pattern) ? pattern.replace(/(?<!\.)\*/g, '.*') : pattern;
+  const asRegex = /^[\w.*-]+$/.test(pattern) ? expandWildcards(pattern) : pattern;
   if (asRegex === pattern) return nearestWord(pattern, names);
   const expression = topicPattern(asRegex);
   return names.some((name) => expression.test(name)) ? `'${asRegex}'` : undefined;

@@ -1,7 +1,8 @@
 /** What a backup and a restore share while they run: the selection, the warnings and the request to stop. */
+
 import { namesOf, namesText } from '../../admin/warnings/warning.ts';
 import { KtsError } from '../../base/kts-error.ts';
-import { EVERYTHING, groupSelector, type Selection, topicSelector } from '../settings.ts';
+import { EVERYTHING, groupSelector, type Selection, selectionOf, topicSelector } from '../settings.ts';
 import type { BackupRunOptions } from './types.ts';
 
 /** `topic orders`, or `12 topics (a, b, …)`. */
@@ -16,13 +17,7 @@ export class Run {
   #records = 0;
 
   constructor(options: BackupRunOptions) {
-    const {
-      topics = EVERYTHING.topics,
-      groups = EVERYTHING.groups,
-      excludeTopics: excludedTopics = [],
-      excludeGroups: excludedGroups = [],
-    } = options;
-    this.selection = { topics, groups, excludedTopics, excludedGroups };
+    this.selection = selectionOf(options);
     this.#options = options;
   }
 

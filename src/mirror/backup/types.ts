@@ -1,6 +1,6 @@
 /** The options and results of backups and restores, as the library exposes them. */
 
-/** Selects topics and groups. Each entry is a name, or a Java regex that must match a whole name. */
+/** Selects topics and groups. Each entry is a name, a pattern such as `orders-*`, or a Java regex for the whole name. */
 export interface BackupSelection {
   /** Defaults to all topics. */
   readonly topics?: readonly string[] | undefined;

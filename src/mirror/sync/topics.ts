@@ -107,7 +107,7 @@ export class TopicSync {
       ({ name, partitions }) => (targets.get(this.#targetNameOf(name))?.partitions.length ?? 0) > partitions.length,
     );
     const unmatched = selection.topics.filter((pattern) => {
-      const matches = matcher([pattern]);
+      const matches = matcher([pattern], selection.hasWildcards);
       return !sources.keys().some(matches);
     });
     const lacksSchemas =

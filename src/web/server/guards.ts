@@ -1,12 +1,13 @@
 /** The checks that every request passes before routing, and the dashboard's policy for the origin guard. */
+
 import { X509Certificate } from 'node:crypto';
 import type { MiddlewareHandler } from 'hono';
 import { isAddress, isLoopbackHost } from '../../base/ip-address.ts';
+import { matchesPattern } from '../../base/name-pattern.ts';
 import { checkOrigin, hostName } from '../../http/origin-guard.ts';
 import type { AccessOptions } from './access-options.ts';
 import { hostRefusalPage } from './host-refusal-page.ts';
 import { HttpError } from './http-error.ts';
-import { matchesPattern } from './name-pattern.ts';
 
 export interface OriginOptions {
   readonly publicUrl: URL | undefined;

@@ -1,5 +1,5 @@
 /** Decides what a set of roles allows. The browser code shares this file, to hide what the server would deny. */
-import { matchesPattern } from './name-pattern.ts';
+import { matchesPattern } from '../../base/name-pattern.ts';
 
 /** Every permission includes `view`, and `admin` includes all others. */
 export const PERMISSIONS = ['view', 'read-messages', 'produce', 'change', 'admin'] as const;

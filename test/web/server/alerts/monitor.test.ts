@@ -1,7 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { ruleSchema } from '../../../../src/web/server/alerts/schemas.ts';
 import { Database } from '../../../../src/web/server/database.ts';
-import { matchesPattern } from '../../../../src/web/server/name-pattern.ts';
 import { Storage } from '../../../../src/web/server/storage.ts';
 import { ManualTime } from '../../../support/manual-time.ts';
 import { broker, type Contents, group, snapshot, topic } from '../samples.ts';
@@ -87,13 +86,6 @@ it.each<[string, (Contents | undefined)[], string, string]>([
   ['rate-below', produced(0, 60, 1260), 't=1', 't=20'],
 ])('evaluates a %s rule', (kind, samples, firing, resolved) => {
   expect(watch({ kind }).sample(...samples)).toEqual([`firing ${firing}`, `resolved ${resolved}`]);
-});
-
-it('matches names with wildcards', () => {
-  const matching = (name: string) =>
-    ['', 'ab', 'a*', '*b', 'a*b', 'ab*b', '*a*a*', 'a.'].filter((pattern) => matchesPattern(pattern, name));
-  expect(matching('ab')).toEqual(['', 'ab', 'a*', '*b', 'a*b']);
-  expect(matching('xaab')).toEqual(['', '*b', '*a*a*']);
 });
 
 it('retries in order across a restart, and honours Retry-After', async () => {

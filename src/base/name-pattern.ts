@@ -1,0 +1,30 @@
+/**
+ * The wildcard `*` in patterns that select topics, groups and other names. Patterns in the syntax of a replaced program,
+ * such as those of `topics --delete` and MirrorMaker, have no wildcards: see `wholeNameRegex`.
+ */
+
+/** A quotation, an escape, a class, a dot or a closing bracket, with the star that repeats it; or else wildcards. */
+const TOKEN = /(?:\\Q.*?(?:\\E|$)|\\(?:x\w\w|u\w{4}|[pP]\w|.)|\[(?:\\.|[^\\\]])*\]|[.)\]}])\*?|(\*+)/gs;
+
+/** Converts a pattern that may also use regex syntax to a regex. `orders-*` has a wildcard; `.*` and `\d*` do not. */
+export function expandWildcards(pattern: string): string {
+  return pattern.replace(TOKEN, (token, wildcard) => (wildcard === undefined ? token : '.*'));
+}
+
+/**
+ * For roles, alert rules and hosts, where every other character is literal, so that `shop.*` grants nothing on `shopping`.
+ * An empty pattern matches any name. Searching for each part in turn cannot backtrack, unlike a regex.
+ */
+export function matchesPattern(pattern: string, name: string): boolean {
+  const [first = '', ...parts] = (pattern || '*').split('*');
+  const last = parts.pop();
+  if (last === undefined) return name === first;
+  if (!name.startsWith(first)) return false;
+  let position = first.length;
+  for (const part of parts) {
+    const index = name.indexOf(part, position);
+    if (index < 0) return false;
+    position = index + part.length;
+  }
+  return name.length - last.length >= position && name.endsWith(last);
+}
