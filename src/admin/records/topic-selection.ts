@@ -41,7 +41,7 @@ export async function selectPartitions(
   only?: OnlyPartition,
 ): Promise<SelectedTopics> {
   const all = await listTopics(cluster);
-  const matched = match(all, patterns);
+  const matched = topicsOfWords(all, patterns);
   const [missing] = matched.missing;
   if (missing !== undefined) {
     await rejectHiddenTopic(cluster, missing);
@@ -58,7 +58,8 @@ export async function selectPartitions(
   const hasPattern = patterns.some((pattern) => !topics.includes(pattern));
   if (!hasPattern && typeof only === 'number') return { topics, partitions, hasPattern, refresh: undefined };
   const refresh = async () => {
-    if (hasPattern) return partitionsOf(cluster, namesOf(match(await listTopics(cluster), patterns).topics), only);
+    if (hasPattern)
+      return partitionsOf(cluster, namesOf(topicsOfWords(await listTopics(cluster), patterns).topics), only);
     await cluster.refresh(topics);
     return partitionsOf(cluster, topics, only);
   };
@@ -71,15 +72,4 @@ function partitionsOf(cluster: ClusterClient, topics: readonly string[], only: O
     const wanted = typeof only === 'function' ? only(all.length) : only;
     return wanted === undefined ? all : all.filter(({ partition }) => partition === wanted);
   });
-}
-
-function match(all: readonly ListedTopic[], patterns: readonly string[]): ReturnType<typeof topicsOfWords> {
-  try {
-    return topicsOfWords(all, patterns);
-  } catch (error) {
-    throw new KtsError(`invalid topic pattern: ${(error as Error).message}`, {
-      exitCode: EXIT.usage,
-      hint: "use a topic name, a wildcard such as 'orders-*', or a regular expression",
-    });
-  }
 }

@@ -2,13 +2,18 @@
  * Resolves topic arguments of commands: a name, a wildcard pattern (`orders-*`), or a regex that matches whole names.
  * An argument that equals an existing topic's name selects only that topic, even if it contains regex characters.
  */
+import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { expandWildcards } from '../../base/name-pattern.ts';
 import type { ListedTopic } from '../../client/admin/topics.ts';
 import { matchingTopics, topicPattern } from './topic-pattern.ts';
 
-/** Throws a SyntaxError for an invalid regex. */
-export function wordPattern(word: string): RegExp {
-  return topicPattern(expandWildcards(word));
+export function wordPattern(word: string, noun: 'topic' | 'group' = 'topic'): RegExp {
+  try {
+    return topicPattern(expandWildcards(word));
+  } catch (error) {
+    const hint = `use a ${noun} name, a wildcard such as 'orders-*', or a regular expression`;
+    throw new KtsError(`invalid ${noun} pattern: ${(error as Error).message}`, { exitCode: EXIT.usage, hint });
+  }
 }
 
 export interface NamedTopics {

@@ -1,11 +1,12 @@
 /** `kts backup`: adds a backup to a directory, and lists, verifies and removes the backups there. */
-import { parseSpan } from '../../base/duration.ts';
+
 import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
 import { Command } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { connectRegistry } from '../../console/connection/registry.ts';
+import { durationOption } from '../../console/parser/duration-option.ts';
 import { countText } from '../../console/show/quantity.ts';
 import type { Column, Shown } from '../../console/show/shown.ts';
 import { listBackupsIn, pruneBackupsIn } from '../../mirror/backup/inspect.ts';
@@ -52,15 +53,10 @@ export default class BackupCommand extends Command<Result> {
     return subcommand === 'prune' ? this.#prune() : this.#list(subcommand === 'verify');
   }
 
-  #fullEveryMs(): number | undefined {
-    const text = this.options.value('full-every');
-    const ms = text === undefined ? undefined : parseSpan(text);
-    if (text === undefined || (ms !== undefined && ms > 0)) return ms;
-    throw usageError(`invalid --full-every '${text}'`, 'use a duration with a unit, such as 12h or 7d');
-  }
-
   async #create(): Promise<Result> {
-    const own = { full: this.options.has('full'), fullEveryMs: this.#fullEveryMs() };
+    const { options } = this;
+    const fullEveryMs = options.has('full-every') ? durationOption(options, 'full-every', { minMs: 1 }) : undefined;
+    const own = { full: options.has('full'), fullEveryMs };
     const { createBackup } = await import('../../mirror/backup/create/create.ts');
     const result = await runWithCluster(this, 'kts-backup', async (cluster, options) =>
       createBackup(cluster, await connectRegistry(this.context), { ...options, ...own }),

@@ -1,11 +1,11 @@
 /** `kts chaos`: runs a program against a test cluster while faults strike, and checks its output. */
 
 import { dirname } from 'node:path';
-import { parsePeriod } from '../../base/duration.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { Command, type CommandContext, type StopReason } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { lossyOutput } from '../../console/lossy-output.ts';
+import { durationOption } from '../../console/parser/duration-option.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { stopExitCode } from '../../console/stop-exit-code.ts';
 import type { ChaosOptions, ChaosReport } from '../../testing/api/chaos-types.ts';
@@ -76,10 +76,7 @@ export default class Chaos extends Command<ChaosReport | null> {
     const missing = ['input', 'output'].find((name) => !options.has(name));
     if (missing !== undefined) throw usageError(`missing --${missing}`, EXAMPLE);
     if (options.words.length === 0) throw usageError('missing program', EXAMPLE);
-    const timeout = options.valueOrDefault('timeout') as string;
-    const timeoutMs = parsePeriod(timeout);
-    if (timeoutMs === undefined || timeoutMs < 1)
-      throw usageError(`invalid --timeout '${timeout}'`, 'use a duration such as 90s or 5m');
+    const timeoutMs = durationOption(options, 'timeout', { minMs: 1, needsUnit: false });
     const given = {
       command: options.words,
       faults: options

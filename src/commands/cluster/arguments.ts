@@ -1,10 +1,10 @@
 /** Reads the options that several subcommands of `kts cluster` share. */
 
 import { join, resolve } from 'node:path';
-import { parsePeriod } from '../../base/duration.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { defaultDataDirectory } from '../../console/data-directory.ts';
+import { durationOption } from '../../console/parser/duration-option.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { chosenNodes, type LocalNode, type NodeRoles } from './layout.ts';
@@ -17,10 +17,8 @@ export function directoryOf({ env }: CommandContext, options: ParsedOptions): st
 }
 
 export function timeoutMsOf(options: ParsedOptions): number {
-  const text = options.valueOrDefault('timeout') ?? '60s';
-  const ms = parsePeriod(text);
-  if (ms === undefined) throw usageError(`invalid --timeout '${text}'`, 'for example --timeout 30s');
-  return ms;
+  const hasTimeout = options.valueOrDefault('timeout') !== undefined;
+  return hasTimeout ? durationOption(options, 'timeout', { needsUnit: false }) : 60_000;
 }
 
 export function parallelOf(options: ParsedOptions): number {

@@ -2,12 +2,13 @@
 
 import type { Diagnosis } from '../../admin/diagnosis/finding.ts';
 import { DEFAULT_DURATION_MS, observeCluster } from '../../admin/diagnosis/observe.ts';
-import { parseSpan, spanText } from '../../base/duration.ts';
+import { spanText } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { printGaps } from '../../console/errors/report-gaps.ts';
+import { durationOption } from '../../console/parser/duration-option.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import type { Sheet } from '../../console/show/shown.ts';
 import { causeText, diagnosisLines } from './diagnosis-text.ts';
@@ -15,16 +16,6 @@ import type { ClusterResult } from './node-commands.ts';
 
 /** A request for the quorum waits this long if no controller is active. */
 const TIMEOUT_MS = 8_000;
-
-function durationMsOf(options: ParsedOptions): number | undefined {
-  const text = options.value('duration');
-  if (text === undefined) return undefined;
-  // A number that was meant as seconds would be so few milliseconds that every consumer seems stuck.
-  const ms = text === '0' ? 0 : parseSpan(text);
-  if (ms === undefined || ms < 0)
-    throw usageError(`invalid --duration '${text}'`, 'use a number and a unit, such as 30s or 2m');
-  return ms;
-}
 
 /** `--command-property` is left out, because it may hold a secret. */
 function connectionArguments(options: ParsedOptions): string[] {
@@ -53,7 +44,7 @@ export async function remoteDoctor(context: CommandContext, options: ParsedOptio
       'check the hosts and the cluster in separate runs',
     );
   }
-  const durationMs = durationMsOf(options);
+  const durationMs = options.has('duration') ? durationOption(options, 'duration') : undefined;
   const client = await connectAdmin(context, options, '', { apiTimeoutMs: TIMEOUT_MS, requestTimeoutMs: TIMEOUT_MS });
   const stop = new AbortController();
   const removeListener = context.onStop(() => stop.abort());

@@ -53,7 +53,7 @@ export default class Lag extends Command<readonly GroupDelay[]> {
   async run(): Promise<readonly GroupDelay[]> {
     const { context, options } = this;
     const limit = this.#limit();
-    const patterns = options.words.map(patternOf);
+    const patterns = options.words.map((word) => wordPattern(word, 'group'));
     const filter = (group: string) =>
       (patterns.length === 0 && !isCopyGroup(group)) ||
       options.words.includes(group) ||
@@ -123,14 +123,6 @@ function missingGroup(word: string, groups: readonly string[]): CommandError {
     exitCode: EXIT.notFound,
     hint: near === undefined ? 'kts lag shows all groups' : `did you mean ${near}?`,
   });
-}
-
-function patternOf(word: string): RegExp {
-  try {
-    return wordPattern(word);
-  } catch (error) {
-    throw usageError(`invalid regex '${word}'`, (error as Error).message);
-  }
 }
 
 /** A group is within the limit only if an upper bound proves it. */

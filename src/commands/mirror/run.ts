@@ -7,6 +7,7 @@ import { printable } from '../../base/printable.ts';
 import type { StopReason } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { connectRegistry, optionsOf } from '../../console/connection/registry.ts';
+import { durationOption } from '../../console/parser/duration-option.ts';
 import { stopExitCode } from '../../console/stop-exit-code.ts';
 import { cutOver } from '../../mirror/cutover.ts';
 import { Mirror } from '../../mirror/mirror.ts';
@@ -14,7 +15,7 @@ import { DEFAULT_INTERVALS, type MirrorOptions, type Selection, selectionOf } fr
 import type { ListenerHandle } from '../../runtime/runtime.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
 import { previewCutover, previewRun } from './dry-run.ts';
-import { durationOf, type Invocation, type Result, report } from './invocation.ts';
+import { type Invocation, type Result, report } from './invocation.ts';
 
 /** How long a stop waits for the last commit. */
 const STOP_MS = 5_000;
@@ -63,7 +64,7 @@ export async function run(invocation: Invocation): Promise<Result> {
   const replicationFactor = options.integer('replication-factor');
   if (replicationFactor !== undefined && replicationFactor < 1)
     throw usageError('--replication-factor must be 1 or greater');
-  const commitMs = durationOf(invocation, 'commit-interval');
+  const commitMs = durationOption(options, 'commit-interval');
   if (commitMs > DEFAULT_INTERVALS.syncMs)
     throw usageError(`--commit-interval must be at most ${DEFAULT_INTERVALS.syncMs / 1000}s`);
   const settings: MirrorOptions = {
@@ -99,10 +100,10 @@ export async function run(invocation: Invocation): Promise<Result> {
 }
 
 export async function cutover(invocation: Invocation): Promise<Result> {
-  const { context, name, target } = invocation;
-  const [quietMs, timeoutMs] = [durationOf(invocation, 'quiet-for'), durationOf(invocation, 'timeout')];
+  const { context, options, name, target } = invocation;
+  const [quietMs, timeoutMs] = [durationOption(options, 'quiet-for'), durationOption(options, 'timeout')];
   if (timeoutMs <= quietMs) throw usageError('--timeout must be longer than --quiet-for');
-  if (invocation.options.has('dry-run')) return previewCutover(invocation);
+  if (options.has('dry-run')) return previewCutover(invocation);
   let isCancelled = false;
   const release = context.onStop(() => {
     isCancelled = true;

@@ -3,13 +3,13 @@
  * scripts and health checks.
  */
 
-import { parsePeriod } from '../../base/duration.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { checkProperties, connect } from '../../console/connection/connect.ts';
 import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
+import { durationOption } from '../../console/parser/duration-option.ts';
 import { startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { parseAddresses } from '../../network/address.ts';
@@ -65,8 +65,7 @@ export default class Ready extends Command<Error | undefined> {
 
   async #wait(): Promise<void> {
     const text = this.options.valueOrDefault('timeout') ?? '';
-    const timeoutMs = parsePeriod(text);
-    if (timeoutMs === undefined) throw usageError(`invalid --timeout '${text}'`, 'give a duration, such as 5s');
+    const timeoutMs = durationOption(this.options, 'timeout', { needsUnit: false });
     const { context, options } = this;
     if (/^\d+$/.test(text) && timeoutMs > 0 && timeoutMs < SHORT_MS) {
       context.output.err(`kts: --timeout ${text} means ${text} ms; write ${text}s for seconds\n`);

@@ -76,12 +76,8 @@ function checkDisk(facts: NodeFacts, disk: DiskFacts): Finding[] {
   const found: Finding[] = [];
   if (disk.freeKib < Math.min(MIN_FREE_KIB, disk.totalKib) || disk.freeKib < disk.totalKib * MIN_FREE_FRACTION) {
     const remedy = 'shorten retention (kts configs), move partitions (kts reassign-partitions), or add space';
-    found.push(
-      report(
-        `${disk.directory} has ${sizeText(disk.freeKib * 1024)} of ${sizeText(disk.totalKib * 1024)} free`,
-        remedy,
-      ),
-    );
+    const [free, total] = [sizeText(disk.freeKib * 1024), sizeText(disk.totalKib * 1024)];
+    found.push(report(`${disk.directory} has ${free} of ${total} free`, remedy));
   }
   if (disk.clusterId === undefined) {
     found.push(report(`${disk.directory} is not formatted`, 'format it with kts cluster init'));
