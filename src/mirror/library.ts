@@ -1,5 +1,4 @@
 /** Implements the calls of functions.ts: validates their options, and runs a mirror on a program's clients. */
-
 import { isPartition } from '../admin/option-checks.ts';
 import { isObject } from '../base/is-object.ts';
 import { KtsError } from '../base/kts-error.ts';

@@ -2,7 +2,6 @@
  * Keeps a target cluster in step with a source, until it is stopped, cut over or taken over by another instance. It only
  * reads from the source. After a failure it starts a new session, for as long as that takes.
  */
-
 import { BATCH_BYTES, isSameCluster } from '../admin/records/copy/plan.ts';
 import { AssertionFailure } from '../base/assert.ts';
 import { backoffMs } from '../base/backoff.ts';

@@ -1,5 +1,4 @@
 /** What a mirror copies, and how often it checks for changes. */
-
 import { COPY_PREFIX } from '../admin/records/copy/progress.ts';
 import { REMOTE_METADATA_TOPIC } from '../admin/topics/internal-topic.ts';
 import { wholeNameRegex } from '../base/java/pattern.ts';
@@ -21,7 +20,7 @@ export interface Selection {
   readonly excludedTopics: readonly string[];
   readonly groups: readonly string[];
   readonly excludedGroups: readonly string[];
-  /** Whether `orders-*` has a wildcard. Absent for MirrorMaker's files, and in state that kts 0.3 or older has stored. */
+  /** Whether `orders-*` has a wildcard. Absent for MirrorMaker's files, and in state that an older kts has stored. */
   readonly hasWildcards?: boolean;
   /** Renames topics as MirrorMaker does. Its rules replace the lists of topics and groups that are skipped by default. */
   readonly policy?: ReplicationPolicy | undefined;
@@ -35,16 +34,20 @@ export function selectionOf(options: BackupSelection): Selection {
 
 export const EVERYTHING = selectionOf({});
 
+const listsOf = (one: Selection) => [one.topics, one.excludedTopics, one.groups, one.excludedGroups];
+
+/** Returns a pattern that would select other names as a plain regex. */
+export function findWildcard(selection: Selection): string | undefined {
+  const patterns = selection.hasWildcards ? listsOf(selection).flat() : [];
+  return patterns.find((pattern) => expandWildcards(pattern) !== pattern);
+}
+
 /** A mirror whose patterns were stored as plain regexes keeps their meaning until it is started with other patterns. */
 export function resumedSelection({ selection, report }: MirrorOptions, stored: Selection | undefined): Selection {
-  if (!selection.hasWildcards || stored === undefined || stored.hasWildcards) return selection;
-  const listsOf = (one: Selection) => [one.topics, one.excludedTopics, one.groups, one.excludedGroups];
-  const lists = listsOf(selection);
-  const pattern = lists.flat().find((one) => expandWildcards(one) !== one);
-  if (pattern === undefined || JSON.stringify(lists) !== JSON.stringify(listsOf(stored))) return selection;
-  report(
-    `warning: this mirror still reads '${pattern}' as a regex; write '${expandWildcards(pattern)}' for a wildcard`,
-  );
+  const pattern = findWildcard(selection);
+  if (pattern === undefined || stored === undefined || stored.hasWildcards) return selection;
+  if (JSON.stringify(listsOf(selection)) !== JSON.stringify(listsOf(stored))) return selection;
+  report(`warning: this mirror reads '${pattern}' as a regex; write '${expandWildcards(pattern)}' for a wildcard`);
   return { ...selection, hasWildcards: false };
 }
 

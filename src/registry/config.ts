@@ -2,7 +2,6 @@
  * The registry's configuration, from the properties of Confluent's `schema-registry.properties`. A security setting
  * that kts cannot apply stops the start; any other unknown setting is a warning.
  */
-
 import { clientReport, clientSettings, clientValues } from '../client/config/client-config.ts';
 import type { ClientSettings } from '../client/settings.ts';
 import { ConfigError } from '../config/config-error.ts';

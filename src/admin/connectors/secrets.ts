@@ -2,7 +2,6 @@
  * Hides the secrets in a connector's config, and restores them when an edited config comes back. A secret is a whole
  * value, recognised by its key, or a part of a value, such as the password in a JDBC URL.
  */
-
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
 import { HIDDEN, isSecretKey } from '../../config/keys/secret-keys.ts';

@@ -1,5 +1,4 @@
 /** `kts backup`: adds a backup to a directory, and lists, verifies and removes the backups there. */
-
 import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';

@@ -1,5 +1,4 @@
 /** `kts chaos`: runs a program against a test cluster while faults strike, and checks its output. */
-
 import { dirname } from 'node:path';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { Command, type CommandContext, type StopReason } from '../../console/command.ts';

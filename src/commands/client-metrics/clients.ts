@@ -2,7 +2,6 @@
  * `client-metrics --clients`: shows the metrics that clients have pushed. By default one table lists all clients, with
  * the figures that reveal a slow one. A client that is given by name is shown with all its metrics.
  */
-
 import type { AdminClient } from '../../admin/admin-client.ts';
 import { type PushingClient, pushedMetrics } from '../../admin/cluster/pushed-metrics.ts';
 import { spanText } from '../../base/duration.ts';

@@ -1,5 +1,4 @@
 /** Reads the options that several subcommands of `kts cluster` share. */
-
 import { join, resolve } from 'node:path';
 import type { CommandContext } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';

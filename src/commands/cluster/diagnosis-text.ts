@@ -1,5 +1,4 @@
 /** Words a diagnosis for the terminal. */
-
 import {
   type AffectedPartitions,
   type BrokerShare,

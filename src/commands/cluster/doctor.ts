@@ -1,5 +1,4 @@
 /** `cluster doctor` for a cluster that is given by its address. It diagnoses the cluster through the Kafka protocol. */
-
 import type { Diagnosis } from '../../admin/diagnosis/finding.ts';
 import { DEFAULT_DURATION_MS, observeCluster } from '../../admin/diagnosis/observe.ts';
 import { spanText } from '../../base/duration.ts';

@@ -1,5 +1,4 @@
 /** `kts connect`: runs a distributed Connect worker, which needs no configuration file. */
-
 import { resolve } from 'node:path';
 import { connectProperties, defaultConnectListener } from '../../config/sources/connect-environment.ts';
 import { HTTPS_PREFIX } from '../../connect/rest/config.ts';

@@ -1,5 +1,4 @@
 /** `kts mirror run` and `kts mirror cutover`. */
-
 import { addressText } from '../../base/address-text.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';

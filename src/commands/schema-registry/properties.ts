@@ -1,5 +1,4 @@
 /** Builds the registry's properties from a file or the environment, and the options, which take precedence. */
-
 import { registryProperties } from '../../config/sources/registry-environment.ts';
 import type { CommandContext } from '../../console/command.ts';
 import { parsePairs, readPropertiesFile } from '../../console/files/properties-file.ts';

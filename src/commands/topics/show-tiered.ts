@@ -1,5 +1,4 @@
 /** The local and remote sizes of a tiered topic, as table columns and as data. */
-
 import { type Gap, numberOf } from '../../admin/completeness/gap.ts';
 import { type Measured, measured, sumOf } from '../../admin/completeness/measured.ts';
 import { remoteFigure, remoteLogOf, type TieredPartition } from '../../admin/tiered/tiered-partition.ts';

@@ -1,5 +1,4 @@
 /** Builds the rules for masking messages from `--mask`, `--mask-except` and kafka-ui's variables. */
-
 import { parsePath } from '../../admin/records/json-path.ts';
 import { expandWildcards } from '../../base/name-pattern.ts';
 import { usageError } from '../../console/command-error.ts';

@@ -6,7 +6,6 @@
  * If a provider has no value for a reference, Kafka leaves the text unchanged and then uses `${env:DATA}` as a
  * directory name or password. kts fails with an error that names the reference.
  */
-
 import { isAbsolute, join, normalize, sep } from 'node:path';
 import { wholeNameRegex } from '../../base/java/pattern.ts';
 import type { Files } from '../../runtime/runtime.ts';

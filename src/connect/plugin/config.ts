@@ -1,5 +1,4 @@
 /** Checks a flat config against a plugin's keys as Kafka's ConfigDef does, and reads typed values from a checked config. */
-
 import { excerpt } from '../../base/excerpt.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { HIDDEN } from '../../config/keys/secret-keys.ts';

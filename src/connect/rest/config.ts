@@ -1,5 +1,4 @@
 /** The settings of the REST API: listeners, TLS, authentication, and the names and origins that may reach it. */
-
 import { ConfigError } from '../../config/config-error.ts';
 import { type PropertyReader, parseHttpListener, readNamedFile } from '../../config/service-properties.ts';
 import { defaultConnectListener } from '../../config/sources/connect-environment.ts';

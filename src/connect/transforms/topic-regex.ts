@@ -2,7 +2,6 @@
  * Matches and rewrites topic names with Java's regex and replacement syntax. Results are cached by name, so that each
  * match can run under a time limit and a backtracking regex cannot block the other connectors.
  */
-
 import { asError } from '../../base/as-error.ts';
 import { excerpt } from '../../base/excerpt.ts';
 import { javaRegex, wholeNameRegex } from '../../base/java/pattern.ts';

@@ -2,7 +2,6 @@
  * A worker's configuration, from the keys of Kafka's `connect-distributed.properties` and `connect-standalone.properties`.
  * A security setting takes effect or stops the start; any other unknown setting is a warning.
  */
-
 import { clientReport, clientSettings, clientValues } from '../../client/config/client-config.ts';
 import type { ClientSettings } from '../../client/settings.ts';
 import { ConfigError } from '../../config/config-error.ts';

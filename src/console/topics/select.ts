@@ -1,5 +1,4 @@
 /** Selects the topics that match a pattern. */
-
 import { rejectHiddenTopic } from '../../admin/topics/hidden-topic.ts';
 import { escapeExistingNames, matchingTopics, topicPattern } from '../../admin/topics/topic-pattern.ts';
 import { EXIT } from '../../base/kts-error.ts';

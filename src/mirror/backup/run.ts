@@ -1,5 +1,4 @@
 /** What a backup and a restore share while they run: the selection, the warnings and the request to stop. */
-
 import { namesOf, namesText } from '../../admin/warnings/warning.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { EVERYTHING, groupSelector, type Selection, selectionOf, topicSelector } from '../settings.ts';

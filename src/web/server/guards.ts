@@ -1,5 +1,4 @@
 /** The checks that every request passes before routing, and the dashboard's policy for the origin guard. */
-
 import { X509Certificate } from 'node:crypto';
 import type { MiddlewareHandler } from 'hono';
 import { isAddress, isLoopbackHost } from '../../base/ip-address.ts';

@@ -1,7 +1,6 @@
 /**
  * Finds problems in the facts collected from a cluster's hosts. Each finding has a location, a problem and a remedy.
  */
-
 import { isLoopbackHost } from '../../../base/ip-address.ts';
 import { sizeText } from '../../../base/size-text.ts';
 import { hasBroker } from '../layout.ts';

@@ -1,5 +1,4 @@
 /** Resolves the provider references in a connector's config, and keeps their values and all passwords out of messages. */
-
 import { causeText, type Logger } from '../../../base/logger.ts';
 import { HIDDEN, isSecretKey } from '../../../config/keys/secret-keys.ts';
 import { resolveProviders } from '../../../config/sources/config-providers.ts';

@@ -2,6 +2,7 @@
  * Restores topics from a directory of backups. Everything that can be checked is checked before the first write, and
  * every step can be repeated, so that an interrupted restore continues when it is run again with `resume`.
  */
+
 import { sendChanges } from '../../../admin/apply/execute.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { mapConcurrently } from '../../../base/map-concurrently.ts';
@@ -13,6 +14,7 @@ import { isUnreachable } from '../../../client/unreachable-error.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { RegistryClient } from '../../../schemas/registry-client.ts';
 import { needing, reasonOf } from '../../problems.ts';
+import { findWildcard } from '../../settings.ts';
 import { named, Run } from '../run.ts';
 import type { BackupStore } from '../store/backup-store.ts';
 import { isFileError } from '../store/errors.ts';
@@ -99,6 +101,14 @@ async function restoreFrom(
   options: RestoreOptions,
 ): Promise<RestoreResult> {
   const run = new Run(options);
+  const wildcard = options.overwriteOffsets ? findWildcard(run.selection) : undefined;
+  if (wildcard !== undefined) {
+    const hint = "use names, or write '.*' instead of '*'";
+    throw new KtsError(`--overwrite-offsets does not accept the wildcard '${wildcard}'`, {
+      hint,
+      exitCode: EXIT.usage,
+    });
+  }
   store.checkExists();
   const point = await RestorePoint.find(store, options);
   const { newest } = point;

@@ -2,7 +2,6 @@
  * Records one request in the audit log. The entry is written before the change starts, so a crash leaves a trace. Only
  * the fields that are listed here are recorded, so a new field with a secret stays out of the log.
  */
-
 import { printable } from '../../../base/printable.ts';
 import { isSecretKey } from '../../../config/keys/secret-keys.ts';
 import { describeError } from '../http-error.ts';

@@ -1,5 +1,4 @@
 /** A field for an age or a duration, which shows how the typed text was read. */
-
 import { useState } from 'preact/hooks';
 import { durationText, parsePeriod } from '../../../base/duration.ts';
 import { defineStrings, language } from '../language.ts';

@@ -1,5 +1,4 @@
 /** The table of a topic's or a broker's configs. */
-
 import type { Output, Resource } from '../api.ts';
 import { EditTopicConfig } from '../changes/configs.tsx';
 import { text as changeText } from '../changes/strings.ts';
