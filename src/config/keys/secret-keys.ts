@@ -2,9 +2,9 @@
 
 /** These keys name a secret, and are hidden everywhere. */
 const CERTAIN =
-  /passw(?:or)?d|passphrase|secret|jaas\.config|keystore\.key|(?:[._-]pass|pwd|token|credentials?|user\.info|authorization|connection[._-]?string|keyfile|key\.pem|license|https?[._]headers)$|(?:api|access|account|private|keystore|shared|signing|encryption|sas|ssl)[._-]?key$/i;
-/** Also matches a few plain settings, such as `basic.auth.credentials.source`. */
-const LIKELY = /credential|jaas|user\.info|authorization|connection[._-]?string/i;
+  /passw(?:or)?d|passphrase|secret|jaas\.config|keystore\.key|(?:[._-]pass|pwd|token|credentials?|user\.info|authorization|connection[._-]?string|key\.pem|license|https?[._]headers)$|(?:api|access|account|private|keystore|shared|signing|encryption|sas)[._-]?key$/i;
+/** Also matches a few plain settings, such as `basic.auth.credentials.source` and the path in `database.sslkey`. */
+const LIKELY = /credential|jaas|user\.info|authorization|connection[._-]?string|(?:keyfile|ssl[._-]?key)$/i;
 /** Also matches settings that users need to read, such as `table.field.event.key`. */
 const POSSIBLE = /\.key$|private|(?:session|sas)\.token/i;
 const LEVELS = { certain: [CERTAIN], likely: [CERTAIN, LIKELY], possible: [CERTAIN, LIKELY, POSSIBLE] };
