@@ -34,7 +34,7 @@ import { type SourceOffset, type Translation, translateOffsets } from './inspect
 import { verifyMirror } from './inspect/verify.ts';
 import { Mirror } from './mirror.ts';
 import { reasonOf, WARNING } from './problems.ts';
-import { DEFAULT_INTERVALS, EVERYTHING, type MirrorOptions } from './settings.ts';
+import { DEFAULT_INTERVALS, type MirrorOptions, selectionOf } from './settings.ts';
 import { StateReader } from './state/state-topic.ts';
 
 const DEFAULT_NAME = 'default';
@@ -124,12 +124,7 @@ export async function start(
   const mirror = new Mirror({
     ...{ name, source, target, replicationFactor, registries: await registriesOf(options), report: log },
     ...{ hasAcls: options.acls, appends: options.append, resumes: options.resume },
-    selection: {
-      topics: options.topics ?? EVERYTHING.topics,
-      excludedTopics: options.excludeTopics ?? [],
-      groups: options.groups ?? EVERYTHING.groups,
-      excludedGroups: options.excludeGroups ?? [],
-    },
+    selection: selectionOf(options),
     intervals: { ...DEFAULT_INTERVALS, commitMs: options.commitIntervalMs ?? DEFAULT_INTERVALS.commitMs },
   });
   signal?.throwIfAborted();

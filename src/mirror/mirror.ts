@@ -15,7 +15,7 @@ import { blocked, note, Problems, reasonOf, WARNING } from './problems.ts';
 import type { Totals } from './run/copier.ts';
 import { Session, type SessionHost } from './run/session.ts';
 import { WriteFailures } from './run/write-failures.ts';
-import { groupSelector, type MirrorOptions, topicSelector } from './settings.ts';
+import { groupSelector, type MirrorOptions, resumedSelection, topicSelector } from './settings.ts';
 import type { CutoverEntry } from './state/state.ts';
 import { createStateTopic, StateReader, stateTopicOf, writeControl } from './state/state-topic.ts';
 
@@ -42,7 +42,7 @@ export class TakenOverError extends FinalError {}
 export class CutOverError extends FinalError {}
 
 export class Mirror implements SessionHost {
-  readonly options: MirrorOptions;
+  options: MirrorOptions;
   readonly instance: string;
   readonly problems: Problems;
   readonly totals: Totals;
@@ -145,6 +145,9 @@ export class Mirror implements SessionHost {
       this.#isClaimRead = true;
       await this.readControl();
       if (this.#control.state.get('status')?.phase === 'cut-over' && this.#hasStarted) return 'cut-over';
+      // The session overwrites the stored selection, so it is read first, once the previous instance can no longer write.
+      const selection = resumedSelection(this.options, this.#control.state.get('status')?.selection);
+      this.options = { ...this.options, selection };
       this.session = new Session(this, producer, await new StateReader(target, name).read('progress'));
       return await this.session.run(onStarted);
     } finally {

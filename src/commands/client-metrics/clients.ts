@@ -4,11 +4,12 @@
  */
 import type { AdminClient } from '../../admin/admin-client.ts';
 import { type PushingClient, pushedMetrics } from '../../admin/cluster/pushed-metrics.ts';
+import { spanText } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { fitTable } from '../../console/show/fit-table.ts';
-import { countText, spanText } from '../../console/show/quantity.ts';
+import { countText } from '../../console/show/quantity.ts';
 import type { Cell, Column, Mark, Sheet, Shown } from '../../console/show/shown.ts';
 import type { MetricPoint } from '../../protocol/otlp/reader.ts';
 

@@ -7,8 +7,8 @@ import { BRIEF_WAITS } from '../../admin/completeness/offset-lookup.ts';
 import { listAllGroups } from '../../admin/groups/all-groups.ts';
 import { type Delay, type GroupDelay, GroupDelays, isConsoleGroup } from '../../admin/groups/group-delays.ts';
 import { isCopyGroup } from '../../admin/records/copy/progress.ts';
-import { parseSpan } from '../../admin/records/time.ts';
 import { wordPattern } from '../../admin/topics/topic-arguments.ts';
+import { parseSpan, spanText } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { counted } from '../../base/plural.ts';
@@ -18,7 +18,7 @@ import { CommandError, usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { reportFigureGaps } from '../../console/errors/report-gaps.ts';
 import { delayData, measuredText } from '../../console/show/measured-text.ts';
-import { countText, growthText, spanText } from '../../console/show/quantity.ts';
+import { countText, growthText } from '../../console/show/quantity.ts';
 import type { Cell, Column, Mark, Sheet, Shown } from '../../console/show/shown.ts';
 import { lagTable } from './options.ts';
 
@@ -53,7 +53,7 @@ export default class Lag extends Command<readonly GroupDelay[]> {
   async run(): Promise<readonly GroupDelay[]> {
     const { context, options } = this;
     const limit = this.#limit();
-    const patterns = options.words.map(patternOf);
+    const patterns = options.words.map((word) => wordPattern(word, 'group'));
     const filter = (group: string) =>
       (patterns.length === 0 && !isCopyGroup(group)) ||
       options.words.includes(group) ||
@@ -123,14 +123,6 @@ function missingGroup(word: string, groups: readonly string[]): CommandError {
     exitCode: EXIT.notFound,
     hint: near === undefined ? 'kts lag shows all groups' : `did you mean ${near}?`,
   });
-}
-
-function patternOf(word: string): RegExp {
-  try {
-    return wordPattern(word);
-  } catch (error) {
-    throw usageError(`invalid regex '${word}'`, (error as Error).message);
-  }
 }
 
 /** A group is within the limit only if an upper bound proves it. */

@@ -6,26 +6,27 @@ import { printable } from '../../base/printable.ts';
 import type { StopReason } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { connectRegistry, optionsOf } from '../../console/connection/registry.ts';
+import { durationOption } from '../../console/parser/duration-option.ts';
 import { stopExitCode } from '../../console/stop-exit-code.ts';
 import { cutOver } from '../../mirror/cutover.ts';
 import { Mirror } from '../../mirror/mirror.ts';
-import { DEFAULT_INTERVALS, EVERYTHING, type MirrorOptions, type Selection } from '../../mirror/settings.ts';
+import { DEFAULT_INTERVALS, type MirrorOptions, type Selection, selectionOf } from '../../mirror/settings.ts';
 import type { ListenerHandle } from '../../runtime/runtime.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
 import { previewCutover, previewRun } from './dry-run.ts';
-import { durationOf, type Invocation, type Result, report } from './invocation.ts';
+import { type Invocation, type Result, report } from './invocation.ts';
 
 /** How long a stop waits for the last commit. */
 const STOP_MS = 5_000;
 
-function selectionOf({ options }: Invocation): Selection {
+function givenSelection({ options }: Invocation): Selection {
   const [topics, groups] = [options.words, options.values('group')];
-  return {
-    topics: topics.length === 0 ? EVERYTHING.topics : topics,
-    excludedTopics: options.values('exclude-topic'),
-    groups: groups.length === 0 ? EVERYTHING.groups : groups,
-    excludedGroups: options.values('exclude-group'),
-  };
+  return selectionOf({
+    topics: topics.length === 0 ? undefined : topics,
+    excludeTopics: options.values('exclude-topic'),
+    groups: groups.length === 0 ? undefined : groups,
+    excludeGroups: options.values('exclude-group'),
+  });
 }
 
 async function registriesOf({ context, options, target }: Invocation): Promise<MirrorOptions['registries']> {
@@ -62,11 +63,11 @@ export async function run(invocation: Invocation): Promise<Result> {
   const replicationFactor = options.integer('replication-factor');
   if (replicationFactor !== undefined && replicationFactor < 1)
     throw usageError('--replication-factor must be 1 or greater');
-  const commitMs = durationOf(invocation, 'commit-interval');
+  const commitMs = durationOption(options, 'commit-interval');
   if (commitMs > DEFAULT_INTERVALS.syncMs)
     throw usageError(`--commit-interval must be at most ${DEFAULT_INTERVALS.syncMs / 1000}s`);
   const settings: MirrorOptions = {
-    ...{ name, replicationFactor, selection: selectionOf(invocation), registries: await registriesOf(invocation) },
+    ...{ name, replicationFactor, selection: givenSelection(invocation), registries: await registriesOf(invocation) },
     ...{ source: await invocation.connectSource(), target: target.cluster, producer: target.settings },
     ...{ hasAcls: options.has('acls'), appends: options.has('append'), resumes: options.has('resume') },
     intervals: { ...DEFAULT_INTERVALS, commitMs },
@@ -98,10 +99,10 @@ export async function run(invocation: Invocation): Promise<Result> {
 }
 
 export async function cutover(invocation: Invocation): Promise<Result> {
-  const { context, name, target } = invocation;
-  const [quietMs, timeoutMs] = [durationOf(invocation, 'quiet-for'), durationOf(invocation, 'timeout')];
+  const { context, options, name, target } = invocation;
+  const [quietMs, timeoutMs] = [durationOption(options, 'quiet-for'), durationOption(options, 'timeout')];
   if (timeoutMs <= quietMs) throw usageError('--timeout must be longer than --quiet-for');
-  if (invocation.options.has('dry-run')) return previewCutover(invocation);
+  if (options.has('dry-run')) return previewCutover(invocation);
   let isCancelled = false;
   const release = context.onStop(() => {
     isCancelled = true;

@@ -4,6 +4,7 @@
 
 import { hostOf } from '../../../base/address-text.ts';
 import { isLoopbackHost } from '../../../base/ip-address.ts';
+import { sizeText } from '../../../base/size-text.ts';
 import { hasBroker } from '../layout.ts';
 import type { DiskFacts, NodeFacts, TriedAddress } from './host-facts.ts';
 
@@ -67,16 +68,13 @@ function checkConfig(facts: NodeFacts, isSingleHost: boolean): Finding[] {
   return found;
 }
 
-function gib(kib: number): string {
-  return `${(kib / 1024 / 1024).toFixed(1)} GiB`;
-}
-
 function checkDisk(facts: NodeFacts, disk: DiskFacts): Finding[] {
   const report = reportOf(facts);
   const found: Finding[] = [];
   if (disk.freeKib < Math.min(MIN_FREE_KIB, disk.totalKib) || disk.freeKib < disk.totalKib * MIN_FREE_FRACTION) {
     const remedy = 'shorten retention (kts configs), move partitions (kts reassign-partitions), or add space';
-    found.push(report(`${disk.directory} has ${gib(disk.freeKib)} of ${gib(disk.totalKib)} free`, remedy));
+    const [free, total] = [sizeText(disk.freeKib * 1024), sizeText(disk.totalKib * 1024)];
+    found.push(report(`${disk.directory} has ${free} of ${total} free`, remedy));
   }
   if (disk.clusterId === undefined) {
     found.push(report(`${disk.directory} is not formatted`, 'format it with kts cluster init'));

@@ -1,11 +1,13 @@
 /** Edits the dynamic configs of topics, brokers and groups, and the log levels of brokers. */
 
 import { z } from 'zod';
+import { expandUnits } from '../../../admin/configs/config-units.ts';
 import { describeEntityConfigs, entityNames } from '../../../admin/configs/configs.ts';
 import { unknownKey } from '../../../admin/configs/known-configs.ts';
 import { configWarnings } from '../../../admin/warnings/config-warnings.ts';
 import { type ConfigEntry, ConfigSource } from '../../../client/admin/configs.ts';
 import { brokerKey } from '../../../config/config-layers.ts';
+import { isSecretKey } from '../../../config/keys/secret-keys.ts';
 import type { Cluster } from '../cluster.ts';
 import { HttpError } from '../http-error.ts';
 import { type Resource, WHOLE_CLUSTER } from '../permissions.ts';
@@ -22,8 +24,8 @@ const entitySchema = z.object({
 
 type Entity = z.output<typeof entitySchema>;
 
-/** Matches secrets that the broker does not list, such as those of a new listener. */
-const SECRET_KEY = /password|secret|jaas\.config|keystore\.key/;
+/** Recognises secrets that the broker does not list, such as those of a new listener. A log level is never one. */
+const namesSecret = ({ type }: Entity, key: string) => type !== 'broker-loggers' && isSecretKey(key, 'certain');
 
 function resourceOf({ type, name }: Entity): Resource {
   if (type === 'topics') return { topic: name };
@@ -74,7 +76,7 @@ export const configChanges = [
         ({ name, isReadOnly }) => !isReadOnly || isDynamicListenerKey(name),
       );
       return entries.map(({ name, value, source, isSensitive }) => {
-        const isSecret = isSensitive || SECRET_KEY.test(name);
+        const isSecret = isSensitive || namesSecret(input, name);
         return { key: name, value: isSecret ? null : value, isSet: source === ownSource(input), isSecret };
       });
     },
@@ -93,7 +95,7 @@ export const configChanges = [
       const { type, name, remove } = body;
       // Broker configs include listeners and keystores.
       if (type === 'brokers') access.require('admin', WHOLE_CLUSTER);
-      const changes = { set: new Map(Object.entries(body.set)), removed: remove };
+      const changes = { set: expandUnits(Object.entries(body.set)), removed: remove };
       if (changes.set.size + remove.length === 0)
         throw new HttpError(400, "give at least one key in 'set' or 'remove'");
       const entries = new Map((await currentEntries(cluster, body)).map((entry) => [entry.name, entry]));
@@ -104,7 +106,7 @@ export const configChanges = [
       const entities = { types: [type], names: [name] };
       await alterEntity(cluster, entities, changes, { validateOnly: true });
       const visible = <Value>(key: string, value: Value) =>
-        entries.get(key)?.isSensitive || SECRET_KEY.test(key) ? HIDDEN : value;
+        entries.get(key)?.isSensitive || namesSecret(body, key) ? HIDDEN : value;
       const inherited = (key: string) => entries.get(key)?.synonyms.find(({ source }) => source !== ownSource(body));
       const details = [...changes.set.keys(), ...remove].map((key) => ({
         key,
