@@ -9,7 +9,7 @@ import process from 'node:process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../src/entry/broker.ts';
 import { connect } from '../../src/entry/client.ts';
-import { KTS_SOURCE } from '../support/kts-source.ts';
+import { KTS_VARIABLES } from '../support/kts-source.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
 const HOOK = path.join(import.meta.dirname, 'support/resolve-kts.ts');
@@ -32,7 +32,12 @@ function run(
   isEnough?: Promise<unknown>,
 ): Promise<{ readonly code: number | null; readonly stdout: string; readonly stderr: string }> {
   const child = spawn(process.execPath, ['--import', HOOK, file], {
-    env: { PATH: process.env['PATH'] ?? '', KTS_BOOTSTRAP_SERVER: broker.bootstrapServers, KTS_SOURCE, NO_COLOR: '1' },
+    env: {
+      PATH: process.env['PATH'] ?? '',
+      KTS_BOOTSTRAP_SERVER: broker.bootstrapServers,
+      ...KTS_VARIABLES,
+      NO_COLOR: '1',
+    },
   });
   let [stdout, stderr] = ['', ''];
   child.stdout.on('data', (bytes: Buffer) => {

@@ -86,7 +86,7 @@ const VARIABLES: readonly (readonly [names: string, description: string])[] = [
   ['KTS_COMMAND', 'The command name that `server-start` shows in its suggestions. `npm start` sets it.'],
   ['KTS_STACK', 'Prints the stack trace of an error, and Node.js warnings.'],
   ['KTS_SOURCE', 'In a checkout, runs the TypeScript sources instead of the build.'],
-  ['KAFKA_*', 'Broker keys for a node without a properties file; see [Containers](../guides/deploy/containers.md#variables).'],
+  ['KAFKA_*', 'Broker keys for a node without a properties file; see [Containers](deploy/image.md#variables).'],
   ['KAFKA_OPTS', 'Java system properties; see [JVM options](#jvm-options).'],
   ['CLUSTER_ID', 'The cluster id with which a node that is configured by variables formats a new data directory.'],
   ['LOG_DIR', 'The directory of `server.log`. A background node defaults to `$XDG_STATE_HOME/kts/logs`.'],

@@ -10,7 +10,7 @@ import { createLogger } from '../../src/base/logger.ts';
 import { withWorkerDefaults, workerConfig } from '../../src/connect/worker/config.ts';
 import { startWorker } from '../../src/connect/worker/worker.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
-import { KTS_SOURCE } from './kts-source.ts';
+import { KTS_VARIABLES } from './kts-source.ts';
 
 export const KTS = path.resolve(import.meta.dirname, '../../bin/kts.js');
 export const WAIT = { timeout: 90_000, interval: 25 };
@@ -97,7 +97,7 @@ export async function spawnWorker(
   env: Readonly<Record<string, string>> = {},
 ) {
   const child = spawn(program, args, {
-    env: { KTS_SOURCE, PATH: process.env['PATH'], HOME: temporaryFolder(), ...env },
+    env: { ...KTS_VARIABLES, PATH: process.env['PATH'], HOME: temporaryFolder(), ...env },
   });
   const exited = once(child, 'close');
   const listening = Promise.withResolvers<string>();

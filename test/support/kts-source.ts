@@ -9,3 +9,6 @@ import process from 'node:process';
 const SETUP = path.resolve(import.meta.dirname, '../../scripts/setup.mjs');
 
 export const KTS_SOURCE = spawnSync(process.execPath, [SETUP, 'built']).status === 0 ? '' : '1';
+
+/** For a process that does not inherit the environment. Without the shared cache, it would compile its code again. */
+export const KTS_VARIABLES = { KTS_SOURCE, NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] ?? '' };

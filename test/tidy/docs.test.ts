@@ -46,7 +46,11 @@ it('has no broken link', () => {
 });
 
 it('lists every page in the index', () => {
-  const listed = new Set(['docs/README.md', 'docs/reference/commands.md'].flatMap(linksOf).map(({ file }) => file));
+  const listed = new Set(
+    ['docs/README.md', 'docs/reference/README.md', 'docs/reference/commands.md']
+      .flatMap(linksOf)
+      .map(({ file }) => file),
+  );
   expect(DOCS.filter((page) => page !== 'docs/README.md' && !listed.has(page))).toEqual([]);
 });
 

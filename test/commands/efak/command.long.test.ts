@@ -6,14 +6,14 @@ import path from 'node:path';
 import process from 'node:process';
 import { expect, it, onTestFinished } from 'vitest';
 import { startBroker } from '../../../src/entry/broker.ts';
-import { KTS_SOURCE } from '../../support/kts-source.ts';
+import { KTS_VARIABLES } from '../../support/kts-source.ts';
 import { Caller } from '../../web/server/access/support.ts';
 
 const KTS = path.resolve(import.meta.dirname, '../../../bin/kts.js');
 
 function run(file: string, ...args: string[]): Promise<{ code: unknown; text: string }> {
   return new Promise((resolve) => {
-    execFile(file, args, { env: { KTS_SOURCE } }, (error, out, err) =>
+    execFile(file, args, { env: { ...KTS_VARIABLES } }, (error, out, err) =>
       resolve({ code: error?.code ?? 0, text: err + out }),
     );
   });

@@ -13,7 +13,7 @@ import { validateConnector } from '../../../src/connect/tasks/validate.ts';
 import { workerConfig } from '../../../src/connect/worker/config.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { testHost } from '../../connect/tasks/support/host.ts';
-import { KTS_SOURCE } from '../../support/kts-source.ts';
+import { KTS_VARIABLES } from '../../support/kts-source.ts';
 import { KTS } from '../../support/process-isolation.ts';
 
 let root: string;
@@ -25,7 +25,7 @@ beforeEach(() => {
 afterEach(() => fs.rmSync(root, { recursive: true, force: true }));
 
 function writeShims(...words: readonly string[]) {
-  const env = { ...process.env, KTS_SOURCE };
+  const env = { ...process.env, ...KTS_VARIABLES };
   return spawnSync(process.execPath, [KTS, 'shims', ...words], { env, encoding: 'utf8' });
 }
 
@@ -54,7 +54,7 @@ describe.skipIf(process.platform === 'win32')('kts shims', () => {
     fs.cpSync(`${root}/kafka/bin/zkServer.sh`, `${root}/zk/bin/zkServer.sh`);
     fs.mkdirSync(`${root}/zk/conf`);
     fs.writeFileSync(`${root}/zk/conf/zoo.cfg`, `dataDir=${root}/data`);
-    const env = { PATH: `${root}/kafka/bin:${root}/zk/bin`, KTS_SOURCE };
+    const env = { PATH: `${root}/kafka/bin:${root}/zk/bin`, ...KTS_VARIABLES };
     const { stderr } = spawnSync(`${root}/kafka/bin/zkServer.sh`, ['stop'], { env, encoding: 'utf8' });
     expect(stderr).toContain(`Using config: ${root}/zk/conf/zoo.cfg`);
   });
@@ -102,7 +102,7 @@ describe.skipIf(process.platform === 'win32')('kts shims', () => {
     fs.mkdirSync(jdk);
     fs.writeFileSync(path.join(jdk, 'jps'), '#!/bin/sh\n', { mode: 0o755 });
     const warning = (PATH: string) =>
-      spawnSync(process.execPath, [KTS, 'shims', bin], { env: { KTS_SOURCE, PATH }, encoding: 'utf8' }).stderr;
+      spawnSync(process.execPath, [KTS, 'shims', bin], { env: { ...KTS_VARIABLES, PATH }, encoding: 'utf8' }).stderr;
     expect(warning(`${jdk}:${bin}`)).toContain(`export PATH='${bin}':"$PATH"`);
     expect(warning(`${bin}:${jdk}`)).toBe('');
   });

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
-import { KTS_SOURCE } from '../../support/kts-source.ts';
+import { KTS_VARIABLES } from '../../support/kts-source.ts';
 
 export const ROOT = path.resolve(import.meta.dirname, '../../..');
 
@@ -24,7 +24,7 @@ export function installPlugin(
 }
 
 export function runExecutable(home: string, line: string, env: NodeJS.ProcessEnv = {}) {
-  const base = { KTS_SOURCE, XDG_DATA_HOME: home, XDG_CONFIG_HOME: home };
+  const base = { ...KTS_VARIABLES, XDG_DATA_HOME: home, XDG_CONFIG_HOME: home };
   const args = [path.join(ROOT, 'bin', 'kts.js'), ...line.split(' ')];
   return new Promise<{ exitCode: unknown; stdout: string; stderr: string }>((resolve) => {
     execFile(process.execPath, args, { env: { ...base, ...env }, cwd: home }, (error, stdout, stderr) =>

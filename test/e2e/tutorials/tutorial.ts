@@ -9,7 +9,7 @@ import os from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
 import { freePort } from '../../support/free-port.ts';
-import { KTS_SOURCE } from '../../support/kts-source.ts';
+import { KTS_VARIABLES } from '../../support/kts-source.ts';
 import { type Isolation, KTS, runScript } from '../../support/process-isolation.ts';
 
 const HERE = import.meta.dirname;
@@ -97,7 +97,7 @@ export class Tutorial {
   /** Lays out a Kafka home in each folder. */
   install(...folders: readonly string[]): void {
     const [first, ...others] = folders.map((folder) => path.join(this.root, folder)) as [string, ...string[]];
-    const env = { ...process.env, KTS_SOURCE };
+    const env = { ...process.env, ...KTS_VARIABLES };
     const written = spawnSync(process.execPath, [KTS, 'shims', '--home', first], { env, encoding: 'utf8' });
     if (written.status !== 0) throw new Error(written.stderr);
     for (const other of others) fs.cpSync(first, other, { recursive: true, verbatimSymlinks: true });
@@ -136,7 +136,7 @@ export class Tutorial {
       env: {
         PATH: `${scripts}:/usr/bin:/bin`,
         HOME: this.root,
-        KTS_SOURCE,
+        ...KTS_VARIABLES,
         NODE: process.execPath,
         KTS,
         ROOT: this.root,

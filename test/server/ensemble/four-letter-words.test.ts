@@ -53,7 +53,7 @@ describe('the four-letter words', () => {
 
   it('report that the node is not serving while there is no leader', () => {
     const metrics = { connectionsOpen: 1, requests: 0, responses: 0 };
-    const state = { ...NO_QUORUM, nodeId: 1, clientPort: 2181, dataDirectory: '/d', metrics };
+    const state = { ...NO_QUORUM, nodeId: 1, clientPort: 2181, dataDirectory: '/d', metrics, lacksVolume: () => false };
     const answers = ['ruok', 'isro', 'srvr'].map((word) => fourLetterResponse(word, () => state));
     expect(answers).toEqual(['imok', 'ro', 'This ZooKeeper instance is not currently serving requests\n']);
   });

@@ -103,6 +103,7 @@ async function heartbeat(groupId: string, memberEpoch: 0 | -1): Promise<void> {
     api(streamsGroupHeartbeatRequest, streamsGroupHeartbeatResponse),
     request,
     {
+      operation: 'heartbeat',
       codeOf: ({ errorCode }) => errorCode,
     },
   );
