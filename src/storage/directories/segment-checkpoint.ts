@@ -2,15 +2,15 @@
  * Lists the inactive segments of each log in a directory, so that a start notices one that was removed, or overwritten by
  * an older copy, without reading the others. It is kept outside the partition directories, which such a copy replaces.
  *
- * A stale list is safe, because the loader reads the end of each segment that the list lacks. It is written before the
+ * After a crash the list is stale, so the loader reads the end of each segment that the list lacks. It is written before the
  * recovery points, so a log without a line had one segment at its recovery point, and recovery reads all of it.
- * The file has Kafka's text checkpoint format, version 0, with lines `name epoch baseOffset size … baseOffset`,
- * where `epoch` is the leader epoch of the last durable record.
+ * The file has Kafka's text checkpoint format, version 0, with lines `name epoch toleratedEnd layout…` (see ListedLog).
  */
 import type { Logger } from '../../base/logger.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import { GroupCommit } from '../log/group-commit.ts';
 import { isOutOfSpace } from '../log/log-context.ts';
+import type { ListedLog } from '../log/open-log-options.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
 import { CorruptCheckpointError, encodeOffsetHeader, readNumberRows } from './checkpoint-file.ts';
 
@@ -41,7 +41,7 @@ export class SegmentCheckpoint {
     if (files.statSync(path) === null) return;
     if (wasUsedByKafka()) files.removeSync(path);
     try {
-      this.#stored = new Map(readNumberRows(files, path, 1).map(({ name, numbers }) => [name, numbers]));
+      this.#stored = new Map(readNumberRows(files, path, 3).map(({ name, numbers }) => [name, numbers]));
       this.#writtenLines = linesOf([...this.#stored]);
     } catch (error) {
       if (!(error instanceof CorruptCheckpointError)) throw error;
@@ -50,9 +50,10 @@ export class SegmentCheckpoint {
     }
   }
 
-  /** The numbers of the log's line at start-up. */
-  storedFor(name: string): readonly number[] | undefined {
-    return this.#stored.get(name);
+  /** The log's line at start-up. */
+  storedFor(name: string): ListedLog | undefined {
+    const [epoch, toleratedEnd = 0, ...layout] = this.#stored.get(name) ?? [];
+    return epoch === undefined ? undefined : { epoch, toleratedEnd, layout };
   }
 
   /** Concurrent calls share one write. */
@@ -71,15 +72,18 @@ export class SegmentCheckpoint {
       this.#writtenLines = lines;
     } catch (error) {
       if (!isOutOfSpace(error)) throw error;
+      // After a clean shutdown, the list counts as current.
+      this.#options.files.removeSync(path);
+      this.#writtenLines = '';
     }
   }
 }
 
 /** The list ends at an unresolved gap, so that the next start finds the gap again. */
-function numbersOf({ segments, gapAt, leaderEpochCache, recoveryPoint }: UnifiedLog): number[] {
+function numbersOf({ segments, gaps, gapAt, leaderEpochCache, recoveryPoint }: UnifiedLog): number[] {
   const listed = segments.filter(({ baseOffset }, i) => i === 0 || gapAt === null || baseOffset <= gapAt);
   const epoch = Math.max(leaderEpochCache.epochFor(recoveryPoint - 1), 0);
-  return [epoch, ...listed.flatMap(({ baseOffset, size }) => [baseOffset, size]).slice(0, -1)];
+  return [epoch, gaps.toleratedEnd, ...listed.flatMap(({ baseOffset, size }) => [baseOffset, size]).slice(0, -1)];
 }
 
 function linesOf(rows: readonly (readonly [string, readonly number[]])[]): string {

@@ -1,5 +1,6 @@
 /** The places where a log was found to lack records when it was opened (see LoadedLog), until they are resolved. */
 import type { LogConfig } from './log-config.ts';
+import type { OpenLogOptions } from './open-log-options.ts';
 
 interface GappedLog {
   readonly config: LogConfig;
@@ -11,12 +12,19 @@ interface GappedLog {
 export class LogGaps {
   /** Whether the log may have lost records that were durable. */
   readonly mayBeShortened: boolean;
+  /** Up to this offset, gaps between segments prove no loss: Kafka may have left them, or they have been accepted. */
+  toleratedEnd: number;
   readonly #log: GappedLog;
   #offsets: readonly number[];
 
-  constructor(log: GappedLog, offsets: readonly number[], mayBeShortened: boolean) {
+  constructor(
+    log: GappedLog,
+    { gaps, mayBeShortened }: { readonly gaps: readonly number[]; readonly mayBeShortened: boolean },
+    options: OpenLogOptions,
+  ) {
+    this.toleratedEnd = options.listed?.toleratedEnd ?? options.recoveryPoint;
     this.#log = log;
-    this.#offsets = offsets;
+    this.#offsets = gaps;
     this.mayBeShortened = mayBeShortened;
   }
 
@@ -39,6 +47,7 @@ export class LogGaps {
     const { flushMessages, cleanupPolicy } = this.#log.config;
     const gapAt = this.firstFrom(this.#log.highWatermark);
     if (gapAt !== null && flushMessages <= 1 && !cleanupPolicy.compact) this.#log.truncateTo(gapAt);
+    if (this.#offsets.length > 0) this.toleratedEnd = this.#log.segments.at(-1)?.baseOffset ?? 0;
     this.#offsets = [];
   }
 
@@ -50,12 +59,14 @@ export class LogGaps {
     const [gapAt, ...others] = this.#offsets;
     const nextSegment = this.#log.segments.find(({ baseOffset }) => gapAt !== undefined && baseOffset > gapAt);
     if (nextSegment === undefined || offset < nextSegment.baseOffset) return false;
+    this.toleratedEnd = Math.max(this.toleratedEnd, nextSegment.baseOffset);
     this.#offsets = others;
     return true;
   }
 
   /** Forgets the gaps outside [startOffset, endOffset). */
   keepWithin(startOffset: number, endOffset = Number.POSITIVE_INFINITY): void {
+    this.toleratedEnd = Math.min(this.toleratedEnd, endOffset);
     this.#offsets = this.#offsets.filter((gapAt) => gapAt >= startOffset && gapAt < endOffset);
   }
 }

@@ -21,11 +21,20 @@ export interface OpenLogOptions {
   readonly logStartOffset: number;
   readonly highWatermark?: number | undefined;
   /** The log's line of the segment checkpoint, if it has one. */
-  readonly listedSegments?: readonly number[] | undefined;
+  readonly listed?: ListedLog | undefined;
   /** The checkpointed recovery point, if `recoveryPoint` was lowered because files had been restored. */
   readonly checkpointedEnd?: number;
   /** If true, the records before the first segment are tracked elsewhere, so their absence is not a gap. */
   readonly startsAnywhere?: boolean;
+}
+
+export interface ListedLog {
+  /** The leader epoch of the last durable record. */
+  readonly epoch: number;
+  /** See `LogGaps.toleratedEnd`. */
+  readonly toleratedEnd: number;
+  /** The base offset and size of each inactive segment, and then the base offset of the next segment. */
+  readonly layout: readonly number[];
 }
 
 /** The state of a tiered log at its first local offset, which its local records cannot provide. */

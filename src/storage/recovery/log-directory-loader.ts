@@ -189,7 +189,7 @@ function openOptions({ directory, configOf }: DirectoryLoad, found: FoundLog): O
     recoveryPoint: found.recoveryPoint,
     logStartOffset: found.logStartOffset,
     highWatermark: found.highWatermark,
-    listedSegments: directory.segmentCheckpoint.storedFor(found.name),
+    listed: directory.segmentCheckpoint.storedFor(found.name),
   };
 }
 

@@ -37,7 +37,12 @@ import { LogSegment, MAX_RELATIVE_OFFSET, type SegmentOptions } from '../segment
 import { discardSegment } from '../segment/segment-removal.ts';
 import { settleRenames } from './interrupted-swap.ts';
 import { epochsOfRecords, type RecoveryScope, recoverSegments, rejectOldFormat } from './log-recovery.ts';
-import { differsFromClosedLog, endOfUncleanedSegment, firstRestoredOffset } from './restored-files.ts';
+import {
+  differsFromClosedLog,
+  endOfUncleanedSegment,
+  firstRestoredOffset,
+  warnOfRemovedStart,
+} from './restored-files.ts';
 
 const INDEX_SUFFIXES = [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX];
 
@@ -115,6 +120,7 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
     logEndOffset = rollAfterCorruption(context, options, segments);
     changed = true;
   }
+  warnOfRemovedStart(context, options, segments[0] as LogSegment);
   logStartOffset = startOf(options, segments[0] as LogSegment, logEndOffset);
   if (logEndOffset < logStartOffset) {
     restartAt(context, options, segments, { logStartOffset, logEndOffset });
@@ -169,7 +175,7 @@ function reloadChanged(
     clean: false,
     recoveryPoint,
     checkpointedEnd,
-    listedSegments: undefined,
+    listed: undefined,
   });
   const gapAt = endOfUncleanedSegment(options, opened);
   const isFirstGap = gapAt !== null && gapAt < (loaded.gaps[0] ?? loaded.logEndOffset);

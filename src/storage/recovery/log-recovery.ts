@@ -124,9 +124,12 @@ function recoverSegment(
     if (base < next || last < base || last - segment.baseOffset > 0x7fffffff) return null;
     const isValid = batchIntegrity(bytes, at, at + size) > 0;
     if (!isValid) {
-      if (last >= options.recoveryPoint) return null;
+      // The segments after a restored one are still durable.
+      const isLater = segment.baseOffset >= options.recoveryPoint;
+      const durableEnd = (isLater ? options.checkpointedEnd : undefined) ?? options.recoveryPoint;
+      if (last >= durableEnd) return null;
       context.logger.error(
-        `Corruption in ${path}: the batch at position ${position} (offsets ${base} to ${last}) fails its checksum although it is below the recovery point ${options.recoveryPoint}; it is kept, and reading it fails`,
+        `Corruption in ${path}: the batch at position ${position} (offsets ${base} to ${last}) fails its checksum although it is below the recovery point ${durableEnd}; it is kept, and reading it fails`,
       );
     }
     segment.noteAppended(bytes, position, { interval: options.config.indexIntervalBytes, at, size });

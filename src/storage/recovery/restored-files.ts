@@ -2,7 +2,8 @@
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { offsetOfName, SNAPSHOT_SUFFIX } from '../file-names.ts';
 import type { LeaderEpochCache } from '../log/leader-epoch-cache.ts';
-import type { OpenLogOptions } from '../log/open-log-options.ts';
+import type { LogContext } from '../log/log-context.ts';
+import type { ListedLog, OpenLogOptions } from '../log/open-log-options.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
 
 /** Compares a log with its line of the segment checkpoint. Returns the offset to recover from, or null if it is intact. */
@@ -11,10 +12,9 @@ export function firstRestoredOffset(
   segments: readonly LogSegment[],
   epochs: LeaderEpochCache,
 ): number | null {
-  if (options.listedSegments === undefined) return null;
-  const [durableEpoch = 0, ...listed] = options.listedSegments;
-  const shortened = firstShortenedSegment(options, segments, listed)?.baseOffset ?? null;
-  if (Math.max(epochs.latestEpoch, 0) >= durableEpoch) return shortened;
+  if (options.listed === undefined) return null;
+  const shortened = firstShortenedSegment(options, segments, options.listed)?.baseOffset ?? null;
+  if (Math.max(epochs.latestEpoch, 0) >= options.listed.epoch) return shortened;
   // With an old epoch checkpoint, a follower would truncate committed records while it can still be elected.
   return Math.min(epochs.entries.at(-1)?.startOffset ?? 0, shortened ?? Number.POSITIVE_INFINITY);
 }
@@ -25,15 +25,15 @@ export function firstRestoredOffset(
  * stale, and the cleaner itself may have changed the segment.
  */
 export function endOfUncleanedSegment(
-  { clean, listedSegments = [] }: OpenLogOptions,
+  { clean, listed }: OpenLogOptions,
   segments: readonly LogSegment[],
 ): number | null {
-  if (!clean) return null;
-  const [, ...listed] = listedSegments;
-  const first = segments.findIndex(({ baseOffset }) => baseOffset === listed[0]);
-  for (let i = 0; first >= 0 && 2 * i + 2 < listed.length; i++) {
+  if (!clean || listed === undefined) return null;
+  const { layout } = listed;
+  const first = segments.findIndex(({ baseOffset }) => baseOffset === layout[0]);
+  for (let i = 0; first >= 0 && 2 * i + 2 < layout.length; i++) {
     const [segment, next] = segments.slice(first + i, first + i + 2);
-    const [size = 0, end = 0] = listed.slice(2 * i + 1, 2 * i + 3);
+    const [size = 0, end = 0] = layout.slice(2 * i + 1, 2 * i + 3);
     if (segment === undefined || next === undefined || next.baseOffset > end) break;
     if (next.baseOffset < end || segment.size > size) return next.baseOffset;
   }
@@ -47,13 +47,15 @@ export function endOfUncleanedSegment(
 function firstShortenedSegment(
   { clean, recoveryPoint, logStartOffset }: OpenLogOptions,
   segments: readonly LogSegment[],
-  listed: readonly number[],
+  { layout, toleratedEnd }: ListedLog,
 ): LogSegment | undefined {
   const unchanged = new Set<string>();
-  for (let i = 0; i + 2 < listed.length; i += 2) unchanged.add(listed.slice(i, i + 3).join());
+  for (let i = 0; i + 2 < layout.length; i += 2) unchanged.add(layout.slice(i, i + 3).join());
   return segments.find((segment, i) => {
     const next = segments[i + 1]?.baseOffset;
-    if (next === undefined || next <= logStartOffset || (!clean && next >= recoveryPoint)) return false;
+    if (next === undefined || next <= logStartOffset) return false;
+    // Before a crash, the cleaner may have rewritten a segment that already ended early.
+    if (!clean && (next >= recoveryPoint || next <= toleratedEnd)) return false;
     return !unchanged.has([segment.baseOffset, segment.size, next].join()) && endsBefore(segment, next);
   });
 }
@@ -84,4 +86,13 @@ export function differsFromClosedLog(
   const snapshotOffset = names.reduce((newest, name) => Math.max(newest, offsetOfName(name, SNAPSHOT_SUFFIX)), -1);
   const hasFinalSnapshot = active.size === 0 ? snapshotOffset <= logEndOffset : snapshotOffset === logEndOffset;
   return !hasFinalSnapshot || recoveryPoint < active.baseOffset;
+}
+
+/** Operators remove the oldest segments to free a disk, so those are not fetched again. */
+export function warnOfRemovedStart({ logger }: LogContext, options: OpenLogOptions, { baseOffset }: LogSegment): void {
+  const start = Math.max(options.listed?.layout[0] ?? baseOffset, options.logStartOffset);
+  if (!options.clean || options.config.isTiered || baseOffset <= start) return;
+  logger.warn(
+    `The segments with offsets ${start} to ${baseOffset - 1} were removed from ${options.path}. Other replicas delete these records too once this replica leads; to copy them back instead, stop this broker and remove that directory while another replica is in sync`,
+  );
 }

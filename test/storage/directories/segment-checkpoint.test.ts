@@ -30,7 +30,7 @@ async function gapsAtNextStart({ leads = false } = {}) {
   return found;
 }
 
-const segmentPath = () => join(a, 't-0', `${offsetName(2)}.log`);
+const segmentPath = (baseOffset = 2) => join(a, 't-0', `${offsetName(baseOffset)}.log`);
 const removeSegment = () => fs.rmSync(segmentPath());
 const restoreCopy = () => fs.cpSync(join(b, 't-0'), join(a, 't-0'), { recursive: true });
 
@@ -92,6 +92,19 @@ it("accepts the gaps that Kafka's cleaner has left since", async () => {
   fs.rmSync(join(a, '.lock'));
   expect(await gapsAtNextStart()).toEqual([null, false]);
   expect(await gapsAtNextStart()).toEqual([null, false]);
+
+  // The cleaner rewrites the segment before the gap, and the node crashes.
+  fs.writeFileSync(segmentPath(0), fs.readFileSync(segmentPath(0)).subarray(batch().length));
+  fs.rmSync(join(a, '.kafka_cleanshutdown'));
+  expect(await gapsAtNextStart()).toEqual([null, false]);
+});
+
+it('warns if the oldest segment was removed', async () => {
+  await writeLog();
+  fs.rmSync(segmentPath(0));
+  const { manager, logger } = await open({ directories: [a] });
+  expect(logger.matching(/offsets 0 to 1 were removed/)).toHaveLength(1);
+  manager.abandon();
 });
 
 it('reports a corrupt checkpoint and opens the logs', async () => {
