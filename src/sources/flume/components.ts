@@ -39,10 +39,15 @@ export interface LocalSink {
   readonly kind: 'local';
   readonly name: string;
   readonly description: string;
-  write(event: FlumeEvent): void;
-  /** Makes the events written so far durable. */
-  flush?(): void;
+  /** Whoever acknowledges events needs a writer of its own, so that another's failed flush cannot drop them unnoticed. */
+  newWriter(): LocalWriter;
   close?(): void;
+}
+
+export interface LocalWriter {
+  write(event: FlumeEvent): void;
+  /** Makes the events written so far durable, or drops them and throws. */
+  flush?(): void;
 }
 
 export type Sink = KafkaSink | LocalSink;

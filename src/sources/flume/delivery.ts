@@ -9,7 +9,15 @@ import { ConfigError } from '../../config/config-error.ts';
 import { AuthenticationError } from '../../protocol/authentication-error.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
-import { type AgentHost, InvalidEventError, type KafkaSink, type Pipeline, type Target } from './components.ts';
+import {
+  type AgentHost,
+  InvalidEventError,
+  type KafkaSink,
+  type LocalWriter,
+  type Pipeline,
+  type Sink,
+  type Target,
+} from './components.ts';
 import type { FlumeEvent } from './event.ts';
 import { openCluster } from './kafka-clients.ts';
 
@@ -99,23 +107,36 @@ export class EventDelivery {
 
   /** Writes once, and returns the required writes that failed, in their original order. */
   async #attempt(writes: readonly Write[]): Promise<{ write: Write; error: unknown }[]> {
+    const writers = new Map<Sink, LocalWriter>();
+    for (const sink of this.#pipeline.sinks) if (sink.kind === 'local') writers.set(sink, sink.newWriter());
     const pending = writes.map((write) => {
-      const stored = this.#write(write);
+      const stored = this.#write(write, writers);
       if (!write.isOptional) return stored;
-      stored.catch((error) => this.#host.log.warn(`${this.#name}: optional ${write.sink.name}: ${causeText(error)}`));
+      stored.catch((error) => this.#warnOfOptional(write.sink, error));
       return undefined;
     });
     const outcomes = await Promise.allSettled(pending);
-    for (const sink of this.#pipeline.sinks) if (sink.kind === 'local') sink.flush?.();
+    for (const [sink, writer] of writers) {
+      try {
+        writer.flush?.();
+      } catch (error) {
+        if (writes.some((write) => write.sink === sink && !write.isOptional)) throw error;
+        this.#warnOfOptional(sink, error);
+      }
+    }
     return outcomes.flatMap((outcome, index) =>
       outcome.status === 'rejected' ? [{ write: writes[index] as Write, error: outcome.reason }] : [],
     );
   }
 
-  #write({ sink, event, isOptional }: Write): Promise<unknown> {
+  #warnOfOptional(sink: Sink, error: unknown): void {
+    this.#host.log.warn(`${this.#name}: optional ${sink.name}: ${causeText(error)}`);
+  }
+
+  #write({ sink, event, isOptional }: Write, writers: ReadonlyMap<Sink, LocalWriter>): Promise<unknown> {
     try {
       if (this.#isClosed) throw new Error('the agent is stopping');
-      if (sink.kind === 'local') return Promise.resolve(sink.write(event));
+      if (sink.kind === 'local') return Promise.resolve((writers.get(sink) as LocalWriter).write(event));
       const producer = this.#producer(sink);
       // Nothing waits for an optional write, so its queue needs a limit of its own.
       if (isOptional && producer.bufferedBytes >= producer.settings.bufferBytes) throw new Error('the queue is full');

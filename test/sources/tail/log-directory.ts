@@ -13,6 +13,7 @@ export class LogDirectory {
   readonly root = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), 'kts-logs-')));
   readonly records: { value: Buffer; file: string; headers: Record<string, string> }[] = [];
   readonly warnings: string[] = [];
+  runtime = nodeRuntime;
   readonly #globs: readonly string[];
   /** Each write is later than the previous one and than the start of any collector, whatever the clock's resolution. */
   #writtenMs = 0;
@@ -66,7 +67,7 @@ export class LogDirectory {
       route: (line, { file, headers }) =>
         void this.records.push({ value: Buffer.from(line), file: path.relative(this.root, file), headers: headers() }),
     };
-    const environment = { runtime: nodeRuntime, files: nodeFollowedFiles, connect: undefined, producer: {} };
+    const environment = { runtime: this.runtime, files: nodeFollowedFiles, connect: undefined, producer: {} };
     return startCollector({ ...defaults, ...options }, environment);
   }
 

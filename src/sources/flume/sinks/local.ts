@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { KtsError } from '../../../base/kts-error.ts';
 import { causeText } from '../../../base/logger.ts';
 import type { FileHandle } from '../../../runtime/runtime.ts';
-import type { AgentHost, LocalSink } from '../components.ts';
+import type { AgentHost, LocalSink, LocalWriter } from '../components.ts';
 import { type FlumeEvent, headerNames } from '../event.ts';
 import type { Section } from '../section.ts';
 
@@ -22,12 +22,12 @@ function dumpEvent(event: FlumeEvent, maxBytes: number): string {
 export function planLoggerSink(section: Section, { log }: AgentHost): LocalSink {
   const maxBytes = section.integer('maxBytesToLog') ?? ROW_BYTES;
   const write = (event: FlumeEvent) => log.info(`Event: ${dumpEvent(event, maxBytes)}`);
-  return { kind: 'local', name: section.path, description: 'the log', write };
+  return { kind: 'local', name: section.path, description: 'the log', newWriter: () => ({ write }) };
 }
 
 export function planNullSink(section: Section): LocalSink {
   section.accept('batchSize', 'logEveryNEvents');
-  return { kind: 'local', name: section.path, description: 'nowhere', write: () => undefined };
+  return { kind: 'local', name: section.path, description: 'nowhere', newWriter: () => ({ write() {} }) };
 }
 
 /** Writes event bodies to files named `START_TIME-NUMBER`. Unlike Flume's sink, it creates no empty files. */
@@ -40,7 +40,6 @@ export class FileRollSink implements LocalSink {
   readonly #fileName: (number: number) => string;
   readonly #rollIntervalMs: number;
   readonly #appendsNewline: boolean;
-  #pending: Buffer[] = [];
   #file: { readonly handle: FileHandle; readonly openedMs: number; size: number } | undefined;
   #fileCount = 0;
 
@@ -60,15 +59,18 @@ export class FileRollSink implements LocalSink {
     this.description = `files in ${this.#directory}`;
   }
 
-  write({ body }: FlumeEvent): void {
-    // The body is copied, because a source may reuse its buffer.
-    this.#pending.push(Buffer.concat(this.#appendsNewline ? [body, NEWLINE] : [body]));
+  newWriter(): LocalWriter {
+    const pending: Buffer[] = [];
+    return {
+      // The body is copied, because a source may reuse its buffer.
+      write: ({ body }) => void pending.push(Buffer.concat(this.#appendsNewline ? [body, NEWLINE] : [body])),
+      flush: () => {
+        if (pending.length > 0) this.#append(Buffer.concat(pending.splice(0)));
+      },
+    };
   }
 
-  flush(): void {
-    if (this.#pending.length === 0) return;
-    const bytes = Buffer.concat(this.#pending);
-    this.#pending = [];
+  #append(bytes: Buffer): void {
     const { files, clock } = this.#host.runtime;
     try {
       if (this.#file !== undefined && clock.monotonicMs() - this.#file.openedMs >= this.#rollIntervalMs) this.close();

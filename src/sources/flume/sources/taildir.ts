@@ -11,6 +11,7 @@ import {
   type AgentHost,
   InvalidEventError,
   type KafkaSink,
+  type LocalWriter,
   type Pipeline,
   type Sink,
   type Source,
@@ -76,18 +77,20 @@ function plainTopic({ hasInterceptors, sinks, select }: Pipeline): string | unde
   }
 }
 
-/** Routes lines to those of the pipeline's sinks that are in `sinks`. */
-function routeTo(sinks: readonly Sink[], pipeline: Pipeline, report: (problem: string) => void): Route {
+/** Routes lines to those of the pipeline's sinks that are in `sinks` or `writers`. */
+function routeTo(
+  sinks: readonly KafkaSink[],
+  writers: ReadonlyMap<Sink, LocalWriter>,
+  pipeline: Pipeline,
+  report: (problem: string) => void,
+): Route {
   return (line, context) => {
     const event = pipeline.intercept(newEvent(line, context.headers()));
     if (event === null) return null;
     const records: RoutedRecord[] = [];
     for (const { sink } of pipeline.select(event)) {
-      if (!sinks.includes(sink)) continue;
-      if (sink.kind === 'local') {
-        sink.write(event);
-        continue;
-      }
+      writers.get(sink)?.write(event);
+      if (sink.kind === 'local' || !sinks.includes(sink)) continue;
       try {
         records.push(sink.toRecord(event));
       } catch (error) {
@@ -170,9 +173,9 @@ export function planTaildir(section: Section, host: AgentHost, pipeline: Pipelin
       try {
         for (const [index, group] of groups.entries()) {
           const local = index === 0 ? pipeline.sinks.filter((sink) => sink.kind === 'local') : [];
-          const sinks = [...group, ...local];
+          const writers = new Map(local.map((sink) => [sink, sink.newWriter()]));
           const client = group[0]?.client;
-          const destination = topic === undefined ? { route: routeTo(sinks, pipeline, report) } : { topic };
+          const destination = topic === undefined ? { route: routeTo(group, writers, pipeline, report) } : { topic };
           const collector = startCollector(
             { ...options, ...destination, positionFile: paths[index] as string },
             {
@@ -181,7 +184,7 @@ export function planTaildir(section: Section, host: AgentHost, pipeline: Pipelin
               connect: client && (() => openCluster(client, host)),
               producer: client?.producer ?? {},
               beforeCommit: () => {
-                for (const sink of local) sink.flush?.();
+                for (const writer of writers.values()) writer.flush?.();
               },
             },
           );
