@@ -9,33 +9,40 @@ import type { ClusterFile } from './cluster-file.ts';
 import type { Plan } from './plan.ts';
 
 const CONTENTS = { config: 'configs', offset: 'source offsets', status: 'states' } as const;
+const UNREADABLE = 'cannot be read and may belong to Kafka Connect';
 
 /** A worker accepts only compacted topics, so no other topic is read. */
-async function kindOf(cluster: ClusterClient, topic: string): Promise<InternalTopicKind | undefined> {
+async function kindOf(cluster: ClusterClient, topic: string): Promise<InternalTopicKind | 'unreadable' | undefined> {
   const configs = await readTopicConfigs(cluster, topic);
   if (configs.some(({ name, value }) => name === 'cleanup.policy' && value !== 'compact')) return undefined;
   let kind: InternalTopicKind | undefined;
-  await sampleHas(cluster, topic, (record) => {
+  const isInternal = await sampleHas(cluster, topic, (record) => {
     kind ??= internalTopicKind(record);
     return kind !== undefined;
   });
-  return kind;
+  return isInternal === undefined ? 'unreadable' : kind;
 }
 
-/** Returns a warning for each such topic. Throws if the file has connectors, because they would be lost with the topics. */
+/**
+ * Returns a warning for each such topic, and for each that cannot be checked. Throws if the file has connectors, because
+ * they would be lost with the topics.
+ */
 export async function checkConnectTopics(cluster: ClusterClient, file: ClusterFile, plan: Plan): Promise<string[]> {
   const deleted = plan.changes.flatMap((change) => (change.type === 'deleteTopic' ? [change.topic] : []));
   const kinds = await mapConcurrently(deleted, (topic) => kindOf(cluster, topic));
   const found = deleted.flatMap((topic, at) => (kinds[at] === undefined ? [] : [{ topic, kind: kinds[at] }]));
   if (found.length > 0 && file.connectors !== undefined) {
-    const names = found.map(({ topic }) => topic).join(', ');
-    throw new KtsError(`--prune topics would delete internal topics of Kafka Connect (${names}); nothing was changed`, {
-      hint: `list the workers' config, offset and status topics in ${file.name}`,
+    const known = found.filter(({ kind }) => kind !== 'unreadable');
+    const names = (known.length > 0 ? known : found).map(({ topic }) => topic).join(', ');
+    const what = known.length > 0 ? 'internal topics of Kafka Connect' : `topics that ${UNREADABLE}`;
+    const others = known.length > 0 ? '' : ', and delete the others with kts topics --delete';
+    throw new KtsError(`--prune topics would delete ${what} (${names}); nothing was changed`, {
+      hint: `list the workers' config, offset and status topics in ${file.name}${others}`,
       exitCode: EXIT.refused,
     });
   }
-  return found.map(
-    ({ topic, kind }) =>
-      `topic ${topic} holds the ${CONTENTS[kind]} of Kafka Connect's connectors; to keep it, list it in ${file.name}`,
-  );
+  return found.map(({ topic, kind }) => {
+    const finding = kind === 'unreadable' ? UNREADABLE : `holds the ${CONTENTS[kind]} of Kafka Connect's connectors`;
+    return `topic ${topic} ${finding}; to keep it, list it in ${file.name}`;
+  });
 }

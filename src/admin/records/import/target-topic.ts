@@ -62,7 +62,7 @@ export class TargetTopic {
   readonly #options: TargetOptions;
   readonly #cluster: ClusterClient;
   #isCreated = false;
-  /** The effective configs. Empty if the client may not read them. */
+  /** The effective configs. If the client cannot read them, at most those that it has created the topic with. */
   #configs = new Map<string, string | null>();
   #deferred: Configs = {};
   /** `protect` must be called before a record with an earlier timestamp is sent. */
@@ -97,6 +97,8 @@ export class TargetTopic {
     } else {
       this.partitions = await producer.partitionsOf(topic);
       await this.#loadConfigs();
+      // Kafka's defaults would hide a shorter retention that the topic was created with.
+      if (this.#configs.size === 0) this.#assumeConfigs(created?.configs ?? {});
     }
     if (created !== undefined) {
       const configs = { ...created.configs, ...this.#deferred };
@@ -188,7 +190,7 @@ export class TargetTopic {
   async protect(): Promise<void> {
     const { name: topic } = this;
     const { notify } = this.#options;
-    const [retentionMs, isKnown] = [this.#retentionMs, this.#configs.size > 0];
+    const [retentionMs, isKnown] = [this.#retentionMs, this.#configs.has('retention.ms')];
     this.protectBeforeMs = Number.NEGATIVE_INFINITY;
     if (this.#replacesTimestamps) return notify({ kind: 'timestamps-replaced', topic });
     const isLifted = await this.#relax('retention.ms', '-1');
