@@ -1,0 +1,97 @@
+/** A failed write, upload, listing or lookup never costs a backup, and never passes for a complete one. */
+import fs from 'node:fs';
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
+import { pruneBackups, verifyBackups } from '../../../src/entry/client.ts';
+import { createBackup } from '../../../src/mirror/backup/create/create.ts';
+import { pruneBackupsIn } from '../../../src/mirror/backup/inspect.ts';
+import { FailingDisk } from '../../support/failing-disk.ts';
+import { errorReply, S3Mock } from '../../support/s3-mock.ts';
+import { backups } from './support/backups.ts';
+
+const { source, target, directory, backUp, restore, topicsOf } = await backups();
+const DENIED = errorReply(403, 'AccessDenied');
+
+beforeEach(async () => void (await source.cluster.createTopics({ orders: { records: ['a'] } })));
+
+async function verifiedIds(place = directory): Promise<number[]> {
+  const listing = await verifyBackups(place);
+  expect(listing.faults).toEqual([]);
+  return listing.backups.map(({ id }) => id);
+}
+
+async function twoFullBackups(): Promise<void> {
+  await backUp();
+  await backUp({ full: true });
+}
+
+it('keeps the chain intact at whichever step the disk fills up', async () => {
+  await backUp();
+  await source.cluster.produce('orders', ['b']);
+  const disk = new FailingDisk();
+  const { bootstrapServers } = source.cluster;
+  const cluster = new ClusterClient({ runtime: disk.runtime, settings: { bootstrapServers } });
+  onTestFinished(() => cluster.close());
+  for (const step of [/^writev/, /^sync .*records/, /^write .*manifest/, /^write .*kts-backups/, /^rename.*2\.part$/]) {
+    disk.failAt(step);
+    await expect(createBackup(cluster, undefined, { directory })).rejects.toThrow(/cannot write the backups.*ENOSPC/);
+    expect(await verifiedIds()).toEqual([1]);
+    expect(fs.globSync('backup-*', { cwd: directory })).toEqual(['backup-000001']);
+  }
+  expect(await backUp()).toMatchObject({ id: 2, full: 1, records: 1 });
+  await restore();
+  expect(await target.values()).toEqual(['a', 'b']);
+});
+
+it('prunes on a full disk, and writes the index once there is room', async () => {
+  await twoFullBackups();
+  const disk = new FailingDisk();
+  disk.fails = (call) => call.startsWith('write') && fs.readdirSync(directory).includes('backup-000001');
+  await pruneBackupsIn(disk.runtime, { directory, keep: 1 });
+  expect(await verifiedIds()).toEqual([2]);
+});
+
+it('prunes nothing if the newest backup cannot be read', async () => {
+  await twoFullBackups();
+  const disk = new FailingDisk();
+  const prune = () => pruneBackupsIn(disk.runtime, { directory, keep: 1 });
+  disk.failAt(/^read .*000002/, 'EIO');
+  expect(await prune()).toMatchObject({ removed: [], warnings: [expect.stringContaining('EIO')] });
+  disk.code = 'EACCES';
+  await expect(prune()).rejects.toThrow('EACCES');
+  expect(await verifiedIds()).toEqual([1, 2]);
+});
+
+it('reports a group whose offsets it cannot read, and keeps the backup that has them', async () => {
+  await source.commit('billing', 1);
+  await backUp();
+  await source.cluster.addFault({ api: 'OffsetFetch', error: 'GROUP_AUTHORIZATION_FAILED' });
+  expect((await backUp({ full: true })).missing).toEqual([expect.stringContaining('billing')]);
+  expect((await pruneBackups({ directory, keep: 1 })).removed).toEqual([]);
+  expect((await restore()).missing).toEqual([expect.stringContaining('billing')]);
+});
+
+it('restores nothing if it cannot see whether the groups have members', async () => {
+  await source.commit('billing', 1);
+  await backUp();
+  await target.cluster.addFault({ api: 'ListGroups', error: 'UNKNOWN_SERVER_ERROR' });
+  await expect(restore()).rejects.toThrow();
+  expect(await topicsOf(target)).toEqual([]);
+});
+
+it('leaves a bucket unchanged after a failed upload or listing', async () => {
+  const mock = await S3Mock.start();
+  onTestFinished(() => mock.close());
+  for (const [name, value] of Object.entries({ ...mock.env, AWS_SESSION_TOKEN: '' })) vi.stubEnv(name, value);
+  const bucket = { directory: mock.url('kafka') };
+  await backUp(bucket);
+  await backUp({ ...bucket, full: true });
+  await source.cluster.produce('orders', ['b']);
+  const before = new Map(mock.objects);
+  mock.fault = ({ operation, key }) => (operation === 'put' && key.includes('records') ? DENIED : undefined);
+  await expect(backUp(bucket)).rejects.toThrow('AccessDenied');
+  mock.fault = ({ operation }) => (operation === 'list' ? DENIED : undefined);
+  await expect(backUp(bucket)).rejects.toThrow('AccessDenied');
+  await expect(pruneBackups({ ...bucket, keep: 1 })).rejects.toThrow('AccessDenied');
+  expect(new Map(mock.objects)).toEqual(before);
+});
