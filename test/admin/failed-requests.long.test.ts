@@ -1,5 +1,6 @@
 /** Commands that delete or move records neither lose nor repeat any if a request fails. */
 import { expect, it } from 'vitest';
+import { LogDirectory } from '../sources/tail/log-directory.ts';
 import { runTool } from '../support/run-tool.ts';
 import { sharedCluster, valuesOf } from '../testing/support/shared-cluster.ts';
 
@@ -52,4 +53,23 @@ it('protects old records from the retention of a created topic whose configs it 
   await cluster.addFault({ api: 'DescribeConfigs', error: 'UNKNOWN_SERVER_ERROR', times: 1 });
   expect(await kts('import - --topic restored', stdout)).toMatchObject({ exitCode: 0 });
   expect((await kts('configs --describe --topic restored')).stdout).toContain('retention.ms=-1');
+});
+
+it('empties no topic if the offsets of one cannot be read', async () => {
+  await cluster.addFault({ api: 'ListOffsets', error: 'TOPIC_AUTHORIZATION_FAILED' });
+  expect((await kts('topics --empty orders --force')).stderr).toContain('nothing was deleted');
+  expect(await values('orders')).toEqual(['a', 'b']);
+});
+
+it('saves no position for rejected lines of a file, even without transactions', async () => {
+  const logs = new LogDirectory();
+  logs.append('app.log', 'c\n');
+  const files = [logs.at('app.log'), '--position-file', logs.at('positions.json')];
+  const options = `--topic orders --once --delivery at-least-once --bootstrap-server ${cluster.bootstrapServers}`;
+  const collect = () => runTool(['tail-source', ...files, ...options.split(' ')]);
+  const fault = await cluster.addFault({ api: 'Produce', error: 'TOPIC_AUTHORIZATION_FAILED' });
+  expect((await collect()).exitCode).not.toBe(0);
+  await fault.remove();
+  await collect();
+  expect(await values('orders')).toEqual(['a', 'b', 'c']);
 });

@@ -1,5 +1,6 @@
-/** A cutover waits for everything that a failed request has kept from the target. */
+/** Neither a cutover nor the verification before it takes a failed request for a complete copy. */
 import { expect, it } from 'vitest';
+import { verifyMirror } from '../../src/mirror/inspect/verify.ts';
 import { eventually, TIMEOUT_MS } from '../testing/support/shared-cluster.ts';
 import { twoClusters } from './support/two-clusters.ts';
 
@@ -20,4 +21,14 @@ it.each([
   await fault.remove();
   await cutover;
   expect([await target.values(), await target.unread('billing')]).toEqual([['a', 'b'], ['b']]);
+});
+
+it('does not count a partition that it cannot read as verified', async () => {
+  await source.cluster.createTopics({ orders: { records: ['a'] } });
+  await start().cutOver();
+  await target.cluster.addFault({ api: 'Fetch', topic: 'orders', error: 'TOPIC_AUTHORIZATION_FAILED' });
+  expect(await verifyMirror(source.connect(), target.connect(), 'default')).toEqual({
+    partitions: [],
+    incomplete: [expect.stringContaining('cannot compare orders-0')],
+  });
 });

@@ -222,7 +222,10 @@ describe('copy', () => {
     await expect(copy.run()).rejects.toThrow('dead');
     consumer.abort();
     const run = await kts('copy orders safe');
-    expect(run.stderr).toMatch(/resuming after 200 records .*\nkts: copied 20 records/);
+    // A slow fetch ends the first transaction early.
+    const { records } = copy.committed;
+    expect(run.stderr).toContain(`resuming after ${records} records`);
+    expect(run.stderr).toContain(`copied ${220 - records} records`);
     expect(await recordsOf('safe')).toEqual(await recordsOf('orders'));
     producer.abort(new Error('dead'));
   });
