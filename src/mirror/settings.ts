@@ -3,7 +3,7 @@ import { COPY_PREFIX } from '../admin/records/copy/progress.ts';
 import { REMOTE_METADATA_TOPIC } from '../admin/topics/internal-topic.ts';
 import { wholeNameRegex } from '../base/java/pattern.ts';
 import { EXIT, KtsError } from '../base/kts-error.ts';
-import { expandWildcards } from '../base/name-pattern.ts';
+import { expandWildcards, isPlainWildcard } from '../base/name-pattern.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import type { ProducerSettings } from '../client/producer/settings.ts';
 import type { RegistryClient } from '../schemas/registry-client.ts';
@@ -34,19 +34,16 @@ export function selectionOf(options: BackupSelection): Selection {
 
 export const EVERYTHING = selectionOf({});
 
-const listsOf = (one: Selection) => [one.topics, one.excludedTopics, one.groups, one.excludedGroups];
-
-/** Returns a pattern that would select other names as a plain regex. */
-export function findWildcard(selection: Selection): string | undefined {
-  const patterns = selection.hasWildcards ? listsOf(selection).flat() : [];
-  return patterns.find((pattern) => expandWildcards(pattern) !== pattern);
+/** Returns the patterns that select other names as wildcards than as regexes. */
+export function wildcardsOf({ topics, excludedTopics, groups, excludedGroups }: Selection): string[] {
+  return [...topics, ...excludedTopics, ...groups, ...excludedGroups].filter(isPlainWildcard);
 }
 
-/** A mirror whose patterns were stored as plain regexes keeps their meaning until it is started with other patterns. */
+/** A mirror whose patterns were stored as plain regexes keeps that reading for as long as one of them depends on it. */
 export function resumedSelection({ selection, report }: MirrorOptions, stored: Selection | undefined): Selection {
-  const pattern = findWildcard(selection);
-  if (pattern === undefined || stored === undefined || stored.hasWildcards) return selection;
-  if (JSON.stringify(listsOf(selection)) !== JSON.stringify(listsOf(stored))) return selection;
+  if (!selection.hasWildcards || stored === undefined || stored.hasWildcards) return selection;
+  const pattern = wildcardsOf(stored).find((one) => wildcardsOf(selection).includes(one));
+  if (pattern === undefined) return selection;
   report(`warning: this mirror reads '${pattern}' as a regex; write '${expandWildcards(pattern)}' for a wildcard`);
   return { ...selection, hasWildcards: false };
 }
@@ -91,7 +88,7 @@ const SKIPPED_GROUPS = ['__.*', 'console-consumer-.*', 'connect-.*', COPY_GROUPS
 export function matcher(patterns: readonly string[], hasWildcards = false): (name: string) => boolean {
   const regexes = patterns.map((pattern) => {
     try {
-      return wholeNameRegex(hasWildcards ? expandWildcards(pattern) : pattern);
+      return wholeNameRegex(hasWildcards && isPlainWildcard(pattern) ? expandWildcards(pattern) : pattern);
     } catch (cause) {
       const hint = 'use a name, or a regex such as orders.*';
       throw new KtsError(`invalid pattern '${pattern}'`, { hint, exitCode: EXIT.usage, cause });

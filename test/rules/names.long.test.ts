@@ -37,7 +37,7 @@ it.each([
   ['*-eu', ['orders-eu', 'pay-eu']],
   ['orders.*', ['orders', 'orders-eu', 'orders.us', 'orders12']],
   ['orders\\d*', ['orders', 'orders12']],
-  ['(orders|pay)-e*u', ['orders-eu', 'pay-eu']],
+  ['(orders|pay)-.*u', ['orders-eu', 'pay-eu']],
 ])('selects the same topics with %s', async (pattern, selected) => {
   const { stdout } = await kts(['tail', pattern]);
   expect(TOPICS.filter((topic) => stdout.includes(`<${topic}>`))).toEqual(selected);
@@ -52,6 +52,10 @@ it.each([
     const response = await fetch(`http://127.0.0.1:${dashboard.port}/api/clusters/test/topics/${topic}/messages/0/0`);
     expect(await response.text()).toContain(selected.includes(topic) ? '***' : `<${topic}>`);
   }
+});
+
+it('copies what a regex selects if its star follows a letter or a digit', async () => {
+  expect(await mirrored('orders0*[1-9]+')).toEqual(['orders12']);
 });
 
 it('masks both readings of a star in a regex', () => {
@@ -84,5 +88,6 @@ it('keeps the selection of a mirror that has stored its patterns as regexes', as
   await (await startMirror(from, to, { name: 'old', topics, log: (line) => lines.push(line) })).stop();
   expect(lines.join()).toContain("reads 'orders-*' as a regex; write 'orders-.*'");
   expect(await mirrored('orders-*', '--name', 'old')).toEqual(['orders']);
+  expect(await mirrored('pay-eu', 'orders-*', '--name', 'old')).toEqual(['orders', 'pay-eu']);
   expect(await mirrored('orders-e*', '--name', 'old')).toEqual(['orders-eu']);
 });

@@ -81,7 +81,9 @@ export async function ensureStateTopic(
 
 function create(cluster: ClusterClient, topic: StateTopic, onlineBrokers: number): Promise<boolean> {
   const { name, partitions, replicationFactor: fixed, maxReplicas = DEFAULT_REPLICAS } = topic;
-  const attempt = (replicationFactor: number, preferred = topic.preferredConfigs?.(replicationFactor)) => {
+  // A broker that is down may never return, so configs such as `min.insync.replicas` do not count on it.
+  const preferredFor = (replicas: number) => topic.preferredConfigs?.(Math.min(replicas, onlineBrokers));
+  const attempt = (replicationFactor: number, preferred = preferredFor(replicationFactor)) => {
     const configs = { ...preferred, ...topic.configs, 'cleanup.policy': 'compact' };
     return createIfMissing(cluster, { name, partitions, replicationFactor, configs });
   };

@@ -50,10 +50,10 @@ export const mirrorTable = tool({
       'run',
       'copy topics, configs and group offsets until Ctrl-C or a cutover',
       [
-        argumentOption('--topic', 'a topic or a regex, instead of the argument TOPIC'),
-        patterns('--exclude-topic', 'leave out the topics that match this name or regex'),
-        patterns('--group', 'mirror only the groups that match this name or regex'),
-        patterns('--exclude-group', 'leave out the groups that match this name or regex'),
+        argumentOption('--topic', 'a topic or a pattern, instead of the argument TOPIC'),
+        patterns('--exclude-topic', 'leave out the topics that match this name, wildcard or regex'),
+        patterns('--group', 'mirror only the groups that match this name, wildcard or regex'),
+        patterns('--exclude-group', 'leave out the groups that match this name, wildcard or regex'),
         flag('--acls', 'also mirror the ACLs of topics, groups and transactional ids', { ktsOnly }),
         { ...SCHEMA_REGISTRY, help: 'the schema registry of the source' },
         value('--to-schema-registry', 'URL', 'also mirror the schemas, with their ids, into this registry', {
@@ -76,7 +76,7 @@ export const mirrorTable = tool({
         ...SOURCE,
         ...TARGET,
       ],
-      { name: '[TOPIC…]', help: 'the topics or regexes to mirror (default: all topics)' },
+      { name: '[TOPIC…]', help: 'the topics, wildcards or regexes to mirror (default: all topics)' },
     ),
     subcommand('status', 'show the lag in offsets and seconds, and the problems', [
       ...SOURCE,

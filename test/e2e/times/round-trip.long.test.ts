@@ -3,12 +3,12 @@ import { execFile } from 'node:child_process';
 import process from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { expect, it } from 'vitest';
+import { it } from 'vitest';
 import type { Trip } from './round-trip.ts';
 
 const PROGRAM = fileURLToPath(new URL('round-trip.ts', import.meta.url));
 
-it.each([
+it.concurrent.for([
   ['UTC', ['2025-06-01T12:00Z']],
   ['Asia/Shanghai', ['2025-12-31T23:59+08:00']],
   // The first minute of summer time, and both occurrences of a repeated time.
@@ -16,7 +16,7 @@ it.each([
   ['America/St_Johns', ['2025-11-02T01:30-02:30', '2025-11-02T01:30-03:30']],
   // Its clocks go back by half an hour.
   ['Australia/Lord_Howe', ['2025-04-06T01:45+11:00', '2025-04-06T01:45+10:30']],
-])('in %s', { timeout: 300_000 }, async (zone, times) => {
+] as const)('in %s', { timeout: 300_000 }, async ([zone, times], { expect }) => {
   const instants = times.map((time) => Date.parse(time));
   const env = { ...process.env, TZ: zone };
   const { stdout } = await promisify(execFile)(process.execPath, [PROGRAM, ...instants.map(String)], { env });

@@ -14,7 +14,7 @@ import { isUnreachable } from '../../../client/unreachable-error.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { RegistryClient } from '../../../schemas/registry-client.ts';
 import { needing, reasonOf } from '../../problems.ts';
-import { findWildcard } from '../../settings.ts';
+import { wildcardsOf } from '../../settings.ts';
 import { named, Run } from '../run.ts';
 import type { BackupStore } from '../store/backup-store.ts';
 import { isFileError } from '../store/errors.ts';
@@ -101,9 +101,9 @@ async function restoreFrom(
   options: RestoreOptions,
 ): Promise<RestoreResult> {
   const run = new Run(options);
-  const wildcard = options.overwriteOffsets ? findWildcard(run.selection) : undefined;
+  const wildcard = options.overwriteOffsets ? wildcardsOf(run.selection)[0] : undefined;
   if (wildcard !== undefined) {
-    const hint = "use names, or write '.*' instead of '*'";
+    const hint = "use names, or write '.*' for any text and '{0,}' for a repetition";
     throw new KtsError(`--overwrite-offsets does not accept the wildcard '${wildcard}'`, {
       hint,
       exitCode: EXIT.usage,

@@ -69,7 +69,6 @@ export class Shell {
     this.folder = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-typed-'));
     this.#variables = variables;
     fs.symlinkSync(path.join(ROOT, 'bin'), path.join(this.folder, 'bin'));
-    fs.symlinkSync(path.join(ROOT, 'README.md'), path.join(this.folder, 'README.md'));
     fs.mkdirSync(path.join(this.folder, 'path'));
     fs.symlinkSync(path.join(ROOT, 'bin/kts.js'), path.join(this.folder, 'path/kts'));
   }
@@ -80,7 +79,13 @@ export class Shell {
     const script = path.join(this.folder, 'typed.sh');
     fs.writeFileSync(script, ['shopt -s expand_aliases', PRELUDE, prelude, `printf '${MARK}\\n'`, ...lines].join('\n'));
     const places = [path.dirname(process.execPath), `${this.folder}/path`, `${this.folder}/shims`, process.env['PATH']];
-    const env = { HOME: this.folder, TMPDIR: os.tmpdir(), PATH: places.join(':'), ...this.#variables };
+    const env = {
+      HOME: this.folder,
+      TMPDIR: os.tmpdir(),
+      NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'],
+      PATH: places.join(':'),
+      ...this.#variables,
+    };
     // Files, not pipes: nodes in the background would keep those open.
     const [out, err] = ['stdout', 'stderr'].map((name) => path.join(this.folder, name)) as [string, string];
     const [outFile, errFile] = [fs.openSync(out, 'w'), fs.openSync(err, 'w')];
