@@ -11,10 +11,11 @@ export function expandWildcards(pattern: string): string {
   return pattern.replace(TOKEN, (token, wildcard) => (wildcard === undefined ? token : '.*'));
 }
 
-/** Whether a pattern has a wildcard and no regex syntax other than dots. In `logs-0*[1-9]`, the star may be a repetition. */
-export function isPlainWildcard(pattern: string): boolean {
-  return !/[[\\(){|+?^$]/.test(pattern) && expandWildcards(pattern) !== pattern;
-}
+/** Whether a pattern has regex syntax other than dots and stars. In `logs-0*[1-9]`, the star may be a repetition. */
+export const hasRegexSyntax = (pattern: string): boolean => /[[({|\\+?^$]/.test(pattern);
+
+export const isPlainWildcard = (pattern: string): boolean =>
+  !hasRegexSyntax(pattern) && expandWildcards(pattern) !== pattern;
 
 /**
  * For roles, alert rules and hosts, where every other character is literal, so that `shop.*` grants nothing on `shopping`.

@@ -3,7 +3,7 @@
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
-import { findWildcard, type MirrorOptions, matcher, resumedSelection, topicSelector } from '../../mirror/settings.ts';
+import { type MirrorOptions, matcher, resumedSelection, topicSelector, wildcardsOf } from '../../mirror/settings.ts';
 import { StateReader, stateTopicOf } from '../../mirror/state/state-topic.ts';
 import { viewTopics } from '../../mirror/view-topics.ts';
 import { type Invocation, type Result, report } from './invocation.ts';
@@ -11,7 +11,7 @@ import { type Invocation, type Result, report } from './invocation.ts';
 export async function previewRun(invocation: Invocation, options: MirrorOptions): Promise<Result> {
   const { name, source, target, hasAcls, registries } = options;
   const targets = await viewTopics(target);
-  const needsState = targets.has(stateTopicOf(name)) && findWildcard(options.selection) !== undefined;
+  const needsState = targets.has(stateTopicOf(name)) && wildcardsOf(options.selection).length > 0;
   const stored = needsState ? await new StateReader(target, name).read('control') : undefined;
   const selection = resumedSelection(options, stored?.get('status')?.selection);
   const isSelected = topicSelector(selection);

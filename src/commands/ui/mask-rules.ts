@@ -1,6 +1,6 @@
 /** Builds the rules for masking messages from `--mask`, `--mask-except` and kafka-ui's variables. */
 import { parsePath } from '../../admin/records/json-path.ts';
-import { expandWildcards } from '../../base/name-pattern.ts';
+import { expandWildcards, hasRegexSyntax } from '../../base/name-pattern.ts';
 import { usageError } from '../../console/command-error.ts';
 import { compileLinearRegex } from '../../runtime/linear-regex.ts';
 import type { FieldPath, FieldSelector, MaskRule } from '../../web/server/messages/masking.ts';
@@ -55,12 +55,9 @@ function selectorsOf(text: string): FieldSelector[] {
   return [...(text.includes('.') ? [] : [byName(text)]), ...paths.map(byPath)];
 }
 
-/** In a regex such as `logs-0*[1-9]`, the star may also repeat a character. Both readings apply, so no data stays visible. */
+/** As a regex, `orders-*` would not match `orders-eu`, and leave its data visible. */
 export function topicMatcher(pattern: string, option: string, example: string): (topic: string) => boolean {
-  if (/[[({|\\+?^$]/.test(pattern)) {
-    const readings = [pattern, expandWildcards(pattern)].map((regex) => matcher(regex, option));
-    return (topic) => readings.some((matches) => matches(topic));
-  }
+  if (hasRegexSyntax(pattern)) return matcher(pattern, option);
   if (/[^\w.*-]/.test(pattern)) {
     throw usageError(`'${pattern}' in ${option} matches no topic name`, `give each topic its own option, ${example}`);
   }
@@ -73,7 +70,9 @@ function parseRule(text: string, option: string, example: string) {
   if (topics.trim() === '' || extra !== undefined || names?.some((name) => name.trim() === '')) {
     throw usageError(`invalid ${option} '${text}'`, example);
   }
-  return { appliesTo: topicMatcher(topics.trim(), option, example), names };
+  // A star in a regex may be meant as a wildcard too, so both readings are masked.
+  const readings = [topics, expandWildcards(topics)].map((pattern) => topicMatcher(pattern.trim(), option, example));
+  return { appliesTo: (topic: string) => readings.some((matches) => matches(topic)), names };
 }
 
 /** Parses `TOPIC_REGEX` or `TOPIC_REGEX=FIELD,…`, where a field is a name or a path. */

@@ -435,6 +435,8 @@ describe('tombstones', () => {
     cpSync(copy, first.log.path, { recursive: true });
     const { manager, log } = await start();
     expect(remains(log)).toEqual(['v', null]);
+    // No other replica can fill the gap.
+    log.gaps.accept();
     manager.start();
     for (const _ of [1, 2]) await cleanAgain(log);
     expect(remains(log)).toEqual([]);
