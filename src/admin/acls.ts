@@ -1,4 +1,7 @@
 /** Finds, adds and removes ACLs, resource by resource. */
+
+import { getOrCreate } from '../base/maps.ts';
+import { compareNames } from '../base/sorted.ts';
 import {
   type Acl,
   type AclEntry,
@@ -12,7 +15,6 @@ import {
 } from '../client/admin/acls.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import type { AdminClient } from './admin-client.ts';
-import { compareNames } from './topics/partition-list.ts';
 
 /** A resource, or a filter of resources, with its entries. */
 export interface ResourceAcls {
@@ -79,9 +81,8 @@ export function aclsByResource(acls: readonly Acl[]): ResourceAcls[] {
   const found = new Map<string, { readonly resource: AclResource; readonly entries: Map<string, AclEntry> }>();
   for (const { resource, entry } of acls) {
     const key = JSON.stringify([resource.type, resource.name, resource.pattern]);
-    const group = found.get(key) ?? { resource, entries: new Map() };
+    const group = getOrCreate(found, key, () => ({ resource, entries: new Map() }));
     group.entries.set(JSON.stringify([entry.principal, entry.host, entry.operation, entry.permission]), entry);
-    found.set(key, group);
   }
   return byKey(found).map(({ resource, entries }) => ({ resource, entries: byKey(entries) }));
 }

@@ -5,6 +5,7 @@
 
 import { withoutBrackets } from './address-text.ts';
 import { addressBytes } from './ip-address.ts';
+import { tryOr } from './try-or.ts';
 
 export interface AddressRange {
   contains(address: string): boolean;
@@ -57,11 +58,7 @@ function ipv6Range(text: string): Range {
 }
 
 function bytesOrNull(address: string): Uint8Array | null {
-  try {
-    return addressBytes(address);
-  } catch {
-    return null;
-  }
+  return tryOr(() => addressBytes(address), null);
 }
 
 function haveSamePrefix(a: Uint8Array, b: Uint8Array, bits: number): boolean {

@@ -1,12 +1,9 @@
 /** The URL of an HTTP service or proxy as users write it, and basic authentication with its credentials. */
+import { tryOr } from './try-or.ts';
 
 /** Percent-decodes a part of a URL. A lone `%` is taken literally. */
 export function percentDecoded(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
+  return tryOr(() => decodeURIComponent(text), text);
 }
 
 /** Returns the value of an Authorization header for `user:password`. */

@@ -1,4 +1,5 @@
 /** Converts IP addresses between text and their 4 or 16 bytes, and recognizes loopback addresses. */
+import { tryOr } from './try-or.ts';
 
 const MAPPED = [...new Array<number>(10).fill(0), 0xff, 0xff];
 
@@ -25,11 +26,7 @@ export function addressBytes(text: string): Uint8Array {
 /** Formats the address as Java does and as ACLs expect, without `::` compression. Other text is returned unchanged. */
 export function hostAddress(text: string): string {
   if (!text.includes(':')) return text;
-  try {
-    return bytesToAddress(addressBytes(text));
-  } catch {
-    return text;
-  }
+  return tryOr(() => bytesToAddress(addressBytes(text)), text);
 }
 
 /** Formats an address of 4 or 16 bytes. */
@@ -62,11 +59,7 @@ function groupsOf(text: string): number[] {
 }
 
 export function isAddress(text: string): boolean {
-  try {
-    return addressBytes(text).length > 0;
-  } catch {
-    return false;
-  }
+  return tryOr(() => addressBytes(text).length > 0, false);
 }
 
 /** Whether the text is an address in 127.0.0.0/8, also IPv4-mapped, or ::1. An IPv6 address may be in brackets. */

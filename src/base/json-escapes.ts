@@ -2,6 +2,7 @@
  * Lets a search see through JSON's escapes. Python writes 杭 as `\u676d`, Go writes `<` as `\u003c`, and PHP writes `/`
  * as `\/`. Text matches if it does so as it is stored, or if it is JSON and does so with its escapes resolved.
  */
+import { succeeds } from './try-or.ts';
 
 export type TextTest = (text: string) => boolean;
 
@@ -39,12 +40,7 @@ export function unescapeJson(text: string): string {
 }
 
 function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
+  return succeeds(() => JSON.parse(text));
 }
 
 /** Returns whether the text is JSON with escapes, and passes the test once they are resolved. */

@@ -12,3 +12,8 @@ export function escapeControl(character: string): string {
 export function printable(text: string): string {
   return text.replace(CONTROL, escapeControl);
 }
+
+/** Returns the escape sequence that JSON, YAML and shells share for one UTF-16 unit, such as `\u001b`. */
+export function unicodeEscape(character: string): string {
+  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+}

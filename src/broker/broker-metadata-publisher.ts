@@ -4,6 +4,7 @@
  * Metadata response already accepts writes.
  */
 import type { Logger } from '../base/logger.ts';
+import { getOrCreate } from '../base/maps.ts';
 import { LOST_DIR, UNASSIGNED_DIR, type Uuid } from '../base/uuid.ts';
 import { isTiered } from '../config/topic-config.ts';
 import type { MetadataDelta, TopicDelta } from '../metadata/delta.ts';
@@ -226,12 +227,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
 
   /** The topic's effective configuration, cached until the topic's or the broker's configs change. */
   effectiveConfig(image: MetadataImage, topic: string): EffectiveTopicConfig {
-    let effective = this.#effective.get(topic);
-    if (!effective) {
-      effective = this.#options.effectiveConfig(image, topic);
-      this.#effective.set(topic, effective);
-    }
-    return effective;
+    return getOrCreate(this.#effective, topic, () => this.#options.effectiveConfig(image, topic));
   }
 
   /** Handles a failed log directory: fails waiting requests and gives up leadership of the directory's partitions. */

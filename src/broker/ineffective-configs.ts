@@ -3,8 +3,9 @@
  * cluster stores the config and another version may use it.
  */
 import type { Logger } from '../base/logger.ts';
+import { appendTo } from '../base/maps.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
-import { type ConfigKey, type ConfigKeys, parseValue } from '../config/config-key.ts';
+import { type ConfigKeys, isValidValue } from '../config/config-key.ts';
 import { compatibleConfigs } from '../config/config-layers.ts';
 import { AUTHORIZER_KEYS } from '../config/config-report.ts';
 import { usesEnsemble } from '../config/keys/controller-keys.ts';
@@ -50,9 +51,7 @@ export class IneffectiveConfigs {
         .sort();
       for (const [why, group] of Map.groupBy(names, (name) => this.#reasonOf(resource, name))) {
         const same = `${resource.type} ${why}: ${group.join(', ')}`;
-        const resources = found.get(same) ?? [];
-        resources.push(this.#nameOf(resource));
-        found.set(same, resources);
+        appendTo(found, same, this.#nameOf(resource));
       }
     }
     for (const [same, [first, ...others]] of found) {
@@ -100,7 +99,7 @@ export class IneffectiveConfigs {
     const row = KINDS.get(type)?.[1].get(name);
     // A controller of another version may have accepted a key or a value that this version does not know.
     if (row === undefined) return KINDS.has(type);
-    const hasEffect = row.effect && isValid(row, text) && (type !== CLIENT_METRICS || this.#config[OWN_KEY]);
+    const hasEffect = row.effect && isValidValue(row, text) && (type !== CLIENT_METRICS || this.#config[OWN_KEY]);
     return !hasEffect && text !== row.default;
   }
 
@@ -113,14 +112,5 @@ export class IneffectiveConfigs {
   #nameOf({ type, name }: ConfigResource): string {
     if (type === BROKER) return name === '' ? 'all brokers' : `broker ${name}`;
     return `${KINDS.get(type)?.[0]} ${name}`;
-  }
-}
-
-function isValid(row: ConfigKey, text: string): boolean {
-  try {
-    parseValue(row, text);
-    return true;
-  } catch {
-    return false;
   }
 }

@@ -87,3 +87,8 @@ export function errorText(code: number): string {
 export function toKafkaError(code: number, message?: string | null, concerns?: Concerns): KafkaError {
   return new KafkaError(code, message ? message : errorText(code), concerns);
 }
+
+/** Returns the error for the code in a response, or null if the code means success. */
+export function errorOrNull(code: number, message?: string | null): KafkaError | null {
+  return code === 0 ? null : toKafkaError(code, message);
+}

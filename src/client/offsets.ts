@@ -3,6 +3,7 @@
  * up again until the deadline. A lasting problem is returned as the partition's error code.
  */
 
+import { appendTo } from '../base/maps.ts';
 import { api } from '../network/api.ts';
 import { ErrorCode, errorRow } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
@@ -188,14 +189,7 @@ export async function requireOffsets(
 }
 
 function byLeader(cluster: ClusterClient, queries: readonly OffsetQuery[]): Map<number, OffsetQuery[]> {
-  const grouped = new Map<number, OffsetQuery[]>();
-  for (const query of queries) {
-    const leader = cluster.metadata.partition(query.topic, query.partition)?.leader ?? -1;
-    const list = grouped.get(leader);
-    if (list === undefined) grouped.set(leader, [query]);
-    else list.push(query);
-  }
-  return grouped;
+  return Map.groupBy(queries, ({ topic, partition }) => cluster.metadata.partition(topic, partition)?.leader ?? -1);
 }
 
 async function askLeader(
@@ -209,9 +203,7 @@ async function askLeader(
   const topics = new Map<string, { partitionIndex: number; currentLeaderEpoch: number; timestamp: bigint }[]>();
   for (const query of list) {
     const entry = { partitionIndex: query.partition, currentLeaderEpoch: -1, timestamp: BigInt(query.timestamp) };
-    const partitions = topics.get(query.topic);
-    if (partitions === undefined) topics.set(query.topic, [entry]);
-    else partitions.push(entry);
+    appendTo(topics, query.topic, entry);
   }
   const request = {
     replicaId: -1,

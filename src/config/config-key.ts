@@ -6,6 +6,7 @@
  */
 import { javaDoubleText } from '../base/java/double.ts';
 import { javaDouble, javaInteger } from '../base/java/parse-number.ts';
+import { succeeds } from '../base/try-or.ts';
 import { invalidValue } from './config-error.ts';
 
 export type ConfigType = 'BOOLEAN' | 'STRING' | 'INT' | 'SHORT' | 'LONG' | 'DOUBLE' | 'LIST' | 'CLASS' | 'PASSWORD';
@@ -175,4 +176,9 @@ export function parseValue(row: ConfigKey, raw: string | null): ConfigValue {
   const value = parseType(row, raw);
   if (row.valid !== null) row.valid(row.name, value, raw === null ? 'null' : canonicalText(row, raw));
   return value;
+}
+
+/** Whether `parseValue` accepts the text. */
+export function isValidValue(row: ConfigKey, text: string): boolean {
+  return succeeds(() => parseValue(row, text));
 }

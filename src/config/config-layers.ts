@@ -1,7 +1,7 @@
 /** Applies the dynamic broker configs from the metadata image on top of a node's static configuration. */
 import { BrokerConfig } from './broker-config.ts';
 import { ConfigError } from './config-error.ts';
-import { type ConfigKey, parseValue } from './config-key.ts';
+import { type ConfigKey, isValidValue } from './config-key.ts';
 import { BROKER_KEYS, DYNAMIC_BROKER_KEYS } from './keys/broker-keys.ts';
 import { KTS_BROKER_KEYS } from './keys/kts-keys.ts';
 
@@ -90,7 +90,7 @@ export function usableConfigs(
     [...given].filter(([name, value]) => {
       if (isMisplaced(name, layer)) return false;
       const row = brokerKey(name);
-      return row === undefined || (row.update !== 'read-only' && isAllowed(row, value));
+      return row === undefined || (row.update !== 'read-only' && isValidValue(row, value));
     }),
   );
 }
@@ -152,7 +152,7 @@ export function mergedConfigs(config: BrokerConfig, dynamic: DynamicBrokerConfig
   const given = new Map(config.values.given);
   for (const [name, value] of [...dynamic.cluster, ...dynamic.node]) {
     const row = BROKER_KEYS.get(withoutListenerPrefix(name));
-    if (row === undefined || row.update === 'read-only' || !isAllowed(row, value)) continue;
+    if (row === undefined || row.update === 'read-only' || !isValidValue(row, value)) continue;
     given.set(name, withinBounds(config, name, value));
   }
   return BrokerConfig.from(given);
@@ -166,13 +166,4 @@ function withinBounds(config: BrokerConfig, name: string, text: string): string 
   if (kind === undefined) return text;
   const bound = (end: 'min' | 'max') => config.values.value(`group.${kind}.${end}.assignment.interval.ms`) as number;
   return String(Math.min(Math.max(Number(text), bound('min')), bound('max')));
-}
-
-function isAllowed(row: ConfigKey, value: string): boolean {
-  try {
-    parseValue(row, value);
-    return true;
-  } catch {
-    return false;
-  }
 }

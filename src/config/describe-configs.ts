@@ -5,6 +5,7 @@
  * print them unsorted.
  */
 import { inSetOrder } from '../base/java/order.ts';
+import { tryOr } from '../base/try-or.ts';
 import type { BrokerConfig } from './broker-config.ts';
 import { type ConfigKey, type ConfigType, canonicalText, REQUIRED } from './config-key.ts';
 import {
@@ -73,11 +74,7 @@ function isSensitive(row: ConfigKey | undefined): boolean {
  */
 function displayValue(row: ConfigKey | undefined, text: string | null): string | null {
   if (text === null || row === undefined || isSensitive(row)) return null;
-  try {
-    return canonicalText(row, text);
-  } catch {
-    return text;
-  }
+  return tryOr(() => canonicalText(row, text), text);
 }
 
 function defaultText(row: ConfigKey | undefined): string | null {

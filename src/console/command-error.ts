@@ -54,3 +54,13 @@ export function usageError(message: string, hint?: string, strictText?: string):
     ...(strictText === undefined ? {} : { strictText }),
   });
 }
+
+/** Kafka's message for two options that exclude each other. */
+export function conflictText(one: string, other: string): string {
+  return `Option "[${one}]" can't be used with option "[${other}]"`;
+}
+
+/** Creates the error for two options that exclude each other. */
+export function optionConflict(one: string, other: string, hint = 'use only one of them'): CommandError {
+  return usageError(`--${one} cannot be combined with --${other}`, hint, conflictText(one, other));
+}

@@ -1,5 +1,6 @@
 /** DescribeUserScramCredentials, which brokers and controllers serve from their own metadata. */
 import { inMapOrder } from '../base/java/order.ts';
+import { appendTo } from '../base/maps.ts';
 import type { MetadataImage, VerbatimRecords } from '../metadata/image.ts';
 import { scramCredentials } from '../metadata/scram-credentials.ts';
 import { type ApiRow, apiRow } from '../network/server/handler.ts';
@@ -20,9 +21,7 @@ interface CredentialInfo {
 function byUser(records: VerbatimRecords): Map<string, CredentialInfo[]> {
   const users = new Map<string, CredentialInfo[]>();
   for (const { name, mechanism, iterations } of scramCredentials(records)) {
-    const infos = users.get(name) ?? [];
-    infos.push({ mechanism, iterations });
-    users.set(name, infos);
+    appendTo(users, name, { mechanism, iterations });
   }
   return users;
 }

@@ -2,6 +2,8 @@
  * Reads client quotas (KIP-546) from an image, which stores Kafka's records verbatim. A quota is a named limit for an
  * entity: a user, a client id, a user and client id pair, or an IP address.
  */
+
+import { getOrCreate } from '../base/maps.ts';
 import type { MetadataDelta } from './delta.ts';
 import type { VerbatimRecords } from './image.ts';
 import type { MetadataRecord } from './records.ts';
@@ -45,11 +47,7 @@ export function clientQuotasByEntity(quotas: VerbatimRecords): EntityQuotas[] {
     if (quota === undefined) continue;
     const { entity, key, value } = quota;
     const id = quotaKey(entity, '');
-    let quotasOfEntity = byEntity.get(id);
-    if (quotasOfEntity === undefined) {
-      quotasOfEntity = { entity, values: new Map() };
-      byEntity.set(id, quotasOfEntity);
-    }
+    const quotasOfEntity = getOrCreate(byEntity, id, () => ({ entity, values: new Map() }));
     quotasOfEntity.values.set(key, value);
   }
   return [...byEntity.values()];

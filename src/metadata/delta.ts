@@ -6,17 +6,15 @@
  * then throws, because the node must not continue with state that is known to be wrong.
  */
 
+import { getOrCreate } from '../base/maps.ts';
 import type { Uuid } from '../base/uuid.ts';
 import { replayBrokerRecord, replayControllerRecord } from './broker-replay.ts';
-import { METADATA_VERSION } from './features.ts';
 import {
   type BrokerRegistration,
   type ConfigMap,
-  type ConfigResource,
   ConfigResourceType,
   type ControllerRegistration,
   configKey,
-  configResourceOf,
   type MetadataImage,
   type PartitionImage,
   type TopicImage,
@@ -122,11 +120,7 @@ export class MetadataDelta {
   }
 
   #replayConfig(key: string, record: { readonly name: string; readonly value: string | null }): void {
-    let changes = this.configs.get(key);
-    if (changes === undefined) {
-      changes = new Map();
-      this.configs.set(key, changes);
-    }
+    const changes = getOrCreate(this.configs, key, () => new Map());
     changes.set(record.name, record.value);
   }
 
@@ -202,14 +196,6 @@ export class MetadataDelta {
       this.nextProducerId === undefined &&
       Object.values(this.verbatim).every((changes) => changes.size === 0)
     );
-  }
-
-  changedConfigs(): ConfigResource[] {
-    return [...this.configs.keys()].map(configResourceOf);
-  }
-
-  get metadataVersionChanged(): boolean {
-    return this.features.has(METADATA_VERSION);
   }
 
   // Returns the next image.

@@ -72,8 +72,4 @@ export class PersistentMap<K extends string | number, V> {
     }
     return new PersistentMap<K, V>(buckets, size);
   }
-
-  withOne(key: K, value: V | undefined): PersistentMap<K, V> {
-    return this.with(new Map([[key, value]]));
-  }
 }

@@ -3,6 +3,7 @@
  * id never changes its schema, so entries do not expire.
  */
 import { KtsError } from '../base/kts-error.ts';
+import { getOrCreate } from '../base/maps.ts';
 import { schemaOfRecord } from './contexts.ts';
 import type { RegistrySchema } from './registry-api.ts';
 import type { RegistryClient } from './registry-client.ts';
@@ -54,9 +55,7 @@ export class SchemaCache {
     const cached = this.get(id, subject);
     if (cached !== undefined) return cached;
     const key = `${id} ${subject}`;
-    const request = this.#inFlight.get(key) ?? this.#fetch(id, subject).finally(() => this.#inFlight.delete(key));
-    this.#inFlight.set(key, request);
-    return request;
+    return getOrCreate(this.#inFlight, key, () => this.#fetch(id, subject).finally(() => this.#inFlight.delete(key)));
   }
 
   async #fetch(id: SchemaId, subject: string): Promise<ParsedSchema> {

@@ -5,7 +5,7 @@
 import { throwFirstError } from '../base/throw-first.ts';
 import { deleteAcls } from '../client/admin/acls.ts';
 import { alterConfigs, type ConfigChange, ResourceType } from '../client/admin/configs.ts';
-import { alterClientQuotas, describeClientQuotas, type QuotaEntityType } from '../client/admin/quotas.ts';
+import { alterClientQuotas, describeClientQuotas, QUOTA_ENTITIES } from '../client/admin/quotas.ts';
 import { alterScramCredentials, describeScramCredentials, type ScramMechanism } from '../client/admin/scram.ts';
 import { deleteTopics } from '../client/admin/topics.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
@@ -20,12 +20,6 @@ import type { FaultRules } from './requests/fault-rules.ts';
 const DELETE = 1;
 const MAX_PASSES = 3;
 const SCRAM_ITERATIONS = 4096;
-const QUOTA_ENTITIES: readonly (readonly QuotaEntityType[])[] = [
-  ['user'],
-  ['client-id'],
-  ['user', 'client-id'],
-  ['ip'],
-];
 
 /** A request that a fault holds back must not reach the next test, so its connection is closed. */
 export function discardHeldRequests(nodes: TestNodes, faults: FaultRules): void {

@@ -89,7 +89,7 @@ describe('a snapshot from Kafka 4.3.1', () => {
   it('equals the replayed log, except for configs that Kafka retains for a deleted topic', () => {
     const fromSnapshot = new ImageBuilder().applySnapshot(snapshotContent()).image;
     const fromLog = imageOfLog(fixture('with-snapshot.log'), 200);
-    const staleConfigs = fromSnapshot.configs.withOne('2:a', undefined);
+    const staleConfigs = fromSnapshot.configs.with(new Map([['2:a', undefined]]));
     expect(fromSnapshot.configs.has('2:a')).toBe(true);
     expect(plain({ ...fromSnapshot, configs: staleConfigs })).toEqual(plain(fromLog));
     expect(fromSnapshot).toMatchObject({ offset: 199, epoch: 4 });

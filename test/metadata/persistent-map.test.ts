@@ -30,5 +30,5 @@ it('supports numeric keys, including negative ones', () => {
   const map = PersistentMap.empty<number, string>().with(new Map([-1, 0, 256, 5].map((n) => [n, String(n)])));
   expect([...map.keys()].sort((a, b) => a - b)).toEqual([-1, 0, 5, 256]);
   expect(map.has(-1)).toBe(true);
-  expect(map.withOne(-1, undefined).has(-1)).toBe(false);
+  expect(map.with(new Map([[-1, undefined]])).has(-1)).toBe(false);
 });

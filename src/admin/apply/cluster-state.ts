@@ -1,21 +1,16 @@
 /** Reads the parts of a cluster that a cluster file can describe. */
+
+import { compareNames } from '../../base/sorted.ts';
 import { type Acl, describeAcls } from '../../client/admin/acls.ts';
 import { type ConfigEntry, ConfigSource, describeConfigs, ResourceType } from '../../client/admin/configs.ts';
-import { describeClientQuotas, type QuotaEntityPart, type QuotaEntityType } from '../../client/admin/quotas.ts';
+import { describeClientQuotas, QUOTA_ENTITIES, type QuotaEntityPart } from '../../client/admin/quotas.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { compareNames } from '../topics/partition-list.ts';
 import type { ClusterFile, Configs } from './cluster-file.ts';
 
 export const BROKER_DEFAULTS = { type: ResourceType.broker, name: '' } as const;
-const QUOTA_ENTITIES: readonly (readonly QuotaEntityType[])[] = [
-  ['user'],
-  ['client-id'],
-  ['user', 'client-id'],
-  ['ip'],
-];
 const TOPICS_PER_REQUEST = 500;
 
 export interface TopicState {

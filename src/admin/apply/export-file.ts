@@ -2,12 +2,12 @@
 import { CORE_SCHEMA, dump, intCoreTag, realMapTag } from 'js-yaml';
 import { KtsError } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
+import { compareNames } from '../../base/sorted.ts';
 import type { Acl } from '../../client/admin/acls.ts';
 import { hasPrintableValue } from '../../config/config-report.ts';
 import { HIDDEN } from '../../config/keys/secret-keys.ts';
 import { aclsByResource } from '../acls.ts';
 import { withUnit } from '../configs/config-units.ts';
-import { compareNames } from '../topics/partition-list.ts';
 import {
   type Configs,
   ENTITY_FIELDS,

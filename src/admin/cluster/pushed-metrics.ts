@@ -1,4 +1,6 @@
 /** Reads the metrics that clients have pushed to the brokers (KIP-714). Only kts brokers store them. */
+
+import { compareNames } from '../../base/sorted.ts';
 import { askAllBrokers } from '../../client/admin/all-brokers.ts';
 import type { CallOptions } from '../../client/cluster/cluster-client.ts';
 import { toKafkaError } from '../../client/error-text.ts';
@@ -57,7 +59,7 @@ function latest(found: readonly DescribedClient[]): PushingClient[] {
     if (other === undefined || client.ageMs < other.ageMs) clients.set(client.clientInstanceId, client);
   }
   return [...clients.values()]
-    .sort((a, b) => (a.clientId < b.clientId ? -1 : a.clientId > b.clientId ? 1 : 0))
+    .sort((a, b) => compareNames(a.clientId, b.clientId))
     .map(({ compressionType, metrics, ...client }) => ({
       ...client,
       points: [...pushedPoints(compressionType, metrics)],

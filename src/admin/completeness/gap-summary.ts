@@ -1,6 +1,6 @@
 /** Condenses gaps for display. An outage can affect thousands of partitions, and still takes one line. */
 import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { compareNames } from '../topics/partition-list.ts';
+import { compareNames } from '../../base/sorted.ts';
 import type { Gap, GapPlace } from './gap.ts';
 
 /** The number of places that a summary names. */

@@ -2,6 +2,8 @@
  * Reads the configs of topics, brokers, loggers, groups and client metrics with the source of each value, and quotas
  * and credentials.
  */
+
+import { compareNames } from '../../base/sorted.ts';
 import {
   type ConfigEntry,
   ConfigSource,
@@ -14,7 +16,6 @@ import { type ClientQuotas, describeClientQuotas } from '../../client/admin/quot
 import { describeScramCredentials, type UserScramCredentials } from '../../client/admin/scram.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import { type AdminClient, clusterNodes, requireBrokers } from '../admin-client.ts';
-import { compareNames } from '../topics/partition-list.ts';
 import {
   checkEntityType,
   type Entities,

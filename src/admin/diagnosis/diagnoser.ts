@@ -1,10 +1,11 @@
 /** Diagnoses a cluster from a series of snapshots: runs the checks, and puts their findings in order. */
+
+import { compareNames } from '../../base/sorted.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { quorumGaps } from '../cluster/quorum-watch.ts';
 import type { Snapshot } from '../cluster/snapshot.ts';
 import type { Gap } from '../completeness/gap.ts';
 import { gapsOf } from '../completeness/measured.ts';
-import { compareNames } from '../topics/partition-list.ts';
 import { checkBalance } from './balance-checks.ts';
 import { Examination, type Viewer } from './examination.ts';
 import type { Diagnosis, Finding, Severity, SkippedCheck } from './finding.ts';

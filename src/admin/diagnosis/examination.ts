@@ -1,8 +1,9 @@
 /** The state of one diagnosis, which the checks share: what they may look at, and what they have found or skipped. */
+
+import { compareNames } from '../../base/sorted.ts';
 import type { Snapshot } from '../cluster/snapshot.ts';
 import { MAX_PLACES } from '../completeness/gap-summary.ts';
 import { isCopyGroup } from '../records/copy/progress.ts';
-import { compareNames } from '../topics/partition-list.ts';
 import type { Action, Cause, Finding, Link, Severity, SkippedCheck, Symptom } from './finding.ts';
 import type { LookupCache } from './lookup-cache.ts';
 import type { Lookup, Lookups } from './lookups.ts';

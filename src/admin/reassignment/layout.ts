@@ -1,5 +1,6 @@
 /** The planner's working copy of a placement. It keeps each broker's replicas and bytes in step with the partitions. */
 import { KtsError } from '../../base/kts-error.ts';
+import { bisect } from '../../base/sorted.ts';
 import type { LiveBroker } from './cluster-state.ts';
 
 export interface TargetBroker extends LiveBroker {
@@ -137,13 +138,7 @@ export function movable(from: LayoutBroker, to: LayoutBroker): LayoutPartition[]
 }
 
 export function firstAtLeast(sorted: readonly LayoutPartition[], sizeBytes: number): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((sorted[middle] as LayoutPartition).sizeBytes < sizeBytes) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return bisect(sorted, (partition) => partition.sizeBytes < sizeBytes);
 }
 
 /** Returns the index of the first partition whose size is nearest to `sizeBytes`, in a result of `movable`. */

@@ -1,7 +1,9 @@
 /** Reassignment plans: the new replicas of partitions, and their log directories. */
+
+import { compareNames } from '../../base/sorted.ts';
 import type { ReplicaMove } from '../../client/admin/partitions.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
-import { compareNames, partitionText } from '../topics/partition-list.ts';
+import { partitionText } from '../topics/partition-list.ts';
 
 export interface PlacedPartition extends TopicPartition {
   /** Broker ids, the preferred leader first. */

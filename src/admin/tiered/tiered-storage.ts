@@ -1,4 +1,6 @@
 /** Finds the topics with tiered storage (KIP-405), and measures their local and remote logs as an ordinary client. */
+
+import { compareNames } from '../../base/sorted.ts';
 import { configValues, ResourceType } from '../../client/admin/configs.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { TopicView } from '../../client/cluster/metadata.ts';
@@ -6,7 +8,6 @@ import { toKafkaError } from '../../client/error-text.ts';
 import { OffsetSpec, partitionKey } from '../../client/offsets.ts';
 import { currentTopics, liveDirectories, sampleOffsets, sizesOnLeaders } from '../cluster/cluster-sampler.ts';
 import { type Gap, type Listing, numberOf } from '../completeness/gap.ts';
-import { compareNames } from '../topics/partition-list.ts';
 import { MetadataReader } from './metadata-reader.ts';
 import { RemoteSegments } from './remote-segments.ts';
 import { type RemoteState, TIERED_KEY, type TieredPartition, tieredGaps } from './tiered-partition.ts';

@@ -1,13 +1,10 @@
 /** Formats and sorts partitions for the admin tools. */
+
+import { compareNames } from '../../base/sorted.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 
 export function partitionText({ topic, partition }: TopicPartition): string {
   return `${topic}-${partition}`;
-}
-
-/** Compares by UTF-16 units, like Java. */
-export function compareNames(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }
 
 export function inOrder<T extends TopicPartition>(list: readonly T[]): T[] {

@@ -5,6 +5,7 @@
 
 import { withoutBrackets } from '../../base/address-text.ts';
 import { hostAddress, isAddress } from '../../base/ip-address.ts';
+import { compareNames } from '../../base/sorted.ts';
 import type { Acl } from '../../client/admin/acls.ts';
 import { describeConfigs, ResourceType } from '../../client/admin/configs.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -13,7 +14,6 @@ import { matchesOperation, rangeOf } from '../../security/authorizer/acl-index.t
 import { findAcls } from '../acls.ts';
 import type { AdminClient } from '../admin-client.ts';
 import { causeOfError } from '../completeness/gap.ts';
-import { compareNames } from './partition-list.ts';
 
 /** The operations on a topic that exists. */
 export const TOPIC_OPERATIONS = [

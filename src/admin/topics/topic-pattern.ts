@@ -1,7 +1,7 @@
 /** Patterns of topic names, as Kafka's tools accept them. */
 import { wholeNameRegex } from '../../base/java/pattern.ts';
+import { compareNames } from '../../base/sorted.ts';
 import type { ListedTopic } from '../../client/admin/topics.ts';
-import { compareNames } from './partition-list.ts';
 
 /** Whether the pattern, as a regular expression, can only match its own text. */
 export function isPlainName(pattern: string): boolean {

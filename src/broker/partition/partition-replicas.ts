@@ -48,13 +48,6 @@ export class PartitionReplicas {
     return this.#remotes;
   }
 
-  /** The number of brokers that the high watermark waits for, including this one. */
-  get maximalIsrSize(): number {
-    let size = this.#isr.includes(this.#options.nodeId) ? 1 : 0;
-    for (const remote of this.#remotes) if (remote.inMaximalIsr) size++;
-    return size;
-  }
-
   find(brokerId: number): RemoteReplica | undefined {
     for (const remote of this.#remotes) if (remote.brokerId === brokerId) return remote;
     return undefined;

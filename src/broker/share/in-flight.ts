@@ -68,10 +68,6 @@ export class InFlight {
     });
   }
 
-  get spanCount(): number {
-    return this.#spans.length;
-  }
-
   /** Some records are acquired or are being written to the dead-letter topic. */
   get isBusy(): boolean {
     for (const { state } of this.#spans) {

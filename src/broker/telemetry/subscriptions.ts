@@ -1,5 +1,6 @@
 /** The cluster's client metrics subscriptions, read from its configs, and how they are matched to clients. */
 
+import { tryOr } from '../../base/try-or.ts';
 import { parseValue } from '../../config/config-key.ts';
 import { CLIENT_METRICS_KEYS } from '../../config/keys/group-keys.ts';
 import { type ConfigMap, ConfigResourceType, configResourceOf, type MetadataImage } from '../../metadata/image.ts';
@@ -73,11 +74,7 @@ function readSubscription(configs: ConfigMap): Subscription {
 }
 
 function compileMatcher(regex: string): Matcher | null {
-  try {
-    return compileLinearRegex(regex);
-  } catch {
-    return null;
-  }
+  return tryOr(() => compileLinearRegex(regex), null);
 }
 
 function matches({ match }: Subscription, client: ClientAttributes): boolean {

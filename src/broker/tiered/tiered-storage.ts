@@ -1,4 +1,6 @@
 /** A broker's tiered storage (KIP-405; Kafka's RemoteLogManager): the shared parts, and the timer of the periodic work. */
+
+import { getOrCreate } from '../../base/maps.ts';
 import { REMOTE_READ_CACHE } from '../../config/keys/kts-keys.ts';
 import type { ObjectStore } from '../../object-store/object-store.ts';
 import { REMOTE_LOG_METADATA_TOPIC } from '../../protocol/records/remote-log-events.ts';
@@ -139,12 +141,7 @@ export class TieredStorage implements RemoteTier {
   }
 
   #tiered(partition: Partition): TieredPartition {
-    let tiered = this.#partitions.get(partition);
-    if (tiered === undefined) {
-      tiered = new TieredPartition(this.context, partition);
-      this.#partitions.set(partition, tiered);
-    }
-    return tiered;
+    return getOrCreate(this.#partitions, partition, () => new TieredPartition(this.context, partition));
   }
 
   #schedule(delayMs: number): void {
@@ -187,8 +184,7 @@ export class TieredStorage implements RemoteTier {
       if (!(await tasks.checkpointOffsets(directory)))
         throw new Error(`the checkpoints of ${directory} cannot be written`);
     };
-    const writes = this.#checkpoints.get(directory) ?? new GroupCommit(write);
-    this.#checkpoints.set(directory, writes);
+    const writes = getOrCreate(this.#checkpoints, directory, () => new GroupCommit(write));
     return writes.run();
   }
 

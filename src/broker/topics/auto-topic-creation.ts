@@ -3,6 +3,7 @@
  * topics. Concurrent requests for a topic share one creation.
  */
 import type { Logger } from '../../base/logger.ts';
+import { getOrCreate } from '../../base/maps.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { internalTopic } from '../../coordinator/internal-topics.ts';
 import type { MetadataDelta } from '../../metadata/delta.ts';
@@ -76,12 +77,9 @@ export class AutoTopicCreation implements MetadataPublisher {
   }
 
   #createOnce(name: string, client: RequestContext | null): Promise<number> {
-    let creating = this.#creating.get(name);
-    if (!creating) {
-      creating = this.#createTopic(name, client).finally(() => this.#creating.delete(name));
-      this.#creating.set(name, creating);
-    }
-    return creating;
+    return getOrCreate(this.#creating, name, () =>
+      this.#createTopic(name, client).finally(() => this.#creating.delete(name)),
+    );
   }
 
   async #createTopic(name: string, client: RequestContext | null): Promise<number> {

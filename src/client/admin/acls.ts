@@ -6,7 +6,7 @@ import { deleteAclsRequest, deleteAclsResponse } from '../../protocol/messages/d
 import { describeAclsRequest, describeAclsResponse } from '../../protocol/messages/describe-acls.ts';
 import { ACL_OPERATIONS, PATTERN_TYPES, PERMISSIONS, RESOURCE_TYPES } from '../../security/authorizer/acl.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
-import { toKafkaError } from '../error-text.ts';
+import { errorOrNull, toKafkaError } from '../error-text.ts';
 
 const DESCRIBE_ACLS = api(describeAclsRequest, describeAclsResponse);
 const CREATE_ACLS = api(createAclsRequest, createAclsResponse);
@@ -113,9 +113,7 @@ export async function createAcls(cluster: ClusterClient, acls: readonly Acl[]): 
     },
     { operation: 'createAcls' },
   );
-  return response.results.map(({ errorCode, errorMessage }) =>
-    errorCode === 0 ? null : toKafkaError(errorCode, errorMessage),
-  );
+  return response.results.map(({ errorCode, errorMessage }) => errorOrNull(errorCode, errorMessage));
 }
 
 /** Returns, for each filter, the deleted ACLs or the error. */

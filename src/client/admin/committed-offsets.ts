@@ -94,13 +94,7 @@ export async function fetchOffsets(
 }
 
 export function groupByTopic<T extends TopicPartition>(list: readonly T[]): [string, T[]][] {
-  const grouped = new Map<string, T[]>();
-  for (const entry of list) {
-    const known = grouped.get(entry.topic);
-    if (known === undefined) grouped.set(entry.topic, [entry]);
-    else known.push(entry);
-  }
-  return [...grouped];
+  return [...Map.groupBy(list, ({ topic }) => topic)];
 }
 
 /** The result for each partition, keyed by `topic-partition`. `error` is null on success. */

@@ -82,13 +82,7 @@ export async function describeConfigs(
   resources: readonly Resource[],
   options: RoutingOptions & { readonly synonyms?: boolean } = {},
 ): Promise<ResourceConfigs[]> {
-  const byNode = new Map<number | 'any', Resource[]>();
-  for (const resource of resources) {
-    const node = nodeOf(cluster, resource, options);
-    const list = byNode.get(node);
-    if (list === undefined) byNode.set(node, [resource]);
-    else list.push(resource);
-  }
+  const byNode = Map.groupBy(resources, (resource) => nodeOf(cluster, resource, options));
   const results = await Promise.all([...byNode].map(([node, list]) => describeAt(cluster, node, list, options)));
   return results.flat();
 }

@@ -17,7 +17,7 @@ import { listGroupsRequest, listGroupsResponse } from '../../protocol/messages/l
 import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 import type { CallOptions, ClusterClient } from '../cluster/cluster-client.ts';
 import type { Coordinators } from '../cluster/coordinator.ts';
-import { toKafkaError } from '../error-text.ts';
+import { errorOrNull, toKafkaError } from '../error-text.ts';
 import type { TopicPartition } from '../offsets.ts';
 import { askAllBrokers, type Silence } from './all-brokers.ts';
 
@@ -295,7 +295,7 @@ export async function deleteGroup(
     },
   );
   const code = response.results[0]?.errorCode ?? -1;
-  return code === 0 ? null : toKafkaError(code);
+  return errorOrNull(code);
 }
 
 /** Removes members from a group by instance id or by member id, or by default all members. */

@@ -21,7 +21,7 @@ import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { callController, controllerError } from '../cluster/controller.ts';
 import { askLeaders } from '../cluster/partition-leaders.ts';
-import { toKafkaError } from '../error-text.ts';
+import { errorOrNull, toKafkaError } from '../error-text.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
 import { groupByTopic } from './committed-offsets.ts';
 
@@ -60,10 +60,6 @@ export function deleteRecords(
 /** The result for each `topic-partition`: null on success, otherwise the error. */
 export type PlacementOutcomes = Map<string, KafkaError | null>;
 
-function outcome(code: number, message: string | null): KafkaError | null {
-  return code === 0 ? null : toKafkaError(code, message);
-}
-
 /**
  * Elects leaders for the given partitions. With null, elects them for all partitions and omits those that need no
  * election from the result.
@@ -97,7 +93,7 @@ export async function electLeaders(
   const found: PlacementOutcomes = new Map();
   for (const { topic, partitionResult } of response.replicaElectionResults) {
     for (const { partitionId, errorCode, errorMessage } of partitionResult) {
-      found.set(partitionKey(topic, partitionId), outcome(errorCode, errorMessage));
+      found.set(partitionKey(topic, partitionId), errorOrNull(errorCode, errorMessage));
     }
   }
   return found;
@@ -160,7 +156,7 @@ export async function alterReassignments(
   const found: PlacementOutcomes = new Map();
   for (const { name, partitions } of response.responses) {
     for (const { partitionIndex, errorCode, errorMessage } of partitions) {
-      found.set(partitionKey(name, partitionIndex), outcome(errorCode, errorMessage));
+      found.set(partitionKey(name, partitionIndex), errorOrNull(errorCode, errorMessage));
     }
   }
   return found;
@@ -221,7 +217,7 @@ export async function alterReplicaLogDirs(
       const response = await cluster.call(ALTER_REPLICA_LOG_DIRS, { dirs }, options);
       for (const { topicName, partitions } of response.results) {
         for (const { partitionIndex, errorCode } of partitions) {
-          found.set(keyOf(brokerId, topicName, partitionIndex), outcome(errorCode, null));
+          found.set(keyOf(brokerId, topicName, partitionIndex), errorOrNull(errorCode, null));
         }
       }
     }),

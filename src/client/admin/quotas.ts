@@ -13,6 +13,14 @@ const ALTER_CLIENT_QUOTAS = api(alterClientQuotasRequest, alterClientQuotasRespo
 
 export type QuotaEntityType = 'user' | 'client-id' | 'ip';
 
+/** The combinations of entity types that can have a quota. */
+export const QUOTA_ENTITIES: readonly (readonly QuotaEntityType[])[] = [
+  ['user'],
+  ['client-id'],
+  ['user', 'client-id'],
+  ['ip'],
+];
+
 /** One part of a quota entity. A null `name` is the default, which applies to every entity without its own quota. */
 export interface QuotaEntityPart {
   readonly type: QuotaEntityType;

@@ -16,7 +16,7 @@ import {
 import { shareGroupDescribeRequest, shareGroupDescribeResponse } from '../../protocol/messages/share-group-describe.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import type { Coordinators } from '../cluster/coordinator.ts';
-import { toKafkaError } from '../error-text.ts';
+import { errorOrNull, toKafkaError } from '../error-text.ts';
 import type { TopicPartition } from '../offsets.ts';
 import { groupByTopic } from './committed-offsets.ts';
 
@@ -150,11 +150,10 @@ export async function deleteShareGroupOffsets(
     { groupId: id, topics: topics.map((topicName) => ({ topicName })) },
     { codeOf: ({ errorCode }) => errorCode, operation: 'deleteShareGroupOffsets' },
   );
-  const errorOf = (code: number, message: string | null) => (code === 0 ? null : toKafkaError(code, message));
-  const error = errorOf(response.errorCode, response.errorMessage);
+  const error = errorOrNull(response.errorCode, response.errorMessage);
   if (error !== null) return { error, topics: topics.map((topic) => ({ topic, error })) };
   const outcomes = response.responses.map(({ topicName, errorCode, errorMessage }) => {
-    return { topic: topicName, error: errorOf(errorCode, errorMessage) };
+    return { topic: topicName, error: errorOrNull(errorCode, errorMessage) };
   });
   return { error, topics: outcomes };
 }

@@ -1,4 +1,6 @@
 /** Topic administration: creates, lists, describes and deletes topics, and adds partitions. Results are per topic. */
+
+import { getOrCreate } from '../../base/maps.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { api } from '../../network/api.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -13,7 +15,7 @@ import {
 import { type MetadataResponse, metadataRequest, metadataResponse } from '../../protocol/messages/metadata.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { callController } from '../cluster/controller.ts';
-import { toKafkaError } from '../error-text.ts';
+import { errorOrNull, toKafkaError } from '../error-text.ts';
 
 const CREATE_TOPICS = api(createTopicsRequest, createTopicsResponse);
 const DELETE_TOPICS = api(deleteTopicsRequest, deleteTopicsResponse);
@@ -58,10 +60,6 @@ export interface TopicDescription {
 /** The result for each topic: null on success, otherwise the error. */
 export type Outcomes = Map<string, KafkaError | null>;
 
-function outcome(code: number, message: string | null): KafkaError | null {
-  return code === 0 ? null : toKafkaError(code, message);
-}
-
 export async function createTopics(
   cluster: ClusterClient,
   topics: readonly NewTopic[],
@@ -83,7 +81,7 @@ export async function createTopics(
     },
     { operation: 'createTopics', codesOf: (r) => r.topics.map((t) => t.errorCode) },
   );
-  return new Map(response.topics.map((t) => [t.name, outcome(t.errorCode, t.errorMessage)]));
+  return new Map(response.topics.map((t) => [t.name, errorOrNull(t.errorCode, t.errorMessage)]));
 }
 
 export async function deleteTopics(cluster: ClusterClient, names: readonly string[]): Promise<Outcomes> {
@@ -94,7 +92,7 @@ export async function deleteTopics(cluster: ClusterClient, names: readonly strin
     { topics: names.map((name) => ({ name })), timeoutMs },
     { operation: 'deleteTopics', codesOf: (r) => r.responses.map((t) => t.errorCode) },
   );
-  return new Map(response.responses.map((t) => [t.name ?? '', outcome(t.errorCode, t.errorMessage)]));
+  return new Map(response.responses.map((t) => [t.name ?? '', errorOrNull(t.errorCode, t.errorMessage)]));
 }
 
 /** A new partition count for a topic. */
@@ -125,7 +123,7 @@ export async function createPartitions(
     },
     { operation: 'createPartitions', codesOf: (r) => r.results.map((t) => t.errorCode) },
   );
-  return new Map(response.results.map((t) => [t.name, outcome(t.errorCode, t.errorMessage)]));
+  return new Map(response.results.map((t) => [t.name, errorOrNull(t.errorCode, t.errorMessage)]));
 }
 
 /** An entry in the result of `listTopics`. */
@@ -215,12 +213,10 @@ async function describeByPages(
         found.set(name, toKafkaError(topic.errorCode));
         continue;
       }
-      let entry = gathered.get(name);
-      if (entry === undefined) {
+      const entry = getOrCreate(gathered, name, () => {
         const partitions: PartitionDescription[] = [];
-        entry = { description: { name, id: topic.topicId, isInternal: topic.isInternal, partitions }, partitions };
-        gathered.set(name, entry);
-      }
+        return { description: { name, id: topic.topicId, isInternal: topic.isInternal, partitions }, partitions };
+      });
       for (const p of topic.partitions) {
         entry.partitions.push({
           partition: p.partitionIndex,

@@ -3,6 +3,7 @@
  * requires. Acknowledgements are sent with the next fetch or in a separate request.
  */
 import { asError } from '../../base/as-error.ts';
+import { getOrCreate } from '../../base/maps.ts';
 import { api } from '../../network/api.ts';
 import { upgradeFetchedRecords } from '../../protocol/batch/fetched-formats.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -10,7 +11,7 @@ import type { KafkaError } from '../../protocol/kafka-error.ts';
 import { shareAcknowledgeRequest, shareAcknowledgeResponse } from '../../protocol/messages/share-acknowledge.ts';
 import { type ShareFetchResponse, shareFetchRequest, shareFetchResponse } from '../../protocol/messages/share-fetch.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
-import { toKafkaError } from '../error-text.ts';
+import { errorOrNull, toKafkaError } from '../error-text.ts';
 import { partitionKey } from '../offsets.ts';
 import { type Acknowledgements, acknowledgementBatches, type SharePartition } from './acknowledgements.ts';
 import type { ShareConsumerSettings } from './settings.ts';
@@ -38,9 +39,8 @@ interface TopicOf<P> {
 function byTopicId<P>(list: readonly SharePartition[], partitionOf: (one: SharePartition) => P): TopicOf<P>[] {
   const topics = new Map<string, TopicOf<P>>();
   for (const one of list) {
-    const topic = topics.get(one.topicId) ?? { topicId: one.topicId, partitions: [] };
+    const topic = getOrCreate(topics, one.topicId, () => ({ topicId: one.topicId, partitions: [] }));
     topic.partitions.push(partitionOf(one));
-    topics.set(one.topicId, topic);
   }
   return [...topics.values()];
 }
@@ -203,7 +203,7 @@ export class ShareLeader {
   #reportOutcomes(sent: readonly Acknowledgements[], codes: Codes): void {
     for (const one of sent) {
       const { code, message } = codes.get(keyOf(one)) ?? { code: 0, message: null };
-      this.#options.onOutcome(one, code === 0 ? null : toKafkaError(code, message));
+      this.#options.onOutcome(one, errorOrNull(code, message));
     }
   }
 

@@ -1,6 +1,6 @@
 /** Validates the combination of `acls` options, in the same order as Kafka's tool. */
 import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
+import { conflictText, usageError } from '../../console/command-error.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 
 const ACTIONS = ['add', 'remove', 'list'] as const;
@@ -10,7 +10,7 @@ function exclusive(options: ParsedOptions, used: string, others: readonly string
   if (!options.has(used)) return;
   for (const other of others) {
     if (!options.has(other)) continue;
-    const text = `Option "[${used}]" can't be used with option "[${other}]"`;
+    const text = conflictText(used, other);
     throw usageError(`--${used} cannot be combined with --${other}`, undefined, text);
   }
 }

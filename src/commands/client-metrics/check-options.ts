@@ -1,6 +1,6 @@
 /** Validates the option combinations of `client-metrics`, in the same order as Kafka's tool. */
 import type { CommandContext } from '../../console/command.ts';
-import { type CommandError, usageError } from '../../console/command-error.ts';
+import { optionConflict, usageError } from '../../console/command-error.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 
 const ACTIONS = ['alter', 'clients', 'delete', 'describe', 'list'] as const;
@@ -20,11 +20,6 @@ export function nameOf({ mode }: CommandContext, options: ParsedOptions): string
   return options.value('name') ?? (mode === 'default' ? options.words[0] : undefined);
 }
 
-function conflictError(action: MetricsAction, other: string): CommandError {
-  const strictText = `Option "[${action}]" can't be used with option "[${other}]"`;
-  return usageError(`--${action} cannot be combined with --${other}`, 'remove one of them', strictText);
-}
-
 export function checkMetricsOptions(context: CommandContext, options: ParsedOptions): MetricsAction {
   const [action, second] = ACTIONS.filter((one) => options.has(one));
   if (action === undefined || second !== undefined) {
@@ -39,7 +34,7 @@ export function checkMetricsOptions(context: CommandContext, options: ParsedOpti
     throw usageError('--bootstrap-server must be specified.');
   }
   const other = CONFLICTING_OPTIONS[action].find((name) => options.has(name));
-  if (other !== undefined) throw conflictError(action, other);
+  if (other !== undefined) throw optionConflict(action, other, 'remove one of them');
   const isNamed = nameOf(context, options) !== undefined;
   if (action === 'alter' && isNamed === options.has('generate-name')) {
     const strictText = 'One of --name or --generate-name must be specified with --alter.';

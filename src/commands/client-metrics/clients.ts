@@ -7,6 +7,7 @@ import { type PushingClient, pushedMetrics } from '../../admin/cluster/pushed-me
 import { spanText } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
+import { compareNames } from '../../base/sorted.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { fitTable } from '../../console/show/fit-table.ts';
 import { countText } from '../../console/show/quantity.ts';
@@ -176,11 +177,9 @@ function metricsSheet(client: PushingClient): Sheet {
     attributes.map(([key, text]) => `${key}=${text}`).join(' ') || null,
     Number.isInteger(value) ? value : Number(value.toPrecision(6)),
   ]);
-  rows.sort((a, b) => compare(String(a[0]), String(b[0])) || compare(String(a[1]), String(b[1])));
+  rows.sort((a, b) => compareNames(String(a[0]), String(b[0])) || compareNames(String(a[1]), String(b[1])));
   return { title: printable(clientId), detail: printable(about.join(', ')), columns: METRIC_COLUMNS, rows };
 }
-
-const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 function resourceOf({ points }: PushingClient): MetricPoint['resource'] {
   return points[0]?.resource ?? [];

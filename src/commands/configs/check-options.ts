@@ -3,7 +3,7 @@ import { ENTITY_TYPES, type Entities } from '../../admin/configs/config-entities
 import { javaInteger } from '../../base/java/parse-number.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import type { CommandContext } from '../../console/command.ts';
-import { type CommandError, usageError } from '../../console/command-error.ts';
+import { type CommandError, conflictText, usageError } from '../../console/command-error.ts';
 import { defaultTopic } from '../../console/connection/profiles.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { isResolvable } from '../../runtime/net/host-names.ts';
@@ -30,7 +30,7 @@ function actionOf(options: ParsedOptions): ConfigsAction {
   if (options.has('alter')) return 'alter';
   for (const other of ['add-config', 'delete-config']) {
     if (!options.has(other)) continue;
-    const strictText = `Option "[describe]" can't be used with option "[${other}]"`;
+    const strictText = conflictText('describe', other);
     throw usageError(`--${other} cannot be combined with --describe`, 'use --alter', strictText);
   }
   return 'describe';

@@ -4,6 +4,7 @@
  */
 import { excerpt } from '../../base/excerpt.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { tryOr } from '../../base/try-or.ts';
 import type { EncodedHeader } from '../../client/producer/batch-writer.ts';
 import { CommandError } from '../../console/command-error.ts';
 import type { Bytes } from '../../protocol/batch/record-encoding.ts';
@@ -63,11 +64,7 @@ function checkDistinct(pairs: readonly (readonly [string, string, string, string
  */
 function headersSeparatorOf(text: string, asJava: boolean): string | RegExp {
   if (!asJava) return text.replace(/^\\(?=[^a-z\d]$)/i, '');
-  try {
-    return new RegExp(text);
-  } catch {
-    return text;
-  }
+  return tryOr(() => new RegExp(text), text);
 }
 
 /** Returns undefined if every line is just a value, without a key or headers. */

@@ -1,6 +1,6 @@
 /** Validates the combination of `delegation-tokens` options, in the same order as Kafka's tool. */
 import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
+import { optionConflict, usageError } from '../../console/command-error.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 
 const ACTIONS = ['create', 'renew', 'expire', 'describe'] as const;
@@ -44,6 +44,5 @@ export function checkTokenOptions({ mode }: CommandContext, options: ParsedOptio
   }
   const other = NOT_WITH[action].find((name) => options.has(name));
   if (other === undefined) return action;
-  const strictText = `Option "[${action}]" can't be used with option "[${other}]"`;
-  throw usageError(`--${action} cannot be combined with --${other}`, 'remove one of them', strictText);
+  throw optionConflict(action, other, 'remove one of them');
 }

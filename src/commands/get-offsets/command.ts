@@ -3,10 +3,11 @@
 import { partitionGap } from '../../admin/completeness/offset-lookup.ts';
 import { DATE_TIME_FORMS, parseTime } from '../../admin/records/time.ts';
 import { rejectHiddenTopic } from '../../admin/topics/hidden-topic.ts';
-import { compareNames, inOrder, partitionText } from '../../admin/topics/partition-list.ts';
+import { inOrder, partitionText } from '../../admin/topics/partition-list.ts';
 import { type TopicOffset, topicOffsets } from '../../admin/topics/topic-offsets.ts';
 import { escapeExistingNames } from '../../admin/topics/topic-pattern.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { compareNames } from '../../base/sorted.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { errorText, toKafkaError } from '../../client/error-text.ts';

@@ -1,9 +1,10 @@
 /** Formats log directories as the JSON of kafka-log-dirs.sh, or as tables with the largest partitions first. */
 import type { LogDirectories } from '../../admin/cluster/log-directories.ts';
-import { compareNames, partitionText } from '../../admin/topics/partition-list.ts';
+import { partitionText } from '../../admin/topics/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
 import { plural } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
+import { compareNames } from '../../base/sorted.ts';
 import type { LogDirectory } from '../../client/admin/cluster.ts';
 import { errorText } from '../../client/error-text.ts';
 import type { Cell, Column, Sheet, Shown } from '../../console/show/shown.ts';

@@ -1,7 +1,7 @@
 /** Validates the option combinations of `share-groups`, in the same order as Kafka's tool. */
 import type { CommandContext } from '../../console/command.ts';
-import { type CommandError, usageError } from '../../console/command-error.ts';
-import { groupsOf, rejectExtraGroups } from '../../console/groups/check-options.ts';
+import { type CommandError, optionConflict, usageError } from '../../console/command-error.ts';
+import { groupsOf, rejectConflicts, rejectExtraGroups } from '../../console/groups/check-options.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 
 const ACTIONS = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'] as const;
@@ -63,22 +63,7 @@ function checkReset(options: ParsedOptions, hasGroup: boolean, isStrict: boolean
     const all = SCENARIOS.map((name) => `[${name}]`).join(', ');
     throw invalidOptions('reset-offsets', `takes one of these options: ${all}`, 'for example --to-earliest');
   }
-  if (second !== undefined) throw exclusive(scenario, second);
-}
-
-function exclusive(one: string, other: string): CommandError {
-  const strictText = `Option "[${one}]" can't be used with option "[${other}]"`;
-  return usageError(`--${one} cannot be combined with --${other}`, 'use only one of them', strictText);
-}
-
-function checkPairs(options: ParsedOptions): void {
-  const pairs = [
-    ['group', 'all-groups'],
-    ['group', 'list'],
-    ['topic', 'all-topics'],
-    ['topic', 'list'],
-  ] as const;
-  for (const [one, other] of pairs) if (options.has(one) && options.has(other)) throw exclusive(one, other);
+  if (second !== undefined) throw optionConflict(scenario, second);
 }
 
 export function checkShareGroupsOptions(context: CommandContext, options: ParsedOptions): ShareGroupsAction {
@@ -95,7 +80,8 @@ export function checkShareGroupsOptions(context: CommandContext, options: Parsed
       'add --group ID --topic NAME',
     );
   }
-  checkPairs(options);
+  rejectConflicts(options, 'group', ['all-groups', 'list']);
+  rejectConflicts(options, 'topic', ['all-topics', 'list']);
   rejectExtraGroups(context, options, ['reset-offsets', 'delete-offsets']);
   const [action, second] = ACTIONS.filter((one) => options.has(one));
   if (action !== undefined && second === undefined) return action;

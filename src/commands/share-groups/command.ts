@@ -2,8 +2,8 @@
 
 import type { GroupsClient } from '../../admin/groups/groups.ts';
 import { shareGroup } from '../../admin/groups/share-groups.ts';
-import { compareNames } from '../../admin/topics/partition-list.ts';
 import { inSetOrder } from '../../base/java/order.ts';
+import { compareNames } from '../../base/sorted.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import type { CommandError } from '../../console/command-error.ts';

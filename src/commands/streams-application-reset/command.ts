@@ -3,7 +3,7 @@ import { EXIT } from '../../base/kts-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
-import { type CommandError, usageError } from '../../console/command-error.ts';
+import { type CommandError, optionConflict, usageError } from '../../console/command-error.ts';
 import { checkProperties, connect } from '../../console/connection/connect.ts';
 import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
 import { failureText } from '../../console/errors/java-exceptions.ts';
@@ -26,9 +26,8 @@ function checkResetOptions(options: ParsedOptions): string {
   const [first, second] = TARGETS.filter((name) => options.has(name));
   const pair = second === undefined ? ['config-file', 'command-config'] : [first, second];
   if (!pair.every((name) => name !== undefined && options.has(name))) return id;
-  const [one, other] = pair;
-  const strictText = `Option "[${one}]" can't be used with option "[${other}]"`;
-  throw usageError(`--${one} cannot be combined with --${other}`, 'use only one of them', strictText);
+  const [one, other] = pair as [string, string];
+  throw optionConflict(one, other);
 }
 
 const OLD_CONFIG =

@@ -1,7 +1,7 @@
 /** Validates the option combinations of `streams-groups`, in the same order as Kafka's tool. */
 import type { CommandContext } from '../../console/command.ts';
-import { type CommandError, usageError } from '../../console/command-error.ts';
-import { groupsOf, RESET_SCENARIOS, rejectExtraGroups } from '../../console/groups/check-options.ts';
+import { type CommandError, optionConflict, usageError } from '../../console/command-error.ts';
+import { groupsOf, RESET_SCENARIOS, rejectConflicts, rejectExtraGroups } from '../../console/groups/check-options.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 
 const ACTIONS = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'] as const;
@@ -15,11 +15,6 @@ const NO_TOPICS = 'Kafka Streams does not support topic-specific offset deletion
 
 function invalidOptions(option: string, strictText: string, hint: string): CommandError {
   return usageError(`invalid use of --${option}`, hint, `Option [${option}] ${strictText}`);
-}
-
-function exclusive(one: string, other: string): CommandError {
-  const strictText = `Option "[${one}]" can't be used with option "[${other}]"`;
-  return usageError(`--${one} cannot be combined with --${other}`, 'use only one of them', strictText);
 }
 
 function checkDescribe(options: ParsedOptions, isNamed: boolean, isStrict: boolean): void {
@@ -47,7 +42,7 @@ function checkReset(options: ParsedOptions, isNamed: boolean, isStrict: boolean)
   }
   if (!isNamed) throw invalidOptions('reset-offsets', ONE_GROUP, 'add --group ID or --all-groups');
   const [first, second] = RESET_SCENARIOS.filter((name) => options.has(name)).sort();
-  if (first !== undefined && second !== undefined) throw exclusive(first, second);
+  if (first !== undefined && second !== undefined) throw optionConflict(first, second);
 }
 
 function checkInternalTopics(options: ParsedOptions): void {
@@ -90,8 +85,7 @@ export function checkStreamsGroupsOptions(context: CommandContext, options: Pars
     throw usageError('--execute requires --reset-offsets', 'the other actions run without it', text);
   }
   checkInternalTopics(options);
-  for (const other of ['all-groups', 'list'])
-    if (options.has('group') && options.has(other)) throw exclusive('group', other);
+  rejectConflicts(options, 'group', ['all-groups', 'list']);
   rejectExtraGroups(context, options, ['delete-offsets']);
   const [action, second] = ACTIONS.filter((one) => options.has(one));
   if (action !== undefined && second === undefined) return action;

@@ -5,6 +5,7 @@ import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
 import { sizeText } from '../../base/size-text.ts';
+import { tryOr } from '../../base/try-or.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { connect } from '../../console/connection/connect.ts';
@@ -105,7 +106,8 @@ export default class TailSource extends Command<Preview> {
   /** Rejects arguments that cannot be followed, and warns of those that match nothing yet. */
   #checkFiles(): void {
     for (const word of this.options.words) {
-      const stat = unlessFailing(() => this.context.runtime.files.statSync(word));
+      // The collector reports a path that it may not access.
+      const stat = tryOr(() => this.context.runtime.files.statSync(word), undefined);
       if (stat?.isDirectory)
         throw usageError(`${word} is a directory`, `name its files, as in '${join(word, '*.log')}'`);
       if (word === '-' || stat?.isSpecial) {
@@ -225,20 +227,11 @@ export default class TailSource extends Command<Preview> {
   }
 }
 
-/** The collector reports a path that it may not access. */
-function unlessFailing<T>(call: () => T): T | undefined {
-  try {
-    return call();
-  } catch {
-    return undefined;
-  }
-}
-
 function hasMatch(glob: string, isExcluded: (path: string) => boolean): boolean {
   const group = compileGroup(glob, 0);
   const isIn = (directory: string) =>
     nodeFollowedFiles.list(directory)?.some((name) => group.matches(name) && !isExcluded(join(directory, name)));
-  return unlessFailing(() => group.directories(nodeFollowedFiles).some(isIn)) ?? true;
+  return tryOr(() => group.directories(nodeFollowedFiles).some(isIn), true);
 }
 
 function progressText(collector: Collector, clock: Clock): () => string {

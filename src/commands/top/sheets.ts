@@ -7,6 +7,7 @@ import { exactValue, rankOf } from '../../admin/completeness/measured.ts';
 import type { GroupDelay } from '../../admin/groups/group-delays.ts';
 import { spanText } from '../../base/duration.ts';
 import { sizeText } from '../../base/size-text.ts';
+import { compareNames } from '../../base/sorted.ts';
 import { delayData, measuredText } from '../../console/show/measured-text.ts';
 import { countText, growthText } from '../../console/show/quantity.ts';
 import type { Cell, Column, Mark, Sheet } from '../../console/show/shown.ts';
@@ -54,9 +55,7 @@ export function topicSheet(
   { isCsv = false, hasTieredStorage = false } = {},
 ): Sheet {
   const cellsOf = isCsv ? (rates: Rates) => Object.values(plainRates(rates)) : rateCells;
-  const sorted = topics.toSorted(
-    (a, b) => amountOf(b, order) - amountOf(a, order) || (a.topic < b.topic ? -1 : a.topic > b.topic ? 1 : 0),
-  );
+  const sorted = topics.toSorted((a, b) => amountOf(b, order) - amountOf(a, order) || compareNames(a.topic, b.topic));
   return {
     columns: [
       { head: 'TOPIC', key: 'topic', mark: () => 'name' },

@@ -2,7 +2,7 @@
 
 import { shellQuoted } from '../../base/shell-words.ts';
 import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
+import { conflictText, usageError } from '../../console/command-error.ts';
 import { defaultTopic } from '../../console/connection/profiles.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 
@@ -10,7 +10,7 @@ const ACTIONS = ['list', 'describe', 'create', 'alter', 'empty', 'delete'] as co
 export type TopicsAction = (typeof ACTIONS)[number];
 
 function conflict(used: string, other: string, message: string): never {
-  throw usageError(message, undefined, `Option "[${used}]" can't be used with option "[${other}]"`);
+  throw usageError(message, undefined, conflictText(used, other));
 }
 
 /** Rejects `option` if it is combined with an action outside `actions`, or with any option in `others`. */

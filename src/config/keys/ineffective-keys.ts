@@ -2,6 +2,8 @@
  * Decides whether a broker key has no effect on a node, with or without a listener prefix, as a static or dynamic
  * config.
  */
+
+import { tryOr } from '../../base/try-or.ts';
 import type { BrokerConfig } from '../broker-config.ts';
 import { type ConfigKey, canonicalText } from '../config-key.ts';
 import { brokerKey, withoutListenerPrefix } from '../config-layers.ts';
@@ -115,9 +117,5 @@ function isReadOnlyAtRunTime(name: string, row: ConfigKey, config: BrokerConfig)
 /** A key that is set to its default changes nothing. */
 function isDefault(row: ConfigKey, text: string): boolean {
   if (!BROKER_KEYS.has(row.name) || typeof row.default !== 'string') return false;
-  try {
-    return canonicalText(row, text) === row.default;
-  } catch {
-    return false;
-  }
+  return tryOr(() => canonicalText(row, text) === row.default, false);
 }

@@ -2,6 +2,8 @@
  * Validates the configs of topics, brokers, groups and client metrics subscriptions. Every failure is a KafkaError with
  * the code and message that Kafka's controller returns.
  */
+
+import { tryOr } from '../../base/try-or.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { assignorNames } from '../assignors.ts';
 import { BrokerConfig } from '../broker-config.ts';
@@ -317,9 +319,5 @@ function checkClientPattern(pattern: string): void {
 }
 
 function isRegex(text: string): boolean {
-  try {
-    return new RegExp(text).source.length > 0;
-  } catch {
-    return false;
-  }
+  return tryOr(() => new RegExp(text).source.length > 0, false);
 }

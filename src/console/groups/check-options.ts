@@ -1,6 +1,6 @@
 /** Validates the option combinations of `consumer-groups`, in the same order as Kafka's tool. */
 import type { CommandContext } from '../command.ts';
-import { usageError } from '../command-error.ts';
+import { optionConflict, usageError } from '../command-error.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 
 const ACTIONS = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets', 'validate-regex'] as const;
@@ -33,6 +33,12 @@ export function rejectExtraGroups(context: CommandContext, options: ParsedOption
   if (context.mode === 'strict' || change === undefined) return;
   const extra = single.includes(change) ? groupsOf(context, options)[1] : undefined;
   if (extra !== undefined) throw usageError(`unexpected argument '${extra}'`, `--${change} accepts only one group`);
+}
+
+/** Rejects the option `one` together with any of `others`. */
+export function rejectConflicts(options: ParsedOptions, one: string, others: readonly string[]): void {
+  const other = options.has(one) ? others.find((name) => options.has(name)) : undefined;
+  if (other !== undefined) throw optionConflict(one, other);
 }
 
 function checkDescribe(options: ParsedOptions, hasGroup: boolean, strict: boolean): void {
@@ -70,13 +76,7 @@ function checkReset(context: CommandContext, options: ParsedOptions, hasGroup: b
     throw usageError('missing group to reset', 'add --group ID or --all-groups', strictText);
   }
   const [first, second] = RESET_SCENARIOS.filter((scenario) => options.has(scenario)).sort();
-  if (first !== undefined && second !== undefined) {
-    throw usageError(
-      `--${first} cannot be combined with --${second}`,
-      'use only one of them',
-      `Option "[${first}]" can't be used with option "[${second}]"`,
-    );
-  }
+  if (first !== undefined && second !== undefined) throw optionConflict(first, second);
   if (first === undefined) {
     const all = RESET_SCENARIOS.map((scenario) => `[${scenario}]`).join(', ');
     throw usageError(
@@ -89,18 +89,6 @@ function checkReset(context: CommandContext, options: ParsedOptions, hasGroup: b
     const strictText = 'One of the reset scopes should be defined: --all-topics, --topic.';
     throw usageError('missing topics to reset', 'add --topic NAME or --all-topics', strictText);
   }
-}
-
-function checkPairs(options: ParsedOptions): void {
-  const not = (one: string, other: string) => {
-    if (!options.has(one) || !options.has(other)) return;
-    const strictText = `Option "[${one}]" can't be used with option "[${other}]"`;
-    throw usageError(`--${one} cannot be combined with --${other}`, 'use only one of them', strictText);
-  };
-  not('group', 'all-groups');
-  not('group', 'list');
-  not('all-groups', 'list');
-  not('topic', 'list');
 }
 
 export function checkGroupsOptions(context: CommandContext, options: ParsedOptions): GroupsAction {
@@ -123,7 +111,9 @@ export function checkGroupsOptions(context: CommandContext, options: ParsedOptio
     throw usageError('--delete-offsets requires a group and a topic', 'add --group ID --topic NAME', strictText);
   }
   if (options.has('reset-offsets')) checkReset(context, options, hasGroup);
-  checkPairs(options);
+  rejectConflicts(options, 'group', ['all-groups', 'list']);
+  rejectConflicts(options, 'all-groups', ['list']);
+  rejectConflicts(options, 'topic', ['list']);
   rejectExtraGroups(context, options, ['delete-offsets']);
   const [action] = actions;
   if (action === undefined || actions.length > 1) {

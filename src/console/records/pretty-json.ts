@@ -2,7 +2,7 @@
  * Colours and indents JSON for people. Only white space changes: the text is never converted to values, so 64-bit
  * numbers, duplicate names and the order of names are preserved.
  */
-import { printable } from '../../base/printable.ts';
+import { printable, unicodeEscape } from '../../base/printable.ts';
 import { tryJson } from '../../base/try-json.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
@@ -36,10 +36,6 @@ export type PrettyJson = (text: string, placement?: JsonPlacement) => string | u
 function isJsonContainer(text: string): boolean {
   if (text.length > MAX_PRETTY_LENGTH || !/^\s*[{[]/.test(text)) return false;
   return tryJson(text) !== undefined;
-}
-
-function unicodeEscape(character: string): string {
-  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 
 function indented(tokens: readonly string[], style: (token: string, at: number) => string): string | undefined {

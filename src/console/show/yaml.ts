@@ -6,15 +6,12 @@
  * (`localhost:9092`), writes multi-line strings as blocks and cannot keep only lists of numbers on one line. It also
  * takes three times as long per record, and about 12 ms to load.
  */
+import { unicodeEscape } from '../../base/printable.ts';
 
 const PLAIN = /^[A-Za-z_/][\w ./@+-]*$/;
 const WORDS = /^(?:true|false|null|yes|no|on|off|y|n)$/i;
 /** Characters that JSON leaves unescaped, but that YAML forbids or reads as line breaks. */
 const UNPRINTABLE = /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g;
-
-function unicodeEscape(character: string): string {
-  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
-}
 
 function scalar(value: unknown): string {
   if (typeof value !== 'string') return JSON.stringify(value ?? null);

@@ -4,6 +4,7 @@
  */
 
 import { isInternalTopic } from '../../admin/topics/internal-topic.ts';
+import { listExcerpt } from '../../base/excerpt.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -22,11 +23,6 @@ interface Question {
   readonly hint: string;
   /** Whether the action is irreversible, in which case a prefix of a name is not accepted. */
   readonly isIrreversible?: boolean;
-}
-
-function listOf(names: readonly string[]): string {
-  const shown = names.slice(0, LISTED).join(', ');
-  return names.length > LISTED ? `${shown} and ${names.length - LISTED} more` : shown;
 }
 
 async function namesOf(cluster: ClusterClient): Promise<string[]> {
@@ -53,7 +49,7 @@ export async function askForTopic(
 ): Promise<string> {
   const names = await namesOf(cluster);
   if (names.length === 0) throw usageError('the cluster has no topics', 'create one with: kts topics --create NAME');
-  if (!canPrompt(context)) throw usageError(MISSING_TOPIC, `${hint}; available topics: ${listOf(names)}`);
+  if (!canPrompt(context)) throw usageError(MISSING_TOPIC, `${hint}; available topics: ${listExcerpt(names, LISTED)}`);
   const err = (text: string) => context.output.err(text);
   const width = String(Math.min(names.length, LISTED)).length;
   for (const [i, name] of names.slice(0, LISTED).entries()) err(`${String(i + 1).padStart(width + 2)}  ${name}\n`);

@@ -1,12 +1,8 @@
 /** The broker settings that groups depend on. They are read on each use, so that dynamic changes take effect. */
 import type { BrokerConfig } from '../../config/broker-config.ts';
-import {
-  type ConsumerGroupConfig,
-  consumerGroupConfig,
-  DEFAULT_CONSUMER_GROUP_CONFIG,
-} from './consumer/consumer-config.ts';
-import { DEFAULT_SHARE_GROUP_CONFIG, type ShareGroupConfig, shareGroupConfig } from './share/share-config.ts';
-import { DEFAULT_STREAMS_GROUP_CONFIG, type StreamsGroupConfig, streamsGroupConfig } from './streams/streams-config.ts';
+import { type ConsumerGroupConfig, consumerGroupConfig } from './consumer/consumer-config.ts';
+import { type ShareGroupConfig, shareGroupConfig } from './share/share-config.ts';
+import { type StreamsGroupConfig, streamsGroupConfig } from './streams/streams-config.ts';
 
 export interface GroupCoordinatorConfig {
   /** group.initial.rebalance.delay.ms */
@@ -61,23 +57,6 @@ export function groupCoordinatorConfig(config: BrokerConfig): GroupCoordinatorCo
     share: shareGroupConfig(config),
   };
 }
-
-export const DEFAULT_GROUP_CONFIG: GroupCoordinatorConfig = {
-  initialRebalanceDelayMs: 3_000,
-  gatheringMs: GATHERING_MS,
-  minSessionTimeoutMs: 6_000,
-  maxSessionTimeoutMs: 1_800_000,
-  maxSize: 2_147_483_647,
-  offsetMetadataMaxBytes: 4_096,
-  offsetsRetentionMs: 10_080 * 60_000,
-  offsetsRetentionCheckIntervalMs: 600_000,
-  offsetCommitTimeoutMs: 5_000,
-  offsetsTopicCompressionCodec: 0,
-  transactionMaxTimeoutMs: 900_000,
-  consumer: DEFAULT_CONSUMER_GROUP_CONFIG,
-  streams: DEFAULT_STREAMS_GROUP_CONFIG,
-  share: DEFAULT_SHARE_GROUP_CONFIG,
-};
 
 /**
  * How long a new member's JoinGroup may wait. Its session has not started, and a lost connection looks the same as an

@@ -38,18 +38,6 @@ export function groupTimeoutsConfig(config: BrokerConfig, kind: TimedGroup): Gro
   };
 }
 
-export const DEFAULT_GROUP_TIMEOUTS: GroupTimeoutsConfig = {
-  sessionTimeoutMs: 45_000,
-  minSessionTimeoutMs: 45_000,
-  maxSessionTimeoutMs: 60_000,
-  heartbeatIntervalMs: 5_000,
-  minHeartbeatIntervalMs: 5_000,
-  maxHeartbeatIntervalMs: 15_000,
-  assignmentIntervalMs: 1_000,
-  minAssignmentIntervalMs: 0,
-  maxAssignmentIntervalMs: 15_000,
-};
-
 /** Returns a group's settings, with its overrides clamped to the broker's current bounds. */
 export function timeoutsOf(
   image: MetadataImage,

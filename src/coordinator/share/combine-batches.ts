@@ -2,6 +2,8 @@
  * Merges overlapping state batches into the fewest non-overlapping ones (Kafka's PersisterStateBatchCombiner). Where
  * two overlap, the one with the higher delivery count wins; with equal counts, the later state wins.
  */
+
+import { bisect } from '../../base/sorted.ts';
 import type { ShareStateBatch } from './persister.ts';
 
 /**
@@ -35,13 +37,7 @@ function cut(batch: ShareStateBatch, startOffset: number): ShareStateBatch[] {
 
 /** Returns the index of the first batch that ends at or after the offset. */
 function indexAt(batches: readonly ShareStateBatch[], offset: number): number {
-  let [low, high] = [0, batches.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((batches[middle] as ShareStateBatch).lastOffset < offset) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return bisect(batches, (batch) => batch.lastOffset < offset);
 }
 
 function joined(batches: ShareStateBatch[]): ShareStateBatch[] {

@@ -1,7 +1,9 @@
 /** The settings that AWS's tools take from the environment and from the shared `config` and `credentials` files. */
 import { join } from 'node:path';
 import { asError } from '../../base/as-error.ts';
+import { getOrCreate } from '../../base/maps.ts';
 import { printable } from '../../base/printable.ts';
+import { tryOr } from '../../base/try-or.ts';
 import type { HttpProxy } from '../../runtime/net/proxy.ts';
 import { environmentProxy } from '../../runtime/net/proxy.ts';
 import type { Processes } from '../../runtime/process/processes.ts';
@@ -104,9 +106,7 @@ export class AwsSettings {
   }
 
   #shared(variable: string, name: string): Map<string, Section> {
-    const sections = this.#sections.get(name) ?? parseSections(this.#sharedText(variable, name));
-    this.#sections.set(name, sections);
-    return sections;
+    return getOrCreate(this.#sections, name, () => parseSections(this.#sharedText(variable, name)));
   }
 
   #sharedText(variable: string, name: string): string {
@@ -122,11 +122,7 @@ export class AwsSettings {
   }
 
   #seesHome(): boolean {
-    try {
-      return this.#files.statSync(join(this.#environment.homeDirectory, '.aws')) !== null;
-    } catch {
-      return false;
-    }
+    return tryOr(() => this.#files.statSync(join(this.#environment.homeDirectory, '.aws')) !== null, false);
   }
 }
 

@@ -6,7 +6,7 @@
  * Names in generated code: `b` bytes, `p` position, `e` end, `c` the cursor shared with helpers.
  */
 import { STRUCT_DEFAULT } from '../schema.ts';
-import { FIXED_SIZE, type FieldPlan, type StructPlan } from './plan.ts';
+import { type FieldPlan, isFixed, isInline, type StructPlan, sizeOf } from './plan.ts';
 import { MAX_ELEMENTS, MAX_STRING_BYTES } from './reader.ts';
 import { at, functionName, quoted, Source } from './source.ts';
 
@@ -304,19 +304,6 @@ function countsElements({ fields }: StructPlan): boolean {
 
 /** The key for a struct's unknown tags in the map of target variables. */
 const UNKNOWN = { name: 'unknownTags' } as FieldPlan;
-
-function isFixed(field: FieldPlan): boolean {
-  return !field.array && field.primitive !== null && FIXED_SIZE[field.primitive] > 0;
-}
-
-/** A non-nullable struct is read inline as part of its parent. */
-function isInline(field: FieldPlan): boolean {
-  return !field.array && field.primitive === null && !field.nullable;
-}
-
-function sizeOf(field: FieldPlan): number {
-  return field.primitive === null ? 0 : FIXED_SIZE[field.primitive];
-}
 
 function prefixSize(step: Step): number {
   if (step.kind !== 'variable' || step.field.flexible) return 1;

@@ -7,7 +7,7 @@
  * cases that are delegated to closures.
  */
 import { STRUCT_DEFAULT } from '../schema.ts';
-import { FIXED_SIZE, type FieldPlan, type StructPlan } from './plan.ts';
+import { type FieldPlan, isFixed, isInline, type StructPlan, sizeOf } from './plan.ts';
 import { at, functionName, quoted, Source } from './source.ts';
 
 /** The helpers that generated encoders may call, by name. */
@@ -358,19 +358,6 @@ class EncoderGenerator {
     source.line(`p = w.closeTag(${start}, p);`);
     this.#reload();
   }
-}
-
-function isFixed(field: FieldPlan): boolean {
-  return !field.array && field.primitive !== null && FIXED_SIZE[field.primitive] > 0;
-}
-
-/** A non-nullable struct is written inline as part of its parent. */
-function isInline(field: FieldPlan): boolean {
-  return !field.array && field.primitive === null && !field.nullable;
-}
-
-function sizeOf(field: FieldPlan): number {
-  return field.primitive === null ? 0 : FIXED_SIZE[field.primitive];
 }
 
 /** Returns the source expression for a default value. */

@@ -201,3 +201,16 @@ function isAbsentStruct(struct: StructPlan, value: object): boolean {
   if (struct.keepUnknownTags && members['unknownTags'] !== undefined) return false;
   return struct.fields.every((field) => isAbsentValue(field, members[field.name]));
 }
+
+export function isFixed(field: FieldPlan): boolean {
+  return !field.array && field.primitive !== null && FIXED_SIZE[field.primitive] > 0;
+}
+
+/** A non-nullable struct is read and written inline as part of its parent. */
+export function isInline(field: FieldPlan): boolean {
+  return !field.array && field.primitive === null && !field.nullable;
+}
+
+export function sizeOf(field: FieldPlan): number {
+  return field.primitive === null ? 0 : FIXED_SIZE[field.primitive];
+}

@@ -1,5 +1,6 @@
 /** Decides which schemas are the same. As in Confluent's registry, the GUID is a hash of everything that counts. */
 import { createHash } from 'node:crypto';
+import { getOrCreate } from '../../base/maps.ts';
 import { mergeMetadata, sortedEntries } from '../../schemas/metadata.ts';
 import type { RegistrySchema } from '../../schemas/registry-api.ts';
 import { mergeRuleSets, rulesOf } from '../../schemas/rules.ts';
@@ -7,9 +8,7 @@ import { mergeRuleSets, rulesOf } from '../../schemas/rules.ts';
 const guids = new WeakMap<RegistrySchema, string>();
 
 export function guidOf(source: RegistrySchema): string {
-  const guid = guids.get(source) ?? computeGuid(source, hashedRules);
-  guids.set(source, guid);
-  return guid;
+  return getOrCreate(guids, source, () => computeGuid(source, hashedRules));
 }
 
 /** Returns every GUID under which records may name a schema. Earlier releases of kts hashed the JSON text of the rules. */

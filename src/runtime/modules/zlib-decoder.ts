@@ -7,6 +7,7 @@
  * Node.js, and only if it passes a self-test.
  */
 import type { Transform } from 'node:stream';
+import { tryOr } from '../../base/try-or.ts';
 import { zlibModule } from './builtin-modules.ts';
 
 export type ZlibFormat = 'gzip' | 'zstd';
@@ -51,11 +52,7 @@ export class ZlibDecoder {
       return Buffer.concat([full], full.length + 2);
     };
     const passes = (): boolean => decoder.decode(sample, Buffer.alloc(2), grow)?.toString() === SAMPLE_TEXT;
-    try {
-      return passes() && passes() ? decoder : null;
-    } catch {
-      return null;
-    }
+    return tryOr(() => (passes() && passes() ? decoder : null), null);
   }
 
   /**

@@ -7,6 +7,7 @@ import https from 'node:https';
 import type { Duplex } from 'node:stream';
 import { connect, createSecureContext } from 'node:tls';
 import { hostText } from '../../base/address-text.ts';
+import { getOrCreate } from '../../base/maps.ts';
 import { nodeClock } from '../node/node-time.ts';
 import { nodeTimers } from '../node/node-timers.ts';
 import { openTunnel, USER_AGENT, viaProxy } from './http-client.ts';
@@ -120,9 +121,7 @@ export class HttpPool {
 
   #agentFor(isSecure: boolean, proxy: HttpProxy | undefined): http.Agent {
     const name = isSecure ? `https ${proxy?.host}:${proxy?.port}` : 'http';
-    const agent = this.#agents.get(name) ?? (isSecure ? this.#secureAgent(proxy) : new http.Agent(AGENT_OPTIONS));
-    this.#agents.set(name, agent);
-    return agent;
+    return getOrCreate(this.#agents, name, () => (isSecure ? this.#secureAgent(proxy) : new http.Agent(AGENT_OPTIONS)));
   }
 
   #secureAgent(proxy: HttpProxy | undefined): https.Agent {

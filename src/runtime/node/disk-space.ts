@@ -3,6 +3,7 @@
  * (`bsize`). The two are equal on local disks, but `bsize` is 256 times larger on the bind mounts of Docker Desktop.
  */
 import fs from 'node:fs';
+import { getOrCreate } from '../../base/maps.ts';
 import type { Files } from '../runtime.ts';
 
 /** A larger `bsize` may be a transfer size. */
@@ -20,11 +21,8 @@ export function diskSpace(path: string): ReturnType<Files['freeBytesSync']> {
 /** Node 22 and 24 do not report `frsize`. Only Linux distinguishes it from `bsize` in this call. */
 function askFragmentBytes(path: string, blockBytes: number): number {
   if (blockBytes <= USUAL_BLOCK_BYTES || process.platform !== 'linux') return blockBytes;
-  let size = askedSizes.get(path);
-  if (size === undefined) {
+  return getOrCreate(askedSizes, path, () => {
     const { spawnSync } = process.getBuiltinModule('node:child_process');
-    size = Number(spawnSync('stat', ['-f', '-c', '%S', '--', path], { encoding: 'utf8' }).stdout) || blockBytes;
-    askedSizes.set(path, size);
-  }
-  return size;
+    return Number(spawnSync('stat', ['-f', '-c', '%S', '--', path], { encoding: 'utf8' }).stdout) || blockBytes;
+  });
 }

@@ -2,6 +2,7 @@
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
+import { succeeds, tryOr } from '../../base/try-or.ts';
 import { makeDirectories } from '../files/make-directories.ts';
 import { EXECUTABLE_SCRIPT, isExecutable, ktsLaunch } from '../process/executable.ts';
 import { recordedProcesses, recordOf, recordProcess, requestStop } from './process-records.ts';
@@ -123,11 +124,7 @@ function processesFromPs(): OtherProcess[] {
  */
 export function workingDirectoryOf(pid: number): string | null {
   if (!hasProc) return recordOf(pid)?.workingDirectory ?? null;
-  try {
-    return fs.readlinkSync(`/proc/${pid}/cwd`);
-  } catch {
-    return null;
-  }
+  return tryOr(() => fs.readlinkSync(`/proc/${pid}/cwd`), null);
 }
 
 /** The environment that a process was started with; undefined if the system does not expose it. */
@@ -153,12 +150,7 @@ export function kill(pid: number): boolean {
 }
 
 function signal(pid: number, name: 'SIGTERM' | 'SIGKILL'): boolean {
-  try {
-    process.kill(pid, name);
-    return true;
-  } catch {
-    return false;
-  }
+  return succeeds(() => process.kill(pid, name));
 }
 
 /** Returns the first executable with this name on `path` whose first bytes `accepts` approves. */

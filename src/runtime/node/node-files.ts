@@ -4,6 +4,7 @@
  */
 import fs from 'node:fs';
 import { dirname } from 'node:path';
+import { getOrCreate } from '../../base/maps.ts';
 import { applyChanges } from '../files/file-changes.ts';
 import { makeDirectories } from '../files/make-directories.ts';
 import { openSqlite, type Sqlite } from '../files/sqlite.ts';
@@ -41,9 +42,7 @@ const threadsByDisk = new WeakMap<object, WriteThreads>();
 const LOAD_THREADS = 2;
 
 function threadsOf(disk: object, maxThreads?: number): WriteThreads {
-  const threads = threadsByDisk.get(disk) ?? new WriteThreads(maxThreads);
-  threadsByDisk.set(disk, threads);
-  return threads;
+  return getOrCreate(threadsByDisk, disk, () => new WriteThreads(maxThreads));
 }
 
 class NodeFileHandle implements FileHandle {

@@ -1,5 +1,6 @@
 /** The real clock and randomness. */
 import { openSync, readSync } from 'node:fs';
+import { tryOr } from '../../base/try-or.ts';
 import { cryptoModule } from '../modules/builtin-modules.ts';
 import type { Clock, Random } from '../runtime.ts';
 
@@ -36,11 +37,7 @@ function randomBytes(size: number): Uint8Array {
 function openDevice(): number | null {
   // On Windows this is an ordinary path, at which any user could create a file.
   if (process.platform === 'win32') return null;
-  try {
-    return openSync('/dev/urandom', 'r');
-  } catch {
-    return null;
-  }
+  return tryOr(() => openSync('/dev/urandom', 'r'), null);
 }
 
 /** Uses rejection sampling, so that every value is equally likely. */

@@ -10,6 +10,7 @@
 import fs from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { tryOr } from '../../base/try-or.ts';
 import { nodeFiles } from './node-files.ts';
 import { nodeTimers } from './node-timers.ts';
 
@@ -82,11 +83,7 @@ function removeRecord(pid: number): void {
 }
 
 function exists(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch {
-    return false;
-  }
+  return tryOr(() => process.kill(pid, 0), false);
 }
 
 /** Returns the record of a running process, and removes the record of one that has ended. */

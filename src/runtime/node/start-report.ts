@@ -4,6 +4,7 @@
  */
 import fs from 'node:fs';
 import { join } from 'node:path';
+import { tryOr } from '../../base/try-or.ts';
 
 /** Names the directory of the report. */
 export const REPORT_VARIABLE = 'KTS_START_REPORT';
@@ -50,9 +51,5 @@ export class StartReporter {
 
 /** A report that cannot be passed on must not affect the start. */
 export function attempt<T>(action: () => T): T | undefined {
-  try {
-    return action();
-  } catch {
-    return undefined;
-  }
+  return tryOr(action, undefined);
 }

@@ -2,6 +2,7 @@
 
 import { X509Certificate } from 'node:crypto';
 import { DEFAULT_CIPHERS, type SecureContextOptions } from 'node:tls';
+import { tryOr } from '../../base/try-or.ts';
 import { extendedKeyUsage } from '../net/extended-key-usage.ts';
 import type { TlsOptions } from '../runtime.ts';
 
@@ -87,11 +88,7 @@ function javaAnchor(pem: string, nowMs: number): Anchor {
 
 /** OpenSSL skips trust store entries that it cannot parse. */
 function parseCertificate(pem: string): X509Certificate | undefined {
-  try {
-    return new X509Certificate(pem);
-  } catch {
-    return undefined;
-  }
+  return tryOr(() => new X509Certificate(pem), undefined);
 }
 
 /** Overwrites `notAfter` with the latest time of the same encoding, so that no DER length changes. */

@@ -5,6 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { monitorEventLoopDelay, PerformanceObserver, performance } from 'node:perf_hooks';
 import { getHeapStatistics } from 'node:v8';
+import { tryOr } from '../../base/try-or.ts';
 import { nodeFiles } from '../node/node-files.ts';
 
 const DELAY_RESOLUTION_MS = 20;
@@ -116,11 +117,7 @@ export class ProcessWatch {
 }
 
 function procFile(name: string): string {
-  try {
-    return readFileSync(`/proc/self/${name}`, 'latin1');
-  } catch {
-    return '';
-  }
+  return tryOr(() => readFileSync(`/proc/self/${name}`, 'latin1'), '');
 }
 
 function numberAfter(text: string, label: string, factor = 1): number | null {
@@ -130,9 +127,5 @@ function numberAfter(text: string, label: string, factor = 1): number | null {
 }
 
 function openFiles(): number | null {
-  try {
-    return readdirSync(process.platform === 'darwin' ? '/dev/fd' : '/proc/self/fd').length;
-  } catch {
-    return null;
-  }
+  return tryOr(() => readdirSync(process.platform === 'darwin' ? '/dev/fd' : '/proc/self/fd').length, null);
 }

@@ -43,8 +43,6 @@ export interface Processes {
   /** The input in chunks, until the stream ends. */
   readonly stdin: AsyncIterable<Buffer> & { readonly isTerminal: boolean };
   readonly residentBytes: number;
-  /** The CPU time of this process in microseconds, user and system. */
-  readonly cpuMicros: number;
   /**
    * Changes the command line that other processes see to the script name followed by these arguments, as one
    * space-separated string.
@@ -133,10 +131,6 @@ export const nodeProcesses: Processes = {
   stdin,
   get residentBytes() {
     return process.memoryUsage.rss();
-  },
-  get cpuMicros() {
-    const used = process.cpuUsage();
-    return used.user + used.system;
   },
   showAs: (args) => {
     // The title cannot be longer than the original command line, which may have named the script without its directory.

@@ -2,6 +2,7 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { tryOr } from '../../base/try-or.ts';
 import { nodeTimers } from '../node/node-timers.ts';
 import { pause } from '../scheduling/deadline.ts';
 
@@ -52,13 +53,8 @@ export async function startProgram(
   await once(child, 'spawn');
   const pid = child.pid as number;
   /** Returns false if the processes have already exited. */
-  const signal = (name: NodeJS.Signals | 0): boolean => {
-    try {
-      return !isGone && process.kill(hasGroup ? -pid : pid, name);
-    } catch {
-      return false;
-    }
-  };
+  const signal = (name: NodeJS.Signals | 0): boolean =>
+    tryOr(() => !isGone && process.kill(hasGroup ? -pid : pid, name), false);
   const kill = (): void => {
     isInGracePeriod = false;
     signal('SIGKILL');

@@ -5,15 +5,12 @@
  * as readers. On macOS, even an empty write to a pipe without readers fails.
  */
 import { readdirSync, readFileSync, readlinkSync, writeSync } from 'node:fs';
+import { tryOr } from '../../base/try-or.ts';
 
 const ACCESS_MODES = 3;
 
 function linkOf(path: string): string | undefined {
-  try {
-    return readlinkSync(path);
-  } catch {
-    return undefined;
-  }
+  return tryOr(() => readlinkSync(path), undefined);
 }
 
 function processGroupOf(pid: string): string | undefined {

@@ -4,6 +4,8 @@
  * only if they are set, and not in Confluent's styles, whose consumer does not know them.
  */
 import { javaDoubleText, javaFloatText } from '../../base/java/double.ts';
+import { getOrCreate } from '../../base/maps.ts';
+import { unicodeEscape } from '../../base/printable.ts';
 import { SchemaDataError } from '../errors.ts';
 import { PayloadReader } from '../payload-reader.ts';
 import { dateTimeText, decimalText, doubleJson } from '../scalars.ts';
@@ -28,12 +30,9 @@ export class JsonRenderer {
   }
 
   message(type: MessageType): Render {
-    let render = this.#compiled.get(type);
-    if (render === undefined) {
-      render = hasOwnJson(type, this.#style) ? this.#wellKnown(type) : this.#object(type);
-      this.#compiled.set(type, render);
-    }
-    return render;
+    return getOrCreate(this.#compiled, type, () =>
+      hasOwnJson(type, this.#style) ? this.#wellKnown(type) : this.#object(type),
+    );
   }
 
   #object(type: MessageType): Render {
@@ -159,7 +158,7 @@ const ANY_LEVELS = 32;
 
 /** Protobuf for Java escapes these characters. */
 function escapeHtml(json: string): string {
-  return json.replace(/[<>&='\u2028\u2029]/g, (match) => `\\u${match.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  return json.replace(/[<>&='\u2028\u2029]/g, unicodeEscape);
 }
 
 function fraction(nanos: number): string {

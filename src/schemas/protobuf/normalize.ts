@@ -2,6 +2,8 @@
  * Builds the syntax tree of a file's normalized text: full type names, `map<>` instead of entry messages, and sorted
  * imports, options, fields and enum values. Messages keep their order, on which message indexes depend.
  */
+
+import { compareNames } from '../../base/sorted.ts';
 import { type Field, type Linker, mapFields } from './linker.ts';
 import { addEntry } from './parser.ts';
 import {
@@ -29,7 +31,7 @@ export function normalizeProto(file: FileNode, linker: Linker): FileNode {
   return {
     syntax: file.syntax === 'proto3' ? 'proto3' : undefined,
     package: file.package,
-    imports: [...imports.values()].sort((a, b) => compareText(a.path, b.path)),
+    imports: [...imports.values()].sort((a, b) => compareNames(a.path, b.path)),
     ...scope(file, file.package, linker),
     services: file.services.map((service) => ({
       name: service.name,
@@ -104,7 +106,7 @@ function enumeration(node: EnumNode, prefix: string, linker: Linker): EnumNode {
     options: options(node.options, prefix, linker),
     reserved: reserved(node.reserved),
     values: node.values
-      .toSorted((a, b) => a.number - b.number || compareText(a.name, b.name))
+      .toSorted((a, b) => a.number - b.number || compareNames(a.name, b.name))
       .map((each) => ({ ...each, options: options(each.options, prefix, linker) })),
   };
 }
@@ -142,7 +144,7 @@ function options(list: readonly Option[], prefix: string, linker: Linker): Optio
   }
   const sortKey = ({ name }: Option): string => (name[0] as string).replace(/[()]/g, '');
   return result
-    .sort((a, b) => compareText(sortKey(a), sortKey(b)))
+    .sort((a, b) => compareNames(sortKey(a), sortKey(b)))
     .map(({ name, value }) => ({ name, value: optionValue(value) }));
 }
 
@@ -167,7 +169,7 @@ function optionValue(value: OptionValue): OptionValue {
   if (Array.isArray(value)) return value.length === 1 ? optionValue(value[0] as OptionValue) : value.map(optionValue);
   if (value instanceof Map) {
     const entries = [...value].filter(([, each]) => !Array.isArray(each) || each.length > 0);
-    return new Map(entries.sort(([a], [b]) => compareText(a, b)).map(([key, each]) => [key, optionValue(each)]));
+    return new Map(entries.sort(([a], [b]) => compareNames(a, b)).map(([key, each]) => [key, optionValue(each)]));
   }
   if (typeof value !== 'string' || !Number.isFinite(floatLiteral(value))) return value;
   return String(integerLiteral(value) ?? floatLiteral(value));
@@ -176,8 +178,4 @@ function optionValue(value: OptionValue): OptionValue {
 /** Returns a scalar's name, or a type's full name with a leading dot. */
 export function typeName(type: Field['type']): string {
   return typeof type === 'string' ? type : `.${type.fullName}`;
-}
-
-function compareText(a: string, b: string): number {
-  return a < b ? -1 : Number(a > b);
 }

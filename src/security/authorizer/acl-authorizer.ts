@@ -5,6 +5,7 @@
  */
 import { hostAddress } from '../../base/ip-address.ts';
 import type { Logger } from '../../base/logger.ts';
+import { unicodeEscape } from '../../base/printable.ts';
 import { apiOf } from '../../protocol/apis.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -128,11 +129,7 @@ function auditText(context: AuthorizableContext, action: Action, result: string,
     `from host = ${hostAddress(clientAddress)} on resource = ${resourceText(action.resource)} ` +
     `for request = ${apiOf(apiKey)?.name} with resourceRefCount = ${action.refCount ?? 1} based on rule ${rule}`;
   // Names come from clients and may contain line breaks.
-  return text.replace(/[\u0000-\u001f\u007f-\u009f\u2028\u2029]/g, escaped);
-}
-
-function escaped(character: string): string {
-  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  return text.replace(/[\u0000-\u001f\u007f-\u009f\u2028\u2029]/g, unicodeEscape);
 }
 
 function resourceText({ type, name }: Resource): string {

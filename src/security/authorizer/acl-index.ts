@@ -7,6 +7,7 @@
  */
 
 import { type AddressRange, addressRange, isRange } from '../../base/address-range.ts';
+import { bisect, compareNames } from '../../base/sorted.ts';
 import { type Acl, Operation, PatternType, Permission, WILDCARD, WILDCARD_PRINCIPAL } from './acl.ts';
 
 const { ALL, READ, WRITE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS } = Operation;
@@ -60,16 +61,12 @@ export function matchesOperation(
   return requested === DESCRIBE_CONFIGS && operation === ALTER_CONFIGS;
 }
 
-function compareText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
-}
-
 /** Orders the entries of one resource pattern. */
 function compareEntries({ acl: a }: Entry, { acl: b }: Entry): number {
   return (
     a.operation - b.operation ||
-    compareText(a.principal, b.principal) ||
-    compareText(a.host, b.host) ||
+    compareNames(a.principal, b.principal) ||
+    compareNames(a.host, b.host) ||
     a.permissionType - b.permissionType
   );
 }
@@ -92,14 +89,8 @@ class PatternAcls {
       this.#byPrincipal.set(principal, [entry]);
       return;
     }
-    let from = 0;
-    let to = entries.length;
-    while (from < to) {
-      const middle = (from + to) >>> 1;
-      if (compareEntries(entries[middle] as Entry, entry) <= 0) from = middle + 1;
-      else to = middle;
-    }
-    entries.splice(from, 0, entry);
+    const at = bisect(entries, (other) => compareEntries(other, entry) <= 0);
+    entries.splice(at, 0, entry);
   }
 
   remove({ id, acl: { principal } }: Entry): void {

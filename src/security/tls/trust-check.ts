@@ -4,6 +4,7 @@
  */
 
 import type { X509Certificate } from 'node:crypto';
+import { tryOr } from '../../base/try-or.ts';
 import { cryptoModule } from '../../runtime/modules/builtin-modules.ts';
 import { extendedKeyUsage } from '../../runtime/net/extended-key-usage.ts';
 import { pemCertificates } from './key-store.ts';
@@ -43,13 +44,7 @@ export function timeProblem({ validFromDate, validToDate, raw }: X509Certificate
 /** Skips certificates that OpenSSL cannot parse, as OpenSSL does in a trust store. */
 function readable(pem: string): X509Certificate[] {
   const { X509Certificate: Certificate } = cryptoModule();
-  return pemCertificates(pem).flatMap((der) => {
-    try {
-      return [new Certificate(der)];
-    } catch {
-      return [];
-    }
-  });
+  return pemCertificates(pem).flatMap((der) => tryOr(() => [new Certificate(der)], []));
 }
 
 /**

@@ -4,6 +4,7 @@
  */
 import { KtsError } from '../../base/kts-error.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
+import { getOrCreate } from '../../base/maps.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { SECURITY_LEVEL } from '../../config/keys/kts-keys.ts';
 import { ListenerValues } from '../../config/listener-values.ts';
@@ -64,9 +65,7 @@ function asListener(ofFiles: () => ClientTls, ofListener: () => ServerTls | unde
   return () => {
     const settings = ofListener();
     if (settings === undefined) return ofFiles();
-    const tls = made.get(settings) ?? { ...settings, verifyHostName };
-    made.set(settings, tls);
-    return tls;
+    return getOrCreate(made, settings, () => ({ ...settings, verifyHostName }));
   };
 }
 

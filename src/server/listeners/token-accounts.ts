@@ -2,6 +2,8 @@
  * Authentication with delegation tokens: SCRAM with the token id as the user name and its base64 HMAC as the password.
  * The keys are derived on a token's first use here, because most of a cluster's tokens never reach this node.
  */
+
+import { getOrCreate } from '../../base/maps.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { MetadataRecord } from '../../metadata/records.ts';
 import { cryptoModule } from '../../runtime/modules/builtin-modules.ts';
@@ -42,11 +44,8 @@ export class TokenAccounts {
   }
 
   #credential(record: MetadataRecord, mechanism: ScramMechanism, hmac: Buffer): ScramCredential {
-    const known = this.#credentials.get(record) ?? new Map<string, ScramCredential>();
-    this.#credentials.set(record, known);
-    const credential = known.get(mechanism.name) ?? this.#derive(mechanism, hmac.toString('base64'));
-    known.set(mechanism.name, credential);
-    return credential;
+    const known = getOrCreate(this.#credentials, record, () => new Map<string, ScramCredential>());
+    return getOrCreate(known, mechanism.name, () => this.#derive(mechanism, hmac.toString('base64')));
   }
 
   #derive(mechanism: ScramMechanism, password: string): ScramCredential {

@@ -7,6 +7,7 @@
  */
 import { Histogram } from '../../base/histogram.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
+import { getOrCreate } from '../../base/maps.ts';
 import { familyHeader, labelValue } from '../../base/prometheus-text.ts';
 import { RecentRate } from '../../base/recent-rate.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -98,12 +99,7 @@ export class Exposition<Node> {
   }
 
   #rateOf(series: string): RecentRate {
-    let rate = this.#rates.get(series);
-    if (rate === undefined) {
-      rate = new RecentRate(this.#startMs);
-      this.#rates.set(series, rate);
-    }
-    return rate;
+    return getOrCreate(this.#rates, series, () => new RecentRate(this.#startMs));
   }
 
   /** KafkaErrors are not logged, because coordinators throw them temporarily while they load. */

@@ -4,6 +4,7 @@
  */
 import { backoffMs } from '../../base/backoff.ts';
 import { causeText } from '../../base/logger.ts';
+import { getOrCreate } from '../../base/maps.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { AuthenticationError } from '../../protocol/authentication-error.ts';
@@ -147,14 +148,11 @@ export class EventDelivery {
   }
 
   #producer(sink: KafkaSink): Producer<string, Buffer> {
-    let producer = this.#producers.get(sink);
-    if (producer === undefined) {
+    return getOrCreate(this.#producers, sink, () => {
       const cluster = openCluster(sink.client, this.#host);
       // A source waits for each batch before it reads the next, so lingering would only add latency.
-      producer = new Producer(cluster, { ...sink.client.producer, lingerMs: 0 }, () => cluster.close());
-      this.#producers.set(sink, producer);
-    }
-    return producer;
+      return new Producer(cluster, { ...sink.client.producer, lingerMs: 0 }, () => cluster.close());
+    });
   }
 
   /** Fails the events that Kafka has not acknowledged within the timeout. */

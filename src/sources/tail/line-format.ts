@@ -1,6 +1,7 @@
 /** The choice of a file's encoding, line endings and character boundaries in that encoding, and the conversion to UTF-8. */
 import { TextDecoder } from 'node:util';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { getOrCreate } from '../../base/maps.ts';
 
 const LF = 10;
 const CR = 13;
@@ -130,9 +131,7 @@ export class LineFormats {
   of(mark: Mark | undefined): LineFormat {
     if (mark === undefined || !this.#obeysMarks || mark.startsWith('utf-32')) return this.#default;
     if (mark === 'utf-8' && this.#default.decoder === undefined) return this.#default;
-    const format = this.#marked.get(mark) ?? new LineFormat(mark);
-    this.#marked.set(mark, format);
-    return format;
+    return getOrCreate(this.#marked, mark, () => new LineFormat(mark));
   }
 
   /** Explains why a file with this mark is not read in the encoding that the mark announces. */

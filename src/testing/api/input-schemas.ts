@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { supportedOperations } from '../../admin/acls.ts';
 import { nearestWord } from '../../base/nearest.ts';
+import { tryOr } from '../../base/try-or.ts';
 import { ERROR_ROWS } from '../../protocol/error-codes.ts';
 import { topicNameProblem } from '../../protocol/topic-name.ts';
 import { aclOperation, aclResource } from '../events/acls.ts';
@@ -53,11 +54,7 @@ function rejectLossy(_key: string, value: unknown): unknown {
 }
 
 function isJson(value: unknown): boolean {
-  try {
-    return JSON.stringify(value, rejectLossy) !== undefined;
-  } catch {
-    return false;
-  }
+  return tryOr(() => JSON.stringify(value, rejectLossy) !== undefined, false);
 }
 
 const data = z

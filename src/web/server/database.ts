@@ -3,6 +3,7 @@
  * holds the data file exclusively, because two would each send every alert.
  */
 import { KtsError } from '../../base/kts-error.ts';
+import { getOrCreate } from '../../base/maps.ts';
 import { makePrivateFile } from '../../runtime/files/private-files.ts';
 import { openSqlite, type Sqlite } from '../../runtime/files/sqlite.ts';
 import type { Files } from '../../runtime/runtime.ts';
@@ -62,9 +63,7 @@ export class Database {
   }
 
   #prepared(sql: string): ReturnType<Sqlite['prepare']> {
-    const statement = this.#statements.get(sql) ?? this.#sqlite.prepare(sql);
-    this.#statements.set(sql, statement);
-    return statement;
+    return getOrCreate(this.#statements, sql, () => this.#sqlite.prepare(sql));
   }
 
   /** Runs the steps that the file has not seen yet. A released step must never change; append a new one instead. */

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { GAP_REASONS, GAP_SUBJECTS, type Gap } from '../../admin/completeness/gap.ts';
 import { summarizeGaps } from '../../admin/completeness/gap-summary.ts';
 import { exactValue, type Measured } from '../../admin/completeness/measured.ts';
+import { unicodeEscape } from '../../base/printable.ts';
 
 const placeSchema = z
   .object({
@@ -56,6 +57,5 @@ export function gapsHeader(gaps: readonly Gap[]): Record<string, string> {
     ...summary,
     places: places.slice(0, 2),
   }));
-  const escaped = (character: string) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  return { 'x-kts-gaps': JSON.stringify(brief).replace(/[^ -~]/g, escaped) };
+  return { 'x-kts-gaps': JSON.stringify(brief).replace(/[^ -~]/g, unicodeEscape) };
 }

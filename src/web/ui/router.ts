@@ -1,5 +1,6 @@
 /** Keeps the view in the URL. Links are ordinary `<a href>` elements; clicks on them are handled without a page load. */
 import { useEffect, useReducer } from 'preact/hooks';
+import { tryOr } from '../../base/try-or.ts';
 import { encodeSegment, unescapeSegment } from '../server/path-segment.ts';
 
 const BASE_PATH = new URL(document.baseURI).pathname;
@@ -10,11 +11,7 @@ function notify(): void {
 }
 
 function decode(segment: string): string {
-  try {
-    return unescapeSegment(decodeURIComponent(segment));
-  } catch {
-    return segment;
-  }
+  return tryOr(() => unescapeSegment(decodeURIComponent(segment)), segment);
 }
 
 /** The decoded segments of the path below the prefix, such as `['clusters', 'local', 'topics']`. */

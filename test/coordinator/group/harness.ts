@@ -5,7 +5,7 @@
 import { type Logger, SILENT_LOGGER } from '../../../src/base/logger.ts';
 import type { JoinResult, SyncResult } from '../../../src/coordinator/group/classic/classic-member.ts';
 import type { JoinRequest } from '../../../src/coordinator/group/classic/join-group.ts';
-import { DEFAULT_GROUP_CONFIG, type GroupCoordinatorConfig } from '../../../src/coordinator/group/group-config.ts';
+import type { GroupCoordinatorConfig } from '../../../src/coordinator/group/group-config.ts';
 import type { Requester } from '../../../src/coordinator/group/group-context.ts';
 import { GroupCoordinator } from '../../../src/coordinator/group/group-coordinator.ts';
 import { decodeRecord, type GroupRecord } from '../../../src/coordinator/group/group-records.ts';
@@ -24,6 +24,7 @@ import { forEachRecord } from '../../../src/protocol/batch/record.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
 import type { Clock, Random, TimerHandle, Timers } from '../../../src/runtime/runtime.ts';
 import { MemoryPersister } from '../share/memory-persister.ts';
+import { DEFAULT_GROUP_CONFIG } from './default-configs.ts';
 
 export const PARTITIONS = 50;
 

@@ -3,6 +3,7 @@
  * one. They use dedicated connections, because long polls delay later requests.
  */
 
+import { getOrCreate } from '../../../base/maps.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import { ZERO_UUID } from '../../../base/uuid.ts';
 import { api } from '../../../network/api.ts';
@@ -41,11 +42,7 @@ export class FetchSessions {
    */
   fetch(node: number, wanted: readonly FetchTarget[]): Promise<FetchResponse> {
     const { cluster, settings } = this.#options;
-    let session = this.#byNode.get(node);
-    if (session === undefined) {
-      session = new FetchSessionHandler(targetKey);
-      this.#byNode.set(node, session);
-    }
+    const session = getOrCreate(this.#byNode, node, () => new FetchSessionHandler(targetKey));
     session.replaceAll(wanted, isSameTarget);
     return this.#request(node, session.next(), cluster.settings.requestTimeoutMs + settings.fetchMaxWaitMs);
   }

@@ -5,6 +5,7 @@
  */
 
 import { asError } from '../../../base/as-error.ts';
+import { appendTo } from '../../../base/maps.ts';
 import { microtask } from '../../../base/microtask.ts';
 import { ZERO_UUID } from '../../../base/uuid.ts';
 import { upgradeFetchedRecords } from '../../../protocol/batch/fetched-formats.ts';
@@ -283,13 +284,13 @@ export class Fetcher {
     if (view.leaderEpoch !== state.validEpoch) {
       if (state.position !== undefined && state.position.leaderEpoch >= 0 && view.leaderEpoch >= 0) {
         if (this.#positions.awaitsNewerLeader(state.position, view.leaderEpoch, nowMs)) to.leaderless.push(state);
-        else add(to.unchecked, view.leader, state);
+        else appendTo(to.unchecked, view.leader, state);
         return;
       }
       state.validEpoch = view.leaderEpoch;
     }
     if (state.replica !== undefined && state.replica.untilMs <= nowMs) state.replica = undefined;
-    add(to.byNode, state.replica?.node ?? view.leader, state);
+    appendTo(to.byNode, state.replica?.node ?? view.leader, state);
   }
 
   async #fetch(node: number, states: readonly TopicPartitionState[]): Promise<void> {
@@ -324,10 +325,4 @@ export class Fetcher {
 function topicRecreatedError({ topic, partition, position }: TopicPartitionState): Error {
   const text = `Topic ${topic} was deleted and recreated, and position ${position?.offset} refers to the old topic; call seek() to continue`;
   return toKafkaError(ErrorCode.OFFSET_OUT_OF_RANGE, text, { topic, partition });
-}
-
-function add<K, V>(groups: Map<K, V[]>, key: K, value: V): void {
-  const group = groups.get(key);
-  if (group === undefined) groups.set(key, [value]);
-  else group.push(value);
 }

@@ -1,4 +1,6 @@
 /** The assignors with which a group's leader distributes partitions, under the names that Java's consumers use. */
+
+import { compareNames } from '../../../base/sorted.ts';
 import type { TopicPartition } from '../../offsets.ts';
 import { readGeneration, readOwned, sticky, withheld, writeGeneration, writeOwned } from './sticky-assignor.ts';
 
@@ -51,8 +53,7 @@ function empty(members: readonly AssignmentMember[]): Assignment {
 function inOrder(members: readonly AssignmentMember[]): AssignmentMember[] {
   return [...members].sort((a, b) => {
     if ((a.instanceId === null) !== (b.instanceId === null)) return a.instanceId === null ? 1 : -1;
-    const [left, right] = [a.instanceId ?? a.memberId, b.instanceId ?? b.memberId];
-    return left < right ? -1 : left > right ? 1 : 0;
+    return compareNames(a.instanceId ?? a.memberId, b.instanceId ?? b.memberId);
   });
 }
 

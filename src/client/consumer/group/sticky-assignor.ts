@@ -3,6 +3,8 @@
  * the least loaded members, and a partition moves only if its owner has at least two more than another member that
  * could take it.
  */
+
+import { compareNames } from '../../../base/sorted.ts';
 import { groupByTopic } from '../../admin/committed-offsets.ts';
 import { partitionKey, type TopicPartition } from '../../offsets.ts';
 import type { Assignment, AssignmentMember, Assignor } from './assignors.ts';
@@ -10,7 +12,7 @@ import type { Assignment, AssignmentMember, Assignor } from './assignors.ts';
 const NO_GENERATION = -1;
 
 function byId(a: AssignmentMember, b: AssignmentMember): number {
-  return a.memberId < b.memberId ? -1 : a.memberId > b.memberId ? 1 : 0;
+  return compareNames(a.memberId, b.memberId);
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Maps a Protobuf message to Connect as Confluent's ProtobufData does, and reads its values. */
 
 import { calendarDate, epochDay } from '../../../base/java/calendar.ts';
+import { getOrCreate } from '../../../base/maps.ts';
 import { DAY_MS } from '../../../base/time-zone.ts';
 import { PayloadReader } from '../../../schemas/payload-reader.ts';
 import { type EnumType, type Field, isMessage, type MessageType } from '../../../schemas/protobuf/linker.ts';
@@ -252,13 +253,11 @@ export function protobufReader({ parsed, version }: WrittenSchema, config: Prope
   return (record) => {
     const { codec, payload } = unframe(record, { id: 0, headerRest: undefined }, parsed);
     const { type } = codec as ProtobufCodec;
-    let message = mapped.get(type);
-    if (message === undefined) {
+    const message = getOrCreate(mapped, type, () => {
       const shape = isWrapper(type) ? wrapperShape(type) : new MessageMapper(config).message(type);
       const schema = { ...shape.schema, version };
-      message = { schema, read: shape.reader(schema) };
-      mapped.set(type, message);
-    }
+      return { schema, read: shape.reader(schema) };
+    });
     return { schema: message.schema, value: message.read(parseMessage(type, new PayloadReader(payload))) };
   };
 }

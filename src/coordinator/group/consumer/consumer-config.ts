@@ -1,7 +1,7 @@
 /** The broker's settings for consumer groups. */
 import { assignorNames } from '../../../config/assignors.ts';
 import type { BrokerConfig } from '../../../config/broker-config.ts';
-import { DEFAULT_GROUP_TIMEOUTS, type GroupTimeoutsConfig, groupTimeoutsConfig } from '../group-timeouts.ts';
+import { type GroupTimeoutsConfig, groupTimeoutsConfig } from '../group-timeouts.ts';
 
 export interface ConsumerGroupConfig extends GroupTimeoutsConfig {
   readonly maxSize: number;
@@ -23,12 +23,3 @@ export function consumerGroupConfig(config: BrokerConfig): ConsumerGroupConfig {
     regexRefreshIntervalMs: config['group.consumer.regex.refresh.interval.ms'],
   };
 }
-
-export const DEFAULT_CONSUMER_GROUP_CONFIG: ConsumerGroupConfig = {
-  ...DEFAULT_GROUP_TIMEOUTS,
-  maxSize: 2_147_483_647,
-  assignors: ['uniform', 'range'],
-  canUpgrade: true,
-  canDowngrade: true,
-  regexRefreshIntervalMs: 600_000,
-};

@@ -4,6 +4,8 @@
  *
  * Invariant: a partition is assigned to, or pending revocation from, at most one member.
  */
+
+import { getOrCreate } from '../../../base/maps.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ConsumerGroupRegularExpressionValue } from '../../../protocol/records/group.ts';
@@ -124,11 +126,7 @@ export class ConsumerGroup implements Group {
 
   #own({ memberId, assigned, pendingRevocation }: ConsumerMember): void {
     for (const [topicId, partitions] of [...assigned, ...pendingRevocation]) {
-      let owners = this.#owners.get(topicId);
-      if (owners === undefined) {
-        owners = new Map();
-        this.#owners.set(topicId, owners);
-      }
+      const owners = getOrCreate(this.#owners, topicId, () => new Map());
       for (const partition of partitions.keys()) owners.set(partition, memberId);
     }
   }

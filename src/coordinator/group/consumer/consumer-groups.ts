@@ -4,6 +4,7 @@ import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { ConsumerGroupHeartbeatRequest } from '../../../protocol/messages/consumer-group-heartbeat.ts';
 import type { GroupContext, GroupResult, Requester } from '../group-context.ts';
+import { rejectIf } from '../reject-if.ts';
 import { rejectedGroup } from '../rejected-group.ts';
 import { type DescribedConsumerGroup, describeConsumerGroup } from './consumer-description.ts';
 import type { ConsumerHeartbeat, ConsumerHeartbeatResponse } from './consumer-heartbeat.ts';
@@ -79,8 +80,4 @@ function checkFirst(request: ConsumerGroupHeartbeatRequest): void {
     subscribedTopicNames === null && subscribedTopicRegex === null,
     'Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when (re-)joining.',
   );
-}
-
-function rejectIf(isInvalid: boolean, message: string): void {
-  if (isInvalid) throw new KafkaError(ErrorCode.INVALID_REQUEST, message);
 }

@@ -2,6 +2,8 @@
  * One member of a consumer group, as an immutable value. Two log records describe it: its subscription and its current
  * assignment.
  */
+
+import { sameList } from '../../../metadata/shared-lists.ts';
 import type {
   ConsumerGroupCurrentMemberAssignmentValue,
   ConsumerGroupMemberMetadataValue,
@@ -85,8 +87,7 @@ export function sameSubscription(a: ConsumerGroupMemberMetadataValue, b: Consume
 }
 
 export function sameTopics(a: ConsumerGroupMemberMetadataValue, b: ConsumerGroupMemberMetadataValue): boolean {
-  const [names, others] = [a.subscribedTopicNames, b.subscribedTopicNames];
-  return names === others || (names.length === others.length && names.every((name, i) => name === others[i]));
+  return sameList(a.subscribedTopicNames, b.subscribedTopicNames);
 }
 
 type ClassicMetadata = ConsumerGroupMemberMetadataValue['classicMemberMetadata'];

@@ -2,6 +2,8 @@
  * The timers of consumer group members: the session, and the deadlines to revoke partitions, rejoin or sync. They are
  * keyed by id, because members are immutable values that records replace. A timer's callback looks the member up.
  */
+
+import { getOrCreate } from '../../../base/maps.ts';
 import { Deadline, type DeadlineQueue } from '../../deadlines.ts';
 
 export type MemberTimer = 'session' | 'rebalance' | 'join' | 'sync';
@@ -20,17 +22,9 @@ export class MemberTimers {
 
   /** Starts or restarts the timer. */
   schedule(timer: MemberTimer, { groupId, memberId }: MemberKey, delayMs: number, run: () => void): void {
-    let ofGroup = this.#timers.get(groupId);
-    if (ofGroup === undefined) {
-      ofGroup = new Map();
-      this.#timers.set(groupId, ofGroup);
-    }
+    const ofGroup = getOrCreate(this.#timers, groupId, () => new Map());
     const key = keyOf(timer, memberId);
-    let deadline = ofGroup.get(key);
-    if (deadline === undefined) {
-      deadline = new Deadline(run);
-      ofGroup.set(key, deadline);
-    }
+    const deadline = getOrCreate(ofGroup, key, () => new Deadline(run));
     deadline.run = () => {
       this.cancel(timer, groupId, memberId);
       run();

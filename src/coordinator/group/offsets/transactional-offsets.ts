@@ -2,6 +2,8 @@
  * Offsets committed within open transactions. They take effect only when the transaction's end marker is replayed.
  * Until then, a fetch that requires stable offsets reports them as unstable, and the group does not expire.
  */
+
+import { getOrCreate } from '../../../base/maps.ts';
 import { type CommittedOffset, type OffsetKey, offsetKeyText } from './committed-offset.ts';
 
 export class TransactionalOffsets {
@@ -12,9 +14,9 @@ export class TransactionalOffsets {
 
   add(producerId: number, key: OffsetKey, value: CommittedOffset): void {
     const text = offsetKeyText(key);
-    getOrMake(this.#byProducer, producerId, () => new Map()).set(text, { key, value });
-    getOrMake(this.#producersByKey, text, () => new Set<number>()).add(producerId);
-    getOrMake(this.#keysByGroup, key.group, () => new Map<string, OffsetKey>()).set(text, key);
+    getOrCreate(this.#byProducer, producerId, () => new Map()).set(text, { key, value });
+    getOrCreate(this.#producersByKey, text, () => new Set<number>()).add(producerId);
+    getOrCreate(this.#keysByGroup, key.group, () => new Map<string, OffsetKey>()).set(text, key);
   }
 
   isOpen(key: OffsetKey): boolean {
@@ -62,13 +64,4 @@ export class TransactionalOffsets {
     keys?.delete(text);
     if (keys?.size === 0) this.#keysByGroup.delete(key.group);
   }
-}
-
-function getOrMake<K, V>(map: Map<K, V>, key: K, make: () => V): V {
-  let value = map.get(key);
-  if (value === undefined) {
-    value = make();
-    map.set(key, value);
-  }
-  return value;
 }

@@ -1,6 +1,6 @@
 /** The broker's share group settings that the group coordinator uses. */
 import type { BrokerConfig } from '../../../config/broker-config.ts';
-import { DEFAULT_GROUP_TIMEOUTS, type GroupTimeoutsConfig, groupTimeoutsConfig } from '../group-timeouts.ts';
+import { type GroupTimeoutsConfig, groupTimeoutsConfig } from '../group-timeouts.ts';
 
 export interface ShareGroupConfig extends GroupTimeoutsConfig {
   readonly maxSize: number;
@@ -15,9 +15,3 @@ export function shareGroupConfig(config: BrokerConfig): ShareGroupConfig {
     initializeRetryIntervalMs: config['group.share.initialize.retry.interval.ms'],
   };
 }
-
-export const DEFAULT_SHARE_GROUP_CONFIG: ShareGroupConfig = {
-  ...DEFAULT_GROUP_TIMEOUTS,
-  maxSize: 200,
-  initializeRetryIntervalMs: 30_000,
-};

@@ -15,6 +15,7 @@ import { existingTopics } from '../consumer/subscriptions.ts';
 import { type GroupContext, type GroupResult, groupResult, type Requester } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
 import { timeoutsOf } from '../group-timeouts.ts';
+import { rejectIf } from '../reject-if.ts';
 import { ShareGroup, topicsOfAll } from './share-group.ts';
 import { NO_START_OFFSETS, type ShareInitialization, type StartOffsets } from './share-initialization.ts';
 import {
@@ -198,8 +199,4 @@ export function checkShareHeartbeat(request: ShareGroupHeartbeatRequest): void {
   rejectIf(rackId === '', "RackId can't be empty.");
   rejectIf(memberEpoch === 0 && !subscribedTopicNames?.length, 'SubscribedTopicNames must be set in first request.');
   rejectIf(memberEpoch < LEAVE_EPOCH, 'MemberEpoch is invalid.');
-}
-
-function rejectIf(isInvalid: boolean, message: string): void {
-  if (isInvalid) throw new KafkaError(ErrorCode.INVALID_REQUEST, message);
 }

@@ -3,6 +3,7 @@
  * assignment.
  */
 import type { Uuid } from '../../../base/uuid.ts';
+import { sameList } from '../../../metadata/shared-lists.ts';
 import type {
   ShareGroupCurrentMemberAssignmentValue,
   ShareGroupMemberMetadataValue,
@@ -42,8 +43,7 @@ export function newShareMember(memberId: string): ShareMember {
 }
 
 export function sameTopics(a: ShareGroupMemberMetadataValue, b: ShareGroupMemberMetadataValue): boolean {
-  const [names, others] = [a.subscribedTopicNames, b.subscribedTopicNames];
-  return names === others || (names.length === others.length && names.every((name, i) => name === others[i]));
+  return sameList(a.subscribedTopicNames, b.subscribedTopicNames);
 }
 
 export function sameSubscription(a: ShareGroupMemberMetadataValue, b: ShareGroupMemberMetadataValue): boolean {

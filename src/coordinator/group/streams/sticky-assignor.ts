@@ -5,6 +5,7 @@
  */
 import { ComputedMap, inSetOrder } from '../../../base/java/order.ts';
 import { JavaPriorityQueue } from '../../../base/java/priority-queue.ts';
+import { compareNames } from '../../../base/sorted.ts';
 import type { AssignedPartitions } from '../consumer/assignment.ts';
 import { ProcessLoad } from './process-load.ts';
 import { hasTask, type TaskId, type Tasks, tasksIn } from './tasks.ts';
@@ -70,11 +71,10 @@ interface Candidate extends Holder {
 }
 
 const keyOf = ({ subtopologyId, partition }: TaskId): string => `${partition} ${subtopologyId}`;
-const compareText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 const byPartition = (a: TaskId, b: TaskId): number =>
-  a.partition - b.partition || compareText(a.subtopologyId, b.subtopologyId);
+  a.partition - b.partition || compareNames(a.subtopologyId, b.subtopologyId);
 const bySubtopology = (a: TaskId, b: TaskId): number =>
-  compareText(a.subtopologyId, b.subtopologyId) || a.partition - b.partition;
+  compareNames(a.subtopologyId, b.subtopologyId) || a.partition - b.partition;
 const byLoad = (a: ProcessLoad, b: ProcessLoad): number => a.load - b.load;
 
 export interface TaskAssignment {

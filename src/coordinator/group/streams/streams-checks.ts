@@ -3,6 +3,7 @@ import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { StreamsGroupHeartbeatRequest } from '../../../protocol/messages/streams-group-heartbeat.ts';
 import { LEAVE_EPOCH, STATIC_LEAVE_EPOCH } from '../consumer/consumer-member.ts';
+import { rejectIf } from '../reject-if.ts';
 
 export function isLeaving({ memberEpoch }: StreamsGroupHeartbeatRequest): boolean {
   return memberEpoch === LEAVE_EPOCH || memberEpoch === STATIC_LEAVE_EPOCH;
@@ -39,8 +40,4 @@ function checkFirst(request: StreamsGroupHeartbeatRequest): void {
   if (sized === undefined) return;
   const message = `Changelog topic ${sized.name} must have an undefined partition count, but it is set to ${sized.partitions}.`;
   throw new KafkaError(ErrorCode.STREAMS_INVALID_TOPOLOGY, message);
-}
-
-export function rejectIf(isInvalid: boolean, message: string): void {
-  if (isInvalid) throw new KafkaError(ErrorCode.INVALID_REQUEST, message);
 }

@@ -3,7 +3,7 @@ import { assignorNames } from '../../../config/assignors.ts';
 import type { BrokerConfig } from '../../../config/broker-config.ts';
 import { TOPOLOGY_DESCRIPTIONS } from '../../../config/keys/kts-keys.ts';
 import { ConfigResourceType, configsOf, type MetadataImage } from '../../../metadata/image.ts';
-import { DEFAULT_GROUP_TIMEOUTS, type GroupTimeoutsConfig, groupTimeoutsConfig } from '../group-timeouts.ts';
+import { type GroupTimeoutsConfig, groupTimeoutsConfig } from '../group-timeouts.ts';
 
 export interface StreamsSettings {
   /** The number of additional members that keep each task's state. */
@@ -41,20 +41,6 @@ export function streamsGroupConfig(config: BrokerConfig): StreamsGroupConfig {
     keepsTopologyDescriptions: config[TOPOLOGY_DESCRIPTIONS],
   };
 }
-
-export const DEFAULT_STREAMS_GROUP_CONFIG: StreamsGroupConfig = {
-  ...DEFAULT_GROUP_TIMEOUTS,
-  standbyReplicas: 0,
-  maxStandbyReplicas: 2,
-  initialRebalanceDelayMs: 3_000,
-  taskOffsetIntervalMs: 60_000,
-  minTaskOffsetIntervalMs: 15_000,
-  acceptableRecoveryLag: 10_000,
-  rackAwareTags: [],
-  maxSize: 2_147_483_647,
-  assignors: ['sticky'],
-  keepsTopologyDescriptions: false,
-};
 
 /** Returns a group's settings, with its overrides clamped to the broker's current bounds. */
 export function streamsSettingsOf(image: MetadataImage, groupId: string, config: StreamsGroupConfig): StreamsSettings {

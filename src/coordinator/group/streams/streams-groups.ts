@@ -5,7 +5,8 @@ import type { StreamsGroupHeartbeatRequest } from '../../../protocol/messages/st
 import type { StreamsGroupTopologyDescriptionUpdateRequest } from '../../../protocol/messages/streams-group-topology-description-update.ts';
 import { unknownMember } from '../consumer/members.ts';
 import type { GroupContext, GroupResult, Requester } from '../group-context.ts';
-import { checkStreamsHeartbeat, rejectIf } from './streams-checks.ts';
+import { rejectIf } from '../reject-if.ts';
+import { checkStreamsHeartbeat } from './streams-checks.ts';
 import {
   type DescribedStreamsGroup,
   DescriptionStatus,

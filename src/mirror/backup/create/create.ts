@@ -5,9 +5,10 @@
 import { DEFAULT_WAITS } from '../../../admin/completeness/offset-lookup.ts';
 import { deletedRecords } from '../../../admin/records/deletion-watch.ts';
 import { LogBoundsLookup } from '../../../admin/records/log-bounds.ts';
-import { compareNames, partitionText } from '../../../admin/topics/partition-list.ts';
+import { partitionText } from '../../../admin/topics/partition-list.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { mapConcurrently } from '../../../base/map-concurrently.ts';
+import { compareNames } from '../../../base/sorted.ts';
 import { randomUuid } from '../../../base/uuid.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import type { TopicView } from '../../../client/cluster/metadata.ts';

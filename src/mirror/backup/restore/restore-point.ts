@@ -2,8 +2,9 @@
  * Decides which backups a restore reads. A point in time lies between two backups. The earlier one decides which topics
  * and records existed, so that a deletion after that time is undone, and the later one adds the records up to the time.
  */
-import { compareNames } from '../../../admin/topics/partition-list.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { getOrCreate } from '../../../base/maps.ts';
+import { compareNames } from '../../../base/sorted.ts';
 import type { Acl } from '../../../client/admin/acls.ts';
 import { named } from '../run.ts';
 import type { BackupStore } from '../store/backup-store.ts';
@@ -96,8 +97,7 @@ export class RestorePoint {
     const groups = new Map<string, Map<string, GroupEntry['offsets'][number]>>();
     for (const manifest of [this.#earlier ?? [], this.newest].flat()) {
       for (const { id, offsets } of manifest.groups) {
-        const merged = groups.get(id) ?? new Map();
-        groups.set(id, merged);
+        const merged = getOrCreate(groups, id, () => new Map());
         for (const offset of offsets) {
           const [topic, partition] = offset;
           if (manifest.id <= (topics.get(topic)?.partitions[partition]?.lastBackup ?? 0))

@@ -5,6 +5,7 @@
  */
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { mapConcurrently } from '../../../base/map-concurrently.ts';
+import { appendTo } from '../../../base/maps.ts';
 import { isMissingObject, type StoredObject } from '../../../object-store/object-store.ts';
 import { S3Store } from '../../../object-store/s3/s3-store.ts';
 import { parseStoreUrl, type S3Location } from '../../../object-store/store-location.ts';
@@ -179,9 +180,7 @@ class BackupBucket extends BackupStore {
     const [, folder = '', salt, name = ''] = FILE.exec(object.key) ?? [];
     const id = Number(FOLDER.exec(folder)?.[1]);
     if (Number.isNaN(id)) return;
-    const objects = this.#folders.get(id) ?? [];
-    objects.push({ ...object, salt, name });
-    this.#folders.set(id, objects);
+    appendTo(this.#folders, id, { ...object, salt, name });
   }
 
   #manifestOf(id: number): BackupObject | undefined {

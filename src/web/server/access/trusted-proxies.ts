@@ -2,14 +2,11 @@
 
 import { addressRange, isRange } from '../../../base/address-range.ts';
 import { hostAddress, isAddress } from '../../../base/ip-address.ts';
+import { tryOr } from '../../../base/try-or.ts';
 
 /** Whether the text is an address or a CIDR range. */
 export function isValidProxy(proxy: string): boolean {
-  try {
-    return isRange(proxy) ? addressRange(proxy) !== undefined : isAddress(proxy);
-  } catch {
-    return false;
-  }
+  return tryOr(() => (isRange(proxy) ? addressRange(proxy) !== undefined : isAddress(proxy)), false);
 }
 
 /** Some proxies, such as Azure's Application Gateway, add the client's port. */

@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { type BalancePlan, copyCount, planBalance } from '../../../admin/reassignment/balance-plan.ts';
 import { DEFAULT_BALANCE_THROTTLE, executeBalance, LEFT_BEHIND_HINT } from '../../../admin/reassignment/balance-run.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { getOrCreate } from '../../../base/maps.ts';
 import { counted } from '../../../base/plural.ts';
 import { waitAtMost } from '../../../client/wait-at-most.ts';
 import type { Cluster } from '../cluster.ts';
@@ -44,9 +45,7 @@ interface Balancing {
 const balancing = new WeakMap<Cluster, Balancing>();
 
 function balancingOf(cluster: Cluster): Balancing {
-  const state = balancing.get(cluster) ?? { plans: new Map() };
-  balancing.set(cluster, state);
-  return state;
+  return getOrCreate(balancing, cluster, () => ({ plans: new Map() }));
 }
 
 export function isBalancing(cluster: Cluster): boolean {

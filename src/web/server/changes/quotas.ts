@@ -1,7 +1,7 @@
 /** Lists and edits the quotas of users, client IDs and IP addresses. */
 import { z } from 'zod';
 import { quotaFilter } from '../../../admin/configs/config-entities.ts';
-import { compareNames } from '../../../admin/topics/partition-list.ts';
+import { compareNames } from '../../../base/sorted.ts';
 import { describeClientQuotas } from '../../../client/admin/quotas.ts';
 import { HttpError } from '../http-error.ts';
 import { defineRoute } from '../route.ts';

@@ -1,7 +1,7 @@
 /** Lists, sets and deletes SCRAM credentials. A password is sent to the controller as a salted hash and never returned. */
 import { z } from 'zod';
 import { MIN_ITERATIONS } from '../../../admin/configs/config-changes.ts';
-import { compareNames } from '../../../admin/topics/partition-list.ts';
+import { compareNames } from '../../../base/sorted.ts';
 import { alterScramCredentials, describeScramCredentials } from '../../../client/admin/scram.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { Cluster } from '../cluster.ts';

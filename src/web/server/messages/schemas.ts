@@ -1,5 +1,6 @@
 /** Decodes and encodes the messages of a cluster with its schema registry or with local schema files. */
 import { SchemaDecoder } from '../../../admin/records/schema-decoder.ts';
+import { getOrCreate } from '../../../base/maps.ts';
 import { SchemaDataError } from '../../../schemas/errors.ts';
 import { checkSubjectRules, findSchema, RecordEncoder, registeredEncoder } from '../../../schemas/record-encoder.ts';
 import type { RegistryClient } from '../../../schemas/registry-client.ts';
@@ -14,9 +15,7 @@ export function decoderOf(cluster: Cluster): SchemaDecoder | undefined {
   const { schemaRegistry: registry, localSchemaOf } = cluster;
   if (registry === undefined && localSchemaOf === undefined) return undefined;
   const { clock } = cluster.client.runtime;
-  const decoder = decoders.get(cluster) ?? new SchemaDecoder({ registry, localSchemaOf, clock });
-  decoders.set(cluster, decoder);
-  return decoder;
+  return getOrCreate(decoders, cluster, () => new SchemaDecoder({ registry, localSchemaOf, clock }));
 }
 
 export function registryOf({ name, schemaRegistry }: Cluster): RegistryClient {

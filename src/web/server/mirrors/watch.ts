@@ -3,6 +3,7 @@
  * that is slow or unreadable delays no other.
  */
 import { KtsError } from '../../../base/kts-error.ts';
+import { getOrCreate } from '../../../base/maps.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { type MirrorStatus, statusOf } from '../../../mirror/inspect/status.ts';
 import { reasonOf } from '../../../mirror/problems.ts';
@@ -63,8 +64,7 @@ export class MirrorWatch {
   }
 
   async lags(source: ClusterClient): Promise<Reading> {
-    const lags = this.#lags.get(source) ?? this.#share((reader) => reader.readAll(), source);
-    this.#lags.set(source, lags);
+    const lags = getOrCreate(this.#lags, source, () => this.#share((reader) => reader.readAll(), source));
     return (await lags.recent(MAX_LAG_AGE_MS)) ?? LOADING;
   }
 
@@ -101,7 +101,6 @@ const LISTS = new WeakMap<ClusterClient, SharedResult<MirrorWatch[]>>();
 
 /** Returns the mirrors that write to a cluster, ordered by name. */
 export function mirrorsOf(target: ClusterClient): Promise<MirrorWatch[]> {
-  const list = LISTS.get(target) ?? watchMirrors(target);
-  LISTS.set(target, list);
+  const list = getOrCreate(LISTS, target, () => watchMirrors(target));
   return list.current();
 }

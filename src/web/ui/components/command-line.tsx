@@ -1,5 +1,6 @@
 /** Shows the kts command that is equivalent to a view or a change. */
 import { useState } from 'preact/hooks';
+import { unicodeEscape } from '../../../base/printable.ts';
 import { shellQuoted } from '../../../base/shell-words.ts';
 import { currentCluster } from '../router.ts';
 import { useSession } from '../session.ts';
@@ -8,8 +9,7 @@ import { common } from '../strings.ts';
 /** Quotes an argument for a POSIX shell, so that a name is never interpreted when the line is pasted. */
 function quote(argument: string): string {
   if (!/\p{Cc}/u.test(argument)) return shellQuoted(argument);
-  const escapeOf = (character: string) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  return `$'${argument.replace(/[\\']/g, '\\$&').replace(/\p{Cc}/gu, escapeOf)}'`;
+  return `$'${argument.replace(/[\\']/g, '\\$&').replace(/\p{Cc}/gu, unicodeEscape)}'`;
 }
 
 export function CopyButton({ text, label = common.copy }: { text: string; label?: string }) {

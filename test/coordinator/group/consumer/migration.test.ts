@@ -1,9 +1,9 @@
 /** Online migration between the classic and consumer protocols. */
 import { beforeEach, expect, it } from 'vitest';
-import { DEFAULT_CONSUMER_GROUP_CONFIG } from '../../../../src/coordinator/group/consumer/consumer-config.ts';
 import { decodeMessage } from '../../../../src/protocol/codec.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { consumerProtocolAssignment } from '../../../../src/protocol/messages/consumer-protocol.ts';
+import { DEFAULT_CONSUMER_GROUP_CONFIG } from '../default-configs.ts';
 import { type Harness, join, startCoordinator, subscription } from '../harness.ts';
 import { assignmentOf, settle, T, TestConsumer, Topics } from './consumers.ts';
 

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { DEFAULT_CONSUMER_GROUP_CONFIG } from '../../../../src/coordinator/group/consumer/consumer-config.ts';
 import { KafkaError } from '../../../../src/protocol/kafka-error.ts';
+import { DEFAULT_CONSUMER_GROUP_CONFIG } from '../default-configs.ts';
 import { startCoordinator } from '../harness.ts';
 import { send, Topics } from './consumers.ts';
 import { runHeartbeats, SCENARIO_COUNT, type Target } from './parity/heartbeat-scenario.ts';

@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { DEFAULT_SHARE_GROUP_CONFIG } from '../../../../src/coordinator/group/share/share-config.ts';
 import { KafkaError } from '../../../../src/protocol/kafka-error.ts';
 import { Topics } from '../consumer/consumers.ts';
+import { DEFAULT_SHARE_GROUP_CONFIG } from '../default-configs.ts';
 import { startCoordinator } from '../harness.ts';
 import {
   runShareScenario,

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { Status } from '../../../../src/coordinator/group/streams/configured-topology.ts';
-import { DEFAULT_STREAMS_GROUP_CONFIG } from '../../../../src/coordinator/group/streams/streams-config.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { Topics } from '../consumer/consumers.ts';
+import { DEFAULT_STREAMS_GROUP_CONFIG } from '../default-configs.ts';
 import { type Harness, join, stableGroup, startCoordinator, stateOf } from '../harness.ts';
 import { send, TestStream, WORD_COUNT } from './streams-members.ts';
 

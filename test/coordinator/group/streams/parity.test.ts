@@ -5,10 +5,10 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { DEFAULT_STREAMS_GROUP_CONFIG } from '../../../../src/coordinator/group/streams/streams-config.ts';
 import { KafkaError } from '../../../../src/protocol/kafka-error.ts';
 import { Topics } from '../consumer/consumers.ts';
 import { digest } from '../consumer/parity/random-groups.ts';
+import { DEFAULT_STREAMS_GROUP_CONFIG } from '../default-configs.ts';
 import { startCoordinator } from '../harness.ts';
 import { runHeartbeats, SCENARIO_COUNT, type ScenarioTarget, TOPICS } from './parity/heartbeat-scenario.ts';
 import { drawTasks, GROUP_COUNT, responseOf, textOf } from './parity/random-tasks.ts';

@@ -1,8 +1,8 @@
 /** Kafka Streams topology descriptions are stored if the broker is configured to. */
 import { describe, expect, it } from 'vitest';
-import { DEFAULT_STREAMS_GROUP_CONFIG } from '../../../../src/coordinator/group/streams/streams-config.ts';
 import type { TopologyDescription } from '../../../../src/coordinator/group/streams/topology-descriptions.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { DEFAULT_STREAMS_GROUP_CONFIG } from '../default-configs.ts';
 import { startCoordinator } from '../harness.ts';
 import { send, TestStream } from './streams-members.ts';
 

@@ -3,6 +3,8 @@
  * records after it: the server repeats the transaction, and the reader drops the part that has been written. The one
  * exception is a null key in a table whose partitions differ in their replica identity; see `Relations.noteChange`.
  */
+
+import { tryOr } from '../../../../base/try-or.ts';
 import type { Header, SourcePosition, SourceRecord } from '../../../data/record.ts';
 import { valuesEqual } from '../../../data/validation.ts';
 import type { Struct } from '../../../data/value.ts';
@@ -29,11 +31,7 @@ export interface NextSnapshot {
 
 /** A value that has been corrected since must not fail the way to the snapshot. */
 function rowIfConvertible(table: Table, tuple: Tuple): Struct | null {
-  try {
-    return table.row(tuple);
-  } catch {
-    return null;
-  }
+  return tryOr(() => table.row(tuple), null);
 }
 
 export class ChangeReader {

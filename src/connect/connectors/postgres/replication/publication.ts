@@ -1,4 +1,6 @@
 /** Creates or updates the publication, without ever making the application's own statements fail. */
+
+import { listExcerpt } from '../../../../base/excerpt.ts';
 import { RetriableError } from '../../../plugin/plugin.ts';
 import { type Database, INSUFFICIENT_PRIVILEGE, SqlError } from '../../database/database.ts';
 import { quoteName } from '../../database/sql-text.ts';
@@ -28,8 +30,7 @@ const GENERATED_IDENTITIES = `
 const DUPLICATE_STATES = ['42710', '23505'];
 
 function names(tables: readonly CatalogTable[]): string {
-  const more = tables.length > MAX_NAMES ? ` and ${tables.length - MAX_NAMES} more` : '';
-  return tables.slice(0, MAX_NAMES).map(tableId).join(', ') + more;
+  return listExcerpt(tables.map(tableId), MAX_NAMES);
 }
 
 function tableList(tables: readonly CatalogTable[]): string {

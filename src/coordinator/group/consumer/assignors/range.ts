@@ -3,6 +3,8 @@
  * of equal size get the same ranges, which joins require. Static members come first, ordered by instance id, so that
  * they keep their position across restarts.
  */
+
+import { compareNames } from '../../../../base/sorted.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
 import type { AssignorGroup, AssignorMember } from './assignor.ts';
 
@@ -37,12 +39,7 @@ function rangeOf(partitions: number, subscribers: number, position: number): Set
 }
 
 function byInstanceThenMemberId(a: AssignorMember, b: AssignorMember): number {
-  if (a.instanceId !== null && b.instanceId !== null) return compare(a.instanceId, b.instanceId);
+  if (a.instanceId !== null && b.instanceId !== null) return compareNames(a.instanceId, b.instanceId);
   if (a.instanceId !== null || b.instanceId !== null) return a.instanceId !== null ? -1 : 1;
-  return compare(a.memberId, b.memberId);
-}
-
-function compare(a: string, b: string): number {
-  if (a === b) return 0;
-  return a < b ? -1 : 1;
+  return compareNames(a.memberId, b.memberId);
 }
