@@ -4,7 +4,7 @@ import { mapConcurrently } from '../../base/map-concurrently.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { type InternalTopicKind, internalTopicKind } from '../connectors/internal-records.ts';
 import { readTopicConfigs } from '../records/topic-settings.ts';
-import { sampleHas } from '../warnings/record-sample.ts';
+import { searchSample } from '../warnings/record-sample.ts';
 import type { ClusterFile } from './cluster-file.ts';
 import type { Plan } from './plan.ts';
 
@@ -12,28 +12,32 @@ const CONTENTS = { config: 'configs', offset: 'source offsets', status: 'states'
 const UNREADABLE = 'cannot be read and may belong to Kafka Connect';
 
 /** A worker accepts only compacted topics, so no other topic is read. */
-async function kindOf(cluster: ClusterClient, topic: string): Promise<InternalTopicKind | 'unreadable' | undefined> {
+async function kindOf(
+  cluster: ClusterClient,
+  topic: string,
+): Promise<InternalTopicKind | 'denied' | 'failed' | undefined> {
   const configs = await readTopicConfigs(cluster, topic);
   if (configs.some(({ name, value }) => name === 'cleanup.policy' && value !== 'compact')) return undefined;
   let kind: InternalTopicKind | undefined;
-  const isInternal = await sampleHas(cluster, topic, (record) => {
+  const outcome = await searchSample(cluster, topic, (record) => {
     kind ??= internalTopicKind(record);
     return kind !== undefined;
   });
-  return isInternal === undefined ? 'unreadable' : kind;
+  return outcome === 'denied' || outcome === 'failed' ? outcome : kind;
 }
 
 /**
  * Returns a warning for each such topic, and for each that cannot be checked. Throws if the file has connectors, because
- * they would be lost with the topics.
+ * they would be lost with the topics. A denied read only gets the warning, because deleting a topic needs no Read permission.
  */
 export async function checkConnectTopics(cluster: ClusterClient, file: ClusterFile, plan: Plan): Promise<string[]> {
   const deleted = plan.changes.flatMap((change) => (change.type === 'deleteTopic' ? [change.topic] : []));
   const kinds = await mapConcurrently(deleted, (topic) => kindOf(cluster, topic));
   const found = deleted.flatMap((topic, at) => (kinds[at] === undefined ? [] : [{ topic, kind: kinds[at] }]));
-  if (found.length > 0 && file.connectors !== undefined) {
-    const known = found.filter(({ kind }) => kind !== 'unreadable');
-    const names = (known.length > 0 ? known : found).map(({ topic }) => topic).join(', ');
+  const blocking = found.filter(({ kind }) => kind !== 'denied');
+  if (blocking.length > 0 && file.connectors !== undefined) {
+    const known = blocking.filter(({ kind }) => kind !== 'failed');
+    const names = (known.length > 0 ? known : blocking).map(({ topic }) => topic).join(', ');
     const what = known.length > 0 ? 'internal topics of Kafka Connect' : `topics that ${UNREADABLE}`;
     const others = known.length > 0 ? '' : ', and delete the others with kts topics --delete';
     throw new KtsError(`--prune topics would delete ${what} (${names}); nothing was changed`, {
@@ -42,7 +46,8 @@ export async function checkConnectTopics(cluster: ClusterClient, file: ClusterFi
     });
   }
   return found.map(({ topic, kind }) => {
-    const finding = kind === 'unreadable' ? UNREADABLE : `holds the ${CONTENTS[kind]} of Kafka Connect's connectors`;
+    const finding =
+      kind === 'denied' || kind === 'failed' ? UNREADABLE : `holds the ${CONTENTS[kind]} of Kafka Connect's connectors`;
     return `topic ${topic} ${finding}; to keep it, list it in ${file.name}`;
   });
 }
