@@ -79,6 +79,8 @@ export class FileTracker {
   readonly #changed = new Map<string, number>();
   /** The files that are gone, and whether lines may have been appended to them unseen. */
   readonly #missing = new Map<TrackedFile, boolean>();
+  /** The unreadable path that may hold a missing file, as of the last plan for its log. */
+  readonly #unreadableCopies = new WeakMap<TrackedFile, string | undefined>();
   /** The logs that existed at the start and have not been examined yet, with their start positions. */
   readonly #unstarted = new Map<string, StartPositions>();
   #nextOrder = 0;
@@ -312,6 +314,7 @@ export class FileTracker {
     for (const [file, place] of plan.places) {
       if (!this.files.has(file)) continue;
       file.isMisplaced = false;
+      this.#unreadableCopies.set(file, plan.unreadableCopies.get(file));
       if (place !== undefined) this.#move(file, log, place, plan.overwritten.has(file));
       else if (file.log === log) this.#lose(file, plan.overwritten.has(file));
     }
@@ -414,6 +417,9 @@ export class FileTracker {
     for (const [file, mayHaveGrown] of this.#missing) {
       const isInUse = file.content !== undefined || file.isBeingRead || file.cursor !== file.committed;
       if (isInUse || this.#nowMs - file.activeAtMs < ms) continue;
+      // The user has been warned of the copy and may repair it. Without the position, it would pass for an unrelated file.
+      const copy = this.#unreadableCopies.get(file);
+      if (copy !== undefined && this.unreadable.has(copy)) continue;
       const { position } = file.committed;
       if (!this.#reportLoss(file, position, 'without a copy') && mayHaveGrown) {
         const consequence = `anything that was written after offset ${position} is lost`;

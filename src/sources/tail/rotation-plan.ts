@@ -44,6 +44,8 @@ export interface RotationPlan {
   readonly places: ReadonlyMap<TrackedFile, Place | undefined>;
   /** The generations whose inode now holds other content. */
   readonly overwritten: ReadonlySet<TrackedFile>;
+  /** For a generation that was not found, the path of an unreadable file that may be its copy. */
+  readonly unreadableCopies: ReadonlyMap<TrackedFile, string>;
   /** The oldest first. */
   readonly added: readonly NewFile[];
   /** The files that are not missed generations despite their names and times, by path. */
@@ -93,6 +95,7 @@ class Planner {
   readonly #contents = new Map<string, Content>();
   readonly #places = new Map<TrackedFile, Place | undefined>();
   readonly #overwritten = new Set<TrackedFile>();
+  readonly #unreadable = new Set<Candidate>();
   readonly #added: NewFile[] = [];
   readonly #ignored = new Map<string, Verdict>();
   #evidence: Omit<Evidence, 'wasIgnored'> | undefined;
@@ -133,7 +136,17 @@ class Planner {
     const old = this.#free.findLast((one) => one.rotation?.date && !compressionOf(one.path) && this.#isOld(one));
     if (old?.stat.size) this.#ignored.set(`${old.path}.gz`, 'old');
     const added = await this.#withStartPositions(this.#added.sort((a, b) => this.#compareAge(a, b)));
-    return { places: this.#places, overwritten: this.#overwritten, added, ignored: this.#ignored };
+    const unreadableCopies = new Map<TrackedFile, string>();
+    for (const file of unplaced()) {
+      const copy = this.#free.find((one) => this.#mayBeUnreadableCopy(file, one));
+      if (copy !== undefined) unreadableCopies.set(file, copy.path);
+    }
+    return { places: this.#places, overwritten: this.#overwritten, unreadableCopies, added, ignored: this.#ignored };
+  }
+
+  #mayBeUnreadableCopy(file: TrackedFile, candidate: Candidate): boolean {
+    if (!this.#unreadable.has(candidate) || this.#isOriginal(file, candidate)) return false;
+    return candidate.stat.modifiedMs >= file.modifiedMs - TIME_SLACK_MS;
   }
 
   #isOld({ stat, isSelected, target }: Candidate): boolean {
@@ -161,6 +174,7 @@ class Planner {
       return await examine();
     } catch (error) {
       if (!isDenied(error) && !(error instanceof IncompleteArchiveError)) throw error;
+      this.#unreadable.add(candidate);
       this.#input.onUnreadable(candidate.path, error);
       return undefined;
     }

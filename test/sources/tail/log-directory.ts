@@ -14,6 +14,7 @@ export class LogDirectory {
   readonly records: { value: Buffer; file: string; headers: Record<string, string> }[] = [];
   readonly warnings: string[] = [];
   runtime = nodeRuntime;
+  files = nodeFollowedFiles;
   readonly #globs: readonly string[];
   /** Each write is later than the previous one and than the start of any collector, whatever the clock's resolution. */
   #writtenMs = 0;
@@ -67,7 +68,7 @@ export class LogDirectory {
       route: (line, { file, headers }) =>
         void this.records.push({ value: Buffer.from(line), file: path.relative(this.root, file), headers: headers() }),
     };
-    const environment = { runtime: this.runtime, files: nodeFollowedFiles, connect: undefined, producer: {} };
+    const environment = { runtime: this.runtime, files: this.files, connect: undefined, producer: {} };
     return startCollector({ ...defaults, ...options }, environment);
   }
 

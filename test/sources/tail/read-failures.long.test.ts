@@ -1,0 +1,99 @@
+/** A collector that cannot read or list its logs reports that, and sends the lines once it can. */
+import fs from 'node:fs';
+import { expect, it, vi } from 'vitest';
+import { FailingDisk } from '../../support/failing-disk.ts';
+import { LogDirectory } from './log-directory.ts';
+
+const WAIT = { timeout: 60_000, interval: 5 };
+
+/** The collector has sent `a`. Since then, the log got `b`, was rotated, and got `c`. */
+async function rotatedLog(name = 'app.log') {
+  const [logs, disk] = [new LogDirectory('*.log'), new FailingDisk()];
+  logs.files = disk.followedFiles;
+  logs.append(name, 'a\n');
+  if (name !== 'app.log') logs.link('app.log', name);
+  await logs.collect();
+  logs.append(name, 'b\n');
+  logs.rename(name, `${name}.1`);
+  logs.append(name, 'c\n');
+  return { logs, disk };
+}
+
+/** Returns the paths that make `tail-source --once` fail. */
+async function unreadableInRun(logs: LogDirectory) {
+  const collector = logs.follow({ once: true });
+  await collector.done;
+  return collector.status().unreadable;
+}
+
+it.each([
+  ['list', 'EIO', 'renamed'],
+  ['stat', 'EIO', 'renamed'],
+  ['read', 'EIO', 'renamed'],
+  ['open', 'EACCES', 'renamed'],
+  ['open', 'EACCES', 'compressed'],
+  ['decompress', 'EIO', 'compressed'],
+  ['list', 'EIO', 'linked'],
+])('skips no line whenever %s starts to fail with %s for a %s log', async (method, code, kind) => {
+  for (let passing = 0, calls = 1; passing < calls; passing++) {
+    const { logs, disk } = await rotatedLog(kind === 'linked' ? 'pod/0.log' : 'app.log');
+    if (kind === 'compressed') logs.compress('app.log.1');
+    calls = 0;
+    disk.code = code;
+    disk.fails = (call) => call.startsWith(`${method} `) && calls++ >= passing;
+    if ((await unreadableInRun(logs)).length === 0) expect(logs.lines, `call ${passing}`).toEqual(['a', 'b', 'c']);
+    // A failure can end the run before its later calls.
+    if (calls > passing) calls = passing + 2;
+    disk.repair();
+    await logs.collect();
+    expect(new Set(logs.lines), `call ${passing}: ${logs.warnings}`).toEqual(new Set('abc'));
+  }
+});
+
+it('catches up without a restart when the disk responds again', async () => {
+  const { logs, disk } = await rotatedLog();
+  await using collector = logs.follow();
+  await vi.waitUntil(() => logs.lines.includes('c'), WAIT);
+  disk.failAt(/^(?:list|stat|read) /, 'EIO');
+  logs.append('app.log', 'd\n');
+  await vi.waitUntil(() => collector.status().unreadable.includes(logs.root), WAIT);
+  disk.repair();
+  await vi.waitUntil(() => logs.lines.includes('d'), WAIT);
+  expect(logs.lines).toEqual(['a', 'b', 'c', 'd']);
+});
+
+it('keeps the position in an archive that it may not read, until the permission is granted', async () => {
+  const { logs, disk } = await rotatedLog();
+  logs.compress('app.log.1');
+  disk.failAt(/^open .*gz$/, 'EACCES');
+  for (let run = 0; run < 2; run++) expect(await unreadableInRun(logs)).toEqual([logs.at('app.log.1.gz')]);
+  disk.repair();
+  expect(await unreadableInRun(logs)).toEqual([]);
+  expect(logs.lines).toEqual(['a', 'c', 'b']);
+});
+
+it('reports the loss in a truncated archive, and sends the later lines', async () => {
+  const { logs } = await rotatedLog();
+  logs.compress('app.log.1');
+  fs.truncateSync(logs.at('app.log.1.gz'), 12);
+  expect(await logs.collect()).toEqual(['c']);
+  expect(logs.warnings).toEqual([expect.stringMatching(/after offset 2 is lost|cannot read app.log.1.gz/)]);
+});
+
+it('reports the loss if the directory of a link target cannot be listed', async () => {
+  const { logs, disk } = await rotatedLog('pod/0.log');
+  disk.failAt(/^list .*pod$/, 'EACCES');
+  expect(await logs.collect()).toEqual(['c']);
+  expect(logs.warnings.join()).toMatch(/cannot list pod.*after offset 2 is lost/);
+});
+
+it.each([
+  ['other', 'a line\n', 'is not a position file'],
+  ['other.kts', '{"version":99}', 'has version 99'],
+])('does not overwrite the file %s, which it cannot read as positions', async (name, text, message) => {
+  const logs = new LogDirectory('*.log');
+  logs.append('other', name === 'other' ? '' : '[]');
+  logs.append(name, text);
+  await expect(logs.collect({ positionFile: logs.at('other') })).rejects.toThrow(message);
+  expect(fs.readFileSync(logs.at(name), 'utf8')).toBe(text);
+});
