@@ -2,7 +2,8 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { expect, it, vi } from 'vitest';
-import { RetriableError } from '../../../src/connect/plugin/plugin.ts';
+import type { SinkRecord } from '../../../src/connect/data/record.ts';
+import { RetriableError, type SinkConnector } from '../../../src/connect/plugin/plugin.ts';
 import { readOffsets } from '../../../src/connect/tasks/offsets/connector-offsets.ts';
 import { openOffsetFile } from '../../../src/connect/tasks/offsets/offset-file.ts';
 import { FailingDisk } from '../../support/failing-disk.ts';
@@ -90,4 +91,53 @@ it('does not join a record to the partial line that a failed write has left', as
   await eventually(committed).toEqual([1]);
   await task.stop();
   expect(fs.readFileSync(file, 'utf8')).toBe('12\n1234\n');
+});
+
+it('fails a sink that may not commit, and delivers its records again', async () => {
+  const { file, committed, start } = fileSink();
+  await cluster.produce('orders', ['a']);
+  const fault = await cluster.addFault({ api: 'OffsetCommit', error: 'GROUP_AUTHORIZATION_FAILED' });
+  await start().until('FAILED');
+  await fault.remove();
+  const { task } = start();
+  await eventually(committed).toEqual([1]);
+  await task.stop();
+  expect(fs.readFileSync(file, 'utf8')).toBe('a\na\n');
+});
+
+it.each([
+  ['an outage', (record: SinkRecord) => record, new RetriableError('the database is down')],
+  [
+    'a record that it cannot forward',
+    (record: SinkRecord) => ({ ...record, origin: { ...record.origin } }),
+    new Error(),
+  ],
+])('commits nothing if a tolerant sink reports %s', async (_, reported, error) => {
+  const attempted = Promise.withResolvers<void>();
+  const sink: SinkConnector = {
+    type: 'sink',
+    className: 'Reporting',
+    config: [],
+    start: async (_config, context) => ({
+      async stop() {},
+      async put(records) {
+        for (const record of records) await context.report(reported(record), error).finally(attempted.resolve);
+      },
+    }),
+  };
+  const host = testHost([sink], WORKER);
+  const config = {
+    ...{ name: 'sink', 'connector.class': 'Reporting', topics: 'orders', 'errors.tolerance': 'all' },
+    ...{ 'errors.deadletterqueue.topic.name': 'dead', 'errors.deadletterqueue.topic.replication.factor': '1' },
+  };
+  await cluster.produce('orders', ['a']);
+  const { task } = testTask(host, config);
+  await attempted.promise;
+  await task.stop();
+  expect([await readOffsets(host, 'sink', config), await cluster.read('dead')]).toEqual([[], []]);
+});
+
+it('does not take a missing offset topic for a source without offsets', async () => {
+  const { offsets } = testHost([], { ...WORKER, 'offset.storage.topic': 'absent' });
+  await expect(offsets.read('source')).rejects.toThrow('cannot read the topic absent');
 });

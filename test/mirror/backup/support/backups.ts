@@ -11,7 +11,7 @@ import { eventually } from '../../../testing/support/shared-cluster.ts';
 import { twoClusters } from '../../support/two-clusters.ts';
 
 export async function backups(options: ClusterOptions = {}) {
-  const { source, target } = await twoClusters(options);
+  const { source, target, start } = await twoClusters(options);
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-backup-'));
   const directory = path.join(folder, 'backups');
   afterEach(() => fs.rmSync(directory, { recursive: true, force: true }));
@@ -20,7 +20,7 @@ export async function backups(options: ClusterOptions = {}) {
     (await listTopics(side.connect())).flatMap(({ name, isInternal }) => (isInternal ? [] : [name])).sort();
   const fileOf = (id: number, name = '') => path.join(directory, `backup-${String(id).padStart(6, '0')}`, name);
   return {
-    ...{ source, target, folder, directory, topicsOf, fileOf },
+    ...{ source, target, start, folder, directory, topicsOf, fileOf },
     backUp: (more: Partial<BackupOptions> = {}) => backUp({ cluster: source.connect() }, { directory, ...more }),
     restore: (more: Partial<RestoreOptions> = {}, side = target) =>
       restoreBackup({ cluster: side.connect() }, { directory, ...more }),
