@@ -21,6 +21,7 @@ import { MirrorState } from '../../src/mirror/state/state.ts';
 import { StateReader } from '../../src/mirror/state/state-topic.ts';
 import { Deadline } from '../../src/runtime/scheduling/deadline.ts';
 import { startMemoryRegistry } from '../support/memory-registry.ts';
+import { S3Mock } from '../support/s3-mock.ts';
 import { eventually, TIMEOUT_MS } from '../testing/support/shared-cluster.ts';
 import { backups } from './backup/support/backups.ts';
 
@@ -169,6 +170,22 @@ describe('a backup with schemas', () => {
     expect((await pruneBackups({ directory, keep: 1 })).removed).toEqual([]);
     await expect(restore({ schemaRegistry: to.url })).rejects.toThrow(reason);
     expect([await topicsOf(target), to.records]).toEqual([[], []]);
+  });
+
+  it('is not restored from a bucket that has lost its schemas or an earlier manifest', async () => {
+    const [{ from, to }, mock] = [await setUp(), await S3Mock.start()];
+    onTestFinished(() => mock.close());
+    onTestFinished(() => void vi.unstubAllEnvs());
+    for (const [name, value] of Object.entries({ ...mock.env, AWS_SESSION_TOKEN: '' })) vi.stubEnv(name, value);
+    const bucket = { directory: mock.url('kafka') };
+    await backUp(bucket);
+    await backUp({ ...bucket, schemaRegistry: from.url });
+    const lose = (name: RegExp) => mock.objects.delete(mock.objects.keys().find((key) => name.test(key)) as string);
+    expect(lose(/schemas/)).toBe(true);
+    await expect(restore({ ...bucket, schemaRegistry: to.url })).rejects.toThrow('of backup 2 is missing');
+    expect(lose(/manifest/)).toBe(true);
+    await expect(restore(bucket)).rejects.toThrow('backup 1 is missing');
+    expect(await topicsOf(target)).toEqual([]);
   });
 
   it('restores no record until the registry has accepted the schemas', async () => {

@@ -97,3 +97,28 @@ it.each([
   await expect(logs.collect({ positionFile: logs.at('other') })).rejects.toThrow(message);
   expect(fs.readFileSync(logs.at(name), 'utf8')).toBe(text);
 });
+
+it('sends each line once if the log rotates between its listing and its opening', async () => {
+  const { logs, disk } = await rotatedLog();
+  disk.fails = (call) => {
+    if (!call.startsWith('open ')) return false;
+    disk.repair();
+    logs.rename('app.log.1', 'app.log.2');
+    logs.rename('app.log', 'app.log.1');
+    logs.append('app.log', 'd\n');
+    return false;
+  };
+  expect(await logs.collect()).toEqual(['b', 'c', 'd']);
+});
+
+it.each([
+  ['must be synchronous', Promise.resolve()],
+  ['has no topic', { value: 'a' }],
+  ['invalid partition', { topic: 'logs', value: 'a', partition: -1 }],
+  ['invalid timestamp', { topic: 'logs', value: 'a', timestamp: Number.NaN }],
+])('does not move past a line that it cannot route (%s)', async (message, routed) => {
+  const logs = new LogDirectory('*.log');
+  logs.append('app.log', 'a\n');
+  await expect(logs.collect({ route: () => routed as never })).rejects.toThrow(message);
+  expect(await logs.collect()).toEqual(['a']);
+});
