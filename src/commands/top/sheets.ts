@@ -54,7 +54,9 @@ export function topicSheet(
   order: Order,
   { isCsv = false, hasTieredStorage = false } = {},
 ): Sheet {
-  const cellsOf = isCsv ? (rates: Rates) => Object.values(plainRates(rates)) : rateCells;
+  const cellsOf = isCsv
+    ? (rates: Rates) => [plainRates(rates).recordsPerSecond, plainRates(rates).bytesPerSecond]
+    : rateCells;
   const sorted = topics.toSorted((a, b) => amountOf(b, order) - amountOf(a, order) || compareNames(a.topic, b.topic));
   return {
     columns: [

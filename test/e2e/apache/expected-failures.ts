@@ -152,10 +152,13 @@ export const EXPECTED_FAILURES: readonly ExpectedFailure[] = [
   },
   {
     kind: 'JVM internals',
-    reason: "The test stops a follower of a randomly placed partition, which may be a combined node's broker.",
+    reason: "The test stops a replica of a randomly placed partition, which may be a combined node's broker.",
     message: /stops one role of a combined node/,
     isIntermittent: true,
-    tests: { MetadataRequestTest: ['testReplicaDownResponse[2]'] },
+    tests: {
+      DescribeConsumerGroupTest: ['testDescribeConsumerGroupWithoutLeaders'],
+      MetadataRequestTest: ['testReplicaDownResponse[2]'],
+    },
   },
   {
     kind: 'JVM internals',
