@@ -5,6 +5,7 @@ import path from 'node:path';
 import process from 'node:process';
 import { defineConfig } from 'vitest/config';
 import { parseCLI } from 'vitest/node';
+import { compileCacheDirectory } from './test/support/compile-cache.ts';
 import { longestFirst } from './test/support/longest-first.ts';
 import { type Suite, selectFiles, suiteOf, testFiles } from './test/support/suites.ts';
 
@@ -46,6 +47,8 @@ const LONGEST = [
 
 /** Tests in these folders check which modules and handles a thread has, or change prototypes and globals. */
 const ISOLATED = /^test\/(?:bin|e2e|kafkajs|simulation|testing)\//;
+/** Tests in these folders allocate large buffers, which trigger garbage collections. Those are cheap in a small heap. */
+const BUFFERS = /^test\/(?:network|object-store|protocol|runtime|storage)\//;
 /** These conformance tests use all cores, measure memory, or compare a terminal's screen. */
 const EXCLUSIVE = /\/(?:clients|hostile|secured-clients|terminal)\.test\.ts$/;
 
@@ -55,6 +58,7 @@ const CONFORMANCE = { pool: 'forks', maxConcurrency: 3, testTimeout: 300_000, ho
 const PROJECTS = {
   // These files share the modules of their worker, so they must not leave state behind in a module.
   sharing: { isolate: false },
+  buffers: { isolate: false },
   isolated: {},
   mocking: { experimental: { viteModuleRunner: true } },
   browser: { maxWorkers: 2, sequence: { groupOrder: 1 } },
@@ -67,11 +71,11 @@ function projectOf(file: string): keyof typeof PROJECTS {
   if (suite === 'browser') return 'browser';
   if (suite === 'conformance' || suite === 'heavy') return EXCLUSIVE.test(file) ? 'exclusive' : 'conformance';
   if (fs.readFileSync(file, 'utf8').includes('vi.mock(')) return 'mocking';
-  return suite === 'long' || ISOLATED.test(file) ? 'isolated' : 'sharing';
+  if (suite === 'long' || ISOLATED.test(file)) return 'isolated';
+  return BUFFERS.test(file) ? 'buffers' : 'sharing';
 }
 
-// Workers, their threads and the processes that tests start then strip and compile each source file only once.
-process.env['NODE_COMPILE_CACHE'] ??= path.resolve('node_modules/.cache/kts-tests');
+process.env['NODE_COMPILE_CACHE'] ??= compileCacheDirectory();
 
 // Other tools load this file too, with arguments of their own.
 const { filter, options } = parseCLI(['vitest', ...(process.env['VITEST'] ? process.argv.slice(2) : [])]);
@@ -82,7 +86,6 @@ const COMMON = {
   pool: 'threads',
   // Node.js loads TypeScript itself. Vite's runner turns every import into a getter, which slows the engine down.
   experimental: { viteModuleRunner: false, nodeLoader: false },
-  setupFiles: ['test/support/compile-cache.ts'],
   // Many tests wait for processes and timers.
   maxWorkers: CORES + 2,
   // Concurrent tests are those that wait for seconds, such as tools that look for a broker.

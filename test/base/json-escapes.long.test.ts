@@ -5,7 +5,7 @@ import { combinedPattern, grepFilter, ignoringCase } from '../../src/admin/recor
 import { matchesUnescaped, unescapeJson } from '../../src/base/json-escapes.ts';
 import { RecordSearch } from '../../src/client/consumer/record-search.ts';
 import { buildBatch } from '../../src/protocol/batch/batch-builder.ts';
-import { fc } from '../support/fast-check.ts';
+import { codePoint, fc } from '../support/fast-check.ts';
 
 const character = fc.constantFrom(...'aZ7 /"\\\n<é杭😀');
 const text = (minLength: number) => fc.string({ unit: character, minLength, maxLength: 4 });
@@ -25,7 +25,7 @@ function escaped(content: string, styles: readonly number[]): string {
 const styles = fc.array(fc.nat(2), { minLength: 1 });
 
 it('resolves escapes as JSON.parse does', () => {
-  const property = fc.property(fc.string({ unit: 'binary' }), styles, (content, how) => {
+  const property = fc.property(fc.string({ unit: codePoint }), styles, (content, how) => {
     expect(unescapeJson(escaped(content, how))).toBe(`"${content}"`);
   });
   fc.assert(property);

@@ -1,5 +1,5 @@
 /** Arbitrary values of every message at every version, built from the recorded facts, for property tests. */
-import { fc } from '../support/fast-check.ts';
+import { codePoint, fc } from '../support/fast-check.ts';
 import { type FieldFact, type MessageFact, within } from './facts.ts';
 import { absentOf } from './reference-codec.ts';
 
@@ -9,7 +9,7 @@ const UUID = fc.uint8Array({ minLength: 16, maxLength: 16 }).map((bytes) => Buff
 const BYTES = fc.uint8Array({ maxLength: 40 }).map((bytes) => Buffer.from(bytes));
 const TEXT = fc.oneof(
   { weight: 6, arbitrary: fc.string({ maxLength: 20 }) },
-  { weight: 3, arbitrary: fc.string({ unit: 'binary', maxLength: 60 }) },
+  { weight: 3, arbitrary: fc.string({ unit: codePoint, maxLength: 60 }) },
   { weight: 1, arbitrary: fc.string({ minLength: 100, maxLength: 300 }) },
 );
 const INT64 = fc.oneof(

@@ -55,7 +55,7 @@ export function topicSheet(
   { isCsv = false, hasTieredStorage = false } = {},
 ): Sheet {
   const cellsOf = isCsv
-    ? (rates: Rates) => [plainRates(rates).recordsPerSecond, plainRates(rates).bytesPerSecond]
+    ? (rates: Rates) => [rates.messagesPerSecond, rates.bytesPerSecond, rates.sizeBytes].map(exactValue)
     : rateCells;
   const sorted = topics.toSorted((a, b) => amountOf(b, order) - amountOf(a, order) || compareNames(a.topic, b.topic));
   return {

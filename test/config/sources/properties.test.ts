@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { ConfigError } from '../../../src/config/config-error.ts';
 import { formatProperties, parseProperties } from '../../../src/config/sources/properties.ts';
-import { fc } from '../../support/fast-check.ts';
+import { codePoint, fc } from '../../support/fast-check.ts';
 
 const CASES = JSON.parse(readFileSync(new URL('../facts/properties-cases.json', import.meta.url), 'utf8')) as readonly [
   string,
@@ -38,7 +38,7 @@ describe('formatProperties', () => {
   });
 
   it('round-trips any keys and values', () => {
-    const entries = fc.array(fc.tuple(fc.string({ unit: 'binary' }), fc.string({ unit: 'binary' })));
+    const entries = fc.array(fc.tuple(fc.string({ unit: codePoint }), fc.string({ unit: codePoint })));
     fc.assert(
       fc.property(entries, (pairs) => {
         const properties = new Map(pairs);

@@ -155,7 +155,7 @@ describe('a transaction', () => {
   });
 
   it('never times out with two-phase commit (KIP-939)', async () => {
-    const harness = await startCoordinator({ config: { isTwoPhaseCommitEnabled: true } });
+    const harness = await startCoordinator({ config: { isTwoPhaseCommitEnabled: true, abortIntervalMs: 3_600_000 } });
     const producer = await init(harness, { twoPhase: true, timeoutMs: -1 });
     await add(harness, producer);
     await harness.time.advance(30 * 86_400_000);

@@ -8,14 +8,14 @@ import {
 } from '../../../src/protocol/batch/batch-builder.ts';
 import { readRecords } from '../../../src/protocol/batch/record.ts';
 import { CODEC } from '../../../src/protocol/compression/compression.ts';
-import { fc } from '../../support/fast-check.ts';
+import { codePoint, fc } from '../../support/fast-check.ts';
 
 const bytes = fc.uint8Array({ maxLength: 300 }).map((array) => Buffer.from(array));
 const anyRecord: fc.Arbitrary<RecordInput> = fc.record({
   key: fc.option(bytes),
   value: fc.option(bytes),
   timestamp: fc.oneof(fc.integer({ min: -1, max: 5 }), fc.integer({ min: 0, max: 2 ** 48 })),
-  headers: fc.array(fc.record({ key: fc.string({ unit: 'grapheme' }), value: fc.option(bytes) }), { maxLength: 4 }),
+  headers: fc.array(fc.record({ key: fc.string({ unit: codePoint }), value: fc.option(bytes) }), { maxLength: 4 }),
 });
 
 describe('BatchBuilder', () => {
