@@ -1,7 +1,6 @@
 // `--mode` selects the suite (test/support/suites.ts). This file decides how each test file runs.
 import fs from 'node:fs';
 import { availableParallelism } from 'node:os';
-import path from 'node:path';
 import process from 'node:process';
 import { defineConfig } from 'vitest/config';
 import { parseCLI } from 'vitest/node';

@@ -12,7 +12,7 @@ const LOG = 'app.log';
 /** A source that can be stopped and started from its offset. Its monotonic time passes only between reads. */
 class Source extends LogDirectory {
   offset: SourcePosition | undefined;
-  files: FollowedFiles = nodeFollowedFiles;
+  override files: FollowedFiles = nodeFollowedFiles;
   #lines: FollowedLines | undefined;
   #nowMs = 0;
 
