@@ -61,7 +61,7 @@ const PROJECTS = {
   isolated: {},
   mocking: { experimental: { viteModuleRunner: true } },
   browser: { maxWorkers: 2, sequence: { groupOrder: 1 } },
-  conformance: { ...CONFORMANCE, maxWorkers: CORES + 1, sequence: { groupOrder: 2 } },
+  conformance: { ...CONFORMANCE, maxWorkers: Math.max(2, CORES), sequence: { groupOrder: 2 } },
   exclusive: { ...CONFORMANCE, fileParallelism: false, sequence: { groupOrder: 3 } },
 };
 
