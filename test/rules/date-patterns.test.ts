@@ -50,3 +50,7 @@ it('reports other text as an error of the record, and unsupported Joda fields in
   await expect(convert('yyyy', 'x')).rejects.toThrow(DataError);
   expect(['yyyy ww', 'ddTHH'].map(jodaParser)).toEqual([undefined, undefined]);
 });
+
+it('reads a month of one digit before another number in Flume', () => {
+  expect(jodaParser('Mddyyyy')?.('3052026')).toBe(local(Date.UTC(2026, 2, 5)));
+});

@@ -124,7 +124,7 @@ function jodaStepOf(part: PatternPart, next: PatternPart | undefined): Step | un
       read: (text) => Number(text.padStart(4, '20')),
     };
   }
-  if (letter === 'M' && width < 3) return { regex: /(1[0-2]|0[1-9]|[1-9](?!\d))/y, slot: 'month' };
+  if (letter === 'M' && width < 3) return { regex: /(1[0-2]|0?[1-9])/y, slot: 'month' };
   if (letter === 'M') {
     const regex = new RegExp(`(${MONTHS.map((name) => name.slice(0, 3)).join('|')})[a-z]{0,6}`, 'iy');
     return { ...nameStep('month', MONTHS), regex };
