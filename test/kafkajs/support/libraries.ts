@@ -1,5 +1,5 @@
 /** Both libraries under one type, and helpers that work with either. */
-import * as original from 'kafkajs';
+import original from 'kafkajs';
 import { onTestFinished } from 'vitest';
 import * as kts from '../../../src/entry/kafkajs.ts';
 

@@ -8,7 +8,9 @@ import { TombstoneRemovals } from '../../../src/storage/cleaner/tombstone-remova
 import { IsrCheckpoint } from '../../../src/storage/directories/isr-checkpoint.ts';
 import { SegmentCheckpoint } from '../../../src/storage/directories/segment-checkpoint.ts';
 import { LogStart } from '../../../src/storage/log/log-start.ts';
+import type { SimNode } from '../../support/sim/sim-node.ts';
 import { replace } from '../planted-bug.ts';
+import { Disks } from './disks.ts';
 import { type Episode, simulateDurability } from './scenario.ts';
 
 /** The two rarest faults appear soon after this seed. */
@@ -18,6 +20,16 @@ const LOST = /acknowledged record at offset \d+ is lost|has null instead|deleted
 const DIVERGED = /key .* has .* instead of|consumers of table stop/;
 
 const neverCopyAgain = () => replace(CompactionProgress.prototype, 'forFollower', { value: () => null });
+
+/** Among all kinds of damage, this one would need about a hundred seeds. */
+function onlyRemoveSegments(): () => void {
+  const { damage } = Disks.prototype;
+  return replace(Disks.prototype, 'damage', {
+    value(this: Disks, node: SimNode) {
+      damage.call(this, node, 'removeSegment');
+    },
+  });
+}
 
 const CANARIES: [name: string, episode: Episode, says: RegExp, plant: () => (() => void)[]][] = [
   [
@@ -36,7 +48,7 @@ const CANARIES: [name: string, episode: Episode, says: RegExp, plant: () => (() 
     'trust in a log that lacks a segment',
     'shutdown',
     LOST,
-    () => [replace(SegmentCheckpoint.prototype, 'storedFor', { value: () => undefined })],
+    () => [replace(SegmentCheckpoint.prototype, 'storedFor', { value: () => undefined }), onlyRemoveSegments()],
   ],
   [
     'a wait for a replica that cannot have more',
