@@ -5,7 +5,7 @@ import { describe, expect, it, vi } from 'vitest';
 import type * as Ours from '../../src/entry/kafkajs.ts';
 import { KAFKAJS, KTS, type Library } from './support/libraries.ts';
 
-const original: Record<string, unknown> = { ...KAFKAJS.default };
+const original: Record<string, unknown> = { ...KAFKAJS };
 const exported: Record<string, unknown> = { ...KTS.default };
 
 const read = (file: string): string => fs.readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
