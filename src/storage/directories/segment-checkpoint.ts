@@ -4,7 +4,8 @@
  *
  * After a crash the list is stale, so the loader reads the end of each segment that the list lacks. It is written before the
  * recovery points, so a log without a line had one segment at its recovery point, and recovery reads all of it.
- * The file has Kafka's text checkpoint format, version 0, with lines `name epoch toleratedEnd layout…` (see ListedLog).
+ * The file has Kafka's text checkpoint format, version 0, with lines
+ * `name epoch toleratedEnd startOffset [size endOffset]…` (see ListedLog).
  */
 import type { Logger } from '../../base/logger.ts';
 import type { Files } from '../../runtime/runtime.ts';
@@ -52,8 +53,8 @@ export class SegmentCheckpoint {
 
   /** The log's line at start-up. */
   storedFor(name: string): ListedLog | undefined {
-    const [epoch, toleratedEnd = 0, ...layout] = this.#stored.get(name) ?? [];
-    return epoch === undefined ? undefined : { epoch, toleratedEnd, layout };
+    const numbers = this.#stored.get(name);
+    return numbers && listedLogOf(numbers);
   }
 
   /** Concurrent calls share one write. */
@@ -84,6 +85,15 @@ function numbersOf({ segments, gaps, gapAt, leaderEpochCache, recoveryPoint }: U
   const listed = segments.filter(({ baseOffset }, i) => i === 0 || gapAt === null || baseOffset <= gapAt);
   const epoch = Math.max(leaderEpochCache.epochFor(recoveryPoint - 1), 0);
   return [epoch, gaps.toleratedEnd, ...listed.flatMap(({ baseOffset, size }) => [baseOffset, size]).slice(0, -1)];
+}
+
+function listedLogOf([epoch = 0, toleratedEnd = 0, ...layout]: readonly number[]): ListedLog {
+  const segments = [];
+  for (let i = 0; i + 2 < layout.length; i += 2) {
+    const [baseOffset = 0, size = 0, endOffset = 0] = layout.slice(i, i + 3);
+    segments.push({ baseOffset, size, endOffset });
+  }
+  return { epoch, toleratedEnd, startOffset: layout[0] ?? 0, segments };
 }
 
 function linesOf(rows: readonly (readonly [string, readonly number[]])[]): string {

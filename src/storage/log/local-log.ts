@@ -23,7 +23,8 @@ import {
   TIME_INDEX_SUFFIX,
   TXN_INDEX_SUFFIX,
 } from '../file-names.ts';
-import { createSegment, type LoadedLog, newSegment, type SegmentScope } from '../recovery/log-loader.ts';
+import type { LoadedLog } from '../recovery/log-loader.ts';
+import { createSegment, newSegment, type SegmentScope } from '../recovery/log-segments.ts';
 import type { LogSegment, RollLimits } from '../segment/log-segment.ts';
 import { floorSegment, type ReadOptions, sliceSegments } from '../segment/segment-read.ts';
 import { discardSegmentLater, discardTail, planDiscard, REPLACED_SUFFIXES } from '../segment/segment-removal.ts';

@@ -33,8 +33,10 @@ export interface ListedLog {
   readonly epoch: number;
   /** See `LogGaps.toleratedEnd`. */
   readonly toleratedEnd: number;
-  /** The base offset and size of each inactive segment, and then the base offset of the next segment. */
-  readonly layout: readonly number[];
+  /** The base offset of the first segment. */
+  readonly startOffset: number;
+  /** The inactive segments, each with the base offset of the next segment. */
+  readonly segments: readonly { readonly baseOffset: number; readonly size: number; readonly endOffset: number }[];
 }
 
 /** The state of a tiered log at its first local offset, which its local records cannot provide. */

@@ -29,13 +29,12 @@ export function endOfUncleanedSegment(
   segments: readonly LogSegment[],
 ): number | null {
   if (!clean || listed === undefined) return null;
-  const { layout } = listed;
-  const first = segments.findIndex(({ baseOffset }) => baseOffset === layout[0]);
-  for (let i = 0; first >= 0 && 2 * i + 2 < layout.length; i++) {
+  const first = segments.findIndex(({ baseOffset }) => baseOffset === listed.startOffset);
+  if (first < 0) return null;
+  for (const [i, { size, endOffset }] of listed.segments.entries()) {
     const [segment, next] = segments.slice(first + i, first + i + 2);
-    const [size = 0, end = 0] = layout.slice(2 * i + 1, 2 * i + 3);
-    if (segment === undefined || next === undefined || next.baseOffset > end) break;
-    if (next.baseOffset < end || segment.size > size) return next.baseOffset;
+    if (segment === undefined || next === undefined || next.baseOffset > endOffset) break;
+    if (next.baseOffset < endOffset || segment.size > size) return next.baseOffset;
   }
   return null;
 }
@@ -47,16 +46,17 @@ export function endOfUncleanedSegment(
 function firstShortenedSegment(
   { clean, recoveryPoint, logStartOffset }: OpenLogOptions,
   segments: readonly LogSegment[],
-  { layout, toleratedEnd }: ListedLog,
+  listed: ListedLog,
 ): LogSegment | undefined {
-  const unchanged = new Set<string>();
-  for (let i = 0; i + 2 < layout.length; i += 2) unchanged.add(layout.slice(i, i + 3).join());
+  const listedAt = new Map(listed.segments.map((segment) => [segment.baseOffset, segment]));
   return segments.find((segment, i) => {
     const next = segments[i + 1]?.baseOffset;
     if (next === undefined || next <= logStartOffset) return false;
     // Before a crash, the cleaner may have rewritten a segment that already ended early.
-    if (!clean && (next >= recoveryPoint || next <= toleratedEnd)) return false;
-    return !unchanged.has([segment.baseOffset, segment.size, next].join()) && endsBefore(segment, next);
+    if (!clean && (next >= recoveryPoint || next <= listed.toleratedEnd)) return false;
+    const before = listedAt.get(segment.baseOffset);
+    const isUnchanged = before?.size === segment.size && before.endOffset === next;
+    return !isUnchanged && endsBefore(segment, next);
   });
 }
 
@@ -90,7 +90,7 @@ export function differsFromClosedLog(
 
 /** Operators remove the oldest segments to free a disk, so those are not fetched again. */
 export function warnOfRemovedStart({ logger }: LogContext, options: OpenLogOptions, { baseOffset }: LogSegment): void {
-  const start = Math.max(options.listed?.layout[0] ?? baseOffset, options.logStartOffset);
+  const start = Math.max(options.listed?.startOffset ?? baseOffset, options.logStartOffset);
   if (!options.clean || options.config.isTiered || baseOffset <= start) return;
   logger.warn(
     `The segments with offsets ${start} to ${baseOffset - 1} were removed from ${options.path}. Other replicas delete these records too once this replica leads; to copy them back instead, stop this broker and remove that directory while another replica is in sync`,
