@@ -6,7 +6,7 @@ import { EXIT } from '../base/kts-error.ts';
 import { shellQuoted } from '../base/shell-words.ts';
 import type { HostAndPort } from '../config/quorum-voters.ts';
 import type { CommandContext } from '../console/command.ts';
-import { CommandError, usageError } from '../console/command-error.ts';
+import { CommandError, conflictText, usageError } from '../console/command-error.ts';
 import type { ToolTable } from '../console/options/table.ts';
 import {
   hasOptionRow,
@@ -96,7 +96,7 @@ export async function translateZookeeperOption(
         throw usageError(
           '--replication-factor cannot be combined with --config or --delete-config',
           'change the replication factor with a separate topics --alter',
-          'Option "[replication-factor]" can\'t be used with option "[alter]"',
+          conflictText('replication-factor', 'alter'),
         );
       }
       // Throws for an invalid count before the configs change.

@@ -6,7 +6,7 @@ import { describeAcls } from '../../client/admin/acls.ts';
 import { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { ClientSettings } from '../../client/settings.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
+import { hasErrorCode } from '../../protocol/kafka-error.ts';
 import type { CommandContext } from '../command.ts';
 
 const PROBE_TIMEOUT_MS = 5_000;
@@ -18,7 +18,7 @@ async function mayHaveAuthorizer({ runtime }: CommandContext, settings: ClientSe
     await describeAcls(cluster, { resource: { type: 'CLUSTER', name: 'kafka-cluster', pattern: 'LITERAL' } });
     return true;
   } catch (error) {
-    return !(error instanceof KafkaError && error.code === ErrorCode.SECURITY_DISABLED);
+    return !hasErrorCode(error, ErrorCode.SECURITY_DISABLED);
   } finally {
     cluster.close();
   }

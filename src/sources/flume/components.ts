@@ -39,7 +39,7 @@ export interface LocalSink {
   readonly kind: 'local';
   readonly name: string;
   readonly description: string;
-  /** Whoever acknowledges events needs a writer of its own, so that another's failed flush cannot drop them unnoticed. */
+  /** Each caller needs its own writer. With a shared one, a failed flush would drop events that another caller acknowledges. */
   newWriter(): LocalWriter;
   close?(): void;
 }
