@@ -6,6 +6,7 @@ import { isResolvable } from '../runtime/net/host-names.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 import { pause } from '../runtime/scheduling/deadline.ts';
 import { FIRST_GENERATED_ID, NEXT_BROKER_ID_WORD } from '../server/ensemble/broker-ids.ts';
+import { EPHEMERAL_KEY } from '../server/ensemble/four-letter-words.ts';
 import { FIRST_ENSEMBLE_ID } from './config/zoo-config.ts';
 import { type EnsembleView, ensembleView } from './ensemble-view.ts';
 import { isFromKts, sendFourLetterWord } from './four-letter-client.ts';
@@ -22,6 +23,11 @@ export function connectionTimeoutMs(properties: Properties): number {
   return Number.isFinite(timeoutMs) && timeoutMs > 0 ? timeoutMs : DEFAULT_CONNECTION_TIMEOUT_MS;
 }
 
+export interface EnsembleService extends EnsembleView {
+  /** Whether recreating the service's container would delete the metadata. */
+  readonly isEphemeral: boolean;
+}
+
 /**
  * Waits for the ZooKeeper service of a compose file, which may run kts, still run ZooKeeper, or have been removed.
  * Only the first server counts until the timeout: some files list independent servers, and all brokers must choose the
@@ -31,24 +37,39 @@ export async function findEnsembleService(
   servers: readonly HostAndPort[],
   { timeoutMs, mayBeRemoved }: { readonly timeoutMs: number; readonly mayBeRemoved: boolean },
   runtime: Runtime,
-): Promise<EnsembleView | 'zookeeper' | 'absent'> {
+): Promise<EnsembleService | 'zookeeper' | 'absent'> {
   const [first] = servers;
   if (first === undefined) return 'absent';
   // Any port will do for this test. Binding ZooKeeper's own could make a starting controller fail.
   const isLocal = servers.length === 1 && (await isFree({ host: first.host, port: 0 }, runtime));
   const startMs = runtime.clock.monotonicMs();
   for (;;) {
-    const response = await sendFourLetterWord(first, 'envi', runtime);
-    if (response !== '' && !isFromKts(response)) return 'zookeeper';
-    const view = response === '' ? null : await ensembleView([first], runtime);
-    if (view !== null && view.controllerId >= 0) return view;
+    const found = await probe(first, runtime);
+    if (found === 'zookeeper' || (typeof found !== 'string' && found.controllerId >= 0)) return found;
     const waitedMs = runtime.clock.monotonicMs() - startMs;
     const isAbsent = isLocal
-      ? response === '' && waitedMs >= FIRST_WAIT_MS
+      ? found === 'absent' && waitedMs >= FIRST_WAIT_MS
       : waitedMs >= UNKNOWN_HOST_WAIT_MS && !(await isResolvable(first.host));
-    if ((isAbsent && mayBeRemoved) || waitedMs >= timeoutMs) return (await ensembleView(servers, runtime)) ?? 'absent';
+    if ((isAbsent && mayBeRemoved) || waitedMs >= timeoutMs) break;
     await pause(runtime, WAIT_STEP_MS);
   }
+  for (const server of servers) {
+    const found = await probe(server, runtime);
+    if (typeof found !== 'string') return found;
+  }
+  return 'absent';
+}
+
+/** A server counts as found only after it has also reported whether it has a volume. */
+async function probe(
+  server: HostAndPort,
+  runtime: Runtime,
+): Promise<EnsembleService | 'zookeeper' | 'starting' | 'absent'> {
+  const response = await sendFourLetterWord(server, 'envi', runtime);
+  if (response === '') return 'absent';
+  if (!isFromKts(response)) return 'zookeeper';
+  const view = await ensembleView([server], runtime);
+  return view === null ? 'starting' : { ...view, isEphemeral: response.includes(`${EPHEMERAL_KEY}=true`) };
 }
 
 /**

@@ -11,9 +11,7 @@ import { overDefaults } from '../config/sources/container-defaults.ts';
 import type { ContainerConfig } from '../config/sources/container-environment.ts';
 import type { CommandContext } from '../console/command.ts';
 import { isEphemeral } from '../runtime/files/mount-points.ts';
-import type { Runtime } from '../runtime/runtime.ts';
 import { embeddedProperties } from '../server/embedded-default.ts';
-import { EPHEMERAL_KEY } from '../server/ensemble/four-letter-words.ts';
 import { joinAddresses, parseZookeeperConnect } from './addresses.ts';
 import { checkAccessSettings } from './config/access-settings.ts';
 import { brokerFromZookeeper, givenId } from './config/broker-properties.ts';
@@ -21,7 +19,6 @@ import { isSecured, securesZookeeper } from './config/container.ts';
 import { CONNECT } from './config/copied-properties.ts';
 import type { EnsembleView } from './ensemble-view.ts';
 import { connectionTimeoutMs, findEnsembleService, generateBrokerId } from './find-ensemble.ts';
-import { sendFourLetterWord } from './four-letter-client.ts';
 import { checkSameCluster, storedIdentity, wasItsOwnController } from './log-directories.ts';
 
 const RESTART_WAIT_MS = 5_000;
@@ -69,7 +66,8 @@ export async function joinEnsemble(
       return alone(reason, hint);
     }
     view = found;
-    if (await outlivesMetadata(logDirs, view, runtime)) {
+    // Recreating the containers would keep this broker's records, but not the topics that they belong to.
+    if (found.isEphemeral && !logDirs.every((directory) => isEphemeral(directory, runtime.files))) {
       const [reason, hint] = [
         `${where} has no volume and would lose the metadata of this broker's records`,
         'mount a volume at /var/lib/kts in that service',
@@ -94,12 +92,6 @@ export async function joinEnsemble(
   if (chroot !== '') notes.push(`ignoring the path ${chroot}: a controller quorum serves only one cluster`);
   if (isSecured(given, env)) notes.push(`like ZooKeeper, ${where} accepts every connection; restrict access to it`);
   return { ...container, properties, clusterId: view?.clusterId, scramUsers: [], notes };
-}
-
-/** Whether recreating the containers would keep this broker's records, but not the topics that they belong to. */
-async function outlivesMetadata(logDirs: readonly string[], view: EnsembleView, runtime: Runtime): Promise<boolean> {
-  if (logDirs.every((directory) => isEphemeral(directory, runtime.files))) return false;
-  return (await sendFourLetterWord(view.controller, 'envi', runtime)).includes(`${EPHEMERAL_KEY}=true`);
 }
 
 /** The controllers accept every connection, which would bypass the authentication and the ACLs of a secured broker. */

@@ -230,6 +230,19 @@ describe('a container that names a ZooKeeper', () => {
     expect(await startContainer(port)).toContain('using the controllers');
   });
 
+  it('does not join a controller that has not said whether it has a volume', async () => {
+    const port = await startEnsemble();
+    const connect = nodeRuntime.sockets.connect.bind(nodeRuntime.sockets);
+    using _ = vi.spyOn(nodeRuntime.sockets, 'connect').mockImplementation(async (options) => {
+      const connection = await connect(options);
+      const write = connection.write.bind(connection);
+      connection.write = (bytes, ...rest) => (String(bytes) === 'envi' ? connection.destroy() : write(bytes, ...rest));
+      return connection;
+    });
+    const variables = { KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '3', KAFKA_ZOOKEEPER_CONNECTION_TIMEOUT_MS: '1' };
+    expect(await startContainer(port, variables, 5)).toContain('no controller responds');
+  });
+
   it('does not expose a secured broker to the open controller without consent', async () => {
     const port = await startEnsemble();
     const secured = {
