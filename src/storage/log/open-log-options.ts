@@ -20,6 +20,8 @@ export interface OpenLogOptions {
   /** The checkpointed log start offset, or 0 if there is none. */
   readonly logStartOffset: number;
   readonly highWatermark?: number | undefined;
+  /** Whether the log has a cleaner checkpoint. During start-up, `config` holds only the broker's defaults. */
+  readonly wasCleaned?: boolean;
   /** The log's line of the segment checkpoint, if it has one. */
   readonly listed?: ListedLog | undefined;
   /** The checkpointed recovery point, if `recoveryPoint` was lowered because files had been restored. */
@@ -37,6 +39,8 @@ export interface ListedLog {
   readonly startOffset: number;
   /** The inactive segments, each with the base offset of the next segment. */
   readonly segments: readonly { readonly baseOffset: number; readonly size: number; readonly endOffset: number }[];
+  /** An unresolved gap that `endOfUncleanedSegment` found at an earlier start. */
+  readonly gapAt: number | null;
 }
 
 /** The state of a tiered log at its first local offset, which its local records cannot provide. */

@@ -189,6 +189,7 @@ function openOptions({ directory, configOf }: DirectoryLoad, found: FoundLog): O
     recoveryPoint: found.recoveryPoint,
     logStartOffset: found.logStartOffset,
     highWatermark: found.highWatermark,
+    wasCleaned: found.cleaning.checkpoint !== null,
     listed: directory.segmentCheckpoint.storedFor(found.name),
   };
 }

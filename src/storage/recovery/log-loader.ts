@@ -43,6 +43,7 @@ import {
   differsFromClosedLog,
   endOfUncleanedSegment,
   firstRestoredOffset,
+  warnOfPossibleRestore,
   warnOfRemovedStart,
 } from './restored-files.ts';
 
@@ -88,6 +89,7 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
   const opened = [...segments];
   const scope = segmentScope(options, segments);
   const { epochs, storedEpochs } = loadEpochs(context, options, segments, names);
+  warnOfPossibleRestore(context, options, segments);
   const restoredAt = firstRestoredOffset(options, segments, epochs) ?? endOfUncleanedSegment(options, segments);
   if (restoredAt !== null) return reloadChanged(context, options, segments, restoredAt + 1);
   // When a log is created, the directory may already exist from an earlier attempt that hit a disk error.
@@ -98,9 +100,8 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
     changed ||= !hasOnlyEmptyFiles(files, segments);
     gaps = recover(context, { options, segments, epochs });
   }
-  let logStartOffset = options.logStartOffset;
   if (segments.length === 0) {
-    segments.push((isNew ? createFirstSegment : createSegment)(context, scope, logStartOffset));
+    segments.push((isNew ? createFirstSegment : createSegment)(context, scope, options.logStartOffset));
     changed = true;
   }
   let logEndOffset: number;
@@ -121,7 +122,7 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
     changed = true;
   }
   warnOfRemovedStart(context, options, segments[0] as LogSegment);
-  logStartOffset = startOf(options, segments[0] as LogSegment, logEndOffset);
+  const logStartOffset = startOf(options, segments[0] as LogSegment, logEndOffset);
   if (logEndOffset < logStartOffset) {
     restartAt(context, options, segments, { logStartOffset, logEndOffset });
     logEndOffset = logStartOffset;

@@ -21,14 +21,20 @@ export function firstRestoredOffset(
 
 /**
  * Returns the end of the first segment that has regained records which the cleaner had removed. The later segments may
- * have lost the tombstones of those records, so this is a gap although no offset is missing. After a crash the list is
- * stale, and the cleaner itself may have changed the segment.
+ * have lost the tombstones of those records, so this is a gap although no offset is missing. After a crash, only
+ * a gap that an earlier start has found is certain (see `warnOfPossibleRestore`).
  */
 export function endOfUncleanedSegment(
   { clean, listed }: OpenLogOptions,
   segments: readonly LogSegment[],
 ): number | null {
-  if (!clean || listed === undefined) return null;
+  if (listed === undefined) return null;
+  if (clean) return endOfGrownSegment(listed, segments);
+  return segments.some(({ baseOffset, size }) => baseOffset === listed.gapAt && size > 0) ? listed.gapAt : null;
+}
+
+/** Returns the end of the first segment that is larger than listed, or that has been split again. */
+function endOfGrownSegment(listed: ListedLog, segments: readonly LogSegment[]): number | null {
   const first = segments.findIndex(({ baseOffset }) => baseOffset === listed.startOffset);
   if (first < 0) return null;
   for (const [i, { size, endOffset }] of listed.segments.entries()) {
@@ -44,7 +50,7 @@ export function endOfUncleanedSegment(
  * as it is. kts leaves no such gap, even in a compacted log.
  */
 function firstShortenedSegment(
-  { clean, recoveryPoint, logStartOffset }: OpenLogOptions,
+  { clean, wasCleaned, recoveryPoint, logStartOffset }: OpenLogOptions,
   segments: readonly LogSegment[],
   listed: ListedLog,
 ): LogSegment | undefined {
@@ -53,7 +59,7 @@ function firstShortenedSegment(
     const next = segments[i + 1]?.baseOffset;
     if (next === undefined || next <= logStartOffset) return false;
     // Before a crash, the cleaner may have rewritten a segment that already ended early.
-    if (!clean && (next >= recoveryPoint || next <= listed.toleratedEnd)) return false;
+    if (!clean && (next >= recoveryPoint || (wasCleaned && next <= listed.toleratedEnd))) return false;
     const before = listedAt.get(segment.baseOffset);
     const isUnchanged = before?.size === segment.size && before.endOffset === next;
     return !isUnchanged && endsBefore(segment, next);
@@ -94,5 +100,22 @@ export function warnOfRemovedStart({ logger }: LogContext, options: OpenLogOptio
   if (!options.clean || options.config.isTiered || baseOffset <= start) return;
   logger.warn(
     `The segments with offsets ${start} to ${baseOffset - 1} were removed from ${options.path}. Other replicas delete these records too once this replica leads; to copy them back instead, stop this broker and remove that directory while another replica is in sync`,
+  );
+}
+
+/**
+ * After a crash the list is stale, and the cleaner itself may have enlarged a segment. Treating that as a gap could let
+ * a shorter replica win the election, so the operator decides.
+ */
+export function warnOfPossibleRestore(
+  { logger }: LogContext,
+  options: OpenLogOptions,
+  segments: readonly LogSegment[],
+): void {
+  if (options.clean || options.listed === undefined || !options.wasCleaned) return;
+  const end = endOfGrownSegment(options.listed, segments);
+  if (end === null || end > options.recoveryPoint) return;
+  logger.warn(
+    `${options.path} has more data before offset ${end} than at its last checkpoint. If older files were copied into it, deleted keys may return; in that case, stop this broker and remove that directory while another replica is in sync`,
   );
 }

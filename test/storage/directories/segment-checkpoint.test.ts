@@ -21,6 +21,9 @@ async function writeLog(isClean = true): Promise<void> {
   manager.abandon();
 }
 
+const markCleaned = () => fs.writeFileSync(join(a, 'cleaner-offset-checkpoint'), '0\n1\nt 0 6\n');
+const forgetCleanShutdown = () => fs.rmSync(join(a, '.kafka_cleanshutdown'));
+
 async function gapsAtNextStart({ leads = false } = {}) {
   const { manager } = await open({ directories: [a] });
   const gaps = manager.getLog('t', 0)?.gaps;
@@ -69,13 +72,39 @@ it('does not take an index that a power failure has zeroed for a sign of Kafka',
   expect(await gapsAtNextStart()).toEqual([2, true]);
 });
 
-it('distrusts the records after a segment that was restored to its state before compaction', async () => {
+async function restoreUncleanedSegment() {
   await writeLog();
   const uncleaned = fs.readFileSync(segmentPath());
   fs.writeFileSync(segmentPath(), uncleaned.subarray(batch().length));
   expect(await gapsAtNextStart()).toEqual([null, false]);
   fs.writeFileSync(segmentPath(), uncleaned);
+}
+
+it('distrusts the records after a segment that was restored to its state before compaction, until it leads', async () => {
+  await restoreUncleanedSegment();
   expect(await gapsAtNextStart()).toEqual([4, true]);
+  expect(await gapsAtNextStart()).toEqual([4, true]);
+  expect(await gapsAtNextStart({ leads: true })).toEqual([4, true]);
+  expect(await gapsAtNextStart()).toEqual([null, false]);
+});
+
+it('warns after a crash if a compacted segment has grown', async () => {
+  await restoreUncleanedSegment();
+  forgetCleanShutdown();
+  markCleaned();
+  const { manager, logger } = await open({ directories: [a] });
+  expect(logger.matching(/more data before offset 4/)).toHaveLength(1);
+  expect(manager.getLog('t', 0)?.gapAt).toBeNull();
+  manager.abandon();
+});
+
+it('finds after a crash that a segment which Kafka wrote was removed', async () => {
+  await writeLog();
+  fs.rmSync(join(a, '.lock'));
+  await gapsAtNextStart();
+  forgetCleanShutdown();
+  removeSegment();
+  expect(await gapsAtNextStart()).toEqual([2, true]);
 });
 
 it('finds a gap at every start until the replica has led with it', async () => {
@@ -95,7 +124,8 @@ it("accepts the gaps that Kafka's cleaner has left since", async () => {
 
   // The cleaner rewrites the segment before the gap, and the node crashes.
   fs.writeFileSync(segmentPath(0), fs.readFileSync(segmentPath(0)).subarray(batch().length));
-  fs.rmSync(join(a, '.kafka_cleanshutdown'));
+  forgetCleanShutdown();
+  markCleaned();
   expect(await gapsAtNextStart()).toEqual([null, false]);
 });
 
