@@ -18,6 +18,8 @@ import { choosePrettyJson, type PrettyJson } from './pretty-json.ts';
 
 interface LineSettings {
   readonly paint: Paint;
+  /** Shows the binary integers in the headers of dead letters as numbers. */
+  readonly decodesIntegers: boolean;
   /** The pattern to highlight. It must have the `g` flag. */
   readonly found?: RegExp | undefined;
   readonly pretty: PrettyJson | undefined;
@@ -25,6 +27,18 @@ interface LineSettings {
 
 /** The approximate width of the partition, offset and time of a line, with their tabs. */
 const POSITION_COLUMNS = 46;
+
+/** Spring for Apache Kafka and kts workers write these headers as big-endian integers. */
+const INTEGER_HEADER =
+  /^(?:kafka_(?:dlt-)?original-(?:partition|offset|timestamp)|retry_topic-(?:attempts|(?:backoff|original)-timestamp))$/;
+
+/** Other producers may write digits instead, so printable ASCII remains text. */
+function integerHeader(key: string, value: Buffer | null): bigint | undefined {
+  if (value === null || value.length > 8 || !INTEGER_HEADER.test(key)) return undefined;
+  return /^[ -~]*$/.test(value.toString())
+    ? undefined
+    : BigInt.asIntN(8 * value.length, BigInt(`0x${value.toString('hex')}`));
+}
 
 function timeCell(ms: number): string {
   return ms < 0 || ms > MAX_DATE_MS ? '-' : zonedTimeText(ms);
@@ -34,11 +48,13 @@ function shownBytes(bytes: Buffer | null): string {
   return bytes === null ? 'null' : printable(bytes.toString());
 }
 
-function lineFormat(output: BulkOutput, { paint, found, pretty }: LineSettings): RecordFormat {
+function lineFormat(output: BulkOutput, { paint, found, pretty, decodesIntegers }: LineSettings): RecordFormat {
   const marked = (text: string) => (found === undefined ? text : text.replace(found, (part) => paint('bad', part)));
   const part = (bytes: Buffer | null) => (bytes === null ? paint('dim', 'null') : marked(shownBytes(bytes)));
+  const headerValue = (key: string, value: Buffer | null) =>
+    (decodesIntegers ? integerHeader(key, value) : undefined) ?? part(value);
   const headersOf = ({ headers }: RecordView) =>
-    headers.map(({ key, value }) => `${marked(printable(key))}=${part(value)}`).join(' ');
+    headers.map(({ key, value }) => `${marked(printable(key))}=${headerValue(key, value)}`).join(' ');
   const jsonOf = ({ key, value }: RecordView, topic: string) => {
     if (pretty === undefined || value === null) return undefined;
     const usedColumns = topic.length + POSITION_COLUMNS + (key?.length ?? 0);
@@ -108,8 +124,15 @@ export async function chooseFormat(
   }
   const paint = await paints(context.output.colour);
   if (format === 'text') {
-    const lines = lineFormat(output, { paint, pretty, found: context.output.colour ? found : undefined });
-    return context.output.outIsTerminal && !options.has('no-decode') ? withSchemaHint(context, lines) : lines;
+    const mayDecode = context.output.outIsTerminal && !options.has('no-decode');
+    const decodesIntegers = mayDecode && !options.has('header-decoder');
+    const lines = lineFormat(output, {
+      paint,
+      pretty,
+      decodesIntegers,
+      found: context.output.colour ? found : undefined,
+    });
+    return mayDecode ? withSchemaHint(context, lines) : lines;
   }
   const columns = context.output.outIsTerminal ? context.terminal?.columns : undefined;
   return recordFormat(format, output, { paint, pretty, columns, withTopic, isRawCsv: options.has('raw-csv') });
