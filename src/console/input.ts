@@ -196,18 +196,22 @@ interface InputContext {
 }
 
 /** `stream` is called only when it is needed. */
-export function openInput({ runtime, mode, output }: InputContext, stream: () => ReadStream): Input {
+export function openInput(context: InputContext, stream: () => ReadStream): Input {
   const stat = fstatSync(0);
   if (stat.isFile()) return new FileInput(stat.size);
   if (stat.isFIFO()) {
     try {
       const descriptor = openSync('/proc/self/fd/0', constants.O_RDONLY | constants.O_NONBLOCK);
-      return new PipeInput(descriptor, runtime);
+      return new PipeInput(descriptor, context.runtime);
     } catch {
       // There is no /proc, so fall back to the stream.
     }
   }
-  return new StreamInput(stream(), (error) => {
+  return streamInput(context, stream());
+}
+
+export function streamInput({ mode, output }: InputContext, stream: ReadStream): Input {
+  return new StreamInput(stream, (error) => {
     if (mode === 'default') throw error;
     // Kafka's tools use the cut line.
     output.err(`WARN ${error.message}; ${error.hint}\n`);
