@@ -228,7 +228,7 @@ function repairText(one: Repair): string {
 }
 
 const CHECKS: Readonly<Record<SkippedCheck['check'], string>> = {
-  trends: 'stuck consumers, rebalances and hot partitions',
+  trends: 'lagging followers, open transactions, stuck or idle consumers, rebalances and hot partitions',
   'slow-disk': 'slow disks',
   'min-isr': 'min.insync.replicas',
   retention: 'retention limits',

@@ -68,6 +68,14 @@ describe('nodes', () => {
     expect(await causes(1, { topics: stopped.topics })).toEqual(['warning follower-behind']);
   });
 
+  it('says that one sample cannot show a lagging follower', async () => {
+    const diagnosis = await setUp().diagnoseAfter(1, { topics: [topicOf('t', { isr: [1, 2] })] });
+    expect(diagnosisLines(diagnosis, [])).toEqual([
+      'no problems found in one sample',
+      expect.stringMatching(/^not checked: lagging followers, /),
+    ]);
+  });
+
   it('does not count a partition as offline while its leader is being replaced', async () => {
     expect(await setUp().causes(1, { brokers: up(1) })).toEqual(['notice broker-down']);
   });
