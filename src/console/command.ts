@@ -66,8 +66,10 @@ export interface CommandContext {
   readonly options?: ParsedOptions;
   /** Set by the runner if --debug is given. */
   readonly debug?: DebugLog;
-  /** Receives the settings of each client that the command creates. Set by the runner in a dry run. */
+  /** Receives the settings of a client whenever it has connected. Set by the runner in a dry run. */
   readonly onClient?: (settings: ClientSettings) => void;
+  /** Called by a command that would change a registry or a Connect cluster. Set by the runner in a dry run. */
+  readonly onHttpChange?: () => void;
   /** The terminal; opened only when something is drawn. */
   readonly terminal?: Terminal;
   /** State that a command keeps between the repetitions of --watch. */

@@ -143,8 +143,7 @@ describe('common options', () => {
     ['generate empty -n 0 --seed 7', { topic: 'empty', records: 0, seed: 7 }],
     ['import --dry-run', { dryRun: true, topics: [{ topic: 'orders', records: 1 }], invalidLines: 0 }],
     ['features upgrade --feature group.version=1 --dry-run', { features: [{ name: 'group.version', level: 1 }] }],
-    ['cluster unregister --id 9 --dry-run', { dryRun: true, unregistered: 9 }],
-    ['metadata-quorum remove-controller -i 9 -d AAAAAAAAAAAAAAAAAAAAAg --dry-run', { removed: { id: 9 } }],
+    ['cluster unregister --id 1 --dry-run', { dryRun: true, unregistered: 1 }],
   ])('%s prints JSON', async (line, data) => {
     const { stdout, exitCode } = await kts(`${line} --json`, { stdin: '{"topic":"orders","value":"a"}\n' });
     expect([JSON.parse(stdout), exitCode]).toMatchObject([data, 'ready' in data && !data.ready ? 5 : 0]);

@@ -43,6 +43,7 @@ const FILES = {
   'plan.json': '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2]}]}',
   'state.yaml': 'version: 1\ntopics:\n  - name: fresh\n    partitions: 1\n',
   'schemas.json': '{"format":"kts-schemas","version":1,"subjects":[]}',
+  'mm2.properties': `clusters=a,b\na.bootstrap.servers=${down}\nb.bootstrap.servers=${cluster.bootstrapServers}\na->b.enabled=true\n`,
   'schema.avsc': '"string"',
   'connector.json': '{"name":"c","config":{"connector.class":"FileStreamSource"}}',
   'meta.properties': `version=1\nnode.id=4\ndirectory.id=${UUID}\n`,
@@ -266,6 +267,24 @@ it.each(['missing', 'unread'])('predicts that the share offsets of the topic %s 
     exitCode: 6,
     stdout: 'Would delete the offset of orders-0.\n',
   });
+});
+
+it('opens no connection to preview the flows of mirror-maker', async () => {
+  const { exitCode, stderr } = await kts('mirror-maker ~/mm2.properties --dry-run --debug');
+  expect(exitCode, stderr).toBe(0);
+  expect(stderr).not.toMatch(/connect|permission/);
+});
+
+it('predicts whether a SCRAM credential can be deleted', async () => {
+  const line = 'configs --alter --user scram --delete-config SCRAM-SHA-256';
+  const { exitCode } = await kts(line);
+  expect(await kts(`${line} --dry-run`)).toMatchObject({
+    exitCode,
+    stdout: '',
+    stderr: expect.stringContaining('has no'),
+  });
+  await kts('configs --alter --user scram --add-config SCRAM-SHA-256=[password=p]');
+  await expect.poll(() => out(`${line} --dry-run`), { timeout: 20_000 }).toContain('Would');
 });
 
 it('previews the changes to delegation tokens without making them', async () => {

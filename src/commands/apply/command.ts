@@ -61,6 +61,7 @@ export default class Apply extends Command<void> {
       );
       const connectWarnings = await checkConnectTopics(cluster, file, brokerPlan);
       const connectors = await this.#planConnectors(file, prune.includes('connectors'));
+      if (connectors?.changes.length) context.onHttpChange?.();
       const plan: Plan = {
         changes: [...brokerPlan.changes, ...(connectors?.changes ?? [])],
         kept: { ...brokerPlan.kept, ...(connectors && { connectors: connectors.kept }) },

@@ -5,7 +5,12 @@
 
 import { apisOf, type BrokerApis, brokerApis } from '../../admin/cluster/broker-apis.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import { type ClusterDescription, type DescribeClusterOptions, describeCluster } from '../../client/admin/cluster.ts';
+import {
+  type ClusterDescription,
+  type DescribeClusterOptions,
+  describeCluster,
+  describeQuorum,
+} from '../../client/admin/cluster.ts';
 import { unregisterBroker, unregisterController } from '../../client/admin/nodes.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { apiLines, shownApis } from '../../console/cluster/api-listing.ts';
@@ -18,12 +23,15 @@ import { exitCodeOf } from '../../console/errors/exit-code.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { addressText } from '../../network/address.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 
 const BROKERS = 1;
 const CONTROLLERS = 2;
 const CONFIG_DEPRECATION =
   'Option --config has been deprecated and will be removed in a future version. Use --command-config instead.';
+
+type NodeKind = 'broker' | 'controller';
 
 /** A connection to the cluster's brokers or controllers. */
 interface Connection {
@@ -143,10 +151,43 @@ function unregisterError(controllerId: number, cause: unknown): unknown {
   });
 }
 
+/** Brokers list only brokers, and controllers only controllers. Old versions cannot list all of their own kind. */
+async function checkRegistered(
+  context: CommandContext,
+  connection: Connection,
+  kind: NodeKind,
+  id: number,
+): Promise<void> {
+  const isBrokers = connection.endpointType === BROKERS;
+  const listed = await describe(connection, { includeFenced: isBrokers }).catch((error: unknown) => {
+    if (error instanceof KafkaError && error.code === ErrorCode.UNSUPPORTED_VERSION) return undefined;
+    throw error;
+  });
+  if (kind === 'controller') {
+    const activeId = isBrokers ? (await describeQuorum(connection.cluster)).leaderId : listed?.controllerId;
+    if (id === activeId) {
+      const hint = 'stop it before you unregister it';
+      throw new CommandError(`controller ${id} is the active controller`, {
+        stage: 'run',
+        exitCode: EXIT.refused,
+        hint,
+      });
+    }
+  }
+  const option = kind === 'broker' ? '--bootstrap-server' : '--bootstrap-controller';
+  if (listed === undefined || isBrokers !== (kind === 'broker')) {
+    const limit = listed === undefined ? "with this cluster's version" : `without ${option}`;
+    context.output.err(`kts: a dry run cannot check that ${kind} ${id} is registered ${limit}\n`);
+  } else if (!listed.nodes.some((node) => node.id === id)) {
+    const hint = `the registered ids are: ${listed.nodes.map((node) => node.id).join(', ')}`;
+    throw new CommandError(`${kind} ${id} is not registered`, { stage: 'run', exitCode: EXIT.notFound, hint });
+  }
+}
+
 export async function unregister(
   context: CommandContext,
   options: ParsedOptions,
-  kind: 'broker' | 'controller',
+  kind: NodeKind,
 ): Promise<InspectionResult> {
   const id = options.integer('id') as number;
   const shown: Shown = { data: { dryRun: options.has('dry-run'), unregistered: id }, sheets: [] };
@@ -154,8 +195,7 @@ export async function unregister(
   let { cluster } = connection;
   try {
     if (options.has('dry-run')) {
-      // Fails if the cluster cannot be reached.
-      await describe(connection);
+      await checkRegistered(context, connection, kind, id);
       return { lines: [`Would unregister ${kind} ${id}.`], shown };
     }
     if (connection.endpointType === CONTROLLERS) cluster = await activeController(context, cluster);

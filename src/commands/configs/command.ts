@@ -6,6 +6,7 @@ import { startKeys, unknownKey } from '../../admin/configs/known-configs.ts';
 import { rejectHiddenTopic } from '../../admin/topics/hidden-topic.ts';
 import { AddressError } from '../../base/address-error.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { describeScramCredentials } from '../../client/admin/scram.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { ConfigError } from '../../config/config-error.ts';
@@ -85,6 +86,17 @@ function entitiesText(types: ConfigsTask['types'], names: ConfigsTask['names']):
   return types.map((type, at) => (names[at] ? `${singular(type)} ${names[at]}` : `all ${type}`)).join(', ');
 }
 
+/** The deletion of SCRAM credentials has no validate-only mode, and fails if one of them does not exist. */
+async function requireCredentials(cluster: ClusterClient, user: string, removed: readonly string[]): Promise<void> {
+  const mechanisms = removed.filter((key) => key.startsWith('SCRAM-'));
+  if (mechanisms.length === 0) return;
+  const stored = (await describeScramCredentials(cluster, [user]))[0]?.credentials ?? [];
+  if (stored instanceof KafkaError) throw stored;
+  const missing = mechanisms.find((name) => !stored.some(({ mechanism }) => mechanism === name));
+  if (missing !== undefined)
+    throw new KafkaError(ErrorCode.RESOURCE_NOT_FOUND, `user '${user}' has no ${missing} credential`);
+}
+
 export default class Configs extends Command<ConfigsResult> {
   static readonly table = configsTable;
 
@@ -112,6 +124,7 @@ export default class Configs extends Command<ConfigsResult> {
         : await (await configChecks()).configWarnings(client, entity, changes, { isImmediate: !dryRun });
       // An invalid change gets its error, without warnings.
       if (dryRun || warnings.length > 0) await alter(client, task, changes, { validateOnly: true });
+      if (dryRun && entity.type === 'users') await requireCredentials(client.cluster, entity.name, changes.removed);
       reportWarnings(context, warnings);
       if (!dryRun) await alter(client, task, changes, { validateOnly: false });
       return { changed: { task, changes, dryRun } };

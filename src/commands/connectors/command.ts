@@ -30,6 +30,7 @@ export default class Connectors extends Command<Result> {
   async run(): Promise<Result> {
     const { context, options } = this;
     const admin = await openConnectors(context, DEFAULT_URL);
+    context.onHttpChange?.();
     const result = await SUBCOMMANDS[options.subcommand as keyof typeof SUBCOMMANDS]({ context, options, admin });
     this.exitCode = result.exitCode ?? EXIT.ok;
     return result;

@@ -2,8 +2,9 @@
 
 import { quorumStatus } from '../../admin/cluster/quorum.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import { isUuid } from '../../base/uuid.ts';
-import { addVoter, removeVoter, unregisterController } from '../../client/admin/nodes.ts';
+import { isUuid, ZERO_UUID } from '../../base/uuid.ts';
+import { describeQuorum } from '../../client/admin/cluster.ts';
+import { addVoter, removeVoter, unregisterController, type Voter } from '../../client/admin/nodes.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
@@ -80,10 +81,24 @@ export default class MetadataQuorum extends Command<QuorumResult> {
     }
   }
 
-  /** Fails a dry run if the quorum cannot be described. Kafka's tool does not connect in a dry run. */
-  async #requireQuorum(): Promise<void> {
+  /** Fails a dry run if the voters do not allow the change. Kafka's tool does not connect in a dry run. */
+  async #checkChange(action: 'add' | 'remove', { id, directoryId }: Voter): Promise<void> {
     if (this.strict) return;
-    await this.#withConnection((cluster) => quorumStatus(cluster, this.options.has('bootstrap-controller')));
+    const { voters } = await this.#withConnection(describeQuorum);
+    const hint = 'kts metadata-quorum describe --replication shows the voters';
+    const rejection = (reason: string, exitCode: number) =>
+      new CommandError(`cannot ${action} controller ${id}: ${reason}`, { stage: 'run', exitCode, hint });
+    if (voters.every(({ replicaDirectoryId }) => replicaDirectoryId === ZERO_UUID))
+      throw rejection('the quorum is static, so upgrade kraft.version first', EXIT.refused);
+    const known = voters.find(({ replicaId }) => replicaId === id);
+    if (action === 'add') {
+      if (known !== undefined) throw rejection('it is already a voter', EXIT.refused);
+      return;
+    }
+    if (known?.replicaDirectoryId !== directoryId)
+      throw rejection(`no voter has this id and the directory id ${directoryId}`, EXIT.notFound);
+    // The leader responds with VOTER_NOT_FOUND in this case too.
+    if (voters.length === 1) throw rejection('it is the only voter', EXIT.notFound);
   }
 
   async #describe(): Promise<QuorumResult> {
@@ -114,7 +129,7 @@ export default class MetadataQuorum extends Command<QuorumResult> {
     const what = `controller ${voter.id} with directory id ${voter.directoryId} and endpoints: ${endpointsText(endpoints)}`;
     const shown = { data: { dryRun: options.has('dry-run'), added: voter }, sheets: [] };
     if (options.has('dry-run')) {
-      await this.#requireQuorum();
+      await this.#checkChange('add', voter);
       return { lines: [`DRY RUN of adding ${what}`], shown };
     }
     await this.#withConnection((cluster) => addVoter(cluster, voter, endpoints));
@@ -148,7 +163,7 @@ export default class MetadataQuorum extends Command<QuorumResult> {
       sheets: [],
     };
     if (options.has('dry-run')) {
-      await this.#requireQuorum();
+      await this.#checkChange('remove', voter);
       const more = isUnregistered ? [`DRY RUN of unregistering KRaft controller ${voter.id}`] : [];
       return { lines: [`DRY RUN of removing ${what}`, ...more], shown };
     }

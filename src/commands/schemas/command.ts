@@ -41,6 +41,7 @@ export default class Schemas extends Command<Result> {
   async run(): Promise<Result> {
     const { context, options } = this;
     const invocation: Invocation = { context, options, client: await connectRegistry(context, DEFAULT_URL) };
+    context.onHttpChange?.();
     try {
       const result = await SUBCOMMANDS[options.subcommand as keyof typeof SUBCOMMANDS](invocation);
       this.exitCode = result.exitCode ?? EXIT.ok;

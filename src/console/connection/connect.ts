@@ -78,6 +78,7 @@ export function connect(context: CommandContext, options: ConnectOptions): Clust
     onTooFewReplicas: (partition) => warnings?.onTooFewReplicas(partition),
     onUnreadable: (partition, errorName) => warnings?.onUnreadable(partition, errorName),
     onAttempt: (attempt) => {
+      if (attempt.error === null) context.onClient?.(cluster.settings);
       warnings?.onAttempt(attempt);
       listenerCheck?.onAttempt(attempt);
     },
@@ -94,7 +95,6 @@ export function connect(context: CommandContext, options: ConnectOptions): Clust
     },
   });
   if (listenerCheck !== undefined) listenerCheck.cluster = cluster;
-  context.onClient?.(cluster.settings);
   return cluster;
 }
 

@@ -1,6 +1,7 @@
 /**
  * Most requests that change a cluster cannot be validated without making the change, so a dry run can succeed for a
- * user who lacks the permission. On a cluster with an authorizer, every dry run says so.
+ * user who lacks the permission. On a cluster with an authorizer, every dry run says so. A registry or a Connect
+ * cluster does not reveal whether it restricts changes, so their dry runs always say so.
  */
 import { describeAcls } from '../../client/admin/acls.ts';
 import { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -30,10 +31,14 @@ export async function withPermissionNotice(
 ): Promise<number> {
   const clusters = new Map<string, ClientSettings>();
   const onClient = (settings: ClientSettings) => void clusters.set(String(settings.bootstrapServers), settings);
-  const exitCode = await dryRun({ ...context, onClient });
+  let hasHttpChange = false;
+  const onHttpChange = () => {
+    hasHttpChange = true;
+  };
+  const exitCode = await dryRun({ ...context, onClient, onHttpChange });
   if (exitCode !== 0) return exitCode;
   const results = await Promise.all(clusters.values().map((settings) => mayHaveAuthorizer(context, settings)));
-  if (results.includes(true))
+  if (hasHttpChange || results.includes(true))
     context.output.err('kts: a dry run cannot check every permission that the change needs\n');
   return exitCode;
 }

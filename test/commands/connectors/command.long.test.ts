@@ -95,7 +95,9 @@ it('names the mistake in a connector file', async () => {
   expect(await create('```json\n{"connector.class": "Db"}\n```')).toContain('text before its JSON');
   expect(await create('{"connector.class": "Db",}')).toContain('remove the trailing comma');
   const warnings = await create('name=a\nconnector.class=Db\nfile=in.txt # input\npin="s3cr3t"');
-  expect(warnings).toMatch(/^kts: .*'# input' is part of the value.*\n$/);
+  expect(warnings).toMatch(
+    /^kts: .*'# input' is part of the value.*\nkts: a dry run cannot check every permission.*\n$/,
+  );
 });
 
 it('exits with 5 and prints no list if the worker drops the connection', async () => {
@@ -164,6 +166,7 @@ connectors:
   expect((await runTool([...brokers, '-f', '-'], { stdin: text })).stderr).toContain('no Kafka Connect cluster');
   const invalid = await apply(text.replace('max: 1', 'max: many'));
   expect(invalid).toMatchObject({ exitCode: 4, stderr: expect.stringContaining('stdin:10: invalid config') });
+  expect((await apply(text, '--dry-run')).stderr).toContain('cannot check every permission');
   const created = await apply(text);
   expect(created.stdout).toMatch(/^\+ topic copied\n\+ connector sink\n.*\[new secret\].*Made 2 changes/s);
   await worker.untilStates('sink', 'PAUSED', 'PAUSED');

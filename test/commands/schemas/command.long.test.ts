@@ -128,6 +128,7 @@ it('finds an id that another subject holds before it imports anything', async ()
   await schemas(target, 'register holder -', '"string"');
   const dryRun = await schemas(target, 'import - --dry-run', (await schemas(source, 'export')).stdout);
   expect(dryRun.stdout).toBe('Would import 1 version.\n');
+  expect(dryRun.stderr).toContain('cannot check every permission');
   await schemas(source, 'register clashing -', '"long"');
   const { stdout: exported } = await schemas(source, 'export');
   for (const line of ['import - --dry-run', 'import -']) {

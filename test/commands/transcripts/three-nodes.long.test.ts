@@ -145,6 +145,21 @@ describe('three nodes', () => {
     const replicas = (await runKts('metadata-quorum', 'describe', '--replication')).split('\n');
     const [id = '', directoryId = ''] = replicas.find((line) => line.startsWith('3'))?.split(/\s+/) ?? [];
     const words = ['remove-controller', '-i', id, '-d', directoryId, '--unregister'];
+    const env = { KTS_BOOTSTRAP_SERVER: cluster.node(1).brokerAddress };
+    const preview = async (...argv: string[]) =>
+      JSON.parse((await runTool([...argv, '--dry-run', '--json'], { env })).stdout);
+    expect(await preview('metadata-quorum', ...words)).toMatchObject({ dryRun: true, removed: { id: 3 } });
+    for (const wrong of [words.with(2, '9'), words.with(2, '1')]) {
+      const run = await runTool(['metadata-quorum', ...wrong, '--dry-run'], { env });
+      expect(run).toMatchObject({ exitCode: 3, stdout: '', stderr: expect.stringContaining('no voter has') });
+    }
+    const add = ['metadata-quorum', '--command-config', cluster.node(2).file, 'add-controller', '--dry-run'];
+    expect(await runTool(add, { env })).toMatchObject({
+      exitCode: 4,
+      stderr: expect.stringContaining('already a voter'),
+    });
+    // A fenced broker is still registered.
+    expect(await preview('cluster', 'unregister', '--id', id)).toEqual({ dryRun: true, unregistered: 3 });
     const removed = `Removed KRaft controller 3 with directory id ${directoryId}\n`;
     expect(await runKts('metadata-quorum', ...words)).toBe(`${removed}Unregistered KRaft controller 3\n`);
     // The controller is no longer a voter.
