@@ -81,10 +81,18 @@ export default class MetadataQuorum extends Command<QuorumResult> {
     }
   }
 
-  /** Fails a dry run if the voters do not allow the change. Kafka's tool does not connect in a dry run. */
+  /**
+   * Fails a dry run if the voters do not allow the change. Kafka's tool does not connect in a dry run, and scripts use
+   * that to check a new controller's files before the quorum runs.
+   */
   async #checkChange(action: 'add' | 'remove', { id, directoryId }: Voter): Promise<void> {
     if (this.strict) return;
-    const { voters } = await this.#withConnection(describeQuorum);
+    const quorum = await this.#withConnection(describeQuorum).catch((error: unknown) => {
+      if (!(error instanceof UnreachableError)) throw error;
+      this.context.output.err('kts: the dry run did not check the voters, because the cluster is unreachable\n');
+    });
+    if (quorum === undefined) return;
+    const { voters } = quorum;
     const hint = 'kts metadata-quorum describe --replication shows the voters';
     const rejection = (reason: string, exitCode: number) =>
       new CommandError(`cannot ${action} controller ${id}: ${reason}`, { stage: 'run', exitCode, hint });
