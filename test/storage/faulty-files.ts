@@ -3,8 +3,10 @@
  * bytes after the last sync are truncated at a random position, zeroed or filled with garbage, and files written
  * without a sync are emptied.
  */
+
 import fs from 'node:fs';
 import { applyChanges } from '../../src/runtime/files/file-changes.ts';
+import { unsyncedFiles } from '../../src/runtime/files/unsynced-files.ts';
 import { nodeFiles } from '../../src/runtime/node/node-files.ts';
 import type {
   ChangesRequest,
@@ -17,13 +19,12 @@ import type {
   ThreadedWrite,
   WriteRequest,
 } from '../../src/runtime/runtime.ts';
+import { type FileFault, withFaults } from '../support/file-faults.ts';
 
-export interface Fault {
+export interface Fault extends FileFault {
+  /** The start of the names of the methods that fail. */
   readonly operation: 'write' | 'sync' | 'read' | 'truncate' | 'open' | 'replace' | 'rename';
   readonly path: RegExp;
-  readonly code: string;
-  /** The number of bytes that a write stores before it fails. */
-  readonly partialBytes?: number;
   /** The number of matching calls that succeed first. */
   readonly after?: number;
   readonly times?: number;
@@ -31,6 +32,7 @@ export interface Fault {
 
 export class FaultyFiles implements Files {
   readonly #faults: { fault: Fault; passed: number; failed: number }[] = [];
+  readonly #disk = withFaults(unsyncedFiles(nodeFiles), (method, path) => this.#faultOf(method, path));
   readonly #synced = new Map<string, number>();
   readonly #unsynced = new Set<string>();
 
@@ -45,19 +47,14 @@ export class FaultyFiles implements Files {
     this.#faults.length = 0;
   }
 
-  check(operation: Fault['operation'], path: string): Fault | null {
+  #faultOf(method: string, path: string): Fault | undefined {
     for (const entry of this.#faults) {
-      if (entry.fault.operation !== operation || !entry.fault.path.test(path)) continue;
+      if (!method.startsWith(entry.fault.operation) || !entry.fault.path.test(path)) continue;
       if (entry.passed++ < (entry.fault.after ?? 0)) continue;
       if (entry.failed++ >= (entry.fault.times ?? Number.POSITIVE_INFINITY)) continue;
       return entry.fault;
     }
-    return null;
-  }
-
-  raise(operation: Fault['operation'], path: string): void {
-    const fault = this.check(operation, path);
-    if (fault !== null) throw diskError(fault, path);
+    return undefined;
   }
 
   noteSynced(path: string, size: number): void {
@@ -98,9 +95,8 @@ export class FaultyFiles implements Files {
   }
 
   openSync(path: string, mode: OpenMode): FileHandle {
-    this.raise('open', path);
     const existed = fs.existsSync(path);
-    const handle = nodeFiles.openSync(path, mode);
+    const handle = this.#disk.openSync(path, mode);
     if (existed) this.noteOpened(path);
     else this.#synced.set(path, 0);
     return new FaultyHandle(this, handle);
@@ -115,23 +111,16 @@ export class FaultyFiles implements Files {
   }
 
   readFileSync(path: string): Buffer {
-    this.raise('read', path);
-    return nodeFiles.readFileSync(path);
+    return this.#disk.readFileSync(path);
   }
 
   writeFileSync(path: string, content: Uint8Array | string): void {
-    const fault = this.check('write', path);
-    if (fault !== null) {
-      if (fault.partialBytes !== undefined) nodeFiles.writeFileSync(path, content.slice(0, fault.partialBytes));
-      throw diskError(fault, path);
-    }
-    nodeFiles.writeFileSync(path, content);
+    this.#disk.writeFileSync(path, content);
     this.#unsynced.add(path);
   }
 
   replaceFileSync(path: string, content: Uint8Array | string): void {
-    this.raise('replace', path);
-    nodeFiles.replaceFileSync(path, content);
+    this.#disk.replaceFileSync(path, content);
     this.#unsynced.delete(path);
   }
 
@@ -140,8 +129,7 @@ export class FaultyFiles implements Files {
   }
 
   renameSync(from: string, to: string): void {
-    this.raise('rename', from);
-    nodeFiles.renameSync(from, to);
+    this.#disk.renameSync(from, to);
     const synced = this.#synced.get(from);
     if (synced !== undefined) this.#synced.set(to, synced);
     this.#synced.delete(from);
@@ -211,22 +199,14 @@ class FaultyHandle implements FileHandle {
   }
 
   readSync(target: Uint8Array, offset: number, length: number, position: number): number {
-    this.#files.raise('read', this.path);
     return this.#handle.readSync(target, offset, length, position);
   }
 
   writeSync(source: Uint8Array, offset: number, length: number, position: number): void {
-    const fault = this.#files.check('write', this.path);
-    if (fault !== null) {
-      const partial = Math.min(fault.partialBytes ?? 0, length);
-      if (partial > 0) this.#handle.writeSync(source, offset, partial, position);
-      throw diskError(fault, this.path);
-    }
     this.#handle.writeSync(source, offset, length, position);
   }
 
   writevSync(sources: readonly Uint8Array[], position: number): void {
-    this.#files.raise('write', this.path);
     this.#handle.writevSync(sources, position);
   }
 
@@ -273,12 +253,11 @@ class FaultyHandle implements FileHandle {
   }
 
   syncSync(): void {
-    this.#files.raise('sync', this.path);
+    this.#handle.syncSync();
     this.#files.noteSynced(this.path, this.#handle.sizeSync());
   }
 
   truncateSync(size: number): void {
-    this.#files.raise('truncate', this.path);
     this.#handle.truncateSync(size);
     this.#files.noteTruncated(this.path, size);
   }
@@ -295,8 +274,4 @@ class FaultyHandle implements FileHandle {
     this.#isClosed = true;
     if (this.#writes === 0) this.#handle.close();
   }
-}
-
-function diskError(fault: Fault, path: string): Error {
-  return Object.assign(new Error(`${fault.code}: ${fault.operation} '${path}'`), { code: fault.code });
 }
