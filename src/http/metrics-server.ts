@@ -4,7 +4,7 @@
  */
 import { streamBody } from '../runtime/net/http-server.ts';
 import type { ListenerHandle } from '../runtime/runtime.ts';
-import { checkOrigin, type OriginPolicy } from './origin-guard.ts';
+import { checkOrigin, isLocalName, type OriginPolicy } from './origin-guard.ts';
 import { acceptsGzip, serveHttp } from './server.ts';
 
 export const MAX_CONNECTIONS = 32;
@@ -13,7 +13,12 @@ const REQUEST_TIMEOUT_MS = 10_000;
 const IDLE_TIMEOUT_MS = 120_000;
 
 /** Scrapers and proxies use any name for a host, even for a loopback address. */
-const POLICY: OriginPolicy = { isExpectedHost: () => true, foreignAccess: 'links' };
+const POLICY: OriginPolicy = { isExpectedHost: isLocalName, allowsProgramsAnyHost: true, foreignAccess: 'links' };
+const REJECTIONS = {
+  'unexpected-host':
+    'a browser cannot request metrics by this host name; use the IP address, or send no Accept-Language header\n',
+  'foreign-origin': 'web pages cannot request metrics; open the URL directly\n',
+};
 
 export interface HttpReply {
   readonly status: number;
@@ -36,10 +41,9 @@ export function startMetricsServer(
       response.writeHead(405, { allow: 'GET, HEAD' }).end();
       return;
     }
-    if (checkOrigin({ method, header: (name) => headers[name]?.toString() }, POLICY) !== 'allowed') {
-      response
-        .writeHead(403, { 'content-type': 'text/plain' })
-        .end('web pages cannot request metrics; open the URL directly\n');
+    const verdict = checkOrigin({ method, header: (name) => headers[name]?.toString() }, POLICY);
+    if (verdict !== 'allowed') {
+      response.writeHead(403, { 'content-type': 'text/plain' }).end(REJECTIONS[verdict]);
       return;
     }
     const { status, contentType, body } = handle(url.split('?', 1)[0] as string);

@@ -16,6 +16,8 @@ export interface GuardedRequest {
 export interface OriginPolicy {
   /** Receives the result of `hostName`. */
   readonly isExpectedHost: (name: string) => boolean;
+  /** Applies the Host check only to browsers, for a read-only server that programs reach under any name. */
+  readonly allowsProgramsAnyHost?: boolean;
   /** The address at a reverse proxy. Its host and its origin are accepted. */
   readonly publicUrl?: URL | undefined;
   /**
@@ -42,6 +44,19 @@ export function isLocalName(name: string): boolean {
   return /^[^.]*$|\.(?:localhost|internal)$/.test(name) || isAddress(name);
 }
 
+/**
+ * Recognises a browser on plain HTTP, as under a rebound name. Its same-origin GET has neither Origin nor Sec-Fetch
+ * headers, and a script can omit Referer and, in Firefox, replace User-Agent. A script can also empty Accept-Language,
+ * but cannot remove it, change Connection, or add Sec-Fetch-Mode. That header marks Node's `fetch`, which sends the other two.
+ */
+function isPlainHttpBrowser(request: GuardedRequest): boolean {
+  return (
+    request.header('accept-language') !== undefined &&
+    request.header('connection')?.toLowerCase() === 'keep-alive' &&
+    request.header('sec-fetch-mode') === undefined
+  );
+}
+
 function isOriginAllowed(request: GuardedRequest, host: string, policy: OriginPolicy): boolean {
   const { publicUrl, ownScheme, allowedOrigins = [], foreignAccess } = policy;
   if (allowedOrigins.includes('*') || (foreignAccess === 'get' && request.method === 'GET')) return true;
@@ -61,6 +76,7 @@ export function checkOrigin(
   policy: OriginPolicy,
 ): 'allowed' | 'unexpected-host' | 'foreign-origin' {
   const host = request.header('host') ?? '';
-  if (!policy.isExpectedHost(hostName(host)) && host.toLowerCase() !== policy.publicUrl?.host) return 'unexpected-host';
+  const isExpected = policy.isExpectedHost(hostName(host)) || host.toLowerCase() === policy.publicUrl?.host;
+  if (!isExpected && (!policy.allowsProgramsAnyHost || isPlainHttpBrowser(request))) return 'unexpected-host';
   return isOriginAllowed(request, host, policy) ? 'allowed' : 'foreign-origin';
 }

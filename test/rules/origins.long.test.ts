@@ -2,37 +2,50 @@
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { request } from 'node:http';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { type Broker, startBroker } from '../../src/entry/broker.ts';
-import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
-import { startDashboard } from '../../src/web/server/dashboard.ts';
 import { freePort } from '../support/free-port.ts';
 import { runTool } from '../support/run-tool.ts';
-import { startTestRegistry } from '../support/schema-registry.ts';
 
 const PAGE = { origin: 'https://site.example', 'sec-fetch-site': 'cross-site' };
+/** The headers of Chromium and Firefox in a same-origin request over plain HTTP, without those that a script can hide. */
+const BROWSER = { connection: 'keep-alive', 'accept-language': 'en-US,en;q=0.9' };
+const NAMED = { host: 'kafka.corp.example' };
 let broker: Broker;
-let registry: Awaited<ReturnType<typeof startTestRegistry>>;
-let dashboard: Awaited<ReturnType<typeof startDashboard>>;
-let metricsPort: number;
+/** The URLs of the dashboard, the registry and the metrics, as the library and as commands start them. */
+let urls: string[];
+const stops: (() => Promise<unknown>)[] = [];
+
+/** Runs a command whose last argument takes a port, and returns the URL of a path once it responds. */
+async function serve(path: string, ...args: string[]): Promise<string> {
+  const port = await freePort();
+  const started = Promise.withResolvers<(reason: 'SIGTERM') => void>();
+  const ended = runTool([...args, String(port), '--bootstrap-server', broker.bootstrapServers], {
+    onStart: started.resolve,
+  });
+  stops.push(() => Promise.race([ended, started.promise.then((stop) => stop('SIGTERM')).then(() => ended)]));
+  const url = `http://localhost:${port}${path}`;
+  await vi.waitFor(async () => expect(await statusOf(url, {})).toBe(200), { timeout: 30_000 });
+  return url;
+}
 
 beforeAll(async () => {
-  metricsPort = await freePort();
-  broker = await startBroker({
-    properties: { 'kts.metrics.port': metricsPort },
-  });
-  const { bootstrapServers } = broker;
-  registry = await startTestRegistry(bootstrapServers, 'schemas');
-  dashboard = await startDashboard({
-    runtime: nodeRuntime,
-    port: 0,
-    clusters: [{ name: 'c', settings: { bootstrapServers } }],
-  });
+  const port = await freePort();
+  broker = await startBroker({ ui: true, schemaRegistry: true, properties: { 'kts.metrics.port': port } });
+  const folder = broker.dataDirectory;
+  const collector = ['tail-source', `${folder}/*.txt`, '--topic', 'logs', '--position-file', `${folder}/positions`];
+  urls = [
+    new URL('/api/session', broker.uiUrl).href,
+    `${broker.schemaRegistryUrl}/subjects`,
+    `http://localhost:${port}/metrics`,
+    await serve('/api/session', 'ui', '--data-file', `${folder}/ui.db`, '--port'),
+    await serve('/subjects', 'schema-registry', '--port'),
+    await serve('/metrics', ...collector, '--metrics'),
+  ];
 });
 
 afterAll(async () => {
-  await dashboard?.close();
-  await registry?.close();
+  await Promise.all(stops.map((stop) => stop()));
   await broker?.stop();
 });
 
@@ -46,16 +59,17 @@ async function statusOf(url: string, headers: Record<string, string>, body?: str
 
 it.each([
   ['a program', {}, [200, 200, 200]],
-  ['a program that uses a DNS name', { host: 'kafka.corp.example' }, [403, 403, 200]],
+  ['a program that uses a DNS name', NAMED, [403, 403, 200]],
+  ['a probe that sets a language', { ...NAMED, 'accept-language': 'en-US' }, [403, 403, 200]],
+  ['a scraper that keeps its connection', { ...NAMED, connection: 'keep-alive' }, [403, 403, 200]],
+  ["Node's fetch", { ...NAMED, ...BROWSER, 'accept-language': '*', 'sec-fetch-mode': 'cors' }, [403, 403, 200]],
+  ['a browser that uses the address', BROWSER, [200, 200, 200]],
+  ['a page under a rebound name', { ...NAMED, ...BROWSER }, [403, 403, 403]],
+  ['such a page with an empty language', { ...NAMED, ...BROWSER, 'accept-language': '' }, [403, 403, 403]],
   ["another site's script", PAGE, [403, 200, 403]],
   ["another site's link", { 'sec-fetch-site': 'cross-site', 'sec-fetch-dest': 'document' }, [403, 200, 200]],
 ])("the dashboard's API, the registry and the metrics port respond to %s", async (_, headers, statuses) => {
-  const urls = [
-    `http://127.0.0.1:${dashboard.port}/api/session`,
-    `${registry.url}/subjects`,
-    `http://localhost:${metricsPort}/metrics`,
-  ];
-  expect(await Promise.all(urls.map((url) => statusOf(url, headers)))).toEqual(statuses);
+  expect(await Promise.all(urls.map((url) => statusOf(url, headers)))).toEqual([...statuses, ...statuses]);
 });
 
 it.each([
