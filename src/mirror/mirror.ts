@@ -15,7 +15,7 @@ import { blocked, note, Problems, reasonOf, WARNING } from './problems.ts';
 import type { Totals } from './run/copier.ts';
 import { Session, type SessionHost } from './run/session.ts';
 import { WriteFailures } from './run/write-failures.ts';
-import { groupSelector, type MirrorOptions, resumedSelection, topicSelector } from './settings.ts';
+import { ambiguityWarnings, groupSelector, type MirrorOptions, resumedSelection, topicSelector } from './settings.ts';
 import type { CutoverEntry } from './state/state.ts';
 import { createStateTopic, StateReader, stateTopicOf, writeControl } from './state/state-topic.ts';
 
@@ -57,6 +57,7 @@ export class Mirror implements SessionHost {
 
   /** Throws if the name or a pattern is invalid. */
   constructor(options: MirrorOptions) {
+    for (const line of ambiguityWarnings(options.selection)) options.report(WARNING + line);
     topicSelector(options.selection);
     groupSelector(options.selection);
     this.options = options;

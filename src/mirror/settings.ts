@@ -3,7 +3,7 @@ import { COPY_PREFIX } from '../admin/records/copy/progress.ts';
 import { REMOTE_METADATA_TOPIC } from '../admin/topics/internal-topic.ts';
 import { wholeNameRegex } from '../base/java/pattern.ts';
 import { EXIT, KtsError } from '../base/kts-error.ts';
-import { expandWildcards, isPlainWildcard } from '../base/name-pattern.ts';
+import { expandWildcards, hasRegexSyntax, isPlainWildcard } from '../base/name-pattern.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import type { ProducerSettings } from '../client/producer/settings.ts';
 import type { RegistryClient } from '../schemas/registry-client.ts';
@@ -34,9 +34,21 @@ export function selectionOf(options: BackupSelection): Selection {
 
 export const EVERYTHING = selectionOf({});
 
+function patternsOf({ topics, excludedTopics, groups, excludedGroups }: Selection): string[] {
+  return [...topics, ...excludedTopics, ...groups, ...excludedGroups];
+}
+
 /** Returns the patterns that select other names as wildcards than as regexes. */
-export function wildcardsOf({ topics, excludedTopics, groups, excludedGroups }: Selection): string[] {
-  return [...topics, ...excludedTopics, ...groups, ...excludedGroups].filter(isPlainWildcard);
+export const wildcardsOf = (selection: Selection): string[] => patternsOf(selection).filter(isPlainWildcard);
+
+/** In `(a|b)-e*u`, `tail` sees a wildcard. Here the star is a repetition, because existing scripts rely on that. */
+export function ambiguityWarnings(selection: Selection): string[] {
+  return [...new Set(selection.hasWildcards ? patternsOf(selection) : [])]
+    .filter((pattern) => hasRegexSyntax(pattern) && expandWildcards(pattern) !== pattern)
+    .map(
+      (pattern) =>
+        `'${pattern}' is read as a regex, so '*' repeats the character before it; write '${expandWildcards(pattern)}' for a wildcard, or put that character in [] for a repetition`,
+    );
 }
 
 /** A mirror whose patterns were stored as plain regexes keeps that reading for as long as one of them depends on it. */

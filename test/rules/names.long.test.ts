@@ -37,12 +37,14 @@ it.each([
   ['*-eu', ['orders-eu', 'pay-eu']],
   ['orders.*', ['orders', 'orders-eu', 'orders.us', 'orders12']],
   ['orders\\d*', ['orders', 'orders12']],
+  ['orders[0]*12', ['orders12']],
   ['(orders|pay)-.*u', ['orders-eu', 'pay-eu']],
 ])('selects the same topics with %s', async (pattern, selected) => {
   const { stdout } = await kts(['tail', pattern]);
   expect(TOPICS.filter((topic) => stdout.includes(`<${topic}>`))).toEqual(selected);
   expect(await mirrored(pattern)).toEqual(selected);
-  expect((await backUp(from, { directory: temporaryFolder(), topics: [pattern] })).topics).toEqual(selected);
+  const backup = await backUp(from, { directory: temporaryFolder(), topics: [pattern] });
+  expect(backup).toMatchObject({ topics: selected, warnings: [] });
 
   const settings = { bootstrapServers, requestTimeoutMs: 60_000, apiTimeoutMs: 60_000, bootstrapTimeoutMs: 60_000 };
   const clusters = [{ name: 'test', settings, policy: { masks: [parseMaskOption(pattern)] } }];
@@ -56,6 +58,27 @@ it.each([
 
 it('copies what a regex selects if its star follows a letter or a digit', async () => {
   expect(await mirrored('orders0*[1-9]+')).toEqual(['orders12']);
+});
+
+it('warns wherever a star is a repetition that tail reads as a wildcard', async () => {
+  const pattern = '(orders|pay)-*';
+  const warning = expect.stringContaining("write '(orders|pay)-.*' for a wildcard");
+  expect((await kts(['tail', pattern])).stdout).toContain('<pay-eu>');
+  const directory = temporaryFolder();
+  expect(await backUp(from, { directory, topics: [pattern] })).toMatchObject({
+    topics: ['orders'],
+    warnings: [warning],
+  });
+  for (const args of [
+    ['mirror', 'run', pattern, '--dry-run', '--to-bootstrap-server', target.bootstrapServers],
+    ['backup', 'create', temporaryFolder(), '--exclude-topic', pattern],
+    ['restore', directory, '--topic', pattern, '--prefix', 'copy-', '--dry-run'],
+  ]) {
+    expect(await kts(args)).toMatchObject({ exitCode: 0, stderr: warning });
+  }
+  const lines: string[] = [];
+  await (await startMirror(from, to, { topics: ['none'], groups: [pattern], log: (line) => lines.push(line) })).stop();
+  expect(lines).toContainEqual(warning);
 });
 
 it('masks both readings of a star in a regex', () => {

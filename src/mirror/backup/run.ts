@@ -1,7 +1,14 @@
 /** What a backup and a restore share while they run: the selection, the warnings and the request to stop. */
 import { namesOf, namesText } from '../../admin/warnings/warning.ts';
 import { KtsError } from '../../base/kts-error.ts';
-import { EVERYTHING, groupSelector, type Selection, selectionOf, topicSelector } from '../settings.ts';
+import {
+  ambiguityWarnings,
+  EVERYTHING,
+  groupSelector,
+  type Selection,
+  selectionOf,
+  topicSelector,
+} from '../settings.ts';
 import type { BackupRunOptions } from './types.ts';
 
 /** `topic orders`, or `12 topics (a, b, …)`. */
@@ -18,6 +25,7 @@ export class Run {
   constructor(options: BackupRunOptions) {
     this.selection = selectionOf(options);
     this.#options = options;
+    for (const line of ambiguityWarnings(this.selection)) this.warn(line);
   }
 
   get records(): number {
