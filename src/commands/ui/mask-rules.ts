@@ -10,6 +10,9 @@ const EXCEPT_EXAMPLE = "for example --mask-except 'orders-.*=id,status,address.c
 
 function matcher(pattern: string, source: string): (name: string) => boolean {
   try {
+    // RE2 reads Java's `\Z` and the last bracket of `[a-z&&[^x]]` literally, so the mask would hide nothing.
+    if (/\\Z|\[[^\]]*\[(?!:)/.test(pattern.replace(/\\[^Z]/g, '')))
+      throw new SyntaxError('nested classes and \\Z are not supported');
     return compileLinearRegex(pattern);
   } catch (error) {
     throw usageError(`invalid regex '${pattern}' in ${source}: ${(error as Error).message}`, 'use RE2 syntax');
