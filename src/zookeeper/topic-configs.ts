@@ -1,6 +1,6 @@
 /** `topics --alter --config` and `--delete-config`, which existed while topics were altered in ZooKeeper. */
 import { Admin } from '../client/admin/admin.ts';
-import { type ConfigChange, ResourceType } from '../client/admin/configs.ts';
+import { alterConfigs, type ConfigChange, ResourceType } from '../client/admin/configs.ts';
 import type { CommandContext } from '../console/command.ts';
 import { usageError } from '../console/command-error.ts';
 import { connect } from '../console/connection/connect.ts';
@@ -25,7 +25,9 @@ export async function changeTopicConfigs(
   const changes = changesOf(topic, asked);
   const admin = new Admin(connect(context, { bootstrap, clientId: 'adminclient-1' }));
   try {
-    await admin.alterConfigs(changes, { validateOnly });
+    // The admin client expands units such as `7d`, which Kafka's tool does not accept.
+    if (context.mode === 'strict') await alterConfigs(admin.cluster, changes, { validateOnly });
+    else await admin.alterConfigs(changes, { validateOnly });
   } finally {
     await admin.close();
     admin.cluster.close();

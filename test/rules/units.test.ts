@@ -1,11 +1,16 @@
 /** Sizes and durations mean the same on the command line, in the library and in the dashboard. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { expandUnit, withUnit } from '../../src/admin/configs/config-units.ts';
+import { expandUnit, withUnit } from '../../src/base/config-units.ts';
 import { durationText, parseIsoDuration, parsePeriod, parseSpan, spanText } from '../../src/base/duration.ts';
 import { startBroker } from '../../src/entry/broker.ts';
+import { alterEntityConfigs, backUp, connect, restoreBackup } from '../../src/entry/client.ts';
+import { Kafka, logLevel } from '../../src/entry/kafkajs.ts';
+import { startCluster } from '../../src/entry/testing.ts';
 import { temporaryFolder } from '../support/connect-worker.ts';
+import { runTool } from '../support/run-tool.ts';
 import { startChangeApi } from '../web/server/changes/support.ts';
 
 const TOPIC_CONFIGS = [
@@ -30,12 +35,35 @@ it('stores the same values through every entry point', async () => {
   await api.kts(['topics', '--create', 'command', ...TOPIC_CONFIGS.map(([key, text]) => `--config=${key}=${text}`)]);
   await api.apply.api('create-topic', { topic: 'created', configs });
   await api.apply.api('alter-configs', { type: 'topics', name: 'edited', set: configs });
+  await using client = connect({ bootstrapServers: broker.bootstrapServers });
+  await client.createTopics([{ name: 'new', configs }, { name: 'altered' }, { name: 'entity' }]);
+  const directory = temporaryFolder();
+  await backUp(client.admin, { directory, topics: ['altered'], groups: [] });
+  await restoreBackup(client.admin, { directory, rename: { altered: 'restored' }, configs });
+  await client.alterTopicConfigs('altered', { ...configs, 'segment.jitter.ms': null });
+  const changes = { set: new Map(Object.entries(configs)), removed: [] };
+  await alterEntityConfigs(client.admin, { types: ['topics'], names: ['entity'] }, changes);
   const stored = expect.arrayContaining(TOPIC_CONFIGS.map(([key, , value]) => expect.objectContaining({ key, value })));
-  for (const name of ['library', 'command', 'created', 'edited']) {
+  for (const name of ['library', 'command', 'created', 'edited', 'new', 'altered', 'entity', 'restored']) {
     await expect.poll(() => api.get(`editable-configs?type=topics&name=${name}`)).toEqual(stored);
   }
   const ambiguous = await api.preview('create-topic', { topic: 'other', configs: { 'retention.bytes': '1G' } });
   expect(ambiguous).toMatchObject({ status: 400, error: expect.stringContaining('write 1GiB') });
+  await expect(client.alterTopicConfigs('new', { 'retention.bytes': '1G' })).rejects.toThrow('write 1GiB');
+});
+
+it('accepts units in the test kit, but not in strict mode or in the API of kafkajs', async () => {
+  await using cluster = await startCluster({ brokers: 1, topics: { kit: { configs: { 'retention.ms': '7d' } } } });
+  const { bootstrapServers } = cluster;
+  const configs = (...args: string[]) =>
+    runTool(['configs', '--topic', 'kit', ...args, '--bootstrap-server', bootstrapServers], { mode: 'strict' });
+  expect((await configs('--describe')).stdout).toContain('retention.ms=604800000');
+  expect((await configs('--alter', '--add-config', 'retention.ms=1d')).stderr).toContain('Invalid value 1d');
+  const admin = new Kafka({ brokers: [bootstrapServers], logLevel: logLevel.NOTHING }).admin();
+  await admin.connect();
+  const topics = [{ topic: 'other', configEntries: [{ name: 'retention.ms', value: '1d' }] }];
+  const creating = admin.createTopics({ topics }).finally(() => admin.disconnect());
+  await expect(creating).rejects.toMatchObject({ errors: [{ type: 'INVALID_CONFIG' }] });
 });
 
 it.each([

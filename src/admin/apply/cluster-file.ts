@@ -1,5 +1,6 @@
 /** The cluster file of `kts apply`: the desired topics, configs, ACLs, quotas and connectors. Parsing needs no cluster. */
 
+import { expandUnit } from '../../base/config-units.ts';
 import { excerpt } from '../../base/excerpt.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import type { Acl, AclResource, AclResourceType } from '../../client/admin/acls.ts';
@@ -7,7 +8,6 @@ import type { QuotaEntityPart, QuotaEntityType } from '../../client/admin/quotas
 import { hasPrintableValue } from '../../config/config-report.ts';
 import { topicNameProblem } from '../../protocol/topic-name.ts';
 import { supportedOperations } from '../acls.ts';
-import { expandUnit } from '../configs/config-units.ts';
 import { IP_QUOTAS, QUOTAS } from '../configs/known-configs.ts';
 import { TARGETS } from '../connectors/definition.ts';
 import type { ConnectorTarget } from '../connectors/types.ts';

@@ -1,6 +1,7 @@
 /** Describes the changes of a plan as a diff. */
+
+import { withUnit } from '../../base/config-units.ts';
 import { printable } from '../../base/printable.ts';
-import { withUnit } from '../configs/config-units.ts';
 import type { ConnectorChange } from './connectors.ts';
 import type { Change, SettingChange } from './plan.ts';
 

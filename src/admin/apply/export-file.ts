@@ -1,5 +1,6 @@
 /** Writes the state of a cluster as a cluster file. Applying that file to the same cluster changes nothing. */
 import { CORE_SCHEMA, dump, intCoreTag, realMapTag } from 'js-yaml';
+import { withUnit } from '../../base/config-units.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
 import { compareNames } from '../../base/sorted.ts';
@@ -7,7 +8,6 @@ import type { Acl } from '../../client/admin/acls.ts';
 import { hasPrintableValue } from '../../config/config-report.ts';
 import { HIDDEN } from '../../config/keys/secret-keys.ts';
 import { aclsByResource } from '../acls.ts';
-import { withUnit } from '../configs/config-units.ts';
 import {
   type Configs,
   ENTITY_FIELDS,

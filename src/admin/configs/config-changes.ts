@@ -3,6 +3,7 @@
  * request is sent. If a broker rejects a change, the call rejects with its `KafkaError`.
  */
 
+import { expandUnits } from '../../base/config-units.ts';
 import { javaDouble } from '../../base/java/parse-number.ts';
 import { alterConfigs, type ConfigChange } from '../../client/admin/configs.ts';
 import { alterClientQuotas, describeClientQuotas, type QuotaEntityPart } from '../../client/admin/quotas.ts';
@@ -216,6 +217,16 @@ export async function alterEntityConfigs(
   entities: Entities,
   changes: ConfigChanges,
   options: AlterOptions = {},
+): Promise<ConfigFault | null> {
+  return alterWithoutUnits(client, entities, { set: expandUnits(changes.set), removed: changes.removed }, options);
+}
+
+/** Like `alterEntityConfigs`, but sends a value such as `7d` unchanged, as strict mode must. */
+export async function alterWithoutUnits(
+  client: AdminClient,
+  entities: Entities,
+  changes: ConfigChanges,
+  options: AlterOptions,
 ): Promise<ConfigFault | null> {
   checkChangedEntities(entities);
   checkFields('alterEntityConfigs()', ALTER_OPTIONS, options);

@@ -2,6 +2,7 @@
  * The admin client. Methods that act on several items return a result per item, because some may fail while others
  * succeed. Methods that act on one item reject on failure.
  */
+import { expandConfigs, expandUnit } from '../../base/config-units.ts';
 import { about, type KafkaError } from '../../protocol/kafka-error.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { Coordinators } from '../cluster/coordinator.ts';
@@ -108,7 +109,8 @@ export class Admin implements AsyncDisposable {
   ): Promise<Outcomes> {
     checkList('createTopics', topics);
     for (const topic of topics) checkOptions('a new topic', topic);
-    return withTopicContext(createTopics(this.cluster, topics, options));
+    const expanded = topics.map((topic) => ({ ...topic, configs: expandConfigs(topic.configs) }));
+    return withTopicContext(createTopics(this.cluster, expanded, options));
   }
 
   /** Deletes topics. Returns, for each topic, null on success or its error. */
@@ -193,8 +195,12 @@ export class Admin implements AsyncDisposable {
   }
 
   /** Changes individual configs and leaves the others as they are. Rejects with the first error. */
-  alterConfigs(changes: readonly ConfigChange[], options: { readonly validateOnly?: boolean } = {}): Promise<void> {
-    return alterConfigs(this.cluster, changes, options);
+  async alterConfigs(
+    changes: readonly ConfigChange[],
+    options: { readonly validateOnly?: boolean } = {},
+  ): Promise<void> {
+    const expanded = changes.map((change) => ({ ...change, value: expandUnit(change.name, change.value) }));
+    return alterConfigs(this.cluster, expanded, options);
   }
 
   /** Lists the resources that have configs, by default of all types. */

@@ -1,6 +1,5 @@
 /** `kts balance`: previews or executes a plan that balances the cluster or drains brokers. */
 import type { AdminClient } from '../../admin/admin-client.ts';
-import { expandUnit } from '../../admin/configs/config-units.ts';
 import { type BalancePlan, copyCount, planBalance } from '../../admin/reassignment/balance-plan.ts';
 import {
   type BalanceResult,
@@ -11,6 +10,7 @@ import {
 import { cancelReassignment } from '../../admin/reassignment/cancel.ts';
 import { offlineBrokerIds, ongoingReassignments } from '../../admin/reassignment/cluster-state.ts';
 import { findThrottled, removeThrottles } from '../../admin/reassignment/throttles.ts';
+import { expandUnit } from '../../base/config-units.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';

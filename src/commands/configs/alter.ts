@@ -2,7 +2,7 @@
 import type { AdminClient } from '../../admin/admin-client.ts';
 import {
   type AlterOptions,
-  alterEntityConfigs,
+  alterWithoutUnits,
   type ConfigChanges,
   type ConfigFault,
   MIN_ITERATIONS,
@@ -115,6 +115,6 @@ export async function alter(
       text,
     );
   }
-  const fault = await alterEntityConfigs(client, entities, changes, options);
+  const fault = await alterWithoutUnits(client, entities, changes, options);
   if (fault !== null) throw validationError(fault);
 }

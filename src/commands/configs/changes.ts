@@ -4,7 +4,7 @@
  */
 
 import type { ConfigChanges } from '../../admin/configs/config-changes.ts';
-import { expandUnits } from '../../admin/configs/config-units.ts';
+import { expandUnits } from '../../base/config-units.ts';
 import { HIDDEN } from '../../config/keys/secret-keys.ts';
 import { parseProperties } from '../../config/sources/properties.ts';
 import type { CommandContext } from '../../console/command.ts';

@@ -1,6 +1,5 @@
 /** `kts import`: restores topics from JSON lines. */
 
-import { expandUnits } from '../../admin/configs/config-units.ts';
 import { CorruptInputError } from '../../admin/records/import/decompress.ts';
 import {
   Importer,
@@ -11,6 +10,7 @@ import {
 import { inferPartitionCounts } from '../../admin/records/import/partitioning.ts';
 import { UnsupportedVersionError } from '../../admin/records/import/record-lines.ts';
 import { textLines } from '../../admin/records/import/text-lines.ts';
+import { expandUnits } from '../../base/config-units.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { Command } from '../../console/command.ts';

@@ -1,5 +1,4 @@
 /** `kts restore`: restores topics and group offsets from the directory of `kts backup`. */
-import { expandUnits } from '../../admin/configs/config-units.ts';
 import { DATE_TIME_FORMS, parseTime } from '../../admin/records/time.ts';
 import { counted } from '../../base/plural.ts';
 import { Command } from '../../console/command.ts';
@@ -20,7 +19,7 @@ export default class Restore extends Command<RestoreResult> {
     const own = {
       ...{ backup: options.integer('backup'), untilMs: this.#untilMs(), prefix: options.value('prefix') },
       rename: Object.fromEntries(this.#pairs('rename', 'OLD=NEW')),
-      configs: Object.fromEntries(expandUnits(this.#pairs('config', 'KEY=VALUE'))),
+      configs: Object.fromEntries(this.#pairs('config', 'KEY=VALUE')),
       ...{ replicationFactor: options.integer('replication-factor'), includeDeleted: options.has('include-deleted') },
       ...{ resume: options.has('resume'), overwriteOffsets: options.has('overwrite-offsets') },
       dryRun: options.has('dry-run'),

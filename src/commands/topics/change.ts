@@ -2,8 +2,8 @@
  * `topics --create`, `--alter` and `--delete`. Client-side validation errors also carry the message of Kafka's tool.
  */
 
-import { expandUnits } from '../../admin/configs/config-units.ts';
 import { addPartitions } from '../../admin/topics/topics.ts';
+import { expandConfigs } from '../../base/config-units.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { createTopics, deleteTopics, type NewTopic, type Outcomes } from '../../client/admin/topics.ts';
@@ -125,7 +125,7 @@ function newTopic(name: string, options: ParsedOptions, isStrict: boolean): NewT
   }
   return {
     name,
-    configs: isStrict ? configs : Object.fromEntries(expandUnits(Object.entries(configs))),
+    configs: isStrict ? configs : expandConfigs(configs),
     ...(partitions === undefined ? {} : { partitions }),
     ...(replicationFactor === undefined ? {} : { replicationFactor }),
     ...(assignment === undefined ? {} : { assignment: parseAssignment(assignment) }),

@@ -1,4 +1,5 @@
 /** Creates a test's topics, and writes its records. */
+import { expandUnit } from '../../base/config-units.ts';
 import { randomHex } from '../../base/random-hex.ts';
 import { createTopics as create } from '../../client/admin/topics.ts';
 import { Producer } from '../../client/producer/producer.ts';
@@ -29,7 +30,7 @@ export async function createTopics(nodes: TestNodes, given: ClusterOptions['topi
     : Object.entries(given);
   if (topics.length === 0) return;
   const wanted = topics.map(([name, { partitions, replicationFactor, configs = {} }]) => {
-    const texts = Object.entries(configs).map(([key, value]) => [key, String(value)]);
+    const texts = Object.entries(configs).map(([key, value]) => [key, expandUnit(key, String(value))]);
     return { name, partitions, replicationFactor, configs: Object.fromEntries(texts) };
   });
   for (const [name, error] of await nodes.withClient((client) => create(client, wanted, {}))) {

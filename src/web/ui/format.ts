@@ -1,6 +1,6 @@
 /** Formats numbers, sizes, durations and times. An unavailable value is shown as a dash, never as zero. */
 
-import { unitOfKey } from '../../admin/configs/config-units.ts';
+import { unitOfKey } from '../../base/config-units.ts';
 import { durationText, SHOWN_UNITS } from '../../base/duration.ts';
 import { plural } from '../../base/plural.ts';
 import { scaledSize } from '../../base/size-text.ts';

@@ -4,6 +4,7 @@
  */
 
 import { sendChanges } from '../../../admin/apply/execute.ts';
+import { expandConfigs } from '../../../base/config-units.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { mapConcurrently } from '../../../base/map-concurrently.ts';
 import { counted } from '../../../base/plural.ts';
@@ -186,7 +187,8 @@ export async function restore(
     throw new KtsError(`the replication factor must be 1 or greater, not ${replicationFactor}`, {
       exitCode: EXIT.usage,
     });
+  const configs = expandConfigs(options.configs);
   return withBackups(cluster.runtime, options.directory, 'read', (store) =>
-    restoreFrom(store, cluster, registry, options),
+    restoreFrom(store, cluster, registry, { ...options, configs }),
   );
 }

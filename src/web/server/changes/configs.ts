@@ -1,10 +1,10 @@
 /** Edits the dynamic configs of topics, brokers and groups, and the log levels of brokers. */
 
 import { z } from 'zod';
-import { expandUnits } from '../../../admin/configs/config-units.ts';
 import { describeEntityConfigs, entityNames } from '../../../admin/configs/configs.ts';
 import { unknownKey } from '../../../admin/configs/known-configs.ts';
 import { configWarnings } from '../../../admin/warnings/config-warnings.ts';
+import { expandUnits } from '../../../base/config-units.ts';
 import { type ConfigEntry, ConfigSource } from '../../../client/admin/configs.ts';
 import { brokerKey } from '../../../config/config-layers.ts';
 import { isSecretKey } from '../../../config/keys/secret-keys.ts';

@@ -4,7 +4,6 @@ import { z } from 'zod';
 import { optional } from '../../../admin/cluster/snapshot.ts';
 import { summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
 import { gapsOf, unknown } from '../../../admin/completeness/measured.ts';
-import { expandUnits } from '../../../admin/configs/config-units.ts';
 import { describeEntityConfigs } from '../../../admin/configs/configs.ts';
 import { portableConfigs } from '../../../admin/records/topic-settings.ts';
 import { deleteRecordsBefore } from '../../../admin/topics/delete-records.ts';
@@ -12,6 +11,7 @@ import { isInternalTopic } from '../../../admin/topics/internal-topic.ts';
 import { addPartitions } from '../../../admin/topics/topics.ts';
 import { newTopicWarnings } from '../../../admin/warnings/config-warnings.ts';
 import { addPartitionsWarnings } from '../../../admin/warnings/partition-warnings.ts';
+import { expandConfigs } from '../../../base/config-units.ts';
 import { throwFirstError } from '../../../base/throw-first.ts';
 import {
   createTopics,
@@ -140,7 +140,7 @@ export const topicChanges = [
     }),
     details: z.object({}),
     plan: async ({ topic, configs = {}, ...counts }, cluster) => {
-      const settings = { ...counts, configs: Object.fromEntries(expandUnits(Object.entries(configs))) };
+      const settings = { ...counts, configs: expandConfigs(configs) };
       throwFirstError([await creationError(cluster, topic, settings, true)]);
       const apply = () => createTopic(cluster, topic, settings);
       const warnings = newTopicWarnings({ name: topic, ...settings });

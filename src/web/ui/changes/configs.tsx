@@ -1,7 +1,7 @@
 /** The dialog that sets or resets a config or a log level, and the menu on a broker's page. */
 
 import { useState } from 'preact/hooks';
-import { unitOfKey } from '../../../admin/configs/config-units.ts';
+import { unitOfKey } from '../../../base/config-units.ts';
 import { useData } from '../api.ts';
 import { formatConfigAmount } from '../format.ts';
 import { defineStrings } from '../language.ts';

@@ -1,6 +1,6 @@
 /** Converts durations and sizes in config values, such as `retention.ms=7d`, to and from the numbers that brokers take. */
-import { parseSpan, UNIT_MS } from '../../base/duration.ts';
-import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { parseSpan, UNIT_MS } from './duration.ts';
+import { EXIT, KtsError } from './kts-error.ts';
 
 const TIME_KEY_MS: Readonly<Record<string, number>> = { ms: 1, seconds: 1000, minutes: 60_000, hours: 3_600_000 };
 const TIME_KEY = /\.(ms|seconds|minutes|hours)$/;
@@ -44,7 +44,8 @@ function parseAmount(key: string, value: string): number | undefined {
 }
 
 /** Replaces a duration or a size with a number in the key's unit. Any other value is left for the broker to validate. */
-export function expandUnit(key: string, value: string): string {
+export function expandUnit<Value extends string | null>(key: string, value: Value): Value | string {
+  if (typeof value !== 'string') return value;
   const amount = parseAmount(key, value.trim());
   if (amount === undefined) return value;
   if (!Number.isSafeInteger(amount)) throw invalidValue(key, value, 'it is too large');
@@ -53,6 +54,10 @@ export function expandUnit(key: string, value: string): string {
 
 export function expandUnits(configs: Iterable<readonly [string, string]>): Map<string, string> {
   return new Map([...configs].map(([key, value]) => [key, expandUnit(key, value)]));
+}
+
+export function expandConfigs(configs: Readonly<Record<string, string>> | undefined): Record<string, string> {
+  return Object.fromEntries(expandUnits(Object.entries(configs ?? {})));
 }
 
 /** Writes a number with the largest unit that represents it exactly. `expandUnit` reverses this. */
