@@ -1,4 +1,4 @@
-/** The registry and Connect refuse to start with the same security settings, as commands and in the library. */
+/** No HTTP service starts with a security setting that it cannot apply, as a command or in the library. */
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { startBroker } from '../../src/entry/broker.ts';
@@ -22,6 +22,21 @@ describe.each([
     expect((await runTool([command, file])).stderr).toContain(message);
     await expect(startBroker({ [option]: { [key]: value } })).rejects.toThrow(message);
   });
+});
+
+// The dashboard has options instead of these keys, and `startBroker` exposes none of them.
+it('rejects an unknown, an empty and an incomplete security setting of the dashboard', async () => {
+  const folder = temporaryFolder();
+  const oidc = writeProperties(path.join(folder, 'oidc.properties'), { 'csrf.prevention.enable': 'true' });
+  const servers = `127.0.0.1:${await freePort()}`;
+  const common = ['--port', '0', '--bootstrap-server', servers, '--data-file', path.join(folder, 'ui.db')];
+  for (const [option, value, message] of [
+    ['--oidc-config', oidc, "unknown key 'csrf.prevention.enable'"],
+    ['--oidc-config', '', 'there is no file'],
+    ['--tls-key', oidc, 'HTTPS needs both --tls-cert and --tls-key'],
+  ] as const) {
+    expect((await runTool(['ui', option, value, ...common])).stderr).toContain(message);
+  }
 });
 
 it.each([

@@ -2,7 +2,8 @@
  * All services agree on their state topics: retention never deletes state unnoticed, and a read returns everything that
  * was committed before it began, or fails.
  */
-import { afterAll, afterEach, describe, expect, it } from 'vitest';
+
+import { afterAll, afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { readCommitted, stateEnds } from '../../src/admin/state-topic/read.ts';
 import { SILENT_LOGGER } from '../../src/base/logger.ts';
 import { Admin } from '../../src/client/admin/admin.ts';
@@ -13,6 +14,8 @@ import { OffsetTopic } from '../../src/connect/tasks/offsets/offset-topic.ts';
 import { SourceOffsets } from '../../src/connect/tasks/offsets/source-offsets.ts';
 import type { TaskHost } from '../../src/connect/tasks/task.ts';
 import { prepareInternalTopic } from '../../src/connect/worker/state/internal-topics.ts';
+import { startBroker } from '../../src/entry/broker.ts';
+import { createAdmin, describeMirror, startMirror } from '../../src/entry/client.ts';
 import { startCluster } from '../../src/entry/testing.ts';
 import type { Flow } from '../../src/mirror/mirror-maker/flow.ts';
 import { positionRecord } from '../../src/mirror/mirror-maker/records.ts';
@@ -21,6 +24,8 @@ import { createStateTopic, stateTopicOf } from '../../src/mirror/state/state-top
 import { prepareTopic } from '../../src/registry/store/topic.ts';
 import { nodeRuntime as runtime } from '../../src/runtime/node/node-runtime.ts';
 import { preparePositionTopic } from '../../src/sources/tail/position-topic.ts';
+import { runTool } from '../support/run-tool.ts';
+import { startChangeApi } from '../web/server/changes/support.ts';
 
 const cluster = await startCluster({ brokers: 3, timeoutMs: 60_000 });
 const { bootstrapServers } = cluster;
@@ -171,4 +176,39 @@ describe('reading', () => {
     await arrange();
     expect(await readAll(300)).toEqual(['failed', 'failed', 'failed']);
   });
+});
+
+// The dashboard creates no state topic, and reads only those of mirrors.
+it("checks and reads a mirror's state alike through every entry point", async () => {
+  await using broker = await startBroker();
+  const api = await startChangeApi(broker.bootstrapServers);
+  onTestFinished(api.close);
+  await api.kts(['topics', '--create', MIRROR, '--partitions', '2']);
+  const from = new Admin(client());
+  await using to = createAdmin({ 'bootstrap.servers': broker.bootstrapServers });
+  const args = [
+    '--name',
+    'm',
+    '--bootstrap-server',
+    bootstrapServers,
+    '--to-bootstrap-server',
+    broker.bootstrapServers,
+  ];
+  const warning = expect.stringContaining(`the topic ${MIRROR} has cleanup.policy=delete`);
+  const lines: string[] = [];
+  await (await startMirror(from, to, { name: 'm', log: (line) => lines.push(line) })).stop();
+  expect(lines).toContainEqual(warning);
+  const phase = async () => (await describeMirror(from, to, { name: 'm' })).phase;
+  await expect.poll(phase).toBe('stopped');
+
+  const started = Promise.withResolvers<(reason: 'SIGTERM') => void>();
+  const ended = runTool(['mirror', 'run', ...args], { onStart: started.resolve });
+  try {
+    await expect.poll(phase).toBe('running');
+    expect((await runTool(['mirror', 'status', ...args])).stdout).toContain('running');
+    await expect.poll(() => api.get('mirrors')).toMatchObject({ mirrors: [{ name: 'm', phase: 'running' }] });
+  } finally {
+    (await started.promise)('SIGTERM');
+  }
+  expect((await ended).stderr).toEqual(warning);
 });
