@@ -239,3 +239,18 @@ it.each([
   const { once } = await setUp();
   expect(await once(...argv)).toMatchObject({ exitCode, stderr: expect.stringContaining(message) });
 });
+
+it.each([
+  ['rotated without a copy', 'a\n', 'app.log', 6],
+  ['deleted with unsent bytes', 'a\nb', 'next.log', 6],
+  ['deleted after it was sent', 'a\n', 'next.log', 0],
+])('tells by the exit code of --once whether lines are lost in a log that was %s', async (_, text, next, exitCode) => {
+  const { log, append, once, lines } = await setUp();
+  append(text);
+  await once();
+  fs.rmSync(log);
+  fs.writeFileSync(path.join(path.dirname(log), next), 'c\n');
+  expect(await once()).toMatchObject({ exitCode, stderr: expect.stringContaining('truncated or deleted') });
+  expect(await once()).toMatchObject({ exitCode: 0 });
+  expect(await lines()).toEqual(['a', 'c']);
+});

@@ -1,6 +1,7 @@
 /** A collector that cannot read or list its logs reports that, and sends the lines once it can. */
 import fs from 'node:fs';
 import { expect, it, vi } from 'vitest';
+import { nodeFollowedFiles } from '../../../src/runtime/files/followed-files.ts';
 import { FailingDisk } from '../../support/failing-disk.ts';
 import { LogDirectory } from './log-directory.ts';
 
@@ -19,12 +20,14 @@ async function rotatedLog(name = 'app.log') {
   return { logs, disk };
 }
 
-/** Returns the paths that make `tail-source --once` fail. */
-async function unreadableInRun(logs: LogDirectory) {
+async function statusOfRun(logs: LogDirectory) {
   const collector = logs.follow({ once: true });
   await collector.done;
-  return collector.status().unreadable;
+  return collector.status();
 }
+
+/** Returns the paths that make `tail-source --once` fail. */
+const unreadableInRun = async (logs: LogDirectory) => (await statusOfRun(logs)).unreadable;
 
 it.each([
   ['list', 'EIO', 'renamed'],
@@ -76,14 +79,15 @@ it('reports the loss in a truncated archive, and sends the later lines', async (
   const { logs } = await rotatedLog();
   logs.compress('app.log.1');
   fs.truncateSync(logs.at('app.log.1.gz'), 12);
-  expect(await logs.collect()).toEqual(['c']);
+  const { lostFiles, unreadable } = await statusOfRun(logs);
+  expect([lostFiles + unreadable.length, logs.lines]).toEqual([1, ['a', 'c']]);
   expect(logs.warnings).toEqual([expect.stringMatching(/after offset 2 is lost|cannot read app.log.1.gz/)]);
 });
 
 it('reports the loss if the directory of a link target cannot be listed', async () => {
   const { logs, disk } = await rotatedLog('pod/0.log');
   disk.failAt(/^list .*pod$/, 'EACCES');
-  expect(await logs.collect()).toEqual(['c']);
+  expect([(await statusOfRun(logs)).lostFiles, logs.lines]).toEqual([1, ['a', 'c']]);
   expect(logs.warnings.join()).toMatch(/cannot list pod.*after offset 2 is lost/);
 });
 
@@ -121,4 +125,64 @@ it.each([
   logs.append('app.log', 'a\n');
   await expect(logs.collect({ route: () => routed as never })).rejects.toThrow(message);
   expect(await logs.collect()).toEqual(['a']);
+});
+
+it('reports the loss if it cannot examine the unusual name to which a log was rotated', async () => {
+  const { logs, disk } = await rotatedLog();
+  logs.rename('app.log.1', 'saved');
+  disk.failAt(/^stat .*saved$/, 'EIO');
+  expect([(await statusOfRun(logs)).lostFiles, logs.lines]).toEqual([1, ['a', 'c']]);
+});
+
+it.each([
+  ['from its start', ''],
+  ['after a hole', '\0'.repeat(4096)],
+])('repeats no line whenever copytruncate cuts a log that is then written %s', async (_, hole) => {
+  for (let passing = 0, calls = 1; passing < calls; passing++) {
+    const { logs, disk } = await rotatedLog();
+    logs.rename('app.log.1', 'app.log.2');
+    logs.append('app.log.1', 'c\n');
+    const truncate = () => {
+      fs.truncateSync(logs.at('app.log'));
+      logs.append('app.log', `${hole}d\n`);
+    };
+    calls = 0;
+    disk.fails = (call) => {
+      if (call.startsWith('read ') && calls++ === passing) truncate();
+      return false;
+    };
+    await logs.collect();
+    disk.repair();
+    if (calls <= passing) truncate();
+    await logs.collect();
+    expect(logs.lines, `call ${passing}: ${logs.warnings}`).toEqual(['a', 'b', 'c', 'd']);
+  }
+});
+
+it('continues at its position after the handle of a file has gone stale', async () => {
+  const { logs, disk } = await rotatedLog();
+  let isStale = false;
+  logs.files = {
+    ...nodeFollowedFiles,
+    open: (path) => (isStale ? nodeFollowedFiles : disk.followedFiles).open(path),
+  };
+  await using _collector = logs.follow();
+  await vi.waitUntil(() => logs.lines.includes('c'), WAIT);
+  isStale = true;
+  disk.failAt(/./, 'ESTALE');
+  logs.append('app.log', 'd\n');
+  await vi.waitUntil(() => logs.lines.includes('d'), WAIT);
+  expect(logs.lines).toEqual(['a', 'b', 'c', 'd']);
+});
+
+it("skips no line of a file that it may not read when it takes over Flume's positions", async () => {
+  const [logs, disk] = [new LogDirectory('*.log'), new FailingDisk()];
+  const file = logs.at('app.log');
+  logs.files = disk.followedFiles;
+  logs.append('app.log', 'a\nb\n');
+  logs.append('state/positions.json', JSON.stringify([{ inode: fs.statSync(file).ino, pos: 2, file }]));
+  disk.failAt(/^open /, 'EACCES');
+  expect(await unreadableInRun(logs)).toEqual([file]);
+  disk.repair();
+  expect(await logs.collect()).toContain('b');
 });
