@@ -9,7 +9,7 @@ import { EXIT, KtsError } from '../base/kts-error.ts';
 import { randomUuid } from '../base/uuid.ts';
 import { Producer } from '../client/producer/producer.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
-import { KafkaError } from '../protocol/kafka-error.ts';
+import { hasErrorCode, KafkaError } from '../protocol/kafka-error.ts';
 import { Deadline, pause } from '../runtime/scheduling/deadline.ts';
 import { blocked, note, Problems, reasonOf, WARNING } from './problems.ts';
 import type { Totals } from './run/copier.ts';
@@ -33,6 +33,10 @@ const NO_TRANSACTIONS: readonly number[] = [
   ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
   ErrorCode.UNSUPPORTED_VERSION,
 ];
+/** The producer itself waits a minute for a coordinator. */
+const SLOW_COORDINATOR_MS = 5_000;
+const COORDINATOR_HINT =
+  '__transaction_state needs as many running brokers as transaction.state.log.replication.factor';
 
 /** No later session can succeed. */
 class FinalError extends KtsError {}
@@ -161,12 +165,18 @@ export class Mirror implements SessionHost {
     const settings = { ...PRODUCER_DEFAULTS, ...PRODUCER_TIMEOUTS, ...this.options.producer, ...PRODUCER_REQUIREMENTS };
     const transactionalId = stateTopicOf(name);
     const producer = new Producer(target, { ...settings, transactionalId });
+    const waiting = blocked(`waiting for the target's transaction coordinator; ${COORDINATOR_HINT}`);
+    const timer = target.runtime.timers.after(SLOW_COORDINATOR_MS, () => this.problems.set('transactions', [waiting]));
     try {
-      await producer.initTransactions();
+      await producer.initTransactions().finally(() => timer.cancel());
       this.problems.set('transactions', []);
       return producer;
     } catch (error) {
       producer.abort(error as Error);
+      if (hasErrorCode(error, ErrorCode.COORDINATOR_NOT_AVAILABLE)) {
+        const details = { hint: COORDINATOR_HINT, exitCode: EXIT.unreachable, cause: error };
+        throw new KtsError('the target has no transaction coordinator', details);
+      }
       if (!(error instanceof KafkaError) || !NO_TRANSACTIONS.includes(error.code)) throw error;
       const way = `to deliver exactly once, allow WRITE on the transactional id ${transactionalId}`;
       this.problems.set('transactions', [

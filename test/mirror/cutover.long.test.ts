@@ -32,3 +32,43 @@ it('does not count a partition that it cannot read as verified', async () => {
     incomplete: [expect.stringContaining('cannot compare orders-0')],
   });
 });
+
+it.each([
+  ['target', { api: 'CreateTopics', topic: 'orders' }, 'denies Create on orders'],
+  ['source', { api: 'DescribeConfigs' }, 'denies DescribeConfigs on orders'],
+] as const)(
+  'waits while the %s denies a request for a topic, and then has the records',
+  async (side, requests, problem) => {
+    await source.cluster.createTopics({ orders: { records: ['a'] } });
+    const fault = await clusters[side].cluster.addFault({ ...requests, error: 'TOPIC_AUTHORIZATION_FAILED' });
+    let reason = '';
+    const cutover = start().cutOver(TIMEOUT_MS, (text) => (reason = text));
+    await eventually(() => reason).toContain(problem);
+    await fault.remove();
+    await cutover;
+    expect(await target.values()).toEqual(['a']);
+  },
+);
+
+it('waits while it cannot see where the source ends', async () => {
+  await source.cluster.createTopics({ orders: { records: ['a'] } });
+  const mirror = start();
+  await target.cluster.waitForRecords('orders', 1);
+  const fault = await source.cluster.addFault({ api: 'ListOffsets', error: 'TOPIC_AUTHORIZATION_FAILED' });
+  let reason = '';
+  const cutover = mirror.cutOver(TIMEOUT_MS, (text) => (reason = text));
+  await eventually(() => reason).toMatch(/a problem to be resolved: .*orders/);
+  await source.cluster.produce('orders', ['b']);
+  await fault.remove();
+  await cutover;
+  expect(await target.values()).toEqual(['a', 'b']);
+});
+
+it('does not give up transactions after a failure that is no denial', async () => {
+  await target.cluster.addFault({
+    api: 'InitProducerId',
+    transactionalId: '_kts-mirror.default',
+    error: 'INVALID_TRANSACTION_TIMEOUT',
+  });
+  await expect(start().done).rejects.toMatchObject({ errorName: 'INVALID_TRANSACTION_TIMEOUT' });
+});

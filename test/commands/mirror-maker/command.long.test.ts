@@ -5,10 +5,13 @@ import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { describeTopicConfigs } from '../../../src/admin/records/topic-settings.ts';
 import { listTopics } from '../../../src/client/admin/topics.ts';
+import { connect } from '../../../src/entry/client.ts';
+import { startCluster } from '../../../src/entry/testing.ts';
 import { valueIn } from '../../../src/mirror/sync/configs.ts';
 import { twoClusters } from '../../mirror/support/two-clusters.ts';
 import { freePort } from '../../support/free-port.ts';
 import { runTool } from '../../support/run-tool.ts';
+import { skippingRuntime } from '../../support/skipping-runtime.ts';
 import { eventually } from '../../testing/support/shared-cluster.ts';
 
 const { source: a, target: b, whileRunning } = await twoClusters({});
@@ -35,8 +38,10 @@ function start(lines: string[] = [], args: string[] = [], mode: 'default' | 'str
   fs.writeFileSync(file, [...base, ...servers, ...lines].join('\n'));
   let output = '';
   let signal = (_: 'SIGTERM') => {};
+  const runtime = skippingRuntime();
   const done = runTool(['mirror-maker', file, ...args], {
     mode,
+    runtime,
     onOutput: (text) => (output += text),
     onStart: (stop) => (signal = stop),
   });
@@ -44,7 +49,7 @@ function start(lines: string[] = [], args: string[] = [], mode: 'default' | 'str
     signal('SIGTERM');
     return done;
   };
-  return whileRunning({ done, stop, output: () => output });
+  return whileRunning({ done, stop, runtime, output: () => output });
 }
 
 const position = (topic: string, offset: number) => ({
@@ -188,4 +193,58 @@ it('checks a file without connecting, and reports errors in one line through the
   expect((await start(['B.security.protocol=TLS'], ['--dry-run']).done).stderr).toContain(
     'cluster B: Invalid value TLS',
   );
+});
+
+it('names the cause while it waits, and when it fails, if the target cannot create its transaction log', async () => {
+  await using small = await startCluster({ properties: { 'transaction.state.log.replication.factor': '3' } });
+  const flows = start([`B.bootstrap.servers=${small.bootstrapServers}`]);
+  await eventually(flows.output).toContain("A->B: waiting for the target's transaction coordinator");
+  flows.runtime.skip(60_000);
+  expect(await flows.done).toMatchObject({
+    exitCode: 5,
+    stderr: expect.stringMatching(/A->B: the target has no transaction coordinator.*log.replication.factor/s),
+  });
+});
+
+it('warns of positions that it cannot store for MirrorMaker, and repeats no record after a restart', async () => {
+  await a.cluster.createTopics({ orders: { records: ['a'] } });
+  await b.cluster.addFault({ api: 'Produce', topic: 'mm2-offsets.A.internal', error: 'TOPIC_AUTHORIZATION_FAILED' });
+  const first = start();
+  await b.cluster.waitForRecords('A.orders', 1);
+  expect((await first.stop()).stdout).toContain('cannot store the last positions');
+  await a.cluster.produce('orders', ['b']);
+  const renaming = start([IDENTITY]);
+  await eventually(renaming.output).toContain('this mirror has copied it to A.orders');
+  await renaming.stop();
+  start();
+  await eventually(() => b.values('A.orders')).toEqual(['a', 'b']);
+});
+
+it("copies nothing while MirrorMaker's group has a member again", async () => {
+  await a.cluster.createTopics({ orders: { records: ['a'] } });
+  const flows = start();
+  await b.cluster.waitForRecords('A.orders', 1);
+  await using client = connect({ bootstrapServers: b.cluster.bootstrapServers, logger: null });
+  const member = client.consumer({ groupId: 'A-mm2', offsetReset: 'earliest' });
+  member.subscribe(['A.orders']);
+  await eventually(() => member.poll(100)).toHaveLength(1);
+  await eventually(flows.output).toMatch(/MirrorMaker has started.*MirrorMaker is running/s);
+  await a.cluster.produce('orders', ['b']);
+  await flows.stop();
+  expect(await b.values('A.orders')).toEqual(['a']);
+});
+
+it('searches again for the offset of a group after a failed read of the records that MirrorMaker has copied', async () => {
+  const records = ['a', 'b'].map((value) => ({ value, timestamp: Date.now() }));
+  await a.cluster.createTopics({ orders: { records } });
+  await b.cluster.createTopics({
+    'A.orders': { records },
+    'mm2-offsets.A.internal': { records: [position('orders', 1)] },
+  });
+  await a.commit('billing', 1);
+  const fault = await b.cluster.addFault({ api: 'Fetch', topic: 'A.orders', error: 'TOPIC_AUTHORIZATION_FAILED' });
+  await eventually(start([GROUPS]).output).toContain('group billing');
+  expect(await b.unread('billing', 'A.orders')).toBe('no commit');
+  await fault.remove();
+  await eventually(() => b.unread('billing', 'A.orders')).toEqual(['b']);
 });

@@ -79,7 +79,7 @@ it('restores nothing if it cannot see whether the groups have members', async ()
   expect(await topicsOf(target)).toEqual([]);
 });
 
-it('leaves a bucket unchanged after a failed upload or listing', async () => {
+it('leaves a bucket unchanged after a failed upload, listing or download', async () => {
   const mock = await S3Mock.start();
   onTestFinished(() => mock.close());
   for (const [name, value] of Object.entries({ ...mock.env, AWS_SESSION_TOKEN: '' })) vi.stubEnv(name, value);
@@ -93,5 +93,10 @@ it('leaves a bucket unchanged after a failed upload or listing', async () => {
   mock.fault = ({ operation }) => (operation === 'list' ? DENIED : undefined);
   await expect(backUp(bucket)).rejects.toThrow('AccessDenied');
   await expect(pruneBackups({ ...bucket, keep: 1 })).rejects.toThrow('AccessDenied');
+  mock.fault = ({ operation, key }) => (operation === 'get' && key.includes('kts-backups') ? DENIED : undefined);
+  await expect(backUp(bucket)).rejects.toThrow('AccessDenied');
+  mock.fault = ({ operation, key }) =>
+    operation === 'get' && key.includes('records') ? errorReply(404, 'NoSuchKey') : undefined;
+  expect((await pruneBackups({ ...bucket, keep: 1 })).removed).toEqual([]);
   expect(new Map(mock.objects)).toEqual(before);
 });
