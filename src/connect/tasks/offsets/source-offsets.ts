@@ -102,7 +102,11 @@ export class SourceOffsets {
   async write(changes: readonly OffsetChange[]): Promise<void> {
     const deletions = changes.filter(({ offset }) => offset === null);
     // The copy is deleted first, because it would apply as soon as the connector's own topic has no offset.
-    if (this.#isSeparate && deletions.length > 0) await this.#host.offsets.write(this.#connector, deletions);
+    if (this.#isSeparate && deletions.length > 0) {
+      // A pending copy would bring the offset back.
+      await this.settle();
+      await this.#host.offsets.write(this.#connector, deletions);
+    }
     await (this.own ?? this.#host.offsets).write(this.#connector, changes);
     this.copy(changes.filter(({ offset }) => offset !== null));
   }
