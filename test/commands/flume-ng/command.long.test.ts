@@ -146,6 +146,21 @@ describe('network sources', () => {
     expect(await values('avro', 2)).toEqual(['one', 'one']);
   });
 
+  it.each([
+    ['netcat', 'one\n'],
+    ['http', 'POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 17\r\n\r\n[{"body":"one"}] '],
+    ['avro', avroRequest(AVRO_HANDSHAKE, ...AVRO_APPEND)],
+  ])('%s neither stores nor acknowledges a request without its last byte', async (type, request) => {
+    const topic = `cut-${type}`;
+    {
+      await using agent = await start(agentFile(topic, listener(type)));
+      expect(String(await exchange(agent.port, Buffer.from(request).subarray(0, -1)))).toMatch(/^$|^HTTP\/1.1 [45]/);
+      await agent.logs('WARN');
+    }
+    await using client = connect({ bootstrapServers: broker.bootstrapServers, logger: null });
+    expect(await client.producer().send({ topic, value: 'first' })).toMatchObject({ offset: 0 });
+  });
+
   it('acknowledges nothing while Kafka is unreachable', async () => {
     const sink = [`kafka.bootstrap.servers = 127.0.0.1:${await freePort()}`, 'kafka.producer.max.block.ms = 50'];
     await using netcat = await start(agentFile('down', listener('netcat'), sink));

@@ -200,6 +200,15 @@ describe.skipIf(!HAS_POSTGRES)('the PostgreSQL source', () => {
     await expect(database.start(offset)).rejects.toThrow('beyond the stored offset');
   });
 
+  it('fails if the slot passes a change between the start and the first read', async () => {
+    const database = await setUp();
+    const offset = await stopped(database);
+    const source = await database.start(offset);
+    await database.run('INSERT INTO t VALUES (1)');
+    await database.run(`SELECT pg_replication_slot_advance('${database.name}', pg_current_wal_lsn())`);
+    await expect(source.poll()).rejects.toThrow('beyond the stored offset');
+  });
+
   it('does not create a publication that would break UPDATE and DELETE', async () => {
     const database = await setUp(`${TABLE} CREATE TABLE log (line text)`);
     await expect(database.start()).rejects.toThrow('publishing public.log would make UPDATE and DELETE fail');

@@ -1,6 +1,7 @@
 /** An agent gives up no event that Kafka has not stored, and commits no record that it has not delivered. */
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { newEvent } from '../../../src/sources/flume/event.ts';
+import { Intake } from '../../../src/sources/flume/sources/network.ts';
 import { sharedCluster, valuesOf } from '../../testing/support/shared-cluster.ts';
 import { spoolAgent } from './support/spool-agent.ts';
 
@@ -40,4 +41,38 @@ it('does not move past a record that it cannot fetch or decode', async () => {
   await expect(avro.run(() => false)).rejects.toThrow('is not an Avro-encoded');
   await run(() => stored().length > 0);
   expect(stored()).toEqual(['a']);
+});
+
+it('accepts no event from the network while it stops', async () => {
+  const { host, delivery, stored } = spoolAgent();
+  const [intake, events] = [new Intake('r', host, await delivery()), [newEvent(Buffer.from('b'))]];
+  await intake.drain();
+  await expect(intake.send(events)).rejects.toThrow('stopping');
+  await expect(intake.sendUntilStored('peer', events)).rejects.toThrow('stopping');
+  expect(stored()).toEqual([]);
+});
+
+it.each(['async (event) => event', '() => {}'])('does not take the interceptor %s for a filter', async (code) => {
+  const { logs, run, stored, linesOf } = spoolAgent(
+    'sources.r.interceptors = i',
+    'sources.r.interceptors.i.type = i.mjs',
+  );
+  logs.append('i.mjs', `export default ${code}`);
+  logs.append('in/a', 'b\n');
+  await expect(run()).rejects.toThrow('it must');
+  expect([stored(), linesOf('in/a')]).toEqual([[], ['b']]);
+});
+
+it('reports the offset of a line that has no valid topic, and sends the lines around it', async () => {
+  const source = [
+    ...['type = TAILDIR', 'filegroups = f', 'filegroups.f = in/a', 'positionFile = a.json', 'interceptors = i'],
+    'interceptors.i.type = i.mjs',
+  ];
+  const { logs, host, run } = spoolAgent(...SINK, ...source.map((line) => `sources.r.${line}`));
+  const error = vi.spyOn(host.log, 'error');
+  logs.append('i.mjs', 'export default ({ body }) => ({ body, headers: { topic: body } })');
+  logs.append('in/a', 'orders\n?\norders\n');
+  await run(() => error.mock.calls.length > 0);
+  expect(error.mock.calls).toEqual([[expect.stringContaining('skipped the line at offset 7')]]);
+  expect(valuesOf(await cluster.waitForRecords('orders', 3))).toEqual(['a', 'orders', 'orders']);
 });

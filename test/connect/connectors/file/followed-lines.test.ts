@@ -6,6 +6,7 @@ import type { SourcePosition } from '../../../../src/connect/data/record.ts';
 import { type FollowedFiles, nodeFollowedFiles } from '../../../../src/runtime/files/followed-files.ts';
 import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
 import { LogDirectory } from '../../../sources/tail/log-directory.ts';
+import { FailingDisk } from '../../../support/failing-disk.ts';
 
 const LOG = 'app.log';
 
@@ -236,4 +237,20 @@ it('reads a line that spans chunks, and rejects an endless one', async () => {
   const source = new Source(`${'x'.repeat(300_000)}\n${'y'.repeat(17 << 20)}`);
   expect((await source.poll())[0]).toHaveLength(300_007);
   await expect(source.poll()).rejects.toThrow('the line at position 300001');
+});
+
+it('keeps its place in a rotated file while the listing of the directory fails', async () => {
+  const [source, disk] = [new Source('a\n'), new FailingDisk()];
+  await source.read();
+  source.stop();
+  source.append(LOG, 'b\n');
+  source.rotate('rename');
+  source.append(LOG, 'c\n');
+  source.files = { ...nodeFollowedFiles, list: disk.followedFiles.list };
+  disk.failAt(/^list/, 'EIO');
+  expect(await source.read()).toEqual([]);
+  expect(source.warnings.join()).toContain('EIO');
+  source.stop();
+  disk.repair();
+  expect(await source.read()).toEqual(['b@4', 'c@2']);
 });

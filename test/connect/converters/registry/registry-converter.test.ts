@@ -96,6 +96,14 @@ describe("Confluent's converters", () => {
     },
   );
 
+  it('does not take an outage during the lookup of the version for a bad record', async () => {
+    const url = await startServer(({ method }, response) =>
+      method === 'GET' ? response.end(JSON.stringify({ schema: '"int"' })) : response.writeHead(503).end(),
+    );
+    const converter = await createConverter('Avro', { 'schema.registry.url': url });
+    await expect(converter.decode('t', RECORD)).rejects.toThrow(RetriableError);
+  });
+
   it('rejects an invalid URL and an unsupported key', async () => {
     await expect(createConverter('Avro', { 'schema.registry.url': 'ftp://u:secret@x' })).rejects.toThrow(
       /^invalid schema.registry.url; [^@]*$/,

@@ -21,8 +21,14 @@ const AGENT = [
 export function spoolAgent(...more: string[]) {
   const [logs, disk] = [new LogDirectory(), new FailingDisk()];
   const host = {
-    ...{ runtime: disk.runtime, log: SILENT_LOGGER, env: {}, systemProperties: new Map(), hostname: '127.0.0.1' },
-    ...{ workingDirectory: logs.root, homeDirectory: logs.root, moduleDirectories: [] },
+    ...{
+      runtime: disk.runtime,
+      log: { ...SILENT_LOGGER },
+      env: {},
+      systemProperties: new Map(),
+      hostname: '127.0.0.1',
+    },
+    ...{ workingDirectory: logs.root, homeDirectory: logs.root, moduleDirectories: [logs.root] },
   };
   const text = [...AGENT, ...more].map((line) => `a.${line}\n`).join('');
   const plan = () => planAgent('a', readAgentFile(Buffer.from(text), 'a', host), host);
@@ -35,7 +41,7 @@ export function spoolAgent(...more: string[]) {
     return new EventDelivery('r', pipeline, host);
   }
   return {
-    ...{ logs, disk, linesOf, delivery },
+    ...{ logs, disk, host, linesOf, delivery },
     stored: () => fs.globSync('out/*', { cwd: logs.root }).sort().flatMap(linesOf),
     async sender() {
       const opened = await delivery();
