@@ -188,7 +188,7 @@ export default class TailSource extends Command<Preview> {
     }
   }
 
-  #summarize({ lines, bytes, files, unreadable, lostFiles }: CollectorStatus, { topic, once }: CollectorOptions): void {
+  #summarize({ lines, bytes, files, unreadable, lostBytes }: CollectorStatus, { topic, once }: CollectorOptions): void {
     this.#report(`sent ${counted(lines, 'line')}${lines === 0 ? '' : ` (${sizeText(bytes)})`} to ${topic}`);
     if (!once || this.exitCode !== 0) return;
     const partial = files.filter(({ path, position, size }) => position < size && !unreadable.includes(path));
@@ -201,7 +201,7 @@ export default class TailSource extends Command<Preview> {
     const details = { stage: 'run', exitCode: EXIT.partial, hint: 'see the warnings above' } as const;
     if (unreadable.length > 0)
       throw new CommandError(`${counted(unreadable.length, 'path')} could not be read`, details);
-    if (lostFiles > 0) throw new CommandError(`lines of ${counted(lostFiles, 'file')} may be lost`, details);
+    if (lostBytes > 0) throw new CommandError(`${counted(lostBytes, 'byte')} could not be sent`, details);
     if (files.length === 0 && !this.options.words.some((word) => this.#hasMatch(word))) {
       const hint = 'check the paths, or leave out --once to wait for the files';
       throw new CommandError('no file was found', { stage: 'run', exitCode: EXIT.notFound, hint });

@@ -150,9 +150,9 @@ class RunningCollector implements Collector {
 
   status(): CollectorStatus {
     const { delivery, isConnected, counts } = this.#sender;
-    const { rotations, lostBytes, lostFiles } = this.#tracker.counts;
+    const { rotations, lostBytes } = this.#tracker.counts;
     const [files, unreadable] = [fileStatuses(this.#tracker), [...this.#tracker.unreadable]];
-    return { delivery, isConnected, ...counts, rotations, lostBytes, lostFiles, files, unreadable };
+    return { delivery, isConnected, ...counts, rotations, lostBytes, files, unreadable };
   }
 
   stop(): Promise<void> {

@@ -6,7 +6,6 @@
 import { basename, dirname } from 'node:path';
 import { causeText } from '../../base/logger.ts';
 import { randomHex } from '../../base/random-hex.ts';
-import { tryOr } from '../../base/try-or.ts';
 import type { FollowedFiles, FollowedStat } from '../../runtime/files/followed-files.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { IncompleteArchiveError } from './content.ts';
@@ -69,7 +68,7 @@ export class FileTracker {
   /** The paths that could not be read at the last attempt. */
   readonly unreadable = new Set<string>();
   readonly directories: Directories;
-  readonly counts = { rotations: 0, lostBytes: 0, lostFiles: 0, changes: 0 };
+  readonly counts = { rotations: 0, lostBytes: 0, changes: 0 };
   readonly #options: TrackerOptions;
   readonly #logs: LogRegistry;
   readonly #targets: TargetWatches;
@@ -425,9 +424,6 @@ export class FileTracker {
       if (!this.#reportLoss(file, position, 'without a copy') && mayHaveGrown) {
         const consequence = `anything that was written after offset ${position} is lost`;
         this.#options.settings.warn(`${file.name} was truncated or deleted, and no copy was found: ${consequence}`);
-        // A log that was sent and then deleted has no successor. That is routine cleanup, and not a rotation.
-        const isRotated = tryOr(() => this.#options.files.stat(file.name) !== undefined, true);
-        if (isRotated && !file.isExcluded) this.counts.lostFiles++;
       }
       this.#forget(file);
     }
@@ -437,7 +433,6 @@ export class FileTracker {
     const bytes = file.verifiedSize - from;
     if (bytes <= 0 || file.isExcluded) return false;
     this.counts.lostBytes += bytes;
-    this.counts.lostFiles++;
     const lost = `${bytes} bytes from offset ${from} are lost`;
     this.#options.settings.warn(`${file.name} was truncated or deleted ${circumstance}: ${lost}`);
     return true;

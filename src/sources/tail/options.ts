@@ -143,8 +143,6 @@ export interface CollectorStatus {
   readonly retries: number;
   /** Bytes that were seen in a file, but were gone before they could be sent. */
   readonly lostBytes: number;
-  /** Files that have lost bytes, or may have, because no copy was found after their rotation. */
-  readonly lostFiles: number;
   readonly files: readonly FileStatus[];
   /** The paths that could not be read. */
   readonly unreadable: readonly string[];

@@ -241,7 +241,7 @@ it.each([
 });
 
 it.each([
-  ['rotated without a copy', 'a\n', 'app.log', 6],
+  ['replaced after it was sent', 'a\n', 'app.log', 0],
   ['deleted with unsent bytes', 'a\nb', 'next.log', 6],
   ['deleted after it was sent', 'a\n', 'next.log', 0],
 ])('tells by the exit code of --once whether lines are lost in a log that was %s', async (_, text, next, exitCode) => {

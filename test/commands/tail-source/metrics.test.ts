@@ -3,7 +3,7 @@ import { serveMetrics } from '../../../src/commands/serve-metrics.ts';
 import { metricsText } from '../../../src/commands/tail-source/metrics.ts';
 
 it('serves counters, and the lag of each file', async () => {
-  const counts = { lines: 3, records: 3, bytes: 9, longLines: 0, rotations: 1, retries: 0, lostBytes: 0, lostFiles: 0 };
+  const counts = { lines: 3, records: 3, bytes: 9, longLines: 0, rotations: 1, retries: 0, lostBytes: 0 };
   const files = [{ path: '/a"\n.log', position: 9, size: 14 }];
   const status = { ...counts, delivery: 'exactly-once', isConnected: true, files, unreadable: [] } as const;
   const listener = await serveMetrics('127.0.0.1:0', () => metricsText(status));

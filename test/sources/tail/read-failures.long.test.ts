@@ -79,15 +79,16 @@ it('reports the loss in a truncated archive, and sends the later lines', async (
   const { logs } = await rotatedLog();
   logs.compress('app.log.1');
   fs.truncateSync(logs.at('app.log.1.gz'), 12);
-  const { lostFiles, unreadable } = await statusOfRun(logs);
-  expect([lostFiles + unreadable.length, logs.lines]).toEqual([1, ['a', 'c']]);
+  await statusOfRun(logs);
+  expect(logs.lines).toEqual(['a', 'c']);
   expect(logs.warnings).toEqual([expect.stringMatching(/after offset 2 is lost|cannot read app.log.1.gz/)]);
 });
 
 it('reports the loss if the directory of a link target cannot be listed', async () => {
   const { logs, disk } = await rotatedLog('pod/0.log');
   disk.failAt(/^list .*pod$/, 'EACCES');
-  expect([(await statusOfRun(logs)).lostFiles, logs.lines]).toEqual([1, ['a', 'c']]);
+  await statusOfRun(logs);
+  expect(logs.lines).toEqual(['a', 'c']);
   expect(logs.warnings.join()).toMatch(/cannot list pod.*after offset 2 is lost/);
 });
 
@@ -131,7 +132,9 @@ it('reports the loss if it cannot examine the unusual name to which a log was ro
   const { logs, disk } = await rotatedLog();
   logs.rename('app.log.1', 'saved');
   disk.failAt(/^stat .*saved$/, 'EIO');
-  expect([(await statusOfRun(logs)).lostFiles, logs.lines]).toEqual([1, ['a', 'c']]);
+  await statusOfRun(logs);
+  expect(logs.lines).toEqual(['a', 'c']);
+  expect(logs.warnings.join()).toContain('after offset 2 is lost');
 });
 
 it.each([
