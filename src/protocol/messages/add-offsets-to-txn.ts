@@ -1,6 +1,6 @@
 /** AddOffsetsToTxn (API key 25). */
 import { request, response } from '../api-message.ts';
-import { type Decoded, int16, int32, int64, string } from '../schema.ts';
+import { int16, int32, int64, string } from '../schema.ts';
 
 export const addOffsetsToTxnRequest = request('AddOffsetsToTxn', {
   transactionalId: string('0+', { entityType: 'transactionalId' }),
@@ -8,10 +8,8 @@ export const addOffsetsToTxnRequest = request('AddOffsetsToTxn', {
   producerEpoch: int16('0+'),
   groupId: string('0+', { entityType: 'groupId' }),
 });
-export type AddOffsetsToTxnRequest = Decoded<typeof addOffsetsToTxnRequest>;
 
 export const addOffsetsToTxnResponse = response('AddOffsetsToTxn', {
   throttleTimeMs: int32('0+'),
   errorCode: int16('0+'),
 });
-export type AddOffsetsToTxnResponse = Decoded<typeof addOffsetsToTxnResponse>;

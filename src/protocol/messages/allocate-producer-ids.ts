@@ -1,12 +1,11 @@
 /** AllocateProducerIds (API key 67). */
 import { request, response } from '../api-message.ts';
-import { type Decoded, int16, int32, int64 } from '../schema.ts';
+import { int16, int32, int64 } from '../schema.ts';
 
 export const allocateProducerIdsRequest = request('AllocateProducerIds', {
   brokerId: int32('0+', { entityType: 'brokerId' }),
   brokerEpoch: int64('0+', { default: -1 }),
 });
-export type AllocateProducerIdsRequest = Decoded<typeof allocateProducerIdsRequest>;
 
 export const allocateProducerIdsResponse = response('AllocateProducerIds', {
   throttleTimeMs: int32('0+'),
@@ -14,4 +13,3 @@ export const allocateProducerIdsResponse = response('AllocateProducerIds', {
   producerIdStart: int64('0+', { entityType: 'producerId' }),
   producerIdLen: int32('0+'),
 });
-export type AllocateProducerIdsResponse = Decoded<typeof allocateProducerIdsResponse>;

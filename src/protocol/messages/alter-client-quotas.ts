@@ -44,4 +44,3 @@ export const alterClientQuotasResponse = response('AlterClientQuotas', {
     '0+',
   ),
 });
-export type AlterClientQuotasResponse = Decoded<typeof alterClientQuotasResponse>;

@@ -33,4 +33,3 @@ export const alterConfigsResponse = response('AlterConfigs', {
     '0+',
   ),
 });
-export type AlterConfigsResponse = Decoded<typeof alterConfigsResponse>;

@@ -41,4 +41,3 @@ export const alterPartitionReassignmentsResponse = response('AlterPartitionReass
     '0+',
   ),
 });
-export type AlterPartitionReassignmentsResponse = Decoded<typeof alterPartitionReassignmentsResponse>;

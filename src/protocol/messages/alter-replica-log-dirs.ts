@@ -35,4 +35,3 @@ export const alterReplicaLogDirsResponse = response('AlterReplicaLogDirs', {
     '0+',
   ),
 });
-export type AlterReplicaLogDirsResponse = Decoded<typeof alterReplicaLogDirsResponse>;

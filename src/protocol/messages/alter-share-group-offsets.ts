@@ -1,6 +1,6 @@
 /** AlterShareGroupOffsets (API key 91). */
 import { request, response } from '../api-message.ts';
-import { array, type Decoded, int16, int32, int64, string, struct, uuid } from '../schema.ts';
+import { array, int16, int32, int64, string, struct, uuid } from '../schema.ts';
 
 export const alterShareGroupOffsetsRequest = request('AlterShareGroupOffsets', {
   groupId: string('0+', { entityType: 'groupId' }),
@@ -18,7 +18,6 @@ export const alterShareGroupOffsetsRequest = request('AlterShareGroupOffsets', {
     '0+',
   ),
 });
-export type AlterShareGroupOffsetsRequest = Decoded<typeof alterShareGroupOffsetsRequest>;
 
 export const alterShareGroupOffsetsResponse = response('AlterShareGroupOffsets', {
   throttleTimeMs: int32('0+'),
@@ -40,4 +39,3 @@ export const alterShareGroupOffsetsResponse = response('AlterShareGroupOffsets',
     '0+',
   ),
 });
-export type AlterShareGroupOffsetsResponse = Decoded<typeof alterShareGroupOffsetsResponse>;

@@ -34,4 +34,3 @@ export const alterUserScramCredentialsResponse = response('AlterUserScramCredent
     '0+',
   ),
 });
-export type AlterUserScramCredentialsResponse = Decoded<typeof alterUserScramCredentialsResponse>;

@@ -42,4 +42,3 @@ export const apiVersionsResponse = response('ApiVersions', {
   ),
   zkMigrationReady: bool('3+', { tagged: '3+', tag: 3, default: false, ignorable: true }),
 });
-export type ApiVersionsResponse = Decoded<typeof apiVersionsResponse>;

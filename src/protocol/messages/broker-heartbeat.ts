@@ -1,6 +1,6 @@
 /** BrokerHeartbeat (API key 63). */
 import { request, response } from '../api-message.ts';
-import { array, bool, type Decoded, int16, int32, int64 } from '../schema.ts';
+import { array, bool, int16, int32, int64 } from '../schema.ts';
 
 export const brokerHeartbeatRequest = request('BrokerHeartbeat', {
   brokerId: int32('0+', { entityType: 'brokerId' }),
@@ -11,7 +11,6 @@ export const brokerHeartbeatRequest = request('BrokerHeartbeat', {
   offlineLogDirs: array('uuid', '1+', { tagged: '1+', tag: 0, default: [] }),
   cordonedLogDirs: array('uuid', '2+', { nullable: '2+', tagged: '2+', tag: 1, default: null }),
 });
-export type BrokerHeartbeatRequest = Decoded<typeof brokerHeartbeatRequest>;
 
 export const brokerHeartbeatResponse = response('BrokerHeartbeat', {
   throttleTimeMs: int32('0+'),
@@ -20,4 +19,3 @@ export const brokerHeartbeatResponse = response('BrokerHeartbeat', {
   isFenced: bool('0+', { default: true }),
   shouldShutDown: bool('0+'),
 });
-export type BrokerHeartbeatResponse = Decoded<typeof brokerHeartbeatResponse>;

@@ -35,4 +35,3 @@ export const brokerRegistrationResponse = response('BrokerRegistration', {
   errorCode: int16('0+'),
   brokerEpoch: int64('0+', { default: -1 }),
 });
-export type BrokerRegistrationResponse = Decoded<typeof brokerRegistrationResponse>;

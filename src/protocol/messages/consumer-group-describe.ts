@@ -6,7 +6,6 @@ export const consumerGroupDescribeRequest = request('ConsumerGroupDescribe', {
   groupIds: array('string', '0+', { entityType: 'groupId' }),
   includeAuthorizedOperations: bool('0+'),
 });
-export type ConsumerGroupDescribeRequest = Decoded<typeof consumerGroupDescribeRequest>;
 
 const consumerGroupDescribeResponseTopicPartitions = struct('TopicPartitions', {
   topicId: uuid('0+'),

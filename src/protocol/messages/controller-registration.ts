@@ -31,4 +31,3 @@ export const controllerRegistrationResponse = response('ControllerRegistration',
   errorCode: int16('0+'),
   errorMessage: string('0+', { nullable: '0+' }),
 });
-export type ControllerRegistrationResponse = Decoded<typeof controllerRegistrationResponse>;

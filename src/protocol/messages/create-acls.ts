@@ -28,4 +28,3 @@ export const createAclsResponse = response('CreateAcls', {
     '0+',
   ),
 });
-export type CreateAclsResponse = Decoded<typeof createAclsResponse>;

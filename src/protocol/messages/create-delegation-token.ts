@@ -29,4 +29,3 @@ export const createDelegationTokenResponse = response('CreateDelegationToken', {
   hmac: bytes('0+'),
   throttleTimeMs: int32('0+'),
 });
-export type CreateDelegationTokenResponse = Decoded<typeof createDelegationTokenResponse>;

@@ -33,4 +33,3 @@ export const createPartitionsResponse = response('CreatePartitions', {
     '0+',
   ),
 });
-export type CreatePartitionsResponse = Decoded<typeof createPartitionsResponse>;

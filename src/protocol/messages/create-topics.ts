@@ -58,4 +58,3 @@ export const createTopicsResponse = response('CreateTopics', {
     '0+',
   ),
 });
-export type CreateTopicsResponse = Decoded<typeof createTopicsResponse>;

@@ -42,4 +42,3 @@ export const deleteAclsResponse = response('DeleteAcls', {
     '0+',
   ),
 });
-export type DeleteAclsResponse = Decoded<typeof deleteAclsResponse>;

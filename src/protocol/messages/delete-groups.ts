@@ -1,11 +1,10 @@
 /** DeleteGroups (API key 42). */
 import { request, response } from '../api-message.ts';
-import { array, type Decoded, int16, int32, string, struct } from '../schema.ts';
+import { array, int16, int32, string, struct } from '../schema.ts';
 
 export const deleteGroupsRequest = request('DeleteGroups', {
   groupsNames: array('string', '0+', { entityType: 'groupId' }),
 });
-export type DeleteGroupsRequest = Decoded<typeof deleteGroupsRequest>;
 
 export const deleteGroupsResponse = response('DeleteGroups', {
   throttleTimeMs: int32('0+'),
@@ -18,4 +17,3 @@ export const deleteGroupsResponse = response('DeleteGroups', {
     '0+',
   ),
 });
-export type DeleteGroupsResponse = Decoded<typeof deleteGroupsResponse>;

@@ -37,4 +37,3 @@ export const deleteRecordsResponse = response('DeleteRecords', {
     '0+',
   ),
 });
-export type DeleteRecordsResponse = Decoded<typeof deleteRecordsResponse>;

@@ -1,6 +1,6 @@
 /** DeleteShareGroupOffsets (API key 92). */
 import { request, response } from '../api-message.ts';
-import { array, type Decoded, int16, int32, string, struct, uuid } from '../schema.ts';
+import { array, int16, int32, string, struct, uuid } from '../schema.ts';
 
 export const deleteShareGroupOffsetsRequest = request('DeleteShareGroupOffsets', {
   groupId: string('0+', { entityType: 'groupId' }),
@@ -11,7 +11,6 @@ export const deleteShareGroupOffsetsRequest = request('DeleteShareGroupOffsets',
     '0+',
   ),
 });
-export type DeleteShareGroupOffsetsRequest = Decoded<typeof deleteShareGroupOffsetsRequest>;
 
 export const deleteShareGroupOffsetsResponse = response('DeleteShareGroupOffsets', {
   throttleTimeMs: int32('0+'),
@@ -27,4 +26,3 @@ export const deleteShareGroupOffsetsResponse = response('DeleteShareGroupOffsets
     '0+',
   ),
 });
-export type DeleteShareGroupOffsetsResponse = Decoded<typeof deleteShareGroupOffsetsResponse>;

@@ -1,6 +1,6 @@
 /** DeleteShareGroupState (API key 86). */
 import { request, response } from '../api-message.ts';
-import { array, type Decoded, int16, int32, string, struct, uuid } from '../schema.ts';
+import { array, int16, int32, string, struct, uuid } from '../schema.ts';
 
 export const deleteShareGroupStateRequest = request('DeleteShareGroupState', {
   groupId: string('0+'),
@@ -17,7 +17,6 @@ export const deleteShareGroupStateRequest = request('DeleteShareGroupState', {
     '0+',
   ),
 });
-export type DeleteShareGroupStateRequest = Decoded<typeof deleteShareGroupStateRequest>;
 
 export const deleteShareGroupStateResponse = response('DeleteShareGroupState', {
   results: array(
@@ -35,4 +34,3 @@ export const deleteShareGroupStateResponse = response('DeleteShareGroupState', {
     '0+',
   ),
 });
-export type DeleteShareGroupStateResponse = Decoded<typeof deleteShareGroupStateResponse>;

@@ -30,4 +30,3 @@ export const deleteTopicsResponse = response('DeleteTopics', {
     '0+',
   ),
 });
-export type DeleteTopicsResponse = Decoded<typeof deleteTopicsResponse>;

@@ -35,4 +35,3 @@ export const describeAclsResponse = response('DescribeAcls', {
     '0+',
   ),
 });
-export type DescribeAclsResponse = Decoded<typeof describeAclsResponse>;

@@ -40,4 +40,3 @@ export const describeClientQuotasResponse = response('DescribeClientQuotas', {
     { nullable: '0+' },
   ),
 });
-export type DescribeClientQuotasResponse = Decoded<typeof describeClientQuotasResponse>;

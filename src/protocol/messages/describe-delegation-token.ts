@@ -39,4 +39,3 @@ export const describeDelegationTokenResponse = response('DescribeDelegationToken
   ),
   throttleTimeMs: int32('0+'),
 });
-export type DescribeDelegationTokenResponse = Decoded<typeof describeDelegationTokenResponse>;

@@ -1,12 +1,11 @@
 /** DescribeGroups (API key 15). */
 import { request, response } from '../api-message.ts';
-import { array, bool, bytes, type Decoded, int16, int32, string, struct } from '../schema.ts';
+import { array, bool, bytes, int16, int32, string, struct } from '../schema.ts';
 
 export const describeGroupsRequest = request('DescribeGroups', {
   groups: array('string', '0+', { entityType: 'groupId' }),
   includeAuthorizedOperations: bool('3+', { default: false }),
 });
-export type DescribeGroupsRequest = Decoded<typeof describeGroupsRequest>;
 
 export const describeGroupsResponse = response('DescribeGroups', {
   throttleTimeMs: int32('1+', { default: 0, ignorable: true }),
@@ -34,4 +33,3 @@ export const describeGroupsResponse = response('DescribeGroups', {
     '0+',
   ),
 });
-export type DescribeGroupsResponse = Decoded<typeof describeGroupsResponse>;

@@ -43,4 +43,3 @@ export const describeLogDirsResponse = response('DescribeLogDirs', {
     '0+',
   ),
 });
-export type DescribeLogDirsResponse = Decoded<typeof describeLogDirsResponse>;

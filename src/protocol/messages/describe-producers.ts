@@ -1,6 +1,6 @@
 /** DescribeProducers (API key 61). */
 import { request, response } from '../api-message.ts';
-import { array, type Decoded, int16, int32, int64, string, struct } from '../schema.ts';
+import { array, int16, int32, int64, string, struct } from '../schema.ts';
 
 export const describeProducersRequest = request('DescribeProducers', {
   topics: array(
@@ -11,7 +11,6 @@ export const describeProducersRequest = request('DescribeProducers', {
     '0+',
   ),
 });
-export type DescribeProducersRequest = Decoded<typeof describeProducersRequest>;
 
 export const describeProducersResponse = response('DescribeProducers', {
   throttleTimeMs: int32('0+'),
@@ -41,4 +40,3 @@ export const describeProducersResponse = response('DescribeProducers', {
     '0+',
   ),
 });
-export type DescribeProducersResponse = Decoded<typeof describeProducersResponse>;

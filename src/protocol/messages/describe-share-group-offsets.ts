@@ -49,4 +49,3 @@ export const describeShareGroupOffsetsResponse = response('DescribeShareGroupOff
     '0+',
   ),
 });
-export type DescribeShareGroupOffsetsResponse = Decoded<typeof describeShareGroupOffsetsResponse>;

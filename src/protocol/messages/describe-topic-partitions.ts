@@ -56,4 +56,3 @@ export const describeTopicPartitionsResponse = response('DescribeTopicPartitions
     { nullable: '0+', default: null },
   ),
 });
-export type DescribeTopicPartitionsResponse = Decoded<typeof describeTopicPartitionsResponse>;

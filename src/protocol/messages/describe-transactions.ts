@@ -1,11 +1,10 @@
 /** DescribeTransactions (API key 65). */
 import { request, response } from '../api-message.ts';
-import { array, type Decoded, int16, int32, int64, string, struct } from '../schema.ts';
+import { array, int16, int32, int64, string, struct } from '../schema.ts';
 
 export const describeTransactionsRequest = request('DescribeTransactions', {
   transactionalIds: array('string', '0+', { entityType: 'transactionalId' }),
 });
-export type DescribeTransactionsRequest = Decoded<typeof describeTransactionsRequest>;
 
 export const describeTransactionsResponse = response('DescribeTransactions', {
   throttleTimeMs: int32('0+'),
@@ -29,4 +28,3 @@ export const describeTransactionsResponse = response('DescribeTransactions', {
     '0+',
   ),
 });
-export type DescribeTransactionsResponse = Decoded<typeof describeTransactionsResponse>;

@@ -33,4 +33,3 @@ export const describeUserScramCredentialsResponse = response('DescribeUserScramC
     '0+',
   ),
 });
-export type DescribeUserScramCredentialsResponse = Decoded<typeof describeUserScramCredentialsResponse>;

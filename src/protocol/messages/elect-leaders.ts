@@ -34,4 +34,3 @@ export const electLeadersResponse = response('ElectLeaders', {
     '0+',
   ),
 });
-export type ElectLeadersResponse = Decoded<typeof electLeadersResponse>;

@@ -68,4 +68,3 @@ export const endQuorumEpochResponse = response('EndQuorumEpoch', {
     { tagged: '1+', tag: 0, default: [] },
   ),
 });
-export type EndQuorumEpochResponse = Decoded<typeof endQuorumEpochResponse>;

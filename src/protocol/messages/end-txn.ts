@@ -1,6 +1,6 @@
 /** EndTxn (API key 26). */
 import { request, response } from '../api-message.ts';
-import { bool, type Decoded, int16, int32, int64, string } from '../schema.ts';
+import { bool, int16, int32, int64, string } from '../schema.ts';
 
 export const endTxnRequest = request('EndTxn', {
   transactionalId: string('0+', { entityType: 'transactionalId' }),
@@ -8,7 +8,6 @@ export const endTxnRequest = request('EndTxn', {
   producerEpoch: int16('0+'),
   committed: bool('0+'),
 });
-export type EndTxnRequest = Decoded<typeof endTxnRequest>;
 
 export const endTxnResponse = response('EndTxn', {
   throttleTimeMs: int32('0+'),
@@ -16,4 +15,3 @@ export const endTxnResponse = response('EndTxn', {
   producerId: int64('5+', { default: -1, ignorable: true, entityType: 'producerId' }),
   producerEpoch: int16('5+', { default: -1, ignorable: true }),
 });
-export type EndTxnResponse = Decoded<typeof endTxnResponse>;

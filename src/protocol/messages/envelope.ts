@@ -13,4 +13,3 @@ export const envelopeResponse = response('Envelope', {
   responseData: bytes('0+', { nullable: '0+', default: null }),
   errorCode: int16('0+'),
 });
-export type EnvelopeResponse = Decoded<typeof envelopeResponse>;

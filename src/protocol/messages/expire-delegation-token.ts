@@ -13,4 +13,3 @@ export const expireDelegationTokenResponse = response('ExpireDelegationToken', {
   expiryTimestampMs: int64('0+'),
   throttleTimeMs: int32('0+'),
 });
-export type ExpireDelegationTokenResponse = Decoded<typeof expireDelegationTokenResponse>;

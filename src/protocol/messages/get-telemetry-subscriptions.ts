@@ -5,7 +5,6 @@ import { array, bool, type Decoded, int16, int32, uuid } from '../schema.ts';
 export const getTelemetrySubscriptionsRequest = request('GetTelemetrySubscriptions', {
   clientInstanceId: uuid('0+'),
 });
-export type GetTelemetrySubscriptionsRequest = Decoded<typeof getTelemetrySubscriptionsRequest>;
 
 export const getTelemetrySubscriptionsResponse = response('GetTelemetrySubscriptions', {
   throttleTimeMs: int32('0+'),

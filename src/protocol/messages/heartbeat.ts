@@ -1,6 +1,6 @@
 /** Heartbeat (API key 12). */
 import { request, response } from '../api-message.ts';
-import { type Decoded, int16, int32, string } from '../schema.ts';
+import { int16, int32, string } from '../schema.ts';
 
 export const heartbeatRequest = request('Heartbeat', {
   groupId: string('0+', { entityType: 'groupId' }),
@@ -8,10 +8,8 @@ export const heartbeatRequest = request('Heartbeat', {
   memberId: string('0+'),
   groupInstanceId: string('3+', { nullable: '3+', default: null }),
 });
-export type HeartbeatRequest = Decoded<typeof heartbeatRequest>;
 
 export const heartbeatResponse = response('Heartbeat', {
   throttleTimeMs: int32('1+', { default: 0, ignorable: true }),
   errorCode: int16('0+'),
 });
-export type HeartbeatResponse = Decoded<typeof heartbeatResponse>;

@@ -34,4 +34,3 @@ export const incrementalAlterConfigsResponse = response('IncrementalAlterConfigs
     '0+',
   ),
 });
-export type IncrementalAlterConfigsResponse = Decoded<typeof incrementalAlterConfigsResponse>;

@@ -1,6 +1,6 @@
 /** InitializeShareGroupState (API key 83). */
 import { request, response } from '../api-message.ts';
-import { array, type Decoded, int16, int32, int64, string, struct, uuid } from '../schema.ts';
+import { array, int16, int32, int64, string, struct, uuid } from '../schema.ts';
 
 export const initializeShareGroupStateRequest = request('InitializeShareGroupState', {
   groupId: string('0+'),
@@ -19,7 +19,6 @@ export const initializeShareGroupStateRequest = request('InitializeShareGroupSta
     '0+',
   ),
 });
-export type InitializeShareGroupStateRequest = Decoded<typeof initializeShareGroupStateRequest>;
 
 export const initializeShareGroupStateResponse = response('InitializeShareGroupState', {
   results: array(
@@ -37,4 +36,3 @@ export const initializeShareGroupStateResponse = response('InitializeShareGroupS
     '0+',
   ),
 });
-export type InitializeShareGroupStateResponse = Decoded<typeof initializeShareGroupStateResponse>;

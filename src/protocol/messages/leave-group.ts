@@ -1,6 +1,6 @@
 /** LeaveGroup (API key 13). */
 import { request, response } from '../api-message.ts';
-import { array, type Decoded, int16, int32, string, struct } from '../schema.ts';
+import { array, int16, int32, string, struct } from '../schema.ts';
 
 export const leaveGroupRequest = request('LeaveGroup', {
   groupId: string('0+', { entityType: 'groupId' }),
@@ -15,7 +15,6 @@ export const leaveGroupRequest = request('LeaveGroup', {
     { default: [] },
   ),
 });
-export type LeaveGroupRequest = Decoded<typeof leaveGroupRequest>;
 
 export const leaveGroupResponse = response('LeaveGroup', {
   throttleTimeMs: int32('1+', { default: 0, ignorable: true }),
@@ -30,4 +29,3 @@ export const leaveGroupResponse = response('LeaveGroup', {
     { default: [] },
   ),
 });
-export type LeaveGroupResponse = Decoded<typeof leaveGroupResponse>;

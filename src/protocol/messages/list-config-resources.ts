@@ -1,11 +1,10 @@
 /** ListConfigResources (API key 74). */
 import { request, response } from '../api-message.ts';
-import { array, type Decoded, int8, int16, int32, string, struct } from '../schema.ts';
+import { array, int8, int16, int32, string, struct } from '../schema.ts';
 
 export const listConfigResourcesRequest = request('ListConfigResources', {
   resourceTypes: array('int8', '1+', { default: [] }),
 });
-export type ListConfigResourcesRequest = Decoded<typeof listConfigResourcesRequest>;
 
 export const listConfigResourcesResponse = response('ListConfigResources', {
   throttleTimeMs: int32('0+'),
@@ -18,4 +17,3 @@ export const listConfigResourcesResponse = response('ListConfigResources', {
     '0+',
   ),
 });
-export type ListConfigResourcesResponse = Decoded<typeof listConfigResourcesResponse>;

@@ -1,12 +1,11 @@
 /** ListGroups (API key 16). */
 import { request, response } from '../api-message.ts';
-import { array, type Decoded, int16, int32, string, struct } from '../schema.ts';
+import { array, int16, int32, string, struct } from '../schema.ts';
 
 export const listGroupsRequest = request('ListGroups', {
   statesFilter: array('string', '4+', { default: [] }),
   typesFilter: array('string', '5+', { default: [] }),
 });
-export type ListGroupsRequest = Decoded<typeof listGroupsRequest>;
 
 export const listGroupsResponse = response('ListGroups', {
   throttleTimeMs: int32('1+', { default: 0, ignorable: true }),
@@ -21,4 +20,3 @@ export const listGroupsResponse = response('ListGroups', {
     '0+',
   ),
 });
-export type ListGroupsResponse = Decoded<typeof listGroupsResponse>;

@@ -35,4 +35,3 @@ export const listPartitionReassignmentsResponse = response('ListPartitionReassig
     '0+',
   ),
 });
-export type ListPartitionReassignmentsResponse = Decoded<typeof listPartitionReassignmentsResponse>;

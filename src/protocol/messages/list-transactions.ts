@@ -1,6 +1,6 @@
 /** ListTransactions (API key 66). */
 import { request, response } from '../api-message.ts';
-import { array, type Decoded, int16, int32, int64, string, struct } from '../schema.ts';
+import { array, int16, int32, int64, string, struct } from '../schema.ts';
 
 export const listTransactionsRequest = request('ListTransactions', {
   stateFilters: array('string', '0+'),
@@ -8,7 +8,6 @@ export const listTransactionsRequest = request('ListTransactions', {
   durationFilter: int64('1+', { default: -1 }),
   transactionalIdPattern: string('2+', { nullable: '2+', default: null }),
 });
-export type ListTransactionsRequest = Decoded<typeof listTransactionsRequest>;
 
 export const listTransactionsResponse = response('ListTransactions', {
   throttleTimeMs: int32('0+'),
@@ -23,4 +22,3 @@ export const listTransactionsResponse = response('ListTransactions', {
     '0+',
   ),
 });
-export type ListTransactionsResponse = Decoded<typeof listTransactionsResponse>;

@@ -46,4 +46,3 @@ export const offsetCommitResponse = response('OffsetCommit', {
     '0+',
   ),
 });
-export type OffsetCommitResponse = Decoded<typeof offsetCommitResponse>;

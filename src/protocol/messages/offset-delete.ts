@@ -36,4 +36,3 @@ export const offsetDeleteResponse = response('OffsetDelete', {
     '0+',
   ),
 });
-export type OffsetDeleteResponse = Decoded<typeof offsetDeleteResponse>;

@@ -1,5 +1,5 @@
 /** The principal that an Envelope carries. */
-import { bool, type Decoded, message, string } from '../schema.ts';
+import { bool, message, string } from '../schema.ts';
 
 export const defaultPrincipalData = message(
   { name: 'DefaultPrincipalData', kind: 'data', versions: '0', flexible: '0+' },
@@ -9,4 +9,3 @@ export const defaultPrincipalData = message(
     tokenAuthenticated: bool('0+'),
   },
 );
-export type DefaultPrincipalData = Decoded<typeof defaultPrincipalData>;

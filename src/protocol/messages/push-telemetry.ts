@@ -15,4 +15,3 @@ export const pushTelemetryResponse = response('PushTelemetry', {
   throttleTimeMs: int32('0+'),
   errorCode: int16('0+'),
 });
-export type PushTelemetryResponse = Decoded<typeof pushTelemetryResponse>;

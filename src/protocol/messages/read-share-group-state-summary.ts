@@ -1,6 +1,6 @@
 /** ReadShareGroupStateSummary (API key 87). */
 import { request, response } from '../api-message.ts';
-import { array, type Decoded, int16, int32, int64, string, struct, uuid } from '../schema.ts';
+import { array, int16, int32, int64, string, struct, uuid } from '../schema.ts';
 
 export const readShareGroupStateSummaryRequest = request('ReadShareGroupStateSummary', {
   groupId: string('0+'),
@@ -18,7 +18,6 @@ export const readShareGroupStateSummaryRequest = request('ReadShareGroupStateSum
     '0+',
   ),
 });
-export type ReadShareGroupStateSummaryRequest = Decoded<typeof readShareGroupStateSummaryRequest>;
 
 export const readShareGroupStateSummaryResponse = response('ReadShareGroupStateSummary', {
   results: array(
@@ -40,4 +39,3 @@ export const readShareGroupStateSummaryResponse = response('ReadShareGroupStateS
     '0+',
   ),
 });
-export type ReadShareGroupStateSummaryResponse = Decoded<typeof readShareGroupStateSummaryResponse>;

@@ -1,6 +1,6 @@
 /** ReadShareGroupState (API key 84). */
 import { request, response } from '../api-message.ts';
-import { array, type Decoded, int8, int16, int32, int64, string, struct, uuid } from '../schema.ts';
+import { array, int8, int16, int32, int64, string, struct, uuid } from '../schema.ts';
 
 export const readShareGroupStateRequest = request('ReadShareGroupState', {
   groupId: string('0+'),
@@ -18,7 +18,6 @@ export const readShareGroupStateRequest = request('ReadShareGroupState', {
     '0+',
   ),
 });
-export type ReadShareGroupStateRequest = Decoded<typeof readShareGroupStateRequest>;
 
 export const readShareGroupStateResponse = response('ReadShareGroupState', {
   results: array(
@@ -47,4 +46,3 @@ export const readShareGroupStateResponse = response('ReadShareGroupState', {
     '0+',
   ),
 });
-export type ReadShareGroupStateResponse = Decoded<typeof readShareGroupStateResponse>;

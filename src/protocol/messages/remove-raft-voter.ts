@@ -14,4 +14,3 @@ export const removeRaftVoterResponse = response('RemoveRaftVoter', {
   errorCode: int16('0+'),
   errorMessage: string('0+', { nullable: '0+', ignorable: true }),
 });
-export type RemoveRaftVoterResponse = Decoded<typeof removeRaftVoterResponse>;

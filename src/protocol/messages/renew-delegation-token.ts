@@ -13,4 +13,3 @@ export const renewDelegationTokenResponse = response('RenewDelegationToken', {
   expiryTimestampMs: int64('0+'),
   throttleTimeMs: int32('0+'),
 });
-export type RenewDelegationTokenResponse = Decoded<typeof renewDelegationTokenResponse>;

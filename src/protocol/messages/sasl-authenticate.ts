@@ -1,11 +1,10 @@
 /** SaslAuthenticate (API key 36). */
 import { request, response } from '../api-message.ts';
-import { bytes, type Decoded, int16, int64, string } from '../schema.ts';
+import { bytes, int16, int64, string } from '../schema.ts';
 
 export const saslAuthenticateRequest = request('SaslAuthenticate', {
   authBytes: bytes('0+'),
 });
-export type SaslAuthenticateRequest = Decoded<typeof saslAuthenticateRequest>;
 
 export const saslAuthenticateResponse = response('SaslAuthenticate', {
   errorCode: int16('0+'),
@@ -13,4 +12,3 @@ export const saslAuthenticateResponse = response('SaslAuthenticate', {
   authBytes: bytes('0+'),
   sessionLifetimeMs: int64('1+', { default: 0, ignorable: true }),
 });
-export type SaslAuthenticateResponse = Decoded<typeof saslAuthenticateResponse>;

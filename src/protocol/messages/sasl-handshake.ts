@@ -1,14 +1,12 @@
 /** SaslHandshake (API key 17). */
 import { request, response } from '../api-message.ts';
-import { array, type Decoded, int16, string } from '../schema.ts';
+import { array, int16, string } from '../schema.ts';
 
 export const saslHandshakeRequest = request('SaslHandshake', {
   mechanism: string('0+'),
 });
-export type SaslHandshakeRequest = Decoded<typeof saslHandshakeRequest>;
 
 export const saslHandshakeResponse = response('SaslHandshake', {
   errorCode: int16('0+'),
   mechanisms: array('string', '0+'),
 });
-export type SaslHandshakeResponse = Decoded<typeof saslHandshakeResponse>;

@@ -6,7 +6,6 @@ export const shareGroupDescribeRequest = request('ShareGroupDescribe', {
   groupIds: array('string', '0+', { entityType: 'groupId' }),
   includeAuthorizedOperations: bool('0+'),
 });
-export type ShareGroupDescribeRequest = Decoded<typeof shareGroupDescribeRequest>;
 
 const shareGroupDescribeResponseTopicPartitions = struct('TopicPartitions', {
   topicId: uuid('0+'),

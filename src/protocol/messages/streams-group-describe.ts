@@ -7,7 +7,6 @@ export const streamsGroupDescribeRequest = request('StreamsGroupDescribe', {
   includeAuthorizedOperations: bool('0+'),
   includeTopologyDescription: bool('1+', { default: false }),
 });
-export type StreamsGroupDescribeRequest = Decoded<typeof streamsGroupDescribeRequest>;
 
 const streamsGroupDescribeResponseTaskIds = struct('TaskIds', {
   subtopologyId: string('0+'),

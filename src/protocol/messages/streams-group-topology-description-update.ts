@@ -42,6 +42,3 @@ export const streamsGroupTopologyDescriptionUpdateResponse = response('StreamsGr
   errorCode: int16('0+'),
   errorMessage: string('0+', { nullable: '0+', default: null }),
 });
-export type StreamsGroupTopologyDescriptionUpdateResponse = Decoded<
-  typeof streamsGroupTopologyDescriptionUpdateResponse
->;

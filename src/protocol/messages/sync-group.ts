@@ -1,6 +1,6 @@
 /** SyncGroup (API key 14). */
 import { request, response } from '../api-message.ts';
-import { array, bytes, type Decoded, int16, int32, string, struct } from '../schema.ts';
+import { array, bytes, int16, int32, string, struct } from '../schema.ts';
 
 export const syncGroupRequest = request('SyncGroup', {
   groupId: string('0+', { entityType: 'groupId' }),
@@ -17,7 +17,6 @@ export const syncGroupRequest = request('SyncGroup', {
     '0+',
   ),
 });
-export type SyncGroupRequest = Decoded<typeof syncGroupRequest>;
 
 export const syncGroupResponse = response('SyncGroup', {
   throttleTimeMs: int32('1+', { default: 0, ignorable: true }),
@@ -26,4 +25,3 @@ export const syncGroupResponse = response('SyncGroup', {
   protocolName: string('5+', { nullable: '5+', default: null, ignorable: true }),
   assignment: bytes('0+'),
 });
-export type SyncGroupResponse = Decoded<typeof syncGroupResponse>;

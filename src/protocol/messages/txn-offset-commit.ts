@@ -48,4 +48,3 @@ export const txnOffsetCommitResponse = response('TxnOffsetCommit', {
     '0+',
   ),
 });
-export type TxnOffsetCommitResponse = Decoded<typeof txnOffsetCommitResponse>;

@@ -1,15 +1,13 @@
 /** UnregisterBroker (API key 64). */
 import { request, response } from '../api-message.ts';
-import { type Decoded, int16, int32, string } from '../schema.ts';
+import { int16, int32, string } from '../schema.ts';
 
 export const unregisterBrokerRequest = request('UnregisterBroker', {
   brokerId: int32('0+', { entityType: 'brokerId' }),
 });
-export type UnregisterBrokerRequest = Decoded<typeof unregisterBrokerRequest>;
 
 export const unregisterBrokerResponse = response('UnregisterBroker', {
   throttleTimeMs: int32('0+'),
   errorCode: int16('0+'),
   errorMessage: string('0+', { nullable: '0+' }),
 });
-export type UnregisterBrokerResponse = Decoded<typeof unregisterBrokerResponse>;

@@ -31,4 +31,3 @@ export const updateFeaturesResponse = response('UpdateFeatures', {
     { default: [], ignorable: true },
   ),
 });
-export type UpdateFeaturesResponse = Decoded<typeof updateFeaturesResponse>;

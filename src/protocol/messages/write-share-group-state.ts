@@ -1,6 +1,6 @@
 /** WriteShareGroupState (API key 85). */
 import { request, response } from '../api-message.ts';
-import { array, type Decoded, int8, int16, int32, int64, string, struct, uuid } from '../schema.ts';
+import { array, int8, int16, int32, int64, string, struct, uuid } from '../schema.ts';
 
 export const writeShareGroupStateRequest = request('WriteShareGroupState', {
   groupId: string('0+'),
@@ -30,7 +30,6 @@ export const writeShareGroupStateRequest = request('WriteShareGroupState', {
     '0+',
   ),
 });
-export type WriteShareGroupStateRequest = Decoded<typeof writeShareGroupStateRequest>;
 
 export const writeShareGroupStateResponse = response('WriteShareGroupState', {
   results: array(
@@ -48,4 +47,3 @@ export const writeShareGroupStateResponse = response('WriteShareGroupState', {
     '0+',
   ),
 });
-export type WriteShareGroupStateResponse = Decoded<typeof writeShareGroupStateResponse>;

@@ -44,4 +44,3 @@ export const writeTxnMarkersResponse = response('WriteTxnMarkers', {
     '0+',
   ),
 });
-export type WriteTxnMarkersResponse = Decoded<typeof writeTxnMarkersResponse>;

@@ -8,7 +8,6 @@ export const controlRecordTypeSchema = message(
     type: int16('0+'),
   },
 );
-export type ControlRecordTypeSchema = Decoded<typeof controlRecordTypeSchema>;
 
 export const endTxnMarker = message(
   { name: 'EndTxnMarker', kind: 'data', versions: '0', flexible: 'none' },
@@ -16,7 +15,6 @@ export const endTxnMarker = message(
     coordinatorEpoch: int32('0+'),
   },
 );
-export type EndTxnMarker = Decoded<typeof endTxnMarker>;
 
 export const kRaftVersionRecord = message(
   { name: 'KRaftVersionRecord', kind: 'data', versions: '0', flexible: '0+' },
@@ -25,7 +23,6 @@ export const kRaftVersionRecord = message(
     kRaftVersion: int16('0+'),
   },
 );
-export type KRaftVersionRecord = Decoded<typeof kRaftVersionRecord>;
 
 const leaderChangeMessageVoter = struct('Voter', {
   voterId: int32('0+'),
@@ -41,7 +38,6 @@ export const leaderChangeMessage = message(
     grantingVoters: array(leaderChangeMessageVoter, '0+'),
   },
 );
-export type LeaderChangeMessage = Decoded<typeof leaderChangeMessage>;
 
 export const snapshotFooterRecord = message(
   { name: 'SnapshotFooterRecord', kind: 'data', versions: '0', flexible: '0+' },
@@ -49,7 +45,6 @@ export const snapshotFooterRecord = message(
     version: int16('0+'),
   },
 );
-export type SnapshotFooterRecord = Decoded<typeof snapshotFooterRecord>;
 
 export const snapshotHeaderRecord = message(
   { name: 'SnapshotHeaderRecord', kind: 'data', versions: '0', flexible: '0+' },
@@ -58,7 +53,6 @@ export const snapshotHeaderRecord = message(
     lastContainedLogTimestamp: int64('0+'),
   },
 );
-export type SnapshotHeaderRecord = Decoded<typeof snapshotHeaderRecord>;
 
 export const votersRecord = message(
   { name: 'VotersRecord', kind: 'data', versions: '0', flexible: '0+' },

@@ -23,7 +23,6 @@ export const legacyOffsetCommitKey = message(
     partition: int32('0'),
   },
 );
-export type LegacyOffsetCommitKey = Decoded<typeof legacyOffsetCommitKey>;
 
 export const legacyOffsetCommitValue = message(
   { name: 'LegacyOffsetCommitValue', kind: 'coordinator-value', apiKey: 0, versions: '0', flexible: 'none' },
@@ -33,7 +32,6 @@ export const legacyOffsetCommitValue = message(
     commitTimestamp: int64('0'),
   },
 );
-export type LegacyOffsetCommitValue = Decoded<typeof legacyOffsetCommitValue>;
 
 export const offsetCommitKey = message(
   { name: 'OffsetCommitKey', kind: 'coordinator-key', apiKey: 1, versions: '0', flexible: 'none' },
@@ -43,7 +41,6 @@ export const offsetCommitKey = message(
     partition: int32('0'),
   },
 );
-export type OffsetCommitKey = Decoded<typeof offsetCommitKey>;
 
 export const offsetCommitValue = message(
   { name: 'OffsetCommitValue', kind: 'coordinator-value', apiKey: 1, versions: '0-4', flexible: '4+' },
@@ -56,7 +53,6 @@ export const offsetCommitValue = message(
     topicId: uuid('4+', { tagged: '4+', tag: 0, default: ZERO_UUID, ignorable: true }),
   },
 );
-export type OffsetCommitValue = Decoded<typeof offsetCommitValue>;
 
 export const groupMetadataKey = message(
   { name: 'GroupMetadataKey', kind: 'coordinator-key', apiKey: 2, versions: '0', flexible: 'none' },
@@ -64,7 +60,6 @@ export const groupMetadataKey = message(
     group: string('0'),
   },
 );
-export type GroupMetadataKey = Decoded<typeof groupMetadataKey>;
 
 const groupMetadataValueMemberMetadata = struct('MemberMetadata', {
   memberId: string('0+'),
@@ -88,7 +83,6 @@ export const groupMetadataValue = message(
     members: array(groupMetadataValueMemberMetadata, '0+'),
   },
 );
-export type GroupMetadataValue = Decoded<typeof groupMetadataValue>;
 
 export const consumerGroupMetadataKey = message(
   { name: 'ConsumerGroupMetadataKey', kind: 'coordinator-key', apiKey: 3, versions: '0', flexible: 'none' },
@@ -96,7 +90,6 @@ export const consumerGroupMetadataKey = message(
     groupId: string('0'),
   },
 );
-export type ConsumerGroupMetadataKey = Decoded<typeof consumerGroupMetadataKey>;
 
 export const consumerGroupMetadataValue = message(
   { name: 'ConsumerGroupMetadataValue', kind: 'coordinator-value', apiKey: 3, versions: '0', flexible: '0+' },
@@ -113,7 +106,6 @@ export const consumerGroupPartitionMetadataKey = message(
     groupId: string('0'),
   },
 );
-export type ConsumerGroupPartitionMetadataKey = Decoded<typeof consumerGroupPartitionMetadataKey>;
 
 export const consumerGroupPartitionMetadataValue = message(
   { name: 'ConsumerGroupPartitionMetadataValue', kind: 'coordinator-value', apiKey: 4, versions: '0', flexible: '0+' },
@@ -144,7 +136,6 @@ export const consumerGroupMemberMetadataKey = message(
     memberId: string('0'),
   },
 );
-export type ConsumerGroupMemberMetadataKey = Decoded<typeof consumerGroupMemberMetadataKey>;
 
 export const consumerGroupMemberMetadataValue = message(
   { name: 'ConsumerGroupMemberMetadataValue', kind: 'coordinator-value', apiKey: 5, versions: '0', flexible: '0+' },
@@ -187,7 +178,6 @@ export const consumerGroupTargetAssignmentMetadataKey = message(
     groupId: string('0'),
   },
 );
-export type ConsumerGroupTargetAssignmentMetadataKey = Decoded<typeof consumerGroupTargetAssignmentMetadataKey>;
 
 export const consumerGroupTargetAssignmentMetadataValue = message(
   {
@@ -217,7 +207,6 @@ export const consumerGroupTargetAssignmentMemberKey = message(
     memberId: string('0'),
   },
 );
-export type ConsumerGroupTargetAssignmentMemberKey = Decoded<typeof consumerGroupTargetAssignmentMemberKey>;
 
 export const consumerGroupTargetAssignmentMemberValue = message(
   {
@@ -252,7 +241,6 @@ export const consumerGroupCurrentMemberAssignmentKey = message(
     memberId: string('0'),
   },
 );
-export type ConsumerGroupCurrentMemberAssignmentKey = Decoded<typeof consumerGroupCurrentMemberAssignmentKey>;
 
 const consumerGroupCurrentMemberAssignmentValueTopicPartitions = struct('TopicPartitions', {
   topicId: uuid('0+'),
@@ -285,7 +273,6 @@ export const consumerGroupRegularExpressionKey = message(
     regularExpression: string('0'),
   },
 );
-export type ConsumerGroupRegularExpressionKey = Decoded<typeof consumerGroupRegularExpressionKey>;
 
 export const consumerGroupRegularExpressionValue = message(
   { name: 'ConsumerGroupRegularExpressionValue', kind: 'coordinator-value', apiKey: 16, versions: '0', flexible: '0+' },

@@ -56,7 +56,6 @@ export const unregisterBrokerRecord = message(
     brokerEpoch: int64('0+'),
   },
 );
-export type UnregisterBrokerRecord = Decoded<typeof unregisterBrokerRecord>;
 
 export const topicRecord = message(
   { name: 'TopicRecord', kind: 'metadata', apiKey: 2, versions: '0', flexible: '0+' },
@@ -65,7 +64,6 @@ export const topicRecord = message(
     topicId: uuid('0+'),
   },
 );
-export type TopicRecord = Decoded<typeof topicRecord>;
 
 export const partitionRecord = message(
   { name: 'PartitionRecord', kind: 'metadata', apiKey: 3, versions: '0-2', flexible: '0+' },
@@ -102,7 +100,6 @@ export const configRecord = message(
     value: string('0+', { nullable: '0+' }),
   },
 );
-export type ConfigRecord = Decoded<typeof configRecord>;
 
 export const partitionChangeRecord = message(
   { name: 'PartitionChangeRecord', kind: 'metadata', apiKey: 5, versions: '0-2', flexible: '0+' },
@@ -147,7 +144,6 @@ export const fenceBrokerRecord = message(
     epoch: int64('0+'),
   },
 );
-export type FenceBrokerRecord = Decoded<typeof fenceBrokerRecord>;
 
 export const unfenceBrokerRecord = message(
   { name: 'UnfenceBrokerRecord', kind: 'metadata', apiKey: 8, versions: '0', flexible: '0+' },
@@ -156,7 +152,6 @@ export const unfenceBrokerRecord = message(
     epoch: int64('0+'),
   },
 );
-export type UnfenceBrokerRecord = Decoded<typeof unfenceBrokerRecord>;
 
 export const removeTopicRecord = message(
   { name: 'RemoveTopicRecord', kind: 'metadata', apiKey: 9, versions: '0', flexible: '0+' },
@@ -164,7 +159,6 @@ export const removeTopicRecord = message(
     topicId: uuid('0+'),
   },
 );
-export type RemoveTopicRecord = Decoded<typeof removeTopicRecord>;
 
 export const delegationTokenRecord = message(
   { name: 'DelegationTokenRecord', kind: 'metadata', apiKey: 10, versions: '0', flexible: '0+' },
@@ -200,7 +194,6 @@ export const featureLevelRecord = message(
     featureLevel: int16('0+'),
   },
 );
-export type FeatureLevelRecord = Decoded<typeof featureLevelRecord>;
 
 export const clientQuotaRecord = message(
   { name: 'ClientQuotaRecord', kind: 'metadata', apiKey: 14, versions: '0', flexible: '0+' },
@@ -217,7 +210,6 @@ export const clientQuotaRecord = message(
     remove: bool('0+'),
   },
 );
-export type ClientQuotaRecord = Decoded<typeof clientQuotaRecord>;
 
 export const producerIdsRecord = message(
   { name: 'ProducerIdsRecord', kind: 'metadata', apiKey: 15, versions: '0', flexible: '0+' },
@@ -227,7 +219,6 @@ export const producerIdsRecord = message(
     nextProducerId: int64('0+'),
   },
 );
-export type ProducerIdsRecord = Decoded<typeof producerIdsRecord>;
 
 export const brokerRegistrationChangeRecord = message(
   { name: 'BrokerRegistrationChangeRecord', kind: 'metadata', apiKey: 17, versions: '0-3', flexible: '0+' },
@@ -240,7 +231,6 @@ export const brokerRegistrationChangeRecord = message(
     cordonedLogDirs: array('uuid', '3+', { nullable: '3+', tagged: '3+', tag: 3, default: null }),
   },
 );
-export type BrokerRegistrationChangeRecord = Decoded<typeof brokerRegistrationChangeRecord>;
 
 export const accessControlEntryRecord = message(
   { name: 'AccessControlEntryRecord', kind: 'metadata', apiKey: 18, versions: '0', flexible: '0+' },
@@ -255,7 +245,6 @@ export const accessControlEntryRecord = message(
     permissionType: int8('0+'),
   },
 );
-export type AccessControlEntryRecord = Decoded<typeof accessControlEntryRecord>;
 
 export const removeAccessControlEntryRecord = message(
   { name: 'RemoveAccessControlEntryRecord', kind: 'metadata', apiKey: 19, versions: '0', flexible: '0+' },
@@ -263,13 +252,11 @@ export const removeAccessControlEntryRecord = message(
     id: uuid('0+'),
   },
 );
-export type RemoveAccessControlEntryRecord = Decoded<typeof removeAccessControlEntryRecord>;
 
 export const noOpRecord = message(
   { name: 'NoOpRecord', kind: 'metadata', apiKey: 20, versions: '0', flexible: '0+' },
   {},
 );
-export type NoOpRecord = Decoded<typeof noOpRecord>;
 
 export const zkMigrationStateRecord = message(
   { name: 'ZkMigrationStateRecord', kind: 'metadata', apiKey: 21, versions: '0', flexible: '0+' },
@@ -277,7 +264,6 @@ export const zkMigrationStateRecord = message(
     zkMigrationState: int8('0+'),
   },
 );
-export type ZkMigrationStateRecord = Decoded<typeof zkMigrationStateRecord>;
 
 export const removeUserScramCredentialRecord = message(
   { name: 'RemoveUserScramCredentialRecord', kind: 'metadata', apiKey: 22, versions: '0', flexible: '0+' },
@@ -286,7 +272,6 @@ export const removeUserScramCredentialRecord = message(
     mechanism: int8('0+'),
   },
 );
-export type RemoveUserScramCredentialRecord = Decoded<typeof removeUserScramCredentialRecord>;
 
 export const beginTransactionRecord = message(
   { name: 'BeginTransactionRecord', kind: 'metadata', apiKey: 23, versions: '0', flexible: '0+' },
@@ -294,13 +279,11 @@ export const beginTransactionRecord = message(
     name: string('0+', { nullable: '0+', tagged: '0+', tag: 0, default: null }),
   },
 );
-export type BeginTransactionRecord = Decoded<typeof beginTransactionRecord>;
 
 export const endTransactionRecord = message(
   { name: 'EndTransactionRecord', kind: 'metadata', apiKey: 24, versions: '0', flexible: '0+' },
   {},
 );
-export type EndTransactionRecord = Decoded<typeof endTransactionRecord>;
 
 export const abortTransactionRecord = message(
   { name: 'AbortTransactionRecord', kind: 'metadata', apiKey: 25, versions: '0', flexible: '0+' },
@@ -308,7 +291,6 @@ export const abortTransactionRecord = message(
     reason: string('0+', { nullable: '0+', tagged: '0+', tag: 0, default: null }),
   },
 );
-export type AbortTransactionRecord = Decoded<typeof abortTransactionRecord>;
 
 export const removeDelegationTokenRecord = message(
   { name: 'RemoveDelegationTokenRecord', kind: 'metadata', apiKey: 26, versions: '0', flexible: '0+' },
@@ -316,7 +298,6 @@ export const removeDelegationTokenRecord = message(
     tokenId: string('0+'),
   },
 );
-export type RemoveDelegationTokenRecord = Decoded<typeof removeDelegationTokenRecord>;
 
 export const registerControllerRecord = message(
   { name: 'RegisterControllerRecord', kind: 'metadata', apiKey: 27, versions: '0', flexible: '0+' },
@@ -351,7 +332,6 @@ export const clearElrRecord = message(
     topicName: string('0+', { entityType: 'topicName' }),
   },
 );
-export type ClearElrRecord = Decoded<typeof clearElrRecord>;
 
 export const unregisterControllerRecord = message(
   { name: 'UnregisterControllerRecord', kind: 'metadata', apiKey: 29, versions: '0', flexible: '0+' },
@@ -359,4 +339,3 @@ export const unregisterControllerRecord = message(
     controllerId: int32('0+'),
   },
 );
-export type UnregisterControllerRecord = Decoded<typeof unregisterControllerRecord>;

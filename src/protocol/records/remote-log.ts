@@ -64,7 +64,6 @@ export const remotePartitionDeleteMetadataRecord = message(
     remotePartitionDeleteState: int8('0+'),
   },
 );
-export type RemotePartitionDeleteMetadataRecord = Decoded<typeof remotePartitionDeleteMetadataRecord>;
 
 export const remoteLogSegmentMetadataSnapshotRecord = message(
   { name: 'RemoteLogSegmentMetadataSnapshotRecord', kind: 'metadata', apiKey: 3, versions: '0', flexible: '0+' },
@@ -85,4 +84,3 @@ export const remoteLogSegmentMetadataSnapshotRecord = message(
     txnIndexEmpty: bool('0+', { tagged: '0+', tag: 0, default: false }),
   },
 );
-export type RemoteLogSegmentMetadataSnapshotRecord = Decoded<typeof remoteLogSegmentMetadataSnapshotRecord>;

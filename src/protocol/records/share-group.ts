@@ -8,7 +8,6 @@ export const shareGroupMemberMetadataKey = message(
     memberId: string('0'),
   },
 );
-export type ShareGroupMemberMetadataKey = Decoded<typeof shareGroupMemberMetadataKey>;
 
 export const shareGroupMemberMetadataValue = message(
   { name: 'ShareGroupMemberMetadataValue', kind: 'coordinator-value', apiKey: 10, versions: '0', flexible: '0+' },
@@ -27,7 +26,6 @@ export const shareGroupMetadataKey = message(
     groupId: string('0'),
   },
 );
-export type ShareGroupMetadataKey = Decoded<typeof shareGroupMetadataKey>;
 
 export const shareGroupMetadataValue = message(
   { name: 'ShareGroupMetadataValue', kind: 'coordinator-value', apiKey: 11, versions: '0', flexible: '0+' },
@@ -50,7 +48,6 @@ export const shareGroupTargetAssignmentMetadataKey = message(
     groupId: string('0'),
   },
 );
-export type ShareGroupTargetAssignmentMetadataKey = Decoded<typeof shareGroupTargetAssignmentMetadataKey>;
 
 export const shareGroupTargetAssignmentMetadataValue = message(
   {
@@ -74,7 +71,6 @@ export const shareGroupTargetAssignmentMemberKey = message(
     memberId: string('0'),
   },
 );
-export type ShareGroupTargetAssignmentMemberKey = Decoded<typeof shareGroupTargetAssignmentMemberKey>;
 
 export const shareGroupTargetAssignmentMemberValue = message(
   {
@@ -109,7 +105,6 @@ export const shareGroupCurrentMemberAssignmentKey = message(
     memberId: string('0'),
   },
 );
-export type ShareGroupCurrentMemberAssignmentKey = Decoded<typeof shareGroupCurrentMemberAssignmentKey>;
 
 const shareGroupCurrentMemberAssignmentValueTopicPartitions = struct('TopicPartitions', {
   topicId: uuid('0+'),
@@ -139,7 +134,6 @@ export const shareGroupStatePartitionMetadataKey = message(
     groupId: string('0'),
   },
 );
-export type ShareGroupStatePartitionMetadataKey = Decoded<typeof shareGroupStatePartitionMetadataKey>;
 
 const shareGroupStatePartitionMetadataValueTopicInfo = struct('TopicInfo', {
   topicId: uuid('0+'),

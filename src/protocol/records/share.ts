@@ -9,7 +9,6 @@ export const shareSnapshotKey = message(
     partition: int32('0'),
   },
 );
-export type ShareSnapshotKey = Decoded<typeof shareSnapshotKey>;
 
 export const shareSnapshotValue = message(
   { name: 'ShareSnapshotValue', kind: 'coordinator-value', apiKey: 0, versions: '0', flexible: '0+' },
@@ -42,7 +41,6 @@ export const shareUpdateKey = message(
     partition: int32('0'),
   },
 );
-export type ShareUpdateKey = Decoded<typeof shareUpdateKey>;
 
 export const shareUpdateValue = message(
   { name: 'ShareUpdateValue', kind: 'coordinator-value', apiKey: 1, versions: '0', flexible: '0+' },

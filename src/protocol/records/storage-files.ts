@@ -1,6 +1,6 @@
 /** Schemas of the files in a log directory. */
 import { ZERO_UUID } from '../../base/uuid.ts';
-import { array, type Decoded, int16, int32, int64, message, string, struct, uint32, uuid } from '../schema.ts';
+import { array, int16, int32, int64, message, string, struct, uint32, uuid } from '../schema.ts';
 
 export const producerSnapshot = message(
   { name: 'ProducerSnapshot', kind: 'data', versions: '1', flexible: 'none' },
@@ -21,7 +21,6 @@ export const producerSnapshot = message(
     ),
   },
 );
-export type ProducerSnapshot = Decoded<typeof producerSnapshot>;
 
 export const quorumStateData = message(
   { name: 'QuorumStateData', kind: 'data', versions: '0-1', flexible: '0+' },
@@ -41,7 +40,6 @@ export const quorumStateData = message(
     ),
   },
 );
-export type QuorumStateData = Decoded<typeof quorumStateData>;
 
 /** An entry of a `.txnindex` file. */
 export const abortedTxn = message(
@@ -53,4 +51,3 @@ export const abortedTxn = message(
     lastStableOffset: int64('0+'),
   },
 );
-export type AbortedTxn = Decoded<typeof abortedTxn>;

@@ -20,7 +20,6 @@ export const streamsGroupMetadataKey = message(
     groupId: string('0'),
   },
 );
-export type StreamsGroupMetadataKey = Decoded<typeof streamsGroupMetadataKey>;
 
 const streamsGroupMetadataValueLastAssignmentConfig = struct('LastAssignmentConfig', {
   key: string('0+'),
@@ -52,7 +51,6 @@ export const streamsGroupMemberMetadataKey = message(
     memberId: string('0'),
   },
 );
-export type StreamsGroupMemberMetadataKey = Decoded<typeof streamsGroupMemberMetadataKey>;
 
 const streamsGroupMemberMetadataValueEndpoint = struct('Endpoint', {
   host: string('0+'),
@@ -92,7 +90,6 @@ export const streamsGroupTargetAssignmentMetadataKey = message(
     groupId: string('0'),
   },
 );
-export type StreamsGroupTargetAssignmentMetadataKey = Decoded<typeof streamsGroupTargetAssignmentMetadataKey>;
 
 export const streamsGroupTargetAssignmentMetadataValue = message(
   {
@@ -122,7 +119,6 @@ export const streamsGroupTargetAssignmentMemberKey = message(
     memberId: string('0'),
   },
 );
-export type StreamsGroupTargetAssignmentMemberKey = Decoded<typeof streamsGroupTargetAssignmentMemberKey>;
 
 const streamsGroupTargetAssignmentMemberValueTaskIds = struct('TaskIds', {
   subtopologyId: string('0+'),
@@ -158,7 +154,6 @@ export const streamsGroupCurrentMemberAssignmentKey = message(
     memberId: string('0'),
   },
 );
-export type StreamsGroupCurrentMemberAssignmentKey = Decoded<typeof streamsGroupCurrentMemberAssignmentKey>;
 
 const streamsGroupCurrentMemberAssignmentValueTaskIds = struct('TaskIds', {
   subtopologyId: string('0+'),
@@ -194,7 +189,6 @@ export const streamsGroupTopologyKey = message(
     groupId: string('0'),
   },
 );
-export type StreamsGroupTopologyKey = Decoded<typeof streamsGroupTopologyKey>;
 
 const streamsGroupTopologyValueTopicConfig = struct('TopicConfig', {
   key: string('0+'),

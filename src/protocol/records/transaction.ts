@@ -7,7 +7,6 @@ export const transactionLogKey = message(
     transactionalId: string('0'),
   },
 );
-export type TransactionLogKey = Decoded<typeof transactionLogKey>;
 
 export const transactionLogValue = message(
   { name: 'TransactionLogValue', kind: 'coordinator-value', apiKey: 0, versions: '0-1', flexible: '1+' },
