@@ -38,7 +38,6 @@ import { reconcileLog } from './reconcile-log.ts';
 export interface ReplicaFetcherOptions {
   readonly nodeId: number;
   readonly leaderId: number;
-  readonly fetcherId: number;
   readonly leader: LeaderEndpoint;
   readonly runtime: Runtime;
   readonly logger: Logger;

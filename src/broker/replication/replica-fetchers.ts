@@ -113,7 +113,7 @@ export class ReplicaFetchers implements Followers {
       timeoutMs: settings().socketTimeoutMs,
     });
     const shared = { nodeId, runtime, settings, quota, checkpoint, unwritten: this.#unwritten };
-    return new ReplicaFetcher({ leaderId, fetcherId, leader, logger, ...shared });
+    return new ReplicaFetcher({ leaderId, leader, logger, ...shared });
   }
 
   /** Stops idle fetchers after this turn, because partitions that change leader are removed one at a time. */

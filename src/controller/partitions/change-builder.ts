@@ -31,7 +31,6 @@ export interface PartitionChangeOptions {
   readonly minIsr: number;
   readonly election?: Election;
   readonly targetIsr?: readonly number[];
-  readonly targetElr?: readonly number[];
   readonly targetReplicas?: readonly number[];
   readonly targetAdding?: readonly number[];
   readonly targetRemoving?: readonly number[];
@@ -73,7 +72,7 @@ class PartitionChangeBuilder {
     this.#partition = partition;
     this.#hasElr = options.elrEnabled || partition.isr.length === 0;
     this.#isr = options.targetIsr ?? partition.isr;
-    this.#elr = options.targetElr ?? partition.elr;
+    this.#elr = partition.elr;
     this.#replicas = options.targetReplicas ?? partition.replicas;
     this.#adding = options.targetAdding ?? partition.adding;
     this.#removing = options.targetRemoving ?? partition.removing;

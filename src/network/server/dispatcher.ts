@@ -308,8 +308,7 @@ export class Dispatcher {
   }
 
   #report(request: ServerRequest, error: unknown): void {
-    const { metrics, logger, onBug } = this.#options;
-    metrics.handlerFailures++;
+    const { logger, onBug } = this.#options;
     const what = `${request.row.name} v${request.apiVersion} from ${request.clientId ?? 'a client'} on ${request.connectionId}`;
     logger.error(
       `Unexpected error while handling ${what}`,

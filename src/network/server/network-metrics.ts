@@ -12,8 +12,6 @@ export class NetworkMetrics {
   responses = 0;
   /** Connections closed because they sent bytes that are not Kafka's protocol. */
   protocolErrors = 0;
-  /** Handlers that failed with something other than a KafkaError. */
-  handlerFailures = 0;
   /**
    * How often a connection was paused, because of its own queued requests, the request memory limit, or its unread
    * responses.

@@ -1,6 +1,6 @@
 /**
- * The current process as an injectable value: arguments, environment, signals, streams and exit code. Engine code and
- * commands receive it instead of using `process`. Only the executable ends the process; other code sets the exit code.
+ * The current process as an injectable value: its environment, directories and streams. Engine code and commands
+ * receive it instead of using `process`.
  * This file uses the `process` global, because importing node:process evaluates all of its getters, including the
  * streams (4.5 ms on every start).
  */
@@ -8,31 +8,17 @@ import { homedir, hostname, tmpdir } from 'node:os';
 import { basename } from 'node:path';
 import type { Writable } from 'node:stream';
 import { isExecutable } from './executable.ts';
-import { writeFully } from './write-fully.ts';
-
-export type Signal = 'SIGINT' | 'SIGTERM' | 'SIGHUP';
 
 export interface OutputStream {
-  readonly isTerminal: boolean;
-  /** The width of the terminal, or 80 if there is none. */
-  readonly columns: number;
   /** Returns false when the caller should wait for `drained` before it writes more. */
   write(data: string | Uint8Array): boolean;
   /** Resolves when everything written has been sent, or can no longer be sent. */
   drained(): Promise<void>;
-  /**
-   * Writes all bytes synchronously, bypassing the stream, for bulk output. Must not be mixed with an undrained `write`.
-   * Throws EPIPE if the reader is gone.
-   */
-  writeSync(bytes: Uint8Array): void;
 }
 
 export interface Processes {
   readonly pid: number;
   readonly platform: string;
-  readonly runtimeVersion: string;
-  /** The arguments after the executable. */
-  readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly workingDirectory: string;
   readonly homeDirectory: string;
@@ -41,40 +27,22 @@ export interface Processes {
   readonly stdout: OutputStream;
   readonly stderr: OutputStream;
   /** The input in chunks, until the stream ends. */
-  readonly stdin: AsyncIterable<Buffer> & { readonly isTerminal: boolean };
-  readonly residentBytes: number;
+  readonly stdin: AsyncIterable<Buffer>;
   /**
    * Changes the command line that other processes see to the script name followed by these arguments, as one
    * space-separated string.
    */
   showAs(args: readonly string[]): void;
-  /** Handles a signal, which then no longer ends the process. The returned function removes the handler. */
-  onSignal(signal: Signal, run: () => void): () => void;
-  setExitCode(code: number): void;
-  /** Exits immediately. Only the executable, and a node that must stop at once, may call this. */
-  exit(code: number): never;
 }
-
-type Stream = Writable & { readonly isTTY?: boolean; readonly columns?: number };
 
 /**
  * Opens the stream lazily, because accessing process.stdout costs milliseconds that a command without output can save.
  */
 class NodeOutput implements OutputStream {
-  readonly #open: () => Stream;
-  readonly #fd: number;
+  readonly #open: () => Writable;
 
-  constructor(open: () => Stream, fd: number) {
+  constructor(open: () => Writable) {
     this.#open = open;
-    this.#fd = fd;
-  }
-
-  get isTerminal(): boolean {
-    return this.#open().isTTY === true;
-  }
-
-  get columns(): number {
-    return this.#open().columns ?? 80;
   }
 
   write(data: string | Uint8Array): boolean {
@@ -88,16 +56,9 @@ class NodeOutput implements OutputStream {
       stream.write('', () => resolve());
     });
   }
-
-  writeSync(bytes: Uint8Array): void {
-    writeFully(this.#fd, bytes);
-  }
 }
 
 const stdin: Processes['stdin'] = {
-  get isTerminal() {
-    return process.stdin.isTTY === true;
-  },
   async *[Symbol.asyncIterator]() {
     for await (const chunk of process.stdin) yield chunk as Buffer;
   },
@@ -106,8 +67,6 @@ const stdin: Processes['stdin'] = {
 export const nodeProcesses: Processes = {
   pid: process.pid,
   platform: process.platform,
-  runtimeVersion: process.version,
-  argv: process.argv.slice(2),
   env: process.env,
   get workingDirectory() {
     return process.cwd();
@@ -126,12 +85,9 @@ export const nodeProcesses: Processes = {
   get hostname() {
     return hostname();
   },
-  stdout: new NodeOutput(() => process.stdout, 1),
-  stderr: new NodeOutput(() => process.stderr, 2),
+  stdout: new NodeOutput(() => process.stdout),
+  stderr: new NodeOutput(() => process.stderr),
   stdin,
-  get residentBytes() {
-    return process.memoryUsage.rss();
-  },
   showAs: (args) => {
     // The title cannot be longer than the original command line, which may have named the script without its directory.
     const program = basename(process.argv0);
@@ -139,14 +95,4 @@ export const nodeProcesses: Processes = {
     const start = !isExecutable() ? [process.argv0, script] : program === 'java' ? [program, script] : [program];
     process.title = [...start, ...args].join(' ');
   },
-  onSignal: (signal, run) => {
-    process.on(signal, run);
-    return () => {
-      process.off(signal, run);
-    };
-  },
-  setExitCode: (code) => {
-    process.exitCode = code;
-  },
-  exit: (code) => process.exit(code),
 };
