@@ -7,14 +7,12 @@
 
 import { getOrCreate } from '../../../base/maps.ts';
 import type { Uuid } from '../../../base/uuid.ts';
-import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ConsumerGroupRegularExpressionValue } from '../../../protocol/records/group.ts';
-import type { View } from '../../timeline.ts';
 import { CONSUMER_PROTOCOL_TYPE } from '../classic/consumer-protocol.ts';
-import type { Committer, FetchingMember, Group } from '../group.ts';
+import { EpochGroup } from '../epoch-group.ts';
+import type { Committer, Group } from '../group.ts';
 import type { GroupRecord } from '../group-records.ts';
 import { MemberTable } from '../member-order.ts';
-import type { CommittedOffset } from '../offsets/committed-offset.ts';
 import type { Assignment } from './assignment.ts';
 import { type ConsumerMember, isReconciledTo, usesClassicProtocol } from './consumer-member.ts';
 
@@ -49,11 +47,7 @@ const newData = (): ConsumerGroupData => ({
   topics: null,
 });
 
-/** The first version of OffsetCommit that has member epochs. */
-const MEMBER_EPOCHS_FROM = 9;
-
-export class ConsumerGroup implements Group {
-  readonly groupId: string;
+export class ConsumerGroup extends EpochGroup<ConsumerMember> implements Group {
   readonly type = 'consumer';
   readonly protocolType = CONSUMER_PROTOCOL_TYPE;
   readonly latest: ConsumerGroupData = newData();
@@ -66,17 +60,9 @@ export class ConsumerGroup implements Group {
   readonly #owners = new Map<Uuid, Map<number, string>>();
   readonly #staticMembers = new Map<string, string>();
 
-  constructor(groupId: string) {
-    this.groupId = groupId;
-  }
-
   /** The committed state, as reported by ListGroups. */
   get state(): ConsumerGroupState {
     return stateOf(this.committed);
-  }
-
-  get endsWithItsOffsets(): boolean {
-    return this.latest.members.size === 0;
   }
 
   // Members
@@ -131,53 +117,30 @@ export class ConsumerGroup implements Group {
     }
   }
 
+  /** A member may commit with an older epoch for partitions that it has owned since that epoch. */
+  protected ownedSinceEpoch(
+    { assigned, pendingRevocation }: ConsumerMember,
+    { generationId, topics = [] }: Committer,
+  ): boolean {
+    return topics.every(({ topicId, partitions }) =>
+      partitions.every(({ partitionIndex }) => {
+        const epoch = assigned.get(topicId)?.get(partitionIndex) ?? pendingRevocation.get(topicId)?.get(partitionIndex);
+        return epoch !== undefined && epoch <= generationId;
+      }),
+    );
+  }
+
+  protected isClassic(member: ConsumerMember): boolean {
+    return usesClassicProtocol(member);
+  }
+
   // The Group interface
-
-  commitError(committer: Committer): number {
-    const { memberId, groupInstanceId, generationId, isTransactional = false, apiVersion } = committer;
-    if (generationId < 0 && this.latest.members.size === 0) return ErrorCode.NONE;
-    // Transactional producers before Kafka 2.5 send no member id.
-    if (isTransactional && generationId === -1 && memberId === '' && groupInstanceId === null) return ErrorCode.NONE;
-    const member = this.latest.members.get(memberId);
-    if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
-    const isClassic = usesClassicProtocol(member);
-    if (!isTransactional && !isClassic && apiVersion !== undefined && apiVersion < MEMBER_EPOCHS_FROM)
-      return ErrorCode.UNSUPPORTED_VERSION;
-    if (generationId === member.epoch || (generationId < member.epoch && ownedSinceEpoch(member, committer)))
-      return ErrorCode.NONE;
-    return isClassic ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.STALE_MEMBER_EPOCH;
-  }
-
-  /** Members identify themselves when they fetch committed offsets, and so learn when their epoch is stale. */
-  fetchError({ memberId, memberEpoch }: FetchingMember, view: View): number {
-    if (memberId === null && memberEpoch < 0) return ErrorCode.NONE;
-    const member = this[view].members.get(memberId ?? '');
-    if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
-    if (member.epoch === memberEpoch) return ErrorCode.NONE;
-    return usesClassicProtocol(member) ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.STALE_MEMBER_EPOCH;
-  }
-
-  offsetDeleteError(): number {
-    return ErrorCode.NONE;
-  }
-
-  deleteError(): number {
-    return this.latest.members.size === 0 ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP;
-  }
 
   /** Called for every changed topic in the cluster, so the result is cached. */
   isSubscribedTo(topic: string): boolean {
     const { latest } = this;
     latest.topics ??= topicsOfAll(latest, latest.members);
     return latest.topics.has(topic);
-  }
-
-  /**
-   * An empty group's offsets are retained from the time its last member left, which is when its last epoch was written.
-   */
-  retentionStart(): (offset: CommittedOffset) => number {
-    const emptySinceMs = this.latest.members.size === 0 ? this.latest.epochTimestampMs : 0;
-    return (offset) => Math.max(offset.commitTimestampMs, emptySinceMs);
   }
 
   tombstones(): GroupRecord[] {
@@ -195,19 +158,6 @@ export class ConsumerGroup implements Group {
       { kind: 'consumer-epoch', groupId, value: null },
     ];
   }
-}
-
-/** A member may commit with an older epoch for partitions that it has owned since that epoch. */
-function ownedSinceEpoch(
-  { assigned, pendingRevocation }: ConsumerMember,
-  { generationId, topics = [] }: Committer,
-): boolean {
-  return topics.every(({ topicId, partitions }) =>
-    partitions.every(({ partitionIndex }) => {
-      const epoch = assigned.get(topicId)?.get(partitionIndex) ?? pendingRevocation.get(topicId)?.get(partitionIndex);
-      return epoch !== undefined && epoch <= generationId;
-    }),
-  );
 }
 
 export function stateOf({ members, epoch, assignmentEpoch }: ConsumerGroupData): ConsumerGroupState {

@@ -3,19 +3,18 @@
  * reassigned in the group's next epoch.
  */
 import type { GroupContext, GroupResult } from '../group-context.ts';
-import { NOTHING } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
 import { timeoutsOf } from '../group-timeouts.ts';
+import { MemberTimers } from '../member-timers.ts';
 import { ConsumerGroup } from './consumer-group.ts';
 import { type ConsumerMember, MemberState, usesClassicProtocol } from './consumer-member.ts';
-import { type ExpiredMember, FENCE_RETRY_MS, type MemberKey, MemberTimers } from './member-timers.ts';
 import { removal } from './members.ts';
 import { downgraded, mayDowngrade, type NextGeneration } from './migration.ts';
 import { hashOfTopics, type Members } from './subscriptions.ts';
 
 export class Fencing {
   readonly #context: GroupContext;
-  readonly timers: MemberTimers;
+  readonly timers: MemberTimers<ConsumerGroup>;
 
   readonly #onDowngraded: (groupId: string, mustRebalance: boolean) => void;
 
@@ -23,7 +22,11 @@ export class Fencing {
   constructor(context: GroupContext, onDowngraded: (groupId: string, mustRebalance: boolean) => void) {
     this.#context = context;
     this.#onDowngraded = onDowngraded;
-    this.timers = new MemberTimers(context.deadlines);
+    this.timers = new MemberTimers(context, {
+      type: 'consumer',
+      Class: ConsumerGroup,
+      remove: (group, memberId) => this.remove(group, [group.latest.members.get(memberId) as ConsumerMember]),
+    });
   }
 
   /** Returns the records that remove the members, and stops their timers once the records are in the log. */
@@ -71,30 +74,20 @@ export class Fencing {
   /** A classic-protocol member must join or sync within its rebalance timeout. */
   awaitRequest(timer: 'join' | 'sync', groupId: string, { memberId, subscription }: ConsumerMember): void {
     if (timer === 'join' && this.timers.isRunning(timer, groupId, memberId)) return;
-    this.timers.schedule(timer, { groupId, memberId }, subscription.rebalanceTimeoutMs, () =>
-      this.#submit({
-        ...{ timer, groupId, memberId },
-        reason: `the classic member failed to ${timer} within the rebalance timeout.`,
-      }),
-    );
+    const reason = `the classic member failed to ${timer} within the rebalance timeout.`;
+    this.timers.fenceAfter(subscription.rebalanceTimeoutMs, { timer, groupId, memberId, reason });
   }
 
   /** Starts or extends the member's session. */
   keepAlive(groupId: string, { memberId, subscription }: ConsumerMember): void {
     const own = subscription.classicMemberMetadata?.sessionTimeoutMs;
-    this.#startSession({ groupId, memberId }, own ?? this.#sessionTimeoutMs(groupId));
+    this.timers.startSession(groupId, memberId, own ?? this.#sessionTimeoutMs(groupId));
   }
 
   /** Returns the group's session timeout. Classic-protocol members supply their own. */
   #sessionTimeoutMs(groupId: string): number {
     const { config, image } = this.#context;
     return timeoutsOf(image(), { groupId, type: 'consumer' }, config.consumer).sessionTimeoutMs;
-  }
-
-  #startSession({ groupId, memberId }: MemberKey, timeoutMs: number): void {
-    this.timers.schedule('session', { groupId, memberId }, timeoutMs, () =>
-      this.#submit({ timer: 'session', groupId, memberId, reason: 'the member session expired.' }),
-    );
   }
 
   /** The member must revoke its partitions within its rebalance timeout. */
@@ -105,13 +98,7 @@ export class Fencing {
       this.timers.cancel('rebalance', groupId, memberId);
       return;
     }
-    const timeoutMs = subscription.rebalanceTimeoutMs;
-    this.timers.schedule('rebalance', { groupId, memberId }, timeoutMs, () =>
-      this.#submit({
-        ...{ timer: 'rebalance', groupId, memberId, epoch },
-        reason: `it failed to transition from epoch ${epoch} within ${timeoutMs}ms.`,
-      }),
-    );
+    this.timers.startRevocation(groupId, memberId, epoch, subscription.rebalanceTimeoutMs);
   }
 
   /** Starts the timers of members that were loaded from the log. */
@@ -120,29 +107,10 @@ export class Fencing {
       if (!(group instanceof ConsumerGroup)) continue;
       for (const member of group.latest.members.values()) {
         // As in Kafka, all members get the same time to find this coordinator.
-        this.#startSession(
-          { groupId: group.groupId, memberId: member.memberId },
-          this.#sessionTimeoutMs(group.groupId),
-        );
+        this.timers.startSession(group.groupId, member.memberId, this.#sessionTimeoutMs(group.groupId));
         if (member.epoch > 0) this.awaitRevocation(group.groupId, member);
       }
     }
-  }
-
-  #submit(late: ExpiredMember): void {
-    this.timers.schedule(late.timer, late, FENCE_RETRY_MS, () => this.#submit(late));
-    this.#context.submit('consumer-group-fencing', () => this.#fence(late));
-  }
-
-  #fence({ timer, groupId, memberId, reason, epoch }: ExpiredMember): GroupResult {
-    const group = this.#context.groups.get(groupId);
-    const member = group instanceof ConsumerGroup ? group.latest.members.get(memberId) : undefined;
-    if (!(group instanceof ConsumerGroup) || member === undefined || (epoch ?? member.epoch) !== member.epoch) {
-      this.timers.cancel(timer, groupId, memberId);
-      return NOTHING;
-    }
-    this.#context.logger.info(`[GroupId ${groupId}] Member ${memberId} fenced from the group because ${reason}`);
-    return { ...NOTHING, replay: true, ...this.remove(group, [member]) };
   }
 }
 

@@ -1,26 +1,30 @@
 /** Removes share group members that leave or whose session expires. */
 
-import { FENCE_RETRY_MS, type MemberKey, MemberTimers } from '../consumer/member-timers.ts';
 import { metadataHash } from '../consumer/metadata-hash.ts';
-import { type GroupContext, type GroupResult, NOTHING } from '../group-context.ts';
+import type { GroupContext, GroupResult } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
 import { timeoutsOf } from '../group-timeouts.ts';
+import { MemberTimers } from '../member-timers.ts';
 import { ShareGroup, topicsOfAll } from './share-group.ts';
 
 export class ShareSessions {
   readonly #context: GroupContext;
-  readonly #timers: MemberTimers;
+  readonly #timers: MemberTimers<ShareGroup>;
 
   constructor(context: GroupContext) {
     this.#context = context;
-    this.#timers = new MemberTimers(context.deadlines);
+    this.#timers = new MemberTimers(context, {
+      type: 'share',
+      Class: ShareGroup,
+      remove: (group, memberId) => this.remove(group, memberId),
+    });
   }
 
   /** Starts or extends the member's session. */
   keepAlive(group: ShareGroup, memberId: string): void {
     const { config, image } = this.#context;
     const { sessionTimeoutMs } = timeoutsOf(image(), group, config.share);
-    this.#expireAfter(sessionTimeoutMs, { groupId: group.groupId, memberId });
+    this.#timers.startSession(group.groupId, memberId, sessionTimeoutMs);
   }
 
   /** Starts the sessions of members that were loaded from the log. */
@@ -51,24 +55,5 @@ export class ShareSessions {
       records,
       onWritten: () => this.#timers.cancel('session', groupId, memberId),
     };
-  }
-
-  #expireAfter(delayMs: number, member: MemberKey): void {
-    this.#timers.schedule('session', member, delayMs, () => {
-      this.#expireAfter(FENCE_RETRY_MS, member);
-      this.#context.submit('share-group-fencing', () => this.#expire(member));
-    });
-  }
-
-  #expire({ groupId, memberId }: MemberKey): GroupResult {
-    const group = this.#context.groups.get(groupId);
-    if (!(group instanceof ShareGroup) || !group.latest.members.has(memberId)) {
-      this.#timers.cancel('session', groupId, memberId);
-      return NOTHING;
-    }
-    this.#context.logger.info(
-      `[GroupId ${groupId}] Member ${memberId} fenced from the group because the member session expired.`,
-    );
-    return { ...NOTHING, replay: true, ...this.remove(group, memberId) };
   }
 }

@@ -3,13 +3,11 @@
  * converging on it. There are two copies of the state, updated by the same replays: operations see the latest, and
  * clients see the committed one. Data that members report repeatedly is kept once, in memory only.
  */
-import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { StreamsGroupMetadataValue } from '../../../protocol/records/streams-group.ts';
-import type { View } from '../../timeline.ts';
-import type { Committer, FetchingMember, Group } from '../group.ts';
+import { EpochGroup } from '../epoch-group.ts';
+import type { Committer, Group } from '../group.ts';
 import type { GroupRecord } from '../group-records.ts';
 import { MemberTable } from '../member-order.ts';
-import type { CommittedOffset } from '../offsets/committed-offset.ts';
 import { isReconciledTo, type StreamsMember } from './streams-member.ts';
 import type { TaskOffsets } from './task-offsets.ts';
 import type { Tasks } from './tasks.ts';
@@ -48,11 +46,7 @@ const newData = (): StreamsGroupData => ({
   targets: new Map(),
 });
 
-/** The first version of OffsetCommit that has member epochs. */
-const MEMBER_EPOCHS_FROM = 9;
-
-export class StreamsGroup implements Group {
-  readonly groupId: string;
+export class StreamsGroup extends EpochGroup<StreamsMember> implements Group {
   readonly type = 'streams';
   readonly protocolType = 'streams';
   readonly latest: StreamsGroupData = newData();
@@ -64,17 +58,9 @@ export class StreamsGroup implements Group {
   /** Incremented when a query endpoint, or its set of tasks, changes. */
   endpointEpoch = 0;
 
-  constructor(groupId: string) {
-    this.groupId = groupId;
-  }
-
   /** The committed state, as reported by ListGroups. */
   get state(): StreamsGroupState {
     return stateOf(this.committed);
-  }
-
-  get endsWithItsOffsets(): boolean {
-    return this.latest.members.size === 0;
   }
 
   staticMember(instanceId: string): StreamsMember | undefined {
@@ -87,25 +73,11 @@ export class StreamsGroup implements Group {
     if (this.latest.members.size === 0) this.shutdownBy = null;
   }
 
-  // The Group interface
-
-  commitError(committer: Committer): number {
-    const { memberId, groupInstanceId, generationId, isTransactional = false, apiVersion } = committer;
-    if (generationId < 0 && this.latest.members.size === 0) return ErrorCode.NONE;
-    // Transactional producers before Kafka 2.5 send no member id.
-    if (isTransactional && generationId === -1 && memberId === '' && groupInstanceId === null) return ErrorCode.NONE;
-    const member = this.latest.members.get(memberId);
-    if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
-    if (!isTransactional && apiVersion !== undefined && apiVersion < MEMBER_EPOCHS_FROM)
-      return ErrorCode.UNSUPPORTED_VERSION;
-    const isCurrent = generationId === member.epoch;
-    return isCurrent || (generationId < member.epoch && this.#ownedSinceEpoch(member, committer))
-      ? ErrorCode.NONE
-      : ErrorCode.STALE_MEMBER_EPOCH;
-  }
-
   /** A member may commit with an older epoch for tasks that it has owned since that epoch. */
-  #ownedSinceEpoch({ assigned, pendingRevocation }: StreamsMember, { generationId, topics = [] }: Committer): boolean {
+  protected ownedSinceEpoch(
+    { assigned, pendingRevocation }: StreamsMember,
+    { generationId, topics = [] }: Committer,
+  ): boolean {
     const { topology } = this.latest;
     return topics.every(({ name, partitions }) => {
       const subtopologyId = topology === null ? undefined : readerOf(topology, name)?.subtopologyId;
@@ -119,33 +91,15 @@ export class StreamsGroup implements Group {
     });
   }
 
-  /** Members identify themselves when they fetch committed offsets, and so learn when their epoch is stale. */
-  fetchError({ memberId, memberEpoch }: FetchingMember, view: View): number {
-    if (memberId === null && memberEpoch < 0) return ErrorCode.NONE;
-    const member = this[view].members.get(memberId ?? '');
-    if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
-    return member.epoch === memberEpoch ? ErrorCode.NONE : ErrorCode.STALE_MEMBER_EPOCH;
+  protected isClassic(): boolean {
+    return false;
   }
 
-  offsetDeleteError(): number {
-    return ErrorCode.NONE;
-  }
-
-  deleteError(): number {
-    return this.latest.members.size === 0 ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP;
-  }
+  // The Group interface
 
   isSubscribedTo(topic: string): boolean {
     const { members, topology } = this.latest;
     return members.size > 0 && topology !== null && readerOf(topology, topic) !== undefined;
-  }
-
-  /**
-   * An empty group's offsets are retained from the time its last member left, which is when its last epoch was written.
-   */
-  retentionStart(): (offset: CommittedOffset) => number {
-    const emptySinceMs = this.latest.members.size === 0 ? this.latest.epochTimestampMs : 0;
-    return (offset) => Math.max(offset.commitTimestampMs, emptySinceMs);
   }
 
   tombstones(): GroupRecord[] {

@@ -2,21 +2,26 @@
  * Removes streams members that leave, whose session expires, or that fail to revoke tasks in time. Their tasks are
  * reassigned in the group's next epoch.
  */
-import { type ExpiredMember, FENCE_RETRY_MS, MemberTimers } from '../consumer/member-timers.ts';
-import { type GroupContext, type GroupResult, NOTHING } from '../group-context.ts';
+
+import type { GroupContext, GroupResult } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
 import { timeoutsOf } from '../group-timeouts.ts';
+import { MemberTimers } from '../member-timers.ts';
 import { StreamsGroup } from './streams-group.ts';
 import { MemberState, type StreamsMember } from './streams-member.ts';
 import { removal } from './streams-members.ts';
 
 export class StreamsSessions {
   readonly #context: GroupContext;
-  readonly #timers: MemberTimers;
+  readonly #timers: MemberTimers<StreamsGroup>;
 
   constructor(context: GroupContext) {
     this.#context = context;
-    this.#timers = new MemberTimers(context.deadlines);
+    this.#timers = new MemberTimers(context, {
+      type: 'streams',
+      Class: StreamsGroup,
+      remove: (group, memberId) => this.remove(group, memberId),
+    });
   }
 
   /** Returns the records that remove the member, and stops its timers once they are in the log. */
@@ -35,12 +40,9 @@ export class StreamsSessions {
 
   /** Starts or extends the member's session. */
   keepAlive(group: StreamsGroup, memberId: string): void {
-    const { groupId } = group;
     const { config, image } = this.#context;
     const { sessionTimeoutMs } = timeoutsOf(image(), group, config.streams);
-    this.#timers.schedule('session', { groupId, memberId }, sessionTimeoutMs, () =>
-      this.#submit({ timer: 'session', groupId, memberId, reason: 'the member session expired.' }),
-    );
+    this.#timers.startSession(group.groupId, memberId, sessionTimeoutMs);
   }
 
   /** The member must revoke its tasks within its rebalance timeout. */
@@ -49,11 +51,7 @@ export class StreamsSessions {
       this.#timers.cancel('rebalance', groupId, memberId);
       return;
     }
-    const { rebalanceTimeoutMs } = metadata;
-    const reason = `it failed to transition from epoch ${epoch} within ${rebalanceTimeoutMs}ms.`;
-    this.#timers.schedule('rebalance', { groupId, memberId }, rebalanceTimeoutMs, () =>
-      this.#submit({ timer: 'rebalance', groupId, memberId, epoch, reason }),
-    );
+    this.#timers.startRevocation(groupId, memberId, epoch, metadata.rebalanceTimeoutMs);
   }
 
   /** Starts the timers of members that were loaded from the log. */
@@ -65,23 +63,5 @@ export class StreamsSessions {
         this.awaitRevocation(group.groupId, member);
       }
     }
-  }
-
-  #submit(late: ExpiredMember): void {
-    this.#timers.schedule(late.timer, late, FENCE_RETRY_MS, () => this.#submit(late));
-    this.#context.submit('streams-group-fencing', () => this.#fence(late));
-  }
-
-  #fence({ timer, groupId, memberId, reason, epoch }: ExpiredMember): GroupResult {
-    const group = this.#context.groups.get(groupId);
-    const member = group instanceof StreamsGroup ? group.latest.members.get(memberId) : undefined;
-    if (!(group instanceof StreamsGroup) || member === undefined || (epoch ?? member.epoch) !== member.epoch) {
-      this.#timers.cancel(timer, groupId, memberId);
-      return NOTHING;
-    }
-    this.#context.logger.info(
-      `[GroupId ${groupId}] Streams member ${memberId} fenced from the group because ${reason}`,
-    );
-    return { ...NOTHING, replay: true, ...this.remove(group, memberId) };
   }
 }
