@@ -7,6 +7,7 @@
  * suspended (stopped, or the machine slept) and could not receive heartbeats. Every deadline whose delay is less than
  * four times the pause is then extended by the pause.
  */
+import { JavaPriorityQueue } from '../base/java/priority-queue.ts';
 import type { Clock, TimerHandle, Timers } from '../runtime/runtime.ts';
 
 const WATCH_INTERVAL_MS = 1_000;
@@ -46,7 +47,7 @@ export class DeadlineQueue {
   readonly #clock: Clock;
   readonly #timers: Timers;
   /** A binary heap ordered by dueMs. An entry is stale if its deadline was requeued with an earlier time. */
-  #heap: Entry[] = [];
+  readonly #heap = new JavaPriorityQueue<Entry>((a, b) => a.dueMs - b.dueMs);
   #running = 0;
   #cancelled = 0;
   #timer: TimerHandle | null = null;
@@ -73,74 +74,38 @@ export class DeadlineQueue {
     deadline.dueMs = Number.POSITIVE_INFINITY;
     this.#running--;
     this.#cancelled++;
-    if (this.#cancelled > COMPACT_AT && this.#cancelled * 2 > this.#heap.length) this.#compact();
+    if (this.#cancelled > COMPACT_AT && this.#cancelled * 2 > this.#heap.elements.length) this.#compact();
   }
 
   /** Cancels all deadlines. */
   close(): void {
     this.#closed = true;
-    this.#heap = [];
+    this.#heap.removeIf(() => true);
     this.#timer?.cancel();
     this.#timer = null;
   }
 
   /** The number of entries, including stale ones. Tests use it to check the memory bound. */
   get queuedCount(): number {
-    return this.#heap.length;
+    return this.#heap.elements.length;
   }
 
   #queue(deadline: Deadline): void {
     deadline.queuedMs = deadline.dueMs;
-    const heap = this.#heap;
-    const entry = { dueMs: deadline.dueMs, deadline };
-    let at = heap.length;
-    heap.push(entry);
-    while (at > 0) {
-      const parent = (at - 1) >> 1;
-      const above = heap[parent] as Entry;
-      if (above.dueMs <= entry.dueMs) break;
-      heap[at] = above;
-      at = parent;
-    }
-    heap[at] = entry;
-  }
-
-  #pop(): Entry {
-    const heap = this.#heap;
-    const top = heap[0] as Entry;
-    const last = heap.pop() as Entry;
-    if (heap.length > 0) this.#sink(0, last);
-    return top;
-  }
-
-  #sink(start: number, entry: Entry): void {
-    const heap = this.#heap;
-    let at = start;
-    for (;;) {
-      let child = 2 * at + 1;
-      if (child >= heap.length) break;
-      const right = heap[child + 1];
-      if (right !== undefined && right.dueMs < (heap[child] as Entry).dueMs) child++;
-      const below = heap[child] as Entry;
-      if (below.dueMs >= entry.dueMs) break;
-      heap[at] = below;
-      at = child;
-    }
-    heap[at] = entry;
+    this.#heap.add({ dueMs: deadline.dueMs, deadline });
   }
 
   /** Drops the entries of cancelled deadlines and rebuilds the heap. */
   #compact(): void {
-    const kept = this.#heap.filter((entry) => entry.dueMs === entry.deadline.queuedMs && entry.deadline.isRunning);
-    for (const entry of this.#heap) if (!entry.deadline.isRunning) entry.deadline.queuedMs = Number.POSITIVE_INFINITY;
-    this.#heap = kept;
-    for (let at = (kept.length >> 1) - 1; at >= 0; at--) this.#sink(at, kept[at] as Entry);
+    for (const entry of this.#heap.elements)
+      if (!entry.deadline.isRunning) entry.deadline.queuedMs = Number.POSITIVE_INFINITY;
+    this.#heap.removeIf(({ dueMs, deadline }) => dueMs !== deadline.queuedMs || !deadline.isRunning);
     this.#cancelled = 0;
   }
 
   #arm(): void {
     if (this.#running === 0) this.#compact();
-    const top = this.#heap[0];
+    const top = this.#heap.elements[0];
     if (top === undefined) return;
     const now = this.#clock.monotonicMs();
     const wakeAtMs = Math.min(top.dueMs, now + WATCH_INTERVAL_MS);
@@ -168,15 +133,15 @@ export class DeadlineQueue {
   }
 
   #extendAll(pausedMs: number): void {
-    for (const { dueMs, deadline } of this.#heap) {
+    for (const { dueMs, deadline } of this.#heap.elements) {
       if (dueMs === deadline.queuedMs && deadline.isRunning && pausedMs > deadline.delayMs / 4)
         deadline.dueMs += pausedMs;
     }
   }
 
   #runDue(now: number): void {
-    while (this.#heap.length > 0 && (this.#heap[0] as Entry).dueMs <= now) {
-      const { dueMs, deadline } = this.#pop();
+    while (this.#heap.elements.length > 0 && (this.#heap.elements[0] as Entry).dueMs <= now) {
+      const { dueMs, deadline } = this.#heap.poll() as Entry;
       if (dueMs !== deadline.queuedMs) continue;
       deadline.queuedMs = Number.POSITIVE_INFINITY;
       if (!deadline.isRunning) {

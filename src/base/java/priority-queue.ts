@@ -4,11 +4,16 @@
  */
 export class JavaPriorityQueue<T> {
   readonly #compare: (a: T, b: T) => number;
-  readonly #heap: T[] = [];
+  #heap: T[] = [];
 
   constructor(compare: (a: T, b: T) => number, elements: Iterable<T> = []) {
     this.#compare = compare;
     for (const element of elements) this.add(element);
+  }
+
+  /** In heap order, so the smallest element is first. */
+  get elements(): readonly T[] {
+    return this.#heap;
   }
 
   add(element: T): void {
@@ -27,13 +32,18 @@ export class JavaPriorityQueue<T> {
     const heap = this.#heap;
     const first = heap[0];
     const last = heap.pop();
-    if (last !== undefined && heap.length > 0) this.#sink(last);
+    if (last !== undefined && heap.length > 0) this.#sink(0, last);
     return first;
   }
 
-  #sink(element: T): void {
+  removeIf(test: (element: T) => boolean): void {
+    this.#heap = this.#heap.filter((element) => !test(element));
+    for (let at = (this.#heap.length >> 1) - 1; at >= 0; at--) this.#sink(at, this.#heap[at] as T);
+  }
+
+  #sink(start: number, element: T): void {
     const heap = this.#heap;
-    let at = 0;
+    let at = start;
     for (;;) {
       let child = 2 * at + 1;
       if (child >= heap.length) break;
