@@ -1,9 +1,9 @@
 /** Client quotas: the broker describes them from its metadata and forwards changes to the controller. */
+import { ALTER_CLIENT_QUOTAS } from '../../handlers/controller-apis.ts';
 import { clientQuotasByEntity, type EntityQuotas, type QuotaEntityPart } from '../../metadata/client-quotas.ts';
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { alterClientQuotasRequest, alterClientQuotasResponse } from '../../protocol/messages/alter-client-quotas.ts';
 import {
   type DescribeClientQuotasRequest,
   describeClientQuotasRequest,
@@ -88,15 +88,5 @@ export function describeClientQuotasRow(services: Pick<BrokerServices, 'authoriz
 }
 
 export function clientQuotaRows(services: BrokerServices): ApiRow[] {
-  return [
-    describeClientQuotasRow(services),
-    forwardedRow(services, {
-      request: alterClientQuotasRequest,
-      response: alterClientQuotasResponse,
-      errorResponse: ({ entries }, errorCode, errorMessage) => ({
-        throttleTimeMs: 0,
-        entries: entries.map(({ entity }) => ({ errorCode, errorMessage, entity })),
-      }),
-    }),
-  ];
+  return [describeClientQuotasRow(services), forwardedRow(services, ALTER_CLIENT_QUOTAS)];
 }

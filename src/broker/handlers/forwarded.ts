@@ -4,25 +4,24 @@
  */
 
 import { createAclsRow, deleteAclsRow, describeAclsRow } from '../../handlers/acls.ts';
+import {
+  CREATE_PARTITIONS,
+  ELECT_LEADERS,
+  type ForwardedApi,
+  LIST_PARTITION_REASSIGNMENTS,
+} from '../../handlers/controller-apis.ts';
 import { storedAcls } from '../../metadata/acls.ts';
 import { type ApiRow, apiRow, type HandlerResult, type RequestContext } from '../../network/server/handler.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
 import { addRaftVoterRequest, addRaftVoterResponse } from '../../protocol/messages/add-raft-voter.ts';
 import {
   alterPartitionReassignmentsRequest,
   alterPartitionReassignmentsResponse,
 } from '../../protocol/messages/alter-partition-reassignments.ts';
 import { createAclsResponse } from '../../protocol/messages/create-acls.ts';
-import { createPartitionsRequest, createPartitionsResponse } from '../../protocol/messages/create-partitions.ts';
 import { createTopicsRequest, createTopicsResponse } from '../../protocol/messages/create-topics.ts';
 import { deleteAclsResponse } from '../../protocol/messages/delete-acls.ts';
 import { deleteTopicsRequest, deleteTopicsResponse } from '../../protocol/messages/delete-topics.ts';
 import { describeQuorumRequest, describeQuorumResponse } from '../../protocol/messages/describe-quorum.ts';
-import { electLeadersRequest, electLeadersResponse } from '../../protocol/messages/elect-leaders.ts';
-import {
-  listPartitionReassignmentsRequest,
-  listPartitionReassignmentsResponse,
-} from '../../protocol/messages/list-partition-reassignments.ts';
 import { removeRaftVoterRequest, removeRaftVoterResponse } from '../../protocol/messages/remove-raft-voter.ts';
 import { unregisterBrokerRequest, unregisterBrokerResponse } from '../../protocol/messages/unregister-broker.ts';
 import {
@@ -32,17 +31,6 @@ import {
 import { updateFeaturesRequest, updateFeaturesResponse } from '../../protocol/messages/update-features.ts';
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts';
 import type { BrokerServices } from '../services.ts';
-
-interface ForwardedApi<Req extends Message, Res extends Message> {
-  readonly request: Req;
-  readonly response: Res;
-  readonly errorResponse: (
-    request: Decoded<Req>,
-    code: number,
-    message: string | null,
-    context: RequestContext,
-  ) => Encodable<Res>;
-}
 
 export function forwardedRow<Req extends Message, Res extends Message>(
   services: BrokerServices,
@@ -89,32 +77,13 @@ function topicRows(services: BrokerServices): ApiRow[] {
         ],
       }),
     }),
-    forwardedRow(services, {
-      request: createPartitionsRequest,
-      response: createPartitionsResponse,
-      errorResponse: (request, errorCode, errorMessage) => ({
-        throttleTimeMs: 0,
-        results: request.topics.map(({ name }) => ({ name, errorCode, errorMessage })),
-      }),
-    }),
+    forwardedRow(services, CREATE_PARTITIONS),
   ];
 }
 
 function partitionRows(services: BrokerServices): ApiRow[] {
   return [
-    forwardedRow(services, {
-      request: electLeadersRequest,
-      response: electLeadersResponse,
-      // Version 0 has no top-level error code.
-      errorResponse: (request, errorCode, errorMessage, { apiVersion }) => ({
-        throttleTimeMs: 0,
-        errorCode: apiVersion >= 1 ? errorCode : ErrorCode.NONE,
-        replicaElectionResults: (request.topicPartitions ?? []).map(({ topic, partitions }) => ({
-          topic,
-          partitionResult: partitions.map((partitionId) => ({ partitionId, errorCode, errorMessage })),
-        })),
-      }),
-    }),
+    forwardedRow(services, ELECT_LEADERS),
     forwardedRow(services, {
       request: alterPartitionReassignmentsRequest,
       response: alterPartitionReassignmentsResponse,
@@ -125,16 +94,7 @@ function partitionRows(services: BrokerServices): ApiRow[] {
         responses: [],
       }),
     }),
-    forwardedRow(services, {
-      request: listPartitionReassignmentsRequest,
-      response: listPartitionReassignmentsResponse,
-      errorResponse: (_request, errorCode, errorMessage) => ({
-        throttleTimeMs: 0,
-        errorCode,
-        errorMessage,
-        topics: [],
-      }),
-    }),
+    forwardedRow(services, LIST_PARTITION_REASSIGNMENTS),
   ];
 }
 

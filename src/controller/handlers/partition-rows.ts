@@ -1,4 +1,5 @@
 /** Partitions and their leaders: AlterPartition, AssignReplicasToDirs, ElectLeaders, reassignments. */
+import { ELECT_LEADERS, LIST_PARTITION_REASSIGNMENTS } from '../../handlers/controller-apis.ts';
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { alterPartitionRequest, alterPartitionResponse } from '../../protocol/messages/alter-partition.ts';
@@ -10,11 +11,6 @@ import {
   assignReplicasToDirsRequest,
   assignReplicasToDirsResponse,
 } from '../../protocol/messages/assign-replicas-to-dirs.ts';
-import { electLeadersRequest, electLeadersResponse } from '../../protocol/messages/elect-leaders.ts';
-import {
-  listPartitionReassignmentsRequest,
-  listPartitionReassignmentsResponse,
-} from '../../protocol/messages/list-partition-reassignments.ts';
 import { alterPartition } from '../partitions/alter-partition.ts';
 import { assignReplicasToDirs } from '../partitions/assign-directories.ts';
 import { electLeaders } from '../partitions/elections.ts';
@@ -25,20 +21,10 @@ const OK = { throttleTimeMs: 0, errorCode: ErrorCode.NONE } as const;
 
 function electLeadersRow({ controller }: ControllerDeps): ApiRow {
   return apiRow({
-    request: electLeadersRequest,
-    response: electLeadersResponse,
+    ...ELECT_LEADERS,
     handle: async (request) => ({
       ...OK,
       replicaElectionResults: await controller.submit('electLeaders', (context) => electLeaders(context, request)),
-    }),
-    // Version 0 has no top-level error code.
-    errorResponse: (request, errorCode, errorMessage, { apiVersion }) => ({
-      throttleTimeMs: 0,
-      errorCode: apiVersion >= 1 ? errorCode : ErrorCode.NONE,
-      replicaElectionResults: (request.topicPartitions ?? []).map(({ topic, partitions }) => ({
-        topic,
-        partitionResult: partitions.map((partitionId) => ({ partitionId, errorCode, errorMessage })),
-      })),
     }),
   });
 }
@@ -69,8 +55,7 @@ function alterReassignmentsRow({ controller }: ControllerDeps): ApiRow {
 
 function listReassignmentsRow({ controller }: ControllerDeps): ApiRow {
   return apiRow({
-    request: listPartitionReassignmentsRequest,
-    response: listPartitionReassignmentsResponse,
+    ...LIST_PARTITION_REASSIGNMENTS,
     handle: async (request) => ({
       ...OK,
       errorMessage: null,
@@ -79,7 +64,6 @@ function listReassignmentsRow({ controller }: ControllerDeps): ApiRow {
         response: listPartitionReassignments(image, request),
       })),
     }),
-    errorResponse: (_request, errorCode, errorMessage) => ({ throttleTimeMs: 0, errorCode, errorMessage, topics: [] }),
   });
 }
 

@@ -1,10 +1,7 @@
 /** Client quotas: AlterClientQuotas. Brokers serve DescribeClientQuotas themselves. */
+import { ALTER_CLIENT_QUOTAS } from '../../handlers/controller-apis.ts';
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
-import {
-  type AlterClientQuotasRequest,
-  alterClientQuotasRequest,
-  alterClientQuotasResponse,
-} from '../../protocol/messages/alter-client-quotas.ts';
+import type { AlterClientQuotasRequest } from '../../protocol/messages/alter-client-quotas.ts';
 import { isResolvable } from '../../runtime/net/host-names.ts';
 import { alterClientQuotas } from '../quotas/alter-client-quotas.ts';
 import type { ControllerDeps } from './deps.ts';
@@ -17,16 +14,10 @@ async function unknownHosts({ entries }: AlterClientQuotasRequest): Promise<Set<
   return unknown;
 }
 
-/** Builds the response for a request that failed as a whole, with one entry per entity. */
-function rejectedQuotas(request: AlterClientQuotasRequest, errorCode: number, errorMessage: string | null) {
-  return { throttleTimeMs: 0, entries: request.entries.map(({ entity }) => ({ errorCode, errorMessage, entity })) };
-}
-
 export function quotaRows({ controller }: ControllerDeps): ApiRow[] {
   return [
     apiRow({
-      request: alterClientQuotasRequest,
-      response: alterClientQuotasResponse,
+      ...ALTER_CLIENT_QUOTAS,
       handle: async (request) => {
         const unknown = await unknownHosts(request);
         const entries = await controller.submit('alterClientQuotas', (context) =>
@@ -34,7 +25,6 @@ export function quotaRows({ controller }: ControllerDeps): ApiRow[] {
         );
         return { throttleTimeMs: 0, entries };
       },
-      errorResponse: rejectedQuotas,
     }),
   ];
 }

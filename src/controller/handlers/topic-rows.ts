@@ -1,10 +1,10 @@
 /** Topics: CreateTopics, DeleteTopics, CreatePartitions. */
 
+import { CREATE_PARTITIONS } from '../../handlers/controller-apis.ts';
 import { mutationQuota } from '../../network/quotas/mutation-quota.ts';
 import { type ApiRow, apiRow, type RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { createPartitionsRequest, createPartitionsResponse } from '../../protocol/messages/create-partitions.ts';
 import {
   type CreateTopicsRequest,
   createTopicsRequest,
@@ -100,8 +100,7 @@ function createTopicsRow({ controller, authorization, quotas }: ControllerDeps):
 
 function createPartitionsRow({ controller, authorization, quotas }: ControllerDeps): ApiRow {
   return apiRow({
-    request: createPartitionsRequest,
-    response: createPartitionsResponse,
+    ...CREATE_PARTITIONS,
     handle: async (request, requestContext) => {
       const quota = mutationQuota(quotas, requestContext, STRICT_SINCE.createPartitions);
       const twice = duplicates(request.topics.map((topic) => topic.name));
@@ -127,10 +126,6 @@ function createPartitionsRow({ controller, authorization, quotas }: ControllerDe
             );
       return { throttleTimeMs: quota?.throttleTimeMs() ?? 0, results: [...rejected, ...results] };
     },
-    errorResponse: (request, errorCode, errorMessage) => ({
-      throttleTimeMs: 0,
-      results: request.topics.map(({ name }) => ({ name, errorCode, errorMessage })),
-    }),
   });
 }
 

@@ -69,12 +69,16 @@ export async function committed(
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error;
     const errorCode = codeOf(error.code);
-    return admitted.map(({ name, topicId, partitions }) => ({
-      name,
-      topicId,
-      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
-    }));
+    return failedTopics(admitted, errorCode);
   }
+}
+
+export function failedTopics(topics: readonly CommitTopic[], errorCode: number) {
+  return topics.map(({ name, topicId, partitions }) => ({
+    name,
+    topicId,
+    partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
+  }));
 }
 
 /** Builds a response with one entry per topic, rejected partitions first. */

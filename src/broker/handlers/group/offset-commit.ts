@@ -6,7 +6,7 @@ import {
   offsetCommitResponse,
 } from '../../../protocol/messages/offset-commit.ts';
 import type { Encodable } from '../../../protocol/schema.ts';
-import { admitCommits, committed } from './admit-commits.ts';
+import { admitCommits, committed, failedTopics } from './admit-commits.ts';
 import { authorizeGroup, type GroupHandlerDeps } from './group-handler-deps.ts';
 
 type Response = Encodable<typeof offsetCommitResponse>;
@@ -19,11 +19,7 @@ export function offsetCommitRow(deps: GroupHandlerDeps): ApiRow {
     response: offsetCommitResponse,
     handle: (request, context) => commit(deps, request, context),
     errorResponse: (request, errorCode) => ({
-      topics: request.topics.map(({ name, topicId, partitions }) => ({
-        name,
-        topicId,
-        partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
-      })),
+      topics: failedTopics(request.topics, errorCode),
     }),
   });
 }

@@ -12,7 +12,7 @@ import {
 } from '../../../protocol/messages/txn-offset-commit.ts';
 import type { Encodable } from '../../../protocol/schema.ts';
 import { authorizeTransactionalId } from '../transaction/transaction-handler-deps.ts';
-import { admitCommits, committed } from './admit-commits.ts';
+import { admitCommits, committed, failedTopics } from './admit-commits.ts';
 import { authorizeGroup, type GroupHandlerDeps } from './group-handler-deps.ts';
 
 type Response = Encodable<typeof txnOffsetCommitResponse>;
@@ -30,11 +30,7 @@ export function txnOffsetCommitRow(deps: GroupHandlerDeps): ApiRow {
       const errorCode = knownError(code, apiVersion);
       return {
         throttleTimeMs: 0,
-        topics: request.topics.map(({ name, topicId, partitions }) => ({
-          name,
-          topicId,
-          partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
-        })),
+        topics: failedTopics(request.topics, errorCode),
       };
     },
   });
