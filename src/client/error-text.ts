@@ -92,3 +92,8 @@ export function toKafkaError(code: number, message?: string | null, concerns?: C
 export function errorOrNull(code: number, message?: string | null): KafkaError | null {
   return code === 0 ? null : toKafkaError(code, message);
 }
+
+/** Throws the error for the code in a response, unless the code means success. */
+export function throwOnError(code: number, message?: string | null): void {
+  if (code !== 0) throw toKafkaError(code, message);
+}

@@ -7,9 +7,8 @@ import {
   describeShareGroupOffsetsRequest,
   describeShareGroupOffsetsResponse,
 } from '../protocol/messages/describe-share-group-offsets.ts';
-import { offsetFetchRequest, offsetFetchResponse } from '../protocol/messages/offset-fetch.ts';
 import { askAllBrokers, type Silence } from './admin/all-brokers.ts';
-import { fetchOffsets } from './admin/committed-offsets.ts';
+import { fetchOffsets, OFFSET_FETCH } from './admin/committed-offsets.ts';
 import {
   classicAssignments,
   consumerAssignments,
@@ -26,7 +25,6 @@ import { mayHaveMembers } from './group-state.ts';
 import { partitionKey, type TopicPartition } from './offsets.ts';
 import { isUnreachable } from './unreachable-error.ts';
 
-const OFFSET_FETCH = api(offsetFetchRequest, offsetFetchResponse);
 const DESCRIBE_SHARE_OFFSETS = api(describeShareGroupOffsetsRequest, describeShareGroupOffsetsResponse);
 /** Earlier versions take a single group. Versions after 9 identify topics by id instead of by name. */
 const FIRST_BATCHED_VERSION = 8;

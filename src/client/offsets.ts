@@ -18,7 +18,7 @@ import { errorText } from './error-text.ts';
 import { isUnreachable, UnreachableError } from './unreachable-error.ts';
 import { isUnreadable } from './unreadable.ts';
 
-const LIST_OFFSETS = api(listOffsetsRequest, listOffsetsResponse);
+export const LIST_OFFSETS = api(listOffsetsRequest, listOffsetsResponse);
 
 /** Special timestamps for offset lookups, such as `OffsetSpec.earliest` and `OffsetSpec.latest`. */
 export const OffsetSpec = {

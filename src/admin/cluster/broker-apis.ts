@@ -1,15 +1,11 @@
 /** The APIs that each broker of a cluster supports, and the versions that this client would use. */
-import { KTS_VERSION } from '../../base/versions.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { BrokerView } from '../../client/cluster/metadata.ts';
-import { toKafkaError } from '../../client/error-text.ts';
-import { api } from '../../network/api.ts';
+import { throwOnError } from '../../client/error-text.ts';
+import { API_VERSIONS, SOFTWARE } from '../../network/client/client-link.ts';
 import type { VersionRange } from '../../network/client/link.ts';
 import { APIS, apiOf } from '../../protocol/apis.ts';
-import { apiVersionsRequest, apiVersionsResponse } from '../../protocol/messages/api-versions.ts';
 import { parseVersions } from '../../protocol/schema.ts';
-
-const API_VERSIONS = api(apiVersionsRequest, apiVersionsResponse);
 
 export interface BrokerApi {
   readonly key: number;
@@ -51,12 +47,11 @@ export async function brokerApis(cluster: ClusterClient): Promise<BrokerApis[]> 
 
 /** Returns the APIs of the given node, or of any connected node. A controller needs a separate client. */
 export async function apisOf(cluster: ClusterClient, node?: number): Promise<BrokerApi[]> {
-  const software = { clientSoftwareName: 'kts', clientSoftwareVersion: KTS_VERSION };
-  const response = await cluster.call(API_VERSIONS, software, {
+  const response = await cluster.call(API_VERSIONS, SOFTWARE, {
     ...(node === undefined ? {} : { node }),
     operation: 'apiVersions',
   });
-  if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
+  throwOnError(response.errorCode);
   const ranges = new Map(
     response.apiKeys.map(({ apiKey, minVersion: min, maxVersion: max }) => [apiKey, { min, max }]),
   );

@@ -1,13 +1,9 @@
 /** Reads and changes the feature levels of a cluster. */
-import { KTS_VERSION } from '../../base/versions.ts';
 import { type FeatureUpdate, updateFeatures } from '../../client/admin/cluster.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { toKafkaError } from '../../client/error-text.ts';
-import { api } from '../../network/api.ts';
+import { throwOnError } from '../../client/error-text.ts';
+import { API_VERSIONS, SOFTWARE } from '../../network/client/client-link.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { apiVersionsRequest, apiVersionsResponse } from '../../protocol/messages/api-versions.ts';
-
-const API_VERSIONS = api(apiVersionsRequest, apiVersionsResponse);
 
 export interface FeatureLevel {
   readonly name: string;
@@ -26,10 +22,9 @@ export interface FeatureLevels {
 
 /** Returns the levels as reported by `node`, or by any node. */
 export async function featureLevels(cluster: ClusterClient, node?: number): Promise<FeatureLevels> {
-  const software = { clientSoftwareName: 'kts', clientSoftwareVersion: KTS_VERSION };
   const options = { operation: 'describeFeatures', ...(node === undefined ? {} : { node }) };
-  const response = await cluster.call(API_VERSIONS, software, options);
-  if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
+  const response = await cluster.call(API_VERSIONS, SOFTWARE, options);
+  throwOnError(response.errorCode);
   const finalized = new Map(response.finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]));
   const features = response.supportedFeatures.map(({ name, minVersion, maxVersion }) => {
     return { name, minSupported: minVersion, maxSupported: maxVersion, finalized: finalized.get(name) ?? 0 };

@@ -3,7 +3,7 @@
 import { compareNames } from '../../base/sorted.ts';
 import { askAllBrokers } from '../../client/admin/all-brokers.ts';
 import type { CallOptions } from '../../client/cluster/cluster-client.ts';
-import { toKafkaError } from '../../client/error-text.ts';
+import { throwOnError } from '../../client/error-text.ts';
 import { api } from '../../network/api.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
@@ -46,7 +46,7 @@ export async function pushedMetrics(
 
   async function describe(options: CallOptions): Promise<readonly DescribedClient[]> {
     const response = await cluster.call(DESCRIBE_CLIENT_METRICS, { clients: [...clients] }, options);
-    if (response.errorCode !== ErrorCode.NONE) throw toKafkaError(response.errorCode);
+    throwOnError(response.errorCode);
     return response.clients;
   }
 }

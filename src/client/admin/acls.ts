@@ -6,11 +6,11 @@ import { deleteAclsRequest, deleteAclsResponse } from '../../protocol/messages/d
 import { describeAclsRequest, describeAclsResponse } from '../../protocol/messages/describe-acls.ts';
 import { ACL_OPERATIONS, PATTERN_TYPES, PERMISSIONS, RESOURCE_TYPES } from '../../security/authorizer/acl.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
-import { errorOrNull, toKafkaError } from '../error-text.ts';
+import { errorOrNull, throwOnError, toKafkaError } from '../error-text.ts';
 
-const DESCRIBE_ACLS = api(describeAclsRequest, describeAclsResponse);
-const CREATE_ACLS = api(createAclsRequest, createAclsResponse);
-const DELETE_ACLS = api(deleteAclsRequest, deleteAclsResponse);
+export const DESCRIBE_ACLS = api(describeAclsRequest, describeAclsResponse);
+export const CREATE_ACLS = api(createAclsRequest, createAclsResponse);
+export const DELETE_ACLS = api(deleteAclsRequest, deleteAclsResponse);
 
 export type AclResourceType = (typeof RESOURCE_TYPES)[number];
 export type AclPatternType = (typeof PATTERN_TYPES)[number];
@@ -89,7 +89,7 @@ export function storedAcl(
 
 export async function describeAcls(cluster: ClusterClient, filter: AclFilter = {}): Promise<Acl[]> {
   const response = await cluster.call(DESCRIBE_ACLS, filterFields(filter), { operation: 'describeAcls' });
-  if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
+  throwOnError(response.errorCode, response.errorMessage);
   return response.resources.flatMap(({ resourceType, resourceName, patternType, acls }) => {
     const resource = resourceOf(resourceType, resourceName, patternType);
     return acls.map((acl) => ({ resource, entry: entryOf(acl) }));

@@ -1,8 +1,7 @@
 /** Cluster administration: nodes, the metadata quorum, features and log directories. */
-import { KTS_VERSION } from '../../base/versions.ts';
 import { api } from '../../network/api.ts';
+import { API_VERSIONS, SOFTWARE } from '../../network/client/client-link.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { apiVersionsRequest, apiVersionsResponse } from '../../protocol/messages/api-versions.ts';
 import { describeClusterRequest, describeClusterResponse } from '../../protocol/messages/describe-cluster.ts';
 import { describeLogDirsRequest, describeLogDirsResponse } from '../../protocol/messages/describe-log-dirs.ts';
 import {
@@ -13,10 +12,9 @@ import {
 import { updateFeaturesRequest, updateFeaturesResponse } from '../../protocol/messages/update-features.ts';
 import type { CallOptions, ClusterClient } from '../cluster/cluster-client.ts';
 import { callController, controllerError } from '../cluster/controller.ts';
-import { toKafkaError } from '../error-text.ts';
+import { throwOnError, toKafkaError } from '../error-text.ts';
 import { type AllBrokersOptions, askAllBrokers } from './all-brokers.ts';
 
-const API_VERSIONS = api(apiVersionsRequest, apiVersionsResponse);
 const DESCRIBE_CLUSTER = api(describeClusterRequest, describeClusterResponse);
 const DESCRIBE_LOG_DIRS = api(describeLogDirsRequest, describeLogDirsResponse);
 const DESCRIBE_QUORUM = api(describeQuorumRequest, describeQuorumResponse);
@@ -136,9 +134,8 @@ export interface Feature {
 }
 
 export async function describeFeatures(cluster: ClusterClient): Promise<Feature[]> {
-  const software = { clientSoftwareName: 'kts', clientSoftwareVersion: KTS_VERSION };
-  const response = await cluster.call(API_VERSIONS, software, { operation: 'describeFeatures' });
-  if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
+  const response = await cluster.call(API_VERSIONS, SOFTWARE, { operation: 'describeFeatures' });
+  throwOnError(response.errorCode);
   const levels = new Map(response.finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]));
   return response.supportedFeatures.map(({ name, minVersion, maxVersion }) => {
     return { name, level: levels.get(name), minSupported: minVersion, maxSupported: maxVersion };
@@ -173,9 +170,9 @@ export async function updateFeatures(
     },
     { operation: 'updateFeatures', codesOf: (r) => [r.errorCode] },
   );
-  if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
+  throwOnError(response.errorCode, response.errorMessage);
   for (const { errorCode, errorMessage } of response.results) {
-    if (errorCode !== 0) throw toKafkaError(errorCode, errorMessage);
+    throwOnError(errorCode, errorMessage);
   }
 }
 
@@ -233,7 +230,7 @@ async function describeLogDirsOf(
   options: CallOptions & { readonly node: number },
 ): Promise<LogDirectory[]> {
   const response = await cluster.call(DESCRIBE_LOG_DIRS, { topics }, options);
-  if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
+  throwOnError(response.errorCode);
   return response.results.map(({ errorCode, logDir, topics, totalBytes, usableBytes, isCordoned }) => ({
     brokerId: options.node,
     path: logDir,

@@ -10,10 +10,10 @@ import { offsetFetchRequest, offsetFetchResponse } from '../../protocol/messages
 import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import type { Coordinators } from '../cluster/coordinator.ts';
-import { toKafkaError } from '../error-text.ts';
+import { throwOnError, toKafkaError } from '../error-text.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
 
-const OFFSET_FETCH = api(offsetFetchRequest, offsetFetchResponse);
+export const OFFSET_FETCH = api(offsetFetchRequest, offsetFetchResponse);
 const OFFSET_COMMIT = api(offsetCommitRequest, offsetCommitResponse);
 const OFFSET_DELETE = api(offsetDeleteRequest, offsetDeleteResponse);
 
@@ -196,6 +196,6 @@ export async function deleteOffsets(
       ...(deadline === undefined ? {} : { deadline }),
     },
   );
-  if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
+  throwOnError(response.errorCode);
   return outcomes(response.topics);
 }

@@ -13,9 +13,9 @@ import {
 } from '../../protocol/messages/list-config-resources.ts';
 import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
-import { toKafkaError } from '../error-text.ts';
+import { throwOnError, toKafkaError } from '../error-text.ts';
 
-const DESCRIBE_CONFIGS = api(describeConfigsRequest, describeConfigsResponse);
+export const DESCRIBE_CONFIGS = api(describeConfigsRequest, describeConfigsResponse);
 const INCREMENTAL_ALTER_CONFIGS = api(incrementalAlterConfigsRequest, incrementalAlterConfigsResponse);
 
 /** A controller writes one record per change, and at most 10,000 records per request. */
@@ -120,7 +120,7 @@ async function describeAt(
     { node, operation: 'describeConfigs' },
   );
   return response.results.map((result) => {
-    if (result.errorCode !== 0) throw toKafkaError(result.errorCode, result.errorMessage);
+    throwOnError(result.errorCode, result.errorMessage);
     return {
       resource: { type: result.resourceType as ResourceType, name: result.resourceName },
       entries: result.configs.map((c) => ({
@@ -225,7 +225,7 @@ export async function listConfigResources(
   const response = await cluster.call(LIST_CONFIG_RESOURCES, types.length === 0 ? {} : { resourceTypes: [...types] }, {
     operation: 'listConfigResources',
   });
-  if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
+  throwOnError(response.errorCode);
   return response.configResources.map(({ resourceName, resourceType }) => {
     return { type: resourceType as ResourceType, name: resourceName };
   });

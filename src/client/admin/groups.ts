@@ -17,14 +17,14 @@ import { listGroupsRequest, listGroupsResponse } from '../../protocol/messages/l
 import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 import type { CallOptions, ClusterClient } from '../cluster/cluster-client.ts';
 import type { Coordinators } from '../cluster/coordinator.ts';
-import { errorOrNull, toKafkaError } from '../error-text.ts';
+import { errorOrNull, throwOnError, toKafkaError } from '../error-text.ts';
 import type { TopicPartition } from '../offsets.ts';
 import { askAllBrokers, type Silence } from './all-brokers.ts';
 
 const LIST_GROUPS = api(listGroupsRequest, listGroupsResponse);
-const DESCRIBE_GROUPS = api(describeGroupsRequest, describeGroupsResponse);
+export const DESCRIBE_GROUPS = api(describeGroupsRequest, describeGroupsResponse);
 const CONSUMER_GROUP_DESCRIBE = api(consumerGroupDescribeRequest, consumerGroupDescribeResponse);
-const LEAVE_GROUP = api(leaveGroupRequest, leaveGroupResponse);
+export const LEAVE_GROUP = api(leaveGroupRequest, leaveGroupResponse);
 const DELETE_GROUPS = api(deleteGroupsRequest, deleteGroupsResponse);
 
 /** An entry in the result of `admin.listGroups`. */
@@ -62,7 +62,7 @@ export async function listGroupsOf(
 ): Promise<ListedGroup[]> {
   const { states = [], types = [] } = filter;
   const result = await cluster.call(LIST_GROUPS, { statesFilter: states, typesFilter: types }, options);
-  if (result.errorCode !== 0) throw toKafkaError(result.errorCode);
+  throwOnError(result.errorCode);
   let groups: ListedGroup[] = result.groups.map((g) => ({
     id: g.groupId,
     protocolType: g.protocolType,
@@ -324,5 +324,5 @@ export async function removeMembers(
     { codeOf: (r) => r.errorCode, operation: 'removeMembersFromConsumerGroup' },
   );
   const code = response.errorCode || (response.members.find(({ errorCode }) => errorCode !== 0)?.errorCode ?? 0);
-  if (code !== 0) throw toKafkaError(code);
+  throwOnError(code);
 }

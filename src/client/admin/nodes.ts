@@ -8,7 +8,7 @@ import {
   unregisterControllerResponse,
 } from '../../protocol/messages/unregister-controller.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
-import { toKafkaError } from '../error-text.ts';
+import { throwOnError } from '../error-text.ts';
 
 const ADD = api(addRaftVoterRequest, addRaftVoterResponse);
 const REMOVE = api(removeRaftVoterRequest, removeRaftVoterResponse);
@@ -17,13 +17,13 @@ const CONTROLLER = api(unregisterControllerRequest, unregisterControllerResponse
 
 export async function unregisterBroker(cluster: ClusterClient, brokerId: number): Promise<void> {
   const response = await cluster.call(BROKER, { brokerId }, { operation: 'unregisterBroker' });
-  if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
+  throwOnError(response.errorCode, response.errorMessage);
 }
 
 /** While a controller is registered, feature levels cannot exceed those that it supported. */
 export async function unregisterController(cluster: ClusterClient, controllerId: number): Promise<void> {
   const response = await cluster.call(CONTROLLER, { controllerId }, { operation: 'unregisterController' });
-  if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
+  throwOnError(response.errorCode, response.errorMessage);
 }
 
 /** A controller listener: its name and address. */
@@ -55,7 +55,7 @@ export async function addVoter(
     },
     { operation: 'addRaftVoter' },
   );
-  if (errorCode !== 0) throw toKafkaError(errorCode, errorMessage);
+  throwOnError(errorCode, errorMessage);
 }
 
 export async function removeVoter(cluster: ClusterClient, { id, directoryId }: Voter): Promise<void> {
@@ -64,5 +64,5 @@ export async function removeVoter(cluster: ClusterClient, { id, directoryId }: V
     { clusterId: null, voterId: id, voterDirectoryId: directoryId },
     { operation: 'removeRaftVoter' },
   );
-  if (errorCode !== 0) throw toKafkaError(errorCode, errorMessage);
+  throwOnError(errorCode, errorMessage);
 }

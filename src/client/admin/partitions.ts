@@ -21,7 +21,7 @@ import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { callController, controllerError } from '../cluster/controller.ts';
 import { askLeaders } from '../cluster/partition-leaders.ts';
-import { errorOrNull, toKafkaError } from '../error-text.ts';
+import { errorOrNull, throwOnError, toKafkaError } from '../error-text.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
 import { groupByTopic } from './committed-offsets.ts';
 
@@ -89,7 +89,7 @@ export async function electLeaders(
       ],
     },
   );
-  if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
+  throwOnError(response.errorCode);
   const found: PlacementOutcomes = new Map();
   for (const { topic, partitionResult } of response.replicaElectionResults) {
     for (const { partitionId, errorCode, errorMessage } of partitionResult) {
@@ -152,7 +152,7 @@ export async function alterReassignments(
     },
     { ...options, operation: 'alterPartitionReassignments' },
   );
-  if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
+  throwOnError(response.errorCode, response.errorMessage);
   const found: PlacementOutcomes = new Map();
   for (const { name, partitions } of response.responses) {
     for (const { partitionIndex, errorCode, errorMessage } of partitions) {

@@ -6,7 +6,7 @@ import {
   describeClientQuotasResponse,
 } from '../../protocol/messages/describe-client-quotas.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
-import { toKafkaError } from '../error-text.ts';
+import { throwOnError } from '../error-text.ts';
 
 const DESCRIBE_CLIENT_QUOTAS = api(describeClientQuotasRequest, describeClientQuotasResponse);
 const ALTER_CLIENT_QUOTAS = api(alterClientQuotasRequest, alterClientQuotasResponse);
@@ -56,7 +56,7 @@ export async function describeClientQuotas(
     { components, strict: true },
     { operation: 'describeClientQuotas' },
   );
-  if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
+  throwOnError(response.errorCode, response.errorMessage);
   return (response.entries ?? []).map(({ entity, values }) => ({
     entity: entity.map(({ entityType, entityName }) => ({ type: entityType as QuotaEntityType, name: entityName })),
     values: new Map(values.map(({ key, value }) => [key, value])),
@@ -84,6 +84,6 @@ export async function alterClientQuotas(
     { operation: 'alterClientQuotas' },
   );
   for (const { errorCode, errorMessage } of response.entries) {
-    if (errorCode !== 0) throw toKafkaError(errorCode, errorMessage);
+    throwOnError(errorCode, errorMessage);
   }
 }

@@ -1,11 +1,7 @@
 /** Asks one broker for the offsets of its own replicas, whether it leads them or follows. */
-import { api } from '../../network/api.ts';
-import { listOffsetsRequest, listOffsetsResponse } from '../../protocol/messages/list-offsets.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
-import { OffsetSpec, partitionKey } from '../offsets.ts';
+import { LIST_OFFSETS, OffsetSpec, partitionKey } from '../offsets.ts';
 import { DEBUGGING_CONSUMER, fetchReplicas } from './replica-fetch.ts';
-
-const LIST_OFFSETS = api(listOffsetsRequest, listOffsetsResponse);
 
 /** An offset is null if the broker did not report it. */
 export interface ReplicaOffsets {

@@ -21,7 +21,7 @@ import {
 } from '../../security/sasl/scram.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { callController } from '../cluster/controller.ts';
-import { toKafkaError } from '../error-text.ts';
+import { throwOnError, toKafkaError } from '../error-text.ts';
 
 const DESCRIBE = api(describeUserScramCredentialsRequest, describeUserScramCredentialsResponse);
 const ALTER = api(alterUserScramCredentialsRequest, alterUserScramCredentialsResponse);
@@ -50,7 +50,7 @@ export async function describeScramCredentials(
   // Null also selects all users, but Apache Kafka throws while it builds an error response for null, and never responds.
   const asked = users.map((name) => ({ name }));
   const response = await cluster.call(DESCRIBE, { users: asked }, { operation: 'describeUserScramCredentials' });
-  if (response.errorCode !== 0) throw toKafkaError(response.errorCode, response.errorMessage);
+  throwOnError(response.errorCode, response.errorMessage);
   return response.results
     .filter(({ errorCode }) => errorCode !== ErrorCode.RESOURCE_NOT_FOUND)
     .map(({ user, errorCode, errorMessage, credentialInfos }) => ({
@@ -108,6 +108,6 @@ export async function alterScramCredentials(
     { operation: 'alterUserScramCredentials', codesOf: (r) => r.results.map((one) => one.errorCode) },
   );
   for (const { errorCode, errorMessage } of response.results) {
-    if (errorCode !== 0) throw toKafkaError(errorCode, errorMessage);
+    throwOnError(errorCode, errorMessage);
   }
 }

@@ -16,7 +16,7 @@ import {
 import { shareGroupDescribeRequest, shareGroupDescribeResponse } from '../../protocol/messages/share-group-describe.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import type { Coordinators } from '../cluster/coordinator.ts';
-import { errorOrNull, toKafkaError } from '../error-text.ts';
+import { errorOrNull, throwOnError, toKafkaError } from '../error-text.ts';
 import type { TopicPartition } from '../offsets.ts';
 import { groupByTopic } from './committed-offsets.ts';
 
@@ -128,7 +128,7 @@ export async function alterShareGroupOffsets(
     { codeOf: ({ errorCode }) => errorCode, operation: 'alterShareGroupOffsets' },
   );
   for (const { errorCode, errorMessage } of [response, ...response.responses.flatMap(({ partitions }) => partitions)]) {
-    if (errorCode !== 0) throw toKafkaError(errorCode, errorMessage);
+    throwOnError(errorCode, errorMessage);
   }
 }
 

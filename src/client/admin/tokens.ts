@@ -17,7 +17,7 @@ import {
   renewDelegationTokenResponse,
 } from '../../protocol/messages/renew-delegation-token.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
-import { toKafkaError } from '../error-text.ts';
+import { throwOnError } from '../error-text.ts';
 
 const CREATE = api(createDelegationTokenRequest, createDelegationTokenResponse);
 const DESCRIBE = api(describeDelegationTokenRequest, describeDelegationTokenResponse);
@@ -60,7 +60,7 @@ export async function createToken(
     owner === undefined ? {} : { ownerPrincipalType: owner.principalType, ownerPrincipalName: owner.principalName };
   const operation = 'createDelegationToken';
   const response = await cluster.call(CREATE, { maxLifetimeMs, renewers, ...ofOwner }, { operation });
-  if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
+  throwOnError(response.errorCode);
   const { tokenId, hmac, principalType, principalName } = response;
   return {
     ...{ tokenId, hmac, renewers },
@@ -82,7 +82,7 @@ export async function describeTokens(
 ): Promise<DelegationToken[]> {
   const operation = 'describeDelegationToken';
   const response = await cluster.call(DESCRIBE, { owners: owners.length === 0 ? null : owners }, { operation });
-  if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
+  throwOnError(response.errorCode);
   return response.tokens.map((token) => ({
     ...token,
     owner: { principalType: token.principalType, principalName: token.principalName },
@@ -96,7 +96,7 @@ export async function describeTokens(
 /** Returns the token's new expiry time in epoch milliseconds. */
 export async function renewToken(cluster: ClusterClient, hmac: Uint8Array, renewPeriodMs: number): Promise<number> {
   const response = await cluster.call(RENEW, { hmac, renewPeriodMs }, { operation: 'renewDelegationToken' });
-  if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
+  throwOnError(response.errorCode);
   return response.expiryTimestampMs;
 }
 
@@ -107,6 +107,6 @@ export async function expireToken(
   expiryTimePeriodMs: number,
 ): Promise<number> {
   const response = await cluster.call(EXPIRE, { hmac, expiryTimePeriodMs }, { operation: 'expireDelegationToken' });
-  if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
+  throwOnError(response.errorCode);
   return response.expiryTimestampMs;
 }

@@ -13,7 +13,7 @@ import { KafkaError, MissingFieldError } from '../../protocol/kafka-error.ts';
 import { type MetadataResponse, metadataRequest, metadataResponse } from '../../protocol/messages/metadata.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { Deadline } from '../../runtime/scheduling/deadline.ts';
-import { toKafkaError } from '../error-text.ts';
+import { throwOnError, toKafkaError } from '../error-text.ts';
 import { Reporter, type ReporterOptions } from '../events/reporter.ts';
 import { type ClientSettings, DEFAULT_SETTINGS } from '../settings.ts';
 import { Telemetry } from '../telemetry/telemetry.ts';
@@ -305,7 +305,7 @@ export class ClusterClient {
       await this.pause(attempt, deadline);
       response = await ask();
     }
-    if (response.errorCode !== 0) throw toKafkaError(response.errorCode);
+    throwOnError(response.errorCode);
     this.metadata.learn(response, topics === null);
     return response;
   }

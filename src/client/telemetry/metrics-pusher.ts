@@ -20,7 +20,7 @@ import {
 } from '../../protocol/messages/push-telemetry.ts';
 import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
-import { toKafkaError } from '../error-text.ts';
+import { throwOnError } from '../error-text.ts';
 import type { ClientMetricSet } from './client-metric-set.ts';
 
 const GET_SUBSCRIPTIONS = api(getTelemetrySubscriptionsRequest, getTelemetrySubscriptionsResponse);
@@ -61,7 +61,7 @@ export class MetricsPusher {
     const about = { deadline, operation: 'getTelemetrySubscriptions' };
     const ask = () => this.#cluster.call(GET_SUBSCRIPTIONS, { clientInstanceId: this.#instanceId }, about);
     const errorCode = await this.#subscribe(ask);
-    if (errorCode !== ErrorCode.NONE) throw toKafkaError(errorCode);
+    throwOnError(errorCode);
     return this.#instanceId;
   }
 

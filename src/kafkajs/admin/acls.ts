@@ -1,16 +1,9 @@
 /** The admin methods for ACLs. kafkajs uses the protocol's numbers and response layout, so these send the requests themselves. */
-import { api } from '../../network/api.ts';
-import { createAclsRequest, createAclsResponse } from '../../protocol/messages/create-acls.ts';
-import { deleteAclsRequest, deleteAclsResponse } from '../../protocol/messages/delete-acls.ts';
-import { describeAclsRequest, describeAclsResponse } from '../../protocol/messages/describe-acls.ts';
+import { CREATE_ACLS, DELETE_ACLS, DESCRIBE_ACLS } from '../../client/admin/acls.ts';
 import type { Connection } from '../connection/connection.ts';
 import { ensure } from '../convert-error.ts';
 import { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } from '../enums.ts';
 import type { AclFilter, Admin, DeleteAclResponse, DescribeAclResponse } from '../types/admin.ts';
-
-const CREATE_ACLS = api(createAclsRequest, createAclsResponse);
-const DESCRIBE_ACLS = api(describeAclsRequest, describeAclsResponse);
-const DELETE_ACLS = api(deleteAclsRequest, deleteAclsResponse);
 
 const NAMES = ['principal', 'host', 'resourceName'] as const;
 const ENUMS = [

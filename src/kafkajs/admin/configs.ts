@@ -1,17 +1,13 @@
 /** The admin methods for configs. kafkajs returns whole responses and replaces all configs, so these send the requests themselves. */
+import { DESCRIBE_CONFIGS } from '../../client/admin/configs.ts';
 import { api } from '../../network/api.ts';
 import { alterConfigsRequest, alterConfigsResponse } from '../../protocol/messages/alter-configs.ts';
-import {
-  type DescribeConfigsResponse,
-  describeConfigsRequest,
-  describeConfigsResponse,
-} from '../../protocol/messages/describe-configs.ts';
+import type { DescribeConfigsResponse } from '../../protocol/messages/describe-configs.ts';
 import type { Connection } from '../connection/connection.ts';
 import { ensure } from '../convert-error.ts';
 import { ConfigResourceTypes, ConfigSource } from '../enums.ts';
 import type { Admin, ConfigEntries, ResourceConfigQuery } from '../types/admin.ts';
 
-const DESCRIBE_CONFIGS = api(describeConfigsRequest, describeConfigsResponse);
 const ALTER_CONFIGS = api(alterConfigsRequest, alterConfigsResponse);
 
 function checkEach<T>(

@@ -1,11 +1,14 @@
 /** The admin methods that list, describe and delete groups. */
-import { deleteGroup, describeGroup as describeAnyGroup, listGroups } from '../../client/admin/groups.ts';
+import {
+  DESCRIBE_GROUPS,
+  deleteGroup,
+  describeGroup as describeAnyGroup,
+  listGroups,
+} from '../../client/admin/groups.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
-import { api } from '../../network/api.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { describeGroupsRequest, describeGroupsResponse } from '../../protocol/messages/describe-groups.ts';
 import type { Connection } from '../connection/connection.ts';
 import { AssignerProtocol } from '../consumer/assigner-protocol.ts';
 import { assignmentOf } from '../consumer/assigners.ts';
@@ -13,7 +16,6 @@ import { checkCodes, ensure, protocolError } from '../convert-error.ts';
 import { KafkaJSDeleteGroupsError } from '../errors.ts';
 import type { Admin, ConsumerGroupState, GroupDescription } from '../types/admin.ts';
 
-const DESCRIBE_GROUPS = api(describeGroupsRequest, describeGroupsResponse);
 /** Later versions return an error for an unknown group, instead of the state `Dead`. */
 const LAST_VERSION_WITH_DEAD = 5;
 

@@ -1,15 +1,13 @@
 /** The admin methods for the offsets of topics and of groups. */
 
-import { commitOffsets } from '../../client/admin/committed-offsets.ts';
+import { commitOffsets, OFFSET_FETCH } from '../../client/admin/committed-offsets.ts';
 import { deleteRecords } from '../../client/admin/partitions.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
 import { mayHaveMembers } from '../../client/group-state.ts';
 import { OffsetSpec, partitionKey, requireOffsets } from '../../client/offsets.ts';
-import { api } from '../../network/api.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { offsetFetchRequest, offsetFetchResponse } from '../../protocol/messages/offset-fetch.ts';
 import type { Connection } from '../connection/connection.ts';
 import {
   checkCodes,
@@ -31,7 +29,6 @@ import type { Admin, FetchOffsetsPartition, SeekEntry } from '../types/admin.ts'
 import type { Logger } from '../types/config.ts';
 import { describeGroup } from './groups.ts';
 
-const OFFSET_FETCH = api(offsetFetchRequest, offsetFetchResponse);
 /** Later versions identify topics by id. */
 const LAST_VERSION_WITH_NAMES = 9;
 

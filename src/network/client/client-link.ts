@@ -16,8 +16,9 @@ import { type Link, LinkError, type LinkOptions, type NodeIdentity, reasonOf, ty
 import { LinkTraffic } from './link-traffic.ts';
 import { SaslSession } from './sasl-session.ts';
 
-const API_VERSIONS = api(apiVersionsRequest, apiVersionsResponse);
-const SOFTWARE_NAME = 'kts';
+export const API_VERSIONS = api(apiVersionsRequest, apiVersionsResponse);
+/** How kts identifies itself in an ApiVersions request. */
+export const SOFTWARE = { clientSoftwareName: 'kts', clientSoftwareVersion: KTS_VERSION };
 
 /** The SASL requests. All other requests wait for them during re-authentication. */
 const LOG_IN: ReadonlySet<number> = new Set([ApiKey.SaslHandshake, ApiKey.SaslAuthenticate]);
@@ -156,7 +157,7 @@ export class ClientLink implements Link {
    */
   async #negotiateVersions(timeoutMs: number, expected: NodeIdentity | undefined): Promise<void> {
     const own = API_VERSIONS.request.validVersions?.max ?? 0;
-    const value = { clientSoftwareName: SOFTWARE_NAME, clientSoftwareVersion: KTS_VERSION, ...expected };
+    const value = { ...SOFTWARE, ...expected };
     const frame = await this.#exchange(API_VERSIONS, own, value, timeoutMs);
     // In every version the error code is the first field after the correlation id.
     let code = frame.readInt16BE(4);

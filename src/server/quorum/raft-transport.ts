@@ -4,16 +4,15 @@
  */
 import type { Backoff } from '../../base/backoff.ts';
 import type { Logger } from '../../base/logger.ts';
-import { KTS_VERSION } from '../../base/versions.ts';
 import { addressText } from '../../network/address.ts';
 import { type Api, api } from '../../network/api.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
+import { API_VERSIONS, SOFTWARE } from '../../network/client/client-link.ts';
 import { type Link, LinkError } from '../../network/client/link.ts';
 import type { LinkTraffic } from '../../network/client/link-traffic.ts';
 import { NetworkClient } from '../../network/client/network-client.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { addRaftVoterRequest, addRaftVoterResponse } from '../../protocol/messages/add-raft-voter.ts';
-import { apiVersionsRequest, apiVersionsResponse } from '../../protocol/messages/api-versions.ts';
 import { beginQuorumEpochRequest, beginQuorumEpochResponse } from '../../protocol/messages/begin-quorum-epoch.ts';
 import { endQuorumEpochRequest, endQuorumEpochResponse } from '../../protocol/messages/end-quorum-epoch.ts';
 import { fetchRequest, fetchResponse } from '../../protocol/messages/fetch.ts';
@@ -48,7 +47,6 @@ const FETCH = api(fetchRequest, fetchResponse);
 const SNAPSHOT = api(fetchSnapshotRequest, fetchSnapshotResponse);
 const ADD_VOTER = api(addRaftVoterRequest, addRaftVoterResponse);
 const REMOVE_VOTER = api(removeRaftVoterRequest, removeRaftVoterResponse);
-const API_VERSIONS = api(apiVersionsRequest, apiVersionsResponse);
 const UPDATE_VOTER = api(updateRaftVoterRequest, updateRaftVoterResponse);
 const RECONNECT_BACKOFF: Backoff = { firstMs: 20, maxMs: 200 };
 
@@ -104,8 +102,7 @@ export class RaftLinks implements RaftTransport {
   }
 
   async kraftVersionsOf(address: NodeAddress, timeoutMs: number) {
-    const software = { clientSoftwareName: 'kts', clientSoftwareVersion: KTS_VERSION };
-    const response = await call(await this.#linkTo(address), API_VERSIONS, software, timeoutMs);
+    const response = await call(await this.#linkTo(address), API_VERSIONS, SOFTWARE, timeoutMs);
     const range = response?.supportedFeatures.find(({ name }) => name === 'kraft.version');
     return range === undefined ? null : { min: range.minVersion, max: range.maxVersion };
   }

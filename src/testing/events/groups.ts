@@ -1,4 +1,5 @@
 /** Forces rebalances and evicts members. Both happen in the coordinator, so that clients get the usual responses. */
+import { LEAVE_GROUP } from '../../client/admin/groups.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
 import { toKafkaError } from '../../client/error-text.ts';
@@ -15,7 +16,6 @@ import {
   consumerGroupHeartbeatRequest,
   consumerGroupHeartbeatResponse,
 } from '../../protocol/messages/consumer-group-heartbeat.ts';
-import { leaveGroupRequest, leaveGroupResponse } from '../../protocol/messages/leave-group.ts';
 import {
   shareGroupHeartbeatRequest,
   shareGroupHeartbeatResponse,
@@ -31,7 +31,6 @@ import { notFoundError, stateError } from '../errors.ts';
 import { NotYet, type TestNodes } from '../nodes/test-nodes.ts';
 import { coordinatorPartition, runningLeader } from './leaders.ts';
 
-const LEAVE_GROUP = api(leaveGroupRequest, leaveGroupResponse);
 const CONSUMER_HEARTBEAT = api(consumerGroupHeartbeatRequest, consumerGroupHeartbeatResponse);
 const SHARE_HEARTBEAT = api(shareGroupHeartbeatRequest, shareGroupHeartbeatResponse);
 const STREAMS_HEARTBEAT = api(streamsGroupHeartbeatRequest, streamsGroupHeartbeatResponse);

@@ -3,15 +3,14 @@
  * there is a definite result or its deadline passes. With `transaction.version` 2 (KIP-890), brokers take over most of
  * them.
  */
-import { KTS_VERSION } from '../../../base/versions.ts';
 import { type Api, api } from '../../../network/api.ts';
+import { API_VERSIONS, SOFTWARE } from '../../../network/client/client-link.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { addOffsetsToTxnRequest, addOffsetsToTxnResponse } from '../../../protocol/messages/add-offsets-to-txn.ts';
 import {
   addPartitionsToTxnRequest,
   addPartitionsToTxnResponse,
 } from '../../../protocol/messages/add-partitions-to-txn.ts';
-import { apiVersionsRequest, apiVersionsResponse } from '../../../protocol/messages/api-versions.ts';
 import { endTxnRequest, endTxnResponse } from '../../../protocol/messages/end-txn.ts';
 import { initProducerIdRequest, initProducerIdResponse } from '../../../protocol/messages/init-producer-id.ts';
 import { txnOffsetCommitRequest, txnOffsetCommitResponse } from '../../../protocol/messages/txn-offset-commit.ts';
@@ -26,7 +25,6 @@ import type { TopicPartition } from '../../offsets.ts';
 import type { ProducerIdentity } from '../sender/producer-ids.ts';
 import { classifyErrorCode } from './transaction-error.ts';
 
-const API_VERSIONS = api(apiVersionsRequest, apiVersionsResponse);
 const INIT_PRODUCER_ID = api(initProducerIdRequest, initProducerIdResponse);
 const ADD_PARTITIONS = api(addPartitionsToTxnRequest, addPartitionsToTxnResponse);
 const ADD_OFFSETS = api(addOffsetsToTxnRequest, addOffsetsToTxnResponse);
@@ -103,8 +101,7 @@ export class TransactionRequests {
   }
 
   async #learnVersion(deadline: Deadline): Promise<void> {
-    const software = { clientSoftwareName: 'kts', clientSoftwareVersion: KTS_VERSION };
-    const { finalizedFeatures } = await this.#cluster.call(API_VERSIONS, software, {
+    const { finalizedFeatures } = await this.#cluster.call(API_VERSIONS, SOFTWARE, {
       deadline,
       operation: 'initTransactions',
     });
