@@ -19,7 +19,7 @@ import type { Coordinators } from '../client/cluster/coordinator.ts';
 import { toKafkaError } from '../client/error-text.ts';
 import { partitionKey, type TopicPartition } from '../client/offsets.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
-import { KafkaError } from '../protocol/kafka-error.ts';
+import { hasErrorCode, KafkaError } from '../protocol/kafka-error.ts';
 import { type ListingOptions, listFromCoordinators } from './completeness/coordinator-listing.ts';
 import type { Gap, Listing } from './completeness/gap.ts';
 import { partitionGap } from './completeness/offset-lookup.ts';
@@ -89,7 +89,7 @@ async function partitionsOf({ cluster, coordinators }: TransactionsClient, id: s
     const { partitions } = await describeTransaction(cluster, coordinators, id);
     return new Set(partitions.map(({ topic, partition }) => partitionKey(topic, partition)));
   } catch (error) {
-    const isGone = error instanceof KafkaError && error.code === ErrorCode.TRANSACTIONAL_ID_NOT_FOUND;
+    const isGone = hasErrorCode(error, ErrorCode.TRANSACTIONAL_ID_NOT_FOUND);
     if (isGone) return new Set();
     throw error;
   }

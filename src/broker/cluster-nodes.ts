@@ -1,7 +1,8 @@
 /** Describes brokers and partitions for Metadata and DescribeCluster, as seen from one listener. */
 import { mapInSteps, type Steps, sortInSteps } from '../base/steps.ts';
-import { LOST_DIR, MIGRATING_DIR, UNASSIGNED_DIR, type Uuid } from '../base/uuid.ts';
+import { MIGRATING_DIR } from '../base/uuid.ts';
 import type { BrokerRegistration, MetadataImage, PartitionImage } from '../metadata/image.ts';
+import { isOnlineDirectory } from '../metadata/partition.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 
 /** Returns a broker's address on a listener, or undefined if the broker has no such listener. */
@@ -24,15 +25,8 @@ function offlineReplicas(image: MetadataImage, partition: PartitionImage, listen
   return partition.replicas.filter((id, i) => {
     const broker = image.brokers.get(id);
     if (!broker || broker.fenced || !endpointOf(broker, listenerName)) return true;
-    return !isOnline(broker, partition.directories[i] ?? MIGRATING_DIR);
+    return !isOnlineDirectory(broker, partition.directories[i] ?? MIGRATING_DIR);
   });
-}
-
-/** A broker lists its online directories when it registers. A replica with no assigned directory counts as online. */
-function isOnline(broker: BrokerRegistration, directory: Uuid): boolean {
-  if (directory === UNASSIGNED_DIR || directory === MIGRATING_DIR) return true;
-  if (directory === LOST_DIR) return false;
-  return broker.logDirs.length === 0 || broker.logDirs.includes(directory);
 }
 
 export interface PartitionResponse {

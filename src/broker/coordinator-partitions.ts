@@ -6,7 +6,7 @@ import type { AppendedBatch, PartitionLoader, PartitionWriter } from '../coordin
 import { COORDINATOR_ORIGIN } from '../protocol/batch/append-origin.ts';
 import { forEachBatch, nextOffsetAt } from '../protocol/batch/batch.ts';
 import { ErrorCode, errorName } from '../protocol/error-codes.ts';
-import { KafkaError } from '../protocol/kafka-error.ts';
+import { hasErrorCode, KafkaError } from '../protocol/kafka-error.ts';
 import type { Timers } from '../runtime/runtime.ts';
 import { nextTurn, pause } from '../runtime/scheduling/deadline.ts';
 import type { Partition } from './partition/partition.ts';
@@ -131,7 +131,7 @@ export class CoordinatorPartitions implements PartitionWriter {
       try {
         return await committed(partition, lastOffset);
       } catch (error) {
-        const isRejected = error instanceof KafkaError && error.code === ErrorCode.KAFKA_STORAGE_ERROR;
+        const isRejected = hasErrorCode(error, ErrorCode.KAFKA_STORAGE_ERROR);
         if (!isRejected || !partition.isLeader) throw error;
       }
       await pause({ timers: this.#timers }, FULL_DISK_RETRY_MS, { unref: true });

@@ -17,7 +17,7 @@ import type { MetadataLoader } from '../metadata/loader.ts';
 import { encodeRecords, type MetadataRecord } from '../metadata/records.ts';
 import { reportedSettings } from '../metadata/reported-settings.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
-import { KafkaError, ProtocolError } from '../protocol/kafka-error.ts';
+import { hasErrorCode, KafkaError, ProtocolError } from '../protocol/kafka-error.ts';
 import {
   type CommittedBatch,
   type LeaderAndEpoch,
@@ -226,7 +226,7 @@ export class Controller implements RaftListener {
       return true;
     } catch (error) {
       // The records were rejected only for their size, before the state or the log changed.
-      if (error instanceof KafkaError && error.code === ErrorCode.RECORD_LIST_TOO_LARGE) throw error;
+      if (hasErrorCode(error, ErrorCode.RECORD_LIST_TOO_LARGE)) throw error;
       this.#logger.error(`${name}: failed to write; giving up leadership of epoch ${epoch}`, error);
       this.#renounce('an append failed');
       this.#options.raft.resign(epoch);

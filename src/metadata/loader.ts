@@ -3,6 +3,7 @@
  * image is never rolled back. Publishers are called in registration order, and a new publisher first receives the
  * current image.
  */
+import { getOrCreate } from '../base/maps.ts';
 import type { CommittedBatch, LeaderAndEpoch, RaftListener, SnapshotReader } from '../raft/raft-client.ts';
 import { MetadataDelta } from './delta.ts';
 import { EMPTY_IMAGE, type MetadataImage, type PartitionImage } from './image.ts';
@@ -175,8 +176,7 @@ export function deltaBetween(before: MetadataImage, after: MetadataImage): Metad
   for (const [key, configs] of before.configs) {
     for (const name of configs.keys()) {
       if (after.configs.get(key)?.has(name)) continue;
-      const changes = delta.configs.get(key) ?? new Map<string, string | null>();
-      delta.configs.set(key, changes.set(name, null));
+      getOrCreate(delta.configs, key, () => new Map()).set(name, null);
     }
   }
   for (const name of before.features.keys()) if (!after.features.has(name)) delta.features.set(name, 0);

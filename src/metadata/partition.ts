@@ -4,9 +4,9 @@
  * leader increments the leader epoch, even if the leader stays the same.
  */
 import { assert } from '../base/assert.ts';
-import { MIGRATING_DIR, type Uuid } from '../base/uuid.ts';
+import { LOST_DIR, MIGRATING_DIR, UNASSIGNED_DIR, type Uuid } from '../base/uuid.ts';
 import type { PartitionChangeRecord, PartitionRecord } from '../protocol/records/metadata.ts';
-import type { PartitionImage } from './image.ts';
+import type { BrokerRegistration, PartitionImage } from './image.ts';
 import { type MetadataRecord, partitionVersion } from './records.ts';
 import { sharedBrokerIds, sharedDirectories } from './shared-lists.ts';
 
@@ -92,4 +92,15 @@ export function partitionToRecord(topicId: Uuid, partition: PartitionImage, meta
 
 export function isReassigning(partition: PartitionImage): boolean {
   return partition.adding.length > 0 || partition.removing.length > 0;
+}
+
+/**
+ * A broker lists its online directories when it registers. A replica whose directory is UNASSIGNED or MIGRATING counts
+ * as online.
+ */
+export function isOnlineDirectory(broker: BrokerRegistration | undefined, directory: Uuid): boolean {
+  if (directory === UNASSIGNED_DIR || directory === MIGRATING_DIR) return true;
+  if (broker === undefined || directory === LOST_DIR) return false;
+  // Older brokers do not report their directories, which then count as online.
+  return broker.logDirs.length === 0 || broker.logDirs.includes(directory);
 }

@@ -7,6 +7,7 @@ import { BrokerConfig } from '../config/broker-config.ts';
 import { configReport } from '../config/config-report.ts';
 import { CONTROLLER_ONLY_KEYS } from '../config/keys/controller-keys.ts';
 import { resolveProviders } from '../config/sources/config-providers.ts';
+import { isFree } from '../runtime/net/free-address.ts';
 import { nodeProcesses } from '../runtime/process/processes.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 import { META_PROPERTIES } from '../storage/file-names.ts';
@@ -56,7 +57,7 @@ export async function startEmbeddedNode(options: EmbeddedNodeOptions): Promise<E
   const { dataDirectory, port, controllerPort, overrides, runtime, logger, hostname, onFatal } = options;
   // `localhost` may resolve to either address. Both belong to one listener, so that its settings apply to both, unless
   // the properties configure the second one by its name.
-  const hasIpv6 = port !== 0 && (await hasIpv6Loopback(runtime));
+  const hasIpv6 = port !== 0 && (await isFree({ host: '::1', port: 0 }, runtime));
   const ipv6 = hasIpv6 && [...(overrides ?? [])].some((entry) => /\blocal6\b/i.test(entry.join('=')));
   const defaults = embeddedProperties(dataDirectory, { port, controllerPort, ipv6 }, overrides);
   const world = { env: nodeProcesses.env, files: runtime.files };
@@ -92,16 +93,6 @@ export async function startEmbeddedNode(options: EmbeddedNodeOptions): Promise<E
     parts: () => node.parts(),
     stop: () => node.stop(),
   };
-}
-
-async function hasIpv6Loopback(runtime: Runtime): Promise<boolean> {
-  try {
-    const listener = await runtime.sockets.listen({ host: '::1', port: 0 }, (connection) => connection.destroy());
-    await listener.close();
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 /** Creates a directory for a node whose data is removed when it stops. */

@@ -13,7 +13,6 @@ import type { Operation } from '../../src/controller/operation.ts';
 import { alterPartition } from '../../src/controller/partitions/alter-partition.ts';
 import { assignReplicasToDirs } from '../../src/controller/partitions/assign-directories.ts';
 import { electLeaders, electPreferredLeaders, electUncleanLeaders } from '../../src/controller/partitions/elections.ts';
-import { isOnlineDirectory } from '../../src/controller/partitions/leadership.ts';
 import { alterPartitionReassignments } from '../../src/controller/partitions/reassignments.ts';
 import { createTopics } from '../../src/controller/topics/create-topics.ts';
 import { ELIGIBLE_LEADER_REPLICAS_VERSION } from '../../src/metadata/features.ts';
@@ -25,6 +24,7 @@ import {
   RECOVERING,
   replicaDirectory,
 } from '../../src/metadata/image.ts';
+import { isOnlineDirectory } from '../../src/metadata/partition.ts';
 import { fc } from '../support/fast-check.ts';
 import { directoryOf, Harness, settle } from './harness.ts';
 

@@ -7,7 +7,7 @@ import { describeClientQuotas, QUOTA_ENTITIES, type QuotaEntityPart } from '../.
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
+import { hasErrorCode } from '../../protocol/kafka-error.ts';
 import type { ClusterFile, Configs } from './cluster-file.ts';
 
 export const BROKER_DEFAULTS = { type: ResourceType.broker, name: '' } as const;
@@ -76,7 +76,7 @@ async function readAcls(cluster: ClusterClient): Promise<Acl[] | undefined> {
   try {
     return await describeAcls(cluster);
   } catch (error) {
-    if (error instanceof KafkaError && error.code === ErrorCode.SECURITY_DISABLED) return undefined;
+    if (hasErrorCode(error, ErrorCode.SECURITY_DISABLED)) return undefined;
     throw error;
   }
 }

@@ -11,7 +11,7 @@ import {
   describeClientMetricsRequest,
   describeClientMetricsResponse,
 } from '../../protocol/extensions/describe-client-metrics.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
+import { hasErrorCode } from '../../protocol/kafka-error.ts';
 import { type MetricPoint, pushedPoints } from '../../protocol/otlp/reader.ts';
 import type { AdminClient } from '../admin-client.ts';
 
@@ -37,7 +37,7 @@ export async function pushedMetrics(
     try {
       return await describe(options);
     } catch (error) {
-      if (error instanceof KafkaError && error.code === ErrorCode.UNSUPPORTED_VERSION) return null;
+      if (hasErrorCode(error, ErrorCode.UNSUPPORTED_VERSION)) return null;
       throw error;
     }
   });

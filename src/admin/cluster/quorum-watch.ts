@@ -3,7 +3,7 @@ import { describeQuorum } from '../../client/admin/cluster.ts';
 import type { CallOptions, ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { waitAtMost } from '../../client/wait-at-most.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
+import { hasErrorCode } from '../../protocol/kafka-error.ts';
 import type { Deadline } from '../../runtime/scheduling/deadline.ts';
 import { causeOfError, type Gap } from '../completeness/gap.ts';
 
@@ -89,7 +89,7 @@ export class QuorumWatch {
   }
 
   #failure(error: unknown, broker: number | undefined): Gap | null {
-    this.#isAbsent = error instanceof KafkaError && error.code === ErrorCode.UNSUPPORTED_VERSION;
+    this.#isAbsent = hasErrorCode(error, ErrorCode.UNSUPPORTED_VERSION);
     if (this.#isAbsent || this.#cluster.isClosed) return null;
     const cause = causeOfError(error);
     return { what: 'quorum', ...cause, ...(cause.reason === 'unreachable' && { broker }) };

@@ -8,7 +8,7 @@ import { tryJson } from '../../base/try-json.ts';
 import { type HttpResponse, httpRequest } from '../../runtime/net/http-client.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
-import { rawJSON } from '../records/values/number.ts';
+import { keepDigits } from '../records/values/number.ts';
 import { redactor } from './secrets.ts';
 import type { ConnectorAdminOptions } from './types.ts';
 
@@ -44,8 +44,6 @@ export function segment(name: string): string {
 }
 
 function parseJson(text: string, isExact = false): unknown {
-  const keepDigits = (_: string, value: unknown, context?: { source: string }) =>
-    typeof value === 'number' && context !== undefined ? rawJSON(context.source) : value;
   return tryJson(text, isExact ? keepDigits : undefined);
 }
 

@@ -14,7 +14,7 @@ import { custom, listOf, type OptionTable } from '../../client/options/option.ts
 import { isUnreadable } from '../../client/unreadable.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
+import { hasErrorCode, type KafkaError } from '../../protocol/kafka-error.ts';
 import { isIndex, isPartition } from '../option-checks.ts';
 import type { GroupsClient, TopicSelection } from './groups.ts';
 
@@ -101,7 +101,7 @@ async function checkInactive(client: ResetClient, group: string): Promise<void> 
     const state = await client.keeper.stateOf(client, group);
     if (mayHaveMembers({ state })) throw new PlanRejected({ outcome: 'group is active', group, state });
   } catch (error) {
-    if (!(error instanceof KafkaError && error.code === ErrorCode.GROUP_ID_NOT_FOUND)) throw error;
+    if (!hasErrorCode(error, ErrorCode.GROUP_ID_NOT_FOUND)) throw error;
   }
 }
 

@@ -1,5 +1,5 @@
 /** Finds the limits of a balance plan: what it could not measure, may not change, or makes worse. */
-import { counted } from '../../base/plural.ts';
+import { counted, plural } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
 import type { LogDirectory } from '../../client/admin/cluster.ts';
 import type { TargetBroker } from './layout.ts';
@@ -44,7 +44,7 @@ const idsOf = (brokers: readonly TargetBroker[]) => brokers.map(({ id }) => id);
 
 function about(kind: BalanceWarning['kind'], ids: readonly number[], text: (names: string) => string) {
   const brokers = [...new Set(ids)].sort((a, b) => a - b);
-  const message = text(`broker${brokers.length === 1 ? '' : 's'} ${brokers.join(', ')}`);
+  const message = text(`broker${plural(brokers.length)} ${brokers.join(', ')}`);
   return brokers.length === 0 ? [] : [{ kind, brokers, message }];
 }
 

@@ -1,4 +1,5 @@
 /** The planner's steps that even out the preferred leaders. */
+import { getOrCreate } from '../../base/maps.ts';
 import type { ByteTarget } from './even-replicas.ts';
 import {
   inTurns,
@@ -67,8 +68,7 @@ class Handovers {
 
   #record(partition: LayoutPartition, operation: 'add' | 'delete'): void {
     const [leader, ...followers] = partition.replicas as [LayoutBroker, ...LayoutBroker[]];
-    const byFollower = this.byLeader.get(leader) ?? new Map<LayoutBroker, Set<LayoutPartition>>();
-    this.byLeader.set(leader, byFollower);
+    const byFollower = getOrCreate(this.byLeader, leader, () => new Map());
     for (const follower of followers) {
       const partitions = byFollower.get(follower) ?? new Set();
       partitions[operation](partition);

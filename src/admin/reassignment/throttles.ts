@@ -6,7 +6,7 @@ import { inSetOrder, numbersInSetOrder } from '../../base/java/order.ts';
 import { alterConfigs, alterEach, type ConfigChange, type Resource, ResourceType } from '../../client/admin/configs.ts';
 import type { OngoingReassignment } from '../../client/admin/partitions.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
+import { hasErrorCode } from '../../protocol/kafka-error.ts';
 import type { AdminClient } from '../admin-client.ts';
 import { describeEntityConfigs, entityNames } from '../configs/configs.ts';
 import { partitionText } from '../topics/partition-list.ts';
@@ -166,7 +166,7 @@ export async function removeThrottles(
 
 /** A deleted topic has no throttles left to remove. */
 export function isDeletedTopic(error: unknown): boolean {
-  return error instanceof KafkaError && error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  return hasErrorCode(error, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
 }
 
 /**

@@ -2,6 +2,7 @@
  * Follows the partitions of `__remote_log_metadata` that hold the events of some user partitions. Each read continues
  * where the previous one ended. A partition that was not read to its high watermark yields a reason, never its segments.
  */
+import { getOrCreate } from '../../base/maps.ts';
 import { serially } from '../../base/serially.ts';
 import { fetchReplicas } from '../../client/admin/replica-fetch.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -160,8 +161,7 @@ function replay(shard: Shard, bytes: Uint8Array): boolean {
       if (event !== undefined && event.type !== 'partitionDelete') {
         const { id, partition } = event.value.remoteLogSegmentId.topicIdPartition;
         const key = partitionKey(id, partition);
-        const log = logs.get(key) ?? new RemoteSegments();
-        logs.set(key, log);
+        const log = getOrCreate(logs, key, () => new RemoteSegments());
         log.apply(event);
       }
       shard.offset = record.offset + 1;

@@ -1,4 +1,5 @@
 /** WriteTxnMarkers: a transaction coordinator completes transactions in partitions that this broker leads. */
+import { getOrCreate } from '../../base/maps.ts';
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import {
   type WriteTxnMarkersRequest,
@@ -50,11 +51,9 @@ function partitionsOf({ topics }: RequestedMarker): Omit<MarkerResult, 'errorCod
 function buildResponse(request: WriteTxnMarkersRequest, results: readonly (readonly MarkerResult[])[]): Response {
   const byProducer = new Map<number, Map<string, Map<number, number>>>();
   for (const [i, { producerId }] of request.markers.entries()) {
-    const topics = byProducer.get(producerId) ?? new Map<string, Map<number, number>>();
-    byProducer.set(producerId, topics);
+    const topics = getOrCreate(byProducer, producerId, () => new Map());
     for (const { topic, partition, errorCode } of results[i] ?? []) {
-      const partitions = topics.get(topic) ?? new Map<number, number>();
-      topics.set(topic, partitions.set(partition, errorCode));
+      getOrCreate(topics, topic, () => new Map()).set(partition, errorCode);
     }
   }
   return {

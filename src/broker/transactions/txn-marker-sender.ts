@@ -3,6 +3,7 @@
  * partitions are written in process. One request per remote broker is in flight at a time; markers that arrive
  * meanwhile are batched into the next.
  */
+import { getOrCreate } from '../../base/maps.ts';
 import type { EndMarker, MarkerSender, PartitionMarkerResult } from '../../coordinator/transaction/marker-sender.ts';
 import type { TopicPartitions } from '../../coordinator/transaction/transaction-metadata.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
@@ -55,11 +56,7 @@ export class TxnMarkerSender implements MarkerSender {
     const topics = this.#options.image().topics;
     const byLeader = new Map<number, TopicPartition[]>();
     const results: PartitionMarkerResult[] = [];
-    const led = (leader: number): TopicPartition[] => {
-      const known = byLeader.get(leader) ?? [];
-      byLeader.set(leader, known);
-      return known;
-    };
+    const led = (leader: number): TopicPartition[] => getOrCreate(byLeader, leader, () => []);
     for (const [topic, indexes] of partitions) {
       for (const partition of indexes) {
         const leader = topics.byName(topic)?.partitions[partition]?.leader;

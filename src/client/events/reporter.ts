@@ -4,6 +4,7 @@
  * broker can be reached, because the client would otherwise wait silently.
  */
 import { addressText } from '../../base/address-text.ts';
+import { getOrCreate } from '../../base/maps.ts';
 import { LinkError, reasonOf } from '../../network/client/link.ts';
 import { ApiKey } from '../../protocol/apis.ts';
 import { errorName, errorRow } from '../../protocol/error-codes.ts';
@@ -110,8 +111,7 @@ export class Reporter {
 
   /** Reports a problem once per reason, until `resolved` is called. */
   reportProblem(about: string, reason: string, rest = ''): void {
-    const reported = this.#problems.get(about) ?? new Set();
-    this.#problems.set(about, reported);
+    const reported = getOrCreate(this.#problems, about, () => new Set());
     if (reported.has(reason)) return;
     reported.add(reason);
     this.log('warn', () => `${about}: ${reason.replace(/\.$/, '')}${rest}`);

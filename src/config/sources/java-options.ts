@@ -1,4 +1,5 @@
 /** The JVM options that Kafka's scripts take from the environment. kts reads some system properties and reports the rest. */
+import { appendTo } from '../../base/maps.ts';
 import { METRICS_HOST, METRICS_PORT } from '../keys/kts-keys.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -87,7 +88,7 @@ export function ignoredJavaOptions(env: Environment, jaasText = ''): string[] {
       if (!name.startsWith('-') || SUPPORTED.test(name) || jaasText.includes(`\${${name.slice(2)}}`)) continue;
       if (AGENTS_ONLY.includes(variable) && !name.startsWith('-javaagent:')) continue;
       const advice = EQUIVALENTS.find(([pattern]) => pattern.test(name))?.[1] ?? 'kts does not run on a JVM';
-      byAdvice.set(advice, [...(byAdvice.get(advice) ?? []), name]);
+      appendTo(byAdvice, advice, name);
     }
     for (const [advice, names] of byAdvice) warnings.push(`ignoring ${names.join(' ')} in ${variable}: ${advice}`);
   }

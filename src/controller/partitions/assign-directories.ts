@@ -2,6 +2,7 @@
 import type { Uuid } from '../../base/uuid.ts';
 import { MV } from '../../metadata/features.ts';
 import { type BrokerRegistration, isActive, metadataVersionOf } from '../../metadata/image.ts';
+import { isOnlineDirectory } from '../../metadata/partition.ts';
 import type { MetadataRecord } from '../../metadata/records.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -9,7 +10,7 @@ import type { AssignReplicasToDirsRequest } from '../../protocol/messages/assign
 import { checkBrokerEpoch } from '../brokers/heartbeat.ts';
 import type { OperationContext, OperationResult } from '../operation.ts';
 import { buildPartitionChange } from './change-builder.ts';
-import { changeOptions, isOnlineDirectory, leaderAndIsrChanges, type TopicPartitionImage } from './leadership.ts';
+import { changeOptions, leaderAndIsrChanges, type TopicPartitionImage } from './leadership.ts';
 
 export interface AssignedDirectory {
   readonly id: Uuid;

@@ -1,7 +1,6 @@
 /** Finds the partitions affected when a broker joins or leaves, and builds their changes. */
-import { LOST_DIR, MIGRATING_DIR, UNASSIGNED_DIR, type Uuid } from '../../base/uuid.ts';
+import type { Uuid } from '../../base/uuid.ts';
 import {
-  type BrokerRegistration,
   ConfigResourceType,
   configsOf,
   elrEnabled,
@@ -14,6 +13,7 @@ import {
   type TopicImage,
   topicConfigs,
 } from '../../metadata/image.ts';
+import { isOnlineDirectory } from '../../metadata/partition.ts';
 import type { MetadataRecord } from '../../metadata/records.ts';
 import { sameList } from '../../metadata/shared-lists.ts';
 import { MIN_INSYNC_REPLICAS } from '../activation.ts';
@@ -72,14 +72,6 @@ export function effectiveMinIsr(image: MetadataImage, config: ControllerConfig, 
 export function uncleanElectionEnabled(image: MetadataImage, config: ControllerConfig, topic: string): boolean {
   const text = layeredConfig(image, config, topic, UNCLEAN_LEADER_ELECTION_ENABLE);
   return text === undefined ? config.staticUncleanLeaderElection : text.trim().toLowerCase() === 'true';
-}
-
-/** A replica whose directory is UNASSIGNED or MIGRATING counts as online. */
-export function isOnlineDirectory(broker: BrokerRegistration | undefined, directory: Uuid): boolean {
-  if (directory === UNASSIGNED_DIR || directory === MIGRATING_DIR) return true;
-  if (broker === undefined || directory === LOST_DIR) return false;
-  // Older brokers do not report their directories, which then count as online.
-  return broker.logDirs.length === 0 || broker.logDirs.includes(directory);
 }
 
 /** A live broker cannot serve a replica whose directory it has lost (KIP-858). */

@@ -7,6 +7,7 @@
  */
 import { AssertionFailure } from '../../base/assert.ts';
 import { type Backoff, backoffMs } from '../../base/backoff.ts';
+import { getOrCreate } from '../../base/maps.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { CoordinatorResult, ShardContext } from '../coordinator-shard.ts';
@@ -120,8 +121,7 @@ export class TransactionCompletion {
         `Sending ${transactionalId}'s transaction marker for partition ${topic}-${partition} has failed with error ` +
           `${errorName(errorCode)}, retrying`,
       );
-      const partitions = remaining.get(topic) ?? new Set();
-      remaining.set(topic, partitions.add(partition));
+      getOrCreate(remaining, topic, () => new Set()).add(partition);
     }
     return remaining;
   }

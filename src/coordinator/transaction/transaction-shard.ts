@@ -1,6 +1,7 @@
 /**
  * The transactional ids of one partition of `__transaction_state`: their operations and the replay of their records.
  */
+import { getOrCreate } from '../../base/maps.ts';
 import { TRANSACTION_VERSION } from '../../metadata/features.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -231,8 +232,7 @@ class TransitionWaiters {
   /** Resolves after `maxMs` at the latest. */
   wait(transactionalId: string, maxMs: number): Promise<void> {
     return new Promise((resolve) => {
-      const waiting = this.#waiting.get(transactionalId) ?? new Set();
-      this.#waiting.set(transactionalId, waiting);
+      const waiting = getOrCreate(this.#waiting, transactionalId, () => new Set());
       const deadline = new Deadline(() => {
         waiting.delete(settle);
         if (waiting.size === 0 && this.#waiting.get(transactionalId) === waiting) this.#waiting.delete(transactionalId);

@@ -8,7 +8,7 @@ import {
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
+import { hasErrorCode } from '../../protocol/kafka-error.ts';
 import type { Connection } from '../connection/connection.ts';
 import { AssignerProtocol } from '../consumer/assigner-protocol.ts';
 import { assignmentOf } from '../consumer/assigners.ts';
@@ -22,7 +22,7 @@ const LAST_VERSION_WITH_DEAD = 5;
 /** Describes a group of the consumer protocol (KIP-848), which DescribeGroups reports as dead, like a classic group. */
 async function describeConsumerGroup(cluster: ClusterClient, coordinators: Coordinators, groupId: string) {
   const group = await describeAnyGroup(cluster, coordinators, groupId).catch((error: unknown) => {
-    if (!(error instanceof KafkaError && error.code === ErrorCode.GROUP_ID_NOT_FOUND)) throw error;
+    if (!hasErrorCode(error, ErrorCode.GROUP_ID_NOT_FOUND)) throw error;
   });
   if (!group) return undefined;
   const common = { version: 0, userData: Buffer.alloc(0) };

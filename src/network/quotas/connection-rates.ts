@@ -3,7 +3,9 @@
  * limit, connections queue. Over the address limit, a connection is closed after a delay, so that its client does not
  * reconnect at once.
  */
+import { getOrCreate } from '../../base/maps.ts';
 import type { Timers } from '../../runtime/runtime.ts';
+import type { PendingConnection } from '../server/connection-limits.ts';
 import type { ClientQuotas } from './client-quotas.ts';
 import { type QuotaWindows, SampledRate } from './sampled-rate.ts';
 
@@ -11,16 +13,6 @@ export interface ConnectionRateLimits {
   /** `max.connection.creation.rate`. */
   readonly total: number;
   readonly perListener: ReadonlyMap<string, number>;
-}
-
-/** A newly accepted connection. */
-export interface Arrival {
-  readonly listener: string;
-  readonly address: string;
-  /** Only the limits of its own listener and address apply. */
-  readonly isProtected: boolean;
-  readonly enter: () => void;
-  readonly rejectConnection: (reason: string) => void;
 }
 
 /** Kafka's value for no limit. */
@@ -38,7 +30,7 @@ const MAX_QUEUE_TIME_MS = 5000;
  */
 const MIN_REJECTION_DELAY_MS = 500;
 
-interface Waiting extends Arrival {
+interface Waiting extends PendingConnection {
   readonly arrivedMs: number;
 }
 
@@ -70,7 +62,7 @@ export class ConnectionRates {
   }
 
   /** Calls `enter` or `rejectConnection`, immediately or later. */
-  admit(arrival: Arrival): void {
+  admit(arrival: PendingConnection): void {
     const { waiting } = this.#listener(arrival.listener);
     if (!this.#isLimited && waiting.length === 0) {
       this.#enter(arrival);
@@ -115,14 +107,14 @@ export class ConnectionRates {
     }
   }
 
-  #enterFirst(waiting: Arrival[]): void {
+  #enterFirst(waiting: PendingConnection[]): void {
     const first = waiting.shift();
     this.#waitingCount--;
     if (first !== undefined) this.#enter(first);
   }
 
   /** Counts the connection and returns the delay, which is at most one window, as in Kafka. */
-  #excessMs({ listener, isProtected }: Arrival): number {
+  #excessMs({ listener, isProtected }: PendingConnection): number {
     const nowMs = this.#quotas.nowMs();
     const { total, perListener } = this.#limits;
     const { rate } = this.#listener(listener);
@@ -135,7 +127,7 @@ export class ConnectionRates {
     return Math.min(excessMs, this.#windows.windowMs);
   }
 
-  #enter(arrival: Arrival): void {
+  #enter(arrival: PendingConnection): void {
     const waitMs = this.#quotas.connecting(arrival.address);
     if (waitMs === 0) {
       arrival.enter();
@@ -148,11 +140,6 @@ export class ConnectionRates {
   }
 
   #listener(name: string): { readonly rate: SampledRate; readonly waiting: Waiting[] } {
-    let listener = this.#listeners.get(name);
-    if (listener === undefined) {
-      listener = { rate: new SampledRate(this.#windows), waiting: [] };
-      this.#listeners.set(name, listener);
-    }
-    return listener;
+    return getOrCreate(this.#listeners, name, () => ({ rate: new SampledRate(this.#windows), waiting: [] }));
   }
 }

@@ -3,6 +3,8 @@
  * Kafka, a client over the first two limits waits until another connection closes, and a client over the third is
  * rejected.
  */
+import { getOrCreate } from '../../base/maps.ts';
+
 export interface ConnectionLimitOptions {
   readonly maxConnections: number;
   /** Limits by listener name. Other listeners are limited by `maxConnections`. */
@@ -139,12 +141,7 @@ export class ConnectionLimits {
   }
 
   #queueOf(listener: string): Set<PendingConnection> {
-    let queue = this.#waiting.get(listener);
-    if (queue === undefined) {
-      queue = new Set();
-      this.#waiting.set(listener, queue);
-    }
-    return queue;
+    return getOrCreate(this.#waiting, listener, () => new Set());
   }
 }
 

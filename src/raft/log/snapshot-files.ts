@@ -8,6 +8,7 @@
  */
 import { join } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
+import { getOrCreate } from '../../base/maps.ts';
 import {
   batchIntegrity,
   batchSizeAt,
@@ -269,12 +270,7 @@ export class SnapshotFiles {
    */
   lastContainedLogTimestampMs(id: SnapshotId): number {
     const path = this.#path(id);
-    let timestampMs = this.#timestamps.get(path);
-    if (timestampMs === undefined) {
-      timestampMs = this.#headerTimestampMs(id);
-      this.#timestamps.set(path, timestampMs);
-    }
-    return timestampMs;
+    return getOrCreate(this.#timestamps, path, () => this.#headerTimestampMs(id));
   }
 
   /** Returns -1, which is older than any retention limit, if the header itself is corrupt. */

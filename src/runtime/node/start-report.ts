@@ -4,7 +4,7 @@
  */
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { tryOr } from '../../base/try-or.ts';
+import { succeeds } from '../../base/try-or.ts';
 
 /** Names the directory of the report. */
 export const REPORT_VARIABLE = 'KTS_START_REPORT';
@@ -33,23 +33,17 @@ export class StartReporter {
     const isDelivered = this.#write(result);
     this.#directory = undefined;
     if (!this.#hasTerminal) return;
-    if (!isDelivered) attempt(() => fs.writeSync(TERMINAL, line));
-    attempt(() => fs.closeSync(TERMINAL));
+    if (!isDelivered) succeeds(() => fs.writeSync(TERMINAL, line));
+    succeeds(() => fs.closeSync(TERMINAL));
   }
 
   #write(report: StartReport): boolean {
     const directory = this.#directory;
     if (!directory) return false;
-    const isWritten = attempt(() => {
+    // A report that cannot be passed on must not affect the start.
+    return succeeds(() => {
       fs.writeFileSync(join(directory, 'next'), JSON.stringify(report));
       fs.renameSync(join(directory, 'next'), join(directory, REPORT_FILE));
-      return true;
     });
-    return isWritten ?? false;
   }
-}
-
-/** A report that cannot be passed on must not affect the start. */
-export function attempt<T>(action: () => T): T | undefined {
-  return tryOr(action, undefined);
 }

@@ -3,14 +3,15 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isatty } from 'node:tty';
+import { succeeds, tryOr } from '../../base/try-or.ts';
 import { type DetachedOptions, spawnDetached } from './node-children.ts';
-import { attempt, REPORT_FILE, REPORT_VARIABLE, type StartReport } from './start-report.ts';
+import { REPORT_FILE, REPORT_VARIABLE, type StartReport } from './start-report.ts';
 
 const STDERR = 2;
 
 export class WatchedStart {
   readonly pid: number;
-  readonly #directory: string | undefined = attempt(() => fs.mkdtempSync(join(tmpdir(), 'kts-start-')));
+  readonly #directory: string | undefined = tryOr(() => fs.mkdtempSync(join(tmpdir(), 'kts-start-')), undefined);
   #exit: StartReport | undefined;
 
   constructor(args: readonly string[], options: DetachedOptions) {
@@ -41,15 +42,18 @@ export class WatchedStart {
     if (directory === undefined) return this.#reportIn(undefined);
     // After the rename, a report either is in the directory or fails and goes to the terminal.
     const closed = `${directory}.closed`;
-    attempt(() => fs.renameSync(directory, closed));
+    succeeds(() => fs.renameSync(directory, closed));
     const report = this.#reportIn(closed);
-    for (const path of [directory, closed]) attempt(() => fs.rmSync(path, { recursive: true, force: true }));
+    for (const path of [directory, closed]) succeeds(() => fs.rmSync(path, { recursive: true, force: true }));
     return report;
   }
 
   #reportIn(directory: string | undefined): StartReport | undefined {
     if (directory === undefined) return this.#exit ?? { state: 'starting' };
-    const report = attempt(() => JSON.parse(fs.readFileSync(join(directory, REPORT_FILE), 'utf8')) as StartReport);
+    const report = tryOr(
+      () => JSON.parse(fs.readFileSync(join(directory, REPORT_FILE), 'utf8')) as StartReport,
+      undefined,
+    );
     return report === undefined || report.state === 'starting' ? (this.#exit ?? report) : report;
   }
 }

@@ -2,6 +2,7 @@
  * Decides whether an Avro reader schema can read a writer's data, by the specification's schema resolution. The
  * verdicts and rule names are those of Apache Avro's SchemaCompatibility. Logical types play no part.
  */
+import { getOrCreate } from '../../base/maps.ts';
 import type { Comparison } from '../comparison.ts';
 import { listed, quoted, shortened } from '../errors.ts';
 import { MAX_INCOMPATIBILITIES } from '../limits.ts';
@@ -44,8 +45,7 @@ class Resolver {
     const { budget } = this.#comparison;
     if (reader.kind !== 'record' && reader.kind !== 'enum') return budget.nested(() => this.#resolve(reader, writer));
     budget.spend();
-    const results = this.#results.get(reader) ?? new Map<AvroType, readonly Problem[]>();
-    this.#results.set(reader, results);
+    const results = getOrCreate(this.#results, reader, () => new Map());
     let problems = results.get(writer);
     if (problems === undefined) {
       // A pair that recurs within itself is compatible unless another part of it is not.

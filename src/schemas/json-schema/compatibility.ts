@@ -2,6 +2,7 @@
  * Decides whether a JSON Schema reader accepts everything that a writer does, keyword by keyword and with the verdicts
  * of Confluent's registry. This file pairs the parts of the two schemas; keyword-rules.ts compares each pair.
  */
+import { getOrCreate } from '../../base/maps.ts';
 import type { Comparison } from '../comparison.ts';
 import { quoted } from '../errors.ts';
 import { MAX_INCOMPATIBILITIES } from '../limits.ts';
@@ -52,8 +53,7 @@ class Matcher {
 
   #compare(readerOrRef: Shape, writerOrRef: Shape): readonly Problem[] {
     const [reader, writer] = [this.#followed(readerOrRef), this.#followed(writerOrRef)];
-    const results = this.#results.get(reader) ?? new Map<Shape, readonly Problem[]>();
-    this.#results.set(reader, results);
+    const results = getOrCreate(this.#results, reader, () => new Map());
     const known = results.get(writer);
     this.#comparison.budget.spend(1 + (known?.length ?? 0));
     if (known === IN_PROGRESS) this.#assumed.add(reader);

@@ -1,4 +1,5 @@
 /** The comparisons that validation and compatibility checks share. Numbers are exact, and regexes run in linear time. */
+import { getOrCreate } from '../../base/maps.ts';
 import { compileLinearSearch, expandedLength } from '../../runtime/linear-regex.ts';
 import { type Json, type JsonNumber, printJson } from '../json.ts';
 import type { Budget } from '../limits.ts';
@@ -58,8 +59,7 @@ const searches = new WeakMap<SchemaNode, Map<string, Search>>();
 
 /** Tests a pattern of `node`. Returns undefined if RE2 cannot run the pattern. */
 export function matches(node: SchemaNode, pattern: string, text: string, budget: Budget): boolean | undefined {
-  const cache = searches.get(node) ?? new Map<string, Search>();
-  searches.set(node, cache);
+  const cache = getOrCreate(searches, node, () => new Map());
   let search = cache.get(pattern);
   if (search === undefined) {
     const size = Math.min(expandedLength(pattern), 1000);

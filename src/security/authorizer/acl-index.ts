@@ -7,6 +7,7 @@
  */
 
 import { type AddressRange, addressRange, isRange } from '../../base/address-range.ts';
+import { getOrCreate } from '../../base/maps.ts';
 import { bisect, compareNames } from '../../base/sorted.ts';
 import { type Acl, Operation, PatternType, Permission, WILDCARD, WILDCARD_PRINCIPAL } from './acl.ts';
 
@@ -230,11 +231,7 @@ export class AclIndex {
   set(id: string, acl: Acl): void {
     this.delete(id);
     const entry = { id, acl, range: rangeOf(acl.host) };
-    let acls = this.#byType.get(acl.resourceType);
-    if (acls === undefined) {
-      acls = new TypeAcls();
-      this.#byType.set(acl.resourceType, acls);
-    }
+    const acls = getOrCreate(this.#byType, acl.resourceType, () => new TypeAcls());
     acls.add(entry);
     this.#byId.set(id, entry);
   }

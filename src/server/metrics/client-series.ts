@@ -1,4 +1,5 @@
 /** The latest metrics pushed by clients (KIP-714), grouped by name as Prometheus requires. */
+import { getOrCreate } from '../../base/maps.ts';
 import type { TelemetryClient } from '../../broker/telemetry/client-instance.ts';
 import type { ClientMetricsManager } from '../../broker/telemetry/client-metrics-manager.ts';
 import { type Attribute, decompressMetrics, type MetricPoint, metricPoints } from '../../protocol/otlp/reader.ts';
@@ -65,12 +66,11 @@ export class ClientSeries {
 
   #family({ name, kind }: MetricPoint): Family {
     const exposed = exposedName(name);
-    let family = this.#families.get(exposed);
-    if (family === undefined) {
-      family = { kind, labels: new Set(['client_id', 'client_instance_id']), series: [] };
-      this.#families.set(exposed, family);
-    }
-    return family;
+    return getOrCreate(this.#families, exposed, () => ({
+      kind,
+      labels: new Set(['client_id', 'client_instance_id']),
+      series: [],
+    }));
   }
 
   /** Yields one metric for each name that clients have pushed. */

@@ -4,6 +4,7 @@
  * omitted.
  */
 
+import { appendTo, getOrCreate } from '../../base/maps.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { Address } from '../../network/address.ts';
 import { api } from '../../network/api.ts';
@@ -70,9 +71,8 @@ export class RemoteEndOffsets {
     for (const name of topics) {
       for (const [id, { leader, replicas }] of image.topics.byName(name)?.partitions.entries() ?? []) {
         if (leader < 0 || replicas.includes(this.#options.nodeId)) continue;
-        const ofLeader: PartitionsByTopic = byLeader.get(leader) ?? new Map();
-        byLeader.set(leader, ofLeader);
-        ofLeader.set(name, [...(ofLeader.get(name) ?? []), id]);
+        const ofLeader = getOrCreate(byLeader, leader, () => new Map());
+        appendTo(ofLeader, name, id);
       }
     }
     return byLeader;

@@ -6,6 +6,7 @@
 
 import type { Snapshot } from '../../admin/cluster/snapshot.ts';
 import { exactValue, type Measured } from '../../admin/completeness/measured.ts';
+import { getOrCreate } from '../../base/maps.ts';
 import type { Database } from './database.ts';
 import type { Point } from './history.ts';
 import {
@@ -96,8 +97,7 @@ class Aggregates {
   /** `weight` is the time that the sample's rates cover. */
   add(sample: Sample, weight: number): void {
     for (const [kind, figures] of Object.entries(sample) as [Kind, readonly Figures[]][]) {
-      const series = this.#kinds.get(kind) ?? new Map<string, readonly Aggregate[]>();
-      this.#kinds.set(kind, series);
+      const series = getOrCreate(this.#kinds, kind, () => new Map());
       for (const [name, quantities] of figures) {
         if (name.length > MAX_NAME_LENGTH) continue;
         quantities.forEach((quantity, index) => {

@@ -5,6 +5,7 @@
  * copied from the beginning. It also includes a hash of the selection, so each selection has its own progress.
  */
 import { createHash } from 'node:crypto';
+import { appendTo } from '../../../base/maps.ts';
 import { fetchOffsets } from '../../../client/admin/committed-offsets.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../../client/cluster/coordinator.ts';
@@ -68,7 +69,7 @@ export function progressOf(
   for (const offset of offsetsOf(...progress)) {
     for (const [page, metadata] of (offset.metadata?.match(METADATA_PAGE) ?? []).entries()) {
       const groupId = pageGroup(group, page);
-      byGroup.set(groupId, [...(byGroup.get(groupId) ?? []), { ...offset, metadata }]);
+      appendTo(byGroup, groupId, { ...offset, metadata });
     }
   }
   return byGroup;

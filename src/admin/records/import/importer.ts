@@ -9,7 +9,7 @@ import type { ProducerRecord } from '../../../client/producer/record.ts';
 import type { ProducerSettings } from '../../../client/producer/settings.ts';
 import { CODEC } from '../../../protocol/compression/compression.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
-import { KafkaError } from '../../../protocol/kafka-error.ts';
+import { hasErrorCode, KafkaError } from '../../../protocol/kafka-error.ts';
 import { MAX_IMPORT_LINE_BYTES } from '../export-format.ts';
 import type { TopicSettings } from '../topic-settings.ts';
 import type { ImportNotice } from './notices.ts';
@@ -256,7 +256,7 @@ export class Importer {
     });
     await this.#allAcknowledged();
     const sent = this.#compressingProducer.send(record).catch(async (error: unknown) => {
-      const isTooLarge = error instanceof KafkaError && error.code === ErrorCode.MESSAGE_TOO_LARGE;
+      const isTooLarge = hasErrorCode(error, ErrorCode.MESSAGE_TOO_LARGE);
       if (!isTooLarge || bytes > settings.maxRequestBytes || !(await target.allowSize(bytes))) throw error;
       return this.#producer.send(record);
     });

@@ -10,6 +10,7 @@ import type { Header } from '../../../client/producer/record.ts';
 import { EXPORT_FIELD, EXPORT_VERSION } from '../export-format.ts';
 import { DATE_TIME_FORMS, looksLikeEpochSeconds, parseDateTime } from '../time.ts';
 import type { TopicSettings } from '../topic-settings.ts';
+import { keepDigits } from '../values/number.ts';
 
 /** The deepest nesting of arrays and objects in a line. Jackson, which Kafka uses, has the same limit. */
 export const MAX_IMPORT_DEPTH = 1_000;
@@ -87,10 +88,7 @@ function parse(text: string): unknown {
 
 /** Parses JSON so that numbers such as 1.0, and integers of more than 53 bits, are serialized again unchanged. */
 function parseExactly(text: string): Fields {
-  const { rawJSON } = JSON as unknown as { readonly rawJSON: (source: string) => unknown };
-  const keep = (_: string, value: unknown, context?: { readonly source?: string }) =>
-    typeof value === 'number' && context?.source !== undefined ? rawJSON(context.source) : value;
-  return JSON.parse(text, keep) as Fields;
+  return JSON.parse(text, keepDigits) as Fields;
 }
 
 function isEncoded(data: unknown): data is { readonly base64: string } {

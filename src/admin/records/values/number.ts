@@ -99,3 +99,8 @@ export function compareNumbers(a: ExactNumber, b: ExactNumber): number {
   const [first, second] = [numberKey(a), numberKey(b)];
   return first < second ? -1 : Number(first > second);
 }
+
+/** A reviver for `JSON.parse` with which numbers are serialized again with their original digits. */
+export function keepDigits(_key: string, value: unknown, context?: { readonly source?: string }): unknown {
+  return typeof value === 'number' && context?.source !== undefined ? rawJSON(context.source) : value;
+}

@@ -2,6 +2,7 @@
  * A member of a group with the consumer protocol (KIP-848). The coordinator assigns the partitions and sends them in
  * heartbeat responses. A partition is revoked in a poll, then reported to the coordinator, and only then reassigned.
  */
+import { appendTo } from '../../../base/maps.ts';
 import { randomUuid } from '../../../base/uuid.ts';
 import { api } from '../../../network/api.ts';
 import { ErrorCode, errorRow, isCoordinatorGone } from '../../../protocol/error-codes.ts';
@@ -236,7 +237,7 @@ export class HeartbeatMember implements Membership {
     const topics = new Map<string, number[]>();
     for (const { topic, partition } of owned) {
       const id = this.#options.cluster.metadata.topic(topic)?.id;
-      if (id !== undefined) topics.set(id, [...(topics.get(id) ?? []), partition]);
+      if (id !== undefined) appendTo(topics, id, partition);
     }
     return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }));
   }

@@ -4,6 +4,7 @@
  * could take it.
  */
 
+import { appendTo } from '../../../base/maps.ts';
 import { compareNames } from '../../../base/sorted.ts';
 import { groupByTopic } from '../../admin/committed-offsets.ts';
 import { partitionKey, type TopicPartition } from '../../offsets.ts';
@@ -95,7 +96,7 @@ export function withheld(members: readonly AssignmentMember[], assignment: Assig
   for (const { memberId, owned = [] } of members) {
     for (const { topic, partition } of owned) {
       const key = partitionKey(topic, partition);
-      readers.set(key, [...(readers.get(key) ?? []), memberId]);
+      appendTo(readers, key, memberId);
     }
   }
   const isFree = (memberId: string, { topic, partition }: TopicPartition) =>

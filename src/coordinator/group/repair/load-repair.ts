@@ -5,6 +5,7 @@
  * Invariant: no request sees an inconsistent group. A repair is applied in memory before it is written, and if the write
  * fails, the next load repeats it.
  */
+import { getOrCreate } from '../../../base/maps.ts';
 import { ClassicGroup } from '../classic/classic-group.ts';
 import { ConsumerGroup } from '../consumer/consumer-group.ts';
 import type { Group, GroupType } from '../group.ts';
@@ -48,8 +49,7 @@ export class LoadRepair {
   #noteMemberRecord(group: Group, offset: number, record: Extract<GroupRecord, { memberId: string }>): void {
     const [type, part] = record.kind.split('-') as [GroupType, keyof MemberRecords];
     if (type !== group.type) return;
-    const members = this.#members.get(group) ?? new Map<string, MemberRecords>();
-    this.#members.set(group, members);
+    const members = getOrCreate(this.#members, group, () => new Map());
     const records = members.get(record.memberId) ?? {};
     if (record.value === null) delete records[part];
     else records[part] = offset;

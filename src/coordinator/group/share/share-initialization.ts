@@ -6,6 +6,7 @@
  * Invariant: `share.auto.offset.reset` applies only to the partitions that exist when a group first subscribes to their
  * topic. Later partitions are read from their beginning.
  */
+import { getOrCreate } from '../../../base/maps.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import { type Assignment, NO_ASSIGNMENT } from '../consumer/assignment.ts';
 import type { Group } from '../group.ts';
@@ -78,8 +79,7 @@ export class ShareInitialization {
   onBegun(groupId: string, offsets = NO_START_OFFSETS): void {
     const { clock, config, groups } = this.#context;
     const group = groups.get(groupId) as Group;
-    const chosen = this.#chosen.get(group) ?? new Map<string, number>();
-    this.#chosen.set(group, chosen);
+    const chosen = getOrCreate(this.#chosen, group, () => new Map());
     for (const [topicId, ofTopic] of offsets) {
       for (const [partition, offset] of ofTopic) chosen.set(`${topicId} ${partition}`, offset);
     }

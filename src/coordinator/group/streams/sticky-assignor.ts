@@ -5,6 +5,7 @@
  */
 import { ComputedMap, inSetOrder } from '../../../base/java/order.ts';
 import { JavaPriorityQueue } from '../../../base/java/priority-queue.ts';
+import { appendTo } from '../../../base/maps.ts';
 import { compareNames } from '../../../base/sorted.ts';
 import type { AssignedPartitions } from '../consumer/assignment.ts';
 import { ProcessLoad } from './process-load.ts';
@@ -116,7 +117,7 @@ class StickyAssignment {
     const candidates = new Map<string, Candidate[]>();
     const propose = (task: TaskId, candidate: Candidate) => {
       const key = keyOf(task);
-      candidates.set(key, [...(candidates.get(key) ?? []), candidate]);
+      appendTo(candidates, key, candidate);
     };
     for (const { memberId, processId, active, standby, offsets } of members) {
       const host = this.#processes.computeIfAbsent(processId, () => new ProcessLoad());

@@ -2,6 +2,7 @@
  * Kafka Streams tasks: one per subtopology and partition, grouped by subtopology. A member runs active tasks, keeps the
  * state of standby tasks, and builds up the state of warm-up tasks that are about to move to it.
  */
+import { getOrCreate } from '../../../base/maps.ts';
 import { type AssignedPartitions, type Assignment, sameAssigned, sameAssignment } from '../consumer/assignment.ts';
 
 export const ROLES = ['active', 'standby', 'warmup'] as const;
@@ -98,8 +99,7 @@ export class TaskTable {
   }
 
   add(role: Role, { subtopologyId, partition }: TaskId, epoch = 0): void {
-    const partitions = this.#tasks[role].get(subtopologyId) ?? new Map<number, number>();
-    this.#tasks[role].set(subtopologyId, partitions.set(partition, epoch));
+    getOrCreate(this.#tasks[role], subtopologyId, () => new Map()).set(partition, epoch);
   }
 
   /** Returns whether the task was present. */

@@ -5,6 +5,7 @@
  */
 
 import type { Names, Snapshot } from '../../../admin/cluster/snapshot.ts';
+import { getOrCreate } from '../../../base/maps.ts';
 import type { Database } from '../database.ts';
 import type { Reading } from '../history.ts';
 import { Conditions, isBreached } from './conditions.ts';
@@ -108,8 +109,7 @@ export class Monitor {
   evaluate(cluster: string, snapshot: Snapshot | undefined, nowMs: number): void {
     const rules = this.#store.rules(cluster).filter(({ isEnabled }) => isEnabled);
     if (rules.length === 0) return;
-    const conditions = this.#conditions.get(cluster) ?? new Conditions();
-    this.#conditions.set(cluster, conditions);
+    const conditions = getOrCreate(this.#conditions, cluster, () => new Conditions());
     conditions.update(snapshot);
     const silences = this.#store.silences(cluster, nowMs);
     for (const rule of rules) {

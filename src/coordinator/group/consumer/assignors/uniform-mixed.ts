@@ -3,6 +3,7 @@
  * partitions to the least loaded subscribers, and then moves partitions from the most to the least loaded, topic by
  * topic, until nothing improves.
  */
+import { appendTo } from '../../../../base/maps.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
 import type { Assignment } from '../assignment.ts';
 import { type AssignorGroup, Draft } from './assignor.ts';
@@ -86,9 +87,7 @@ class MixedAssignment {
     if (balancer.imbalance <= 1) return false;
     const partitionsOf = new Map<number, number[]>();
     topic.owners.forEach((owner, partition) => {
-      const ofOwner = partitionsOf.get(owner);
-      if (ofOwner === undefined) partitionsOf.set(owner, [partition]);
-      else ofOwner.push(partition);
+      appendTo(partitionsOf, owner, partition);
     });
     let hasMoved = false;
     for (;;) {
