@@ -15,7 +15,7 @@ import { entryText, resourceText, rulesOf, rulesToAdd } from '../../console/acls
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { openAdmin } from '../../console/connection/connect-either.ts';
-import { javaText } from '../../console/errors/java-exceptions.ts';
+import { javaText, timeoutText } from '../../console/errors/java-exceptions.ts';
 import { reportWarnings } from '../../console/errors/report-warnings.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -35,9 +35,7 @@ function reasonOf(error: CommandError): string {
   const { cause } = error;
   if (cause instanceof KafkaError) return javaText(cause);
   if (cause instanceof AddressError || cause instanceof ConfigError) return 'Failed to create new KafkaAdminClient';
-  if (cause instanceof UnreachableError) {
-    return `org.apache.kafka.common.errors.TimeoutException: Timed out waiting for a node assignment. Call: ${cause.operation}`;
-  }
+  if (cause instanceof UnreachableError) return timeoutText(cause);
   return error.strictText;
 }
 

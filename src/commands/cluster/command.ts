@@ -3,6 +3,7 @@
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { type CommandError, withException } from '../../console/command-error.ts';
+import { timeoutText } from '../../console/errors/java-exceptions.ts';
 import { reportGaps } from '../../console/errors/report-gaps.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import type { Shown } from '../../console/show/shown.ts';
@@ -22,10 +23,7 @@ export default class Cluster extends Command<ClusterResult> {
       const name = errorRow(cause.code).exception;
       return { err: `org.apache.kafka.common.errors.${name}: ${cause.message}\n`, exitCode: 1 };
     }
-    if (cause instanceof UnreachableError) {
-      const text = `Timed out waiting for a node assignment. Call: ${cause.operation}`;
-      return { err: `org.apache.kafka.common.errors.TimeoutException: ${text}\n`, exitCode: 1 };
-    }
+    if (cause instanceof UnreachableError) return { err: `${timeoutText(cause)}\n`, exitCode: 1 };
     return { err: `${withException(error)}\n`, exitCode: 1 };
   }
 

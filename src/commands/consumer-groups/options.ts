@@ -1,16 +1,6 @@
 /** `consumer-groups`: the options of kafka-consumer-groups.sh. */
-import {
-  BOOTSTRAP,
-  COMMAND_CONFIG,
-  flag,
-  HELP,
-  maybe,
-  OUTPUT,
-  tool,
-  VERSION,
-  value,
-  WATCH,
-} from '../../console/options/table.ts';
+import { COMMON_OPTIONS, RESET_TARGETS, STATE } from '../../console/options/groups.ts';
+import { flag, maybe, tool, value } from '../../console/options/table.ts';
 
 export const consumerGroupsTable = tool({
   name: 'consumer-groups',
@@ -30,29 +20,12 @@ export const consumerGroupsTable = tool({
     flag('--all-topics', 'apply to all topics of the group'),
     flag('--members', 'describe the members', { onlyWith: ['describe'] }),
     flag('--offsets', 'describe the offsets (the default)', { onlyWith: ['describe'] }),
-    maybe('--state', 'STATES', 'describe the group state; with --list: only groups in these states', {
-      onlyWith: ['describe', 'list'],
-    }),
+    STATE,
     maybe('--type', 'TYPES', 'with --list: only groups of these types', { onlyWith: ['list'] }),
     flag('--verbose', 'show more columns', { onlyWith: ['describe'] }),
-    flag('--to-earliest', 'reset to the earliest offset'),
-    flag('--to-latest', 'reset to the latest offset'),
-    flag('--to-current', 'reset to the current offset'),
-    value('--to-offset', 'OFFSET', 'reset to this offset', { type: 'int64' }),
-    value('--shift-by', 'N', 'move the offsets by N, backwards if negative', { type: 'int64' }),
-    value('--to-datetime', 'TIME', 'reset to a time, such as 2026-01-31T12:00:00.000+01:00; the default zone is UTC'),
-    value('--by-duration', 'PERIOD', 'reset to this long ago, such as 2h, 3d or PT1H30M'),
-    value('--from-file', 'CSV', 'reset to the offsets in a CSV file', { type: 'file' }),
+    ...RESET_TARGETS,
     flag('--dry-run', 'show what a reset would do; in default mode also works for deletions'),
-    flag('--execute', 'apply the reset'),
-    flag('--export', 'print the result as CSV'),
-    value('--timeout', 'MS', 'how long to wait for a response', { type: 'int64', default: '30000' }),
-    OUTPUT,
-    WATCH,
-    BOOTSTRAP,
-    COMMAND_CONFIG,
-    HELP,
-    VERSION,
+    ...COMMON_OPTIONS,
   ],
   examples: [
     { what: 'list all consumer groups', line: 'kts consumer-groups --list' },

@@ -15,7 +15,7 @@ import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { connectEither } from '../../console/connection/connect-either.ts';
 import { exitCodeOf } from '../../console/errors/exit-code.ts';
-import { javaText } from '../../console/errors/java-exceptions.ts';
+import { javaText, timeoutText } from '../../console/errors/java-exceptions.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import {
@@ -53,8 +53,7 @@ export default class Features extends Command<Result> {
     }
     if (cause instanceof KafkaError) return { err: `${javaText(cause)}\n`, exitCode: 1 };
     if (!(cause instanceof UnreachableError)) return { err: `${strictText}\n`, exitCode: 1 };
-    const text = `Timed out waiting for a node assignment. Call: ${cause.operation}`;
-    return { err: `org.apache.kafka.common.errors.TimeoutException: ${text}\n`, exitCode: 1 };
+    return { err: `${timeoutText(cause)}\n`, exitCode: 1 };
   }
 
   async run(): Promise<Result> {

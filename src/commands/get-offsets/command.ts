@@ -16,7 +16,7 @@ import { UnreachableError } from '../../client/unreachable-error.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
-import { javaText } from '../../console/errors/java-exceptions.ts';
+import { javaText, timeoutText } from '../../console/errors/java-exceptions.ts';
 import { reportGaps } from '../../console/errors/report-gaps.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -47,9 +47,7 @@ export default class GetOffsets extends Command<readonly TopicOffset[]> {
   static strictFailure(error: CommandError): StrictFailure {
     const { cause, strictText } = error;
     if (strictText === MISSING) return { err: `${MISSING}\n`, exitCode: 1 };
-    const isTimeout = cause instanceof UnreachableError;
-    const timeout = isTimeout ? `Timed out waiting for a node assignment. Call: ${cause.operation}` : '';
-    const text = isTimeout ? `org.apache.kafka.common.errors.TimeoutException: ${timeout}` : strictText;
+    const text = cause instanceof UnreachableError ? timeoutText(cause) : strictText;
     return { err: `Error occurred: ${cause instanceof KafkaError ? javaText(cause) : text}\n`, exitCode: 1 };
   }
 

@@ -9,7 +9,7 @@ import { UnreachableError } from '../../client/unreachable-error.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { type CommandError, withException } from '../../console/command-error.ts';
 import { openAdmin } from '../../console/connection/connect-either.ts';
-import { javaText } from '../../console/errors/java-exceptions.ts';
+import { javaText, timeoutText } from '../../console/errors/java-exceptions.ts';
 import { startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -54,9 +54,8 @@ export default class ReassignPartitions extends Command<ReassignResult> {
     if (error.exception === TERSE) return { out: `${error.strictText}\n`, exitCode: 1 };
     let text = error.strictText;
     if (cause instanceof AddressError) text = 'Failed to create new KafkaAdminClient';
-    else if (cause instanceof UnreachableError) {
-      text = `org.apache.kafka.common.errors.TimeoutException: Timed out waiting for a node assignment. Call: ${cause.operation}`;
-    } else if (cause instanceof KafkaError && text === cause.message) text = javaText(cause);
+    else if (cause instanceof UnreachableError) text = timeoutText(cause);
+    else if (cause instanceof KafkaError && text === cause.message) text = javaText(cause);
     return { out: `Error: ${text}\n`, exitCode: 1 };
   }
 

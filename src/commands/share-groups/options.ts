@@ -1,16 +1,6 @@
 /** `share-groups`: the options of kafka-share-groups.sh. */
-import {
-  BOOTSTRAP,
-  COMMAND_CONFIG,
-  flag,
-  HELP,
-  maybe,
-  OUTPUT,
-  tool,
-  VERSION,
-  value,
-  WATCH,
-} from '../../console/options/table.ts';
+import { COMMON_OPTIONS, RESET_TARGETS, STATE } from '../../console/options/groups.ts';
+import { flag, tool, value } from '../../console/options/table.ts';
 
 export const shareGroupsTable = tool({
   name: 'share-groups',
@@ -29,26 +19,11 @@ export const shareGroupsTable = tool({
     flag('--all-topics', 'apply to all topics of the group'),
     flag('--members', 'describe the members', { onlyWith: ['describe'] }),
     flag('--offsets', 'describe the offsets (the default)', { onlyWith: ['describe'] }),
-    maybe('--state', 'STATES', 'describe the group state; with --list: only groups in these states', {
-      onlyWith: ['describe', 'list'],
-    }),
+    STATE,
     flag('--verbose', 'show more columns', { onlyWith: ['describe'] }),
-    flag('--to-earliest', 'reset to the earliest offset'),
-    flag('--to-latest', 'reset to the latest offset'),
-    flag('--to-current', 'reset to the current offset'),
-    value('--to-offset', 'OFFSET', 'reset to this offset', { type: 'int64' }),
-    value('--to-datetime', 'TIME', 'reset to a time, such as 2026-01-31T12:00:00.000+01:00; the default zone is UTC'),
-    value('--from-file', 'CSV', 'reset to the offsets in a CSV file', { type: 'file' }),
+    ...RESET_TARGETS.filter(({ names }) => !names.includes('--shift-by') && !names.includes('--by-duration')),
     flag('--dry-run', 'show what a reset would do, or in default mode a deletion'),
-    flag('--execute', 'apply the reset'),
-    flag('--export', 'print the result as CSV'),
-    value('--timeout', 'MS', 'how long to wait for a response', { type: 'int64', default: '30000' }),
-    OUTPUT,
-    WATCH,
-    BOOTSTRAP,
-    COMMAND_CONFIG,
-    HELP,
-    VERSION,
+    ...COMMON_OPTIONS,
   ],
   examples: [
     { what: 'show the start offsets and lag of a group', line: 'kts share-groups --describe jobs' },

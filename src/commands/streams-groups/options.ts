@@ -1,16 +1,6 @@
 /** `streams-groups`: the options of kafka-streams-groups.sh. */
-import {
-  BOOTSTRAP,
-  COMMAND_CONFIG,
-  flag,
-  HELP,
-  maybe,
-  OUTPUT,
-  tool,
-  VERSION,
-  value,
-  WATCH,
-} from '../../console/options/table.ts';
+import { COMMON_OPTIONS, RESET_TARGETS, STATE } from '../../console/options/groups.ts';
+import { flag, tool, value } from '../../console/options/table.ts';
 
 export const streamsGroupsTable = tool({
   name: 'streams-groups',
@@ -41,28 +31,11 @@ export const streamsGroupsTable = tool({
     flag('--members', 'describe the members and their tasks', { onlyWith: ['describe'] }),
     flag('--offsets', 'describe the offsets (the default)', { onlyWith: ['describe'] }),
     flag('--topology', 'describe the topology that the application has reported', { onlyWith: ['describe'] }),
-    maybe('--state', 'STATES', 'describe the group state; with --list: only groups in these states', {
-      onlyWith: ['describe', 'list'],
-    }),
+    STATE,
     flag('--verbose', 'show more columns', { onlyWith: ['describe'] }),
-    flag('--to-earliest', 'reset to the earliest offset'),
-    flag('--to-latest', 'reset to the latest offset'),
-    flag('--to-current', 'reset to the current offset'),
-    value('--to-offset', 'OFFSET', 'reset to this offset', { type: 'int64' }),
-    value('--shift-by', 'N', 'move the offsets by N, backwards if negative', { type: 'int64' }),
-    value('--to-datetime', 'TIME', 'reset to a time, such as 2026-01-31T12:00:00.000+01:00; the default zone is UTC'),
-    value('--by-duration', 'PERIOD', 'reset to this long ago, such as 2h, 3d or PT1H30M'),
-    value('--from-file', 'CSV', 'reset to the offsets in a CSV file', { type: 'file' }),
+    ...RESET_TARGETS,
     flag('--dry-run', 'show what a reset would do, or in default mode a deletion'),
-    flag('--execute', 'apply the reset'),
-    flag('--export', 'print the result as CSV'),
-    value('--timeout', 'MS', 'how long to wait for a response', { type: 'int64', default: '30000' }),
-    OUTPUT,
-    WATCH,
-    BOOTSTRAP,
-    COMMAND_CONFIG,
-    HELP,
-    VERSION,
+    ...COMMON_OPTIONS,
   ],
   examples: [
     { what: 'show the lag of an application', line: 'kts streams-groups --describe billing' },

@@ -22,13 +22,15 @@ export function javaText(error: unknown): string {
   return `${javaClass(error)}: ${error instanceof AuthenticationError ? error.kafkaMessage : error.message}`;
 }
 
+/** Formats the exception of Java's admin client for a call that reached no broker. */
+export function timeoutText({ operation }: UnreachableError): string {
+  return `org.apache.kafka.common.errors.TimeoutException: Timed out waiting for a node assignment. Call: ${operation}`;
+}
+
 /**
  * Formats a failed request like Kafka's tools, with the exception class and message. Other failures keep their message.
  */
 export function failureText({ cause, strictText }: Pick<CommandError, 'cause' | 'strictText'>): string {
-  if (cause instanceof UnreachableError) {
-    const text = `Timed out waiting for a node assignment. Call: ${cause.operation}`;
-    return `org.apache.kafka.common.errors.TimeoutException: ${text}`;
-  }
+  if (cause instanceof UnreachableError) return timeoutText(cause);
   return cause instanceof KafkaError && strictText === cause.message ? javaText(cause) : strictText;
 }

@@ -2,6 +2,7 @@
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import type { StrictFailure } from '../command.ts';
 import { type CommandError, withException } from '../command-error.ts';
+import { timeoutText } from '../errors/java-exceptions.ts';
 
 export interface GroupsTool {
   /** The group type, such as `consumer`. */
@@ -18,11 +19,10 @@ export function groupsFailure({ kind, exitCode, listException = '' }: GroupsTool
   }
   let text = error.stage === 'start' ? withException(error) : error.strictText;
   if (error.cause instanceof UnreachableError) {
-    const { operation } = error.cause;
     text =
-      operation === 'findAllBrokers'
+      error.cause.operation === 'findAllBrokers'
         ? `${listException}Failed to find brokers to send ListGroups`
-        : `org.apache.kafka.common.errors.TimeoutException: Timed out waiting for a node assignment. Call: ${operation}`;
+        : timeoutText(error.cause);
   }
   return { out: `\nError: Executing ${kind} group command failed due to ${text}\n`, exitCode };
 }

@@ -1,0 +1,41 @@
+/** The options that the tools for consumer, share and streams groups have in common. */
+import {
+  BOOTSTRAP,
+  COMMAND_CONFIG,
+  flag,
+  HELP,
+  maybe,
+  type OptionRow,
+  OUTPUT,
+  VERSION,
+  value,
+  WATCH,
+} from './table.ts';
+
+export const STATE = maybe('--state', 'STATES', 'describe the group state; with --list: only groups in these states', {
+  onlyWith: ['describe', 'list'],
+});
+
+export const RESET_TARGETS: readonly OptionRow[] = [
+  flag('--to-earliest', 'reset to the earliest offset'),
+  flag('--to-latest', 'reset to the latest offset'),
+  flag('--to-current', 'reset to the current offset'),
+  value('--to-offset', 'OFFSET', 'reset to this offset', { type: 'int64' }),
+  value('--shift-by', 'N', 'move the offsets by N, backwards if negative', { type: 'int64' }),
+  value('--to-datetime', 'TIME', 'reset to a time, such as 2026-01-31T12:00:00.000+01:00; the default zone is UTC'),
+  value('--by-duration', 'PERIOD', 'reset to this long ago, such as 2h, 3d or PT1H30M'),
+  value('--from-file', 'CSV', 'reset to the offsets in a CSV file', { type: 'file' }),
+];
+
+/** The end of each tool's table. */
+export const COMMON_OPTIONS: readonly OptionRow[] = [
+  flag('--execute', 'apply the reset'),
+  flag('--export', 'print the result as CSV'),
+  value('--timeout', 'MS', 'how long to wait for a response', { type: 'int64', default: '30000' }),
+  OUTPUT,
+  WATCH,
+  BOOTSTRAP,
+  COMMAND_CONFIG,
+  HELP,
+  VERSION,
+];
