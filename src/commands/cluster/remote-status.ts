@@ -8,7 +8,7 @@ import { connectAdmin } from '../../console/connection/connect.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { addressText } from '../../network/address.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
+import { hasErrorCode } from '../../protocol/kafka-error.ts';
 import { hasController, type LocalNode } from './layout.ts';
 import {
   type ClusterReport,
@@ -25,7 +25,7 @@ const TIMEOUT_MS = 5_000;
 /** Brokers before Kafka 4.0 cannot list fenced brokers. */
 function describeBrokers(client: ClusterClient): Promise<ClusterDescription> {
   return describeCluster(client, { includeFenced: true }).catch((error: unknown) => {
-    if (error instanceof KafkaError && error.code === ErrorCode.UNSUPPORTED_VERSION) return describeCluster(client);
+    if (hasErrorCode(error, ErrorCode.UNSUPPORTED_VERSION)) return describeCluster(client);
     throw error;
   });
 }

@@ -1,5 +1,6 @@
 /** Collects the mismatches found in files. Kafka's tool prints them last, in the iteration order of its Java maps. */
 import { ComputedMap } from '../../base/java/order.ts';
+import { getOrCreate } from '../../base/maps.ts';
 
 type Pair = readonly [number, number];
 
@@ -53,8 +54,7 @@ export class Mismatches {
   }
 
   add(kind: MismatchKind, path: string, pair: Pair): void {
-    const byPath = this.#pairs.get(kind) ?? new ComputedMap<Pair[]>();
-    this.#pairs.set(kind, byPath);
+    const byPath = getOrCreate(this.#pairs, kind, () => new ComputedMap<Pair[]>());
     byPath.computeIfAbsent(path, () => []).push(pair);
   }
 

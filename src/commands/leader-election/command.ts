@@ -16,7 +16,7 @@ import { javaText } from '../../console/errors/java-exceptions.ts';
 import { startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
+import { hasErrorCode, KafkaError } from '../../protocol/kafka-error.ts';
 import { checkElectionOptions } from './check-options.ts';
 import {
   electedText,
@@ -106,7 +106,7 @@ export default class LeaderElection extends Command<ShownElections> {
     const partition = options.integer('partition');
     if (partition !== undefined) return [{ topic, partition }];
     const found = (await describeTopics(cluster, [topic])).get(topic);
-    if (found instanceof KafkaError && found.code === ErrorCode.TOPIC_AUTHORIZATION_FAILED) throw found;
+    if (hasErrorCode(found, ErrorCode.TOPIC_AUTHORIZATION_FAILED)) throw found;
     if (found === undefined || found instanceof KafkaError) {
       throw new CommandError(`there is no topic '${topic}'`, {
         stage: 'run',

@@ -5,7 +5,7 @@ import type { TopicToCreate } from '../../config/sources/container-environment.t
 import type { CommandContext } from '../../console/command.ts';
 import { connect } from '../../console/connection/connect.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
+import { hasErrorCode, KafkaError } from '../../protocol/kafka-error.ts';
 import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
 
 /** How long a topic with several replicas waits for brokers that start at the same time. */
@@ -13,7 +13,7 @@ const PEER_WAIT_MS = 60_000;
 const RETRY_MS = 500;
 
 function lacksBrokers(outcome: unknown): boolean {
-  return outcome instanceof KafkaError && outcome.code === ErrorCode.INVALID_REPLICATION_FACTOR;
+  return hasErrorCode(outcome, ErrorCode.INVALID_REPLICATION_FACTOR);
 }
 
 /** Returns a line with the outcome for each topic. Existing topics are left unchanged. */

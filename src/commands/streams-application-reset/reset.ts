@@ -17,7 +17,7 @@ import { type NewOffset, readOffsetsFile } from '../../console/groups/offsets-fi
 import { targetOf, warnIfReadAsUtc } from '../../console/groups/reset.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
+import { hasErrorCode } from '../../protocol/kafka-error.ts';
 
 const NOT_INTERNAL =
   'java.lang.IllegalArgumentException: Invalid topic specified in the --internal-topics option. Ensure that the topics specified are all internal topics. Do a dry run without the --internal-topics option to see the list of all internal topics that can be deleted.';
@@ -39,7 +39,7 @@ export async function checkMembers({ client, options, id, print }: ResetContext)
   const members = await describeGroup(cluster, coordinators, id).then(
     (group) => group.members,
     (error) => {
-      if (error instanceof KafkaError && error.code === ErrorCode.GROUP_ID_NOT_FOUND) return [];
+      if (hasErrorCode(error, ErrorCode.GROUP_ID_NOT_FOUND)) return [];
       throw error;
     },
   );

@@ -19,7 +19,7 @@ import { CommandError, usageError } from '../../console/command-error.ts';
 import { reportGaps } from '../../console/errors/report-gaps.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
+import { hasErrorCode, KafkaError } from '../../protocol/kafka-error.ts';
 import { withFailureMessage } from './errors.ts';
 import { describedTable, hangingTable, listedTable, producersTable, type TransactionTable } from './show.ts';
 
@@ -124,7 +124,7 @@ async function withTopic<T>(topic: string, request: Promise<T>): Promise<T> {
     return await withFailureMessage('Failed to describe 1 topics', request);
   } catch (error) {
     const { cause, strictText } = error as CommandError;
-    if (!(cause instanceof KafkaError && cause.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)) throw error;
+    if (!hasErrorCode(cause, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)) throw error;
     throw new CommandError(`there is no topic '${topic}'`, {
       stage: 'run',
       exitCode: EXIT.notFound,

@@ -2,6 +2,7 @@
 import type { Measured } from '../../admin/completeness/measured.ts';
 import { type GroupsClient, groupLag, type PartitionLag } from '../../admin/groups/groups.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
+import { appendTo } from '../../base/maps.ts';
 import { describeGroup, type GroupDescription } from '../../client/admin/groups.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import { addressText } from '../../network/address.ts';
@@ -92,7 +93,7 @@ function offsetsText(described: DescribedGroup, verbose: boolean): string {
 export function assignmentText(partitions: readonly TopicPartition[] | undefined): string {
   if (partitions === undefined || partitions.length === 0) return '-';
   const byTopic = new Map<string, number[]>();
-  for (const p of partitions) byTopic.set(p.topic, [...(byTopic.get(p.topic) ?? []), p.partition]);
+  for (const p of partitions) appendTo(byTopic, p.topic, p.partition);
   return [...byTopic]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([topic, list]) => `${topic}:${list.sort((a, b) => a - b).join(',')}`)

@@ -20,7 +20,7 @@ import { describeGroup } from '../../client/admin/groups.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
+import { hasErrorCode } from '../../protocol/kafka-error.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { javaText } from '../errors/java-exceptions.ts';
@@ -212,7 +212,7 @@ export async function rejectMissingGroup(
 ): Promise<void> {
   if (mode === 'strict' || options.has('all-groups')) return;
   const state = await keeper.stateOf(client, group).catch((error: unknown) => {
-    if (error instanceof KafkaError && error.code === ErrorCode.GROUP_ID_NOT_FOUND) return 'Dead';
+    if (hasErrorCode(error, ErrorCode.GROUP_ID_NOT_FOUND)) return 'Dead';
     throw error;
   });
   if (state !== 'Dead') return;

@@ -13,7 +13,7 @@ import { ClassicMember } from '../../../client/consumer/group/classic-member.ts'
 import { DEFAULT_CONSUMER_SETTINGS } from '../../../client/consumer/settings.ts';
 import type { TopicPartition } from '../../../client/offsets.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
-import { KafkaError } from '../../../protocol/kafka-error.ts';
+import { hasErrorCode } from '../../../protocol/kafka-error.ts';
 import type { TimerHandle } from '../../../runtime/runtime.ts';
 import { CONNECTOR, type Job, jobKey } from '../job.ts';
 import { planAssignment } from './assignment.ts';
@@ -34,7 +34,7 @@ const toPartition = ({ connector, task }: Job): TopicPartition => ({ topic: conn
 const toJob = ({ topic, partition }: TopicPartition): Job => ({ connector: topic, task: partition });
 
 function explain(error: Error, { groupId }: GroupSettings): Error {
-  if (error instanceof KafkaError && error.code === ErrorCode.INCONSISTENT_GROUP_PROTOCOL) {
+  if (hasErrorCode(error, ErrorCode.INCONSISTENT_GROUP_PROTOCOL)) {
     return new KtsError(`the group ${groupId} has members that are not kts workers, such as Java's Connect workers`, {
       hint: 'stop them and wait for their session to end, or use another group.id with its own three topics',
       exitCode: EXIT.refused,

@@ -6,6 +6,7 @@ import type { Change } from '../../../admin/apply/plan.ts';
 import { describeTopicConfigs } from '../../../admin/records/topic-settings.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { mapConcurrently } from '../../../base/map-concurrently.ts';
+import { appendTo } from '../../../base/maps.ts';
 import { counted } from '../../../base/plural.ts';
 import { ConfigSource } from '../../../client/admin/configs.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
@@ -64,8 +65,7 @@ export async function inspectTopics(
       view?.partitions[0]?.replicas.length ?? options.replicationFactor ?? Math.min(source.replicationFactor, brokers);
     const local = Object.entries(source.localConfigs).filter((entry) => fitsTarget(entry, replicationFactor));
     const configs = { ...source.configs, ...Object.fromEntries(local), ...options.configs };
-    for (const key of Object.keys(source.localConfigs))
-      if (!(key in configs)) dropped.set(key, [...(dropped.get(key) ?? []), name]);
+    for (const key of Object.keys(source.localConfigs)) if (!(key in configs)) appendTo(dropped, key, name);
     const present = view && source.partitions.map((_, partition) => offsetIn(ends, { topic: name, partition }));
     return { name, source, replicationFactor, configs, present };
   });

@@ -1,4 +1,5 @@
 /** The tables that the replication stream has described, each in the version that its next change belongs to. */
+import { getOrCreate } from '../../../../base/maps.ts';
 import { pause } from '../../../../runtime/scheduling/deadline.ts';
 import type { Catalog, Relation } from '../catalog.ts';
 import { tableId } from '../config/settings.ts';
@@ -47,8 +48,7 @@ export class Relations {
     const partitions = this.#describedSinceChange.filter((relation) => relation.oid !== oid);
     this.#describedSinceChange = [];
     if (oid === null || partitions.length === 0) return;
-    const narrow = this.#narrowPartitions.get(oid) ?? new Map<number, Relation>();
-    this.#narrowPartitions.set(oid, narrow);
+    const narrow = getOrCreate(this.#narrowPartitions, oid, () => new Map());
     for (const partition of partitions) {
       if (partition.identity === 'f') narrow.delete(partition.oid);
       else narrow.set(partition.oid, partition);
