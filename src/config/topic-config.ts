@@ -1,6 +1,6 @@
 /**
  * The effective settings of a topic: its overrides, then the node's dynamic and static configs, then Kafka's defaults.
- * The field names match LogConfig in the storage layer.
+ * LogConfig in the storage layer is a subset of them.
  */
 import type { BrokerConfig } from './broker-config.ts';
 import { type ConfigKey, type ConfigValue, type NamesOf, parseValue, REQUIRED } from './config-key.ts';
@@ -23,6 +23,7 @@ export interface TopicConfig {
   readonly flushMessages: number;
   readonly flushMs: number;
   readonly fileDeleteDelayMs: number;
+  /** How long tombstones stay in a compacted log. */
   readonly deleteRetentionMs: number;
   readonly minCompactionLagMs: number;
   readonly maxCompactionLagMs: number;
@@ -41,17 +42,23 @@ export interface TopicConfig {
   readonly compressionZstdLevel: number;
   /**
    * Whether the topic's records may be in remote storage, even if this node has no store. As in Kafka, internal
-   * topics are never tiered.
+   * topics are never tiered. A tiered log may start before its first local segment (KIP-405).
    */
   readonly isTiered: boolean;
-  /** -1 means unlimited. The config's -2 is resolved to `retentionMs`. */
+  /** Limits the local segments of a tiered log. -1 means unlimited. The config's -2 is resolved to `retentionMs`. */
   readonly localRetentionMs: number;
   /** A negative value means unlimited. The config's -2 is resolved to `retentionBytes`. */
   readonly localRetentionBytes: number;
   readonly remoteCopyDisabled: boolean;
-  /** 0 copies at once, whatever `remoteCopyLagBytes` is. -1 stands for `localRetentionMs`. */
+  /**
+   * How long a closed segment waits for its upload. 0 copies at once, whatever `remoteCopyLagBytes` is.
+   * -1 stands for `localRetentionMs`.
+   */
   readonly remoteCopyLagMs: number;
-  /** 0 copies at once, whatever `remoteCopyLagMs` is. -1 stands for `localRetentionBytes`. */
+  /**
+   * For how many later bytes a closed segment waits. 0 copies at once, whatever `remoteCopyLagMs` is.
+   * -1 stands for `localRetentionBytes`.
+   */
   readonly remoteCopyLagBytes: number;
 }
 

@@ -2,46 +2,9 @@
  * The topic settings that a partition log needs, as plain values already merged from the broker's defaults and the
  * topic's overrides. Storage code never reads the broker configuration directly.
  */
-export interface CleanupPolicy {
-  readonly delete: boolean;
-  readonly compact: boolean;
-}
+import type { TopicConfig } from '../../config/topic-config.ts';
 
-export interface LogConfig {
-  readonly segmentBytes: number;
-  readonly segmentMs: number;
-  readonly segmentJitterMs: number;
-  readonly segmentIndexBytes: number;
-  readonly indexIntervalBytes: number;
-  /** -1 means unlimited. */
-  readonly retentionMs: number;
-  /** -1 means unlimited. */
-  readonly retentionBytes: number;
-  readonly cleanupPolicy: CleanupPolicy;
-  /** How long tombstones stay in a compacted log. */
-  readonly deleteRetentionMs: number;
-  readonly minCompactionLagMs: number;
-  readonly maxCompactionLagMs: number;
-  readonly minCleanableDirtyRatio: number;
-  readonly flushMessages: number;
-  readonly flushMs: number;
-  readonly fileDeleteDelayMs: number;
-  readonly maxMessageBytes: number;
-  readonly maxDecompressedMessageBytes: number;
-  readonly messageTimestampType: 'CreateTime' | 'LogAppendTime';
-  readonly messageTimestampBeforeMaxMs: number;
-  readonly messageTimestampAfterMaxMs: number;
-  readonly preallocate: boolean;
-  /** Whether the log may start before its first local segment, because older records are in remote storage (KIP-405). */
-  readonly isTiered: boolean;
-  /** The limits on the local segments of a tiered log. -1 means unlimited. */
-  readonly localRetentionMs: number;
-  readonly localRetentionBytes: number;
-  readonly remoteCopyDisabled: boolean;
-  /** How long a closed segment waits for its upload, and for how many later bytes. -1 means the local retention. */
-  readonly remoteCopyLagMs: number;
-  readonly remoteCopyLagBytes: number;
-}
+export type LogConfig = Omit<TopicConfig, 'minInsyncReplicas' | 'uncleanLeaderElectionEnable' | `compression${string}`>;
 
 /** Whether the log's segments are copied to remote storage, and must therefore be kept until they have been. */
 export function isOffloading({ isTiered, remoteCopyDisabled }: LogConfig): boolean {
