@@ -1,5 +1,7 @@
 /** The places where a log was found to lack records when it was opened (see LoadedLog), until they are resolved. */
+import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { LogConfig } from './log-config.ts';
+import type { LogContext } from './log-context.ts';
 import type { OpenLogOptions } from './open-log-options.ts';
 
 interface GappedLog {
@@ -7,6 +9,7 @@ interface GappedLog {
   readonly highWatermark: number;
   readonly segments: readonly { readonly baseOffset: number }[];
   truncateTo(offset: number): boolean;
+  flush(): Promise<void>;
 }
 
 export class LogGaps {
@@ -14,15 +17,18 @@ export class LogGaps {
   readonly mayBeShortened: boolean;
   /** Up to this offset, gaps between segments prove no loss: Kafka may have left them, or they have been accepted. */
   toleratedEnd: number;
+  readonly #context: LogContext;
   readonly #log: GappedLog;
   #offsets: readonly number[];
 
   constructor(
+    context: LogContext,
     log: GappedLog,
     { gaps, mayBeShortened }: { readonly gaps: readonly number[]; readonly mayBeShortened: boolean },
     options: OpenLogOptions,
   ) {
     this.toleratedEnd = options.listed?.toleratedEnd ?? options.recoveryPoint;
+    this.#context = context;
     this.#log = log;
     this.#offsets = gaps;
     this.mayBeShortened = mayBeShortened;
@@ -47,8 +53,10 @@ export class LogGaps {
     const { flushMessages, cleanupPolicy } = this.#log.config;
     const gapAt = this.firstFrom(this.#log.highWatermark);
     if (gapAt !== null && flushMessages <= 1 && !cleanupPolicy.compact) this.#log.truncateTo(gapAt);
-    if (this.#offsets.length > 0) this.toleratedEnd = this.#log.segments.at(-1)?.baseOffset ?? 0;
+    if (this.#offsets.length === 0) return;
+    this.toleratedEnd = this.#log.segments.at(-1)?.baseOffset ?? 0;
     this.#offsets = [];
+    void this.#checkpoint();
   }
 
   /**
@@ -61,7 +69,20 @@ export class LogGaps {
     if (nextSegment === undefined || offset < nextSegment.baseOffset) return false;
     this.toleratedEnd = Math.max(this.toleratedEnd, nextSegment.baseOffset);
     this.#offsets = others;
+    if (others.length === 0) void this.#checkpoint();
     return true;
+  }
+
+  /** A crash before the next periodic checkpoint would bring the gaps back, and a shorter log could win the election. */
+  async #checkpoint(): Promise<void> {
+    try {
+      await this.#log.flush();
+    } catch (error) {
+      // The log has been closed, or has reported the failure of its disk.
+      if (error instanceof KafkaError) return;
+      throw error;
+    }
+    await this.#context.checkpointOffsets?.();
   }
 
   /** Forgets the gaps outside [startOffset, endOffset). */

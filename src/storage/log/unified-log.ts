@@ -73,7 +73,7 @@ export class UnifiedLog {
     this.topicId = loaded.topicId;
     this.#context = context;
     this.#health = new LogHealth(context, this.name, () => this.directory);
-    this.gaps = new LogGaps(this, loaded, options);
+    this.gaps = new LogGaps(context, this, loaded, options);
     this.cleaning = new LogCleaning((...swap) => this.#replaceSegments(...swap));
     this.#local = new LocalLog(context, loaded, {
       path: options.path,

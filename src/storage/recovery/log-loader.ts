@@ -89,9 +89,9 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
   const opened = [...segments];
   const scope = segmentScope(options, segments);
   const { epochs, storedEpochs } = loadEpochs(context, options, segments, names);
-  warnOfPossibleRestore(context, options, segments);
   const restoredAt = firstRestoredOffset(options, segments, epochs) ?? endOfUncleanedSegment(options, segments);
   if (restoredAt !== null) return reloadChanged(context, options, segments, restoredAt + 1);
+  warnOfPossibleRestore(context, options, segments);
   // When a log is created, the directory may already exist from an earlier attempt that hit a disk error.
   const isCreated = options.topicId !== null;
   let changed = isCreated;

@@ -50,7 +50,7 @@ function endOfGrownSegment(listed: ListedLog, segments: readonly LogSegment[]): 
  * as it is. kts leaves no such gap, even in a compacted log.
  */
 function firstShortenedSegment(
-  { clean, wasCleaned, recoveryPoint, logStartOffset }: OpenLogOptions,
+  { clean, recoveryPoint, logStartOffset }: OpenLogOptions,
   segments: readonly LogSegment[],
   listed: ListedLog,
 ): LogSegment | undefined {
@@ -59,7 +59,7 @@ function firstShortenedSegment(
     const next = segments[i + 1]?.baseOffset;
     if (next === undefined || next <= logStartOffset) return false;
     // Before a crash, the cleaner may have rewritten a segment that already ended early.
-    if (!clean && (next >= recoveryPoint || (wasCleaned && next <= listed.toleratedEnd))) return false;
+    if (!clean && (next >= recoveryPoint || next <= listed.toleratedEnd)) return false;
     const before = listedAt.get(segment.baseOffset);
     const isUnchanged = before?.size === segment.size && before.endOffset === next;
     return !isUnchanged && endsBefore(segment, next);
@@ -104,18 +104,21 @@ export function warnOfRemovedStart({ logger }: LogContext, options: OpenLogOptio
 }
 
 /**
- * After a crash the list is stale, and the cleaner itself may have enlarged a segment. Treating that as a gap could let
- * a shorter replica win the election, so the operator decides.
+ * After a crash the list is stale, and the cleaner itself may have enlarged a segment, or rewritten one that already
+ * ended early. Treating that as a gap could let a shorter replica win the election, so the operator decides.
  */
 export function warnOfPossibleRestore(
   { logger }: LogContext,
   options: OpenLogOptions,
   segments: readonly LogSegment[],
 ): void {
-  if (options.clean || options.listed === undefined || !options.wasCleaned) return;
-  const end = endOfGrownSegment(options.listed, segments);
-  if (end === null || end > options.recoveryPoint) return;
+  const { clean, listed, wasCleaned, recoveryPoint, path } = options;
+  if (clean || listed === undefined) return;
+  const grownEnd = wasCleaned ? endOfGrownSegment(listed, segments) : null;
+  const hasGrown = grownEnd !== null && grownEnd <= recoveryPoint;
+  const tolerated = segments.filter(({ baseOffset }) => baseOffset <= listed.toleratedEnd);
+  if (!hasGrown && firstShortenedSegment(options, tolerated, { ...listed, toleratedEnd: 0 }) === undefined) return;
   logger.warn(
-    `${options.path} has more data before offset ${end} than at its last checkpoint. If older files were copied into it, deleted keys may return; in that case, stop this broker and remove that directory while another replica is in sync`,
+    `The segments of ${path} have changed since the last checkpoint. If files there were removed or restored from a copy, records may be missing or outdated; in that case, stop this broker and remove that directory while another replica is in sync`,
   );
 }

@@ -1,6 +1,6 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { offsetName } from '../../../src/storage/file-names.ts';
 import { batch } from '../support.ts';
 import { a, b, open, request, useDirectories } from './managers.ts';
@@ -93,18 +93,34 @@ it('warns after a crash if a compacted segment has grown', async () => {
   forgetCleanShutdown();
   markCleaned();
   const { manager, logger } = await open({ directories: [a] });
-  expect(logger.matching(/more data before offset 4/)).toHaveLength(1);
+  expect(logger.matching(/have changed since the last checkpoint/)).toHaveLength(1);
   expect(manager.getLog('t', 0)?.gapAt).toBeNull();
   manager.abandon();
 });
 
-it('finds after a crash that a segment which Kafka wrote was removed', async () => {
+it('warns after a crash if a segment which Kafka wrote was removed', async () => {
   await writeLog();
   fs.rmSync(join(a, '.lock'));
   await gapsAtNextStart();
   forgetCleanShutdown();
   removeSegment();
-  expect(await gapsAtNextStart()).toEqual([2, true]);
+  const { manager, logger } = await open({ directories: [a] });
+  expect(logger.matching(/have changed since the last checkpoint/)).toHaveLength(1);
+  manager.abandon();
+});
+
+it.each([
+  ['a restored segment', restoreUncleanedSegment],
+  ['a removed segment', () => writeLog().then(removeSegment)],
+])('does not find the gap of %s again if the replica is killed soon after it began to lead', async (_, damage) => {
+  await damage();
+  await gapsAtNextStart();
+  const { manager } = await open({ directories: [a] });
+  const rewrite = vi.spyOn(manager.tasks, 'rewriteCheckpoints');
+  manager.getLog('t', 0)?.gaps.accept();
+  await expect.poll(() => rewrite).toHaveResolved();
+  manager.abandon();
+  expect(await gapsAtNextStart()).toEqual([null, false]);
 });
 
 it('finds a gap at every start until the replica has led with it', async () => {
@@ -125,7 +141,6 @@ it("accepts the gaps that Kafka's cleaner has left since", async () => {
   // The cleaner rewrites the segment before the gap, and the node crashes.
   fs.writeFileSync(segmentPath(0), fs.readFileSync(segmentPath(0)).subarray(batch().length));
   forgetCleanShutdown();
-  markCleaned();
   expect(await gapsAtNextStart()).toEqual([null, false]);
 });
 
