@@ -2,6 +2,7 @@
  * The read-only server behind the metrics of a node and of the log collector. The number of clients is limited, and a
  * slow or silent client costs only a socket and one chunk of text until it times out.
  */
+import { isLoopbackHost } from '../base/ip-address.ts';
 import { streamBody } from '../runtime/net/http-server.ts';
 import type { ListenerHandle } from '../runtime/runtime.ts';
 import { checkOrigin, isLocalName, type OriginPolicy } from './origin-guard.ts';
@@ -12,8 +13,6 @@ const REQUEST_TIMEOUT_MS = 10_000;
 /** Longer than the interval between two scrapes. */
 const IDLE_TIMEOUT_MS = 120_000;
 
-/** Scrapers and proxies use any name for a host, even for a loopback address. */
-const POLICY: OriginPolicy = { isExpectedHost: isLocalName, allowsProgramsAnyHost: true, foreignAccess: 'links' };
 const REJECTIONS = {
   'unexpected-host':
     'a browser cannot request metrics by this host name; use the IP address, or send no Accept-Language header\n',
@@ -31,6 +30,12 @@ export function startMetricsServer(
   { host, port }: { readonly host: string; readonly port: number },
   handle: (path: string) => HttpReply,
 ): Promise<ListenerHandle> {
+  const policy: OriginPolicy = {
+    // People open a port that is exposed to the network by any name. Scrapers and proxies do so even on loopback.
+    isExpectedHost: isLoopbackHost(host) ? isLocalName : () => true,
+    allowsProgramsAnyHost: true,
+    foreignAccess: 'links',
+  };
   const limits = {
     maxConnections: MAX_CONNECTIONS,
     requestTimeoutMs: REQUEST_TIMEOUT_MS,
@@ -41,7 +46,7 @@ export function startMetricsServer(
       response.writeHead(405, { allow: 'GET, HEAD' }).end();
       return;
     }
-    const verdict = checkOrigin({ method, header: (name) => headers[name]?.toString() }, POLICY);
+    const verdict = checkOrigin({ method, header: (name) => headers[name]?.toString() }, policy);
     if (verdict !== 'allowed') {
       response.writeHead(403, { 'content-type': 'text/plain' }).end(REJECTIONS[verdict]);
       return;

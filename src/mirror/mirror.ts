@@ -175,8 +175,8 @@ export class Mirror implements SessionHost {
     } catch (error) {
       producer.abort(error as Error);
       if (hasErrorCode(error, ErrorCode.COORDINATOR_NOT_AVAILABLE)) {
-        const details = { hint: COORDINATOR_HINT, exitCode: EXIT.unreachable, cause: error };
-        throw new KtsError('the target has no transaction coordinator', details);
+        const message = `the target has no transaction coordinator; ${COORDINATOR_HINT}`;
+        throw new KafkaError(ErrorCode.COORDINATOR_NOT_AVAILABLE, message, { cause: error });
       }
       if (!(error instanceof KafkaError) || !NO_TRANSACTIONS.includes(error.code)) throw error;
       const way = `to deliver exactly once, allow WRITE on the transactional id ${transactionalId}`;

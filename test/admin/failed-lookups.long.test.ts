@@ -33,7 +33,9 @@ it.each(['TOPIC_AUTHORIZATION_FAILED', 'UNKNOWN_SERVER_ERROR', 'KAFKA_STORAGE_ER
     const client = connect();
     const coordinators = new Coordinators(client);
     await commitOffsets(coordinators, 'billing', [{ ...ORDERS, offset: 1 }]);
-    const fault = await cluster.addFault({ api: 'ListOffsets', error });
+    // After a permanent error, a request for the end offset would succeed.
+    const limit = error === 'KAFKA_STORAGE_ERROR' ? {} : { times: 1 };
+    const fault = await cluster.addFault({ api: 'ListOffsets', error, ...limit });
     const runtime = skippingRuntime();
     const reset = kts(
       'consumer-groups --reset-offsets --group billing --topic orders --by-duration PT1H --execute',

@@ -13,8 +13,6 @@ import { emitHeartbeats } from '../../mirror/mirror-maker/heartbeats.ts';
 import type { MirrorMakerPlan } from '../../mirror/mirror-maker/plan.ts';
 import { reasonOf, WARNING } from '../../mirror/problems.ts';
 import type { MirrorOptions } from '../../mirror/settings.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
-import { hasErrorCode } from '../../protocol/kafka-error.ts';
 import { metricsText } from '../mirror-metrics.ts';
 
 /** How long a stop waits for the last commits. */
@@ -22,10 +20,8 @@ const STOP_MS = 5_000;
 
 function labelled(label: string, error: unknown): unknown {
   if (!(error instanceof KtsError)) return error;
-  const mayBeMisaddressed =
-    error.exitCode === EXIT.unreachable && !hasErrorCode(error.cause, ErrorCode.COORDINATOR_NOT_AVAILABLE);
   return new KtsError(`${label}: ${error.message}`, {
-    hint: mayBeMisaddressed ? 'check the bootstrap.servers of both clusters in the file' : error.hint,
+    hint: error.exitCode === EXIT.unreachable ? 'check the bootstrap.servers of both clusters in the file' : error.hint,
     exitCode: error.exitCode,
     cause: error,
   });

@@ -202,7 +202,7 @@ it('names the cause while it waits, and when it fails, if the target cannot crea
   flows.runtime.skip(60_000);
   expect(await flows.done).toMatchObject({
     exitCode: 5,
-    stderr: expect.stringMatching(/A->B: the target has no transaction coordinator.*log.replication.factor/s),
+    stderr: expect.stringMatching(/the target has no transaction coordinator.*log.replication.factor/s),
   });
 });
 
@@ -230,6 +230,8 @@ it("copies nothing while MirrorMaker's group has a member again", async () => {
   await eventually(() => member.poll(100)).toHaveLength(1);
   await eventually(flows.output).toMatch(/MirrorMaker has started.*MirrorMaker is running/s);
   await a.cluster.produce('orders', ['b']);
+  const groupChecks = await b.cluster.addFault({ api: 'ListGroups', delayMs: 1 });
+  await groupChecks.wait({ count: 2 });
   await flows.stop();
   expect(await b.values('A.orders')).toEqual(['a']);
 });
