@@ -7,8 +7,9 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { isUnknownTopic } from '../../client/cluster/wait-for-topics.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { getList, subConfig } from '../plugin/config.ts';
+import { defineKey } from '../plugin/config-keys.ts';
 import type { ConfigKey, Properties } from '../plugin/plugin.ts';
-import { checkCount, checkRegex, defineKey, type KeyGroups } from './config/connector-keys.ts';
+import { checkCount, checkRegex, type KeyGroups } from './config/connector-keys.ts';
 import { errorLine, isOutage } from './failures.ts';
 
 const PREFIX = 'topic.creation.';

@@ -1,9 +1,9 @@
 /** Validates a connector's config, and reports the result in the shape of Connect's REST API. */
 import { HIDDEN, isSecretKey } from '../../config/keys/secret-keys.ts';
 import { unlessLate } from '../../runtime/scheduling/deadline.ts';
+import { defineKey } from '../plugin/config-keys.ts';
 import type { ConfigKey, ConfigProblem, Connector, Properties } from '../plugin/plugin.ts';
 import { CONNECTOR_GROUP, checkConnector, loadConnector } from './config/check-connector.ts';
-import { defineKey } from './config/connector-keys.ts';
 import { hasReference, Secrets } from './config/secrets.ts';
 import { type StoredConnectors, sharedResourceProblems } from './config/shared-resources.ts';
 import { unknownKeys } from './config/unknown-keys.ts';

@@ -1,6 +1,7 @@
 /** The config keys of Debezium's and Confluent's JDBC sinks. Each is supported, ignored because it cannot change the data, or rejected. */
 import { namedZone } from '../../../base/time-zone.ts';
 import { atLeast } from '../../plugin/config.ts';
+import { choiceKey } from '../../plugin/config-keys.ts';
 import type { ConfigKey } from '../../plugin/plugin.ts';
 
 function key(
@@ -11,10 +12,6 @@ function key(
   check?: ConfigKey['check'],
 ): ConfigKey {
   return { name, type, defaultValue, documentation, ...(check && { check }) };
-}
-
-function choice(name: string, choices: readonly [string, ...string[]], documentation: string): ConfigKey {
-  return { name, type: 'string', defaultValue: choices[0], choices, documentation };
 }
 
 function ignored(reason: string, ...names: readonly string[]): ConfigKey[] {
@@ -37,7 +34,7 @@ const COMMON_KEYS: readonly ConfigKey[] = [
   // A password, because the URL may contain one.
   { name: 'connection.url', type: 'password', documentation: 'The URL, as in jdbc:postgresql://HOST:PORT/DATABASE.' },
   key('connection.password', 'password', null, 'The password of the database user.'),
-  choice('insert.mode', ['insert', 'upsert', 'update'], 'The statement that writes a record.'),
+  choiceKey('insert.mode', ['insert', 'upsert', 'update'], 'The statement that writes a record.'),
   key('delete.enabled', 'boolean', 'false', 'Whether a delete event or a tombstone deletes the row.'),
   key(
     'unavailable.value.placeholder',
@@ -51,14 +48,14 @@ const COMMON_KEYS: readonly ConfigKey[] = [
 export const DEBEZIUM_KEYS: readonly ConfigKey[] = [
   ...COMMON_KEYS,
   key('connection.username', 'string', null, 'The database user.'),
-  choice(
+  choiceKey(
     'primary.key.mode',
     ['none', 'kafka', 'record_key', 'record_value', 'record_header'],
     'The part of a record that holds the primary key.',
   ),
   key('primary.key.fields', 'list', '', 'The fields of the primary key. By default, all fields of that part.'),
   key('truncate.enabled', 'boolean', 'false', 'Whether a truncate event empties the table.'),
-  choice('schema.evolution', ['none', 'basic', 'validate-only'], 'With basic, the sink adds tables and columns.'),
+  choiceKey('schema.evolution', ['none', 'basic', 'validate-only'], 'With basic, the sink adds tables and columns.'),
   key('collection.name.format', 'string', null, `The table name, with ${TOPIC_FORMAT} or \${source.FIELD}.`),
   key('table.name.format', 'string', TOPIC_FORMAT, 'The earlier name of collection.name.format.'),
   key('quote.identifiers', 'boolean', 'false', 'Whether table and column names keep their case.'),
@@ -66,7 +63,11 @@ export const DEBEZIUM_KEYS: readonly ConfigKey[] = [
   key('field.exclude.list', 'list', '', 'The fields to leave out, each as FIELD or TOPIC:FIELD.'),
   key('batch.size', 'int', '500', 'The maximum number of rows in a statement.', atLeast(0)),
   key('use.reduction.buffer', 'boolean', 'false', 'Whether consecutive upserts of a row in a batch become one.'),
-  choice('keyed.message.batch.mode', ['passthrough', 'deduplication'], 'deduplication acts as use.reduction.buffer.'),
+  choiceKey(
+    'keyed.message.batch.mode',
+    ['passthrough', 'deduplication'],
+    'deduplication acts as use.reduction.buffer.',
+  ),
   key('flush.max.retries', 'int', '5', 'How often a batch is retried before the task restarts.', atLeast(0)),
   key('flush.retry.delay.ms', 'int', '1000', 'The pause before a retry.', atLeast(0)),
   ...ignored(
@@ -96,7 +97,7 @@ export const IGNORED_HIBERNATE_KEY = /^hibernate\.(?:(?:c3p0|agroal|hikari)\..*|
 export const CONFLUENT_KEYS: readonly ConfigKey[] = [
   ...COMMON_KEYS,
   key('connection.user', 'string', null, 'The database user.'),
-  choice(
+  choiceKey(
     'pk.mode',
     ['none', 'kafka', 'record_key', 'record_value'],
     'The part of a record that holds the primary key.',
@@ -105,14 +106,14 @@ export const CONFLUENT_KEYS: readonly ConfigKey[] = [
   key('auto.create', 'boolean', 'false', 'Whether the sink creates a missing table.'),
   key('auto.evolve', 'boolean', 'false', 'Whether the sink adds missing columns.'),
   key('table.name.format', 'string', TOPIC_FORMAT, `The table name, with ${TOPIC_FORMAT} for the topic.`),
-  choice('quote.sql.identifiers', ['always', 'never'], 'With never, table and column names become lower case.'),
+  choiceKey('quote.sql.identifiers', ['always', 'never'], 'With never, table and column names become lower case.'),
   key('fields.whitelist', 'list', '', 'The value fields to write besides the primary key. By default, all.'),
   key('string.output.value.column.name', 'string', 'record_value', 'The column for a value that is a plain string.'),
   key('replace.null.with.default', 'boolean', 'false', "Whether a null field is written as its schema's default."),
   key('db.timezone', 'string', 'UTC', "The time zone in which Connect's times and timestamps are written.", (value) =>
     UTC_NAME.test(value) || namedZone(value) ? undefined : 'Expected a time zone such as Europe/Paris',
   ),
-  choice('date.timezone', ['DB_TIMEZONE', 'UTC'], "The time zone in which Connect's dates are written."),
+  choiceKey('date.timezone', ['DB_TIMEZONE', 'UTC'], "The time zone in which Connect's dates are written."),
   key('batch.size', 'int', '3000', 'The maximum number of rows in a statement.', atLeast(0)),
   key('max.retries', 'int', '10', 'How often a batch is retried before the task restarts.', atLeast(0)),
   key('retry.backoff.ms', 'int', '3000', 'The pause before a retry.', atLeast(0)),

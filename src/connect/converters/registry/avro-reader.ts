@@ -9,7 +9,7 @@ import {
   type RecordType,
   type UnionType,
 } from '../../../schemas/avro/types.ts';
-import { type Json, JsonNumber, printJson } from '../../../schemas/json.ts';
+import { type Json, printJson } from '../../../schemas/json.ts';
 import { PayloadReader } from '../../../schemas/payload-reader.ts';
 import { DataError } from '../../data/data-error.ts';
 import { fromPrimitive, kindOf } from '../../data/logical-types.ts';
@@ -21,7 +21,7 @@ import { getBoolean } from '../../plugin/config.ts';
 import type { Properties } from '../../plugin/plugin.ts';
 import { compileReader, objectMap } from '../json/value-reader.ts';
 import { AVRO_NAMESPACE, DEFAULT_PRECISION } from './avro-writer.ts';
-import { mappingBudget, recursiveType, withParameters } from './mapping.ts';
+import { mappingBudget, numberOf, recursiveType, textOf, withParameters } from './mapping.ts';
 import { type FormatReader, PREFIX_BYTES, type WrittenSchema } from './registry-converter.ts';
 
 type Read = (reader: PayloadReader) => Value;
@@ -50,8 +50,6 @@ const VALUE_COST = 16;
 const UNION = `${AVRO_NAMESPACE}.Union`;
 
 const readSize = (reader: PayloadReader): number => Number(reader.zigzag());
-const numberOf = (json: Json | undefined): number | undefined => (json instanceof JsonNumber ? json.value : undefined);
-const textOf = (json: Json | undefined): string | undefined => (typeof json === 'string' ? json : undefined);
 
 function readBlocks<T>(reader: PayloadReader, read: (reader: PayloadReader) => T): T[] {
   const items: T[] = [];

@@ -7,12 +7,13 @@ import { type Json, JsonNumber, parseSchemaJson, printJson } from '../../../sche
 import { kindOf } from '../../data/logical-types.ts';
 import type { Schema } from '../../data/schema.ts';
 import { getBoolean } from '../../plugin/config.ts';
+import { flagKey } from '../../plugin/config-keys.ts';
 import type { ConverterPlugin, Properties } from '../../plugin/plugin.ts';
 import { compilePrinter, jsonString, type PrintSettings } from '../json/value-printer.ts';
 import { jsonSchemaReader } from './json-schema-reader.ts';
 import { rejectMarkedType } from './mapping.ts';
 import { type FormatWriter, registryConverter } from './registry-converter.ts';
-import { fixedKey, flagKey } from './registry-keys.ts';
+import { fixedKey } from './registry-keys.ts';
 
 /** The members of a JSON object, as JSON text. An undefined member is left out. */
 type Members = Readonly<Record<string, string | undefined>>;

@@ -15,15 +15,13 @@ import { Decimal, Struct, type Value } from '../../data/value.ts';
 import { getBoolean } from '../../plugin/config.ts';
 import type { Properties } from '../../plugin/plugin.ts';
 import { compileReader, objectMap, parseJson, type Reader, Reading, unexpectedJson } from '../json/value-reader.ts';
-import { mappingBudget, recursiveType, withParameters } from './mapping.ts';
+import { mappingBudget, numberOf, recursiveType, textOf, withParameters } from './mapping.ts';
 import { type FormatReader, PREFIX_BYTES, type WrittenSchema } from './registry-converter.ts';
 
 const ONE_OF = 'io.confluent.connect.json.OneOf';
 const ENUM = 'io.confluent.connect.json.Enum';
 const NUMERIC_TYPES = ['int8', 'int16', 'int32', 'int64', 'float32', 'float64', 'bytes'] as const;
 
-const textOf = (json: Json | undefined): string | undefined => (typeof json === 'string' ? json : undefined);
-const numberOf = (json: Json | undefined): number | undefined => (json instanceof JsonNumber ? json.value : undefined);
 const membersOf = (json: Json | undefined): JsonObject => (json instanceof Map ? json : new Map());
 const isNullType = (json: Json): boolean => membersOf(json).get('type') === 'null';
 

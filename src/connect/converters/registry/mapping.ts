@@ -1,5 +1,6 @@
 /** What the mappings between Connect's schemas and the registry's formats share. */
 import { excerpt } from '../../../base/excerpt.ts';
+import { type Json, JsonNumber } from '../../../schemas/json.ts';
 import { Budget } from '../../../schemas/limits.ts';
 import { DataError } from '../../data/data-error.ts';
 import { kindOf } from '../../data/logical-types.ts';
@@ -78,3 +79,7 @@ export function fieldsWriter<Out>(
     }
   };
 }
+
+export const numberOf = (json: Json | undefined): number | undefined =>
+  json instanceof JsonNumber ? json.value : undefined;
+export const textOf = (json: Json | undefined): string | undefined => (typeof json === 'string' ? json : undefined);

@@ -1,13 +1,11 @@
 /** The config keys that Confluent's converters share. `schemas/registry-properties.ts` reads those for authentication. */
+
+import { defineKey, flagKey } from '../../plugin/config-keys.ts';
 import type { ConfigKey } from '../../plugin/plugin.ts';
 
 const STRATEGIES = ['TopicNameStrategy', 'RecordNameStrategy', 'TopicRecordNameStrategy'].map(
   (name) => `io.confluent.kafka.serializers.subject.${name}`,
 );
-
-export function flagKey(name: string, defaultValue: boolean, documentation: string): ConfigKey {
-  return { name, type: 'boolean', defaultValue: String(defaultValue), documentation };
-}
 
 /** A key that changes the data in Confluent's converters. kts accepts only its default, which may be no value. */
 export function fixedKey(name: string, defaultValue = ''): ConfigKey {
@@ -21,19 +19,9 @@ export function fixedKey(name: string, defaultValue = ''): ConfigKey {
   };
 }
 
-const secretKey = (name: string, documentation: string): ConfigKey => ({
-  name,
-  type: 'password',
-  defaultValue: null,
-  documentation,
-});
-const sourceKey = (name: string, choices: string[]): ConfigKey => ({
-  name,
-  type: 'string',
-  defaultValue: null,
-  documentation: 'Where the credentials come from.',
-  choices,
-});
+const secretKey = (name: string, documentation: string) => defineKey(name, 'password', null, documentation);
+const sourceKey = (name: string, choices: string[]) =>
+  defineKey(name, 'string', null, 'Where the credentials come from.', { choices });
 
 export const REGISTRY_KEYS: readonly ConfigKey[] = [
   { name: 'schema.registry.url', type: 'string', documentation: "The registry's URLs, separated by commas." },

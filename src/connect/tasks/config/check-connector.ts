@@ -2,6 +2,7 @@
 import { wholeNameRegex } from '../../../base/java/pattern.ts';
 import { ConfigError } from '../../../config/config-error.ts';
 import { checkConfig, getList, withDefaults } from '../../plugin/config.ts';
+import { defineKey } from '../../plugin/config-keys.ts';
 import type { ConfigKey, ConfigProblem, Connector, Properties } from '../../plugin/plugin.ts';
 import type { PluginKind } from '../../plugin/registry.ts';
 import { errorLine } from '../failures.ts';
@@ -9,7 +10,7 @@ import { isExactlyOnce } from '../source/fencing.ts';
 import type { TaskHost } from '../task.ts';
 import { topicCreationKeys } from '../topic-creation.ts';
 import { overrideProblems } from './clients.ts';
-import { defineKey, type KeyGroups, workerKeyGroups } from './connector-keys.ts';
+import { type KeyGroups, workerKeyGroups } from './connector-keys.ts';
 import { type ConverterRole, converterUse, type PluginUse, predicateUse, transformUses } from './plugin-uses.ts';
 import type { Secrets } from './secrets.ts';
 

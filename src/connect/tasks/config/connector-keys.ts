@@ -3,22 +3,13 @@ import { wholeNameRegex } from '../../../base/java/pattern.ts';
 import { causeText } from '../../../base/logger.ts';
 import { isTopicName } from '../../../client/topic-name.ts';
 import { atLeast, getList } from '../../plugin/config.ts';
+import { defineKey } from '../../plugin/config-keys.ts';
 import type { ConfigKey, Connector } from '../../plugin/plugin.ts';
 
 export type KeyGroups = Readonly<Record<string, readonly ConfigKey[]>>;
 
 /** Tasks share one event loop, so more of them only cost memory. */
 const MAX_TASKS = 1_000;
-
-export function defineKey(
-  name: string,
-  type: ConfigKey['type'],
-  defaultValue: string | null | undefined,
-  documentation: string,
-  constraints: Pick<ConfigKey, 'choices' | 'check'> = {},
-): ConfigKey {
-  return { name, type, documentation, ...(defaultValue === undefined ? {} : { defaultValue }), ...constraints };
-}
 
 export function checkRegex(text: string): string | undefined {
   try {

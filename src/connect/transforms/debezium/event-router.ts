@@ -8,7 +8,8 @@ import type { Schema, StructSchema } from '../../data/schema.ts';
 import { perSchema, structSchema } from '../../data/schema-builders.ts';
 import type { Struct, Value } from '../../data/value.ts';
 import { getBoolean, getList, getString } from '../../plugin/config.ts';
-import type { ConfigKey, PluginContext, Properties, Transform, TransformPlugin } from '../../plugin/plugin.ts';
+import { choiceKey, flagKey } from '../../plugin/config-keys.ts';
+import type { PluginContext, Properties, Transform, TransformPlugin } from '../../plugin/plugin.ts';
 import { filledStruct, optionalKey, requireStruct } from '../operands.ts';
 import { topicRewriter } from '../topic-regex.ts';
 import { envelopeOf, isBlank } from './envelope.ts';
@@ -176,14 +177,6 @@ function create(config: Properties, context: PluginContext): Transform {
   };
 }
 
-function choiceKey(name: string, documentation: string, ...choices: string[]): ConfigKey {
-  return { ...optionalKey(name, documentation, choices[0]), choices };
-}
-
-function flagKey(name: string, documentation: string): ConfigKey {
-  return { name, type: 'boolean', defaultValue: 'false', documentation };
-}
-
 export const plugins: readonly TransformPlugin[] = [
   {
     type: 'transformation',
@@ -198,22 +191,25 @@ export const plugins: readonly TransformPlugin[] = [
         ...optionalKey(PLACEMENT_KEY, 'Further columns, each as column:header|envelope|partition[:name].'),
         type: 'list',
       },
-      choiceKey('table.field.additional.missing', 'What happens if a further column is missing.', 'error', 'ignore'),
-      choiceKey('table.op.invalid.behavior', 'What happens if a row is updated.', 'warn', 'error', 'fatal'),
-      flagKey('table.expand.json.payload', 'Whether a payload of JSON text becomes a struct.'),
-      choiceKey('table.json.payload.null.behavior', 'What a null in the payload becomes.', 'ignore', 'optional_bytes'),
+      choiceKey('table.field.additional.missing', ['error', 'ignore'], 'What happens if a further column is missing.'),
+      choiceKey('table.op.invalid.behavior', ['warn', 'error', 'fatal'], 'What happens if a row is updated.'),
+      flagKey('table.expand.json.payload', false, 'Whether a payload of JSON text becomes a struct.'),
+      choiceKey(
+        'table.json.payload.null.behavior',
+        ['ignore', 'optional_bytes'],
+        'What a null in the payload becomes.',
+      ),
       choiceKey(
         'table.json.payload.empty.array.behavior',
+        ['ignore', 'optional_string'],
         'What an empty array in the payload becomes.',
-        'ignore',
-        'optional_string',
       ),
-      choiceKey('field.name.adjustment.mode', "kts does not adjust the payload's field names.", 'none'),
+      choiceKey('field.name.adjustment.mode', ['none'], "kts does not adjust the payload's field names."),
       optionalKey('route.by.field', 'The column from which the topic is derived.', 'aggregatetype'),
       optionalKey('route.topic.regex', "A Java regex for that column's value.", '(?<routedByValue>.*)'),
       // biome-ignore lint/suspicious/noTemplateCurlyInString: this is Java's syntax for a named group
       optionalKey('route.topic.replacement', 'The topic, if the regex matches.', 'outbox.event.${routedByValue}'),
-      flagKey('route.tombstone.on.empty.payload', 'Whether a null or blank payload becomes a tombstone.'),
+      flagKey('route.tombstone.on.empty.payload', false, 'Whether a null or blank payload becomes a tombstone.'),
     ],
     create,
   },

@@ -1,6 +1,7 @@
 /** The keys of Debezium's PostgreSQL connector that kts supports. other-keys.ts classifies the rest. */
 import { causeText } from '../../../../base/logger.ts';
 import { atLeast } from '../../../plugin/config.ts';
+import { choiceKey } from '../../../plugin/config-keys.ts';
 import type { ConfigKey } from '../../../plugin/plugin.ts';
 import { SSL_MODES } from '../../database/tls-options.ts';
 import { keyColumnPatterns, namePatterns } from './name-patterns.ts';
@@ -20,9 +21,6 @@ function required(name: string, documentation: string, check?: Check): ConfigKey
 }
 
 /** The first choice is the default. */
-function choice(name: string, choices: readonly string[], documentation: string): ConfigKey {
-  return { name, type: 'string', defaultValue: choices[0] ?? null, choices, documentation };
-}
 
 function matches(pattern: RegExp, problem: string): Check {
   return (value) => (pattern.test(value) ? undefined : problem);
@@ -55,7 +53,7 @@ export const SUPPORTED_KEYS: readonly ConfigKey[] = [
   required('database.user', 'A user with the REPLICATION attribute.'),
   secret('database.password', null, "The user's password."),
   required('database.dbname', 'The database to capture.'),
-  { ...choice('database.sslmode', SSL_MODES, 'Whether to use TLS, and what to verify.'), defaultValue: 'prefer' },
+  { ...choiceKey('database.sslmode', SSL_MODES, 'Whether to use TLS, and what to verify.'), defaultValue: 'prefer' },
   text('database.sslrootcert', null, 'A PEM file with the trusted CAs.'),
   text('database.sslcert', null, "A PEM file with the client's certificate."),
   text('database.sslkey', null, "A PEM file with the client's private key."),
@@ -84,9 +82,9 @@ export const SUPPORTED_KEYS: readonly ConfigKey[] = [
     'The publication.',
     matches(/^[a-z_][a-z\d_$]{0,62}$/i, 'use up to 63 letters, digits and underscores'),
   ),
-  choice('publication.autocreate.mode', ['all_tables', 'filtered', 'no_tables', 'disabled'], 'What to publish.'),
+  choiceKey('publication.autocreate.mode', ['all_tables', 'filtered', 'no_tables', 'disabled'], 'What to publish.'),
   flag('publish.via.partition.root', 'false', "Whether a new publication uses a partitioned table's own name."),
-  choice(
+  choiceKey(
     'snapshot.mode',
     ['initial', 'initial_only', 'no_data', 'never', 'always', 'when_needed'],
     'When to read the existing rows.',
@@ -94,7 +92,7 @@ export const SUPPORTED_KEYS: readonly ConfigKey[] = [
   text('snapshot.include.collection.list', null, 'Regexes for the tables in the snapshot.', parses(namePatterns)),
   text('snapshot.select.statement.overrides', null, 'The tables whose snapshot has a query of its own.'),
   int('snapshot.lock.timeout.ms', '10000', 'How long a snapshot waits for a table that is locked.', atLeast(0)),
-  choice(
+  choiceKey(
     'offset.mismatch.strategy',
     ['no_validation', 'trust_offset', 'trust_slot', 'trust_greater_lsn'],
     'With trust_slot or trust_greater_lsn, a slot beyond the stored offset is not an error.',
@@ -104,7 +102,7 @@ export const SUPPORTED_KEYS: readonly ConfigKey[] = [
   ...filter('column', 'columns, as SCHEMA.TABLE.COLUMN,'),
   ...filter('message.prefix', 'prefixes of logical decoding messages'),
   text('message.key.columns', null, 'Key columns, as TABLE:COLUMN,COLUMN;TABLE:COLUMN.', parses(keyColumnPatterns)),
-  { ...choice('skipped.operations', ['t', 'c', 'u', 'd', 'none'], 'The operations to leave out.'), type: 'list' },
+  { ...choiceKey('skipped.operations', ['t', 'c', 'u', 'd', 'none'], 'The operations to leave out.'), type: 'list' },
   flag('skip.messages.without.change', 'false', 'Whether to leave out updates that change no included column.'),
   flag('tombstones.on.delete', 'true', 'Whether a tombstone follows each delete.'),
   flag('provide.transaction.metadata', 'false', 'Whether to write transaction boundaries and positions.'),
@@ -112,19 +110,23 @@ export const SUPPORTED_KEYS: readonly ConfigKey[] = [
   int('heartbeat.interval.ms', '0', 'The interval of heartbeat records, or 0 for none.', atLeast(0)),
   text('heartbeat.action.query', null, 'A statement to run with each heartbeat.'),
   int('status.update.interval.ms', '10000', 'The longest time between two status updates to the server.', atLeast(1)),
-  choice('decimal.handling.mode', ['precise', 'double', 'string'], 'The representation of numeric and money.'),
-  choice(
+  choiceKey('decimal.handling.mode', ['precise', 'double', 'string'], 'The representation of numeric and money.'),
+  choiceKey(
     'time.precision.mode',
     ['adaptive', 'adaptive_time_microseconds', 'connect', 'isostring', 'microseconds', 'nanoseconds'],
     'The representation of date, time and timestamp.',
   ),
-  choice('interval.handling.mode', ['numeric', 'string'], 'The representation of interval.'),
-  choice('hstore.handling.mode', ['json', 'map'], 'The representation of hstore.'),
-  choice('binary.handling.mode', ['bytes', 'base64', 'base64-url-safe', 'hex'], 'The representation of bytea.'),
+  choiceKey('interval.handling.mode', ['numeric', 'string'], 'The representation of interval.'),
+  choiceKey('hstore.handling.mode', ['json', 'map'], 'The representation of hstore.'),
+  choiceKey('binary.handling.mode', ['bytes', 'base64', 'base64-url-safe', 'hex'], 'The representation of bytea.'),
   int('money.fraction.digits', '2', 'The scale of money.', matches(/^\d$/, 'the scale must be between 0 and 9')),
   flag('include.unknown.datatypes', 'false', 'Whether columns of other types are written as the bytes of their text.'),
   text('unavailable.value.placeholder', '__debezium_unavailable_value', 'Replaces an unchanged TOAST value.'),
-  choice('event.converting.failure.handling.mode', ['warn', 'fail', 'skip'], 'Handles values that do not fit a type.'),
-  choice('schema.name.adjustment.mode', ADJUSTMENTS, 'Makes schema names valid for Avro.'),
-  choice('field.name.adjustment.mode', ADJUSTMENTS, 'Makes field names valid for Avro.'),
+  choiceKey(
+    'event.converting.failure.handling.mode',
+    ['warn', 'fail', 'skip'],
+    'Handles values that do not fit a type.',
+  ),
+  choiceKey('schema.name.adjustment.mode', ADJUSTMENTS, 'Makes schema names valid for Avro.'),
+  choiceKey('field.name.adjustment.mode', ADJUSTMENTS, 'Makes field names valid for Avro.'),
 ];

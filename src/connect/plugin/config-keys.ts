@@ -1,0 +1,21 @@
+/** Builds the config keys of the worker and the built-in plugins. */
+import type { ConfigKey } from './plugin.ts';
+
+export function defineKey(
+  name: string,
+  type: ConfigKey['type'],
+  defaultValue: string | null | undefined,
+  documentation: string,
+  constraints: Pick<ConfigKey, 'choices' | 'check'> = {},
+): ConfigKey {
+  return { name, type, documentation, ...(defaultValue === undefined ? {} : { defaultValue }), ...constraints };
+}
+
+export function flagKey(name: string, defaultValue: boolean, documentation: string): ConfigKey {
+  return { name, type: 'boolean', defaultValue: String(defaultValue), documentation };
+}
+
+/** The first choice is the default. */
+export function choiceKey(name: string, choices: readonly string[], documentation: string): ConfigKey {
+  return { name, type: 'string', defaultValue: choices[0] ?? null, choices, documentation };
+}
