@@ -8,7 +8,7 @@ import { formatBytes, formatCount, formatCountOf } from '../format.ts';
 import { defineStrings } from '../language.ts';
 import { href, navigate } from '../router.ts';
 import { type ChangeDetails, ChangeDialog } from './change-dialog.tsx';
-import { Bar, PreviewTable, TextField } from './fields.tsx';
+import { Bar, MovesTable, PreviewTable, TextField } from './fields.tsx';
 import { text } from './strings.ts';
 
 type Details = ChangeDetails<'balance'>;
@@ -34,7 +34,6 @@ const strings = defineStrings({
     leaders: 'Leaders',
     bytes: 'Size',
     moves: 'Largest moves',
-    copies: 'Copies',
     warnings: {
       'sizes-unknown': (ids) => `Sizes are unknown on broker ${ids}, so the plan ignores bytes and may miss cordons.`,
       'topics-excluded': (ids) => `Replicas of hidden topics may stay on broker ${ids} and are not counted.`,
@@ -79,7 +78,6 @@ const strings = defineStrings({
     leaders: 'Leader',
     bytes: '大小',
     moves: '最大的迁移',
-    copies: '复制量',
     warnings: {
       'sizes-unknown': (ids) => `Broker ${ids} 上的分区大小未知，因此计划不考虑数据量，也可能遗漏封锁设置。`,
       'topics-excluded': (ids) => `隐藏主题的副本可能仍会留在 Broker ${ids} 上，且未计入统计。`,
@@ -134,15 +132,7 @@ function PlanPreview({ plan, whenEmpty }: { plan: Details; whenEmpty: string }) 
       {moves.length > 0 && (
         <details>
           <summary>{strings.moves}</summary>
-          <PreviewTable
-            rows={moves}
-            columns={[
-              { label: text.partition, cell: ({ topic, partition }) => `${topic}-${partition}` },
-              { label: text.before, cell: ({ before }) => before.join(', ') },
-              { label: text.after, cell: ({ after }) => <b>{after.join(', ')}</b> },
-              { label: strings.copies, cell: ({ copyBytes }) => formatBytes(copyBytes), isNumeric: true },
-            ]}
-          />
+          <MovesTable moves={moves} />
         </details>
       )}
     </>

@@ -194,9 +194,7 @@ export function ChangeDialog<Name extends ChangeName>(props: ChangeDialogProps<N
           </div>
         )}
         <div class="change-buttons">
-          <button type="button" class="button" onClick={(event) => event.currentTarget.closest('dialog')?.close()}>
-            {text.cancel}
-          </button>
+          <CancelButton />
           <button
             type="submit"
             class={`button ${confirmation === undefined ? 'primary' : 'danger'}`}
@@ -207,5 +205,13 @@ export function ChangeDialog<Name extends ChangeName>(props: ChangeDialogProps<N
         </div>
       </form>
     </Dialog>
+  );
+}
+
+export function CancelButton() {
+  return (
+    <button type="button" class="button" onClick={(event) => event.currentTarget.closest('dialog')?.close()}>
+      {text.cancel}
+    </button>
   );
 }

@@ -3,7 +3,7 @@ import type { ComponentChildren } from 'preact';
 import { useId } from 'preact/hooks';
 import { Field } from '../components/dialog.tsx';
 import { type Column, Pager, Table } from '../components/table.tsx';
-import { formatCount } from '../format.ts';
+import { formatBytes, formatCount } from '../format.ts';
 import { currentQuery } from '../router.ts';
 import { text } from './strings.ts';
 
@@ -139,6 +139,28 @@ export function PreviewTable<Row>({ rows, columns }: RowsProps<Row>) {
       <Table label={text.preview} columns={columns} rows={shown} rowKey={(row) => shown.indexOf(row)} />
       {rows.length > shown.length && <p class="dim">{text.moreRows(formatCount(rows.length - shown.length))}</p>}
     </>
+  );
+}
+
+interface Move {
+  readonly topic: string;
+  readonly partition: number;
+  readonly before: readonly number[];
+  readonly after: readonly number[];
+  readonly copyBytes: number | null;
+}
+
+export function MovesTable({ moves }: { moves: readonly Move[] }) {
+  return (
+    <PreviewTable
+      rows={moves}
+      columns={[
+        { label: text.partition, cell: ({ topic, partition }) => `${topic}-${partition}` },
+        { label: text.before, cell: ({ before }) => before.join(', ') },
+        { label: text.after, cell: ({ after }) => <b>{after.join(', ')}</b> },
+        { label: text.copies, cell: ({ copyBytes }) => formatBytes(copyBytes), isNumeric: true },
+      ]}
+    />
   );
 }
 

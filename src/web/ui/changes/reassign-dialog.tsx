@@ -6,7 +6,7 @@ import { formatAtLeast, formatBytes, formatCountOf } from '../format.ts';
 import { defineStrings } from '../language.ts';
 import { href, navigate } from '../router.ts';
 import { type ChangeDetails, ChangeDialog, ErrorNote, usePreview } from './change-dialog.tsx';
-import { Bar, Checkbox, CheckboxGroup, optionalNumber, PreviewTable, TextField } from './fields.tsx';
+import { Bar, Checkbox, CheckboxGroup, MovesTable, optionalNumber, PreviewTable, TextField } from './fields.tsx';
 import { text } from './strings.ts';
 
 const PROPOSAL = '/clusters/:cluster/reassignment-proposal';
@@ -30,7 +30,6 @@ const strings = defineStrings({
     replicasBefore: 'Replicas now',
     replicasAfter: 'Replicas after',
     broker: 'Broker',
-    copies: 'Copies',
     belowMinIsr: (topics: string) => `The replication factor will be below min.insync.replicas for: ${topics}`,
   },
   zh: {
@@ -49,7 +48,6 @@ const strings = defineStrings({
     replicasBefore: '当前副本',
     replicasAfter: '更改后副本',
     broker: 'Broker',
-    copies: '复制量',
     belowMinIsr: (topics) => `以下主题的副本因子将低于 min.insync.replicas：${topics}`,
   },
 });
@@ -77,15 +75,7 @@ function PlanPreview({ partitions, brokers, belowMinIsr }: ChangeDetails<'reassi
           { label: strings.replicasAfter, cell: ({ after }) => bar(after) },
         ]}
       />
-      <PreviewTable
-        rows={partitions}
-        columns={[
-          { label: text.partition, cell: ({ topic, partition }) => `${topic}-${partition}` },
-          { label: text.before, cell: ({ before }) => before.join(', ') },
-          { label: text.after, cell: ({ after }) => <b>{after.join(', ')}</b> },
-          { label: strings.copies, cell: ({ copyBytes }) => formatBytes(copyBytes), isNumeric: true },
-        ]}
-      />
+      <MovesTable moves={partitions} />
     </>
   );
 }

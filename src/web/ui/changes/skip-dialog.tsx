@@ -11,7 +11,7 @@ import { formatCount, formatCountOf } from '../format.ts';
 import { defineStrings } from '../language.ts';
 import { InlinePayload } from '../pages/messages/payload.tsx';
 import { useAllowed } from '../session.ts';
-import { type ChangeBody, CloseContext, ErrorNote, showToast } from './change-dialog.tsx';
+import { CancelButton, type ChangeBody, CloseContext, ErrorNote, showToast } from './change-dialog.tsx';
 import { PreviewTable } from './fields.tsx';
 import { text } from './strings.ts';
 
@@ -167,9 +167,7 @@ export function SkipDialog(stuck: Stuck) {
           ))}
         </div>
         <div class="change-buttons">
-          <button type="button" class="button" onClick={(event) => event.currentTarget.closest('dialog')?.close()}>
-            {text.cancel}
-          </button>
+          <CancelButton />
           <button type="submit" class="button primary" disabled={plan === undefined || isRequested}>
             {plan?.details.members.length ? activeLabel : strings.skip}
           </button>

@@ -1,7 +1,7 @@
 /** The dialog that replays messages to another topic. A replay starts only with the offsets of the preview that is shown. */
 import { useEffect, useState } from 'preact/hooks';
 import { type ApiError, apiUrl, type Output, reloadAllData, send } from '../../api.ts';
-import { ErrorNote, usePreview } from '../../changes/change-dialog.tsx';
+import { CancelButton, ErrorNote, usePreview } from '../../changes/change-dialog.tsx';
 import { TextField } from '../../changes/fields.tsx';
 import { text } from '../../changes/strings.ts';
 import { CommandLine } from '../../components/command-line.tsx';
@@ -152,9 +152,7 @@ export function ReplayDialog(props: { topic: string; selection: ReplaySelection;
           </div>
         )}
         <div class="change-buttons">
-          <button type="button" class="button" onClick={(event) => event.currentTarget.closest('dialog')?.close()}>
-            {text.cancel}
-          </button>
+          <CancelButton />
           <button type="submit" class="button primary" disabled={!isReady}>
             {strings.submit}
           </button>
