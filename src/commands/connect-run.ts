@@ -1,16 +1,13 @@
 /** Runs a Connect worker until it is stopped, for `kts connect` and for Kafka's two scripts. */
-import { join } from 'node:path';
 import { createLogger } from '../base/logger.ts';
 import { type WorkerMode, workerConfig } from '../connect/worker/config.ts';
 import type { NewConnector } from '../connect/worker/connector-request.ts';
 import { strayErrorText } from '../connect/worker/failure-text.ts';
 import { startWorker, type WorkerOptions } from '../connect/worker/worker.ts';
 import type { CommandContext } from '../console/command.ts';
-import { logDirectory } from '../console/data-directory.ts';
 import { reportingStart } from '../console/nodes/reporting-start.ts';
 import { asCommandError } from '../console/one-line-failure.ts';
 import type { ParsedOptions } from '../console/parser/parsed-options.ts';
-import { nodeProcesses } from '../runtime/process/processes.ts';
 import { catchStrayErrors } from '../runtime/process/stray-errors.ts';
 
 /** Java's worker logs this line when it is ready, and scripts wait for it. */
@@ -27,18 +24,9 @@ export interface WorkerCommand {
 }
 
 async function background(context: CommandContext, options: ParsedOptions, command: WorkerCommand): Promise<void> {
-  const { startInBackground } = await import('../console/nodes/background-start.ts');
-  const given = options.names().flatMap((name) => options.values(name).map((value) => `--${name}=${value}`));
-  const outputFile = join(logDirectory(context.env, nodeProcesses.homeDirectory), command.outputName);
-  const args = [command.word, ...options.words, ...given];
-  await startInBackground(context, {
-    name: NAME,
-    args,
-    argv0: 'kts',
-    outputFile,
-    logFile: outputFile,
-    env: context.env,
-  });
+  const { forwardedArguments, startService } = await import('../console/nodes/background-start.ts');
+  const args = [command.word, ...forwardedArguments(options)];
+  await startService(context, { name: NAME, args, argv0: 'kts', outputName: command.outputName });
 }
 
 async function serve(

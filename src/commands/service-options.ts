@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { addressText, withoutBrackets } from '../base/address-text.ts';
 import { splitList } from '../config/listeners.ts';
 import type { CommandContext } from '../console/command.ts';
-import { usageError } from '../console/command-error.ts';
+import { checkPort, usageError } from '../console/command-error.ts';
 import { bootstrapOf, clientProperties, withProviders } from '../console/connection/target.ts';
 import { parsePairs } from '../console/files/properties-file.ts';
 import { readText } from '../console/files/text-file.ts';
@@ -41,9 +41,7 @@ export async function applyListener(
 ): Promise<void> {
   const [host, port] = [options.value('host'), options.integer('port')];
   const [cert, key] = [options.value('tls-cert'), options.value('tls-key')];
-  if (port !== undefined && (port < 0 || port > 65_535)) {
-    throw usageError(`invalid port ${port}`, 'use a port from 1 to 65535, or 0 for any free port');
-  }
+  checkPort(port);
   if (host === '') throw usageError('--host must not be empty', 'use 0.0.0.0 to listen on all addresses');
   if ((cert === undefined) !== (key === undefined)) throw usageError('--tls-cert and --tls-key must be given together');
   if (host === undefined && port === undefined && cert === undefined) return;

@@ -46,6 +46,11 @@ export function withException(error: CommandError): string {
   return error.exception === undefined ? error.strictText : `${error.exception}: ${error.strictText}`;
 }
 
+/** Like `withException`, for an exception that Kafka's tool does not catch. */
+export function uncaughtText(error: CommandError): string {
+  return error.exception === undefined ? error.strictText : `Exception in thread "main" ${withException(error)}`;
+}
+
 /** Creates the error for invalid arguments. */
 export function usageError(message: string, hint?: string, strictText?: string): CommandError {
   return new CommandError(message, {
@@ -63,4 +68,17 @@ export function conflictText(one: string, other: string): string {
 /** Creates the error for two options that exclude each other. */
 export function optionConflict(one: string, other: string, hint = 'use only one of them'): CommandError {
   return usageError(`--${one} cannot be combined with --${other}`, hint, conflictText(one, other));
+}
+
+/** Kafka's message for a required option that is missing. */
+export function missingText(option: string): string {
+  return `Missing required argument "[${option}]"`;
+}
+
+export const MISSING_BOOTSTRAP = missingText('bootstrap-server');
+
+/** Rejects a port that a server cannot listen on. */
+export function checkPort(port: number | undefined): void {
+  if (port === undefined || (port >= 0 && port <= 65_535)) return;
+  throw usageError(`invalid port ${port}`, 'use a port from 1 to 65535, or 0 for any free port');
 }

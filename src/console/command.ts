@@ -114,6 +114,11 @@ export abstract class Command<Data = void> {
   protected print(line: string): void {
     this.context.output.out(`${line}\n`);
   }
+
+  /** Writes a notice to stderr, which keeps it out of the output for scripts. */
+  protected report(line: string): void {
+    this.context.output.err(`kts: ${line}\n`);
+  }
 }
 
 export interface CommandClass {

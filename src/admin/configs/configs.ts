@@ -58,7 +58,7 @@ export async function entityNames(client: AdminClient, type: ResourceEntityType)
 /**
  * Returns the config source of values set on the entity itself. Undefined for loggers, whose levels are all dynamic.
  */
-function dynamicSource(type: ResourceEntityType, name: string): number | undefined {
+export function dynamicSource(type: ResourceEntityType, name: string): number | undefined {
   if (type === 'topics') return ConfigSource.topic;
   if (type === 'brokers') return name === '' ? ConfigSource.dynamicDefaultBroker : ConfigSource.dynamicBroker;
   if (type === 'client-metrics') return ConfigSource.clientMetrics;

@@ -86,7 +86,7 @@ export default class Acls extends Command<AclsResult> {
     const byDefault = rules.some(({ entries }) => entries.length > 0) && !options.has('operation');
     const isRole = options.has('producer') || options.has('consumer');
     const why = byDefault && !isRole ? '; without --operation only rules for the operation All match' : '';
-    this.context.output.err(`kts: nothing was removed${why}\n`);
+    this.report(`nothing was removed${why}`);
   }
 
   #explained(error: KafkaError): CommandError {

@@ -37,10 +37,6 @@ function sheet(rules: readonly ResourceAcls[]): Sheet {
   };
 }
 
-function failed(failure: unknown): Pick<Shown, 'failure'> {
-  return failure === undefined ? {} : { failure: failure as Error };
-}
-
 export function showList(listed: readonly ListedRules[]): Shown {
   const rules = listed.flatMap((one) => one.rules);
   return {
@@ -59,9 +55,9 @@ function partlyAdded({ resource, created, existing }: PartiallyAddedAcls): Added
 export function showAdded(result: AclAdditions, dryRun: boolean): Shown {
   const { begun } = result;
   const partly = begun === undefined || begun.created.length === 0 ? [] : [partlyAdded(begun)];
-  return { data: { dryRun, added: [...result.steps, ...partly] }, sheets: [], ...failed(result.failure) };
+  return { data: { dryRun, added: [...result.steps, ...partly] }, sheets: [], failure: result.failure };
 }
 
 export function showRemoved(result: RemoveResult, dryRun: boolean): Shown {
-  return { data: { dryRun, removed: aclsByResource(result.removed) }, sheets: [], ...failed(result.failure) };
+  return { data: { dryRun, removed: aclsByResource(result.removed) }, sheets: [], failure: result.failure };
 }

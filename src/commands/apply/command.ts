@@ -68,7 +68,7 @@ export default class Apply extends Command<void> {
       };
       if (!isJson) await this.#printDiff(plan);
       reportWarnings(context, await planWarnings(cluster, brokerPlan));
-      for (const warning of connectWarnings) context.output.err(`kts: ${printable(warning)}\n`);
+      for (const warning of connectWarnings) this.report(printable(warning));
       if (!isDryRun) {
         await this.#confirmDeletions(plan);
         await executePlan(cluster, file, brokerPlan);
@@ -114,7 +114,7 @@ export default class Apply extends Command<void> {
       const { text, warnings } = exportClusterFile(await readClusterState(cluster), connectors);
       context.output.out(text);
       context.output.flush();
-      for (const warning of warnings) context.output.err(`kts: ${warning}\n`);
+      for (const warning of warnings) this.report(warning);
     });
   }
 

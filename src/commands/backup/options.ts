@@ -8,6 +8,7 @@ import {
   type OptionRow,
   OUTPUT,
   SCHEMA_REGISTRY,
+  SHORT_HELP,
   SUMMARY_OUTPUT,
   type Subcommand,
   tool,
@@ -15,7 +16,6 @@ import {
 } from '../../console/options/table.ts';
 
 const ktsOnly = true;
-const HELP = flag('--help', 'show this help', { short: '-h' });
 const DIRECTORY = {
   name: 'DIR',
   help: 'the directory of the backups, or s3://BUCKET/PREFIX',
@@ -23,14 +23,14 @@ const DIRECTORY = {
 };
 
 function subcommand(name: string, summary: string, options: readonly OptionRow[]): Subcommand {
-  return { name, summary, options: [HELP, ...options], exclusive: [], ktsOnly, word: DIRECTORY };
+  return { name, summary, options: [SHORT_HELP, ...options], exclusive: [], ktsOnly, word: DIRECTORY };
 }
 
 export const backupTable = tool({
   name: 'backup',
   parser: 'argparse4j',
   summary: 'back up topics, configs and group offsets into a directory or S3, incrementally',
-  options: [HELP],
+  options: [SHORT_HELP],
   subcommands: [
     subcommand('create', 'add a backup with the records since the previous one', [
       ...SELECTION,

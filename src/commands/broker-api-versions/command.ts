@@ -12,16 +12,14 @@ import type { Shown } from '../../console/show/shown.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { brokerApiVersionsTable } from './options.ts';
 
-const MISSING = 'Missing required argument "[bootstrap-server]"';
-
 export default class BrokerApiVersions extends Command<readonly BrokerApis[]> {
   static readonly table = brokerApiVersionsTable;
   static readonly canAlwaysWatch = true;
 
   async run(): Promise<readonly BrokerApis[]> {
     const { context, options } = this;
-    const bootstrap = await bootstrapOf(context, options, MISSING);
-    const cluster = await connectAdmin(context, options, MISSING);
+    const bootstrap = await bootstrapOf(context, options);
+    const cluster = await connectAdmin(context, options);
     try {
       const brokers = await brokerApis(cluster);
       if (!this.strict && brokers.some(({ apis }) => apis instanceof Error)) this.exitCode = EXIT.partial;

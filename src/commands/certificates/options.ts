@@ -1,14 +1,13 @@
 /** The options of `certificates`, a kts command that replaces keytool and openssl. */
-import { flag, OUTPUT, tool, value } from '../../console/options/table.ts';
+import { OUTPUT, SHORT_HELP, tool, value } from '../../console/options/table.ts';
 
-const HELP = flag('--help', 'show this help', { short: '-h' });
 const KTS_ONLY = { ktsOnly: true } as const;
 
 export const certificatesTable = tool({
   name: 'certificates',
   parser: 'argparse4j',
   summary: 'create and inspect TLS certificates for nodes and users',
-  options: [HELP],
+  options: [SHORT_HELP],
   subcommands: [
     {
       name: 'create',
@@ -16,7 +15,7 @@ export const certificatesTable = tool({
       ktsOnly: true,
       word: { name: 'DIRECTORY', help: 'the output directory, with one folder for the CA and one per node and user' },
       options: [
-        HELP,
+        SHORT_HELP,
         value('--host', 'NAME…', 'all host names and IP addresses of the node', {
           ...KTS_ONLY,
           many: true,
@@ -38,7 +37,7 @@ export const certificatesTable = tool({
       ktsOnly: true,
       word: { name: 'FILE', help: 'a PEM, PKCS12 or JKS file, or the properties file of a node or client' },
       options: [
-        HELP,
+        SHORT_HELP,
         value('--host', 'NAME', 'check that the certificate is valid for this host name or address', KTS_ONLY),
         value('--config', 'FILE', 'properties file with the store password (default: those next to the store)', {
           ...KTS_ONLY,

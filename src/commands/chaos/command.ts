@@ -54,14 +54,14 @@ export default class Chaos extends Command<ChaosReport | null> {
         { ...given, brokers, timeoutMs },
         { runtime: context.runtime, onFatal: (cause) => controller.abort(cause) },
       );
-      context.output.err(`kts: the cluster is at ${cluster.bootstrapServers}, and the seed is ${chaos.seed}\n`);
+      this.report(`the cluster is at ${cluster.bootstrapServers}, and the seed is ${chaos.seed}`);
       const report = await runChaos(cluster, { ...chaos, ...this.#progress(), signal: controller.signal });
       if (path !== undefined) context.runtime.files.writeFileSync(path, `${JSON.stringify(report, null, 2)}\n`);
       this.exitCode = report.passed ? EXIT.ok : EXIT.failed;
       return report;
     } catch (error) {
       if (stopReason === undefined) throw error;
-      context.output.err('kts: the run was stopped, so it has no result\n');
+      this.report('the run was stopped, so it has no result');
       this.exitCode = stopExitCode(stopReason, EXIT.failed);
       return null;
     } finally {

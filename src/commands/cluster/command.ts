@@ -59,6 +59,6 @@ export default class Cluster extends Command<ClusterResult> {
   render({ lines = [], text = '', notice }: ClusterResult): void {
     for (const line of lines) this.print(line);
     if (text !== '') this.context.output.out(text);
-    if (notice !== undefined) this.context.output.err(`kts: ${notice}\n`);
+    if (notice !== undefined) this.report(notice);
   }
 }

@@ -10,6 +10,7 @@ import {
   flag,
   type OptionRow,
   OUTPUT,
+  SHORT_HELP,
   SUMMARY_OUTPUT,
   type Subcommand,
   tool,
@@ -17,9 +18,8 @@ import {
   WATCH,
 } from '../../console/options/table.ts';
 
-const HELP = flag('--help', 'show this help', { short: '-h' });
 const CONNECTION: readonly OptionRow[] = [
-  HELP,
+  SHORT_HELP,
   { ...BROKERS, names: ['--bootstrap-server', '-b'] },
   { ...CONTROLLERS, names: ['--bootstrap-controller', '-C'] },
   value('--config', 'FILE', 'deprecated', { type: 'file', replacedBy: '--command-config' }),
@@ -68,7 +68,7 @@ const INIT: Subcommand = {
     help: 'one ssh host per node, such as h1 or kafka@h2 (default: the hosts in the inventory)',
   },
   options: [
-    HELP,
+    SHORT_HELP,
     FILE,
     value(
       '--roles',
@@ -104,7 +104,7 @@ const RESTART: Subcommand = {
   name: 'restart',
   summary: 'stop all nodes, then start them again',
   ktsOnly: true,
-  options: [HELP, FILE, DIRECTORY, NODE_ID, TIMEOUT, PARALLEL, NODES_DRY_RUN],
+  options: [SHORT_HELP, FILE, DIRECTORY, NODE_ID, TIMEOUT, PARALLEL, NODES_DRY_RUN],
   exclusive: [],
 };
 
@@ -113,7 +113,7 @@ const ROLLING_RESTART: Subcommand = {
   summary: 'restart one node at a time, waiting for all replicas to be in sync',
   ktsOnly: true,
   options: [
-    HELP,
+    SHORT_HELP,
     FILE,
     DIRECTORY,
     NODE_ID,
@@ -129,7 +129,7 @@ const LOGS: Subcommand = {
   summary: "print the end of each node's log, prefixed with its host",
   ktsOnly: true,
   options: [
-    HELP,
+    SHORT_HELP,
     FILE,
     DIRECTORY,
     NODE_ID,
@@ -149,7 +149,7 @@ const EXEC: Subcommand = {
     help: 'a command with its arguments, or one quoted shell command line',
     isCommand: true,
   },
-  options: [HELP, FILE, DIRECTORY, NODE_ID, PARALLEL, NODES_DRY_RUN],
+  options: [SHORT_HELP, FILE, DIRECTORY, NODE_ID, PARALLEL, NODES_DRY_RUN],
   exclusive: [],
 };
 
@@ -158,7 +158,7 @@ const DOCTOR: Subcommand = {
   summary: 'say what is wrong with a cluster or its hosts, and how to repair it',
   ktsOnly: true,
   options: [
-    HELP,
+    SHORT_HELP,
     FILE,
     DIRECTORY,
     NODE_ID,
@@ -185,7 +185,7 @@ const START: Subcommand = {
   summary: 'start the cluster, creating a local one if none exists',
   ktsOnly: true,
   options: [
-    HELP,
+    SHORT_HELP,
     DIRECTORY,
     value('--nodes', 'N', 'the number of brokers', { ktsOnly: true, type: 'int32', default: '3' }),
     value('--controllers', 'N', 'the number of dedicated controllers; without it every broker is also a controller', {
@@ -224,7 +224,7 @@ const STOP: Subcommand = {
   summary: 'stop the cluster, brokers before controllers',
   ktsOnly: true,
   options: [
-    HELP,
+    SHORT_HELP,
     DIRECTORY,
     FILE,
     NODE_ID,
@@ -243,7 +243,7 @@ const STATUS: Subcommand = {
   summary: 'show the state, roles and addresses of each node',
   ktsOnly: true,
   options: [
-    HELP,
+    SHORT_HELP,
     DIRECTORY,
     FILE,
     PARALLEL,
@@ -260,7 +260,7 @@ export const clusterTable = tool({
   parser: 'argparse4j',
   summary: 'run a multi-node cluster locally or over ssh; inspect or unregister nodes',
   strictHelpExit: 1,
-  options: [HELP],
+  options: [SHORT_HELP],
   subcommands: [
     {
       name: 'cluster-id',

@@ -14,7 +14,7 @@ import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError, withException } from '../../console/command-error.ts';
 import { openAdmin } from '../../console/connection/connect-either.ts';
 import { exitCodeOf } from '../../console/errors/exit-code.ts';
-import { javaText } from '../../console/errors/java-exceptions.ts';
+import { javaText, timeoutText } from '../../console/errors/java-exceptions.ts';
 import { reportWarnings } from '../../console/errors/report-warnings.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import { redactArguments, redactValue } from '../../console/redact-secrets.ts';
@@ -46,7 +46,7 @@ function traceOf(error: CommandError): string | undefined {
   if (cause instanceof UnreachableError) {
     if (cause.operation === 'findAllBrokers')
       return `${FAILED}${PACKAGE}KafkaException: Failed to find brokers to send ListGroups`;
-    return `${FAILED}${PACKAGE}errors.TimeoutException: Timed out waiting for a node assignment. Call: ${cause.operation}`;
+    return `${FAILED}${timeoutText(cause)}`;
   }
   if (cause instanceof AddressError || cause instanceof ConfigError) {
     return `${PACKAGE}KafkaException: Failed to create new KafkaAdminClient`;

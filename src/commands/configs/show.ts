@@ -89,17 +89,13 @@ function showQuotas({ quotas, credentials, failure }: DescribeConfigsResult): Sh
       held instanceof KafkaError ? { user, error: held.message } : { user, credentials: held },
     ),
   };
-  return { data, sheets: [sheet], empty: 'no quotas or credentials', ...failed(failure) };
-}
-
-function failed(failure: unknown): Pick<Shown, 'failure'> {
-  return failure === undefined ? {} : { failure: failure as Error };
+  return { data, sheets: [sheet], empty: 'no quotas or credentials', failure };
 }
 
 export function showDescribed(result: DescribeConfigsResult): Shown {
   const { entities, quotas, credentials, failure } = result;
   if (quotas.length > 0 || credentials.length > 0 || entities.length === 0) return showQuotas(result);
-  if (failure !== undefined) return { data: [], sheets: [], ...failed(failure) };
+  if (failure !== undefined) return { data: [], sheets: [], failure };
   const columns = ['type', 'name', 'config', 'value', 'source', 'sensitive'].map((key) => ({ head: key, key }));
   const rows = entities.flatMap(({ type, name, entries }) =>
     entries.map((entry): Cell[] => [

@@ -5,6 +5,7 @@ import {
   flag,
   type OptionRow,
   OUTPUT,
+  SHORT_HELP,
   SUMMARY_OUTPUT,
   type Subcommand,
   tool,
@@ -13,7 +14,6 @@ import {
 } from '../../console/options/table.ts';
 
 const KTS_ONLY = { ktsOnly: true } as const;
-const HELP = flag('--help', 'show this help', { short: '-h' });
 const CONNECTION = [
   { ...CONNECT_URL, help: 'the URL of a worker (default: http://localhost:8083)' },
   value('--command-config', 'FILE', 'a client properties file with connect.basic.auth.user.info or connect.ssl.*', {
@@ -28,7 +28,7 @@ const CHANGE = [DRY_RUN, SUMMARY_OUTPUT];
 const DESTROY = [flag('--force', 'do not ask on a terminal', KTS_ONLY), ...CHANGE];
 
 function subcommand(name: string, summary: string, word: Subcommand['word'], rows: readonly OptionRow[]): Subcommand {
-  const options = [HELP, ...rows, ...CONNECTION];
+  const options = [SHORT_HELP, ...rows, ...CONNECTION];
   return { name, summary, ...(word && { word }), options, exclusive: [], ktsOnly: true };
 }
 
@@ -36,7 +36,7 @@ export const connectorsTable = tool({
   name: 'connectors',
   parser: 'argparse4j',
   summary: 'manage the connectors of a Kafka Connect cluster',
-  options: [HELP],
+  options: [SHORT_HELP],
   subcommands: [
     subcommand('list', 'list the connectors; exit with 1 if one is unhealthy', undefined, [OUTPUT, WATCH]),
     subcommand('describe', 'show the tasks, failures, config, topics and offsets', NAME, [OUTPUT, WATCH]),

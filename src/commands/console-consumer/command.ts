@@ -11,18 +11,17 @@ import { counted } from '../../base/plural.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
 import { Command, STOP_MS, type StrictFailure } from '../../console/command.ts';
-import { type CommandError, withException } from '../../console/command-error.ts';
+import { type CommandError, uncaughtText, withException } from '../../console/command-error.ts';
 import { connect } from '../../console/connection/connect.ts';
 import { bootstrapOf } from '../../console/connection/target.ts';
 import { BulkOutput } from '../../console/consumer/bulk-output.ts';
 import { type ConsumeOptions, consumeTo } from '../../console/consumer/consume.ts';
-import { consumerOptionNames, planConsumer } from '../../console/consumer/consumer-settings.ts';
-import { type FormatterOptions, makeFormatter } from '../../console/consumer/formatter.ts';
+import { consumerOptionNames, formatterOptions, planConsumer } from '../../console/consumer/consumer-settings.ts';
+import { makeFormatter } from '../../console/consumer/formatter.ts';
 import { PrintedOffsets } from '../../console/consumer/printed-offsets.ts';
 import type { RecordFormat } from '../../console/consumer/record-formats.ts';
 import { printGaps, reportGaps } from '../../console/errors/report-gaps.ts';
 import { isClosedPipe } from '../../console/output.ts';
-import { gatherProperties } from '../../console/parser/property-options.ts';
 import { startProgress } from '../../console/progress.ts';
 import { whereFilter } from '../../console/records/selection-options.ts';
 import { confluentType } from '../../console/schemas/confluent-classes.ts';
@@ -53,8 +52,7 @@ export default class ConsoleConsumer extends Command<void> {
 
   static strictFailure(error: CommandError): StrictFailure {
     if (error.stage === 'usage') return { err: `${error.strictText}\n`, exitCode: 1 };
-    if (error.exception === NO_FILE)
-      return { err: `Exception in thread "main" ${withException(error)}\n`, exitCode: 1 };
+    if (error.exception === NO_FILE) return { err: `${uncaughtText(error)}\n`, exitCode: 1 };
     // Kafka's tool exits with 0 after a broker error, and with 1 if it cannot start or cannot format a record.
     const isBrokerError = error.stage === 'run' && error.cause instanceof KafkaError;
     return { err: `ERROR ${withException(error)}\n`, exitCode: isBrokerError ? 0 : 1 };
@@ -62,7 +60,7 @@ export default class ConsoleConsumer extends Command<void> {
 
   async run(): Promise<void> {
     const { context, options } = this;
-    const bootstrap = await bootstrapOf(context, options, 'Missing required argument "[bootstrap-server]"');
+    const bootstrap = await bootstrapOf(context, options);
     const plan = await planConsume(context, options);
     const names = consumerOptionNames(context, options);
     const { checked, settings } = await planConsumer(context, options, names);
@@ -121,14 +119,7 @@ export default class ConsoleConsumer extends Command<void> {
         return { ...callbacks, output, bufferedFormat: selected };
       }
     }
-    const settings: FormatterOptions = {
-      className: options.value('formatter'),
-      properties: await gatherProperties(context, options, { file: 'formatter-config', pairs: formatterPairs }),
-      keyDeserializer: options.value('key-deserializer'),
-      valueDeserializer: options.value('value-deserializer'),
-      asJava: this.strict,
-      warn: (message) => context.output.err(this.strict ? `ERROR ${message}\n` : `kts: ${message}\n`),
-    };
+    const settings = await formatterOptions(context, options, formatterPairs);
     const className = confluentType(settings.className, 'Formatter') === undefined ? settings.className : undefined;
     const formatter = await makeFormatter({ ...settings, className }, output);
     const callbacks = withDecoder({ accepts, formatter }, await formatterDecoder(context, options, settings));

@@ -1,5 +1,5 @@
 /** The options of kafka-console-consumer.sh. */
-import { LAYOUT_OPTIONS, WHERE } from '../../console/options/records.ts';
+import { FORMATTER_OPTIONS, LAYOUT_OPTIONS, RECORD_OUTPUT, WHERE } from '../../console/options/records.ts';
 import { DECODING } from '../../console/options/schemas.ts';
 import { BOOTSTRAP, flag, HELP, sameAs, tool, VERSION, value } from '../../console/options/table.ts';
 
@@ -28,13 +28,7 @@ export const consoleConsumerTable = tool({
         many: true,
       },
     ),
-    value('--formatter-config', 'FILE', 'a file of formatter properties', { type: 'file' }),
-    value('--formatter', 'CLASS', 'the class that formats records', {
-      default: 'org.apache.kafka.tools.consumer.DefaultMessageFormatter',
-    }),
-    value('--property', 'KEY=VALUE', 'deprecated alias', { replacedBy: '--formatter-property', many: true }),
-    value('--key-deserializer', 'CLASS', 'the deserializer for keys'),
-    value('--value-deserializer', 'CLASS', 'the deserializer for values'),
+    ...FORMATTER_OPTIONS,
     flag('--skip-message-on-error', 'skip records that cannot be formatted instead of exiting'),
     value(
       '--from',
@@ -57,10 +51,7 @@ export const consoleConsumerTable = tool({
     }),
     WHERE,
     ...LAYOUT_OPTIONS,
-    value('--output', 'FORMAT', 'text, json (one line per record), yaml, csv or table', {
-      ktsOnly: true,
-      default: 'text',
-    }),
+    RECORD_OUTPUT,
     flag('--enable-systest-events', 'print shutdown_complete on exit, for system tests'),
     ...DECODING,
     BOOTSTRAP,

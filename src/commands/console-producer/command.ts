@@ -6,7 +6,7 @@ import { toKafkaError } from '../../client/error-text.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { Command, type CommandContext, type StopReason, type StrictFailure } from '../../console/command.ts';
-import { CommandError, usageError, withException } from '../../console/command-error.ts';
+import { CommandError, missingText, usageError, withException } from '../../console/command-error.ts';
 import { connect } from '../../console/connection/connect.ts';
 import { defaultTopic } from '../../console/connection/profiles.ts';
 import { bootstrapOf } from '../../console/connection/target.ts';
@@ -108,11 +108,7 @@ export default class ConsoleProducer extends Command<LineDelivery | undefined> {
     const { context, options } = this;
     const named = options.value('topic') ?? defaultTopic(context);
     if (named === undefined && this.strict) {
-      throw usageError(
-        'missing topic name',
-        'kts console-producer --topic NAME',
-        'Missing required argument "[topic]"',
-      );
+      throw usageError('missing topic name', 'kts console-producer --topic NAME', missingText('topic'));
     }
     return named;
   }
@@ -142,7 +138,7 @@ export default class ConsoleProducer extends Command<LineDelivery | undefined> {
     if (error instanceof UnreachableError && canCount && !input.isTerminal) {
       const { unreadLines } = await import('./unread-lines.ts');
       const { lines, isCut } = await unreadLines(input, context.runtime);
-      if (lines > 0) context.output.err(`kts: ${recordsWere(lines, isCut)} not delivered\n`);
+      if (lines > 0) this.report(`${recordsWere(lines, isCut)} not delivered`);
     }
     throw error;
   }

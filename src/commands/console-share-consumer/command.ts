@@ -5,10 +5,10 @@ import { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
 import { Command, STOP_MS, type StrictFailure } from '../../console/command.ts';
 import { type CommandError, usageError, withException } from '../../console/command-error.ts';
 import { connect } from '../../console/connection/connect.ts';
-import { defaultTopic } from '../../console/connection/profiles.ts';
+import { requiredTopic } from '../../console/connection/profiles.ts';
 import { bootstrapOf } from '../../console/connection/target.ts';
 import { BulkOutput } from '../../console/consumer/bulk-output.ts';
-import { groupOf } from '../../console/consumer/consumer-settings.ts';
+import { formatterOptions, groupOf } from '../../console/consumer/consumer-settings.ts';
 import { makeFormatter } from '../../console/consumer/formatter.ts';
 import { failureText } from '../../console/errors/java-exceptions.ts';
 import { missingFeature } from '../../console/errors/missing-feature.ts';
@@ -38,12 +38,8 @@ export default class ConsoleShareConsumer extends Command {
 
   async run(): Promise<void> {
     const { context, options } = this;
-    const bootstrap = await bootstrapOf(context, options, 'Missing required argument "[bootstrap-server]"');
-    const topic = options.value('topic') ?? defaultTopic(context);
-    if (topic === undefined) {
-      const strictText = '--topic is a required argument';
-      throw usageError('missing topic name', 'kts console-share-consumer TOPIC', strictText);
-    }
+    const bootstrap = await bootstrapOf(context, options);
+    const topic = requiredTopic(context, options, 'console-share-consumer', '--topic is a required argument');
     const type = this.#acknowledgement();
     const names = this.#names();
     const properties = await gatherProperties(context, options, { ...names, ofClient: true });
@@ -116,17 +112,7 @@ export default class ConsoleShareConsumer extends Command {
       const selected = await makeRecordFormat(context, options, output);
       if (selected !== undefined) return { output, format: selected.format, bufferedFormat: selected };
     }
-    const format = await makeFormatter(
-      {
-        className: options.value('formatter'),
-        properties: await gatherProperties(context, options, { file: 'formatter-config', pairs }),
-        keyDeserializer: options.value('key-deserializer'),
-        valueDeserializer: options.value('value-deserializer'),
-        asJava: this.strict,
-        warn: (message) => context.output.err(this.strict ? `ERROR ${message}\n` : `kts: ${message}\n`),
-      },
-      output,
-    );
+    const format = await makeFormatter(await formatterOptions(context, options, pairs), output);
     return { output, format, bufferedFormat: undefined };
   }
 

@@ -1,5 +1,5 @@
 /** The options of kafka-console-share-consumer.sh. */
-import { RECORD_FIELDS } from '../../console/options/records.ts';
+import { FORMATTER_OPTIONS, RECORD_FIELDS, RECORD_OUTPUT } from '../../console/options/records.ts';
 import { BOOTSTRAP, flag, HELP, sameAs, tool, VERSION, value } from '../../console/options/table.ts';
 
 export const consoleShareConsumerTable = tool({
@@ -30,18 +30,9 @@ export const consoleShareConsumerTable = tool({
         many: true,
       },
     ),
-    value('--formatter-config', 'FILE', 'a file of formatter properties', { type: 'file' }),
-    value('--formatter', 'CLASS', 'the class that formats records', {
-      default: 'org.apache.kafka.tools.consumer.DefaultMessageFormatter',
-    }),
-    value('--property', 'KEY=VALUE', 'deprecated alias', { replacedBy: '--formatter-property', many: true }),
-    value('--key-deserializer', 'CLASS', 'the deserializer for keys'),
-    value('--value-deserializer', 'CLASS', 'the deserializer for values'),
+    ...FORMATTER_OPTIONS,
     RECORD_FIELDS,
-    value('--output', 'FORMAT', 'text, json (one line per record), yaml, csv or table', {
-      ktsOnly: true,
-      default: 'text',
-    }),
+    RECORD_OUTPUT,
     flag('--enable-systest-events', 'print shutdown_complete on exit, for system tests'),
     BOOTSTRAP,
     value('--command-property', 'KEY=VALUE', 'a client property; may be repeated', { many: true }),

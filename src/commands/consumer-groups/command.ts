@@ -12,7 +12,7 @@ import {
 import { counted } from '../../base/plural.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
-import { CommandError } from '../../console/command-error.ts';
+import { CommandError, MISSING_BOOTSTRAP } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { javaText } from '../../console/errors/java-exceptions.ts';
 import { partialFailure } from '../../console/errors/partial-failure.ts';
@@ -48,12 +48,12 @@ export default class ConsumerGroups extends Command<GroupsResult> {
   async run(): Promise<GroupsResult> {
     const { context, options } = this;
     if (this.strict && !options.has('validate-regex') && !options.has('bootstrap-server')) {
-      throw new CommandError(MISSING, { stage: 'usage' });
+      throw new CommandError(MISSING_BOOTSTRAP, { stage: 'usage' });
     }
     const action = checkGroupsOptions(context, options);
     if (action === 'validate-regex') return { text: await validateRegex(options.value('validate-regex') ?? '') };
     const timeoutMs = options.integerOrDefault('timeout');
-    const cluster = await connectAdmin(context, options, MISSING, { apiTimeoutMs: timeoutMs });
+    const cluster = await connectAdmin(context, options, MISSING_BOOTSTRAP, { apiTimeoutMs: timeoutMs });
     const client: GroupsClient = { cluster, coordinators: new Coordinators(cluster) };
     try {
       if (action === 'list') {
@@ -204,8 +204,6 @@ export default class ConsumerGroups extends Command<GroupsResult> {
     if (failure !== undefined) throw failure;
   }
 }
-
-const MISSING = 'Missing required argument "[bootstrap-server]"';
 
 /** Validates the regex with the library that brokers use for subscriptions, which implements RE2 syntax. */
 async function validateRegex(pattern: string): Promise<string> {

@@ -5,7 +5,7 @@ import { Consumer } from '../../client/consumer/consumer.ts';
 import type { ConsumerSettings } from '../../client/consumer/settings.ts';
 import type { StrictFailure } from '../../console/command.ts';
 import { type CommandError, usageError, withException } from '../../console/command-error.ts';
-import { checkProperties, connect } from '../../console/connection/connect.ts';
+import { checkConsumerProperties, connect } from '../../console/connection/connect.ts';
 import { defaultTopic } from '../../console/connection/profiles.ts';
 import { bootstrapOf } from '../../console/connection/target.ts';
 import { failureText } from '../../console/errors/java-exceptions.ts';
@@ -46,7 +46,7 @@ export default class ConsumerPerfTest extends PerfCommand<Read> {
 
   async run(): Promise<Read> {
     const { context, options } = this;
-    const bootstrap = await bootstrapOf(context, options, 'Missing required argument "[bootstrap-server]"');
+    const bootstrap = await bootstrapOf(context, options);
     const wanted = wantedRecords(context, options);
     const topics = this.#topics();
     const properties = await perfProperties(context, options, 'consumer');
@@ -55,15 +55,13 @@ export default class ConsumerPerfTest extends PerfCommand<Read> {
     const reportMs = options.integerOrDefault('reporting-interval');
     if (reportMs <= 0) throw usageError('Reporting interval must be greater than 0.');
     checkDateFormat(context, pattern);
-    const checked = await checkProperties(context, 'consumer', properties);
-    const { consumerSettings } = await import('../../client/config/consumer-config.ts');
-    const given = checked === undefined ? {} : consumerSettings(checked.values);
+    const { checked, settings } = await checkConsumerProperties(context, properties);
     const cluster = connect(context, { bootstrap, clientId: CLIENT_ID, checked });
     let records = 0;
     const progress = startProgress(context, () => `${counted(records, 'record')} read`);
     try {
       if (!this.strict && Array.isArray(topics)) await awaitTopic(cluster, topics[0] as string);
-      const consumer = new Consumer(cluster, { ...given, ...this.#settings() });
+      const consumer = new Consumer(cluster, { ...settings, ...this.#settings() });
       const timeoutMs = this.#timeoutMs(wanted);
       const limits = { records: wanted, timeoutMs, ...(this.strict ? {} : { joinMs: JOIN_MS }) };
       const report: ReadPlan['report'] = (span, total) => {

@@ -97,10 +97,6 @@ export default class Copy extends Command<Summary> {
     return { from, to: to ?? from };
   }
 
-  #report(line: string): void {
-    this.context.output.err(`kts: ${line}\n`);
-  }
-
   async #copy(reader: RecordReader, { from, to }: TopicNames, { cluster, settings }: TargetCluster): Promise<void> {
     const { consumer } = reader.browser;
     const source = await describeTopicIfExists(consumer.cluster, from);
@@ -122,7 +118,7 @@ export default class Copy extends Command<Summary> {
       readRetentionMs(cluster, to),
     ]);
     if (targetMs < sourceMs) {
-      this.#report(
+      this.report(
         `warning: ${to} has a shorter retention than ${from} (retention.ms=${targetMs}), so it will delete older copied records`,
       );
     }
@@ -164,7 +160,7 @@ export default class Copy extends Command<Summary> {
     const accepts: CopySelection['accepts'] = (record, partition, topic) => {
       if (!hasWarned && seemsToHaveSchema(record.value)) {
         hasWarned = true;
-        this.#report(`warning: ${DECODING_HINT}`);
+        this.report(`warning: ${DECODING_HINT}`);
       }
       return selection.accepts(record, partition, topic);
     };
@@ -208,12 +204,12 @@ export default class Copy extends Command<Summary> {
     const count = counted(partitions, 'partition');
     if (created !== undefined) {
       const configs = Object.entries(created.configs).map(([key, value]) => `, ${key}=${value}`);
-      this.#report(
+      this.report(
         `${this.options.has('dry-run') ? 'would create' : 'created'} topic ${to} with ${count}${configs.join('')}`,
       );
     }
     if (partitions !== sourcePartitions) {
-      this.#report(`${to} has ${count}, but the source has ${sourcePartitions}: records are partitioned by key`);
+      this.report(`${to} has ${count}, but the source has ${sourcePartitions}: records are partitioned by key`);
     }
   }
 
@@ -223,26 +219,26 @@ export default class Copy extends Command<Summary> {
     const earlier = isAgain ? new Map() : await readCopied(cluster, group);
     if (earlier.size === 0 && !isAgain && !hasFrom && (await hasRecords(cluster, topic, partitions))) {
       const kind = this.#selectionOptions(reader).length === 0 ? 'copy' : 'copy with this selection';
-      this.#report(`${topic} already has records, but no earlier ${kind} was found: copying from the beginning`);
+      this.report(`${topic} already has records, but no earlier ${kind} was found: copying from the beginning`);
     }
     const plan = planCopy(range, earlier);
     if (plan.alreadyCopied > 0) {
       const verb = this.#hasSelection ? 'searched' : 'copied';
-      this.#report(
+      this.report(
         `resuming after ${counted(plan.alreadyCopied, 'record')} ${verb} earlier; use --again to copy everything`,
       );
     }
     if (plan.beforeEarlierCopy > 0) {
-      this.#report(
+      this.report(
         `the earlier copy skipped ${counted(plan.beforeEarlierCopy, 'older record')}; use --again to include them`,
       );
     }
     if (plan.gap > 0 && hasFrom) {
-      this.#report(
+      this.report(
         'the earlier copy ended before --from, so the records in between are skipped; use --again to include them',
       );
     } else if (plan.gap > 0) {
-      this.#report(`skipping up to ${counted(plan.gap, 'record')} deleted from the source since the earlier copy`);
+      this.report(`skipping up to ${counted(plan.gap, 'record')} deleted from the source since the earlier copy`);
     }
     return plan;
   }
@@ -269,7 +265,7 @@ export default class Copy extends Command<Summary> {
     } catch (error) {
       spinner.stop();
       const { records } = copy.committed;
-      if (records > 0) this.#report(`copied ${counted(records, 'record')} to ${to} before the failure`);
+      if (records > 0) this.report(`copied ${counted(records, 'record')} to ${to} before the failure`);
       throw error;
     } finally {
       watcher?.stop();
@@ -279,7 +275,7 @@ export default class Copy extends Command<Summary> {
     this.#records = copy.records;
     const ms = clock.monotonicMs() - startMs;
     const rate = ` (${sizeText(copy.bytes)}) in ${spanText(ms)}, ${sizeText((copy.bytes / Math.max(1, ms)) * 1000)}/s`;
-    this.#report(`copied ${counted(copy.records, 'record')} to ${to}${copy.records === 0 ? '' : rate}`);
+    this.report(`copied ${counted(copy.records, 'record')} to ${to}${copy.records === 0 ? '' : rate}`);
     const [first] = added;
     if (first !== undefined) {
       throw new CommandError(`${first.topic} has ${counted(added.length, 'new partition')}`, {
@@ -288,12 +284,12 @@ export default class Copy extends Command<Summary> {
         hint: `add the same number of partitions to ${to}, then run the command again to resume`,
       });
     }
-    if (copy.isStopped && copy.remaining) this.#report('stopped; run the same command again to resume');
+    if (copy.isStopped && copy.remaining) this.report('stopped; run the same command again to resume');
     else if (
       !copy.isStopped &&
       browser.gaps.some(({ reason }) => reason !== 'records-deleted' && reason !== 'no-schema')
     ) {
-      this.#report('the copy is incomplete; run the same command again later to resume');
+      this.report('the copy is incomplete; run the same command again later to resume');
     }
   }
 

@@ -1,6 +1,6 @@
 /** Validates the combination of `delegation-tokens` options, in the same order as Kafka's tool. */
 import type { CommandContext } from '../../console/command.ts';
-import { optionConflict, usageError } from '../../console/command-error.ts';
+import { missingText, optionConflict, usageError } from '../../console/command-error.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 
 const ACTIONS = ['create', 'renew', 'expire', 'describe'] as const;
@@ -39,7 +39,7 @@ export function checkTokenOptions({ mode }: CommandContext, options: ParsedOptio
     throw usageError(
       `--${action} needs --${missing}`,
       'kts delegation-tokens --describe shows the HMAC of each token',
-      `Missing required argument "[${missing}]"`,
+      missingText(missing),
     );
   }
   const other = NOT_WITH[action].find((name) => options.has(name));

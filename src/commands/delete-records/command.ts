@@ -7,7 +7,7 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { toKafkaError } from '../../client/error-text.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { Command } from '../../console/command.ts';
-import { type CommandError, usageError } from '../../console/command-error.ts';
+import { type CommandError, missingText, usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { javaText } from '../../console/errors/java-exceptions.ts';
 import { partialFailure } from '../../console/errors/partial-failure.ts';
@@ -17,8 +17,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { checkOffsets, parseOffsetArgument, readOffsetsToDelete } from './offsets-to-delete.ts';
 import { deleteRecordsTable } from './options.ts';
 
-const MISSING = 'Missing required argument "[bootstrap-server]"';
-const NO_FILE = 'Missing required argument "[offset-json-file]"';
+const NO_FILE = missingText('offset-json-file');
 const TIMEOUT = 'Timed out waiting for a node assignment. Call: deleteRecords(api=METADATA)';
 
 export default class DeleteRecords extends Command<readonly DeletedRecords[]> {
@@ -26,7 +25,7 @@ export default class DeleteRecords extends Command<readonly DeletedRecords[]> {
 
   async run(): Promise<readonly DeletedRecords[]> {
     const { context, options } = this;
-    const cluster = await connectAdmin(context, options, MISSING);
+    const cluster = await connectAdmin(context, options);
     try {
       const wanted = await this.#requestedOffsets();
       protectRemoteMetadata(
@@ -96,7 +95,7 @@ export default class DeleteRecords extends Command<readonly DeletedRecords[]> {
     const cells = rows.flatMap((row) => (row.error === null ? [[row.topic, row.partition, row.lowWatermark]] : []));
     const failure = this.#failure(outcomes);
     const data = this.#dryRun ? { dryRun: true, partitions: rows } : rows;
-    return { data, sheets: [{ columns, rows: cells }], ...(failure === undefined ? {} : { failure }) };
+    return { data, sheets: [{ columns, rows: cells }], failure };
   }
 
   #failure(outcomes: readonly DeletedRecords[]): CommandError | undefined {

@@ -1,7 +1,7 @@
 /** `kts dump-log`: kafka-dump-log.sh. It prints the files in log directories and needs no broker. */
 import { EXIT } from '../../base/kts-error.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
-import { type CommandError, usageError } from '../../console/command-error.ts';
+import { type CommandError, missingText, usageError } from '../../console/command-error.ts';
 import { defaultDataDirectory } from '../../console/data-directory.ts';
 import { uncaught } from '../../console/dump/java-error.ts';
 import { formatOf } from '../../console/show/format.ts';
@@ -10,7 +10,7 @@ import { decoderOf, hasDecoderOption } from './decoder.ts';
 import { type DumpEnvironment, DumpFiles } from './dump-files.ts';
 import { dumpLogTable } from './options.ts';
 
-const MISSING = 'Missing required argument "[files]"';
+const MISSING = missingText('files');
 /** Options that support only text output. */
 const TEXT_ONLY = ['index-sanity-check', 'verify-index-only'];
 const RECORD_FILTERS = ['from', 'to', 'grep', 'where'];

@@ -3,9 +3,9 @@
  * key's type, the value's version, and the fields of both.
  */
 
-import { withStatusNames } from '../../admin/records/transaction-status.ts';
+import { bodyJson, type Schemas, schemasOf, versionOf } from '../../admin/records/coordinator-records.ts';
 import { javaError } from '../../console/dump/java-error.ts';
-import { decodeMessage, decodePrefix } from '../../protocol/codec.ts';
+import { decodePrefix } from '../../protocol/codec.ts';
 import { messageJson } from '../../protocol/message-json.ts';
 import { consumerProtocolAssignment, consumerProtocolSubscription } from '../../protocol/messages/consumer-protocol.ts';
 import * as group from '../../protocol/records/group.ts';
@@ -16,29 +16,12 @@ import * as transaction from '../../protocol/records/transaction.ts';
 import type { Message } from '../../protocol/schema.ts';
 import type { Decoder } from './decoder.ts';
 
-interface Schemas {
-  readonly keys: ReadonlyMap<number, Message>;
-  readonly values: ReadonlyMap<number, Message>;
-}
-
 /** Replaces parts of a value's JSON with something more readable. */
 type Explain = (type: number, json: string) => string;
 
-function schemasOf(...modules: readonly object[]): Schemas {
-  const all = modules.flatMap((module) => Object.values(module) as Message[]);
-  const ofKind = (kind: Message['kind']) =>
-    new Map(all.flatMap((one) => (one.kind === kind ? [[one.apiKey as number, one] as const] : [])));
-  return { keys: ofKind('coordinator-key'), values: ofKind('coordinator-value') };
-}
-
-function versionOf(bytes: Buffer, what: string): number {
-  if (bytes.length < 2) throw new RangeError(`Could not read version from ${what}'s buffer.`);
-  return bytes.readInt16BE(0);
-}
-
-function bodyJson(message: Message, version: number, bytes: Buffer, what: string): string {
+function partJson(message: Message, version: number, bytes: Buffer, what: string): string {
   try {
-    return messageJson(message, version, decodeMessage(message, version, bytes, 2));
+    return bodyJson(message, bytes, version);
   } catch (error) {
     const why = (error as Error).message;
     throw new RangeError(`Could not read record with version ${version} from ${what}'s buffer due to: ${why}.`);
@@ -62,10 +45,10 @@ function coordinatorDecoder({ keys, values }: Schemas, explain: Explain = (_, js
       if (keySchema === undefined || valueSchema === undefined) {
         return { key: `Unknown record type ${type} at offset ${offset}, skipping.`, value: undefined };
       }
-      const keyText = `{"type":"${type}","data":${bodyJson(keySchema, 0, key, 'key')}}`;
+      const keyText = `{"type":"${type}","data":${partJson(keySchema, 0, key, 'key')}}`;
       if (value === null) return { key: keyText, value: '<DELETE>' };
       const version = versionOf(value, 'value');
-      const data = explain(type, bodyJson(valueSchema, version, value, 'value'));
+      const data = explain(type, partJson(valueSchema, version, value, 'value'));
       return { key: keyText, value: `{"version":"${version}","data":${data}}` };
     } catch (error) {
       return { key: `Error at offset ${offset}, skipping. ${(error as Error).message}`, value: undefined };
@@ -96,7 +79,7 @@ export function offsetsDecoder(): Decoder {
 }
 
 export function transactionLogDecoder(): Decoder {
-  return coordinatorDecoder(schemasOf(transaction), (_, json) => withStatusNames(json));
+  return coordinatorDecoder(schemasOf(transaction));
 }
 
 export function shareGroupStateDecoder(): Decoder {

@@ -7,9 +7,9 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import type { CommandContext } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
+import { CommandError, missingText, usageError } from '../../console/command-error.ts';
 import { checkProperties, connect } from '../../console/connection/connect.ts';
-import { defaultTopic } from '../../console/connection/profiles.ts';
+import { requiredTopic } from '../../console/connection/profiles.ts';
 import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
 import { javaText } from '../../console/errors/java-exceptions.ts';
 import { Latencies } from '../../console/perf/latencies.ts';
@@ -70,7 +70,7 @@ export default class E2eLatency extends PerfCommand<Latencies | LoadPreview> {
 
   async run(): Promise<Latencies | LoadPreview> {
     const { context, options } = this;
-    const bootstrap = await bootstrapOf(context, options, missing('bootstrap-server'));
+    const bootstrap = await bootstrapOf(context, options);
     const { topic, records, acks, shape } = this.#plan();
     const properties = await clientProperties(context, options.value('command-config'));
     const { settings } = await producerPlan(context, new Map([...properties, ['acks', acks]]));
@@ -119,10 +119,9 @@ export default class E2eLatency extends PerfCommand<Latencies | LoadPreview> {
   #plan(): Plan {
     const { context, options } = this;
     for (const name of ['topic', 'num-records', 'producer-acks', 'record-size']) {
-      if (this.strict && !options.has(name)) throw usageError(missing(name));
+      if (this.strict && !options.has(name)) throw usageError(missingText(name));
     }
-    const topic = options.value('topic') ?? defaultTopic(context);
-    if (topic === undefined) throw usageError('missing topic name', 'kts e2e-latency TOPIC');
+    const topic = requiredTopic(context, options, 'e2e-latency');
     const acks = options.value('producer-acks') ?? 'all';
     if (acks !== '1' && acks !== 'all') {
       throw usageError(
@@ -179,8 +178,4 @@ export default class E2eLatency extends PerfCommand<Latencies | LoadPreview> {
   override async show(result: Latencies | LoadPreview): Promise<Shown> {
     return result instanceof LoadPreview ? result.shown : roundTripSheet(result);
   }
-}
-
-function missing(name: string): string {
-  return `Missing required argument "[${name}]"`;
 }

@@ -63,7 +63,7 @@ export default class Export extends Command<void> {
     const unreadable = described.filter(({ configs }) => configs === undefined).map(({ name }) => name);
     if (unreadable.length > 0) {
       const reason = 'reading them requires the DescribeConfigs permission';
-      this.context.output.err(`kts: the configs of ${unreadable.join(', ')} are not exported: ${reason}\n`);
+      this.report(`the configs of ${unreadable.join(', ')} are not exported: ${reason}`);
     }
     return described;
   }

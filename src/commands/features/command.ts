@@ -146,10 +146,7 @@ export default class Features extends Command<Result> {
     const levels = parseFeatures(options.values('feature'));
     if (metadata === undefined) return levels;
     if (this.strict) this.print(METADATA_DEPRECATED);
-    else
-      this.context.output.err(
-        'kts: --metadata is deprecated; use --release-version or --feature metadata.version=LEVEL\n',
-      );
+    else this.report('--metadata is deprecated; use --release-version or --feature metadata.version=LEVEL');
     return levels.set(METADATA_VERSION, levelOfRelease(metadata));
   }
 

@@ -14,7 +14,7 @@ import { errorText, toKafkaError } from '../../client/error-text.ts';
 import { OffsetSpec } from '../../client/offsets.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
+import { CommandError, MISSING_BOOTSTRAP, usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { javaText, timeoutText } from '../../console/errors/java-exceptions.ts';
 import { reportGaps } from '../../console/errors/report-gaps.ts';
@@ -23,7 +23,6 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import { getOffsetsTable } from './options.ts';
 import { partitionFilter } from './partition-filter.ts';
 
-const MISSING = 'Missing required argument "[bootstrap-server]"';
 const NOTHING = 'Could not match any topic-partitions with the specified filters';
 const SLOW_SEARCH = 'a broker has not finished the search, which may need remote storage; still waiting';
 const TIMES: ReadonlyMap<string, number> = new Map([
@@ -46,7 +45,7 @@ export default class GetOffsets extends Command<readonly TopicOffset[]> {
 
   static strictFailure(error: CommandError): StrictFailure {
     const { cause, strictText } = error;
-    if (strictText === MISSING) return { err: `${MISSING}\n`, exitCode: 1 };
+    if (strictText === MISSING_BOOTSTRAP) return { err: `${MISSING_BOOTSTRAP}\n`, exitCode: 1 };
     const text = cause instanceof UnreachableError ? timeoutText(cause) : strictText;
     return { err: `Error occurred: ${cause instanceof KafkaError ? javaText(cause) : text}\n`, exitCode: 1 };
   }
@@ -54,14 +53,14 @@ export default class GetOffsets extends Command<readonly TopicOffset[]> {
   async run(): Promise<readonly TopicOffset[]> {
     const { context, options } = this;
     const topic = options.value('topic');
-    const cluster = await connectAdmin(context, options, MISSING);
+    const cluster = await connectAdmin(context, options);
     try {
       const isSelected = partitionFilter(options, await this.#literalIfExisting(cluster, topic));
       const excludeInternal = options.has('exclude-internal-topics');
       const offsets = await topicOffsets(cluster, { isSelected, excludeInternal }, this.#timestamp(), {
         isStrict: this.strict,
         onSlowSearch: () => {
-          if (!this.strict) context.output.err(`kts: ${SLOW_SEARCH}\n`);
+          if (!this.strict) this.report(SLOW_SEARCH);
         },
       });
       if (offsets !== undefined) {

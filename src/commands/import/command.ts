@@ -47,7 +47,7 @@ export default class Import extends Command<Importer> {
       producerSettings: plan.settings,
       inferPartitions: () => inferPartitionCounts(files, () => signal.aborted),
       isDryRun: options.has('dry-run'),
-      notify: (notice) => this.#report(noticeText(notice, options.has('dry-run'))),
+      notify: (notice) => this.report(noticeText(notice, options.has('dry-run'))),
     });
     await this.#import(importer, sources).finally(() => cluster.close());
     return importer;
@@ -74,10 +74,6 @@ export default class Import extends Command<Importer> {
     };
   }
 
-  #report(line: string): void {
-    this.context.output.err(`kts: ${line}\n`);
-  }
-
   async #import(importer: Importer, sources: readonly Source[]): Promise<void> {
     const { context } = this;
     const release = context.onStop((reason) => {
@@ -99,7 +95,7 @@ export default class Import extends Command<Importer> {
       // The records before the failure are stored and counted.
       await importer.close();
       const isPartial = importer.storedCount > 0 && !isDryRun;
-      if (isPartial) this.#report(storedText(importer));
+      if (isPartial) this.report(storedText(importer));
       throw inputError(error, current, isPartial) ?? error;
     } finally {
       spinner.stop();
@@ -121,11 +117,11 @@ export default class Import extends Command<Importer> {
       if (!signal.aborted || !(error instanceof CorruptInputError)) throw error;
     }
     if (signal.aborted)
-      this.#report(`stopped ${last === 0 ? 'before the first line' : `after line ${last}`} of ${name}`);
+      this.report(`stopped ${last === 0 ? 'before the first line' : `after line ${last}`} of ${name}`);
   }
 
   render(importer: Importer): void {
-    if (!this.options.has('dry-run')) this.#report(storedText(importer));
+    if (!this.options.has('dry-run')) this.report(storedText(importer));
     else this.print(`Would store ${importer.storedCount === 0 ? 'nothing' : recordsByTopic(importer)}.`);
     const failure = this.#failure(importer);
     if (failure !== undefined) throw failure;

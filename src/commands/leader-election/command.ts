@@ -84,7 +84,7 @@ export default class LeaderElection extends Command<ShownElections> {
     const old = options.value('admin.config');
     if (old !== undefined) {
       if (this.strict) context.output.out(`${DEPRECATED}\n`);
-      else context.output.err('kts: --admin.config is deprecated; use --command-config\n');
+      else this.report('--admin.config is deprecated; use --command-config');
     }
     const bootstrap = await bootstrapOf(context, options, 'Missing required option(s): bootstrap-server');
     const properties = await clientProperties(context, options.value('command-config') ?? old);
@@ -139,7 +139,7 @@ export default class LeaderElection extends Command<ShownElections> {
   /** Prints all failures but the last to stderr, and returns the last one as the command's error. */
   #failure({ elected, notNeeded, failed }: ShownElections): CommandError {
     const lines = failed.map((one) => `${partitionText(one)}: ${one.error.message}`);
-    for (const line of lines.slice(0, -1)) this.context.output.err(`kts: ${line}\n`);
+    for (const line of lines.slice(0, -1)) this.report(line);
     const isMissing = failed.every(({ error }) => error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     const isPartial = elected.length + notNeeded.length > 0;
     return new CommandError(lines.at(-1) as string, {

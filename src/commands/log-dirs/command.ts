@@ -7,7 +7,7 @@ import { EXIT } from '../../base/kts-error.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
+import { CommandError, missingText, usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { failureText } from '../../console/errors/java-exceptions.ts';
 import { reportGaps } from '../../console/errors/report-gaps.ts';
@@ -27,8 +27,7 @@ async function checkTopics(cluster: ClusterClient, wanted: readonly string[], fo
   throw noSuchTopic(missing, names);
 }
 
-const MISSING = 'Missing required argument "[bootstrap-server]"';
-const NO_ACTION = 'Missing required argument "[describe]"';
+const NO_ACTION = missingText('describe');
 
 export default class LogDirs extends Command<LogDirectories> {
   static readonly table = logDirsTable;
@@ -40,7 +39,7 @@ export default class LogDirs extends Command<LogDirectories> {
 
   async run(): Promise<LogDirectories> {
     const { context, options } = this;
-    const cluster = await connectAdmin(context, options, MISSING);
+    const cluster = await connectAdmin(context, options);
     if (this.strict && !options.has('describe')) throw usageError(NO_ACTION);
     const topics = [...this.#list('topic-list'), ...(this.strict ? [] : options.words)];
     try {

@@ -11,7 +11,7 @@ import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { connectEither } from '../../console/connection/connect-either.ts';
 import { exitCodeOf } from '../../console/errors/exit-code.ts';
-import { javaText } from '../../console/errors/java-exceptions.ts';
+import { javaText, timeoutText } from '../../console/errors/java-exceptions.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -54,8 +54,7 @@ export default class MetadataQuorum extends Command<QuorumResult> {
     if (cause instanceof OptionError) return { err: `kafka-metadata-quorum: error: ${strictText}\n`, exitCode: 1 };
     if (cause instanceof KafkaError) return { err: `${javaText(cause)}\n`, exitCode: 1 };
     if (!(cause instanceof UnreachableError)) return { err: `${strictText}\n`, exitCode: 1 };
-    const text = `Timed out waiting for a node assignment. Call: ${cause.operation}`;
-    return { err: `org.apache.kafka.common.errors.TimeoutException: ${text}\n`, exitCode: 1 };
+    return { err: `${timeoutText(cause)}\n`, exitCode: 1 };
   }
 
   async run(): Promise<QuorumResult> {
@@ -89,7 +88,7 @@ export default class MetadataQuorum extends Command<QuorumResult> {
     if (this.strict) return;
     const quorum = await this.#withConnection(describeQuorum).catch((error: unknown) => {
       if (!(error instanceof UnreachableError)) throw error;
-      this.context.output.err('kts: the dry run did not check the voters, because the cluster is unreachable\n');
+      this.report('the dry run did not check the voters, because the cluster is unreachable');
     });
     if (quorum === undefined) return;
     const { voters } = quorum;

@@ -1,11 +1,9 @@
 /** `kts mirror-maker`: runs the flows and heartbeats of an mm2.properties file until it is stopped or all flows are cut over. */
-import { join } from 'node:path';
 import { EXIT } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
 import { Command } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
 import { withProviders } from '../../console/connection/target.ts';
-import { logDirectory } from '../../console/data-directory.ts';
 import { readPropertiesFile } from '../../console/files/properties-file.ts';
 import { MIRROR_MAKER_CLASS } from '../../console/java-classes.ts';
 import { reportingStart } from '../../console/nodes/reporting-start.ts';
@@ -14,7 +12,6 @@ import { serviceLogger } from '../../console/service-logger.ts';
 import { stopExitCode } from '../../console/stop-exit-code.ts';
 import { type FlowPlan, type MirrorMakerPlan, planMirrorMaker } from '../../mirror/mirror-maker/plan.ts';
 import { targetTopicOf } from '../../mirror/mirror-maker/policy.ts';
-import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { Flows } from './flows.ts';
 import { mirrorMakerTable } from './options.ts';
 
@@ -93,20 +90,12 @@ export default class MirrorMaker extends Command<void> {
   /** Runs this command again as a detached process. */
   async #background(path: string): Promise<void> {
     const { context, options } = this;
-    const { startInBackground } = await import('../../console/nodes/background-start.ts');
+    const { startService } = await import('../../console/nodes/background-start.ts');
     const given = ['clusters', 'append', 'resume', 'metrics'].flatMap((name) =>
       options.has(name) ? [`--${name}`, ...options.values(name)] : [],
     );
-    const logFile = join(logDirectory(context.env, nodeProcesses.homeDirectory), 'mirrorMaker.out');
     const args = [MIRROR_MAKER_CLASS, path, ...given];
-    await startInBackground(context, {
-      name: NAME,
-      args,
-      argv0: 'java',
-      outputFile: logFile,
-      logFile,
-      env: context.env,
-    });
+    await startService(context, { name: NAME, args, argv0: 'java', outputName: 'mirrorMaker.out' });
   }
 
   render(): void {}

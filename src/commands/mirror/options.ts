@@ -8,6 +8,7 @@ import {
   type OptionRow,
   OUTPUT,
   SCHEMA_REGISTRY,
+  SHORT_HELP,
   SUMMARY_OUTPUT,
   type Subcommand,
   TARGET_CLIENT,
@@ -17,7 +18,6 @@ import {
 } from '../../console/options/table.ts';
 
 const ktsOnly = true;
-const HELP = flag('--help', 'show this help', { short: '-h' });
 const SOURCE = [
   { ...BOOTSTRAP, help: 'the brokers of the source cluster', required: false },
   { ...COMMAND_CONFIG, help: 'a file of client properties for the source cluster' },
@@ -37,14 +37,14 @@ function subcommand(
   options: readonly OptionRow[],
   word?: Subcommand['word'],
 ): Subcommand {
-  return { name, summary, options: [HELP, ...options], exclusive: [], ktsOnly, ...(word && { word }) };
+  return { name, summary, options: [SHORT_HELP, ...options], exclusive: [], ktsOnly, ...(word && { word }) };
 }
 
 export const mirrorTable = tool({
   name: 'mirror',
   parser: 'argparse4j',
   summary: 'keep another cluster in step with this one, with exact group offsets',
-  options: [HELP],
+  options: [SHORT_HELP],
   subcommands: [
     subcommand(
       'run',

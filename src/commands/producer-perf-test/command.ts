@@ -5,9 +5,9 @@ import { randomUuid } from '../../base/uuid.ts';
 import type { Waiter } from '../../client/producer/accumulator.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import type { StrictFailure } from '../../console/command.ts';
-import { CommandError, usageError, withException } from '../../console/command-error.ts';
+import { CommandError, uncaughtText } from '../../console/command-error.ts';
 import { connect } from '../../console/connection/connect.ts';
-import { defaultTopic } from '../../console/connection/profiles.ts';
+import { requiredTopic } from '../../console/connection/profiles.ts';
 import { failureText, javaText } from '../../console/errors/java-exceptions.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import { clientCounters } from '../../console/perf/client-counters.ts';
@@ -62,13 +62,12 @@ export default class ProducerPerfTest extends PerfCommand<Measured | LoadPreview
       return { err: `kafka-producer-perf-test: error: ${error.strictText}\n`, exitCode: 1 };
     }
     if (error.exception === undefined) return { err: `${failureText(error)}\n`, exitCode: 1 };
-    return { err: `Exception in thread "main" ${withException(error)}\n`, exitCode: 1 };
+    return { err: `${uncaughtText(error)}\n`, exitCode: 1 };
   }
 
   async run(): Promise<Measured | LoadPreview> {
     const { context, options } = this;
-    const topic = options.value('topic') ?? defaultTopic(context);
-    if (topic === undefined) throw usageError('missing topic name', 'kts producer-perf-test TOPIC');
+    const topic = requiredTopic(context, options, 'producer-perf-test');
     const properties = await perfProperties(context, options, 'producer');
     const bootstrap = await perfBootstrapServers(context, options, properties, NO_BROKERS);
     const load = measuredLoad(context, options);
@@ -189,6 +188,6 @@ export default class ProducerPerfTest extends PerfCommand<Measured | LoadPreview
     if (measured instanceof LoadPreview) return measured.shown;
     const { total, steady, failed } = measured;
     const failure = this.#failure(measured);
-    return { ...sendSheet({ total, steady, failed }), ...(failure === undefined ? {} : { failure }) };
+    return { ...sendSheet({ total, steady, failed }), failure };
   }
 }

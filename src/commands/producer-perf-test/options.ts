@@ -1,5 +1,5 @@
 /** `producer-perf-test`: the options of kafka-producer-perf-test.sh (argparse4j, without subcommands). */
-import { DRY_RUN, flag, OUTPUT, sameAs, tool, value } from '../../console/options/table.ts';
+import { BROKERS, DRY_RUN, flag, OUTPUT, SHORT_HELP, sameAs, tool, value } from '../../console/options/table.ts';
 
 const PAIR = 'KEY=VALUE';
 
@@ -39,13 +39,13 @@ export const producerPerfTestTable = tool({
       type: 'int64',
     }),
     OUTPUT,
-    value('--bootstrap-server', 'HOST:PORT,…', 'the brokers to connect to'),
+    BROKERS,
     value('--command-property', PAIR, 'one or more producer properties', { takesAll: true }),
     value('--producer-props', PAIR, 'deprecated', { takesAll: true, replacedBy: '--command-property' }),
     value('--command-config', 'FILE', 'producer properties file'),
     value('--producer.config', 'FILE', 'deprecated', { replacedBy: '--command-config' }),
     DRY_RUN,
-    flag('--help', 'show this help', { short: '-h' }),
+    SHORT_HELP,
   ],
   exclusive: [{ options: ['--record-size', '--payload-file', '--payload-monotonic'], oneRequired: true }],
   examples: [

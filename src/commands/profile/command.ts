@@ -64,7 +64,7 @@ export default class ProfileCommand extends Command<ProfileResult> {
     this.#write(changed.file);
     if (action === 'set' && changed.file.active !== file.active) {
       const notice = `the first profile, '${printable(name)}', is now active; kts profile leave deactivates it`;
-      this.context.output.err(`kts: ${notice}\n`);
+      this.report(notice);
     }
     return { action, ...changed };
   }

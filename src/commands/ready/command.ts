@@ -68,7 +68,7 @@ export default class Ready extends Command<Error | undefined> {
     const timeoutMs = durationOption(this.options, 'timeout', { needsUnit: false });
     const { context, options } = this;
     if (/^\d+$/.test(text) && timeoutMs > 0 && timeoutMs < SHORT_MS) {
-      context.output.err(`kts: --timeout ${text} means ${text} ms; write ${text}s for seconds\n`);
+      this.report(`--timeout ${text} means ${text} ms; write ${text}s for seconds`);
     }
     const stoppingId = options.integer('to-stop');
     const other = ['in-sync', 'brokers'].find((name) => stoppingId !== undefined && options.has(name));
@@ -140,7 +140,7 @@ export default class Ready extends Command<Error | undefined> {
     for (;;) {
       const { avoidable: risks, unavoidable } = await stopRisks(cluster, nodeId, runtime);
       if (risks.length === 0) {
-        for (const harm of unavoidable) this.context.output.err(`kts: while node ${nodeId} is down, ${harm}\n`);
+        for (const harm of unavoidable) this.report(`while node ${nodeId} is down, ${harm}`);
         return;
       }
       if (deadline.passed) {

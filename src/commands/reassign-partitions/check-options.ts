@@ -1,6 +1,6 @@
 /** Validates the option combinations of `reassign-partitions`, in the same order as Kafka's tool. */
 import type { CommandContext } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
+import { CommandError, missingText, usageError } from '../../console/command-error.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 
 const ACTIONS = ['generate', 'execute', 'verify', 'cancel', 'list'] as const;
@@ -88,7 +88,7 @@ function checkRequired(context: CommandContext, options: ParsedOptions, action: 
       if (name === 'broker-list' || (name === TOPICS && options.words.length > 0)) continue;
       throw usageError(action === 'generate' ? 'missing topics' : 'missing reassignment plan', HINTS[name]);
     }
-    throw usageError('', undefined, `Missing required argument "[${name}]"`);
+    throw usageError('', undefined, missingText(name));
   }
   if (context.mode === 'default' && options.has(TOPICS) && options.words.length > 0) {
     throw usageError(`--${TOPICS} cannot be combined with topic arguments`, 'use only one of them');

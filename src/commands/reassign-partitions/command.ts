@@ -7,7 +7,7 @@ import { EXIT } from '../../base/kts-error.ts';
 import type { OngoingReassignment } from '../../client/admin/partitions.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
-import { type CommandError, withException } from '../../console/command-error.ts';
+import { type CommandError, uncaughtText } from '../../console/command-error.ts';
 import { openAdmin } from '../../console/connection/connect-either.ts';
 import { javaText, timeoutText } from '../../console/errors/java-exceptions.ts';
 import { startProgress } from '../../console/progress.ts';
@@ -48,7 +48,7 @@ export default class ReassignPartitions extends Command<ReassignResult> {
   static strictFailure(error: CommandError): StrictFailure {
     const { cause } = error;
     if (error.stage === 'usage') {
-      const text = error.exception ? `Exception in thread "main" ${withException(error)}` : error.strictText;
+      const text = uncaughtText(error);
       return { err: `${text}\n`, exitCode: 1 };
     }
     if (error.exception === TERSE) return { out: `${error.strictText}\n`, exitCode: 1 };

@@ -8,7 +8,7 @@ import { counted } from '../../base/plural.ts';
 import { zonedTimeText } from '../../base/time-zone.ts';
 import { OffsetSpec } from '../../client/offsets.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
-import { CommandError } from '../../console/command-error.ts';
+import { CommandError, missingText } from '../../console/command-error.ts';
 import { checkProperties, connect } from '../../console/connection/connect.ts';
 import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
 import { failureText } from '../../console/errors/java-exceptions.ts';
@@ -17,7 +17,7 @@ import { stopExitCode } from '../../console/stop-exit-code.ts';
 import { patternOf } from '../../console/topics/select.ts';
 import { replicaVerificationTable } from './options.ts';
 
-const MISSING = 'Missing required argument "[broker-list]"';
+const MISSING = missingText('broker-list');
 const DEPRECATED = 'WARN This tool is deprecated and may be removed in a future major release.';
 const NO_TOPICS =
   'ERROR No topics found. [topics-include] if specified, is either filtering out all topics or there is no topic.';

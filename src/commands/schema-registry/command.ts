@@ -1,13 +1,10 @@
 /** `kts schema-registry`: runs a schema registry until it is stopped. It also serves as `schema-registry-start`. */
-import { join } from 'node:path';
 import { Command } from '../../console/command.ts';
 import { usageError } from '../../console/command-error.ts';
-import { logDirectory } from '../../console/data-directory.ts';
 import { reportingStart } from '../../console/nodes/reporting-start.ts';
 import { oneLineFailure } from '../../console/one-line-failure.ts';
 import { registryConfig } from '../../registry/config.ts';
 import { startRegistry } from '../../registry/registry.ts';
-import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { schemaRegistryTable } from './options.ts';
 import { propertiesOf } from './properties.ts';
 
@@ -33,7 +30,7 @@ export default class SchemaRegistry extends Command<void> {
     const stopped = new Promise((resolve) => stop.signal.addEventListener('abort', resolve));
     const release = context.onStop(() => stop.abort());
     try {
-      const log = (line: string): void => context.output.err(`kts: ${line}\n`);
+      const log = (line: string): void => this.report(line);
       const registry = await startRegistry({ config, runtime: context.runtime, log, signal: stop.signal });
       this.print(`schema registry: ${registry.url}`);
       if (this.strict || context.env['KTS_CONTAINER']) this.print(READY_LINE);
@@ -51,18 +48,9 @@ export default class SchemaRegistry extends Command<void> {
   /** Runs this command again as a detached process. */
   async #background(): Promise<void> {
     const { context, options } = this;
-    const { startInBackground } = await import('../../console/nodes/background-start.ts');
-    const given = options.names().flatMap((name) => options.values(name).map((value) => `--${name}=${value}`));
-    const outputFile = join(logDirectory(context.env, nodeProcesses.homeDirectory), 'schema-registry.out');
-    const args = ['schema-registry', ...options.words, ...given];
-    await startInBackground(context, {
-      name: NAME,
-      args,
-      argv0: 'kts',
-      outputFile,
-      logFile: outputFile,
-      env: context.env,
-    });
+    const { forwardedArguments, startService } = await import('../../console/nodes/background-start.ts');
+    const args = ['schema-registry', ...forwardedArguments(options)];
+    await startService(context, { name: NAME, args, argv0: 'kts', outputName: 'schema-registry.out' });
   }
 
   render(): void {}

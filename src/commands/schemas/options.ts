@@ -5,6 +5,7 @@ import {
   type OptionRow,
   OUTPUT,
   SCHEMA_REGISTRY,
+  SHORT_HELP,
   type Subcommand,
   tool,
   value,
@@ -12,7 +13,6 @@ import {
 } from '../../console/options/table.ts';
 
 const KTS_ONLY = { ktsOnly: true } as const;
-const HELP = flag('--help', 'show this help', { short: '-h' });
 const CONNECTION = [
   { ...SCHEMA_REGISTRY, help: 'the URL of the registry (default: http://localhost:8081)' },
   value('--command-config', 'FILE', 'a client properties file with basic.auth.user.info or schema.registry.ssl.*', {
@@ -36,7 +36,7 @@ const NORMALIZE = flag('--normalize', 'ignore differences in form, such as the o
 const DELETED = flag('--deleted', 'include soft-deleted subjects and versions', KTS_ONLY);
 
 function subcommand(name: string, summary: string, word: [string, string], options: readonly OptionRow[]): Subcommand {
-  const rows = [HELP, ...options, ...CONNECTION];
+  const rows = [SHORT_HELP, ...options, ...CONNECTION];
   return { name, summary, word: { name: word[0], help: word[1] }, options: rows, exclusive: [], ktsOnly: true };
 }
 
@@ -44,7 +44,7 @@ export const schemasTable = tool({
   name: 'schemas',
   parser: 'argparse4j',
   summary: 'manage the schemas in a schema registry',
-  options: [HELP],
+  options: [SHORT_HELP],
   subcommands: [
     subcommand(
       'list',

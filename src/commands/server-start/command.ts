@@ -11,7 +11,7 @@ import { resolveProviders } from '../../config/sources/config-providers.ts';
 import { ignoredJavaOptions, JAAS_FILE_PROPERTY, nodeSystemProperties } from '../../config/sources/java-options.ts';
 import { formatProperties } from '../../config/sources/properties.ts';
 import { Command, type StopReason, type StrictFailure } from '../../console/command.ts';
-import { type CommandError, usageError } from '../../console/command-error.ts';
+import { type CommandError, checkPort, usageError } from '../../console/command-error.ts';
 import { defaultDataDirectory, logDirectory } from '../../console/data-directory.ts';
 import { parsePairs, readProperties, readPropertiesFile } from '../../console/files/properties-file.ts';
 import { NODE_CLASS } from '../../console/java-classes.ts';
@@ -309,8 +309,8 @@ export default class ServerStart extends Command<void> {
 
   #port(option = 'port'): number | undefined {
     const port = this.options.integer(option);
-    if (port === undefined || (port >= 0 && port < 65_536)) return port;
-    throw usageError(`invalid port ${port}`, 'use a port from 1 to 65535, or 0 for any free port');
+    checkPort(port);
+    return port;
   }
 
   /** Creates the logger of a running node, which writes in Kafka's log format. */
@@ -391,7 +391,7 @@ export default class ServerStart extends Command<void> {
     ];
     const outputFile = join(directory, this.outputName);
     const note = file === undefined ? undefined : await this.noteOf(file).catch(() => undefined);
-    if (note !== undefined) context.output.err(`kts: ${note}\n`);
+    if (note !== undefined) this.report(note);
     const logFile = file === undefined ? outputFile : join(directory, this.logName);
     const env = { ...context.env, LOG_DIR: directory };
     await startInBackground(context, { name: 'the node', args, argv0: 'java', outputFile, logFile, env });

@@ -102,6 +102,6 @@ export default class ServerStop extends Command<readonly number[]> {
     // Scripts match the piped text.
     const noun = this.context.output.outIsTerminal ? 'the node with pid' : 'node';
     if (this.#dryRun) for (const pid of pids) this.print(`Would stop ${noun} ${pid}.`);
-    else if (!this.strict) this.context.output.err(`kts: asked ${pids.join(', ')} to stop\n`);
+    else if (!this.strict) this.report(`asked ${pids.join(', ')} to stop`);
   }
 }

@@ -3,9 +3,9 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { WakeupError } from '../../client/consumer/wakeup-error.ts';
 import { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
 import type { StrictFailure } from '../../console/command.ts';
-import { type CommandError, usageError, withException } from '../../console/command-error.ts';
+import { type CommandError, missingText, usageError, withException } from '../../console/command-error.ts';
 import { connect } from '../../console/connection/connect.ts';
-import { defaultTopic } from '../../console/connection/profiles.ts';
+import { requiredTopic } from '../../console/connection/profiles.ts';
 import { bootstrapOf } from '../../console/connection/target.ts';
 import { failureText } from '../../console/errors/java-exceptions.ts';
 import { missingFeature } from '../../console/errors/missing-feature.ts';
@@ -38,7 +38,7 @@ export default class ShareConsumerPerfTest extends PerfCommand<Measured> {
 
   async run(): Promise<Measured> {
     const { context, options } = this;
-    const bootstrap = await bootstrapOf(context, options, 'Missing required argument "[bootstrap-server]"');
+    const bootstrap = await bootstrapOf(context, options);
     const plan = this.#plan();
     const properties = await perfProperties(context, options, 'consumer');
     const groupId = options.valueOrDefault('group') as string;
@@ -85,14 +85,7 @@ export default class ShareConsumerPerfTest extends PerfCommand<Measured> {
 
   #plan(): SharedPlan {
     const { context, options } = this;
-    const topic = options.value('topic') ?? defaultTopic(context);
-    if (topic === undefined) {
-      throw usageError(
-        'missing topic name',
-        'kts share-consumer-perf-test TOPIC',
-        'Missing required argument "[topic]"',
-      );
-    }
+    const topic = requiredTopic(context, options, 'share-consumer-perf-test', missingText('topic'));
     const records = wantedRecords(context, options);
     const reportMs = options.integerOrDefault('reporting-interval');
     if (reportMs <= 0) throw usageError('Reporting interval must be greater than 0.');

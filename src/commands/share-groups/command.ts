@@ -10,6 +10,7 @@ import type { CommandError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { missingFeature } from '../../console/errors/missing-feature.ts';
 import { reportGaps } from '../../console/errors/report-gaps.ts';
+import type { GroupAction } from '../../console/groups/action-checks.ts';
 import { groupsOf } from '../../console/groups/check-options.ts';
 import { coordinatorText } from '../../console/groups/describe.ts';
 import { groupsOfType, listByType } from '../../console/groups/list-by-type.ts';
@@ -18,7 +19,7 @@ import { type GroupActionResult, printResult } from '../../console/groups/result
 import { groupsFailure } from '../../console/groups/strict-failure.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { removeShareGroups, removeShareOffsets, resetShareGroups } from './change.ts';
-import { checkShareGroupsOptions, type ShareGroupsAction } from './check-options.ts';
+import { checkShareGroupsOptions } from './check-options.ts';
 import { shareGroupsTable } from './options.ts';
 import { shareGroupTexts, showShareGroups } from './show.ts';
 
@@ -45,7 +46,7 @@ export default class ShareGroups extends Command<GroupActionResult> {
     }
   }
 
-  #act(action: ShareGroupsAction, client: GroupsClient): Promise<GroupActionResult> {
+  #act(action: GroupAction, client: GroupsClient): Promise<GroupActionResult> {
     const { context, options } = this;
     if (action === 'list') return listByType(this, client.cluster, { type: 'Share', states: STATES });
     if (action === 'describe') return this.#describe(client);

@@ -1,9 +1,9 @@
 /** Formats share groups in the columns of kafka-share-groups.sh, and as data. */
 import type { ShareGroup } from '../../admin/groups/share-groups.ts';
 import type { ShareGroupMember } from '../../client/admin/share-groups.ts';
-import { columns } from '../../console/groups/columns.ts';
+import { type PartTable, partSheet, partText } from '../../console/groups/columns.ts';
 import { assignmentText } from '../../console/groups/describe.ts';
-import type { Cell, Sheet, Shown } from '../../console/show/shown.ts';
+import type { Cell, Shown } from '../../console/show/shown.ts';
 
 export type ShareGroupPart = 'offsets' | 'members' | 'state';
 
@@ -15,12 +15,6 @@ export interface DescribedShareGroups {
 }
 
 type Described = DescribedShareGroups['groups'][number];
-
-interface PartTable {
-  readonly heads: readonly string[];
-  readonly minWidths: readonly number[];
-  readonly rows: readonly (readonly Cell[])[];
-}
 
 function offsetsTable({ id, offsets = [] }: Described, isVerbose: boolean): PartTable {
   const epoch = isVerbose ? ['LEADER-EPOCH'] : [];
@@ -68,25 +62,19 @@ const TABLES = { offsets: offsetsTable, members: membersTable, state: stateTable
 /** Returns the text for stdout and the notes for stderr, for each group. */
 export function shareGroupTexts({ part, isVerbose, groups }: DescribedShareGroups) {
   return groups.map((group) => {
-    const { heads, minWidths, rows } = TABLES[part](group, isVerbose);
-    if (part === 'offsets' && rows.length === 0) {
+    const table = TABLES[part](group, isVerbose);
+    if (part === 'offsets' && table.rows.length === 0) {
       return { err: '', out: `\nShare group '${group.id}' has no offset information.\n` };
     }
-    const texts = rows.map((row) => row.map((cell) => (cell === null ? '-' : String(cell))));
     const isIdle = part !== 'offsets' && group.state === 'Empty';
     return {
       err: isIdle ? `\nShare group '${group.id}' has no active members.\n` : '',
-      out: part === 'members' && rows.length === 0 ? '' : `\n${columns([heads, ...texts], minWidths)}`,
+      out: part === 'members' && table.rows.length === 0 ? '' : `\n${partText(table)}`,
     };
   });
 }
 
 export function showShareGroups({ part, isVerbose, groups }: DescribedShareGroups): Shown {
-  const tables = groups.map((group) => TABLES[part](group, isVerbose));
-  const heads = (tables[0] ?? { heads: [] }).heads;
-  const sheet: Sheet = {
-    columns: heads.map((head) => ({ head, key: head.toLowerCase().replace(/\W+/g, '_').replace(/^_|_$/g, '') })),
-    rows: tables.flatMap(({ rows }) => rows),
-  };
+  const sheet = partSheet(groups.map((group) => TABLES[part](group, isVerbose)));
   return { data: groups.map((group) => ({ group: group.id, ...group })), sheets: [sheet], empty: 'nothing to show' };
 }

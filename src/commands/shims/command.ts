@@ -74,8 +74,8 @@ export default class Shims extends Command<readonly string[]> {
     const first = findProgram('jps', this.context.env['PATH'] ?? '', () => true);
     if (first === null || findProgram('jps', dirname(first), (beginning) => beginning.includes(SHIM_MARK)) !== null)
       return;
-    this.context.output.err(
-      `kts: ${first} does not list kts nodes. To see both them and JVMs with jps, put the scripts first: export PATH=${singleQuoted(directory)}:"$PATH"\n`,
+    this.report(
+      `${first} does not list kts nodes. To see both them and JVMs with jps, put the scripts first: export PATH=${singleQuoted(directory)}:"$PATH"`,
     );
   }
 

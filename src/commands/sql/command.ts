@@ -60,7 +60,7 @@ export default class Sql extends Command<QueryResult> {
   }
 
   #warn({ topics, rows, isTruncated }: QueryResult): void {
-    const warn = (text: string) => this.context.output.err(`kts: ${text}\n`);
+    const warn = (text: string) => this.report(text);
     for (const coverage of topics) {
       const { topic, missingPartitions, stoppedBy } = coverage;
       if (missingPartitions.length > 0) warn(`${topic} has no partition ${missingPartitions.join(', ')}`);

@@ -3,7 +3,7 @@
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { randomUuid } from '../../base/uuid.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
-import { CommandError, usageError, withException } from '../../console/command-error.ts';
+import { CommandError, uncaughtText, usageError } from '../../console/command-error.ts';
 import { readProperties, warnAboutLiterals } from '../../console/files/properties-file.ts';
 import { startProgress } from '../../console/progress.ts';
 import type { Shown } from '../../console/show/shown.ts';
@@ -33,8 +33,7 @@ export default class Storage extends Command<StorageResult> {
 
   static strictFailure(error: CommandError): StrictFailure {
     if (error.stage === 'usage') return { err: `kafka-storage: error: ${error.strictText}\n`, exitCode: 1 };
-    const text =
-      error.exception === undefined ? error.strictText : `Exception in thread "main" ${withException(error)}`;
+    const text = uncaughtText(error);
     return { err: `${text}\n`, exitCode: 1 };
   }
 

@@ -1,7 +1,6 @@
 /** The options of `kts storage`, which follow the subcommands of kafka-storage.sh (argparse4j). */
-import { DRY_RUN, flag, OUTPUT, tool, value } from '../../console/options/table.ts';
+import { DRY_RUN, flag, OUTPUT, SHORT_HELP, tool, value } from '../../console/options/table.ts';
 
-const HELP = flag('--help', 'show this help', { short: '-h' });
 const CONFIG = value('--config', 'FILE', "the node's server.properties", { short: '-c', required: true, type: 'file' });
 const RELEASE = value('--release-version', 'VERSION', 'use the feature levels of this release', { short: '-r' });
 
@@ -9,19 +8,19 @@ export const storageTable = tool({
   name: 'storage',
   parser: 'argparse4j',
   summary: "format and inspect a node's log directories",
-  options: [HELP],
+  options: [SHORT_HELP],
   subcommands: [
     {
       name: 'info',
       summary: 'show the cluster id and node id of the log directories',
-      options: [HELP, CONFIG, OUTPUT],
+      options: [SHORT_HELP, CONFIG, OUTPUT],
       exclusive: [],
     },
     {
       name: 'format',
       summary: 'format the log directories for a node',
       options: [
-        HELP,
+        SHORT_HELP,
         CONFIG,
         value('--cluster-id', 'ID', 'the id of the cluster', { short: '-t', required: true }),
         value('--add-scram', 'SPEC', 'an initial SCRAM credential; may be repeated', { short: '-S', many: true }),
@@ -43,20 +42,20 @@ export const storageTable = tool({
     {
       name: 'version-mapping',
       summary: 'print the feature levels of a release',
-      options: [HELP, RELEASE, OUTPUT],
+      options: [SHORT_HELP, RELEASE, OUTPUT],
       exclusive: [],
     },
     {
       name: 'feature-dependencies',
       summary: 'print the dependencies of a feature level',
       options: [
-        HELP,
+        SHORT_HELP,
         value('--feature', 'NAME=LEVEL', 'the feature; may be repeated', { short: '-f', required: true, many: true }),
         OUTPUT,
       ],
       exclusive: [],
     },
-    { name: 'random-uuid', summary: 'print a new cluster id', options: [HELP, OUTPUT], exclusive: [] },
+    { name: 'random-uuid', summary: 'print a new cluster id', options: [SHORT_HELP, OUTPUT], exclusive: [] },
   ],
   examples: [
     { what: 'generate a cluster id', line: 'kts storage random-uuid' },

@@ -1,4 +1,6 @@
 /** `streams-application-reset`: the options of kafka-streams-application-reset.sh. */
+
+import { RESET_POSITIONS } from '../../console/options/groups.ts';
 import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, sameAs, tool, VERSION, value } from '../../console/options/table.ts';
 
 export const streamsApplicationResetTable = tool({
@@ -22,10 +24,7 @@ export const streamsApplicationResetTable = tool({
     value('--internal-topics', 'TOPIC,…', 'delete only these internal topics (default: all)', { many: true }),
     flag('--to-earliest', 'reset to the earliest offset (the default)'),
     flag('--to-latest', 'reset to the latest offset'),
-    value('--to-offset', 'OFFSET', 'reset to this offset', { type: 'int64' }),
-    value('--shift-by', 'N', 'move the offsets by N, backwards if negative', { type: 'int64' }),
-    value('--to-datetime', 'TIME', 'reset to a time, such as 2026-01-31T12:00:00.000+01:00; the default zone is UTC'),
-    value('--by-duration', 'PERIOD', 'reset to this long ago, such as 2h, 3d or PT1H30M'),
+    ...RESET_POSITIONS,
     value('--from-file', 'CSV', 'reset to the offsets in a CSV file: TOPIC,PARTITION,OFFSET', { type: 'file' }),
     flag('--force', 'remove members that are still in the group'),
     flag('--dry-run', 'show what would be done'),

@@ -8,6 +8,7 @@ import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { missingFeature } from '../../console/errors/missing-feature.ts';
+import type { GroupAction } from '../../console/groups/action-checks.ts';
 import { groupsOf } from '../../console/groups/check-options.ts';
 import { coordinatorText } from '../../console/groups/describe.ts';
 import { groupsOfType, listByType } from '../../console/groups/list-by-type.ts';
@@ -17,7 +18,7 @@ import { groupsFailure } from '../../console/groups/strict-failure.ts';
 import { OptionError } from '../../console/parser/option-error.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { removeStreamsGroups, removeStreamsOffsets, resetStreamsGroups } from './change.ts';
-import { checkStreamsGroupsOptions, type StreamsGroupsAction } from './check-options.ts';
+import { checkStreamsGroupsOptions } from './check-options.ts';
 import { streamsGroupsTable } from './options.ts';
 import { type DescribedStreamsGroup, showStreamsGroups, streamsGroupText } from './show.ts';
 import { topologyText } from './topology.ts';
@@ -46,7 +47,7 @@ export default class StreamsGroups extends Command<GroupActionResult> {
     }
   }
 
-  async #act(action: StreamsGroupsAction, client: GroupsClient): Promise<GroupActionResult> {
+  async #act(action: GroupAction, client: GroupsClient): Promise<GroupActionResult> {
     const { context, options } = this;
     if (action === 'list') return listByType(this, client.cluster, { type: 'Streams', states: STATES });
     const named = groupsOf(context, options);

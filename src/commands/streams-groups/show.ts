@@ -2,7 +2,7 @@
 import type { StreamsLag } from '../../admin/groups/streams-groups.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
 import type { StreamsGroupDescription, StreamsMember, StreamsTasks } from '../../client/admin/streams-groups.ts';
-import { columns } from '../../console/groups/columns.ts';
+import { type PartTable, partSheet, partText } from '../../console/groups/columns.ts';
 import type { Cell, Shown } from '../../console/show/shown.ts';
 
 export type StreamsPart = 'offsets' | 'members' | 'state';
@@ -12,12 +12,6 @@ export interface DescribedStreamsGroup extends StreamsGroupDescription {
   readonly address: string;
   /** Empty unless offsets are being described. */
   readonly offsets: readonly StreamsLag[];
-}
-
-interface PartTable {
-  readonly heads: readonly string[];
-  readonly minWidths: readonly number[];
-  readonly rows: readonly (readonly Cell[])[];
 }
 
 function offsetsTable({ groupId, offsets }: DescribedStreamsGroup, isVerbose: boolean): PartTable {
@@ -90,12 +84,11 @@ const TABLES = { offsets: offsetsTable, members: membersTable, state: stateTable
 
 /** If the table has no rows, only the note about the group's state is printed. */
 export function streamsGroupText(group: DescribedStreamsGroup, part: StreamsPart, isVerbose: boolean): string {
-  const { heads, minWidths, rows } = TABLES[part](group, isVerbose);
+  const table = TABLES[part](group, isVerbose);
   const isIdle = part === 'state' && group.groupState === 'Empty';
   const note = isIdle ? `\nError: Streams group '${group.groupId}' has no active members.\n` : '';
-  if (rows.length === 0) return note;
-  const texts = rows.map((row) => row.map((cell) => (cell === null ? '-' : String(cell))));
-  return `${note}${columns([heads, ...texts], minWidths)}`;
+  if (table.rows.length === 0) return note;
+  return `${note}${partText(table)}`;
 }
 
 export function showStreamsGroups(
@@ -103,13 +96,7 @@ export function showStreamsGroups(
   part: StreamsPart,
   isVerbose: boolean,
 ): Shown {
-  const tables = groups.map((group) => TABLES[part](group, isVerbose));
-  const heads = tables[0]?.heads ?? [];
-  const keyOf = (head: string) => head.toLowerCase().replace(/\W+/g, '_').replace(/^_|_$/g, '');
-  const sheet = {
-    columns: heads.map((head) => ({ head, key: keyOf(head) })),
-    rows: tables.flatMap(({ rows }) => rows),
-  };
+  const sheet = partSheet(groups.map((group) => TABLES[part](group, isVerbose)));
   return {
     data: groups.map((group) => ({ group: group.groupId, ...group })),
     sheets: [sheet],

@@ -2,7 +2,7 @@
 
 import { shellQuoted } from '../../base/shell-words.ts';
 import type { CommandContext } from '../../console/command.ts';
-import { conflictText, usageError } from '../../console/command-error.ts';
+import { conflictText, missingText, usageError } from '../../console/command-error.ts';
 import { defaultTopic } from '../../console/connection/profiles.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 
@@ -27,7 +27,7 @@ function onlyWith(
 }
 
 function required(name: string, message: string, hint: string): never {
-  throw usageError(message, hint, `Missing required argument "[${name}]"`);
+  throw usageError(message, hint, missingText(name));
 }
 
 /**
@@ -124,7 +124,7 @@ function checkAlter(context: CommandContext, options: ParsedOptions): void {
     );
   }
   if (options.has('delete-config') && !options.has('partitions')) {
-    const text = 'Missing required argument "[partitions]"';
+    const text = missingText('partitions');
     throw usageError('topics --alter cannot change configs; use kts configs', configsCommand(context, options), text);
   }
   if (options.has('replication-factor') && context.mode === 'default') {

@@ -88,7 +88,7 @@ export default class Topics extends Command<TopicsResult> {
 
   async #explainLeaderWaits(cluster: ClusterClient, { topics }: DescribeResult): Promise<void> {
     const waits = await findLeaderWaits(cluster, topics);
-    for (const text of leaderWaitTexts(waits)) this.context.output.err(`kts: ${text}\n`);
+    for (const text of leaderWaitTexts(waits)) this.report(text);
   }
 
   /** Kafka's text and CSV have no place for the sizes, so they are not requested for those formats. */

@@ -1,6 +1,6 @@
 /** `kts ui`: runs the web dashboard for one or more clusters until it is stopped. */
 import { Command } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
+import { checkPort, usageError } from '../../console/command-error.ts';
 import { checkProperties } from '../../console/connection/connect.ts';
 import { connectOptions, profileConnectOptions } from '../../console/connection/connect-cluster.ts';
 import { profileNamed, selectedProfile } from '../../console/connection/profiles.ts';
@@ -38,11 +38,9 @@ export default class Ui extends Command<void> {
   async run(): Promise<void> {
     const { context, options } = this;
     const imported = await this.#importedSetup();
-    for (const notice of imported?.notices ?? []) context.output.err(`kts: ${notice}\n`);
+    for (const notice of imported?.notices ?? []) this.report(notice);
     const port = options.integer('port') ?? imported?.options.port ?? DEFAULT_PORT;
-    if (port < 0 || port > 65_535) {
-      throw usageError(`invalid port ${port}`, 'use a port from 1 to 65535, or 0 for any free port');
-    }
+    checkPort(port);
     const stopped = Promise.withResolvers<unknown>();
     const release = context.onStop(stopped.resolve);
     try {
@@ -54,7 +52,7 @@ export default class Ui extends Command<void> {
         port,
         isReadOnly: options.has('read-only'),
         publicUrl: options.value('public-url'),
-        log: (line) => context.output.err(`kts: ${line}\n`),
+        log: (line) => this.report(line),
       };
       const dashboard = await startDashboard(withImportedOptions(given, imported));
       this.print(`dashboard: ${dashboard.url}`);

@@ -1,9 +1,9 @@
 /** `kts verifiable-consumer`: kafka-verifiable-consumer.sh. Its output is meant to be parsed by programs. */
 import { Consumer } from '../../client/consumer/consumer.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
-import { checkProperties, connect } from '../../console/connection/connect.ts';
-import { defaultTopic } from '../../console/connection/profiles.ts';
+import { CommandError } from '../../console/command-error.ts';
+import { checkConsumerProperties, connect } from '../../console/connection/connect.ts';
+import { requiredTopic } from '../../console/connection/profiles.ts';
 import { bootstrapOf } from '../../console/connection/target.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { type ReadEventsPlan, readEvents } from '../../console/verifiable/consume-events.ts';
@@ -27,9 +27,7 @@ export default class VerifiableConsumer extends Command {
     const plan = this.#plan();
     const file = await verifiableProperties(context, options, 'consumer.config');
     const properties = new Map([...file, ...this.#properties(file)]);
-    const checked = await checkProperties(context, 'consumer', properties);
-    const { consumerSettings } = await import('../../client/config/consumer-config.ts');
-    const settings = checked === undefined ? {} : consumerSettings(checked.values);
+    const { checked, settings } = await checkConsumerProperties(context, properties);
     const clientId = `consumer-${properties.get('group.id')}-1`;
     const cluster = connect(context, { bootstrap, clientId, checked });
     using stop = new StopRequest(context);
@@ -89,8 +87,7 @@ export default class VerifiableConsumer extends Command {
 
   #plan(): ReadEventsPlan {
     const { context, options } = this;
-    const topic = options.value('topic') ?? defaultTopic(context);
-    if (topic === undefined) throw usageError('missing topic name', 'kts verifiable-consumer TOPIC');
+    const topic = requiredTopic(context, options, 'verifiable-consumer');
     const count = options.integerOrDefault('max-messages');
     return {
       topic,

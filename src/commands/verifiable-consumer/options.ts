@@ -1,6 +1,6 @@
 /** `verifiable-consumer`: the options of kafka-verifiable-consumer.sh (argparse4j, without subcommands). */
 import { SHORT_HELP } from '../../console/options/global-options.ts';
-import { flag, sameAs, tool, value } from '../../console/options/table.ts';
+import { BOOTSTRAP, flag, sameAs, tool, value } from '../../console/options/table.ts';
 
 const NUMBER = { type: 'int32' } as const;
 
@@ -29,7 +29,7 @@ export const verifiableConsumerTable = tool({
     flag('--verbose', 'also print each record'),
     flag('--enable-autocommit', 'commit at intervals instead of after each poll'),
     value('--close-timeout', 'MS', 'how long to wait when leaving the group', { ...NUMBER, default: '30000' }),
-    value('--bootstrap-server', 'HOST:PORT,…', 'the brokers to connect to', { required: true }),
+    BOOTSTRAP,
     value('--command-config', 'FILE', 'consumer properties file'),
     value('--consumer.config', 'FILE', 'deprecated', { replacedBy: '--command-config' }),
     SHORT_HELP,

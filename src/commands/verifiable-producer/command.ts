@@ -6,7 +6,7 @@ import { Producer } from '../../client/producer/producer.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { type CommandError, usageError } from '../../console/command-error.ts';
 import { connect } from '../../console/connection/connect.ts';
-import { defaultTopic } from '../../console/connection/profiles.ts';
+import { requiredTopic } from '../../console/connection/profiles.ts';
 import { bootstrapOf } from '../../console/connection/target.ts';
 import { LoadPreview } from '../../console/perf/load-preview.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
@@ -64,8 +64,7 @@ export default class VerifiableProducer extends Command {
 
   #plan(): NumbersPlan {
     const { context, options } = this;
-    const topic = options.value('topic') ?? defaultTopic(context);
-    if (topic === undefined) throw usageError('missing topic name', 'kts verifiable-producer TOPIC');
+    const topic = requiredTopic(context, options, 'verifiable-producer');
     const count = options.integerOrDefault('max-messages');
     const rate = options.integerOrDefault('throughput');
     const createTimeMs = options.integerOrDefault('message-create-time');

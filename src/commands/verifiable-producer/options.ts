@@ -1,6 +1,6 @@
 /** `verifiable-producer`: the options of kafka-verifiable-producer.sh (argparse4j, without subcommands). */
 import { SHORT_HELP } from '../../console/options/global-options.ts';
-import { DRY_RUN, sameAs, tool, value } from '../../console/options/table.ts';
+import { BROKERS, DRY_RUN, sameAs, tool, value } from '../../console/options/table.ts';
 
 const NUMBER = { type: 'int32' } as const;
 
@@ -21,7 +21,7 @@ export const verifiableProducerTable = tool({
     }),
     value('--value-prefix', 'N', 'prefix each value with this number and a dot', NUMBER),
     value('--repeating-keys', 'N', 'cycle through the keys 0 to N-1', NUMBER),
-    value('--bootstrap-server', 'HOST:PORT,…', 'the brokers to connect to'),
+    BROKERS,
     value('--command-config', 'FILE', 'producer properties file'),
     value('--producer.config', 'FILE', 'deprecated', { replacedBy: '--command-config' }),
     DRY_RUN,

@@ -7,7 +7,7 @@ import { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
 import { Command, type StrictFailure } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
 import { connect } from '../../console/connection/connect.ts';
-import { defaultTopic } from '../../console/connection/profiles.ts';
+import { requiredTopic } from '../../console/connection/profiles.ts';
 import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
 import { StopRequest } from '../../console/perf/stop-request.ts';
 import { shareConsumerPlan } from '../../console/share-consumer/share-consumer-plan.ts';
@@ -78,8 +78,7 @@ export default class VerifiableShareConsumer extends Command {
 
   #plan(): ShareEventsPlan {
     const { context, options } = this;
-    const topic = options.value('topic') ?? defaultTopic(context);
-    if (topic === undefined) throw usageError('missing topic name', 'kts verifiable-share-consumer TOPIC');
+    const topic = requiredTopic(context, options, 'verifiable-share-consumer');
     const mode = (options.valueOrDefault('acknowledgement-mode') as string).toLowerCase();
     if (mode !== 'auto' && mode !== 'sync' && mode !== 'async') {
       throw noSuchConstant('--acknowledgement-mode must be auto, sync or async', {

@@ -1,6 +1,6 @@
 /** `verifiable-share-consumer`: the options of kafka-verifiable-share-consumer.sh (argparse4j, without subcommands). */
 import { SHORT_HELP } from '../../console/options/global-options.ts';
-import { flag, sameAs, tool, value } from '../../console/options/table.ts';
+import { BOOTSTRAP, flag, sameAs, tool, value } from '../../console/options/table.ts';
 
 export const verifiableShareConsumerTable = tool({
   name: 'verifiable-share-consumer',
@@ -28,7 +28,7 @@ export const verifiableShareConsumerTable = tool({
       },
     ),
     flag('--verbose', 'also print each record'),
-    value('--bootstrap-server', 'HOST:PORT,…', 'the brokers to connect to', { required: true }),
+    BOOTSTRAP,
     value('--command-config', 'FILE', 'consumer properties file'),
     SHORT_HELP,
   ],

@@ -31,7 +31,7 @@ export default class ZkCli extends Command<void> {
   async run(): Promise<void> {
     const { server, command } = this.#parse();
     this.#servers = zookeeperServers(server);
-    const warn = (message: string) => this.context.output.err(`kts: warning: ${message}\n`);
+    const warn = (message: string) => this.report(`warning: ${message}`);
     const shell = new ZkShell({ clock: this.context.runtime.clock, warn, connect: () => this.#connect() });
     this.context.output.err(
       `Connecting to ${server}\nkts: kts does not use ZooKeeper; this shell shows the cluster metadata as a ZooKeeper tree\n`,
@@ -108,7 +108,7 @@ export default class ZkCli extends Command<void> {
       this.context.output.err(`The command '${name}' has been deprecated. Please use '${now}' instead.\n`);
     }
     if (['ls', 'ls2', 'get'].includes(name) && words.some((word) => /^\/consumers(?:\/|$)/.test(word))) {
-      this.context.output.err(`kts: the brokers store the groups, so /consumers is empty; use ${LIST_GROUPS}\n`);
+      this.report(`the brokers store the groups, so /consumers is empty; use ${LIST_GROUPS}`);
     }
     for (const line of this.#runLocal(shell, name, number) ?? (await shell.run(words))) this.print(line);
     this.context.output.flush();

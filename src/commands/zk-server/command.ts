@@ -32,7 +32,7 @@ export default class ZkServer extends Command<void> {
     this.context.output.err(`Using config: ${config}\n`);
     if (action === 'start-foreground') return this.#foreground(config);
     const member = this.#member(config);
-    this.context.output.err(`kts: ${member.note}\n`);
+    this.report(member.note);
     if (action === 'status') return this.#status(member);
     if (action !== 'start') await this.#stop(member);
     if (action !== 'stop') await this.#start(member);
@@ -75,7 +75,7 @@ export default class ZkServer extends Command<void> {
     const fault = await member.start();
     this.print(fault === null ? 'STARTED' : 'FAILED TO START');
     if (fault === null) return;
-    this.context.output.err(`kts: ${fault}\n`);
+    this.report(fault);
     this.exitCode = 1;
   }
 

@@ -25,6 +25,6 @@ export default class ZookeeperServerStop extends Command<readonly number[]> {
   }
 
   render(pids: readonly number[]): void {
-    if (!this.strict) this.context.output.err(`kts: asked ${pids.join(', ')} to stop\n`);
+    if (!this.strict) this.report(`asked ${pids.join(', ')} to stop`);
   }
 }

@@ -2,6 +2,7 @@
 
 import { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { ClientKind, ClientValues } from '../../client/config/client-config.ts';
+import type { ConsumerSettings } from '../../client/consumer/settings.ts';
 import type { ClientSettings } from '../../client/settings.ts';
 import { type CommandContext, DEFAULT_MODE_CONNECT_MS, type DebugLog } from '../command.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
@@ -102,11 +103,22 @@ export function connect(context: CommandContext, options: ConnectOptions): Clust
 export async function connectAdmin(
   context: CommandContext,
   options: ParsedOptions,
-  strictMissing: string,
+  strictMissing?: string,
   settings: Partial<ClientSettings> = {},
 ): Promise<ClusterClient> {
   const bootstrap = await bootstrapOf(context, options, strictMissing);
   const properties = await clientProperties(context, options.value('command-config'));
   const checked = await checkProperties(context, 'admin', properties);
   return connect(context, { bootstrap, clientId: ADMIN_CLIENT_ID, checked, settings });
+}
+
+/** Checks a consumer's properties and converts them to settings. The converter is loaded only if there are any. */
+export async function checkConsumerProperties(
+  context: CommandContext,
+  properties: ReadonlyMap<string, string>,
+): Promise<{ checked: CheckedProperties | undefined; settings: Partial<ConsumerSettings> }> {
+  const checked = await checkProperties(context, 'consumer', properties);
+  if (checked === undefined) return { checked, settings: {} };
+  const { consumerSettings } = await import('../../client/config/consumer-config.ts');
+  return { checked, settings: consumerSettings(checked.values) };
 }

@@ -5,6 +5,8 @@ import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { decodeText } from '../../base/text-encoding.ts';
 import type { AddressSource, CommandContext } from '../command.ts';
+import { usageError } from '../command-error.ts';
+import type { ParsedOptions } from '../parser/parsed-options.ts';
 
 export interface Profile {
   readonly bootstrapServer?: string;
@@ -127,4 +129,16 @@ export function defaultTopic(context: CommandContext): string | undefined {
   const selected = context.options?.has('profile') ? (profileTopic() ?? topic) : (topic ?? profileTopic());
   context.debug?.setting('topic', selected, selected === topic ? 'KTS_TOPIC' : 'the profile');
   return selected;
+}
+
+/** Returns the topic of --topic or the default topic, for a tool that cannot run without one. */
+export function requiredTopic(
+  context: CommandContext,
+  options: ParsedOptions,
+  tool: string,
+  strictText?: string,
+): string {
+  const topic = options.value('topic') ?? defaultTopic(context);
+  if (topic === undefined) throw usageError('missing topic name', `kts ${tool} TOPIC`, strictText);
+  return topic;
 }

@@ -13,7 +13,7 @@
  * A profile's client properties usually hold credentials, so they are used only with that profile's own servers.
  */
 import type { AddressSource, CommandContext } from '../command.ts';
-import { usageError } from '../command-error.ts';
+import { MISSING_BOOTSTRAP, usageError } from '../command-error.ts';
 import { parsePairs, readPropertiesFile } from '../files/properties-file.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { type NamedProfile, type Profile, profileSource, selectedProfile } from './profiles.ts';
@@ -115,7 +115,7 @@ async function requestedServers(context: CommandContext, options?: ParsedOptions
 export async function bootstrapOf(
   context: CommandContext,
   options: ParsedOptions,
-  strictMissing: string,
+  strictMissing = MISSING_BOOTSTRAP,
 ): Promise<string> {
   if (context.mode === 'strict') {
     const given = options.value('bootstrap-server');

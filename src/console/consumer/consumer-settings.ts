@@ -3,9 +3,10 @@ import { EXIT } from '../../base/kts-error.ts';
 import type { ConsumerSettings } from '../../client/consumer/settings.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { type CheckedProperties, checkProperties } from '../connection/connect.ts';
+import { type CheckedProperties, checkConsumerProperties } from '../connection/connect.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { gatherProperties, resolveRenamedOption } from '../parser/property-options.ts';
+import type { FormatterOptions } from './formatter.ts';
 
 function warning(old: string, now: string): string {
   return `Option --${old} is deprecated and will be removed in a future version. Use --${now} instead.`;
@@ -85,8 +86,7 @@ export async function planConsumer(
   if (given !== undefined && options.has('partition')) throw groupAndPartition();
   const group = given === undefined ? generatedGroup(context, properties) : { groupId: given };
   if (properties.size > 0) properties.set('group.id', group.groupId);
-  const checked = await checkProperties(context, 'consumer', properties);
-  const settings = checked === undefined ? {} : await settingsFrom(checked);
+  const { checked, settings } = await checkConsumerProperties(context, properties);
   // If part of a range is deleted while it is read, continue with the oldest remaining record instead of skipping the
   // rest.
   const isFromBeginning = options.has('from-beginning') || ((options.has('from') || options.has('to')) && !reset);
@@ -114,7 +114,19 @@ function groupAndPartition(): Error {
   );
 }
 
-async function settingsFrom({ values }: CheckedProperties): Promise<Partial<ConsumerSettings>> {
-  const { consumerSettings } = await import('../../client/config/consumer-config.ts');
-  return consumerSettings(values);
+/** `pairs` is the name under which the formatter's properties were given. */
+export async function formatterOptions(
+  context: CommandContext,
+  options: ParsedOptions,
+  pairs: string,
+): Promise<FormatterOptions> {
+  const isStrict = context.mode === 'strict';
+  return {
+    className: options.value('formatter'),
+    properties: await gatherProperties(context, options, { file: 'formatter-config', pairs }),
+    keyDeserializer: options.value('key-deserializer'),
+    valueDeserializer: options.value('value-deserializer'),
+    asJava: isStrict,
+    warn: (message) => context.output.err(isStrict ? `ERROR ${message}\n` : `kts: ${message}\n`),
+  };
 }

@@ -3,10 +3,8 @@
  * Records of unknown types and records without a key are skipped.
  */
 
-import { withStatusNames } from '../../admin/records/transaction-status.ts';
+import { bodyJson, type Schemas, schemasOf, versionOf } from '../../admin/records/coordinator-records.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import { decodeMessage } from '../../protocol/codec.ts';
-import { messageJson } from '../../protocol/message-json.ts';
 import * as group from '../../protocol/records/group.ts';
 import * as share from '../../protocol/records/share.ts';
 import * as shareGroup from '../../protocol/records/share-group.ts';
@@ -19,26 +17,24 @@ import type { FormatRecord } from './formatter.ts';
 const PACKAGE = 'org.apache.kafka.tools.consumer.';
 
 interface Topic {
-  readonly messages: readonly Message[];
+  readonly schemas: Schemas;
   readonly isWanted: (type: number) => boolean;
 }
 
 const all = () => true;
-const messagesOf = (module: object): Message[] =>
-  Object.values(module).filter((value) => typeof value === 'object' && value !== null && 'kind' in value);
 
 function topicOf(className: string): Topic | undefined {
   switch (className.startsWith(PACKAGE) ? className.slice(PACKAGE.length) : '') {
     case 'OffsetsMessageFormatter':
-      return { messages: messagesOf(group), isWanted: (type) => type === 0 || type === 1 };
+      return { schemas: schemasOf(group), isWanted: (type) => type === 0 || type === 1 };
     case 'GroupMetadataMessageFormatter':
-      return { messages: messagesOf(group), isWanted: (type) => type === 2 };
+      return { schemas: schemasOf(group), isWanted: (type) => type === 2 };
     case 'ShareGroupMessageFormatter':
-      return { messages: messagesOf(shareGroup), isWanted: all };
+      return { schemas: schemasOf(shareGroup), isWanted: all };
     case 'group.share.ShareGroupStateMessageFormatter':
-      return { messages: messagesOf(share), isWanted: all };
+      return { schemas: schemasOf(share), isWanted: all };
     case 'TransactionLogMessageFormatter':
-      return { messages: messagesOf(transaction), isWanted: all };
+      return { schemas: schemasOf(transaction), isWanted: all };
     default:
       return undefined;
   }
@@ -48,10 +44,7 @@ function topicOf(className: string): Topic | undefined {
 export function coordinatorFormatter(className: string, output: BulkOutput): FormatRecord | undefined {
   const topic = topicOf(className);
   if (topic === undefined) return undefined;
-  const find = (kind: Message['kind']) =>
-    new Map(topic.messages.flatMap((message) => (message.kind === kind ? [[message.apiKey, message]] : [])));
-  const keys = find('coordinator-key');
-  const values = find('coordinator-value');
+  const { keys, values } = topic.schemas;
   return (record) => {
     const { key, value } = record;
     if (key === null) return;
@@ -69,20 +62,9 @@ export function coordinatorFormatter(className: string, output: BulkOutput): For
   };
 }
 
-function versionOf(bytes: Buffer, what: string): number {
-  if (bytes.length < 2) throw new RangeError(`Could not read version from ${what}'s buffer.`);
-  return bytes.readInt16BE(0);
-}
-
 function versionedJson(message: Message, bytes: Buffer): string {
   const version = versionOf(bytes, 'value');
   return `{"version":${version},"data":${bodyJson(message, bytes, version)}}`;
-}
-
-/** Converts the bytes after the two-byte type or version to JSON. */
-function bodyJson(message: Message, bytes: Buffer, version: number): string {
-  const json = messageJson(message, version, decodeMessage(message, version, bytes, 2));
-  return message === transaction.transactionLogValue ? withStatusNames(json) : json;
 }
 
 /** Reports a failure to decode as an error that names the record. */

@@ -1,8 +1,7 @@
 /** Reads `key=value` properties from files and command-line arguments. */
-import { EXIT } from '../../base/kts-error.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
-import { readLimited } from './text-file.ts';
+import { readFailure, readLimited } from './text-file.ts';
 
 /** Leaves room for a whole CA bundle in `ssl.truststore.certificates`. */
 export const MAX_PROPERTIES_BYTES = 16 * 1024 * 1024;
@@ -43,18 +42,15 @@ export async function readProperties(context: CommandContext, path: string): Pro
     content = readLimited(context, path, MAX_PROPERTIES_BYTES, 'start');
   } catch (error) {
     if (error instanceof CommandError) throw error;
-    const absent = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    throw new CommandError(
-      absent ? `there is no file ${path}` : `${path} cannot be read: ${(error as Error).message}`,
-      {
-        stage: 'start',
-        strictText: path,
-        exception: 'java.nio.file.NoSuchFileException',
-        hint: 'pass a properties file with key=value lines',
-        exitCode: absent ? EXIT.notFound : EXIT.usage,
-        cause: error,
-      },
-    );
+    const { message, exitCode } = readFailure(path, error);
+    throw new CommandError(message, {
+      stage: 'start',
+      strictText: path,
+      exception: 'java.nio.file.NoSuchFileException',
+      hint: 'pass a properties file with key=value lines',
+      exitCode,
+      cause: error,
+    });
   }
   return parseProperties(content);
 }

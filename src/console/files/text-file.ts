@@ -51,10 +51,14 @@ export async function readText(
     return decodeText(readLimited(context, path, MAX_TEXT_FILE_BYTES, 'run'), 'utf8');
   } catch (error) {
     if (error instanceof CommandError) throw error;
-    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    throw new CommandError(
-      isMissing ? `there is no file ${path}` : `${path} cannot be read: ${(error as Error).message}`,
-      { stage: 'run', exitCode: isMissing ? EXIT.notFound : EXIT.usage, strictText, cause: error },
-    );
+    const { message, exitCode } = readFailure(path, error);
+    throw new CommandError(message, { stage: 'run', exitCode, strictText, cause: error });
   }
+}
+
+/** Describes the file system's error for an input file. */
+export function readFailure(path: string, error: unknown): { message: string; exitCode: number } {
+  const { code, message } = error as NodeJS.ErrnoException;
+  if (code === 'ENOENT') return { message: `there is no file ${path}`, exitCode: EXIT.notFound };
+  return { message: `${path} cannot be read: ${message}`, exitCode: EXIT.usage };
 }

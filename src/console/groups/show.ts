@@ -211,7 +211,7 @@ export function showReset({ offsets }: ResetResult, failure: Error | undefined):
     columns: [GROUP, TOPIC, PARTITION, { head: 'NEW OFFSET', key: 'new_offset', right: true }],
     rows: rows.map((row) => [row.group, row.topic, row.partition, row.newOffset]),
   };
-  return { ...one(rows, sheet, 'no offsets to reset'), ...(failure === undefined ? {} : { failure }) };
+  return { ...one(rows, sheet, 'no offsets to reset'), failure };
 }
 
 export function showDeleted({ deleted, failed }: DeletedGroups, failure: Error | undefined): Shown {
@@ -227,7 +227,7 @@ export function showDeleted({ deleted, failed }: DeletedGroups, failure: Error |
     ],
     rows: rows.map((row) => [row.group, row.deleted, row.error]),
   };
-  return { ...one(rows, sheet), ...(failure === undefined ? {} : { failure }) };
+  return { ...one(rows, sheet), failure };
 }
 
 export function showDeletedOffsets(result: DeletedOffsets, failure: Error | undefined): Shown {
@@ -248,5 +248,5 @@ export function showDeletedOffsets(result: DeletedOffsets, failure: Error | unde
     ],
     rows: rows.map((row) => [row.group, row.topic, row.partition, row.deleted, row.error]),
   };
-  return { ...one(rows, sheet), ...(failure === undefined ? {} : { failure }) };
+  return { ...one(rows, sheet), failure };
 }

@@ -1,7 +1,7 @@
 /** Reports failures as Kafka's group tools do: on stdout, and usually with exit code 0. */
 import { UnreachableError } from '../../client/unreachable-error.ts';
 import type { StrictFailure } from '../command.ts';
-import { type CommandError, withException } from '../command-error.ts';
+import { type CommandError, uncaughtText, withException } from '../command-error.ts';
 import { timeoutText } from '../errors/java-exceptions.ts';
 
 export interface GroupsTool {
@@ -14,7 +14,7 @@ export interface GroupsTool {
 
 export function groupsFailure({ kind, exitCode, listException = '' }: GroupsTool, error: CommandError): StrictFailure {
   if (error.stage === 'usage') {
-    const text = error.exception ? `Exception in thread "main" ${withException(error)}` : error.strictText;
+    const text = uncaughtText(error);
     return { err: `${text}\n`, exitCode: 1 };
   }
   let text = error.stage === 'start' ? withException(error) : error.strictText;

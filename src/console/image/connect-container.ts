@@ -2,12 +2,12 @@
 import { connectProperties, defaultConnectListener } from '../../config/sources/connect-environment.ts';
 import { isDebeziumWorker } from '../../config/sources/debezium-environment.ts';
 import type { Address } from '../../network/address.ts';
-import { NODE_VARIABLE } from './dashboard-container.ts';
+import { configuresNode } from './dashboard-container.ts';
 import { listenerTarget } from './registry-container.ts';
 
 /** Every Connect container names its brokers, and a worker beside a node does not need to. */
 export function isConnectContainer(env: NodeJS.ProcessEnv): boolean {
-  if (!env['KTS_CONTAINER'] || Object.keys(env).some((name) => NODE_VARIABLE.test(name))) return false;
+  if (!env['KTS_CONTAINER'] || configuresNode(env)) return false;
   return Boolean(env['CONNECT_BOOTSTRAP_SERVERS']) || isDebeziumWorker(env);
 }
 

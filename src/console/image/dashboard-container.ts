@@ -8,12 +8,16 @@ export type ReplacedConsole = 'kafka-ui' | 'kafka-manager' | 'efak';
 export const EFAK_CONFIG_FILE = '/opt/efak/conf/system-config.properties';
 
 /** Services often share one file of variables, so a variable that configures a node takes precedence. */
-export const NODE_VARIABLE =
+const NODE_VARIABLE =
   /^KAFKA_(?:CFG_)?(?:LISTENERS|ADVERTISED_\w+|PROCESS_ROLES|NODE_ID|BROKER_ID|ZOOKEEPER_CONNECT|CREATE_TOPICS)$/;
+
+export function configuresNode(env: NodeJS.ProcessEnv): boolean {
+  return Object.keys(env).some((name) => NODE_VARIABLE.test(name));
+}
 
 export function replacedConsole(env: NodeJS.ProcessEnv, files: Pick<Files, 'statSync'>): ReplacedConsole | undefined {
   const names = Object.keys(env);
-  if (!env['KTS_CONTAINER'] || names.some((name) => NODE_VARIABLE.test(name))) return undefined;
+  if (!env['KTS_CONTAINER'] || configuresNode(env)) return undefined;
   if (names.some((name) => /^(?:KAFKA_CLUSTERS_\d+_|DYNAMIC_CONFIG_ENABLED$|SPRING_CONFIG_)/.test(name)))
     return 'kafka-ui';
   if (env['ZK_HOSTS']) return 'kafka-manager';

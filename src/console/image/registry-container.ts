@@ -1,10 +1,10 @@
 /** Recognises a container that was configured for Confluent's schema registry image, and so runs the registry and no node. */
 import { registryProperties } from '../../config/sources/registry-environment.ts';
-import { NODE_VARIABLE } from './dashboard-container.ts';
+import { configuresNode } from './dashboard-container.ts';
 
 /** Every registry container names its brokers, and a registry beside a node does not need to. */
 export function isRegistryContainer(env: NodeJS.ProcessEnv): boolean {
-  if (!env['KTS_CONTAINER'] || Object.keys(env).some((name) => NODE_VARIABLE.test(name))) return false;
+  if (!env['KTS_CONTAINER'] || configuresNode(env)) return false;
   return Boolean(
     env['SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS'] || env['SCHEMA_REGISTRY_KAFKASTORE_CONNECTION_URL'],
   );

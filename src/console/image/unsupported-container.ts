@@ -1,6 +1,6 @@
 /** Recognises a container that was configured for a program that kts does not replace. It must not start a broker. */
 import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { NODE_VARIABLE } from './dashboard-container.ts';
+import { configuresNode } from './dashboard-container.ts';
 
 const DASHBOARD = 'set KAFKA_CLUSTERS_0_BOOTSTRAPSERVERS to run the kts dashboard';
 
@@ -15,7 +15,7 @@ const PROGRAMS: readonly (readonly [name: string, variable: RegExp, alternative?
 
 export function rejectUnsupportedService(env: NodeJS.ProcessEnv): void {
   const names = Object.keys(env);
-  if (names.some((name) => NODE_VARIABLE.test(name))) return;
+  if (configuresNode(env)) return;
   for (const [program, pattern, alternative] of PROGRAMS) {
     const variable = names.find((name) => pattern.test(name));
     if (variable === undefined) continue;

@@ -4,7 +4,7 @@ import { addressesOf } from '../../runtime/net/host-names.ts';
 import { nodeTimers } from '../../runtime/node/node-timers.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import { unlessLate } from '../../runtime/scheduling/deadline.ts';
-import { NODE_VARIABLE } from './dashboard-container.ts';
+import { configuresNode } from './dashboard-container.ts';
 import { mountedConfig } from './mounted-config.ts';
 
 /** Where the official image and Bitnami's expect a mounted configuration. */
@@ -23,7 +23,7 @@ export async function isZookeeperContainer(
   lookUp = addressesOf,
 ): Promise<boolean> {
   const names = Object.keys(env);
-  if (names.some((name) => NODE_VARIABLE.test(name)) || isDebeziumNode(env) || mountedConfig(files)) return false;
+  if (configuresNode(env) || isDebeziumNode(env) || mountedConfig(files)) return false;
   if (names.some((name) => ZOOKEEPER_VARIABLE.test(name)) || mountedZooConfig(files)) return true;
   // Several ZooKeeper images need no variable at all. Then only the container's name shows its purpose.
   const hostname = env['HOSTNAME'];

@@ -1,11 +1,15 @@
 /** Implements `-daemon`: starts a server in the background, and makes sure that a failed start reaches the user. */
 
+import { join } from 'node:path';
 import type { DetachedOptions } from '../../runtime/node/node-children.ts';
 import type { StartReport } from '../../runtime/node/start-report.ts';
 import { WatchedStart } from '../../runtime/node/watched-start.ts';
+import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
+import { logDirectory } from '../data-directory.ts';
+import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { failureLine } from './reporting-start.ts';
 
 /** The time for a busy machine to load the program. */
@@ -42,4 +46,19 @@ export async function startInBackground(context: CommandContext, server: Backgro
   } else if (mode === 'default') {
     output.err(`kts: ${name} is running in the background (pid ${start.pid}); its log is ${logFile}\n`);
   }
+}
+
+/** Starts a service whose output is its log. `outputName` is the name of that file in the log directory. */
+export function startService(
+  context: CommandContext,
+  { outputName, ...service }: Pick<BackgroundServer, 'name' | 'args' | 'argv0'> & { readonly outputName: string },
+): Promise<void> {
+  const logFile = join(logDirectory(context.env, nodeProcesses.homeDirectory), outputName);
+  return startInBackground(context, { ...service, outputFile: logFile, logFile, env: context.env });
+}
+
+/** Returns the positional arguments and the options that have values, which leaves out `-daemon`. */
+export function forwardedArguments(options: ParsedOptions): string[] {
+  const given = options.names().flatMap((name) => options.values(name).map((value) => `--${name}=${value}`));
+  return [...options.words, ...given];
 }

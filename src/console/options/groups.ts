@@ -16,14 +16,19 @@ export const STATE = maybe('--state', 'STATES', 'describe the group state; with 
   onlyWith: ['describe', 'list'],
 });
 
-export const RESET_TARGETS: readonly OptionRow[] = [
-  flag('--to-earliest', 'reset to the earliest offset'),
-  flag('--to-latest', 'reset to the latest offset'),
-  flag('--to-current', 'reset to the current offset'),
+/** The targets that `streams-application-reset` has too. */
+export const RESET_POSITIONS: readonly OptionRow[] = [
   value('--to-offset', 'OFFSET', 'reset to this offset', { type: 'int64' }),
   value('--shift-by', 'N', 'move the offsets by N, backwards if negative', { type: 'int64' }),
   value('--to-datetime', 'TIME', 'reset to a time, such as 2026-01-31T12:00:00.000+01:00; the default zone is UTC'),
   value('--by-duration', 'PERIOD', 'reset to this long ago, such as 2h, 3d or PT1H30M'),
+];
+
+export const RESET_TARGETS: readonly OptionRow[] = [
+  flag('--to-earliest', 'reset to the earliest offset'),
+  flag('--to-latest', 'reset to the latest offset'),
+  flag('--to-current', 'reset to the current offset'),
+  ...RESET_POSITIONS,
   value('--from-file', 'CSV', 'reset to the offsets in a CSV file', { type: 'file' }),
 ];
 

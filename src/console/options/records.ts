@@ -1,4 +1,4 @@
-/** The options that tail, grep, export and copy share. */
+/** The options that tail, grep, export, copy and the console consumers share. */
 import { DECODED_PARTS, DECODER_NAMES } from '../../admin/records/decoder-names.ts';
 import { FIELDS, flag, type OptionRow, value } from './table.ts';
 
@@ -70,3 +70,14 @@ export const RECORD_OUTPUT: OptionRow = value(
     default: 'text',
   },
 );
+
+/** The options of the console consumers that follow --formatter-property. */
+export const FORMATTER_OPTIONS: readonly OptionRow[] = [
+  value('--formatter-config', 'FILE', 'a file of formatter properties', { type: 'file' }),
+  value('--formatter', 'CLASS', 'the class that formats records', {
+    default: 'org.apache.kafka.tools.consumer.DefaultMessageFormatter',
+  }),
+  value('--property', 'KEY=VALUE', 'deprecated alias', { replacedBy: '--formatter-property', many: true }),
+  value('--key-deserializer', 'CLASS', 'the deserializer for keys'),
+  value('--value-deserializer', 'CLASS', 'the deserializer for values'),
+];

@@ -251,7 +251,7 @@ export function tool(table: ToolOptions): ToolTable {
 }
 
 export const BOOTSTRAP = value('--bootstrap-server', 'HOST:PORT,…', 'the brokers to connect to', { required: true });
-/** For tools that can connect to brokers or controllers. */
+/** For tools that have another source of addresses, such as controllers or a properties file. */
 export const BROKERS = value('--bootstrap-server', 'HOST:PORT,…', 'the brokers to connect to');
 export const CONTROLLERS = value(
   '--bootstrap-controller',
@@ -280,6 +280,8 @@ export const CONNECT_URL: OptionRow = {
   isExact: true,
 };
 export const HELP = flag('--help', 'show this help');
+/** For tools that accept -h in strict mode too. */
+export const SHORT_HELP = flag('--help', 'show this help', { short: '-h' });
 export const VERSION = flag('--version', 'show the version');
 export const OUTPUT = value(
   '--output',

@@ -11,7 +11,7 @@ import { counted } from '../../base/plural.ts';
 import type { ConsumerSettings } from '../../client/consumer/settings.ts';
 import type { Command, CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
-import { checkProperties, connect } from '../connection/connect.ts';
+import { checkConsumerProperties, connect } from '../connection/connect.ts';
 import { defaultTopic } from '../connection/profiles.ts';
 import { bootstrapOf, clientProperties } from '../connection/target.ts';
 import { BulkOutput } from '../consumer/bulk-output.ts';
@@ -143,14 +143,6 @@ export function topicArguments(context: CommandContext, args: readonly string[],
   return [topic];
 }
 
-async function configuredSettings(context: CommandContext, options: ParsedOptions) {
-  const properties = await clientProperties(context, options.value('command-config'));
-  const checked = await checkProperties(context, 'consumer', properties);
-  if (checked === undefined) return { checked, settings: {} };
-  const { consumerSettings } = await import('../../client/config/consumer-config.ts');
-  return { checked, settings: consumerSettings(checked.values) };
-}
-
 async function withChosenDecoders(options: ParsedOptions, fallback: RecordDecoder | undefined) {
   const chosen = DECODED_PARTS.filter((part) => options.has(`${part}-decoder`)).map((part) => {
     const text = options.value(`${part}-decoder`);
@@ -180,7 +172,8 @@ export async function withRecordReader<Result>(
   const isolation = isolationOption(options);
   const decoder = isRaw ? undefined : await withChosenDecoders(options, await recordDecoder(context, options));
   const bootstrap = await bootstrapOf(context, options, '');
-  const configured = await configuredSettings(context, options);
+  const properties = await clientProperties(context, options.value('command-config'));
+  const configured = await checkConsumerProperties(context, properties);
   const cluster = connect(context, { bootstrap, clientId, checked: configured.checked });
   let reader: RecordReader | undefined;
   // On a terminal, the printed records already show the progress.

@@ -7,7 +7,7 @@ import { InvalidSchemaError } from '../../schemas/errors.ts';
 import { MAX_TOTAL_SCHEMA_BYTES } from '../../schemas/limits.ts';
 import { type ParsedSchema, parseSchema, type SchemaSource, type SchemaType } from '../../schemas/schema.ts';
 import type { CommandContext } from '../command.ts';
-import { readLimited } from '../files/text-file.ts';
+import { readFailure, readLimited } from '../files/text-file.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 
 export interface SchemaFile {
@@ -36,11 +36,8 @@ function readBytes(context: CommandContext, path: string): Buffer {
     return readLimited(context, path, MAX_TOTAL_SCHEMA_BYTES, 'usage');
   } catch (error) {
     if (error instanceof KtsError) throw error;
-    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    throw new KtsError(isMissing ? `there is no file ${path}` : `${path} cannot be read: ${(error as Error).message}`, {
-      exitCode: isMissing ? EXIT.notFound : EXIT.usage,
-      cause: error,
-    });
+    const { message, exitCode } = readFailure(path, error);
+    throw new KtsError(message, { exitCode, cause: error });
   }
 }
 

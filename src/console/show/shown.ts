@@ -45,7 +45,7 @@ export interface Shown {
   /** Printed on stderr of a terminal if there are no tables, or only empty ones. */
   readonly empty?: string;
   /** An error to throw after the result has been printed. */
-  readonly failure?: Error;
+  readonly failure?: unknown;
 }
 
 export const FORMATS = ['table', 'json', 'yaml', 'csv', 'text'] as const;

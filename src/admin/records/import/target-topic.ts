@@ -8,7 +8,7 @@ import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import type { Producer } from '../../../client/producer/producer.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
-import { topicNameProblem } from '../../../protocol/topic-name.ts';
+import { checkTopicName } from '../../../protocol/topic-name.ts';
 import { DATA_CONFIGS, readTopicConfigs, type TopicSettings } from '../topic-settings.ts';
 import type { ImportNotice } from './notices.ts';
 
@@ -77,8 +77,7 @@ export class TargetTopic {
 
   static async open(request: TargetRequest, options: TargetOptions): Promise<TargetTopic> {
     // A broker would only report that the name is invalid, without the reason.
-    const problem = topicNameProblem(request.name);
-    if (problem !== null) throw new KafkaError(ErrorCode.INVALID_TOPIC_EXCEPTION, `Topic name is invalid: ${problem}`);
+    checkTopicName(request.name);
     const target = new TargetTopic(request.name, options);
     await target.#open(request);
     return target;

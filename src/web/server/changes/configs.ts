@@ -1,11 +1,11 @@
 /** Edits the dynamic configs of topics, brokers and groups, and the log levels of brokers. */
 
 import { z } from 'zod';
-import { describeEntityConfigs, entityNames } from '../../../admin/configs/configs.ts';
+import { describeEntityConfigs, dynamicSource, entityNames } from '../../../admin/configs/configs.ts';
 import { unknownKey } from '../../../admin/configs/known-configs.ts';
 import { configWarnings } from '../../../admin/warnings/config-warnings.ts';
 import { expandUnits } from '../../../base/config-units.ts';
-import { type ConfigEntry, ConfigSource } from '../../../client/admin/configs.ts';
+import type { ConfigEntry } from '../../../client/admin/configs.ts';
 import { brokerKey } from '../../../config/config-layers.ts';
 import { isSecretKey } from '../../../config/keys/secret-keys.ts';
 import type { Cluster } from '../cluster.ts';
@@ -30,11 +30,6 @@ const namesSecret = ({ type }: Entity, key: string) => type !== 'broker-loggers'
 function resourceOf({ type, name }: Entity): Resource {
   if (type === 'topics') return { topic: name };
   return type === 'groups' ? { group: name } : WHOLE_CLUSTER;
-}
-
-function ownSource({ type, name }: Entity): number | undefined {
-  if (type === 'brokers') return name === '' ? ConfigSource.dynamicDefaultBroker : ConfigSource.dynamicBroker;
-  return { topics: ConfigSource.topic, groups: ConfigSource.group, 'broker-loggers': undefined }[type];
 }
 
 async function currentEntries(cluster: Cluster, { type, name }: Entity): Promise<readonly ConfigEntry[]> {
@@ -77,7 +72,12 @@ export const configChanges = [
       );
       return entries.map(({ name, value, source, isSensitive }) => {
         const isSecret = isSensitive || namesSecret(input, name);
-        return { key: name, value: isSecret ? null : value, isSet: source === ownSource(input), isSecret };
+        return {
+          key: name,
+          value: isSecret ? null : value,
+          isSet: source === dynamicSource(input.type, input.name),
+          isSecret,
+        };
       });
     },
   }),
@@ -107,7 +107,8 @@ export const configChanges = [
       await alterEntity(cluster, entities, changes, { validateOnly: true });
       const visible = <Value>(key: string, value: Value) =>
         entries.get(key)?.isSensitive || namesSecret(body, key) ? HIDDEN : value;
-      const inherited = (key: string) => entries.get(key)?.synonyms.find(({ source }) => source !== ownSource(body));
+      const inherited = (key: string) =>
+        entries.get(key)?.synonyms.find(({ source }) => source !== dynamicSource(body.type, body.name));
       const details = [...changes.set.keys(), ...remove].map((key) => ({
         key,
         before: visible(key, entries.get(key)?.value ?? null),
