@@ -5,7 +5,7 @@
  * After a crash the list is stale, so the loader reads the end of each segment that the list lacks. It is written before the
  * recovery points, so a log without a line had one segment at its recovery point, and recovery reads all of it.
  * The file has Kafka's text checkpoint format, version 0, with lines
- * `name epoch toleratedEnd startOffset [size endOffset]… [gapAt]` (see ListedLog).
+ * `name epoch toleratedEnd startOffset [size endOffset]… [distrustedSize]` (see ListedLog).
  */
 import type { Logger } from '../../base/logger.ts';
 import type { Files } from '../../runtime/runtime.ts';
@@ -81,12 +81,14 @@ export class SegmentCheckpoint {
 }
 
 /** The list ends at an unresolved gap, so that the next start finds the gap again. */
-function numbersOf({ segments, gaps, gapAt, leaderEpochCache, recoveryPoint }: UnifiedLog): number[] {
+function numbersOf(log: UnifiedLog): number[] {
+  const { segments, gaps, gapAt, leaderEpochCache, recoveryPoint } = log;
   const listed = segments.filter(({ baseOffset }, i) => i === 0 || gapAt === null || baseOffset <= gapAt);
   const epoch = Math.max(leaderEpochCache.epochFor(recoveryPoint - 1), 0);
   const layout = listed.flatMap(({ baseOffset, size }) => [baseOffset, size]).slice(0, -1);
-  // No offset is missing at a gap that is at the start of a segment, so the files do not show it.
-  return [epoch, gaps.toleratedEnd, ...layout, ...(gapAt === layout.at(-1) && listed.length > 1 ? [gapAt] : [])];
+  // No offset is missing at a gap at the start of a segment with records, so the files do not show that gap.
+  const isHidden = segments.some(({ baseOffset, size }) => baseOffset === gapAt && size > 0);
+  return [epoch, gaps.toleratedEnd, ...layout, ...(isHidden ? [log.sizeInBytes] : [])];
 }
 
 function listedLogOf([epoch = 0, toleratedEnd = 0, ...layout]: readonly number[]): ListedLog {
@@ -95,7 +97,13 @@ function listedLogOf([epoch = 0, toleratedEnd = 0, ...layout]: readonly number[]
     const [baseOffset = 0, size = 0, endOffset = 0] = layout.slice(i, i + 3);
     segments.push({ baseOffset, size, endOffset });
   }
-  return { epoch, toleratedEnd, startOffset: layout[0] ?? 0, segments, gapAt: layout[2 * segments.length + 1] ?? null };
+  return {
+    epoch,
+    toleratedEnd,
+    startOffset: layout[0] ?? 0,
+    segments,
+    distrustedSize: layout[2 * segments.length + 1] ?? null,
+  };
 }
 
 function linesOf(rows: readonly (readonly [string, readonly number[]])[]): string {

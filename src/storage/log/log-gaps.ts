@@ -1,5 +1,4 @@
 /** The places where a log was found to lack records when it was opened (see LoadedLog), until they are resolved. */
-import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { LogConfig } from './log-config.ts';
 import type { LogContext } from './log-context.ts';
 import type { OpenLogOptions } from './open-log-options.ts';
@@ -56,7 +55,7 @@ export class LogGaps {
     if (this.#offsets.length === 0) return;
     this.toleratedEnd = this.#log.segments.at(-1)?.baseOffset ?? 0;
     this.#offsets = [];
-    void this.#checkpoint();
+    this.#checkpoint();
   }
 
   /**
@@ -69,20 +68,19 @@ export class LogGaps {
     if (nextSegment === undefined || offset < nextSegment.baseOffset) return false;
     this.toleratedEnd = Math.max(this.toleratedEnd, nextSegment.baseOffset);
     this.#offsets = others;
-    if (others.length === 0) void this.#checkpoint();
+    if (others.length === 0) this.#checkpoint();
     return true;
   }
 
-  /** A crash before the next periodic checkpoint would bring the gaps back, and a shorter log could win the election. */
-  async #checkpoint(): Promise<void> {
-    try {
-      await this.#log.flush();
-    } catch (error) {
-      // The log has been closed, or has reported the failure of its disk.
-      if (error instanceof KafkaError) return;
-      throw error;
-    }
-    await this.#context.checkpointOffsets?.();
+  /**
+   * A crash before the next checkpoint would bring the gaps back, and a shorter log could win the election. If this
+   * fails, the log handles the disk error, and the checkpoint after the next flush has the same effect.
+   */
+  #checkpoint(): void {
+    this.#log
+      .flush()
+      .then(() => this.#context.checkpointOffsets?.())
+      .catch(() => {});
   }
 
   /** Forgets the gaps outside [startOffset, endOffset). */

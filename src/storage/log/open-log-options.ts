@@ -39,8 +39,11 @@ export interface ListedLog {
   readonly startOffset: number;
   /** The inactive segments, each with the base offset of the next segment. */
   readonly segments: readonly { readonly baseOffset: number; readonly size: number; readonly endOffset: number }[];
-  /** An unresolved gap that `endOfUncleanedSegment` found at an earlier start. */
-  readonly gapAt: number | null;
+  /**
+   * The size of the whole log, if the list ends at a gap that `endOfUncleanedSegment` has found. A log with a gap takes
+   * no records, so any other size means that this line is stale.
+   */
+  readonly distrustedSize: number | null;
 }
 
 /** The state of a tiered log at its first local offset, which its local records cannot provide. */

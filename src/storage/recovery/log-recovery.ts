@@ -30,6 +30,7 @@ import { indexAborted } from '../producers/aborted-transactions.ts';
 import { walkBatches, walkHeaders } from '../segment/batch-scan.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
 import { discardFile, discardTail } from '../segment/segment-removal.ts';
+import { isToleratedGap } from './restored-files.ts';
 
 export interface RecoveryScope {
   readonly options: OpenLogOptions;
@@ -82,7 +83,8 @@ function recoverEach(context: LogContext, scope: RecoveryScope, withMarkers: Set
     });
     if (hasMarkers) withMarkers.add(segment);
     if (!isWhole && !keepsLater) return { dropped: later.length, gaps };
-    if (next !== undefined && end < next.baseOffset) noteGap(context, gaps, end, next);
+    if (next !== undefined && end < next.baseOffset && !isToleratedGap(options, segment, next.baseOffset))
+      noteGap(context, gaps, end, next);
   }
   return { dropped: 0, gaps };
 }

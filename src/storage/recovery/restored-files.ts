@@ -30,7 +30,8 @@ export function endOfUncleanedSegment(
 ): number | null {
   if (listed === undefined) return null;
   if (clean) return endOfGrownSegment(listed, segments);
-  return segments.some(({ baseOffset, size }) => baseOffset === listed.gapAt && size > 0) ? listed.gapAt : null;
+  const isUnresolved = segments.reduce((sum, { size }) => sum + size, 0) === listed.distrustedSize;
+  return isUnresolved ? (listed.segments.at(-1)?.endOffset ?? null) : null;
 }
 
 /** Returns the end of the first segment that is larger than listed, or that has been split again. */
@@ -64,6 +65,12 @@ function firstShortenedSegment(
     const isUnchanged = before?.size === segment.size && before.endOffset === next;
     return !isUnchanged && endsBefore(segment, next);
   });
+}
+
+/** Whether the gap after a segment has been accepted, and the segment has not changed since. */
+export function isToleratedGap({ listed }: OpenLogOptions, { baseOffset, size }: LogSegment, next: number): boolean {
+  if (listed === undefined || next > listed.toleratedEnd) return false;
+  return listed.segments.some((one) => one.baseOffset === baseOffset && one.size === size && one.endOffset === next);
 }
 
 function endsBefore(segment: LogSegment, offset: number): boolean {

@@ -110,8 +110,32 @@ it('warns after a crash if a segment which Kafka wrote was removed', async () =>
 });
 
 it.each([
+  ['a restored segment', restoreUncleanedSegment, 8],
+  ['an emptied segment', () => writeLog().then(() => fs.truncateSync(segmentPath())), 2],
+])('ignores the listed gap of %s once the log has new records', async (_, damage, end) => {
+  await damage();
+  await gapsAtNextStart();
+  const { manager } = await open({ directories: [a] });
+  vi.spyOn(manager.tasks, 'rewriteCheckpoints').mockResolvedValue(undefined);
+  const log = manager.getOrCreateLog(request('t'));
+  log.truncateTo(end);
+  log.gaps.accept();
+  log.appendAsLeader(batch(), 8);
+  await log.flush();
+  manager.abandon();
+  expect((await gapsAtNextStart())[0]).toBeNull();
+});
+
+async function shortenBeforeEmptySegment() {
+  await writeLog();
+  fs.truncateSync(segmentPath(4), batch().length);
+  fs.truncateSync(segmentPath(6));
+}
+
+it.each([
   ['a restored segment', restoreUncleanedSegment],
   ['a removed segment', () => writeLog().then(removeSegment)],
+  ['a segment before an empty one', shortenBeforeEmptySegment],
 ])('does not find the gap of %s again if the replica is killed soon after it began to lead', async (_, damage) => {
   await damage();
   await gapsAtNextStart();
