@@ -1,6 +1,5 @@
 /** `transactions`: the options of kafka-transactions.sh. */
 import { KAFKA_COMMIT } from '../../base/versions.ts';
-import { SHORT_HELP } from '../../console/options/global-options.ts';
 import {
   BROKERS,
   COMMAND_CONFIG,
@@ -8,6 +7,7 @@ import {
   flag,
   type OptionRow,
   OUTPUT,
+  SHORT_HELP,
   SUMMARY_OUTPUT,
   type Subcommand,
   tool,

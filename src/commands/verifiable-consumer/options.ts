@@ -1,6 +1,5 @@
 /** `verifiable-consumer`: the options of kafka-verifiable-consumer.sh (argparse4j, without subcommands). */
-import { SHORT_HELP } from '../../console/options/global-options.ts';
-import { BOOTSTRAP, flag, sameAs, tool, value } from '../../console/options/table.ts';
+import { BOOTSTRAP, flag, SHORT_HELP, sameAs, tool, value } from '../../console/options/table.ts';
 
 const NUMBER = { type: 'int32' } as const;
 

@@ -1,6 +1,5 @@
 /** `verifiable-producer`: the options of kafka-verifiable-producer.sh (argparse4j, without subcommands). */
-import { SHORT_HELP } from '../../console/options/global-options.ts';
-import { BROKERS, DRY_RUN, sameAs, tool, value } from '../../console/options/table.ts';
+import { BROKERS, DRY_RUN, SHORT_HELP, sameAs, tool, value } from '../../console/options/table.ts';
 
 const NUMBER = { type: 'int32' } as const;
 

@@ -7,12 +7,11 @@ import {
   COMMAND_CONFIG,
   CONTROLLERS,
   type Exclusive,
-  flag,
   type OptionRow,
+  SHORT_HELP,
   type Subcommand,
 } from './table.ts';
 
-export const SHORT_HELP = flag('--help', 'show this help', { short: '-h' });
 const CONNECTION: readonly OptionRow[] = [BROKERS, CONTROLLERS, COMMAND_CONFIG];
 export const IN_FRONT: readonly OptionRow[] = [SHORT_HELP, ...CONNECTION];
 export const ONE_BOOTSTRAP: Exclusive = {

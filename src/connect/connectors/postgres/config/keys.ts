@@ -20,8 +20,6 @@ function required(name: string, documentation: string, check?: Check): ConfigKey
   return { name, type: 'string', documentation, check: (value) => (value ? check?.(value) : 'a value is required') };
 }
 
-/** The first choice is the default. */
-
 function matches(pattern: RegExp, problem: string): Check {
   return (value) => (pattern.test(value) ? undefined : problem);
 }

@@ -97,7 +97,7 @@ export const strings = defineStrings({
     },
     compression: 'Compression',
     consumedBy: 'Consumed by',
-    notConsumedBy: 'Not yet by',
+    notConsumedBy: 'Not consumed by',
     shortened: 'Only the beginning is shown. Copy takes the whole text.',
     copyLink: 'Copy link',
     produceAgain: 'Produce again…',
