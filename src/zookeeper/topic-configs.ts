@@ -2,7 +2,7 @@
 import { Admin } from '../client/admin/admin.ts';
 import { alterConfigs, type ConfigChange, ResourceType } from '../client/admin/configs.ts';
 import type { CommandContext } from '../console/command.ts';
-import { usageError } from '../console/command-error.ts';
+import { missingText, usageError } from '../console/command-error.ts';
 import { connect } from '../console/connection/connect.ts';
 
 export interface TopicConfigs {
@@ -20,8 +20,7 @@ export async function changeTopicConfigs(
   validateOnly: boolean,
 ): Promise<string> {
   const { bootstrap, topic } = asked;
-  if (topic === undefined)
-    throw usageError('missing topic name', 'specify it with --topic', 'Missing required argument "[topic]"');
+  if (topic === undefined) throw usageError('missing topic name', 'specify it with --topic', missingText('topic'));
   const changes = changesOf(topic, asked);
   const admin = new Admin(connect(context, { bootstrap, clientId: 'adminclient-1' }));
   try {

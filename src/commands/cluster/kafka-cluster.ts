@@ -24,7 +24,7 @@ import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { addressText } from '../../network/address.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { KafkaError } from '../../protocol/kafka-error.ts';
+import { hasErrorCode, KafkaError } from '../../protocol/kafka-error.ts';
 
 const BROKERS = 1;
 const CONTROLLERS = 2;
@@ -160,7 +160,7 @@ async function checkRegistered(
 ): Promise<void> {
   const isBrokers = connection.endpointType === BROKERS;
   const listed = await describe(connection, { includeFenced: isBrokers }).catch((error: unknown) => {
-    if (error instanceof KafkaError && error.code === ErrorCode.UNSUPPORTED_VERSION) return undefined;
+    if (hasErrorCode(error, ErrorCode.UNSUPPORTED_VERSION)) return undefined;
     throw error;
   });
   if (kind === 'controller') {

@@ -20,14 +20,12 @@ async function rotatedLog(name = 'app.log') {
   return { logs, disk };
 }
 
-async function statusOfRun(logs: LogDirectory) {
+/** Returns the paths that make `tail-source --once` fail. */
+async function unreadableInRun(logs: LogDirectory) {
   const collector = logs.follow({ once: true });
   await collector.done;
-  return collector.status();
+  return collector.status().unreadable;
 }
-
-/** Returns the paths that make `tail-source --once` fail. */
-const unreadableInRun = async (logs: LogDirectory) => (await statusOfRun(logs)).unreadable;
 
 it.each([
   ['list', 'EIO', 'renamed'],
@@ -79,7 +77,7 @@ it('reports the loss in a truncated archive, and sends the later lines', async (
   const { logs } = await rotatedLog();
   logs.compress('app.log.1');
   fs.truncateSync(logs.at('app.log.1.gz'), 12);
-  await statusOfRun(logs);
+  await logs.collect();
   expect(logs.lines).toEqual(['a', 'c']);
   expect(logs.warnings).toEqual([expect.stringMatching(/after offset 2 is lost|cannot read app.log.1.gz/)]);
 });
@@ -87,7 +85,7 @@ it('reports the loss in a truncated archive, and sends the later lines', async (
 it('reports the loss if the directory of a link target cannot be listed', async () => {
   const { logs, disk } = await rotatedLog('pod/0.log');
   disk.failAt(/^list .*pod$/, 'EACCES');
-  await statusOfRun(logs);
+  await logs.collect();
   expect(logs.lines).toEqual(['a', 'c']);
   expect(logs.warnings.join()).toMatch(/cannot list pod.*after offset 2 is lost/);
 });
@@ -132,7 +130,7 @@ it('reports the loss if it cannot examine the unusual name to which a log was ro
   const { logs, disk } = await rotatedLog();
   logs.rename('app.log.1', 'saved');
   disk.failAt(/^stat .*saved$/, 'EIO');
-  await statusOfRun(logs);
+  await logs.collect();
   expect(logs.lines).toEqual(['a', 'c']);
   expect(logs.warnings.join()).toContain('after offset 2 is lost');
 });
