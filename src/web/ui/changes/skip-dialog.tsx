@@ -69,7 +69,7 @@ function SkippedMessage(place: { topic: string; partition: number; offset: numbe
     const isLong = payload !== null && payload.text.length > MAX_SHOWN_LENGTH;
     return (
       <p key={part}>
-        <span class="dim">{strings[part]}</span>
+        <span class="dim">{strings[part]}</span>{' '}
         <InlinePayload
           payload={isLong ? { ...payload, text: `${payload.text.slice(0, MAX_SHOWN_LENGTH)}…` } : payload}
           terms={[]}
