@@ -416,6 +416,7 @@ export class Partition implements Wakeable {
   #settleGaps(): void {
     try {
       this.log.gaps.accept();
+      void this.log.gaps.checkpointing?.done.then(() => this.recheck());
     } catch (error) {
       // The disk has failed. The log directory's failure handling does the rest.
       if (!(error instanceof KafkaError)) throw error;
@@ -473,7 +474,8 @@ export class Partition implements Wakeable {
     if (!this.isLeader || replicas.isr.length < this.requiredInsync) return;
     const leaderEnd = log.logEndOffset;
     const isUnsynced = this.#hasFlushFailed && log.isFlushDue;
-    const ownEnd = this.#flushes > 0 || isUnsynced ? log.recoveryPoint : leaderEnd;
+    const writtenEnd = this.#flushes > 0 || isUnsynced ? log.recoveryPoint : leaderEnd;
+    const ownEnd = Math.min(writtenEnd, log.gaps.checkpointing?.offset ?? writtenEnd);
     const end = replicas.remotes.length === 0 ? ownEnd : replicas.committedEnd(ownEnd, leaderEnd, this.#now);
     if (!log.maybeIncrementHighWatermark(end)) return;
     if (this.waiters.size > 0) wakeAll(this);

@@ -24,6 +24,7 @@ export function reconcileLog(
   options: TruncationOptions,
 ): Reconciliation {
   const { log } = followed;
+  if (log.gaps.checkpointing !== null) return log.gaps.checkpointing.done;
   if (data.divergingEpoch.epoch >= 0) return resolveDivergence(log, data, options);
   if (log.gapAt !== null) return resolveGap(log, log.gapAt, data, options);
   // An ISR member can be elected at any time, so it never empties its log.
@@ -58,7 +59,7 @@ function resolveGap(
   const records = data.records as Buffer | null;
   // If the leader's cleaner has removed every record in the gap, the records after the gap are kept.
   const mayClose = data.removedEnd < 0 && records !== null && records.length >= BATCH_HEADER_BYTES;
-  if (mayClose && log.gaps.close(baseOffsetAt(records, 0))) return 'refetch';
+  if (mayClose && log.gaps.close(baseOffsetAt(records, 0))) return log.gaps.checkpointing?.done ?? 'refetch';
   const settingAside = log.setAside(gapAt);
   if (settingAside !== null) return settingAside;
   truncateFollower(log, gapAt, options);

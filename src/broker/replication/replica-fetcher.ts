@@ -342,10 +342,6 @@ export class ReplicaFetcher {
       // Deleting records on the leader is a way to free space here.
       if (isOutOfSpace(error) && data.divergingEpoch.epoch < 0) this.#followOffsets(followed, data);
     }
-    this.#recordIfTruncated(followed, recoveryPoint, after);
-  }
-
-  #recordIfTruncated(followed: FollowedPartition, recoveryPoint: number, after: PendingWork): void {
     if (followed.log.recoveryPoint < recoveryPoint) this.#recordTruncation(followed, after);
   }
 
@@ -439,15 +435,17 @@ export class ReplicaFetcher {
 
   async #reset(after: PendingWork): Promise<void> {
     const { leader } = this.#options;
-    const before = after.outOfRange.map(({ log }) => log.recoveryPoint);
+    const before = after.outOfRange.map(({ log }) => ({ recoveryPoint: log.recoveryPoint, first: log.segments[0] }));
     const isCurrent = (followed: FollowedPartition) => this.#isInSession(followed);
     try {
       const rejected = await resetOutOfRange({ leader, followed: after.outOfRange, isCurrent, logger: this.#logger });
       after.rejected.push(...rejected);
     } finally {
       for (const [i, followed] of after.outOfRange.entries()) {
-        this.#recordIfTruncated(followed, before[i] as number, after);
-        if (isCurrent(followed)) this.#session.put(followed);
+        const { log } = followed;
+        const { recoveryPoint, first } = before[i] as (typeof before)[number];
+        if (log.recoveryPoint < recoveryPoint || log.segments[0] !== first) this.#recordTruncation(followed, after);
+        else if (isCurrent(followed)) this.#admit(followed);
       }
     }
   }
@@ -513,7 +511,8 @@ export class ReplicaFetcher {
    */
   #admit(followed: FollowedPartition): void {
     const { log } = followed;
-    const durable = log.unfinishedWrites ?? (log.recoveryPoint < contiguousEnd(log) ? log.flushIfDue() : null);
+    const pending = log.gaps.checkpointing?.done ?? log.unfinishedWrites;
+    const durable = pending ?? (log.recoveryPoint < contiguousEnd(log) ? log.flushIfDue() : null);
     if (durable === null) this.#session.put(followed);
     else this.#resumeWhenDurable(followed, durable);
   }

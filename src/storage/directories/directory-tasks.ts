@@ -57,8 +57,9 @@ export class DirectoryTasks {
 
   /** Applies retention. It waits while the disk might block the node. Logs that are being cleaned wait for the next run. */
   async deleteOldSegments(path?: string): Promise<void> {
+    let deleted = 0;
     const applyRetention = (log: UnifiedLog): void => {
-      if (!this.#options.isCleaning(log)) log.deleteOldSegments();
+      if (!this.#options.isCleaning(log)) deleted += log.deleteOldSegments();
     };
     for (const directory of this.#online(path)) {
       if (directory.logs.values().some((log) => log.start.awaitsTieredCheckpoint))
@@ -66,6 +67,8 @@ export class DirectoryTasks {
     }
     await this.#eachLog(path, applyRetention, { avoidsBlocking: true });
     for (const { context, disk } of this.#online(path)) if (!disk.mayBlock) context?.setAside?.prune();
+    // A start warns about listed segments that are missing.
+    if (deleted > 0) await this.eachDirectory((directory) => directory.segmentCheckpoint.write(), path);
   }
 
   /** Flushes the logs whose `flush.ms` has elapsed. */

@@ -335,7 +335,7 @@ export class LogManager {
         limits &&
         new SetAsideRecords({ files, clock, timers, logger: this.#logger, limits, space, logs: directory.logs }),
       checkpointStarts: () => this.tasks.eachDirectory(() => directory.writeStartOffsets(), directory.path),
-      checkpointOffsets: () => this.tasks.rewriteCheckpoints(),
+      checkpointOffsets: () => this.tasks.eachDirectory(() => directory.writeOffsetCheckpoints(), directory.path),
       disk: directory.disk,
       hasStaleStart: (name) => directory.hasStaleStart(name),
       coldReads: new ColdReads(clock, files, this.#options.asksPageCache ? new PageCacheProbe(clock) : null),

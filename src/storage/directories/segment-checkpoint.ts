@@ -13,6 +13,7 @@ import { GroupCommit } from '../log/group-commit.ts';
 import { isOutOfSpace } from '../log/log-context.ts';
 import type { ListedLog } from '../log/open-log-options.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
+import { sizeFrom } from '../recovery/restored-files.ts';
 import { CorruptCheckpointError, encodeOffsetHeader, readNumberRows } from './checkpoint-file.ts';
 
 interface SegmentCheckpointOptions {
@@ -87,8 +88,8 @@ function numbersOf(log: UnifiedLog): number[] {
   const epoch = Math.max(leaderEpochCache.epochFor(recoveryPoint - 1), 0);
   const layout = listed.flatMap(({ baseOffset, size }) => [baseOffset, size]).slice(0, -1);
   // No offset is missing at a gap at the start of a segment with records, so the files do not show that gap.
-  const isHidden = segments.some(({ baseOffset, size }) => baseOffset === gapAt && size > 0);
-  return [epoch, gaps.toleratedEnd, ...layout, ...(isHidden ? [log.sizeInBytes] : [])];
+  const distrusted = segments.find(({ baseOffset, size }) => baseOffset === gapAt && size > 0);
+  return [epoch, gaps.toleratedEnd, ...layout, ...(distrusted ? [sizeFrom(segments, distrusted.baseOffset)] : [])];
 }
 
 function listedLogOf([epoch = 0, toleratedEnd = 0, ...layout]: readonly number[]): ListedLog {

@@ -38,8 +38,8 @@ export interface LogContext {
   readonly setAside?: SetAsideRecords;
   /** Writes the directory's log start offsets, and never rejects. Absent if they are not checkpointed. */
   checkpointStarts?(): Promise<unknown>;
-  /** Writes the recovery points and the segment lists. Absent if they are not checkpointed. */
-  checkpointOffsets?(): Promise<unknown>;
+  /** Writes the recovery points and segment lists, if they are checkpointed. Resolves with false on a full disk. */
+  checkpointOffsets?(): Promise<boolean>;
   /** Deletes a file with the `.deleted` suffix in the background. If absent, obsolete files are deleted at once. */
   removeInBackground?(path: string): void;
   /** Whether the checkpoint still has the start offset of a removed log with this name. */

@@ -40,8 +40,8 @@ export interface ListedLog {
   /** The inactive segments, each with the base offset of the next segment. */
   readonly segments: readonly { readonly baseOffset: number; readonly size: number; readonly endOffset: number }[];
   /**
-   * The size of the whole log, if the list ends at a gap that `endOfUncleanedSegment` has found. A log with a gap takes
-   * no records, so any other size means that this line is stale.
+   * The size of the remaining segments, if the list ends at a gap that `endOfUncleanedSegment` has found. A log with a gap
+   * takes no records, so any other size means that this line is stale.
    */
   readonly distrustedSize: number | null;
 }

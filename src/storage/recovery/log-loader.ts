@@ -89,7 +89,7 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
   const opened = [...segments];
   const scope = segmentScope(options, segments);
   const { epochs, storedEpochs } = loadEpochs(context, options, segments, names);
-  const restoredAt = firstRestoredOffset(options, segments, epochs) ?? endOfUncleanedSegment(options, segments);
+  const restoredAt = firstRestoredOffset(options, segments, epochs);
   if (restoredAt !== null) return reloadChanged(context, options, segments, restoredAt + 1);
   warnOfPossibleRestore(context, options, segments);
   // When a log is created, the directory may already exist from an earlier attempt that hit a disk error.
@@ -171,13 +171,7 @@ function reloadChanged(
   for (const segment of opened) segment.closeFiles();
   const checkpointedEnd = options.recoveryPoint;
   const recoveryPoint = Math.min(checkpointedEnd, intactEnd);
-  const loaded = loadLog(context, {
-    ...options,
-    clean: false,
-    recoveryPoint,
-    checkpointedEnd,
-    listed: undefined,
-  });
+  const loaded = loadLog(context, { ...options, clean: false, recoveryPoint, checkpointedEnd });
   const gapAt = endOfUncleanedSegment(options, opened);
   const isFirstGap = gapAt !== null && gapAt < (loaded.gaps[0] ?? loaded.logEndOffset);
   return { ...loaded, gaps: isFirstGap ? [gapAt, ...loaded.gaps] : loaded.gaps, mayBeShortened: true };

@@ -6,15 +6,19 @@ import type { LogContext } from '../log/log-context.ts';
 import type { ListedLog, OpenLogOptions } from '../log/open-log-options.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
 
-/** Compares a log with its line of the segment checkpoint. Returns the offset to recover from, or null if it is intact. */
+/**
+ * Compares a log with its line of the segment checkpoint. Returns the offset to recover from, or null if the log is intact
+ * or is already being recovered for this reason.
+ */
 export function firstRestoredOffset(
   options: OpenLogOptions,
   segments: readonly LogSegment[],
   epochs: LeaderEpochCache,
 ): number | null {
-  if (options.listed === undefined) return null;
+  if (options.listed === undefined || options.checkpointedEnd !== undefined) return null;
   const shortened = firstShortenedSegment(options, segments, options.listed)?.baseOffset ?? null;
-  if (Math.max(epochs.latestEpoch, 0) >= options.listed.epoch) return shortened;
+  if (Math.max(epochs.latestEpoch, 0) >= options.listed.epoch)
+    return shortened ?? endOfUncleanedSegment(options, segments);
   // With an old epoch checkpoint, a follower would truncate committed records while it can still be elected.
   return Math.min(epochs.entries.at(-1)?.startOffset ?? 0, shortened ?? Number.POSITIVE_INFINITY);
 }
@@ -30,8 +34,14 @@ export function endOfUncleanedSegment(
 ): number | null {
   if (listed === undefined) return null;
   if (clean) return endOfGrownSegment(listed, segments);
-  const isUnresolved = segments.reduce((sum, { size }) => sum + size, 0) === listed.distrustedSize;
-  return isUnresolved ? (listed.segments.at(-1)?.endOffset ?? null) : null;
+  const gapAt = listed.segments.at(-1)?.endOffset ?? 0;
+  const isStillThere = segments.some(({ baseOffset }) => baseOffset < gapAt);
+  return isStillThere && sizeFrom(segments, gapAt) === listed.distrustedSize ? gapAt : null;
+}
+
+/** Returns the size of the segments that start at or after `offset`. */
+export function sizeFrom(segments: readonly LogSegment[], offset: number): number {
+  return segments.reduce((sum, { baseOffset, size }) => sum + (baseOffset < offset ? 0 : size), 0);
 }
 
 /** Returns the end of the first segment that is larger than listed, or that has been split again. */
@@ -104,9 +114,13 @@ export function differsFromClosedLog(
 /** Operators remove the oldest segments to free a disk, so those are not fetched again. */
 export function warnOfRemovedStart({ logger }: LogContext, options: OpenLogOptions, { baseOffset }: LogSegment): void {
   const start = Math.max(options.listed?.startOffset ?? baseOffset, options.logStartOffset);
-  if (!options.clean || options.config.isTiered || baseOffset <= start) return;
+  if (baseOffset <= start) return;
+  const doubt = options.clean ? '' : ', possibly by retention after the last checkpoint';
+  const records = options.config.isTiered
+    ? 'these records too, unless they are in remote storage,'
+    : 'these records too';
   logger.warn(
-    `The segments with offsets ${start} to ${baseOffset - 1} were removed from ${options.path}. Other replicas delete these records too once this replica leads; to copy them back instead, stop this broker and remove that directory while another replica is in sync`,
+    `The segments with offsets ${start} to ${baseOffset - 1} were removed from ${options.path}${doubt}. Other replicas delete ${records} once this replica leads; to copy them back instead, stop this broker and remove that directory while another replica is in sync`,
   );
 }
 
@@ -120,7 +134,7 @@ export function warnOfPossibleRestore(
   segments: readonly LogSegment[],
 ): void {
   const { clean, listed, wasCleaned, recoveryPoint, path } = options;
-  if (clean || listed === undefined) return;
+  if (clean || listed === undefined || options.checkpointedEnd !== undefined) return;
   const grownEnd = wasCleaned ? endOfGrownSegment(listed, segments) : null;
   const hasGrown = grownEnd !== null && grownEnd <= recoveryPoint;
   const tolerated = segments.filter(({ baseOffset }) => baseOffset <= listed.toleratedEnd);

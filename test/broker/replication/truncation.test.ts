@@ -1,6 +1,6 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import { batch, logConfig } from '../../storage/support.ts';
@@ -152,12 +152,19 @@ describe('truncation', () => {
     own.abandon();
     // Apache Kafka names a follower's new segment after its first batch.
     fs.writeFileSync(join(own.path, '00000000000000000004.log'), sent[1] as Buffer);
+    const checkpoint = Promise.withResolvers<boolean>();
+    Object.assign(world.context, { checkpointOffsets: () => checkpoint.promise });
     const torn = world.ownLog('t', { path: own.path, clean: false, highWatermark: 6 });
     expect(torn.gapAt).toBe(2);
     const led = world.leader.lead(log, 9);
     world.leader.append(led, batch());
     world.fetchers.follow(world.partition(torn), 2, 9);
     await settled();
+    await world.pass(510);
+    // A crash would still bring the gap back.
+    expect(shape(torn)).toBe('0-1@1 4-5@1');
+    checkpoint.resolve(true);
+    await torn.gaps.checkpointing?.done;
     await world.pass(510);
     expect([torn.gapAt, shape(torn)]).toEqual([null, '0-1@1 4-5@1 6-6@9']);
     expect(world.context.logger.matching(/Truncating/)).toEqual([]);
@@ -288,6 +295,28 @@ describe('truncation', () => {
       const partition = world.partition(own);
       partition.applyState(state);
       expect([own.gapAt, own.logEndOffset, partition.epochStartOffset]).toEqual([null, end, end]);
+    });
+
+    it('commits nothing after the gap until a checkpoint has recorded that it leads with it', async () => {
+      const checkpointOffsets = vi.fn().mockResolvedValue(false);
+      Object.assign(world.context, { checkpointOffsets });
+      const own = tear(world.log('t'));
+      own.updateHighWatermark(0);
+      const partition = world.partition(own);
+      partition.applyState({
+        leader: 1,
+        leaderEpoch: 2,
+        partitionEpoch: 1,
+        replicas: [1],
+        isr: [1],
+        leaderRecoveryState: 0,
+      });
+      partition.append(batch(), true);
+      await expect.poll(() => checkpointOffsets).toHaveResolved();
+      expect(own.highWatermark).toBe(2);
+      checkpointOffsets.mockResolvedValue(true);
+      world.context.timers.advance(2000);
+      await expect.poll(() => own.highWatermark).toBe(9);
     });
   });
 

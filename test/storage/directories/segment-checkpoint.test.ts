@@ -116,7 +116,7 @@ it.each([
   await damage();
   await gapsAtNextStart();
   const { manager } = await open({ directories: [a] });
-  vi.spyOn(manager.tasks, 'rewriteCheckpoints').mockResolvedValue(undefined);
+  vi.spyOn(manager.tasks, 'eachDirectory').mockResolvedValue(false);
   const log = manager.getOrCreateLog(request('t'));
   log.truncateTo(end);
   log.gaps.accept();
@@ -140,9 +140,9 @@ it.each([
   await damage();
   await gapsAtNextStart();
   const { manager } = await open({ directories: [a] });
-  const rewrite = vi.spyOn(manager.tasks, 'rewriteCheckpoints');
-  manager.getLog('t', 0)?.gaps.accept();
-  await expect.poll(() => rewrite).toHaveResolved();
+  const { gaps } = manager.getOrCreateLog(request('t'));
+  gaps.accept();
+  await gaps.checkpointing?.done;
   manager.abandon();
   expect(await gapsAtNextStart()).toEqual([null, false]);
 });
@@ -168,8 +168,43 @@ it("accepts the gaps that Kafka's cleaner has left since", async () => {
   expect(await gapsAtNextStart()).toEqual([null, false]);
 });
 
-it('warns if the oldest segment was removed', async () => {
+it('does not find an accepted gap again when it rebuilds the leader epochs', async () => {
   await writeLog();
+  removeSegment();
+  await gapsAtNextStart({ leads: true });
+  fs.cpSync(join(b, 't-0', 'leader-epoch-checkpoint'), join(a, 't-0', 'leader-epoch-checkpoint'));
+  expect(await gapsAtNextStart()).toEqual([null, true]);
+});
+
+it('remembers a restored segment until retention has deleted it', async () => {
+  await restoreUncleanedSegment();
+  await gapsAtNextStart();
+  fs.rmSync(segmentPath(0));
+  expect((await gapsAtNextStart())[0]).toBe(4);
+  fs.rmSync(segmentPath(2));
+  expect((await gapsAtNextStart())[0]).toBeNull();
+});
+
+it('does not warn after a crash about the segments that retention has deleted', async () => {
+  await writeLog();
+  const { manager } = await open({ directories: [a] });
+  const log = manager.getOrCreateLog(request('t'));
+  log.highWatermark = 4;
+  log.updateConfig({ ...log.config, retentionBytes: 0 });
+  await manager.tasks.deleteOldSegments();
+  manager.abandon();
+  const next = await open({ directories: [a] });
+  expect(next.manager.getLog('t', 0)?.logStartOffset).toBe(4);
+  expect(next.logger.matching(/were removed/)).toEqual([]);
+  next.manager.abandon();
+});
+
+it.each([
+  ['a clean shutdown', () => writeLog()],
+  ['a crash', () => writeLog(false)],
+  ['other damage', () => writeLog().then(() => fs.rmSync(segmentPath(4)))],
+])('warns after %s if the oldest segment was removed', async (_, prepare) => {
+  await prepare();
   fs.rmSync(segmentPath(0));
   const { manager, logger } = await open({ directories: [a] });
   expect(logger.matching(/offsets 0 to 1 were removed/)).toHaveLength(1);
