@@ -60,12 +60,8 @@ export interface TopicDescription {
 /** The result for each topic: null on success, otherwise the error. */
 export type Outcomes = Map<string, KafkaError | null>;
 
-export async function createTopics(
-  cluster: ClusterClient,
-  topics: readonly NewTopic[],
-  options: { readonly validateOnly?: boolean } = {},
-): Promise<Outcomes> {
-  const response = await callController(
+function requestCreation(cluster: ClusterClient, topics: readonly NewTopic[], validateOnly: boolean) {
+  return callController(
     cluster,
     CREATE_TOPICS,
     {
@@ -77,11 +73,25 @@ export async function createTopics(
         configs: Object.entries(topic.configs ?? {}).map(([name, value]) => ({ name, value })),
       })),
       timeoutMs: cluster.settings.requestTimeoutMs,
-      validateOnly: options.validateOnly ?? false,
+      validateOnly,
     },
     { operation: 'createTopics', codesOf: (r) => r.topics.map((t) => t.errorCode) },
   );
+}
+
+export async function createTopics(
+  cluster: ClusterClient,
+  topics: readonly NewTopic[],
+  options: { readonly validateOnly?: boolean } = {},
+): Promise<Outcomes> {
+  const response = await requestCreation(cluster, topics, options.validateOnly ?? false);
   return new Map(response.topics.map((t) => [t.name, errorOrNull(t.errorCode, t.errorMessage)]));
+}
+
+/** Returns the configs that a new topic would have. They need Kafka 2.4 and the DescribeConfigs permission. */
+export async function validateTopic(cluster: ClusterClient, topic: NewTopic) {
+  const [result] = (await requestCreation(cluster, [topic], true)).topics;
+  return { error: errorOrNull(result?.errorCode ?? -1, result?.errorMessage), entries: result?.configs ?? [] };
 }
 
 export async function deleteTopics(cluster: ClusterClient, names: readonly string[]): Promise<Outcomes> {
