@@ -1,5 +1,6 @@
 /** What the parts of a broker's tiered storage share. */
 import type { Logger } from '../../base/logger.ts';
+import type { Uuid } from '../../base/uuid.ts';
 import type { ObjectStore } from '../../object-store/object-store.ts';
 import type { RemoteFiles } from '../../storage/remote/remote-files.ts';
 import type { BrokerRequests } from '../broker-requests.ts';
@@ -26,6 +27,8 @@ export interface TieredContext {
   readonly requests: Pick<BrokerRequests, 'send'>;
   readonly problems: Problems;
   readonly remains: UploadRemains;
+  /** The tiered topics whose deletion this node has read in the cluster metadata since it started. */
+  readonly removedTopics: ReadonlySet<Uuid>;
   readonly copies: Turns;
   readonly deletions: Turns;
   readonly copyQuota: Throttle;

@@ -50,7 +50,7 @@ export async function findRemoteStart(tiered: TieredLog): Promise<RemoteStart | 
   throw failure;
 }
 
-async function stateAfter(
+export async function stateAfter(
   { context }: TieredLog,
   segment: RemoteSegment,
 ): Promise<Omit<RemoteStart, 'logStartOffset'>> {

@@ -2,12 +2,15 @@
  * Deletes the remote segments of topics that were deleted or are no longer tiered. A partition's last leader does so at
  * once. If a deleted topic's leader is down or has restarted, the other brokers take over one after another.
  *
- * Invariant: a segment is deleted only by a broker whose cluster metadata is newer than the segment. With older
- * metadata, a new topic would look like a deleted one.
+ * Invariants: a segment is deleted only by a broker whose cluster metadata is newer than the segment. With older
+ * metadata, a new topic would look like a deleted one. It is also deleted only on evidence that a user has asked for
+ * that, because controllers that were restored from an old copy have lost topics and configs too.
  */
+import type { Uuid } from '../../base/uuid.ts';
 import { isTiered } from '../../config/topic-config.ts';
 import { topicConfigs } from '../../metadata/image.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import { SegmentState } from '../../protocol/records/remote-log-events.ts';
 import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
 import type { RemoteSegments, TopicIdPartition } from '../../storage/remote/remote-segments.ts';
 import type { TieredContext } from './context.ts';
@@ -16,6 +19,7 @@ import { deleteSegments } from './segment-deletion.ts';
 
 /** How many runs without progress each broker leaves to the one before it. */
 const RUNS_PER_BROKER = 3;
+const DELETE_ON_DISABLE = 'remote.log.delete.on.disable';
 const CATCH_UP_CHECK_MS = 20;
 
 export type AllocateProducerIds = () => Promise<{ readonly first: number }>;
@@ -25,6 +29,8 @@ export class OrphanCleanup {
   readonly #allocateProducerIds: AllocateProducerIds;
   /** The number of runs for which a deleted partition has had this many segments. */
   readonly #waits = new WeakMap<RemoteSegments, { readonly size: number; readonly runs: number }>();
+  /** The topics whose segments have been reported as kept. */
+  readonly #reported = new Set<Uuid>();
   #isRunning = false;
 
   constructor(context: TieredContext, allocateProducerIds: AllocateProducerIds) {
@@ -47,9 +53,19 @@ export class OrphanCleanup {
     }
   }
 
+  /** Passes on the deletions that this broker has seen to the brokers that were down, and to its own next start. */
+  async recordDeletions(): Promise<void> {
+    const { metadata, problems, removedTopics } = this.#context;
+    await metadata.syncAll();
+    for (const { owner, size } of [...metadata.all()]) {
+      if (size === 0 || !removedTopics.has(owner.topicId) || metadata.deletedTopics.has(owner.topicId)) continue;
+      await problems.attempt('delete', `${owner.topic}-${owner.partition}`, () => metadata.markDeleted(owner));
+    }
+  }
+
   async #run(): Promise<void> {
     const { metadata, problems } = this.#context;
-    await metadata.syncAll();
+    await this.recordDeletions();
     const orphans = [...metadata.all()]
       .filter((segments) => this.#isDue(segments))
       .map(({ owner, unsettled, finished }) => ({ owner, segments: [...unsettled, ...finished] }));
@@ -62,8 +78,40 @@ export class OrphanCleanup {
         return this.#isDeleted(owner) || this.#leadsDisabled(owner);
       };
       const name = `${owner.topic}-${owner.partition}`;
-      await problems.attempt('delete', name, () => deleteSegments(this.#context, segments, isWanted));
+      await problems.attempt('delete', name, async () => {
+        if (this.#wasGivenUp(owner)) return deleteSegments(this.#context, segments, isWanted);
+        const started = segments.filter(({ state }) => state === SegmentState.DELETE_STARTED);
+        await deleteSegments(this.#context, started, isWanted);
+        if (!this.#reported.has(owner.topicId) && (await isWanted())) await this.#reportKept(owner);
+      });
     }
+  }
+
+  #wasGivenUp(owner: TopicIdPartition): boolean {
+    const { services, metadata, removedTopics } = this.#context;
+    if (this.#isDeleted(owner)) return removedTopics.has(owner.topicId) || metadata.deletedTopics.has(owner.topicId);
+    const sawDisabling = this.#waits.get(metadata.segmentsOf(owner))?.runs === Number.POSITIVE_INFINITY;
+    return (
+      sawDisabling ||
+      topicConfigs(services.image(), owner.topic).get(DELETE_ON_DISABLE)?.trim().toLowerCase() === 'true'
+    );
+  }
+
+  /** Says nothing once an operator has removed the objects. */
+  async #reportKept(owner: TopicIdPartition): Promise<void> {
+    const { store, logger } = this.#context;
+    const folder = `${owner.topic}-${owner.topicId}/`;
+    for await (const _ of store.list(folder)) {
+      if (this.#wasGivenUp(owner)) return;
+      const state = this.#isDeleted(owner)
+        ? 'is not in the cluster metadata, but no broker has recorded its deletion'
+        : `is not tiered, but ${DELETE_ON_DISABLE} is not set`;
+      logger.warn(
+        `Keeping ${folder} in ${store.location}: the topic ${state}. Copy its records with kts tiered restore, or remove the folder`,
+      );
+      break;
+    }
+    this.#reported.add(owner.topicId);
   }
 
   #isDue(segments: RemoteSegments): boolean {

@@ -17,6 +17,7 @@ const TASKS = {
   retention: { action: 'apply retention.ms to', consequence: 'Local segments are kept' },
   delete: { action: 'delete the remote segments of', consequence: 'The deletion will be retried' },
   restore: { action: 'restore the remote state of', consequence: 'The replica stays out of the ISR' },
+  recover: { action: 'recover the remote records of', consequence: 'The partition serves no requests' },
 } as const;
 
 export type Task = keyof typeof TASKS;

@@ -29,6 +29,14 @@ import type { MetadataTopic } from './metadata-topic.ts';
 import { ClusterError } from './problems.ts';
 import type { UploadRemains } from './upload-remains.ts';
 
+/** Kafka defines and replays this state of a partition, but does not write it. */
+const DELETE_PARTITION_MARKED = 0;
+
+interface EventOrigin {
+  readonly brokerId: number;
+  readonly eventTimestampMs: number;
+}
+
 /** The replay of one partition of the topic. */
 interface Replay {
   nextOffset: number;
@@ -36,6 +44,8 @@ interface Replay {
 }
 
 export class RemoteMetadata {
+  /** The topics whose deletion a broker has recorded. */
+  readonly deletedTopics = new Set<Uuid>();
   readonly #services: TieredServices;
   readonly #topic: MetadataTopic;
   readonly #remains: UploadRemains;
@@ -85,17 +95,25 @@ export class RemoteMetadata {
   async write(segments: readonly RemoteSegment[], state: number): Promise<void> {
     const [first] = segments;
     if (first === undefined) return;
+    await this.#append(first.owner, (origin) => segments.map((segment) => eventOf(segment, state, origin)));
+  }
+
+  /** Records that the partition's topic has been deleted. */
+  markDeleted(owner: TopicIdPartition): Promise<void> {
+    const topicIdPartition = { name: owner.topic, id: owner.topicId, partition: owner.partition };
+    const marked = { topicIdPartition, remotePartitionDeleteState: DELETE_PARTITION_MARKED };
+    return this.#append(owner, (origin) => [{ type: 'partitionDelete', value: { ...origin, ...marked } }]);
+  }
+
+  async #append(owner: TopicIdPartition, eventsFrom: (origin: EventOrigin) => RemoteLogEvent[]): Promise<void> {
     const topic = await this.#topic.created();
-    const index = indexOf(topic, first.owner);
+    const index = indexOf(topic, owner);
     const { nodeId, runtime } = this.#services;
     const timestamp = runtime.clock.nowMs();
-    const records = segments.map((segment) => ({
-      key: null,
-      value: encodeRemoteLogEvent(eventOf(segment, state, { brokerId: nodeId, eventTimestampMs: timestamp })),
-      timestamp,
-    }));
+    const events = eventsFrom({ brokerId: nodeId, eventTimestampMs: timestamp });
+    const records = events.map((event) => ({ key: null, value: encodeRemoteLogEvent(event), timestamp }));
     const offset = await this.#topic.append(topic, index, buildBatch(records));
-    await this.sync(first.owner);
+    await this.sync(owner);
     if (this.#replayOf(index).nextOffset > offset) return;
     throw new ClusterError(
       ErrorCode.OFFSET_NOT_AVAILABLE,
@@ -164,9 +182,11 @@ export class RemoteMetadata {
     }
   }
 
-  /** Kafka defines records for the deletion of a whole partition, but neither writes nor needs them. */
   #replayEvent({ type, value }: RemoteLogEvent): void {
-    if (type === 'partitionDelete') return;
+    if (type === 'partitionDelete') {
+      this.deletedTopics.add(value.topicIdPartition.id);
+      return;
+    }
     const { id, topicIdPartition } = value.remoteLogSegmentId;
     const owner = { topic: topicIdPartition.name, topicId: topicIdPartition.id, partition: topicIdPartition.partition };
     const segments = this.segmentsOf(owner);
@@ -204,11 +224,7 @@ function indexOf({ partitions }: TopicImage, { topicId, partition }: TopicIdPart
   return metadataPartitionOf(topicId, partition, partitions.length);
 }
 
-function eventOf(
-  segment: RemoteSegment,
-  state: number,
-  origin: { readonly brokerId: number; readonly eventTimestampMs: number },
-): RemoteLogEvent {
+function eventOf(segment: RemoteSegment, state: number, origin: EventOrigin): RemoteLogEvent {
   const { topic, topicId, partition } = segment.owner;
   const update = {
     ...origin,

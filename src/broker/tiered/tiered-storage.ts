@@ -2,6 +2,7 @@
 
 import { getOrCreate } from '../../base/maps.ts';
 import { REMOTE_READ_CACHE } from '../../config/keys/kts-keys.ts';
+import type { MetadataDelta } from '../../metadata/delta.ts';
 import type { ObjectStore } from '../../object-store/object-store.ts';
 import { REMOTE_LOG_METADATA_TOPIC } from '../../protocol/records/remote-log-events.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
@@ -17,6 +18,7 @@ import { BrokerRequests, type BrokerRequestsOptions } from '../broker-requests.t
 import type { Partition } from '../partition/partition.ts';
 import type { RemoteTier, RestoredFollower } from '../partition/remote-tier.ts';
 import type { TieredContext, TieredServices } from './context.ts';
+import { LeaderRecovery } from './leader-recovery.ts';
 import { MetadataTopic, REPLICATION_FACTOR } from './metadata-topic.ts';
 import { type AllocateProducerIds, OrphanCleanup } from './orphan-cleanup.ts';
 import { Problems } from './problems.ts';
@@ -31,6 +33,7 @@ import { UploadRemains } from './upload-remains.ts';
 export interface TieredHost extends Pick<BrokerRequestsOptions, 'security' | 'endpointOf'> {
   readonly services: TieredServices;
   readonly allocateProducerIds: AllocateProducerIds;
+  readonly removedTopics: TieredContext['removedTopics'];
   readonly onBug: (cause: unknown) => void;
 }
 
@@ -80,6 +83,7 @@ export class TieredStorage implements RemoteTier {
       requests,
       isStopped,
       remains,
+      removedTopics: options.removedTopics,
       checkStore: () => this.#checks.run(),
       checkpoint: (directory) => this.#checkpoint(directory),
       files: new RemoteFiles(store, runtime, services.config[REMOTE_READ_CACHE]),
@@ -138,6 +142,20 @@ export class TieredStorage implements RemoteTier {
 
   restore(partition: Partition, follower: RestoredFollower): Promise<boolean> {
     return this.#tiered(partition).restore(follower);
+  }
+
+  recoverLeader(partition: Partition, isUnclean: boolean, lead: () => void): boolean {
+    // The controller takes the only replica for complete, even if the partition's directory is gone.
+    const mayBeReplaced = partition.leaderEpoch > 0 && partition.isr.length === 1 && partition.log.logEndOffset === 0;
+    if (!isUnclean && !mayBeReplaced) return false;
+    new LeaderRecovery(this.#tiered(partition), isUnclean).run(lead).catch(this.#options.onBug);
+    return true;
+  }
+
+  /** Records deletions without waiting for the timer, because a restart may forget them. */
+  onMetadataUpdate({ deletedTopics }: MetadataDelta): void {
+    const isTiered = deletedTopics.keys().some((id) => this.context.removedTopics.has(id));
+    if (isTiered && !this.#isStopped) this.#orphans.recordDeletions().catch(this.#options.onBug);
   }
 
   #tiered(partition: Partition): TieredPartition {

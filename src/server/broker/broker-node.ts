@@ -176,6 +176,7 @@ export class BrokerNode {
         security: options.security,
         endpointOf: (brokerId) => this.#endpointOf(brokerId),
         allocateProducerIds: () => this.#allocateProducerIds(),
+        removedTopics: options.quorum.loader.removedTieredTopics,
         onBug: options.onFatal,
       }) ?? null;
     this.#metadataPublisher = this.#makeMetadataPublisher(replicas);
@@ -284,6 +285,7 @@ export class BrokerNode {
     await lifecycle.unfence();
     deferred.start();
     this.#tiered?.start();
+    if (this.#tiered !== null) loader.addPublisher(this.#tiered);
     // A broker in controlled shutdown is released once all others have applied that change, so report it immediately
     // instead of with the next heartbeat.
     loader.addPublisher({

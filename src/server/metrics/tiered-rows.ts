@@ -43,7 +43,7 @@ const sum = (sizes: readonly number[]): number => sizes.reduce((total, size) => 
 export const TIERED_ROWS: readonly Metric<TieredBroker>[] = [
   gauge(
     'kts_remote_storage_failing{task}',
-    'Partitions for which a task of tiered storage is failing: metadata, copy, verify, read, retention, delete or restore. The task check is 1 while the store fails the check at start. The log has the reason.',
+    'Partitions for which a task of tiered storage is failing: metadata, copy, verify, read, retention, delete, restore or recover. The task check is 1 while the store fails the check at start. The log has the reason.',
     ({ tiered }) => tiered.context.problems.counts(),
   ),
   gauge(

@@ -100,13 +100,10 @@ export function planLogStart(log: TieredLog, remote: RemoteSegments, nowMs: numb
 /** Returns the segments whose objects can be deleted. */
 export function planDeletions(log: TieredLog, remote: RemoteSegments): RemoteSegment[] {
   const { logStartOffset, leaderEpochCache: epochs } = log;
-  // Without the epoch of the log start offset, old segments could be mistaken for the remains of an unclean election.
-  const firstEpoch = epochs.epochFor(logStartOffset);
-  const lastEpochOf = (segment: RemoteSegment): number => segment.epochs.at(-1)?.epoch ?? firstEpoch;
   // A deposed leader cannot judge its successor's segments.
-  const isKnown = (segment: RemoteSegment): boolean => lastEpochOf(segment) <= epochs.latestEpoch;
-  const isObsolete = (segment: RemoteSegment): boolean =>
-    isKnown(segment) && (segment.endOffset < logStartOffset || lastEpochOf(segment) < firstEpoch);
+  const isKnown = (segment: RemoteSegment): boolean => (segment.epochs.at(-1)?.epoch ?? -1) <= epochs.latestEpoch;
+  // Kafka also deletes the segments before the log's first epoch, but those may be the only copy of what a disk has lost.
+  const isObsolete = (segment: RemoteSegment): boolean => isKnown(segment) && segment.endOffset < logStartOffset;
   // A previous leader may still finish its upload, and a replica may rely on it. So it must have been replaced first.
   const isReplaced = (segment: RemoteSegment): boolean => {
     const { startOffset, endOffset } = segment;

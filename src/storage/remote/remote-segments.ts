@@ -42,6 +42,11 @@ export function epochAt({ epochs }: RemoteSegment, offset: number): number {
   return epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? UNDEFINED_EPOCH;
 }
 
+/** Orders segments by their last records, oldest first. After an unclean election, a newer record may have a lower offset. */
+export function compareEnds(a: RemoteSegment, b: RemoteSegment): number {
+  return epochAt(a, a.endOffset) - epochAt(b, b.endOffset) || a.endOffset - b.endOffset;
+}
+
 /** Reports whether the segment's records up to `offset` are those of the log with these epochs. */
 function matchesAt(segment: RemoteSegment, epochs: Epochs, offset: number): boolean {
   const epoch = epochs.epochFor(offset);

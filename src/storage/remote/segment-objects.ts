@@ -36,7 +36,10 @@ export function partitionPrefix({ topic, topicId, partition }: TopicIdPartition)
   return `${topic}-${topicId}/${partition}/`;
 }
 
-export function objectKey({ owner, startOffset, id }: RemoteSegment, suffix: string): string {
+/** What the keys of a segment's objects reveal. */
+export type SegmentName = Pick<RemoteSegment, 'owner' | 'startOffset' | 'id'>;
+
+export function objectKey({ owner, startOffset, id }: SegmentName, suffix: string): string {
   return `${partitionPrefix(owner)}${offsetName(startOffset)}-${id}${suffix}`;
 }
 
@@ -109,8 +112,16 @@ export function corruptObject(store: ObjectStore, key: string, problem: string):
 }
 
 export async function readManifestAt(store: ObjectStore, key: string): Promise<Manifest> {
+  return parseManifest(store, key, await readManifestJson(store, key));
+}
+
+export async function readManifestJson(store: ObjectStore, key: string): Promise<Record<string, unknown>> {
   const manifest = tryJson((await store.get(key, MAX_MANIFEST_BYTES)).toString());
   if (!isObject(manifest)) throw corruptObject(store, key, 'it is not a JSON object');
+  return manifest;
+}
+
+export function parseManifest(store: ObjectStore, key: string, manifest: Record<string, unknown>): Manifest {
   const unreadable = unreadableFeature(manifest);
   if (unreadable !== null) throw new UnreadableSegmentError(`${key} in ${store.location} ${unreadable}`);
   const { chunkIndex, segmentIndexes } = manifest;

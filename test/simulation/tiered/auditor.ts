@@ -59,6 +59,13 @@ export class Auditor implements Observer {
     return this.#topics.has(topicId);
   }
 
+  /** The objects of a deleted topic stay if every broker has missed the deletion, or was killed before recording it. */
+  isDeletionForgotten(history: History): boolean {
+    const knows = ({ context }: TieredStorage) =>
+      context.removedTopics.has(history.topicId) || context.metadata.deletedTopics.has(history.topicId);
+    return !this.exists(history) && !this.#storages.values().some(([, storage]) => knows(storage));
+  }
+
   historyOfKey(key: string): History | undefined {
     return this.#histories.get(key.slice(0, key.lastIndexOf('/') + 1));
   }
@@ -123,7 +130,7 @@ export class Auditor implements Observer {
     }
     // A broker whose metadata lags keeps offloading, and applies the change after the topic was enabled again.
     if (!log.config.isTiered && history.wasDisabled) history.allowUploaded();
-    // An empty replica that is elected uncleanly deletes the remote segments, which any other leader notices.
+    // A leader that could not compare its log with the remote segments may have started another history.
     if (history.hadUncleanElection) history.allowUploaded();
     if (log.logStartOffset > history.allowedStart) {
       if (!this.#hasExpired(history, log)) {
@@ -212,23 +219,16 @@ export class Auditor implements Observer {
     this.#allowIfDisabled(history);
   }
 
-  /** As in Kafka, a leader from an unclean election deletes the segments that precede its earliest epoch. */
-  #precedesLeader(history: History, epoch: number): boolean {
-    const startsLater = ({ partition: { isLeader, log } }: HostedReplica) =>
-      isLeader && log.leaderEpochCache.epochFor(log.logStartOffset) > epoch;
-    return history.hadUncleanElection && this.replicasOf(history).some(startsLater);
-  }
-
   #checkCopies(history: History, log: UnifiedLog): void {
     const { localStartOffset } = log;
     if (localStartOffset <= history.allowedStart) return;
     const isComplete = (copy: string) => SUFFIXES.every((suffix) => this.#bucket.objects.has(copy + suffix));
     let complete = '';
-    for (const { baseOffset, nextOffset, epoch, copies } of history.pathOf(log)) {
+    for (const { baseOffset, nextOffset, copies } of history.pathOf(log)) {
       if (baseOffset >= localStartOffset) return;
       if (nextOffset <= history.allowedStart || copies.has(complete)) continue;
       complete = copies.values().find(isComplete) ?? '';
-      if (complete !== '' || this.#precedesLeader(history, epoch)) continue;
+      if (complete !== '') continue;
       this.#world.fail(
         `a replica of ${log.name} has deleted offset ${baseOffset} locally, and it has no complete copy`,
       );

@@ -79,9 +79,12 @@ export function garbage(auditor: Auditor, bucket: MemoryBucket): string | null {
       needed.add(objectKey(segment, ''));
     }
   }
-  for (const { key } of bucket.uploads) return `an unfinished upload of ${key} remains`;
+  const forgotten = auditor.histories.filter((one) => auditor.isDeletionForgotten(one));
+  const isKept = (key: string) => forgotten.some((one) => one === auditor.historyOfKey(key));
+  for (const { key } of bucket.uploads) if (!isKept(key)) return `an unfinished upload of ${key} remains`;
   // A node that is killed while it checks the store leaves its probe of a few bytes, which belongs to no partition.
-  const isGarbage = (key: string) => key.includes('/') && !needed.has(key.slice(0, key.lastIndexOf('.')));
+  const isGarbage = (key: string) =>
+    key.includes('/') && !isKept(key) && !needed.has(key.slice(0, key.lastIndexOf('.')));
   const key = bucket.objects.keys().find(isGarbage);
   return key === undefined ? null : `the object ${key} remains`;
 }

@@ -132,11 +132,11 @@ describe('the leader', () => {
     expect(planDeletions(logWith(), segments)).toEqual([replaced]);
   });
 
-  it('deletes the segments before its start, and those before its first epoch', () => {
-    const [first, second, third] = segments.finished;
+  it('deletes the segments before its start, but not those before its first epoch', () => {
+    const [first] = segments.finished;
     expect(planDeletions(logWith({}, { logStartOffset: 19 }), segments)).toEqual([first]);
     const elected = { logStartOffset: 15, leaderEpochCache: epochsOf({ 1: 15 }) };
-    expect(planDeletions(logWith({}, elected), segments)).toEqual([first, second, third]);
+    expect(planDeletions(logWith({}, elected), segments)).toEqual([first]);
   });
 
   it("deletes none of its successor's segments after it was deposed", () => {

@@ -1,0 +1,122 @@
+/** Remote segments outlive the loss of a broker's disk, and of the controller's latest metadata. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import type { Client } from '../../../src/entry/client.ts';
+import { readRange } from '../../../src/mirror/read-range.ts';
+import { type Member, TestCluster } from '../../server/cluster-harness.ts';
+import { offloaded, offsetAt, QUICK_TASKS, TIERED, WAIT } from './tiered-home.ts';
+
+let cluster: TestCluster;
+let client: Client;
+let broker: Member;
+
+const store = () => path.join(cluster.root, 'store');
+const start = (member: Member) => member.start({ 'kts.remote.storage.url': store() });
+const segments = (topic = 't') => fs.globSync(`${topic}-*/0/*.log`, { cwd: store() }).sort();
+const on = (member: Member, name = '') => path.join(member.logDirs[0] as string, name);
+const remove = (folder: string) => fs.rmSync(folder, { recursive: true });
+
+/** Returns a function that puts the copy back. */
+function copyOf(folder: string): () => void {
+  const copy = fs.mkdtempSync(path.join(cluster.root, 'copy'));
+  fs.cpSync(folder, copy, { recursive: true });
+  return () => {
+    remove(folder);
+    fs.renameSync(copy, folder);
+  };
+}
+
+async function whileStopped<Result>(members: Member[], work: () => Result): Promise<Result> {
+  for (const member of members) await member.stop();
+  const result = work();
+  await Promise.all(members.map(start));
+  return result;
+}
+
+async function append(value: string, topic = 't'): Promise<void> {
+  await client.producer().send({ topic, value });
+  await offloaded(client, topic);
+}
+
+async function records(): Promise<string[]> {
+  const read = readRange(client.admin.cluster, { topic: 't', partition: 0 }, 0, await offsetAt(client, -1));
+  return (await Array.fromAsync(read)).flat().map(({ offset, value }) => `${offset}:${value}`);
+}
+
+function replaceDisk(): void {
+  remove(on(broker));
+  broker.format();
+}
+
+beforeEach(async () => {
+  const single = { 'transaction.state.log.replication.factor': '1', 'transaction.state.log.min.isr': '1' };
+  cluster = await TestCluster.of({ 1: ['controller'], 2: ['broker'] }, { ...QUICK_TASKS, ...single });
+  broker = cluster.member(2);
+  await Promise.all(cluster.members.map(start));
+  client = cluster.client();
+  await client.createTopics([{ name: 't', assignment: [[2]], configs: TIERED }]);
+  await append('a');
+});
+afterEach(() => cluster.remove());
+
+it.each([
+  ['a new disk, without the remote log metadata', async () => replaceDisk],
+  ["a disk without the partition's directory", async () => () => remove(on(broker, 't-0'))],
+  ['an old copy of its disk', () => whileStopped([broker], () => copyOf(on(broker)))],
+])('continues after the remote records on %s', async (_, prepare) => {
+  const damage = await prepare();
+  await append('b');
+  await whileStopped([broker], damage);
+  await append('c');
+  expect(await records()).toEqual(['0:a', '1:b', '2:c']);
+  expect(broker.said(/WARN.*It continues after them, at offset 2/)).toBe(true);
+});
+
+it('continues after the remote records on an old copy that has the start of a segment', async () => {
+  await client.alterTopicConfigs('t', { 'local.retention.ms': '3600000' });
+  await client.producer().send({ topic: 't', value: 'b' });
+  const rollBack = await whileStopped([broker], () => copyOf(on(broker)));
+  await client.producer().send({ topic: 't', value: 'c' });
+  await client.alterTopicConfigs('t', TIERED);
+  await offloaded(client);
+  await whileStopped([broker], rollBack);
+  await append('d');
+  expect(await records()).toEqual(['0:a', '1:b', '2:c', '3:d']);
+});
+
+it('does not reuse the offsets of remote segments that have been deleted', async () => {
+  await client.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 1 }]);
+  await vi.waitFor(() => expect(segments()).toEqual([]), WAIT);
+  await whileStopped([broker], () => remove(on(broker, 't-0')));
+  await append('b');
+  expect(await records()).toEqual(['1:b']);
+});
+
+it('aborts a transaction whose marker was not uploaded', async () => {
+  await client.producer({ transactionalId: 'x' }).transaction(async (transaction) => {
+    await transaction.send({ topic: 't', value: 'undecided' });
+    await vi.waitFor(() => fs.statSync(on(broker, 't-0/00000000000000000002.log')), WAIT);
+  });
+  await vi.waitFor(() => expect(segments()).toHaveLength(3), WAIT);
+  await whileStopped([broker], () => {
+    replaceDisk();
+    for (const file of fs.globSync(`${store()}/t-*/0/00000000000000000002-*`)) remove(file);
+  });
+  await append('b');
+  expect(await records()).toEqual(['0:a', '3:b']);
+});
+
+it('keeps the segments of topics and configs that an old copy of the controller lacks', async () => {
+  const both = [broker, cluster.member(1)];
+  await client.createTopics([{ name: 'enabled', assignment: [[2]] }]);
+  const rollBack = await whileStopped(both, () => both.map((member) => copyOf(on(member, '__cluster_metadata-0'))));
+  await client.createTopics([{ name: 'created', assignment: [[2]], configs: TIERED }]);
+  await client.alterTopicConfigs('enabled', TIERED);
+  for (const topic of ['created', 'enabled']) await append('x', topic);
+  await whileStopped(both, () => rollBack.map((one) => one()));
+  for (const topic of ['created', 'enabled']) {
+    await vi.waitFor(() => expect(broker.said(new RegExp(`WARN.*Keeping ${topic}-`))).toBe(true), WAIT);
+    expect(segments(topic)).toHaveLength(1);
+  }
+});
