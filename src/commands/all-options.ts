@@ -62,6 +62,7 @@ import { streamsApplicationResetTable } from './streams-application-reset/option
 import { streamsGroupsTable } from './streams-groups/options.ts';
 import { tailTable } from './tail/options.ts';
 import { tailSourceTable } from './tail-source/options.ts';
+import { tieredTable } from './tiered/options.ts';
 import { topTable } from './top/options.ts';
 import { topicsTable } from './topics/options.ts';
 import { transactionsTable } from './transactions/options.ts';
@@ -89,6 +90,7 @@ export const ALL_TABLES: readonly ToolTable[] = [
   mirrorTable,
   backupTable,
   restoreTable,
+  tieredTable,
   importTable,
   tailSourceTable,
   flumeNgTable,

@@ -5,7 +5,7 @@ import type { CommandContext } from '../console/command.ts';
 const WITHOUT_STRICT_MODE: ReadonlySet<string | undefined> = new Set([
   ...['tail', 'grep', 'sql', 'copy', 'export', 'import', 'generate', 'tail-source', 'top', 'lag', 'apply', 'schemas'],
   ...['ui', 'ui-access', 'certificates', 'ready', 'profile', 'completion', 'shims', 'balance', 'chaos', 'mirror'],
-  ...['backup', 'restore', 'connectors'],
+  ...['backup', 'restore', 'tiered', 'connectors'],
 ]);
 
 export function modeOf(command: string | undefined, env: CommandContext['env']): CommandContext['mode'] {

@@ -17,6 +17,7 @@ export const COMMANDS: Readonly<Record<string, Load>> = {
   mirror: () => import('./mirror/command.ts'),
   'mirror-maker': () => import('./mirror-maker/command.ts'),
   backup: () => import('./backup/command.ts'),
+  tiered: () => import('./tiered/command.ts'),
   restore: () => import('./restore/command.ts'),
   chaos: () => import('./chaos/command.ts'),
   'tail-source': () => import('./tail-source/command.ts'),

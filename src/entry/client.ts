@@ -245,6 +245,13 @@ export {
   translateMirrorOffsets,
   verifyMirror,
 } from '../mirror/functions.ts';
+export { listTieredTopics, restoreTieredTopics } from '../mirror/tiered/functions.ts';
+export type {
+  RestoredTieredPartition,
+  StoredTieredTopic,
+  TieredRestoreOptions,
+  TieredRestoreResult,
+} from '../mirror/tiered/types.ts';
 export { AuthenticationError } from '../protocol/authentication-error.ts';
 export { ErrorCode } from '../protocol/error-codes.ts';
 export { KafkaError } from '../protocol/kafka-error.ts';

@@ -137,7 +137,7 @@ const ARGUMENTS: Readonly<Record<string, string>> = {
   ...each('--to-bootstrap-server target:9092', 'mirror run', 'mirror status', 'mirror verify'),
   sql: 'select*from(t)',
   apply: '--export',
-  ...each('backups', 'backup create', 'restore'),
+  ...each('backups', 'backup create', 'restore', 'tiered restore'),
 };
 const NOT_RUN = {
   ...NO_CLIENT,

@@ -29,7 +29,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   client: [...SPEAKING],
   schemas: SPEAKING,
   admin: [...SPEAKING, 'client', 'schemas'],
-  mirror: [...SPEAKING, 'client', 'admin', 'schemas', 'object-store'],
+  mirror: [...SPEAKING, 'client', 'admin', 'schemas', 'object-store', 'storage'],
   sources: [...SPEAKING, 'http', 'client', 'admin'],
   registry: [...SPEAKING, 'http', 'client', 'admin', 'schemas'],
   connect: [...SPEAKING, 'http', 'client', 'admin', 'schemas', 'sources'],

@@ -50,6 +50,7 @@ export const OVERVIEW: Readonly<Record<string, Readonly<Record<string, string>>>
     mirror: 'replicate topics and offsets to another cluster',
     backup: 'back up a cluster to a directory or S3',
     restore: 'restore topics and group offsets from a backup',
+    tiered: 'restore topics from the bucket of tiered storage',
   },
   'Schemas and connectors': {
     schemas: 'manage the schemas in a schema registry',
