@@ -206,7 +206,7 @@ export class LeaderRecovery {
     context.logger.warn(
       `The log of ${partition.name} ended at offset ${logEndOffset} and lacked records that are in remote storage. It continues after them, at offset ${state.localStartOffset}; records that had not been uploaded are lost`,
     );
-    this.#abortOpenTransactions(state.snapshot);
+    this.#abortOpenTransactions(Buffer.from(state.snapshot));
   }
 
   /** Without its indexes, a segment still has readable records. `restoreEpochs` then adds the earlier epochs. */

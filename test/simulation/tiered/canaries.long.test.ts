@@ -83,7 +83,7 @@ const CANARIES: readonly Omit<Canary, 'tiered'>[] = [
   },
   {
     name: 'a broker that leaves the remains of its failed uploads',
-    firstSeed: 15,
+    firstSeed: 23,
     shape: 'one',
     says: /(the object|an unfinished upload of) .* remains/,
     plant: () => replace(UploadRemains.prototype, 'run', { value: async () => {} }),
