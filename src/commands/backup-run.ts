@@ -41,7 +41,7 @@ export async function runWithCluster<Result extends { readonly missing: readonly
 ): Promise<Result> {
   const { context, options } = host;
   const given = { directory: directoryOf(options), ...selectionOf(options), acls: options.has('acls') };
-  const cluster = await connectAdmin(context, options, 'missing --bootstrap-server', { clientId });
+  const cluster = await connectAdmin(context, options, 'missing --bootstrap-server', {}, clientId);
   const stop = new AbortController();
   const release = context.onStop((reason) => stop.abort(reason));
   let records = 0;

@@ -9,7 +9,7 @@ import { durationOption } from '../../console/parser/duration-option.ts';
 import { countText } from '../../console/show/quantity.ts';
 import type { Column, Shown } from '../../console/show/shown.ts';
 import { listBackupsIn, pruneBackupsIn } from '../../mirror/backup/inspect.ts';
-import type { BackupSummary, ListedBackup } from '../../mirror/backup/types.ts';
+import type { BackupSummary, ListedBackup, PruneOptions } from '../../mirror/backup/types.ts';
 import { directoryOf, report, runWithCluster } from '../backup-run.ts';
 import { backupTable } from './options.ts';
 
@@ -92,10 +92,15 @@ export default class BackupCommand extends Command<Result> {
     const [directory, keep, dryRun] = [directoryOf(options), options.integer('keep'), options.has('dry-run')];
     if (keep === undefined)
       throw usageError('missing --keep', 'add the number of full backups to keep, such as --keep 4');
-    const result = await pruneBackupsIn(context.runtime, { directory, keep, dryRun });
+    const allowLoss = options.value('allow-loss')?.split(',') as PruneOptions['allowLoss'];
+    const result = await pruneBackupsIn(context.runtime, { directory, keep, allowLoss, dryRun });
     const { removed, kept, bytes, warnings } = result;
     for (const line of warnings) report(this, `warning: ${line}`);
-    const ids = removed.length === 1 ? `backup ${removed[0]}` : `backups ${removed[0]} to ${removed.at(-1)}`;
+    const ends = removed.filter((id, at) => removed[at + 1] !== id + 1);
+    const ranges = removed
+      .filter((id, at) => removed[at - 1] !== id - 1)
+      .map((id, at) => (id === ends[at] ? id : `${id} to ${ends[at]}`));
+    const ids = `${removed.length === 1 ? 'backup' : 'backups'} ${ranges.join(', ')}`;
     const what = removed.length === 0 ? 'nothing' : `${ids} (${sizeText(bytes)})`;
     const rest = counted(kept.length, 'backup');
     const line = dryRun ? `Would remove ${what}, and keep ${rest}.` : `Removed ${what}, and kept ${rest}.`;

@@ -34,7 +34,7 @@ export const backupTable = tool({
   subcommands: [
     subcommand('create', 'add a backup with the records since the previous one', [
       ...SELECTION,
-      flag('--acls', 'also back up the ACLs of topics, groups and transactional ids', { ktsOnly }),
+      flag('--acls', 'also back up the ACLs', { ktsOnly }),
       { ...SCHEMA_REGISTRY, help: 'also back up the schemas of this registry' },
       flag('--full', 'read all records again, so that the backup needs no earlier one', { ktsOnly }),
       value('--full-every', 'DURATION', 'make a full backup if the last one is this old, such as 7d', { ktsOnly }),
@@ -46,6 +46,12 @@ export const backupTable = tool({
     subcommand('verify', 'compare every file with its checksums', [OUTPUT]),
     subcommand('prune', 'remove old backups, after verifying those that are kept', [
       value('--keep', 'N', 'the number of full backups to keep, each with its increments', { ktsOnly, type: 'int32' }),
+      value(
+        '--allow-loss',
+        'KINDS',
+        'also remove the last copies of topics, groups, acls, schemas or settings; separated by commas',
+        { ktsOnly },
+      ),
       DRY_RUN,
       SUMMARY_OUTPUT,
     ]),

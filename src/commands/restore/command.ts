@@ -22,6 +22,7 @@ export default class Restore extends Command<RestoreResult> {
       configs: Object.fromEntries(this.#pairs('config', 'KEY=VALUE')),
       ...{ replicationFactor: options.integer('replication-factor'), includeDeleted: options.has('include-deleted') },
       ...{ resume: options.has('resume'), overwriteOffsets: options.has('overwrite-offsets') },
+      ...{ clusterSettings: options.has('cluster-settings'), skipCorrupt: options.has('skip-corrupt') },
       dryRun: options.has('dry-run'),
     };
     return runWithCluster(this, 'kts-restore', async (cluster, shared) => {
@@ -48,12 +49,13 @@ export default class Restore extends Command<RestoreResult> {
     throw usageError(`invalid --until '${text}'`, `use an age such as 2h, or a time: ${DATE_TIME_FORMS}`);
   }
 
-  render({ backup, atMs, topics, resumedRecords, groups, acls, schemas, missing }: RestoreResult): void {
+  render({ backup, atMs, topics, resumedRecords, groups, acls, settings, schemas, missing }: RestoreResult): void {
     const { options } = this;
     const parts = [
       counted(topics.length, 'topic'),
       counted(groups.length, 'group'),
       ...(options.has('acls') ? [counted(acls, 'ACL')] : []),
+      ...(options.has('cluster-settings') ? [counted(settings, 'setting')] : []),
       ...(options.has('schema-registry') ? [counted(schemas, 'schema version')] : []),
     ];
     const verb = options.has('dry-run') ? 'Would restore' : 'Restored';

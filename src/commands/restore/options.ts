@@ -26,13 +26,16 @@ export const restoreTable = tool({
   },
   options: [
     value('--backup', 'ID', 'the backup to restore (default: the newest)', { ktsOnly, type: 'int32' }),
-    value('--until', 'TIME', 'end each partition before its first record after this time, or an age such as 2h', {
+    value('--until', 'TIME', 'restore the records and group offsets of this time, or of an age such as 2h', {
       ktsOnly,
     }),
     ...SELECTION,
     value('--rename', 'OLD=NEW', 'restore a topic under another name; may be repeated', { ktsOnly, many: true }),
     value('--prefix', 'TEXT', 'put this before the names of the topics that --rename does not name', { ktsOnly }),
     flag('--acls', 'also restore the ACLs', { ktsOnly }),
+    flag('--cluster-settings', 'also restore quotas, group configs, broker defaults and, with --acls, cluster ACLs', {
+      ktsOnly,
+    }),
     { ...SCHEMA_REGISTRY, help: 'also restore the schemas, with their ids, into this registry' },
     value('--config', 'KEY=VALUE', "a config for the topics, instead of the backup's value; may be repeated", {
       ktsOnly,
@@ -45,6 +48,7 @@ export const restoreTable = tool({
     flag('--include-deleted', 'also restore the records that the cluster had deleted since the last full backup', {
       ktsOnly,
     }),
+    flag('--skip-corrupt', 'restore what is intact of a corrupt backup, and list what is missing', { ktsOnly }),
     flag('--resume', 'continue in existing topics that are empty or have the first records of this restore', {
       ktsOnly,
     }),

@@ -105,11 +105,13 @@ export async function connectAdmin(
   options: ParsedOptions,
   strictMissing?: string,
   settings: Partial<ClientSettings> = {},
+  defaultClientId?: string,
 ): Promise<ClusterClient> {
   const bootstrap = await bootstrapOf(context, options, strictMissing);
   const properties = await clientProperties(context, options.value('command-config'));
   const checked = await checkProperties(context, 'admin', properties);
-  return connect(context, { bootstrap, clientId: ADMIN_CLIENT_ID, checked, settings });
+  const named = defaultClientId !== undefined && !properties.has('client.id') && { clientId: defaultClientId };
+  return connect(context, { bootstrap, clientId: ADMIN_CLIENT_ID, checked, settings: { ...named, ...settings } });
 }
 
 /** Checks a consumer's properties and converts them to settings. The converter is loaded only if there are any. */

@@ -2,9 +2,9 @@
 
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
-import { named } from './run.ts';
+import { avoidableGaps, Inventory, type Item, itemsText, NOUNS } from './last-copies.ts';
 import type { BackupStore } from './store/backup-store.ts';
-import { CorruptBackupError, isFileError } from './store/errors.ts';
+import { isCorruption } from './store/errors.ts';
 import { type Manifest, missingIn, type SealedManifest } from './store/manifest.ts';
 import { withBackups } from './store/open.ts';
 import type { BackupListing, BackupSummary, ListedBackup, PruneOptions, PruneResult } from './types.ts';
@@ -18,13 +18,13 @@ export function summaryOf(store: BackupStore, manifest: Manifest): BackupSummary
   };
 }
 
-/** Returns why a step has found a backup unusable. A lack of permission says nothing about the backup. */
+/** Returns why a step has found a backup unusable. */
 async function faultOf(step: () => Promise<unknown>): Promise<string | undefined> {
   try {
     await step();
     return undefined;
   } catch (error) {
-    if (error instanceof CorruptBackupError || (isFileError(error) && error.code === 'EIO')) return error.message;
+    if (isCorruption(error)) return error.message;
     throw error;
   }
 }
@@ -79,10 +79,38 @@ async function list(store: BackupStore, isThorough: boolean): Promise<BackupList
   return { backups, faults: [...faults, ...backups.flatMap(({ fault }) => fault ?? [])] };
 }
 
-/** No other backup could have read the records that had been deleted, or those behind an open transaction. */
-function hasAllReadable({ gaps, omissions }: Manifest): boolean {
-  const isUnreadable = gaps.map(({ reason }) => reason === 'records-deleted' || reason === 'open-transaction');
-  return omissions.length === 0 && isUnreadable.every(Boolean);
+function hasAllReadable(manifest: Manifest): boolean {
+  return manifest.omissions.length === 0 && avoidableGaps(manifest).length === 0;
+}
+
+interface Chain {
+  readonly full: number;
+  /** The backups whose manifests can be read, and the others whose records may still be intact. */
+  readonly ids: readonly number[];
+  readonly unreadable: readonly number[];
+  readonly items: ReadonlyMap<string, Item>;
+  /** Reads all records, once, and returns the first backup that has a fault. */
+  firstFault(): Promise<ListedBackup | undefined>;
+}
+
+/** The newest chain comes first. */
+async function chainsOf(store: BackupStore, backups: readonly ListedBackup[]): Promise<Chain[]> {
+  const inventory = new Inventory(store);
+  const chains: Chain[] = [];
+  for (const [full, members] of Map.groupBy(backups, ({ summary }) => summary?.full)) {
+    if (full === undefined) continue;
+    const ids = members.map(({ id }) => id);
+    const unreadable = backups.flatMap(({ id, summary }) =>
+      !summary && id >= full && id < (ids.at(-1) ?? 0) ? id : [],
+    );
+    let examined: ListedBackup[] | undefined;
+    const firstFault = async () => {
+      examined ??= await examine(store, ids, true);
+      return examined.find(({ fault }) => fault !== null);
+    };
+    chains.unshift({ full, ids, unreadable, items: await inventory.of(ids), firstFault });
+  }
+  return chains;
 }
 
 async function hasCompleteMember(store: BackupStore, ids: readonly number[]): Promise<boolean> {
@@ -93,16 +121,13 @@ async function hasCompleteMember(store: BackupStore, ids: readonly number[]): Pr
 /** Returns the first backup of the oldest chain to keep. Only chains that pass verification and are complete count. */
 async function findOldestKept(
   store: BackupStore,
-  backups: readonly ListedBackup[],
+  chains: readonly Chain[],
   keep: number,
   warnings: string[],
 ): Promise<number> {
-  const chains = [...Map.groupBy(backups, ({ summary }) => summary?.full)].reverse();
   let counted = 0;
-  for (const [full, members] of chains) {
-    if (full === undefined) continue;
-    const ids = members.map(({ id }) => id);
-    const fault = (await examine(store, ids, true)).find((one) => one.fault !== null)?.fault;
+  for (const { full, ids, firstFault } of chains) {
+    const fault = (await firstFault())?.fault;
     const reason = fault ?? ((await hasCompleteMember(store, ids)) ? null : 'it is incomplete');
     if (reason !== null) warnings.push(`the full backup ${full} does not count towards those to keep: ${reason}`);
     else if (++counted === keep) return full;
@@ -110,21 +135,46 @@ async function findOldestKept(
   return 0;
 }
 
-async function prune(store: BackupStore, { keep, dryRun }: PruneOptions): Promise<PruneResult> {
+/** Returns the backups before `first` that must stay, because no newer chain has an intact copy of some item. */
+async function findLastCopies(
+  chains: readonly Chain[],
+  first: number,
+  { allowLoss = [] }: PruneOptions,
+  warnings: string[],
+) {
+  const safe = new Set<string>();
+  const lost = new Map<string, Item>();
+  const spared: number[] = [];
+  for (const { full, ids, unreadable, items, firstFault } of chains) {
+    if (full < first) {
+      const last = [...items].filter(([key]) => !safe.has(key));
+      const needed = last.map(([, item]) => item).filter(({ kind }) => !allowLoss.includes(kind));
+      if (needed.length === 0) {
+        for (const [key, item] of last) lost.set(key, item);
+        continue;
+      }
+      const kinds = [...new Set(needed.map(({ kind }) => kind))].join(',');
+      warnings.push(
+        `the chain of backup ${full} is kept, because it has the last copy of ${itemsText(needed)}; to remove it, add --allow-loss ${kinds}`,
+      );
+      spared.push(...ids, ...unreadable);
+    }
+    const brokenAt = (await firstFault())?.id ?? Number.POSITIVE_INFINITY;
+    for (const [key, { wholeIn }] of items) if (wholeIn < brokenAt) safe.add(key);
+  }
+  const gone = [...lost].flatMap(([key, item]) => (safe.has(key) ? [] : item));
+  if (gone.length > 0) warnings.push(`none of the backups that are kept has ${itemsText(gone)}`);
+  return new Set(spared);
+}
+
+async function prune(store: BackupStore, options: PruneOptions): Promise<PruneResult> {
+  const { keep, dryRun } = options;
   const { backups } = await list(store, false);
   const warnings: string[] = [];
-  const first = await findOldestKept(store, backups, keep, warnings);
-  const { old = [], kept = [] } = Object.groupBy(backups, ({ id }) => (id < first ? 'old' : 'kept'));
-  const topicsOf = (some: readonly ListedBackup[]) => new Set(some.flatMap(({ summary }) => summary?.topics ?? []));
-  const gone = [...topicsOf(old).difference(topicsOf(kept))];
-  if (gone.length > 0) warnings.push(`none of the backups that are kept has ${named(gone, 'topic')}`);
-  for (const [what, key] of [
-    ['ACLs', 'hasAcls'],
-    ['schemas', 'hasSchemas'],
-  ] as const) {
-    const has = ({ summary }: ListedBackup) => summary?.[key];
-    if (old.some(has) && !kept.some(has)) warnings.push(`none of the backups that are kept has ${what}`);
-  }
+  const chains = await chainsOf(store, backups);
+  const first = await findOldestKept(store, chains, keep, warnings);
+  const spared = await findLastCopies(chains, first, options, warnings);
+  const { old = [], kept = [] } = Object.groupBy(backups, ({ id }) => (id < first && !spared.has(id) ? 'old' : 'kept'));
   const bytes = old.reduce((sum, { id }) => sum + store.bytesOf(id), 0);
   const index = store.tolerantIndex(() => {});
   if (!dryRun && (old.length > 0 || first > index.first)) {
@@ -148,6 +198,12 @@ export async function pruneBackupsIn(runtime: Runtime, options: PruneOptions): P
   const { directory: path, keep, dryRun } = options;
   if (!Number.isInteger(keep) || keep < 1)
     throw new KtsError(`the number of full backups to keep must be 1 or greater, not ${keep}`, {
+      exitCode: EXIT.usage,
+    });
+  const unknown = options.allowLoss?.find((kind) => !Object.hasOwn(NOUNS, kind));
+  if (unknown !== undefined)
+    throw new KtsError(`invalid --allow-loss '${unknown}'`, {
+      hint: `use ${Object.keys(NOUNS).join(', ')}`,
       exitCode: EXIT.usage,
     });
   return withBackups(runtime, path, dryRun ? 'read' : 'write', (store) => {

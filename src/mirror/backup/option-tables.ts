@@ -37,8 +37,14 @@ export const RESTORE_OPTIONS: OptionTable<RestoreOptions> = {
   ...SHARED,
   ...{ backup: whole(1), untilMs: NUMBER, rename: TEXTS, prefix: text(), includeDeleted: flag(), configs: TEXTS },
   ...{ replicationFactor: NUMBER, resume: flag(), overwriteOffsets: flag(), dryRun: flag() },
+  ...{ clusterSettings: flag(), skipCorrupt: flag() },
 };
-export const PRUNE_OPTIONS: OptionTable<PruneOptions> = { directory: text(), keep: NUMBER, dryRun: flag() };
+export const PRUNE_OPTIONS: OptionTable<PruneOptions> = {
+  directory: text(),
+  keep: NUMBER,
+  allowLoss: listOf('a list of strings', isText),
+  dryRun: flag(),
+};
 
 export function checkOptions<Options extends object>(call: string, table: OptionTable<Options>, given: Options): void {
   requireOption(call, checkFields(call, table, given), 'directory');

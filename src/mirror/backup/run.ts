@@ -5,6 +5,7 @@ import {
   ambiguityWarnings,
   EVERYTHING,
   groupSelector,
+  matcher,
   type Selection,
   selectionOf,
   topicSelector,
@@ -46,6 +47,7 @@ export class Run {
   }
 
   warn(line: string): void {
+    if (this.warnings.includes(line)) return;
     this.warnings.push(line);
     this.#options.onWarning?.(line);
   }
@@ -53,6 +55,21 @@ export class Run {
   /** Warns once for all names, if there are any. */
   warnOf(names: readonly string[], noun: string, line: (names: string) => string): void {
     if (names.length > 0) this.warn(line(named(names, noun)));
+  }
+
+  /** Warns of the names that the user's patterns select, but that are left out by default. */
+  warnOfSkipped(names: readonly string[], noun: 'topic' | 'group'): void {
+    const { selection } = this;
+    const [isIncluded, isExcluded, isSelected] =
+      noun === 'topic'
+        ? [matcher(selection.topics, true), matcher(selection.excludedTopics, true), topicSelector(selection)]
+        : [matcher(selection.groups, true), matcher(selection.excludedGroups, true), groupSelector(selection)];
+    const skipped = names.filter((name) => isIncluded(name) && !isExcluded(name) && !isSelected(name));
+    this.warnOf(
+      skipped,
+      noun,
+      (text) => `the backup leaves out ${text} by default; see --${noun} and --exclude-${noun}`,
+    );
   }
 
   addRecords(count: number): void {

@@ -92,6 +92,8 @@ export interface PruneOptions {
   readonly directory: string;
   /** The number of full backups to keep, each with its increments. */
   readonly keep: number;
+  /** The kinds of items whose last good copy may be removed. By default, a chain that has such a copy is kept. */
+  readonly allowLoss?: readonly ('topics' | 'groups' | 'acls' | 'schemas' | 'settings')[] | undefined;
   /** Removes nothing. */
   readonly dryRun?: boolean | undefined;
 }
@@ -104,7 +106,7 @@ export interface PruneResult {
   readonly kept: readonly number[];
   /** The size of the removed backups. */
   readonly bytes: number;
-  /** Full backups that did not count, and the topics, ACLs and schemas that only the removed backups had. */
+  /** Full backups that did not count, and the last copies that were kept or removed. */
   readonly warnings: readonly string[];
 }
 
@@ -112,7 +114,7 @@ export interface PruneResult {
 export interface RestoreOptions extends BackupRunOptions {
   /** The id of the backup. Defaults to the newest. */
   readonly backup?: number | undefined;
-  /** Ends each partition before its first record with a later timestamp. */
+  /** Restores the records, transactions and group offsets of this time. */
   readonly untilMs?: number | undefined;
   /** The new names of topics, by their names in the backup. */
   readonly rename?: Readonly<Record<string, string>> | undefined;
@@ -128,6 +130,10 @@ export interface RestoreOptions extends BackupRunOptions {
   readonly resume?: boolean | undefined;
   /** Replaces offsets that groups have committed in the restored topics. */
   readonly overwriteOffsets?: boolean | undefined;
+  /** Also restores quotas, group configs, dynamic broker defaults and, with `acls`, the cluster's ACLs. */
+  readonly clusterSettings?: boolean | undefined;
+  /** Restores what is intact of a corrupt backup. `missing` lists the rest. */
+  readonly skipCorrupt?: boolean | undefined;
   /** Runs all checks, and changes nothing. */
   readonly dryRun?: boolean | undefined;
 }
@@ -158,6 +164,8 @@ export interface RestoreResult {
   readonly groups: readonly string[];
   /** The number of ACLs that were created. */
   readonly acls: number;
+  /** The number of quotas, group configs and broker configs that were set. */
+  readonly settings: number;
   /** The number of schema versions that were imported. */
   readonly schemas: number;
   /** What could not be restored, and why. The restore is complete only if this is empty. */

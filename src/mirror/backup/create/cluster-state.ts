@@ -1,7 +1,9 @@
 /** Reads everything that a backup stores apart from records. A part that cannot be read becomes a gap or an omission. */
+
 import { listFromCoordinators } from '../../../admin/completeness/coordinator-listing.ts';
 import { causeOfError, type Gap } from '../../../admin/completeness/gap.ts';
 import { describeTopicConfigs, portableConfigs } from '../../../admin/records/topic-settings.ts';
+import { filterConfigs, sourceConfigs } from '../../../admin/target-topics/rules.ts';
 import { KtsError } from '../../../base/kts-error.ts';
 import { mapConcurrently } from '../../../base/map-concurrently.ts';
 import { type Acl, describeAcls } from '../../../client/admin/acls.ts';
@@ -17,12 +19,12 @@ import { groupSelector } from '../../settings.ts';
 import { aclSelector } from '../../sync/acls.ts';
 import { valueIn, wantedConfigs } from '../../sync/configs.ts';
 import type { Run } from '../run.ts';
-import type { GroupEntry, Manifest, Omission, TopicEntry } from '../store/manifest.ts';
+import { type GroupEntry, isClusterAcl, type Manifest, type Omission, type TopicEntry } from '../store/manifest.ts';
 
 export interface SourceTopic extends Omit<TopicEntry, 'partitions'> {
   readonly partitionCount: number;
-  /** How long compaction keeps a tombstone. Infinite without compaction, and undefined if the policy is unknown. */
-  readonly tombstoneMs: number | undefined;
+  /** How long compaction keeps a tombstone. Infinite without compaction, and 0 if the policy is unknown. */
+  readonly tombstoneMs: number;
 }
 
 export class SourceState {
@@ -51,53 +53,76 @@ export class SourceState {
     const local = Object.entries(portableConfigs(entries ?? [])).filter(([key]) => !(key in configs));
     const tombstoneMs = configs['cleanup.policy']?.includes('compact')
       ? Number(valueIn(entries ?? [], 'delete.retention.ms') ?? 0)
-      : entries && Number.POSITIVE_INFINITY;
+      : entries === undefined
+        ? 0
+        : Number.POSITIVE_INFINITY;
     // A partition has additional replicas while it is being reassigned.
     const replicationFactor = Math.min(...new Set(partitions.map(({ replicas }) => replicas.length || 1)));
     const localConfigs = kept?.localConfigs ?? Object.fromEntries(local);
-    return { name, id, replicationFactor, configs, localConfigs, partitionCount: partitions.length, tombstoneMs };
+    const inherited =
+      kept?.inherited ?? filterConfigs(sourceConfigs(entries ?? []).inherited, (key) => !(key in configs));
+    return {
+      name,
+      id,
+      replicationFactor,
+      configs,
+      localConfigs,
+      inherited,
+      partitionCount: partitions.length,
+      tombstoneMs,
+    };
   }
 
   async groups(topics: ReadonlySet<string>, previous: Manifest | undefined): Promise<GroupEntry[]> {
     const cluster = this.#cluster;
     const { selection } = this.#run;
-    if (selection.groups.length === 0) return [];
     const isSelected = groupSelector(selection);
+    const kept = `backup ${previous?.id} has the previous offsets`;
+    const deselected = previous?.groups.flatMap(({ id }) => (isSelected(id) ? [] : id)) ?? [];
+    this.#run.warnOf(deselected, 'group', (names) => `this backup does not select ${names}; ${kept}`);
+    if (selection.groups.length === 0) return [];
     const listing = await listFromCoordinators(cluster, 'groups', {}, (silence) => listGroups(cluster, {}, silence));
     this.gaps.push(...listing.gaps);
     const selected = listing.found.filter(({ id }) => isSelected(id));
-    if (listing.gaps.length === 0) {
-      const ids = new Set(listing.found.map(({ id }) => id));
-      for (const pattern of this.#run.unmatchedGroups([...ids]))
-        this.#run.warn(`no group that the client may describe matches '${pattern}'`);
-      const gone = previous?.groups.flatMap(({ id }) => (isSelected(id) && !ids.has(id) ? [id] : [])) ?? [];
-      this.#run.warnOf(
-        gone,
-        'group',
-        (names) => `the cluster no longer lists ${names}; backup ${previous?.id} has the previous offsets`,
-      );
-    }
+    const ids = new Set(listing.found.map(({ id }) => id));
+    this.#run.warnOfSkipped([...ids], 'group');
+    for (const pattern of listing.gaps.length === 0 ? this.#run.unmatchedGroups([...ids]) : [])
+      this.#run.warn(`no group that the client may describe matches '${pattern}'`);
+    // A listing omits a group that the client may no longer describe, but a request for its offsets is denied.
+    const known = [
+      ...(previous?.groups.map(({ id }) => id) ?? []),
+      ...(previous?.gaps.flatMap(({ group }) => group ?? []) ?? []),
+    ];
+    const unlisted = new Set(known.filter((id) => listing.gaps.length === 0 && isSelected(id) && !ids.has(id)));
     const { share = [], others = [] } = Object.groupBy(selected, ({ type }) => (type === 'Share' ? 'share' : 'others'));
     const shareIds = share.map(({ id }) => id);
     this.#run.warnOf(shareIds, 'share group', (names) => `the offsets of ${names} are not backed up`);
     const coordinators = new Coordinators(cluster);
-    const groups = await mapConcurrently(others.map(({ id }) => id).sort(), async (id): Promise<GroupEntry> => {
-      this.#run.throwIfStopped();
-      try {
-        const committed = [...(await fetchOffsets(cluster, coordinators, id)).values()];
-        const wanted = committed.filter(({ topic }) => topics.has(topic));
-        return { id, offsets: wanted.map((one) => [one.topic, one.partition, one.offset, one.metadata]) };
-      } catch (error) {
-        this.gaps.push({ what: 'offsets', group: id, ...causeOfError(error) });
-        return { id, offsets: [] };
-      }
-    });
+    const groups = await mapConcurrently(
+      [...others.map(({ id }) => id), ...unlisted].sort(),
+      async (id): Promise<GroupEntry> => {
+        this.#run.throwIfStopped();
+        try {
+          const committed = [...(await fetchOffsets(cluster, coordinators, id)).values()];
+          const wanted = committed.filter(({ topic }) => topics.has(topic));
+          return { id, offsets: wanted.map((one) => [one.topic, one.partition, one.offset, one.metadata]) };
+        } catch (error) {
+          const cause = causeOfError(error);
+          if (cause.errorName === 'GROUP_ID_NOT_FOUND') return { id, offsets: [] };
+          unlisted.delete(id);
+          this.gaps.push({ what: 'offsets', group: id, ...cause });
+          return { id, offsets: [] };
+        }
+      },
+    );
+    this.#run.warnOf([...unlisted], 'group', (names) => `the cluster no longer lists ${names}; ${kept}`);
     return groups.filter(({ offsets }) => offsets.length > 0);
   }
 
   async acls(): Promise<Acl[] | undefined> {
     const all = await describeAcls(this.#cluster).catch((error: unknown) => this.#omit('the ACLs', error));
-    return all?.filter(aclSelector(this.#run.selection));
+    const isSelected = aclSelector(this.#run.selection);
+    return all?.filter((acl) => isClusterAcl(acl) || isSelected(acl));
   }
 
   /** Returns the text that `kts schemas export` would write. */

@@ -1,13 +1,19 @@
 /** The progress of one partition during a backup: where the read starts, and what the manifest will say about it. */
-import type { TopicPartition } from '../../../client/offsets.ts';
+import { ZERO_UUID } from '../../../base/uuid.ts';
+import { partitionKey, type TopicPartition } from '../../../client/offsets.ts';
+import { OFFSETS_TOPIC, type OpenPart } from '../moment/events.ts';
 import type { PartitionEntry } from '../store/manifest.ts';
+import { LogHoles } from './log-holes.ts';
 
 type BatchMark = NonNullable<PartitionEntry['last']>;
 
+/** The share of `delete.retention.ms` after which a pass might miss a tombstone. */
+const TOMBSTONE_SHARE = 0.9;
+
 export interface ReadPlan extends TopicPartition {
   readonly topicId: string;
-  /** The id and the time of the backup that is being made. */
-  readonly backup: { readonly id: number; readonly atMs: number };
+  /** The backup that is being made, and the current size of its records file. */
+  readonly backup: { readonly id: number; bytes(): number; nowMs(): number };
   /** The log start offset, the last stable offset and the high watermark. */
   readonly start: number;
   readonly end: number;
@@ -18,31 +24,56 @@ export interface ReadPlan extends TopicPartition {
   readonly previous: PartitionEntry | undefined;
   /** Reads from the log start offset, even if the log continues the previous backup's. */
   readonly rereads: boolean;
-  /** Compaction rewrites and removes batches, so only their leader epochs can be compared. */
-  readonly mayBeCompacted: boolean;
+  /** How long compaction keeps a tombstone. Infinite without compaction. */
+  readonly tombstoneMs: number;
 }
 
 export class PartitionRead implements TopicPartition {
   readonly topic: string;
   readonly partition: number;
   readonly topicId: string;
-  readonly end: number;
+  readonly log: string;
+  readonly isOffsetsLog: boolean;
+  /** By producer id. */
+  readonly open = new Map<number, OpenPart>();
   readonly #plan: ReadPlan;
   /** The entry that this read extends. */
   #base: PartitionEntry | undefined;
   #last: BatchMark | undefined;
+  #pass: { readonly firstByte: number; readonly startedMs: number };
+  #isSlowPass = false;
+  #holesOfLastPass = -1;
+  /** The log is known to be the one that the previous backup has read. */
+  #isIdentified: boolean;
+  holes: LogHoles;
+  start: number;
+  end: number;
   next: number;
+  records = 0;
+  tombstoneMs: number;
   /** The last batch of the previous backup has not been compared with the log yet. */
   isUnchecked: boolean;
   isTruncated = false;
+  hasFailed = false;
+  /** The current round has found holes. The records that caused them may follow `end`. */
+  hasNewHoles = false;
 
   constructor(plan: ReadPlan) {
-    const { previous, rereads, start } = plan;
-    ({ topic: this.topic, partition: this.partition, topicId: this.topicId, end: this.end } = plan);
+    const { previous, rereads, start, backup } = plan;
+    ({ topic: this.topic, partition: this.partition, topicId: this.topicId } = plan);
+    ({ start: this.start, end: this.end, tombstoneMs: this.tombstoneMs } = plan);
+    this.log = partitionKey(plan.topic, plan.partition);
+    this.isOffsetsLog = plan.topic === OFFSETS_TOPIC;
     this.#plan = plan;
     this.#base = rereads ? undefined : previous;
+    this.#pass = { firstByte: backup.bytes(), startedMs: backup.nowMs() };
+    this.#isIdentified = plan.topicId !== ZERO_UUID;
+    this.holes = new LogHoles(previous?.end ?? 0);
     this.next = Math.max(start, this.#base?.end ?? 0);
-    this.#last = this.next === this.#base?.end ? this.#base.last : undefined;
+    if (this.next === this.#base?.end) {
+      this.#last = this.#base.last;
+      for (const part of this.#base.open ?? []) this.open.set(part.producer, part);
+    }
     this.isUnchecked = previous?.last !== undefined && start < previous.end && previous.end <= this.end;
     // The epoch goes back if the brokers were restored from a snapshot of their disks.
     const isEpochOlder = plan.leaderEpoch >= 0 && plan.leaderEpoch < (previous?.last?.epoch ?? -1);
@@ -50,7 +81,15 @@ export class PartitionRead implements TopicPartition {
   }
 
   get isFinished(): boolean {
-    return !this.isUnchecked && this.next >= this.end;
+    return this.hasFailed || (!this.isUnchecked && this.next >= this.end);
+  }
+
+  /**
+   * Whether a value may have been read whose tombstone expired before the pass reached it. That tombstone would be a hole
+   * which the pass before did not have.
+   */
+  get mayLackTombstones(): boolean {
+    return this.#isSlowPass && this.holes.count !== this.#holesOfLastPass;
   }
 
   /** Where to fetch. */
@@ -60,21 +99,50 @@ export class PartitionRead implements TopicPartition {
     return { offset: previous.end - 1, leaderEpoch: previous.last.epoch };
   }
 
-  /** Takes the first batch at or after `position`. */
-  check({ crc, epoch }: BatchMark, baseOffset: number): void {
-    const { previous, mayBeCompacted } = this.#plan;
-    const { end, last } = previous as PartitionEntry;
+  /** Takes the first batch at or after `position`. Compaction changes the checksum of a batch that it rewrites. */
+  check({ crc, epoch }: BatchMark, baseOffset: number, isRewritten: boolean): void {
+    const { end, last } = this.#plan.previous as PartitionEntry;
     this.isUnchecked = false;
-    const isSame = mayBeCompacted ? baseOffset >= end || epoch === last?.epoch : crc === last?.crc;
-    if (!isSame) this.restart();
+    const isCompacted = baseOffset >= end || (epoch === last?.epoch && (isRewritten || this.#isIdentified));
+    if (crc === last?.crc) this.#isIdentified = true;
+    else if (!isCompacted || this.tombstoneMs === Number.POSITIVE_INFINITY) this.restart();
+    else if (!this.#isIdentified) this.reread();
   }
 
   /** Discards the previous backup's view of a log that was truncated. */
   restart(): void {
     this.isTruncated = true;
+    this.reread();
+  }
+
+  /** Starts another pass at the log start offset. The records of earlier passes and backups no longer count. */
+  reread(): void {
+    const { backup, previous } = this.#plan;
+    this.#holesOfLastPass = this.#isSlowPass ? this.holes.count : -1;
+    this.#pass = { firstByte: backup.bytes(), startedMs: backup.nowMs() };
+    this.#isSlowPass = false;
     this.isUnchecked = false;
     this.#base = undefined;
-    this.advance(this.#plan.start, undefined);
+    this.holes = new LogHoles(previous?.end ?? 0);
+    this.records = 0;
+    this.open.clear();
+    this.advance(this.start, undefined);
+  }
+
+  /**
+   * Call it for a response with holes, before `advance`. Returns false if the read starts again, because any hole may
+   * have been the tombstone of a value in an earlier backup.
+   */
+  acceptHoles(): boolean {
+    if (this.isOffsetsLog) return true;
+    if (this.#base !== undefined && this.#base.end > this.start) {
+      this.reread();
+      return false;
+    }
+    const elapsedMs = this.#plan.backup.nowMs() - this.#pass.startedMs;
+    this.#isSlowPass ||= this.records > 0 && elapsedMs >= this.tombstoneMs * TOMBSTONE_SHARE;
+    this.hasNewHoles = true;
+    return true;
   }
 
   advance(next: number, last: BatchMark | undefined): void {
@@ -85,13 +153,23 @@ export class PartitionRead implements TopicPartition {
   /** Call it when the log start offset has passed `position`. */
   skipTo(start: number): void {
     this.isUnchecked = false;
-    if (start > this.next) this.advance(Math.min(start, this.end), undefined);
+    if (start <= this.next) return;
+    this.open.clear();
+    this.advance(Math.min(start, this.end), undefined);
   }
 
   entry(): PartitionEntry {
-    const { backup, start } = this.#plan;
-    const readAtMs = this.isFinished ? backup.atMs : (this.#base?.readAtMs ?? backup.atMs);
-    const since = this.#base?.since ?? backup.id;
-    return { start, end: this.next, since, readAtMs, last: this.#last, isTruncated: this.isTruncated || undefined };
+    const { backup, previous } = this.#plan;
+    const { since, firstByte } = this.#base ?? { since: backup.id, firstByte: this.#pass.firstByte };
+    const isNewLog = this.isTruncated || (previous === undefined && !this.#isIdentified);
+    return {
+      ...{ start: this.start, end: this.next, since, firstByte: firstByte || undefined },
+      last: this.isOffsetsLog ? undefined : this.#last,
+      isTruncated: this.isTruncated || undefined,
+      origin: isNewLog ? backup.id : previous?.origin,
+      seam: this.#isIdentified || isNewLog ? this.#base?.seam : previous?.end,
+      holes: this.holes.entry(),
+      open: this.open.size > 0 ? [...this.open.values()] : undefined,
+    };
   }
 }

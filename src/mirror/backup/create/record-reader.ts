@@ -2,6 +2,7 @@
  * Reads the committed batches of many partitions into a records file. A partition that an earlier backup has read is
  * first fetched at its last backed-up offset, because offsets alone do not show that a log was truncated and grew again.
  */
+
 import { causeOfCode, causeOfReadCode, type Gap } from '../../../admin/completeness/gap.ts';
 import { committedBatches } from '../../../admin/records/copy/batch-forwarder.ts';
 import { deletedRecords } from '../../../admin/records/deletion-watch.ts';
@@ -18,6 +19,10 @@ import {
   batchSizeAt,
   crcAt,
   forEachBatch,
+  hasDeleteHorizonAt,
+  isControlAt,
+  lastOffsetDeltaAt,
+  nextOffsetAt,
   partitionLeaderEpochAt,
   recordCountAt,
 } from '../../../protocol/batch/batch.ts';
@@ -29,6 +34,7 @@ import { findBounds } from '../../read-range.ts';
 import { CONSUMER_SETTINGS } from '../../run/copier.ts';
 import type { Run } from '../run.ts';
 import type { RecordsWriter } from '../store/records-file.ts';
+import { addEvents, type EventSink } from './log-events.ts';
 import type { PartitionRead } from './partition-read.ts';
 
 const WAIT_MS = 100;
@@ -56,13 +62,15 @@ export class RecordReader {
   readonly #writer: RecordsWriter;
   readonly #run: Run;
   readonly #gaps: Gap[];
+  readonly #sink: EventSink;
   readonly #consumer: Consumer;
   readonly #unfinished = new Map<string, PartitionRead>();
   /** The consumer may have failed again before it was repositioned. A failure that is current will repeat. */
   readonly #mayFailAgain = new Set<PartitionRead>();
   readonly #scratch = new ScratchBuffer();
 
-  constructor(cluster: ClusterClient, writer: RecordsWriter, run: Run, gaps: Gap[]) {
+  constructor(cluster: ClusterClient, writer: RecordsWriter, run: Run, gaps: Gap[], sink: EventSink) {
+    this.#sink = sink;
     this.#cluster = cluster;
     this.#writer = writer;
     this.#run = run;
@@ -112,21 +120,42 @@ export class RecordReader {
   #take(read: PartitionRead, fetched: FetchedPartition): void {
     const { records } = fetched;
     if (this.#isRecreated(read, this.#consumer.stateOf(read)?.topicId)) return;
-    if (read.isUnchecked) read.check(markAt(records, 0), baseOffsetAt(records, 0));
-    const mustRewind = read.next < fetched.offset;
-    const range = { from: read.next, to: Math.min(read.end, fetched.nextOffset) };
-    if (!mustRewind && range.from < range.to) {
-      const batches = committedBatches({ ...fetched, offset: range.from }, range.to);
-      const parts = batches.map((at) => records.subarray(at, at + batchSizeAt(records, at)));
-      this.#writer.append({ topic: read.topic, partition: read.partition, ...range }, this.#scratch.concat(parts));
-      this.#run.addRecords(batches.reduce((sum, at) => sum + countFrom(records, at, range.from), 0));
-      let last = 0;
-      forEachBatch(records, (_, at) => {
-        if (baseOffsetAt(records, at) < range.to) last = at;
-      });
-      read.advance(range.to, markAt(records, last));
+    if (read.isUnchecked) {
+      const isRewritten = hasDeleteHorizonAt(records, 0) || recordCountAt(records, 0) <= lastOffsetDeltaAt(records, 0);
+      read.check(markAt(records, 0), baseOffsetAt(records, 0), isRewritten);
     }
-    this.#continue(read, mustRewind);
+    this.#continue(read, read.next < fetched.offset || !this.#store(read, fetched));
+  }
+
+  /** Returns false if the read must start again. */
+  #store(read: PartitionRead, fetched: FetchedPartition): boolean {
+    const { records } = fetched;
+    const [from, to] = [read.next, Math.min(read.end, fetched.nextOffset)];
+    if (from >= to) return true;
+    const batches = committedBatches({ ...fetched, offset: from }, to);
+    const knownHoles = read.holes.count;
+    let [expected, last, committed] = [from, 0, 0];
+    forEachBatch(records, (_, at) => {
+      if (baseOffsetAt(records, at) >= to || nextOffsetAt(records, at) <= from) return;
+      expected = read.holes.addBatch(records, at, expected);
+      last = at;
+      const isCommitted = batches[committed] === at;
+      if (isCommitted) committed++;
+      // Compaction keeps a producer's last batch without its records, and may have removed its marker.
+      if (isControlAt(records, at) || (isCommitted && recordCountAt(records, at) > 0))
+        addEvents(read, records, at, this.#sink);
+    });
+    read.holes.add(expected, to);
+    if (read.holes.count > knownHoles && !read.acceptHoles()) return false;
+    if (!read.isOffsetsLog) {
+      const parts = batches.map((at) => records.subarray(at, at + batchSizeAt(records, at)));
+      this.#writer.append({ topic: read.topic, partition: read.partition, from, to }, this.#scratch.concat(parts));
+      const count = batches.reduce((sum, at) => sum + countFrom(records, at, from), 0);
+      read.records += count;
+      this.#run.addRecords(count);
+    }
+    read.advance(to, markAt(records, last));
+    return true;
   }
 
   #continue(read: PartitionRead, hasMoved: boolean): void {
@@ -145,6 +174,7 @@ export class RecordReader {
     const { topic, partition, next, end } = read;
     const offsets = next < end && { fromOffset: next, toOffset: end };
     this.#gaps.push({ what: 'records', reason, errorName, topic, partition, ...offsets });
+    read.hasFailed = true;
     this.#finish(read);
   }
 

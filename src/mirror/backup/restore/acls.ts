@@ -1,9 +1,15 @@
 /** Plans the ACLs of a restore. A topic's new name must not lift a denial, or allow more without a warning. */
+
 import { aclSubject, type Change } from '../../../admin/apply/plan.ts';
 import type { Acl } from '../../../client/admin/acls.ts';
+import { configValues, ResourceType } from '../../../client/admin/configs.ts';
+import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { coversTopic } from '../../covers-topic.ts';
 import { aclSelector } from '../../sync/acls.ts';
 import type { Run } from '../run.ts';
+import { isClusterAcl } from '../store/manifest.ts';
+
+const OPEN_BY_DEFAULT = 'allow.everyone.if.no.acl.found';
 
 const isDenial = ({ entry }: Acl): boolean => entry.permission === 'DENY';
 
@@ -27,6 +33,7 @@ export function planAcls(
   const forTopic = (acl: Acl, name: string): Acl => ({ ...acl, resource: { type: 'TOPIC', name, pattern: 'LITERAL' } });
   const wanted = acls.flatMap((acl): Acl[] => {
     const { type, name, pattern } = acl.resource;
+    if (isClusterAcl(acl)) return [];
     if (isDenial(acl)) {
       const escaping = renames.filter(([from, to]) => coversTopic(acl, from) && !coversTopic(acl, to));
       return [acl, ...escaping.map(([, to]) => forTopic(acl, to))];
@@ -53,4 +60,38 @@ export function planAcls(
     isDenial(acl) ? 'denials' : 'others',
   );
   return [denials.map(creationOf), others.map(creationOf)];
+}
+
+/** Apache Kafka reports the key without its value if it is set. */
+async function mayBeOpenByDefault(cluster: ClusterClient): Promise<boolean> {
+  const id = cluster.metadata.brokers[0]?.id ?? 0;
+  const [values] = await configValues(cluster, id, ResourceType.broker, [String(id)], [OPEN_BY_DEFAULT]);
+  return !(values instanceof Map) || (values.has(OPEN_BY_DEFAULT) && values.get(OPEN_BY_DEFAULT) !== 'false');
+}
+
+/**
+ * Plans the ACLs of the cluster, in the same two steps. No request reveals a client's own principal, so every ACL that
+ * could revoke its Alter permission is left to the user, together with the permissions that such a denial limits.
+ */
+export async function planClusterAcls(cluster: ClusterClient, acls: readonly Acl[], present: readonly Acl[]) {
+  const isOfCluster = ({ resource }: Acl) => resource.type === 'CLUSTER';
+  const absent = new Map(acls.filter(isClusterAcl).map((acl) => [aclSubject(acl), acl]));
+  for (const acl of present) absent.delete(aclSubject(acl));
+  const own = [...absent.values()].filter(isOfCluster);
+  const closes = own.length > 0 && !present.some(isOfCluster) && (await mayBeOpenByDefault(cluster));
+  const denied = own.flatMap((acl) =>
+    isDenial(acl) && ['ALL', 'ALTER'].includes(acl.entry.operation) ? acl.entry.principal : [],
+  );
+  const held = own.filter(
+    ({ entry: { principal } }) =>
+      closes || denied.some((one) => one === principal || [one, principal].includes('User:*')),
+  );
+  const reason = closes
+    ? `the first cluster ACL ends ${OPEN_BY_DEFAULT} for the cluster; add ACLs for yourself and the brokers, and run again with --resume`
+    : 'a denial of Alter could lock you out; add it with kts acls';
+  const safe = [...absent.values()].filter((acl) => !held.includes(acl));
+  return {
+    steps: [safe.filter(isDenial).map(creationOf), safe.filter((acl) => !isDenial(acl)).map(creationOf)],
+    missing: held.map((acl) => `${aclSubject(acl)} is not restored, because ${reason}`),
+  };
 }

@@ -3,7 +3,13 @@
  * a record's new offset is the number of records before it. That gives the groups' offsets without a mapping, and the
  * place at which an interrupted restore continues without any stored state.
  */
-import { baseOffsetAt, lastOffsetDeltaAt, maxTimestampAt, recordCountAt } from '../../../protocol/batch/batch.ts';
+import {
+  baseOffsetAt,
+  isTransactionalAt,
+  lastOffsetDeltaAt,
+  maxTimestampAt,
+  recordCountAt,
+} from '../../../protocol/batch/batch.ts';
 import { RecordCursor, type RecordData } from '../../../protocol/batch/record.ts';
 import { sha256 } from '../store/manifest.ts';
 
@@ -16,6 +22,8 @@ export interface ScanOptions {
   /** The source offsets to translate. */
   readonly marks: Iterable<number>;
   readonly untilMs: number;
+  /** The records before this offset had been written by `untilMs`, whatever their timestamps are. */
+  readonly momentEnd: number;
   /** The number of records that the target already has. */
   readonly present: number;
   /** Whether to look for records without a key, which a compacted topic rejects. */
@@ -30,6 +38,8 @@ export class PartitionScan {
   records = 0;
   /** The source offset of the first record after `untilMs`. */
   cut = Number.POSITIVE_INFINITY;
+  cutMs = -1;
+  hasTransactions = false;
   /** The records after the cut whose timestamps are not after `untilMs`. */
   stragglers = 0;
   /** The source offset of a record without a key. */
@@ -44,7 +54,8 @@ export class PartitionScan {
 
   /** Takes the records of a batch from offset `start` up to `end`. Most batches need not be decoded. */
   add(batches: Buffer, at: number, start: number, end: number): void {
-    const { untilMs, present, needsKeys } = this.#options;
+    const { untilMs, present, needsKeys, momentEnd } = this.#options;
+    this.hasTransactions ||= isTransactionalAt(batches, at);
     const [first, count] = [baseOffsetAt(batches, at), recordCountAt(batches, at)];
     const isWhole = count === lastOffsetDeltaAt(batches, at) + 1 && first >= start && first + count <= end;
     const hasLastPresent = this.records < present && present <= this.records + count;
@@ -55,8 +66,9 @@ export class PartitionScan {
     for (const cursor = RecordCursor.open(batches, at); cursor.next(); ) {
       const { offset, timestamp } = cursor;
       if (offset < start || offset >= end) continue;
-      if (timestamp > untilMs) this.cut = Math.min(this.cut, offset);
-      else if (offset > this.cut) this.stragglers++;
+      if (timestamp > untilMs && offset >= momentEnd) {
+        if (offset < this.cut) [this.cut, this.cutMs] = [offset, timestamp];
+      } else if (offset > this.cut) this.stragglers++;
       else {
         this.#count(offset, 1);
         if (needsKeys && cursor.keyLength < 0) this.keyless ??= offset;

@@ -13,9 +13,7 @@ import { batchSizeAt, nextOffsetAt } from '../../../protocol/batch/batch.ts';
 import type { TimerHandle } from '../../../runtime/runtime.ts';
 import { isDenied, reasonOf } from '../../problems.ts';
 import { findBounds, offsetIn } from '../../read-range.ts';
-import type { Run } from '../run.ts';
-import type { BackupStore } from '../store/backup-store.ts';
-import { readChunks } from './chunks.ts';
+import { type ChunkSource, readChunks } from './chunks.ts';
 import { type ScannedPartition, type ScannedTopic, sourceKey } from './scan.ts';
 
 const SETTINGS = { bufferBytes: 16 << 20, batchBytes: BATCH_BYTES, lingerMs: 0, allowAutoCreate: false };
@@ -32,10 +30,10 @@ function remainderOf(one: ScannedPartition): ScannedPartition {
 
 export async function writeRecords(
   cluster: ClusterClient,
-  store: BackupStore,
+  source: ChunkSource,
   topics: readonly ScannedTopic[],
-  run: Run,
 ): Promise<void> {
+  const { run } = source;
   const producer = new Producer(cluster, SETTINGS);
   let failure: KtsError | undefined;
 
@@ -73,7 +71,7 @@ export async function writeRecords(
   };
   run.signal?.addEventListener('abort', onStop);
   try {
-    for await (const { partition: one, batches, start, end } of readChunks(store, remainders, run)) {
+    for await (const { partition: one, batches, start, end } of readChunks(source, remainders)) {
       const forwarder = forwarders.get(one.topic) ?? (await openForwarder(one.topic));
       forwarders.set(one.topic, forwarder);
       const range = { partition: one.partition, start, end };

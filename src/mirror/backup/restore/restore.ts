@@ -14,35 +14,40 @@ import { waitForTopics } from '../../../client/cluster/wait-for-topics.ts';
 import { isUnreachable } from '../../../client/unreachable-error.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { RegistryClient } from '../../../schemas/registry-client.ts';
-import { needing, reasonOf } from '../../problems.ts';
+import { reasonOf } from '../../problems.ts';
 import { wildcardsOf } from '../../settings.ts';
 import { named, Run } from '../run.ts';
 import type { BackupStore } from '../store/backup-store.ts';
 import { isFileError } from '../store/errors.ts';
-import { type Manifest, missingIn } from '../store/manifest.ts';
+import { isClusterAcl, type Manifest } from '../store/manifest.ts';
 import { withBackups } from '../store/open.ts';
 import type { RestoreOptions, RestoreResult } from '../types.ts';
-import { planAcls } from './acls.ts';
+import { planAcls, planClusterAcls } from './acls.ts';
+import type { ChunkSource } from './chunks.ts';
+import { restoreSettings } from './cluster-settings.ts';
+import { Damage } from './damage.ts';
 import { GroupRestore } from './groups.ts';
 import { checkEndOffsets, isUnfinished, writeRecords } from './record-writer.ts';
 import { RestorePoint, timeText } from './restore-point.ts';
 import { type ScannedTopic, scanRecords } from './scan.ts';
 import { type NamedTopic, nameTopics, selectGroups, selectTopics } from './selection.ts';
-import {
-  applyFinalConfigs,
-  checkPresentRecords,
-  checkRecords,
-  inspectTopics,
-  openForRecords,
-  topicCreations,
-} from './topics.ts';
+import { shortfallsOf } from './shortfalls.ts';
+import { TopicConfigs } from './topic-configs.ts';
+import { checkPresentRecords, checkRecords, inspectTopics } from './topics.ts';
 
 function lacks({ id }: Manifest, what: string, option: string): KtsError {
   const hint = `choose a backup that has them with --backup, or leave out ${option}`;
   return new KtsError(`backup ${id} has no ${what}`, { hint, exitCode: EXIT.notFound });
 }
 
-async function missingAcls(cluster: ClusterClient, point: RestorePoint, topics: readonly NamedTopic[], run: Run) {
+async function missingAcls(
+  cluster: ClusterClient,
+  point: RestorePoint,
+  topics: readonly NamedTopic[],
+  run: Run,
+  options: RestoreOptions,
+) {
+  if (!options.acls) return { steps: [], missing: [] };
   const acls = point.acls();
   if (acls === undefined) throw lacks(point.newest, 'ACLs', '--acls');
   const names = new Map(topics.map(({ name, source }) => [source.name, name]));
@@ -51,13 +56,30 @@ async function missingAcls(cluster: ClusterClient, point: RestorePoint, topics: 
     const hint = 'nothing was changed; leave out --acls to restore the rest';
     throw new KtsError(`cannot read the cluster's ACLs: ${reasonOf(cause)}`, { hint, exitCode: EXIT.refused, cause });
   });
-  return planAcls(acls, present, names, run);
+  const { steps, missing } = await planClusterAcls(cluster, options.clusterSettings ? acls : [], present);
+  return { steps: [...planAcls(acls, present, names, run), ...steps], missing };
 }
 
 /** Returns a step that imports the schemas, and returns the number of new versions. */
-async function planSchemas(store: BackupStore, manifest: Manifest, registry: RegistryClient, run: Run) {
-  const text = await store.schemas(manifest);
-  if (text === undefined) throw lacks(manifest, 'schemas', '--schema-registry');
+async function planSchemas(
+  { store, damage, run }: ChunkSource,
+  manifest: Manifest,
+  registry: RegistryClient,
+  missing: string[],
+) {
+  if (manifest.schemas === null) throw lacks(manifest, 'schemas', '--schema-registry');
+  let text = await store.schemas(manifest).catch(damage.skip);
+  if (text === undefined) {
+    const others = store.ids().filter((id) => id !== manifest.id);
+    while (text === undefined && others.length > 0)
+      text = await store
+        .manifest(others.pop() as number)
+        .then((one) => store.schemas(one))
+        .catch(damage.skip);
+    const outcome = text === undefined ? 'none are restored' : 'those of the newest intact backup are restored';
+    missing.push(`the schemas of backup ${manifest.id} are corrupt, so ${outcome}`);
+  }
+  if (text === undefined) return undefined;
   const { parseSchemaExport } = await import('../../../admin/schemas/export.ts');
   const { importSchemas } = await import('../../../admin/schemas/import.ts');
   const file = parseSchemaExport(text, `the schema file of backup ${manifest.id}`);
@@ -75,24 +97,59 @@ function interruption(error: unknown, backup: number, untilMs: number | undefine
   return new KtsError(message, { hint, exitCode: EXIT.partial, cause: error });
 }
 
-const configuring = ({ name }: ScannedTopic, step: Promise<void>): Promise<void> =>
-  needing('target', `DescribeConfigs or AlterConfigs on ${name}`, step);
-
 async function writeTopics(
   cluster: ClusterClient,
-  store: BackupStore,
+  source: ChunkSource,
   topics: readonly ScannedTopic[],
-  run: Run,
+  configs: TopicConfigs,
 ): Promise<void> {
-  await sendChanges(cluster, topicCreations(topics, false), { validateOnly: false });
   await waitForTopics(
     cluster,
     topics.map(({ name }) => name),
   );
   const unfinished = topics.filter(({ partitions }) => partitions.some(isUnfinished));
-  await mapConcurrently(unfinished, (topic) => configuring(topic, openForRecords(cluster, topic)));
-  await writeRecords(cluster, store, unfinished, run);
+  await mapConcurrently(
+    unfinished.filter(({ present }) => present),
+    (topic) => configs.open(topic),
+  );
+  await writeRecords(cluster, source, unfinished);
   await checkEndOffsets(cluster, topics);
+}
+
+function checkWildcards(run: Run, options: RestoreOptions): void {
+  const wildcard = options.overwriteOffsets ? wildcardsOf(run.selection)[0] : undefined;
+  if (wildcard !== undefined) {
+    const hint = "use names, or write '.*' for any text and '{0,}' for a repetition";
+    throw new KtsError(`--overwrite-offsets does not accept the wildcard '${wildcard}'`, {
+      hint,
+      exitCode: EXIT.usage,
+    });
+  }
+}
+
+/** Warns of the parts of a backup that the user has not asked for, and returns the requested settings that it lacks. */
+function checkParts(
+  { newest, configured }: RestorePoint,
+  hasRegistry: boolean,
+  run: Run,
+  options: RestoreOptions,
+): string[] {
+  if (!options.acls && newest.acls?.length) run.warn('the backup has ACLs, which are not restored; add --acls');
+  if (!hasRegistry && newest.schemas)
+    run.warn('the backup has schemas, which are not restored; add --schema-registry URL');
+  const { id, settings, omissions, unreadSettings = [] } = configured;
+  if (!options.clusterSettings) {
+    if (options.topics === undefined && (settings?.length || newest.acls?.some(isClusterAcl)))
+      run.warn(
+        'the backup has cluster settings, such as quotas or cluster ACLs, which are not restored; add --cluster-settings',
+      );
+    return [];
+  }
+  if (settings === undefined) throw lacks(configured, 'cluster settings', '--cluster-settings');
+  const dropped = omissions.flatMap(({ kind, text }) => (kind === 'settings' ? text : []));
+  return [...dropped, ...unreadSettings.map((what) => `the ${what} were not read`)].map(
+    (line) => `when backup ${id} was made, ${line}`,
+  );
 }
 
 async function restoreFrom(
@@ -102,16 +159,10 @@ async function restoreFrom(
   options: RestoreOptions,
 ): Promise<RestoreResult> {
   const run = new Run(options);
-  const wildcard = options.overwriteOffsets ? wildcardsOf(run.selection)[0] : undefined;
-  if (wildcard !== undefined) {
-    const hint = "use names, or write '.*' for any text and '{0,}' for a repetition";
-    throw new KtsError(`--overwrite-offsets does not accept the wildcard '${wildcard}'`, {
-      hint,
-      exitCode: EXIT.usage,
-    });
-  }
+  checkWildcards(run, options);
   store.checkExists();
-  const point = await RestorePoint.find(store, options);
+  const source = { store, run, damage: new Damage(store, options.skipCorrupt === true) };
+  const point = await RestorePoint.find(source, options);
   const { newest } = point;
   const selected = nameTopics(await selectTopics(store, point, run, options), options);
   const sourceNames = new Set(selected.map(({ source }) => source.name));
@@ -120,46 +171,39 @@ async function restoreFrom(
   const targets = await inspectTopics(cluster, selected, run, options);
   const groups = new GroupRestore(cluster, entries, options.overwriteOffsets === true);
   await groups.checkMembers();
-  const aclSteps = options.acls ? await missingAcls(cluster, point, selected, run) : [];
-  const importSchemas = registry && (await planSchemas(store, newest, registry, run));
+  const acls = await missingAcls(cluster, point, selected, run, options);
+  const missing = [...point.missing(sourceNames, run), ...checkParts(point, registry !== undefined, run, options)];
+  const importSchemas = registry && (await planSchemas(source, newest, registry, missing));
   const schemas = (await importSchemas?.(true)) ?? 0;
-  if (!options.acls && newest.acls?.length) run.warn('the backup has ACLs, which are not restored; add --acls');
-  if (!registry && newest.schemas)
-    run.warn('the backup has schemas, which are not restored; add --schema-registry URL');
-  const nowMs = cluster.runtime.clock.nowMs();
-  const { topics, holes } = await scanRecords({ store, run, nowMs }, targets, entries, options);
+  const scanned = await scanRecords({ ...source, nowMs: cluster.runtime.clock.nowMs() }, targets, entries, options);
+  const { topics } = scanned;
   await checkPresentRecords(cluster, topics);
   await groups.checkOffsets(topics);
-  for (const isFinal of [true, false])
-    await sendChanges(cluster, topicCreations(topics, isFinal), { validateOnly: true });
+  const configs = new TopicConfigs(cluster, run, options.configs);
+  const createTopics = await configs.plan(topics);
   checkRecords(topics, run);
-  if ((options.untilMs ?? newest.atMs) < newest.atMs) {
-    if (topics.every(({ partitions }) => partitions.every(({ scan }) => scan.records === 0)))
-      run.warn(`the backup has no record up to ${timeText(options.untilMs as number)}; check --until`);
-    const compacted = selected.filter(({ source }) => source.configs['cleanup.policy']?.includes('compact'));
-    run.warnOf(
-      compacted.map(({ name }) => name),
-      'topic',
-      (names) => `compaction may have removed values and tombstones that ${names} had at that time`,
-    );
-  }
+  missing.push(...shortfallsOf(point, scanned, source.damage, run), ...point.inexact(sourceNames, entries, run));
   run.throwIfStopped();
 
-  const missing = point.missing(sourceNames, run.selection.groups.length > 0);
-  missing.push(...missingIn({ gaps: holes, omissions: [] }));
+  const { dryRun = false } = options;
   let failures = new Map<string, string>();
+  let settings = { count: 0, missing: [] as string[] };
   try {
-    if (!options.dryRun) {
+    if (!dryRun) {
       await importSchemas?.(false);
-      await writeTopics(cluster, store, topics, run);
+      await createTopics();
+      await writeTopics(cluster, source, topics, configs);
       failures = await groups.commit(topics);
-      await mapConcurrently(topics, (topic) => configuring(topic, applyFinalConfigs(cluster, topic)));
-      // ACLs come last, because they may revoke the permissions that the other steps need.
-      for (const step of aclSteps) await sendChanges(cluster, step, { validateOnly: false });
+      await mapConcurrently(topics, (topic) => configs.finish(topic));
     }
+    if (options.clusterSettings)
+      settings = await restoreSettings(cluster, point.configured.settings ?? [], topics, run, dryRun);
+    // ACLs come last, because they may revoke the permissions that the other steps need.
+    for (const step of acls.steps) await sendChanges(cluster, step, { validateOnly: dryRun });
   } catch (error) {
     throw interruption(error, newest.id, options.untilMs, run.records);
   }
+  missing.push(...configs.risks, ...settings.missing, ...acls.missing);
   for (const [reason, ids] of Map.groupBy(failures.keys(), (id) => failures.get(id)))
     missing.push(`the offsets of ${named(ids, 'group')} were not restored: ${reason}; try again with --resume`);
   const sum = (counts: readonly number[]) => counts.reduce((total, count) => total + count, 0);
@@ -171,7 +215,7 @@ async function restoreFrom(
     }),
     resumedRecords: sum(topics.flatMap(({ present = [] }) => present)),
     groups: entries.map(({ id }) => id).filter((id) => !failures.has(id)),
-    ...{ acls: aclSteps.flat().length, schemas, missing, warnings: run.warnings },
+    ...{ acls: acls.steps.flat().length, settings: settings.count, schemas, missing, warnings: run.warnings },
   };
 }
 

@@ -2,14 +2,12 @@
 import type { Gap } from '../../../admin/completeness/gap.ts';
 import { deletedRecords } from '../../../admin/records/deletion-watch.ts';
 import { partitionKey } from '../../../client/offsets.ts';
-import { forEachBatch, maxTimestampAt } from '../../../protocol/batch/batch.ts';
+import { batchSizeAt, forEachBatch, maxTimestampAt } from '../../../protocol/batch/batch.ts';
 import { findTooLarge } from '../../run/copier.ts';
 import type { Configs } from '../../sync/configs.ts';
-import type { Run } from '../run.ts';
-import type { BackupStore } from '../store/backup-store.ts';
 import type { GroupEntry } from '../store/manifest.ts';
 import type { RestoreOptions } from '../types.ts';
-import { readChunks } from './chunks.ts';
+import { type ChunkSource, readChunks } from './chunks.ts';
 import { PartitionScan } from './partition-scan.ts';
 import type { PartitionSource } from './restore-point.ts';
 import type { NamedTopic } from './selection.ts';
@@ -26,7 +24,8 @@ export interface ScannedTopic extends TargetTopic {
   readonly partitions: readonly ScannedPartition[];
   /** The records in batches that are older than `retention.ms`. */
   expired: number;
-  newestMs: number;
+  /** The age of the oldest of those batches. */
+  maxAgeMs: number;
   /** The topic's `max.message.bytes`, or the size of the largest record if that is larger. */
   neededBytes: number;
 }
@@ -38,11 +37,17 @@ export interface ScannedPartition {
   readonly scan: PartitionScan;
   /** The number of records that the target already has. */
   readonly present: number;
+  bytes: number;
 }
 
 const NOTHING: PartitionSource = { start: 0, end: 0, firstBackup: 0, lastBackup: 0 };
 
 export const sourceKey = ({ topic, partition }: ScannedPartition) => partitionKey(topic.source.name, partition);
+
+/** The first source offset that is left out because it follows the moment, or infinity. */
+export function firstLeftOut({ range, scan }: ScannedPartition): number {
+  return (range.withheld ?? []).reduce((least, [, first]) => Math.min(least, first), scan.cut);
+}
 
 export function limitOf({ configs }: TargetTopic): number {
   return Number(configs['max.message.bytes'] ?? Number.POSITIVE_INFINITY);
@@ -51,26 +56,37 @@ export function limitOf({ configs }: TargetTopic): number {
 function prepare(target: TargetTopic, marks: ReadonlyMap<string, GroupEntry['offsets']>, options: RestoreOptions) {
   const { untilMs = Number.POSITIVE_INFINITY, includeDeleted } = options;
   const partitions: ScannedPartition[] = [];
-  const topic: ScannedTopic = { ...target, partitions, expired: 0, newestMs: -1, neededBytes: limitOf(target) };
+  const topic: ScannedTopic = { ...target, partitions, expired: 0, maxAgeMs: 0, neededBytes: limitOf(target) };
   const needsKeys = target.configs['cleanup.policy']?.includes('compact') === true;
   for (const [partition, source = NOTHING] of target.source.partitions.entries()) {
     const offsets = marks.get(partitionKey(target.source.name, partition))?.map(([, , offset]) => offset) ?? [];
     const present = target.present?.[partition] ?? 0;
-    const scan = new PartitionScan({ marks: offsets, untilMs, present, needsKeys });
-    partitions.push({ topic, partition, range: includeDeleted ? { ...source, start: 0 } : source, scan, present });
+    const scan = new PartitionScan({ marks: offsets, untilMs, present, needsKeys, momentEnd: source.momentEnd ?? 0 });
+    partitions.push({
+      topic,
+      partition,
+      range: includeDeleted ? { ...source, start: 0 } : source,
+      scan,
+      present,
+      bytes: 0,
+    });
   }
   return topic;
 }
 
-function scanBatch({ topic, scan }: ScannedPartition, batches: Buffer, at: number, chunk: ScanBounds): void {
+function scanBatch(one: ScannedPartition, batches: Buffer, at: number, chunk: ScanBounds): void {
+  const { topic, scan } = one;
   const before = scan.records;
   scan.add(batches, at, chunk.start, chunk.end);
   if (scan.records === before) return;
   const timestamp = maxTimestampAt(batches, at);
   const { 'retention.ms': retentionMs = -1, 'cleanup.policy': policy = 'delete' } = topic.configs;
   const expires = timestamp >= 0 && Number(retentionMs) >= 0 && policy.includes('delete');
-  if (expires && chunk.nowMs - timestamp > Number(retentionMs)) topic.expired += scan.records - before;
-  topic.newestMs = Math.max(topic.newestMs, timestamp);
+  if (expires && chunk.nowMs - timestamp > Number(retentionMs)) {
+    topic.expired += scan.records - before;
+    topic.maxAgeMs = Math.max(topic.maxAgeMs, chunk.nowMs - timestamp);
+  }
+  one.bytes += batchSizeAt(batches, at);
   const findLarger = () => findTooLarge(batches, at, chunk.start, topic.neededBytes);
   for (let larger = findLarger(); larger !== undefined; larger = findLarger()) topic.neededBytes = larger.bytes;
 }
@@ -81,9 +97,9 @@ interface ScanBounds {
   readonly nowMs: number;
 }
 
-/** `holes` are the offsets within the restored ranges that the source had deleted before a backup could read them. */
+/** `holes` are the offsets within the restored ranges that no block has, usually because the source had deleted them. */
 export async function scanRecords(
-  { store, run, nowMs }: { readonly store: BackupStore; readonly run: Run; readonly nowMs: number },
+  { nowMs, ...source }: ChunkSource & { readonly nowMs: number },
   targets: readonly TargetTopic[],
   groups: readonly GroupEntry[],
   options: RestoreOptions,
@@ -101,7 +117,7 @@ export async function scanRecords(
     const place = { topic: one.topic.source.name, partition: one.partition };
     if (expected < one.scan.cut) holes.push(...deletedRecords(place, expected, offset));
   };
-  for await (const { partition, batches, start, end } of readChunks(store, partitions, run)) {
+  for await (const { partition, batches, start, end } of readChunks(source, partitions)) {
     continueAt(partition, start);
     positions.set(partition, end);
     const bounds = { start, end, nowMs };

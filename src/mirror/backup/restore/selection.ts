@@ -49,7 +49,7 @@ export async function selectTopics(
 
 /** Returns the selected groups with their offsets in these topics. */
 export function selectGroups(point: RestorePoint, topics: ReadonlySet<string>, run: Run, options: RestoreOptions) {
-  const all = point.groups();
+  const all = point.groups;
   for (const pattern of options.groups ?? []) {
     const matches = groupSelector({ ...EVERYTHING, groups: [pattern] });
     if (all.some(({ id }) => matches(id))) continue;

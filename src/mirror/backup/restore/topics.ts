@@ -1,18 +1,10 @@
-/**
- * The topics of a restore. While records are written, a topic has configs that accept and keep all of them. It gets the
- * configs of the backup afterwards.
- */
-import type { Change } from '../../../admin/apply/plan.ts';
-import { describeTopicConfigs } from '../../../admin/records/topic-settings.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { mapConcurrently } from '../../../base/map-concurrently.ts';
 import { appendTo } from '../../../base/maps.ts';
 import { counted } from '../../../base/plural.ts';
-import { ConfigSource } from '../../../client/admin/configs.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { partitionKey } from '../../../client/offsets.ts';
 import { findBounds, firstRecord, offsetIn } from '../../read-range.ts';
-import { applyConfigs, type Configs, valueIn } from '../../sync/configs.ts';
 import { viewTopics } from '../../view-topics.ts';
 import { named, type Run } from '../run.ts';
 import type { RestoreOptions } from '../types.ts';
@@ -20,9 +12,6 @@ import { fingerprintOf } from './partition-scan.ts';
 import { limitOf, type ScannedTopic, sourceKey, type TargetTopic } from './scan.ts';
 import type { NamedTopic } from './selection.ts';
 
-const UNLIMITED = '9223372036854775807';
-const [BEFORE, AFTER, DIFFERENCE] = ['before', 'after', 'difference'].map((side) => `message.timestamp.${side}.max.ms`);
-const TIMESTAMP_LIMITS = [BEFORE, AFTER, DIFFERENCE] as string[];
 const MIN_ISR = 'min.insync.replicas';
 const TIERED = 'remote.storage.enable';
 const KEEP_TIERED = `, so all records will be on the brokers' disks; if the cluster has tiered storage, add --config ${TIERED}=true --config local.retention.ms=MS`;
@@ -46,7 +35,7 @@ export async function inspectTopics(
   const existing = topics.filter(({ name }) => views.has(name));
   if (existing.length > 0 && !options.resume) {
     const names = existing.map(({ name }) => name);
-    const hint = `${ELSEWHERE}, delete the existing topics, or continue an interrupted restore with --resume`;
+    const hint = `select other topics with --topic or --exclude-topic, ${ELSEWHERE}, delete the existing topics, or continue an interrupted restore with --resume`;
     throw refusal(`the cluster already has ${named(names, 'topic')}`, hint);
   }
   const places = existing.flatMap(({ name, source }) => {
@@ -120,11 +109,6 @@ export function checkRecords(topics: readonly ScannedTopic[], run: Run): void {
     run.warnOf(names, 'topic', (text) => line(counted(records, 'record'), text));
   };
   warn(
-    ({ expired }) => expired,
-    (records, names) =>
-      `retention will delete at least ${records} of ${names} soon after the restore; to keep them, add --config retention.ms=-1`,
-  );
-  warn(
     ({ partitions }) => partitions.reduce((sum, { scan }) => sum + scan.stragglers, 0),
     (records, names) =>
       `the timestamps of ${names} are out of order, so the cut also leaves out ${records} before that time`,
@@ -133,54 +117,4 @@ export function checkRecords(topics: readonly ScannedTopic[], run: Run): void {
     (topic) => Number(topic.neededBytes > limitOf(topic)),
     (_, names) => `max.message.bytes of ${names} is raised during the restore, because a record is larger`,
   );
-}
-
-function loadingConfigs(topic: ScannedTopic): Configs {
-  return {
-    ...Object.fromEntries(Object.entries(topic.configs).filter(([key]) => !TIMESTAMP_LIMITS.includes(key))),
-    'message.timestamp.type': 'CreateTime',
-    ...(topic.expired > 0 && { 'retention.ms': '-1' }),
-    ...(topic.neededBytes > limitOf(topic) && { 'max.message.bytes': String(topic.neededBytes) }),
-  };
-}
-
-/** With `isFinal`, the topics have their final configs, for the brokers to validate. */
-export function topicCreations(topics: readonly ScannedTopic[], isFinal: boolean): Change[] {
-  return topics.flatMap((one): Change[] => {
-    const { name, replicationFactor, partitions, present } = one;
-    const configs = isFinal ? one.configs : loadingConfigs(one);
-    const topic = { name, partitions: partitions.length, replicationFactor, configs };
-    const settings = Object.entries(configs).map(([key, to]) => ({ name: key, from: null, to }));
-    return present ? [] : [{ type: 'createTopic', action: 'create', subject: `topic ${name}`, topic, settings }];
-  });
-}
-
-/** A broker learns of a config shortly after the controller has acknowledged it. */
-async function untilApplied(cluster: ClusterClient, name: string, configs: Configs): Promise<void> {
-  const deadline = cluster.deadline();
-  for (let attempt = 0; !deadline.passed; attempt++) {
-    const current = await describeTopicConfigs(cluster, name);
-    if (Object.entries(configs).every(([key, value]) => valueIn(current, key) === value)) return;
-    await cluster.pause(attempt, deadline);
-  }
-}
-
-/** The timestamp limits are lifted only now, because they may be broker defaults, and their names depend on its version. */
-export async function openForRecords(cluster: ClusterClient, topic: ScannedTopic): Promise<void> {
-  const current = await describeTopicConfigs(cluster, topic.name);
-  const hasFuture = topic.newestMs > cluster.runtime.clock.nowMs();
-  const limits = TIMESTAMP_LIMITS.filter((key) => valueIn(current, key) !== undefined && (key !== AFTER || hasFuture));
-  const loading = { ...loadingConfigs(topic), ...Object.fromEntries(limits.map((key) => [key, UNLIMITED])) };
-  const changed = await applyConfigs(cluster, topic.name, current, {}, loading);
-  const awaited = Object.entries(loading).filter(([key]) => changed.includes(key) && /message\./.test(key));
-  if (awaited.length > 0) await untilApplied(cluster, topic.name, Object.fromEntries(awaited));
-}
-
-export async function applyFinalConfigs(cluster: ClusterClient, { name, configs }: ScannedTopic): Promise<void> {
-  const current = await describeTopicConfigs(cluster, name);
-  const lifted = current.filter(
-    ({ name: key, value, source }) =>
-      source === ConfigSource.topic && TIMESTAMP_LIMITS.includes(key) && value === UNLIMITED,
-  );
-  await applyConfigs(cluster, name, current, Object.fromEntries(lifted.map((one) => [one.name, UNLIMITED])), configs);
 }

@@ -1,7 +1,7 @@
 /** What a directory and a bucket of backups have in common: the names, the index, and the checks of a chain. */
 import { CorruptBackupError, corruptFile } from './errors.ts';
 import { type Index, type Manifest, parseIndex, parseManifest, type SealedManifest, sha256 } from './manifest.ts';
-import type { Block, RecordsSink } from './records-file.ts';
+import type { Block, RecordsFile, RecordsSink } from './records-file.ts';
 
 export const FOLDER = /^backup-(\d{6}|[1-9]\d{6,14})$/;
 export const NAMES = { manifest: 'manifest.jsonl', records: 'records.bin', schemas: 'schemas.json' } as const;
@@ -10,7 +10,10 @@ export const INDEX = 'kts-backups.jsonl';
 export const folderName = (id: number): string => `backup-${String(id).padStart(6, '0')}`;
 
 /** What a reader needs of each backup in a chain. Manifests are too large to keep for a long chain. */
-export type Link = Pick<SealedManifest, 'id' | 'records' | 'atMs'>;
+export interface Link {
+  readonly id: number;
+  readonly records: RecordsFile;
+}
 
 export interface StoredFile {
   readonly path: string;
@@ -86,8 +89,8 @@ export abstract class BackupStore {
   }
 
   /** Checks that the backups from `first` to `last` exist, belong together, and have records files of the right size. */
-  async chain(first: number, last: number): Promise<Link[]> {
-    const links: Link[] = [];
+  async chain(first: number, last: number): Promise<(Link & { readonly atMs: number })[]> {
+    const links = [];
     for (let id = first, previous: SealedManifest | undefined; id <= last; id++) {
       const manifest = await this.manifest(id);
       if (previous !== undefined) this.checkLink(previous, manifest);
@@ -96,6 +99,26 @@ export abstract class BackupStore {
       previous = manifest;
     }
     return links;
+  }
+
+  /**
+   * Returns a link for reading what is left of a backup's records. It needs only the salt from the manifest, which may be
+   * corrupt elsewhere: with a wrong salt, no block passes its check.
+   */
+  async salvage(id: number, onFault: (error: unknown) => void): Promise<Link> {
+    const { path, bytes: text } = await this.manifestFile(id);
+    const [, salt, written] = /"salt":"([^"]+)","bytes":(\d+)/.exec(String(text)) ?? [];
+    if (salt === undefined) throw corruptFile(path, 'its checksum does not match');
+    let bytes = Number(written);
+    try {
+      this.checkSize({ id, records: { salt, bytes } });
+    } catch (error) {
+      onFault(error);
+      const schemaBytes = /"schemas":\{[^}]*"bytes":(\d+)/.exec(String(text))?.[1] ?? 0;
+      bytes = this.bytesOf(id) - text.length - Number(schemaBytes);
+      this.checkSize({ id, records: { salt, bytes } });
+    }
+    return { id, records: { salt, bytes, salvage: { lostBytes: Math.max(0, Number(written) - bytes), onFault } } };
   }
 
   /** Returns the text of the schema export, if the backup has one. */

@@ -14,7 +14,9 @@ const HINTS: Readonly<Record<string, string>> = {
 /** A file of a backup is corrupt or missing. */
 export class CorruptBackupError extends KtsError {
   constructor(message: string) {
-    super(message, { hint: 'kts backup verify shows which backups can still be restored with --backup ID' });
+    super(message, {
+      hint: 'kts backup verify shows which backups can still be restored with --backup ID; kts restore --skip-corrupt restores what is intact',
+    });
   }
 }
 
@@ -24,6 +26,11 @@ export function corruptFile(path: string, reason: string): CorruptBackupError {
 
 export function isFileError(error: unknown): error is NodeJS.ErrnoException {
   return error instanceof Error && ('path' in error || String((error as NodeJS.ErrnoException).code) in HINTS);
+}
+
+/** Whether an error shows that a backup is unusable. A lack of permission says nothing about the backup. */
+export function isCorruption(error: unknown): error is Error {
+  return error instanceof CorruptBackupError || (isFileError(error) && error.code === 'EIO');
 }
 
 /** Turns the failure of a call on a bucket into a KtsError. An outage or a denial says nothing about a backup. */

@@ -2,6 +2,7 @@
  * The manifest of a backup: the state of the cluster, and the offsets that the records files cover. It contains no file
  * names, so it cannot refer to anything outside of the directory. docs/internals/backup-format.md describes the format.
  */
+
 import { GAP_REASONS, GAP_SUBJECTS, type Gap } from '../../../admin/completeness/gap.ts';
 import { placesText, summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
 import { isObject } from '../../../base/is-object.ts';
@@ -9,13 +10,18 @@ import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { MAX_DATE_MS } from '../../../base/time-zone.ts';
 import { tryJson } from '../../../base/try-json.ts';
 import type { Acl } from '../../../client/admin/acls.ts';
+import type { QuotaEntityPart } from '../../../client/admin/quotas.ts';
 import { topicNameProblem } from '../../../protocol/topic-name.ts';
 import { cryptoModule } from '../../../runtime/modules/builtin-modules.ts';
 import type { Configs } from '../../sync/configs.ts';
+import type { OpenPart } from '../moment/events.ts';
 import { corruptFile } from './errors.ts';
 
 const FORMAT = 'kts-backup';
-const FORMAT_VERSION = 1;
+const FORMAT_VERSION = 2;
+
+/** The transactional records of a producer from this offset on were committed after the moment. */
+export type Withheld = readonly [producer: number, first: number];
 
 export interface PartitionEntry {
   /** The log start offset when the backup was made. */
@@ -24,8 +30,23 @@ export interface PartitionEntry {
   readonly end: number;
   /** The backup that read the partition from its start. The records are in that backup and the following ones. */
   readonly since: number;
-  /** No record at or after `end` had been committed at this time. */
-  readonly readAtMs: number;
+  /** The partition's blocks before this position in the records file of `since` belong to a discarded pass. */
+  readonly firstByte?: number | undefined;
+  /** The offsets before this one had been written at the backup's moment. Absent in version 1. */
+  readonly momentEnd?: number | undefined;
+  readonly withheld?: readonly Withheld[] | undefined;
+  /** The committed transactions whose markers follow `end`. */
+  readonly open?: readonly OpenPart[] | undefined;
+  /** The first offset that compaction had removed, the first after the previous backup, and the newest timestamp. */
+  readonly holes?:
+    | { readonly first: number; readonly firstNew?: number | undefined; readonly newestMs: number }
+    | undefined;
+  /** The next backup must read the partition from its start. */
+  readonly mayLackTombstones?: true | undefined;
+  /** The backup that first saw this log, if the topic's id does not identify it. */
+  readonly origin?: number | undefined;
+  /** A topic without an id may have been recreated at this offset, where no batch was left to compare. */
+  readonly seam?: number | undefined;
   /** Identifies the batch before `end`, so that the next backup notices if the log has been replaced. */
   readonly last?: { readonly crc: number; readonly epoch: number } | undefined;
   /** The log does not continue the one in the previous backup. */
@@ -39,6 +60,8 @@ export interface TopicEntry {
   readonly configs: Configs;
   /** The overrides that depend on a cluster's size or storage. */
   readonly localConfigs: Configs;
+  /** The brokers' defaults that decide which records the topic keeps. */
+  readonly inherited?: Configs | undefined;
   /** Null for a partition that could not be read. */
   readonly partitions: readonly (PartitionEntry | null)[];
 }
@@ -48,10 +71,21 @@ export interface GroupEntry {
   readonly offsets: readonly (readonly [topic: string, partition: number, offset: number, metadata: string])[];
 }
 
-/** Something other than records and offsets that a backup lacks. */
+/** Something that a backup lacks, and that no gap describes. */
 export interface Omission {
   readonly text: string;
   readonly topic?: string;
+  /** Absent for a topic's configs, the ACLs and the schemas. `hidden` is a topic that may no longer be described. */
+  readonly kind?: 'records' | 'hidden' | 'settings';
+}
+
+/** The quotas of an entity, the dynamic configs of a group or broker, or the name of a SCRAM user. */
+export interface Setting {
+  readonly kind: 'quota' | 'group' | 'broker' | 'user';
+  readonly name: string;
+  readonly entity?: readonly QuotaEntityPart[];
+  /** Null for a secret. */
+  readonly values: Readonly<Record<string, string | null>>;
 }
 
 export interface Manifest {
@@ -61,7 +95,7 @@ export interface Manifest {
   /** The checksum of the previous backup's manifest. Null in a full backup. */
   readonly previous: string | null;
   readonly clusterId: string | null;
-  /** The time just before the end offsets were read. */
+  /** The time of the moment that the backup describes. */
   readonly atMs: number;
   /** `salt` is part of the checksums in the records file, and ties the file to this manifest. */
   readonly records: { readonly salt: string; readonly bytes: number; readonly count: number };
@@ -69,6 +103,17 @@ export interface Manifest {
   readonly topics: readonly TopicEntry[];
   readonly groups: readonly GroupEntry[];
   readonly acls: readonly Acl[] | null;
+  /** Absent in version 1, and in a backup of selected topics. */
+  readonly settings?: readonly Setting[] | undefined;
+  /** The kinds of settings that could not be read. */
+  readonly unreadSettings?: readonly string[] | undefined;
+  /** Absent in version 1, which has no journal. */
+  readonly moment?: {
+    /** The partitions of the offsets topic. Null unless the journal has all commits of the partition. */
+    readonly offsetsLogs: readonly (PartitionEntry | null)[];
+    /** The groups whose offsets may be older than the moment. */
+    readonly behind: readonly string[];
+  };
   readonly gaps: readonly Gap[];
   readonly omissions: readonly Omission[];
 }
@@ -78,6 +123,10 @@ export interface Index {
   readonly first: number;
   readonly last: number;
 }
+
+/** Whether an ACL is about the cluster, a user or a delegation token. */
+export const isClusterAcl = ({ resource }: Acl): boolean =>
+  !['TOPIC', 'GROUP', 'TRANSACTIONAL_ID'].includes(resource.type);
 
 export function sha256(content: Uint8Array | string): string {
   return cryptoModule().createHash('sha256').update(content).digest('hex');
@@ -102,13 +151,17 @@ export function missingIn({ gaps, omissions }: Pick<Manifest, 'gaps' | 'omission
   ];
 }
 
-const headOf = (checksum: string) =>
-  `${JSON.stringify({ format: FORMAT, version: FORMAT_VERSION, sha256: checksum })}\n`;
+const headOf = (checksum: string, version: unknown = FORMAT_VERSION) =>
+  `${JSON.stringify({ format: FORMAT, version, sha256: checksum })}\n`;
+
+/** From version 2 on, the checksum also covers the version. */
+const checksumOf = (body: Buffer | string, version: unknown) =>
+  version === 1 ? sha256(body) : sha256(`${version}:${sha256(body)}`);
 
 /** Returns two lines of JSON: the format with the checksum of the second line, and the content. */
 export function seal(content: Manifest | Index): string {
   const body = `${JSON.stringify(content)}\n`;
-  return headOf(sha256(body)) + body;
+  return headOf(checksumOf(body, FORMAT_VERSION)) + body;
 }
 
 function unseal(path: string, bytes: Buffer, isValid: Check): { content: unknown; checksum: string } {
@@ -116,12 +169,12 @@ function unseal(path: string, bytes: Buffer, isValid: Check): { content: unknown
   const [head, body] = [bytes.subarray(0, bodyAt), bytes.subarray(bodyAt)];
   const fields = tryJson(String(head));
   const version = isObject(fields) && fields['format'] === FORMAT ? fields['version'] : undefined;
-  if (typeof version === 'number' && version !== FORMAT_VERSION) {
+  if (typeof version === 'number' && version > FORMAT_VERSION) {
     const message = `${path} has format version ${version}, which this kts cannot read`;
     throw new KtsError(message, { hint: 'upgrade kts', exitCode: EXIT.refused });
   }
-  const checksum = sha256(body);
-  if (head.toString() !== headOf(checksum)) throw corruptFile(path, 'its checksum does not match');
+  const checksum = checksumOf(body, version);
+  if (head.toString() !== headOf(checksum, version)) throw corruptFile(path, 'its checksum does not match');
   const content = tryJson(String(body));
   if (!isValid(content)) throw corruptFile(path, 'it has an invalid field');
   return { content, checksum };
@@ -148,11 +201,22 @@ function object(checks: Readonly<Record<string, Check>>): Check {
 }
 
 const PARTITION = object({
-  ...{ start: count, end: count, since: count, readAtMs: time },
+  ...{ start: count, end: count, since: count, firstByte: optional(count) },
+  ...{ momentEnd: optional(count), origin: optional(count), seam: optional(count) },
+  withheld: optional(list(tuple([count, count]))),
+  open: optional(list(object({ producer: count, epoch: count, first: count }))),
+  holes: optional(object({ first: count, firstNew: optional(count), newestMs: count })),
   last: optional(object({ crc: count, epoch: integer })),
 });
 const TOPIC = object({
-  ...{ name: topicName, id: text, replicationFactor: count, configs, localConfigs: configs },
+  ...{
+    name: topicName,
+    id: text,
+    replicationFactor: count,
+    configs,
+    localConfigs: configs,
+    inherited: optional(configs),
+  },
   partitions: list(nullable(PARTITION)),
 });
 const ACL = object({
@@ -166,6 +230,9 @@ const MANIFEST = object({
   topics: list(TOPIC),
   groups: list(object({ id: text, offsets: list(tuple([topicName, count, count, text])) })),
   acls: nullable(list(ACL)),
+  settings: optional(list(object({ kind: text, name: text, values: isObject }))),
+  unreadSettings: optional(list(text)),
+  moment: optional(object({ offsetsLogs: list(nullable(PARTITION)), behind: list(text) })),
   gaps: list(object({ what: oneOf(GAP_SUBJECTS), reason: oneOf(GAP_REASONS), topic: optional(text) })),
   omissions: list(object({ text, topic: optional(text) })),
 });

@@ -1,0 +1,50 @@
+/**
+ * Finds where one transaction of a producer ends and the next begins. A coordinator writes all markers of a transaction
+ * before the next one may start, so the parts of a transaction are adjacent in the order of epochs and marker times.
+ */
+import { OFFSETS_TOPIC, type Part, topicOfLog } from './events.ts';
+
+/** The markers of one transaction are written in parallel, and the next transaction needs several round trips. */
+const BURST_SHARE = 1 / 3;
+const MAX_BURST_GAP_MS = 100;
+/** A smaller gap may be the rounding of two timestamps. */
+const MIN_GAP_MS = 2;
+const CLOCK_SKEW_MS = 1_000;
+
+export const inCommitOrder = (a: Part, b: Part): number => a.epoch - b.epoch || a.atMs - b.atMs || a.at - b.at;
+
+/** Returns the markers that follow each other closely, by log, or undefined if a log repeats among them. */
+function burstAt(parts: readonly Part[], index: number, step: number, gapMs: number): Map<string, Part> | undefined {
+  const burst = new Map<string, Part>();
+  for (let at = index; ; at += step) {
+    const [part, next] = [parts[at] as Part, parts[at + step]];
+    if (burst.has(part.log)) return undefined;
+    burst.set(part.log, part);
+    if (next === undefined || Math.abs(next.atMs - part.atMs) > gapMs) return burst;
+  }
+}
+
+/**
+ * Whether no transaction has parts both before and from `index`. In the first transaction protocol nothing in the logs
+ * identifies a transaction. The evidence is then a pause between two bursts of markers that cannot be one transaction.
+ */
+export function isBoundary(parts: readonly Part[], index: number): boolean {
+  const [last, next] = [parts[index - 1], parts[index]];
+  if (last === undefined || next === undefined || last.epoch !== next.epoch) return true;
+  if (last.hasOwnEpoch) return false;
+  if (parts.every(({ log }) => log === last.log)) return true;
+  const gapMs = next.atMs - last.atMs;
+  if (gapMs < MIN_GAP_MS) return false;
+  if (last.log === next.log) return true;
+  const burstGapMs = Math.min(gapMs * BURST_SHARE, MAX_BURST_GAP_MS);
+  if (next.writtenMs > last.atMs + CLOCK_SKEW_MS && next.writtenMs <= next.atMs) return true;
+  const [before, after] = [burstAt(parts, index - 1, -1, burstGapMs), burstAt(parts, index, 1, burstGapMs)];
+  if (before === undefined || after === undefined) return false;
+  const shared = [...after.keys()].filter((log) => before.has(log)).length;
+  if (shared === before.size && shared === after.size) return true;
+  // A marker that is older than the offset commit of its burst is a delayed marker of the previous transaction.
+  const isDelayed = after
+    .values()
+    .some(({ log, writtenMs }) => topicOfLog(log) === OFFSETS_TOPIC && writtenMs > next.atMs);
+  return shared > 0 && !isDelayed;
+}

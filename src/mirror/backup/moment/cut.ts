@@ -1,0 +1,161 @@
+/**
+ * Chooses the transactions and offset commits of one moment. It starts with everything before the moment, and withholds
+ * transactions until each is whole, and none has consumed a withheld record or follows a withheld offset commit. A
+ * producer always loses its newest transactions, so one offset for each producer and log describes the result.
+ */
+import { getOrCreate } from '../../../base/maps.ts';
+import { partitionKey } from '../../../client/offsets.ts';
+import type { GroupEntry, Withheld } from '../store/manifest.ts';
+import { inCommitOrder, isBoundary } from './boundaries.ts';
+import { type Commit, OFFSETS_TOPIC, type OpenPart, type Part, topicOfLog } from './events.ts';
+import { offsetKey, type Timeline, type Track } from './timeline.ts';
+
+/** A producer learns of its commit, and may commit a group's offsets, before the markers are written. */
+const MARKER_DELAY_MS = 100;
+
+export interface UnfinishedPart extends OpenPart {
+  readonly log: string;
+  /** Other markers of the transaction may precede the moment. */
+  readonly isCommitting?: boolean;
+}
+
+export type Position = Pick<Commit, 'group' | 'topic' | 'partition' | 'offset' | 'metadata'>;
+
+interface ProducerCut {
+  readonly parts: readonly Part[];
+  /** The number of parts that must be restored, and of those that are. */
+  readonly floor: number;
+  count: number;
+  isUnproven: boolean;
+}
+
+export function positionsOf(groups: readonly GroupEntry[]): Map<string, Position> {
+  return new Map(
+    groups.flatMap(({ id: group, offsets }) =>
+      offsets.map(([topic, partition, offset, metadata]) => [
+        offsetKey(group, topic, partition),
+        { group, topic, partition, offset, metadata },
+      ]),
+    ),
+  );
+}
+
+export function groupsOf(positions: Iterable<Position>): GroupEntry[] {
+  const committed = [...positions].filter(({ offset }) => offset >= 0);
+  return [...Map.groupBy(committed, ({ group }) => group)].map(([id, list]) => ({
+    id,
+    offsets: list.map(({ topic, partition, offset, metadata }) => [topic, partition, offset, metadata]),
+  }));
+}
+
+export class Cut {
+  readonly #timeline: Timeline;
+  readonly #producers = new Map<number, ProducerCut>();
+  /** The first withheld offset, by log and producer. */
+  readonly #withheld = new Map<string, Map<number, number>>();
+  /** A later commit outside of a transaction may acknowledge output that is withheld. */
+  #plainCommitsUntilMs = Number.POSITIVE_INFINITY;
+
+  constructor(timeline: Timeline, unfinished: readonly UnfinishedPart[]) {
+    this.#timeline = timeline;
+    for (const part of unfinished) this.#withhold(part);
+    const open = Map.groupBy(unfinished, ({ producer }) => producer);
+    for (const [id, parts] of Map.groupBy(timeline.parts, ({ producer }) => producer))
+      this.#addProducer(id, parts.sort(inCommitOrder), open.get(id) ?? []);
+    // Each pass follows a pipeline at least one stage downstream.
+    for (let hasChanged = true; hasChanged; )
+      hasChanged = [...timeline.commits.values()].filter((track) => this.#withholdDependent(track)).length > 0;
+    for (const { parts, count } of this.#producers.values()) {
+      const next = parts[count];
+      if (next === undefined || parts.some(({ log }) => topicOfLog(log) === OFFSETS_TOPIC)) continue;
+      const endedMs = Math.max(Math.min(next.writtenMs, next.atMs), next.atMs - MARKER_DELAY_MS);
+      this.#plainCommitsUntilMs = Math.min(this.#plainCommitsUntilMs, endedMs);
+    }
+  }
+
+  #addProducer(id: number, parts: readonly Part[], open: readonly UnfinishedPart[]): void {
+    const timeline = this.#timeline;
+    const floor = parts.findLastIndex((part) => timeline.standingOf(part) === 'settled') + 1;
+    const isUnproven = !parts.at(-1)?.hasOwnEpoch && open.some(({ isCommitting }) => isCommitting);
+    const producer = { parts, floor, count: parts.length, isUnproven };
+    this.#producers.set(id, producer);
+    for (const part of parts) if (timeline.isLate(part)) this.#withhold(part);
+    const index = parts.findIndex(
+      (part) => timeline.isLate(part) || (part.hasOwnEpoch && open.some(({ epoch }) => epoch <= part.epoch)),
+    );
+    if (index >= 0) this.#rollBack(producer, index);
+  }
+
+  #withhold({ log, producer, first }: UnfinishedPart): void {
+    const firsts = getOrCreate(this.#withheld, log, () => new Map());
+    firsts.set(producer, Math.min(first, firsts.get(producer) ?? first));
+  }
+
+  /** Withholds the transaction of the part at `index`, and all later ones. */
+  #rollBack(producer: ProducerCut, index: number): void {
+    let count = index;
+    while (count >= producer.floor && !isBoundary(producer.parts, count)) count--;
+    if (count < producer.floor) producer.isUnproven = true;
+    else {
+      for (const part of producer.parts.slice(count, producer.count)) this.#withhold(part);
+      producer.count = count;
+    }
+  }
+
+  #isWithheld({ log, producer, at }: Commit | Part): boolean {
+    return at >= (this.#withheld.get(log)?.get(producer) ?? Number.POSITIVE_INFINITY);
+  }
+
+  #withholdDependent({ events }: Track<Commit>): boolean {
+    let followsWithheld = false;
+    for (const commit of events) {
+      const producer = this.#producers.get(commit.producer);
+      if (this.#isWithheld(commit)) followsWithheld = true;
+      else if (producer !== undefined && !producer.isUnproven) {
+        if (!followsWithheld && commit.offset <= this.firstWithheld(partitionKey(commit.topic, commit.partition)))
+          continue;
+        const holds = ({ log, first, at }: Part) => log === commit.log && first <= commit.at && commit.at < at;
+        this.#rollBack(producer, producer.parts.findIndex(holds));
+        return true;
+      }
+    }
+    return false;
+  }
+
+  withheldIn(log: string): Withheld[] {
+    return [...(this.#withheld.get(log) ?? [])];
+  }
+
+  firstWithheld(log: string): number {
+    return this.withheldIn(log).reduce((least, [, first]) => Math.min(least, first), Number.POSITIVE_INFINITY);
+  }
+
+  /** The parts near the moment. */
+  get parts(): { readonly restored?: Part[]; readonly withheld?: Part[] } {
+    return Object.groupBy(this.#timeline.parts, (part) => (this.#isWithheld(part) ? 'withheld' : 'restored'));
+  }
+
+  /** The topics that may have only a part of a transaction. */
+  get unprovenTopics(): string[] {
+    const parts = this.#producers.values().flatMap((one) => (one.isUnproven ? one.parts : []));
+    return [...new Set(parts.map(({ log }) => topicOfLog(log)))].filter((topic) => topic !== OFFSETS_TOPIC);
+  }
+
+  /**
+   * Returns the last offset commit that is safe to restore, if the timeline has one. Unless `isExact`, the group may have
+   * been further at the moment.
+   */
+  commitOf(key: string): { readonly commit: Commit | undefined; readonly isExact: boolean } {
+    const timeline = this.#timeline;
+    const { events = [], isShortened = false } = timeline.commits.get(key) ?? {};
+    const isUnproven = ({ producer }: Commit) => this.#producers.get(producer)?.isUnproven === true;
+    const index = events.findIndex((one) => {
+      if (one.producer >= 0) return this.#isWithheld(one) || isUnproven(one) || timeline.isLate(one);
+      return timeline.isLate(one) || (timeline.standingOf(one) === 'early' && one.atMs > this.#plainCommitsUntilMs);
+    });
+    const [commit, next] = [events[index - 1], events[index]];
+    if (next === undefined) return { commit: events.at(-1), isExact: true };
+    const mayLackCommits = next.lastHole > (commit?.at ?? -1) || (commit === undefined && isShortened);
+    return { commit, isExact: !mayLackCommits && !isUnproven(next) };
+  }
+}
