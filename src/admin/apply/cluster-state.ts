@@ -31,7 +31,8 @@ export interface ClusterState {
   readonly brokerDefaults: Configs;
   /** Undefined if the cluster has no authorizer. */
   readonly acls: readonly Acl[] | undefined;
-  readonly quotas: readonly QuotaState[];
+  /** Undefined if the brokers cannot describe quotas, as before Kafka 2.6. */
+  readonly quotas: readonly QuotaState[] | undefined;
 }
 
 /** Topics such as `__consumer_offsets` and `_schemas` belong to Kafka and its services. */
@@ -81,10 +82,15 @@ async function readAcls(cluster: ClusterClient): Promise<Acl[] | undefined> {
   }
 }
 
-async function readQuotas(cluster: ClusterClient): Promise<QuotaState[]> {
+async function readQuotas(cluster: ClusterClient): Promise<QuotaState[] | undefined> {
   const filters = QUOTA_ENTITIES.map((types) => types.map((type) => ({ type })));
-  const found = await Promise.all(filters.map((filter) => describeClientQuotas(cluster, filter)));
-  return found.flat().map(({ entity, values }) => {
+  const found = await Promise.all(filters.map((filter) => describeClientQuotas(cluster, filter))).catch(
+    (error: unknown) => {
+      if (hasErrorCode(error, ErrorCode.UNSUPPORTED_VERSION)) return undefined;
+      throw error;
+    },
+  );
+  return found?.flat().map(({ entity, values }) => {
     const sorted = [...values].sort(([a], [b]) => compareNames(a, b));
     return { entity, configs: new Map(sorted.map(([name, value]) => [name, String(value)])) };
   });

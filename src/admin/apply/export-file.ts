@@ -112,9 +112,10 @@ export function exportClusterFile(state: ClusterState, allConnectors?: readonly 
   const topics = state.topics.filter(
     (topic) => !isServiceTopic(topic.name) && isValid('topics', topicData(topic), `topic ${topic.name}`),
   );
-  const quotas = state.quotas.filter((quota) =>
+  const quotas = state.quotas?.filter((quota) =>
     isValid('quotas', quotaData(quota), `quota of ${entityText(quota.entity)}`),
   );
+  if (quotas === undefined) warnings.push('not exported: quotas, which brokers before Kafka 2.6 cannot describe');
   const acls = state.acls?.filter((acl) => isValid('acls', aclsData([acl])[0], aclSubject(acl)));
   const connectors = allConnectors?.filter((one) => isValid('connectors', connectorData(one), `connector ${one.name}`));
   if (connectors?.some(({ config }) => Object.values(config).some((value) => value?.includes(HIDDEN)))) {
@@ -124,7 +125,9 @@ export function exportClusterFile(state: ClusterState, allConnectors?: readonly 
     version: FILE_VERSION,
     brokerDefaults: configsData(state.brokerDefaults, hasPrintableValue),
     topics: topics.map(topicData),
-    quotas: quotas.toSorted((a, b) => compareNames(entityText(a.entity), entityText(b.entity))).map(quotaData),
+    ...(quotas && {
+      quotas: quotas.toSorted((a, b) => compareNames(entityText(a.entity), entityText(b.entity))).map(quotaData),
+    }),
     ...(acls && { acls: aclsData(acls) }),
     ...(connectors && { connectors: connectors.map(connectorData) }),
   };

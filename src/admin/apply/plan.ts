@@ -190,7 +190,11 @@ class Planner {
   }
 
   quotas(desired: NonNullable<ClusterFile['quotas']>, current: ClusterState['quotas']): void {
-    const unlisted = new Map(current.map((quota) => [entityText(quota.entity), quota]));
+    if (current === undefined && desired[0] !== undefined) {
+      const hint = 'remove the quotas from the file, or upgrade the brokers to Kafka 2.6 or later';
+      throw fileError(desired[0].at, 'the file has quotas, but the brokers cannot describe them', hint, EXIT.refused);
+    }
+    const unlisted = new Map(current?.map((quota) => [entityText(quota.entity), quota]));
     for (const quota of desired) {
       const { at, entity } = quota;
       const name = entityText(entity);

@@ -31,7 +31,7 @@ const DELETE_GROUPS = api(deleteGroupsRequest, deleteGroupsResponse);
 export interface ListedGroup {
   readonly id: string;
   readonly protocolType: string;
-  /** Empty on brokers before 2.6, unless the groups were filtered by state. */
+  /** Empty on brokers before 2.6 if the client may not describe the group. */
   readonly state: string;
   readonly type: string;
 }
@@ -70,7 +70,8 @@ export async function listGroupsOf(
     // Brokers that do not report a type have classic groups only.
     type: typeName(g.groupType || 'classic'),
   }));
-  if (filter.states !== undefined && groups.some(({ state }) => state === '')) {
+  // Brokers before 2.6 list no states.
+  if (groups.some(({ state }) => state === '')) {
     const response = await cluster.call(DESCRIBE_GROUPS, { groups: groups.map(({ id }) => id) }, options);
     const known = new Map(response.groups.map(({ groupId, groupState }) => [groupId, groupState]));
     groups = groups.map((group) => ({ ...group, state: known.get(group.id) ?? '' }));

@@ -10,6 +10,8 @@ import {
 import { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { ClientSettings } from '../../client/settings.ts';
 import type { Cell, Mark, Shown } from '../../console/show/shown.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { hasErrorCode } from '../../protocol/kafka-error.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { hasBroker, hasController, type LocalNode } from './layout.ts';
 import { runningNodes } from './local/node-processes.ts';
@@ -105,7 +107,9 @@ export async function completeReport(
   let quorumGap: Gap | undefined;
   const quorum = await ignoreFailure(
     describeQuorum(view).catch((error: unknown) => {
-      if (cluster !== undefined) quorumGap = { what: 'quorum', ...causeOfError(error) };
+      // A cluster with ZooKeeper has no metadata quorum.
+      if (cluster !== undefined && !hasErrorCode(error, ErrorCode.UNSUPPORTED_VERSION))
+        quorumGap = { what: 'quorum', ...causeOfError(error) };
       throw error;
     }),
   );

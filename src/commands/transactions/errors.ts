@@ -28,7 +28,7 @@ export async function withFailureMessage<T>(
   } catch (error) {
     const message = kafkaMessageOf(error, reason);
     if (message === undefined) throw error;
-    const known = missingFeature('transactions', error) as Error;
+    const known = missingFeature('inspecting transactions', error) as Error;
     const hint = known instanceof KtsError ? known.hint : undefined;
     throw new CommandError(known.message, {
       stage: 'run',

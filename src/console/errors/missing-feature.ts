@@ -7,7 +7,7 @@ import { CommandError } from '../command-error.ts';
 const PROTOCOLS_HINT = ', and check group.coordinator.rebalance.protocols';
 /** What to check besides the cluster's feature levels. */
 const HINTS = {
-  transactions: '',
+  'inspecting transactions': '',
   'share groups': '',
   'streams groups': PROTOCOLS_HINT,
   'groups of the consumer protocol': PROTOCOLS_HINT,

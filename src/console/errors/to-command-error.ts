@@ -114,7 +114,7 @@ export function toCommandError(error: unknown, table: ToolTable): CommandError |
   if (error instanceof KafkaError) {
     const silent = error.cause instanceof UnreachableError ? error.cause : null;
     const exitCode = exitCodeOf(error);
-    const hint = error.code === ErrorCode.COORDINATOR_NOT_AVAILABLE ? NO_COORDINATOR_HINT : undefined;
+    const hint = HINTS.get(error.code);
     return new CommandError(error.message, { stage: 'run', exitCode, cause: error, hint: silent?.hint ?? hint });
   }
   if (error instanceof ConfigError) {
