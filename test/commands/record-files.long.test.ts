@@ -209,7 +209,15 @@ describe('restore', () => {
     const [first, ...others] = parsed(await exported('six'));
     expect(first.ktsExport).toEqual({
       version: 1,
-      topics: [{ name: 'six', partitions: 6, replicationFactor: 1, configs: { 'cleanup.policy': 'compact' } }],
+      topics: [
+        {
+          name: 'six',
+          partitions: 6,
+          replicationFactor: 1,
+          configs: { 'cleanup.policy': 'compact' },
+          inherited: expect.objectContaining({ 'delete.retention.ms': '86400000' }),
+        },
+      ],
     });
     expect(others.map((line) => [line.value, line.ktsExport])).toEqual(Array(29).fill(['v', undefined]));
     expect(await exported('six', '--records-only')).not.toContain('ktsExport');
@@ -262,10 +270,10 @@ describe('restore', () => {
     const ktsExport = describing('replicated', { 'min.insync.replicas': '2' });
     const { stderr } = await kts(['import'], { stdin: lines([{ topic: 'replicated', value: 'a', ktsExport }]) });
     expect(stderr).toContain('replicated gets 1 replica instead of the exported 3');
-    expect(stderr).toContain('the exported min.insync.replicas=2 of replicated is not restored');
+    expect(stderr).toContain('min.insync.replicas=2 of replicated cannot be set in the target');
   });
 
-  it('falls back to the data configs if the cluster rejects a config', async () => {
+  it('omits a config that the cluster rejects', async () => {
     const ktsExport = describing('foreign', { 'vendor.feature': 'on', 'cleanup.policy': 'compact' });
     const run = await kts(['import'], { stdin: lines([{ topic: 'foreign', key: 'k', value: 'a', ktsExport }]) });
     expect(run).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('vendor.feature') });

@@ -43,6 +43,7 @@ const REASONS: Readonly<Record<Gap['reason'], string>> = {
   'no-timestamp': 'the record has no timestamp',
   deleted: 'the topic was deleted',
   'records-deleted': 'they were deleted during the read',
+  compacted: 'compaction removed them, so keys may be missing or outdated',
   'no-schema': 'the registry does not have their schema',
   'no-registry': 'the request for their schema failed',
   'no-remote-metadata': 'that topic is missing or lacks some segments',

@@ -34,6 +34,7 @@ export const GAP_REASONS = [
   'no-timestamp',
   'deleted',
   'records-deleted',
+  'compacted',
   'no-schema',
   'no-registry',
   'no-remote-metadata',

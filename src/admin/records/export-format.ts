@@ -3,8 +3,11 @@
  * records. The first record of each topic has an additional field, `ktsExport`, with the format version and the topic's
  * settings. The first line also describes the topics that have no records. Files without the field remain valid.
  */
+
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { sourceConfigs } from '../target-topics/rules.ts';
 import { type JsonBytes, type RecordJson, type RecordView, recordData, recordLine } from './record-view.ts';
-import type { TopicSettings } from './topic-settings.ts';
+import { readTopicConfigs, type TopicSettings } from './topic-settings.ts';
 
 export const EXPORT_FIELD = 'ktsExport';
 export const EXPORT_VERSION = 1;
@@ -13,6 +16,18 @@ export const EXPORT_VERSION = 1;
 export const MAX_IMPORT_LINE_BYTES = 128 << 20;
 /** JSON escapes a control character as six bytes. */
 const MAX_ESCAPE_FACTOR = 6;
+
+/** Describes a topic whose metadata the client has already fetched. */
+export async function describeTopicSettings(cluster: ClusterClient, name: string): Promise<TopicSettings> {
+  const partitions = cluster.metadata.topic(name)?.partitions ?? [];
+  const entries = await readTopicConfigs(cluster, name);
+  return {
+    name,
+    partitions: partitions.length,
+    replicationFactor: partitions[0]?.replicas.length || 1,
+    ...(entries.length === 0 ? {} : sourceConfigs(entries)),
+  };
+}
 
 export class ExportEncoder {
   readonly #undescribed: Map<string, TopicSettings>;

@@ -43,6 +43,8 @@ export interface ScanOptions {
   readonly accepts?: RecordFilter | undefined;
   /** Returns false to skip a whole batch. */
   readonly acceptsBatch?: AcceptsBatch | undefined;
+  /** Called before the records of a fetched partition are visited. */
+  readonly onFetched?: ((fetched: FetchedPartition) => void) | undefined;
   /** Called when the records of a fetched partition have been handled up to, but not including, `offset`. */
   readonly onConsumed?: (fetched: FetchedPartition, offset: number) => void;
   /** Called before the scan waits for the next fetch response. */
@@ -129,13 +131,8 @@ function skipping(consumer: Consumer, { ends, onUnavailable, onDenied }: ScanOpt
 
 /** Reads from a consumer that is already assigned or subscribed. */
 export async function scanRecords(consumer: Consumer, options: ScanOptions): Promise<void> {
-  const {
-    progress,
-    accepts,
-    prepare,
-    maxRecords = Number.POSITIVE_INFINITY,
-    idleTimeoutMs = Number.POSITIVE_INFINITY,
-  } = options;
+  const { progress, accepts, prepare } = options;
+  const { maxRecords = Number.POSITIVE_INFINITY, idleTimeoutMs = Number.POSITIVE_INFINITY } = options;
   const remaining = new RemainingPartitions(options.ends);
   const { clock } = consumer.cluster.runtime;
   let lastRecordAtMs = clock.monotonicMs();
@@ -163,6 +160,7 @@ export async function scanRecords(consumer: Consumer, options: ScanOptions): Pro
     stalls?.onRecords();
     const end = remaining.endOf(fetched);
     deletions?.onRead(fetched, Math.min(fetched.offset, end), fetched.nextOffset);
+    options.onFetched?.(fetched);
     const { topic, partition } = fetched;
     let hasRecords = false;
     // The first offset that was decoded but not visited. Committing a later offset would skip that record.

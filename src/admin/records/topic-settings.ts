@@ -9,6 +9,8 @@ export interface TopicSettings {
   readonly replicationFactor: number;
   /** Absent if the client was not allowed to read the configs. */
   readonly configs?: Readonly<Record<string, string>>;
+  /** The broker defaults that decide which records the topic accepts and keeps. */
+  readonly inherited?: Readonly<Record<string, string>>;
 }
 
 /** The configs that decide which records a topic accepts and keeps. Every Kafka-compatible service supports them. */
@@ -43,16 +45,4 @@ export function portableConfigs(entries: readonly ConfigEntry[]): Record<string,
     return source === ConfigSource.topic || (source !== ConfigSource.default && DATA_CONFIGS.includes(name));
   });
   return Object.fromEntries(portable.map(({ name, value }) => [name, value as string]));
-}
-
-/** Describes a topic whose metadata the client has already fetched. */
-export async function describeTopicSettings(cluster: ClusterClient, name: string): Promise<TopicSettings> {
-  const partitions = cluster.metadata.topic(name)?.partitions ?? [];
-  const entries = await readTopicConfigs(cluster, name);
-  return {
-    name,
-    partitions: partitions.length,
-    replicationFactor: partitions[0]?.replicas.length || 1,
-    ...(entries.length === 0 ? {} : { configs: portableConfigs(entries) }),
-  };
 }

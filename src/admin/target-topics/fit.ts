@@ -8,7 +8,16 @@ import { type NewTopic, validateTopic } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { hasErrorCode, type KafkaError } from '../../protocol/kafka-error.ts';
-import { type Configs, effectOf, filterConfigs, RULES, translated, valuesOf, type WantedConfigs } from './rules.ts';
+import {
+  type Configs,
+  effectOf,
+  filterConfigs,
+  KEEPS_OLD_RECORDS,
+  RULES,
+  translated,
+  valuesOf,
+  type WantedConfigs,
+} from './rules.ts';
 
 /** A config of the source that the copy does not have. */
 export interface ConfigNote {
@@ -30,6 +39,7 @@ type Rejections = Map<string, string>;
 
 const REJECTIONS = [ErrorCode.INVALID_CONFIG, ErrorCode.POLICY_VIOLATION, ErrorCode.INVALID_REQUEST];
 const MIN_ISR = 'min.insync.replicas';
+const TIERED = 'remote.storage.enable';
 
 /** Finds the keys of `optional` that the target rejects. Throws if no choice of them is the cause. */
 async function findRejected(validate: Validate, optional: Configs, required: Configs): Promise<Rejections> {
@@ -54,6 +64,9 @@ async function findRejected(validate: Validate, optional: Configs, required: Con
     const error = await attempt();
     if (error !== null) rejected.set(key, error.message);
   }
+  // A short local retention would take effect unexpectedly if the copy were tiered later.
+  for (const key of rejected.has(TIERED) ? keys : [])
+    if (/^(?:remote|local)\./.test(key) && !rejected.has(key)) rejected.set(key, `it requires ${TIERED}`);
   return rejected;
 }
 
@@ -84,9 +97,9 @@ function notesOf(name: string, wanted: WantedConfigs, target: Configs, rejected:
     }));
   for (const [key, reason] of rejected) {
     const effect = effectOf(key, source, target);
-    if (effect === undefined && !(key in own)) continue;
+    if (effect === undefined && !(key in own) && (successors.length > 0 || !(key in wanted.configs))) continue;
     const outcome = effect === undefined ? '' : `, so the target's ${target[key] ?? 'default'} may ${effect} records`;
-    const text = `${key}=${source[key]} of ${name} cannot be set in the target${outcome}: ${reason}`;
+    const text = `${key}=${source[key] ?? wanted.configs[key]} of ${name} cannot be set in the target${outcome}: ${reason}`;
     notes.push({ key, text, isRisk: effect !== undefined && effect !== 'reject' });
   }
   return notes;
@@ -97,7 +110,7 @@ export async function fitNewTopic(
   cluster: ClusterClient,
   topic: Omit<NewTopic, 'configs'>,
   wanted: WantedConfigs,
-): Promise<FittedConfigs> {
+): Promise<FittedConfigs & { readonly effective: Configs }> {
   const { required = {} } = wanted;
   let target: Configs = {};
   const validate: Validate = async (configs) => {
@@ -108,14 +121,36 @@ export async function fitNewTopic(
   };
   const rejected = unreachableMinIsr(wanted, topic.replicationFactor);
   const accepted = (configs: Configs) => filterConfigs(configs, (key) => !rejected.has(key) && !(key in required));
-  const fit = async (configs: Configs) => {
+  const probe = async (configs: Configs) => {
     for (const [key, reason] of await findRejected(validate, accepted(configs), required)) rejected.set(key, reason);
   };
   // The response for the overrides reveals the target's defaults (KIP-525), on which the pins depend.
-  await fit(wanted.configs);
+  await probe(wanted.configs);
   const { needed } = select(wanted, target);
-  if (Object.keys(needed).some((key) => needed[key] !== wanted.configs[key])) await fit(needed);
-  return { configs: { ...accepted(needed), ...required }, notes: notesOf(topic.name, wanted, target, rejected) };
+  if (Object.keys(needed).some((key) => needed[key] !== wanted.configs[key])) await probe(needed);
+  const configs = { ...accepted(needed), ...required };
+  return { configs, effective: { ...target, ...configs }, notes: notesOf(topic.name, wanted, target, rejected) };
+}
+
+/**
+ * Like `fitNewTopic`, for a topic that is filled once. The configs that would restamp or reject old records are
+ * `deferred` until after the last record. Most topics have none, and so need no AlterConfigs permission.
+ */
+export async function fitTopicToFill(
+  cluster: ClusterClient,
+  topic: Omit<NewTopic, 'configs'>,
+  wanted: WantedConfigs,
+): Promise<FittedConfigs & { readonly deferred: Configs }> {
+  const { required = {} } = wanted;
+  const { configs, effective, notes } = await fitNewTopic(cluster, topic, wanted);
+  const lifted = filterConfigs(
+    KEEPS_OLD_RECORDS,
+    (key, value) => !(key in required) && (effective[key] ?? value) !== value,
+  );
+  if (Object.keys(lifted).length === 0) return { configs, notes, deferred: {} };
+  const open = await fitNewTopic(cluster, topic, { configs: { ...configs, ...lifted }, required });
+  const deferred = filterConfigs(effective, (key, value) => key in lifted && open.effective[key] !== value);
+  return { configs: open.configs, notes: [...notes, ...open.notes], deferred };
 }
 
 /**

@@ -24,6 +24,9 @@ const AFTER = 'message.timestamp.after.max.ms';
 /** Kafka 3.6 replaced this config with the two above (KIP-937), and Kafka 4.0 removed it. */
 const DIFFERENCE = 'message.timestamp.difference.max.ms';
 
+/** With these configs, a topic accepts records of any age and keeps their timestamps. */
+export const KEEPS_OLD_RECORDS: Configs = { [TYPE]: 'CreateTime', [BEFORE]: UNLIMITED, [DIFFERENCE]: UNLIMITED };
+
 interface Rule {
   /** What a stricter value does to records. Only a rejection is visible to the producer. */
   readonly effect: 'delete' | 'restamp' | 'reject';
@@ -82,7 +85,7 @@ export function sourceConfigs(entries: readonly ConfigEntry[]): { configs: Confi
 
 /** Returns the configs for the time in which records are copied: the topic accepts and keeps every timestamp. */
 export function whileCopying({ configs, inherited = {}, required }: WantedConfigs): WantedConfigs {
-  const open = { [TYPE]: 'CreateTime', [BEFORE]: UNLIMITED, [AFTER]: UNLIMITED, [DIFFERENCE]: UNLIMITED };
+  const open = { ...KEEPS_OLD_RECORDS, [AFTER]: UNLIMITED };
   return { configs: filterConfigs(configs, (key) => !(key in open)), inherited: { ...inherited, ...open }, required };
 }
 

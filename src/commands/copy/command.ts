@@ -7,23 +7,24 @@ import {
   hasRecords,
   isSameCluster,
   planCopy,
+  withEmptyPartitions,
 } from '../../admin/records/copy/plan.ts';
 import { COPY_PREFIX, copyGroup, readCopied } from '../../admin/records/copy/progress.ts';
 import { type CopySelection, copySelection } from '../../admin/records/copy/selection.ts';
-import {
-  type CopyTarget,
-  describeTopicIfExists,
-  prepareTarget,
-  readRetentionMs,
-} from '../../admin/records/copy/target.ts';
+import { SourceGuard } from '../../admin/records/copy/source-guard.ts';
+import { type CopyTarget, describeTopicIfExists, prepareTarget } from '../../admin/records/copy/target.ts';
 import { TopicCopy } from '../../admin/records/copy/topic-copy.ts';
 import { offsetCount, rangeOf } from '../../admin/records/message-page.ts';
 import type { PartitionOffset } from '../../admin/records/range.ts';
 import { seemsToHaveSchema } from '../../admin/records/record-view.ts';
+import { readTopicConfigs } from '../../admin/records/topic-settings.ts';
+import { alterTopicCopy } from '../../admin/target-topics/fit.ts';
 import { spanText } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
+import { ZERO_UUID } from '../../base/uuid.ts';
+import type { TopicDescription } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import { TransactionError } from '../../client/producer/transaction/transaction-error.ts';
@@ -55,6 +56,7 @@ interface Summary extends TopicNames {
 }
 
 interface Target {
+  readonly source: TopicDescription;
   readonly cluster: ClusterClient;
   readonly topic: string;
   readonly partitions: number;
@@ -113,23 +115,16 @@ export default class Copy extends Command<Summary> {
     );
     const { partitions } = target;
     this.#reportTarget(to, target, source.partitions.length);
-    const [sourceMs = 0, targetMs = sourceMs] = await Promise.all([
-      readRetentionMs(consumer.cluster, from),
-      readRetentionMs(cluster, to),
-    ]);
-    if (targetMs < sourceMs) {
-      this.report(
-        `warning: ${to} has a shorter retention than ${from} (retention.ms=${targetMs}), so it will delete older copied records`,
-      );
-    }
     const group = copyGroup(source, to, this.#selectionOptions(reader));
+    const place = { source, cluster, group, topic: to, partitions };
     // Initialising the producer would fence a copy that is running.
-    if (validateOnly) return this.#dryRun(reader, { cluster, group, topic: to, partitions }, target);
+    if (validateOnly) return this.#dryRun(reader, place, target);
     const producer = await createCopyProducer(cluster, to, { ...settings, transactionalId: group });
+    let isFinished = false;
     try {
       // This ends the transaction of an interrupted copy. Its committed offsets are not stable before that.
       await producer.initTransactions();
-      const { copied, ends, late } = await this.#plan(reader, { cluster, group, topic: to, partitions });
+      const { copied, ends, late, guard, compaction } = await this.#plan(reader, place);
       const keepsPartitions = partitions === source.partitions.length;
       const options = {
         consumer,
@@ -142,14 +137,35 @@ export default class Copy extends Command<Summary> {
         selection: this.#selection(reader),
         copied,
         ends,
+        guard,
+        compaction,
         onGaps: (gaps: readonly Gap[]) => reader.browser.addGaps(gaps),
       };
-      await this.#run(new TopicCopy(options), to, reader, late);
+      const copy = new TopicCopy(options);
+      await this.#run(copy, to, reader, late);
+      isFinished = !copy.isStopped && !isResumable(reader.browser.gaps);
     } catch (error) {
       throw copyError(error) ?? error;
     } finally {
       await producer.close();
+      await this.#setDeferred(place, target, isFinished);
     }
+  }
+
+  /** An unfinished copy leaves the configs unset, because they would restamp or reject the records of the next run. */
+  async #setDeferred({ cluster, topic }: Target, { deferred }: CopyTarget, isFinished: boolean): Promise<void> {
+    const pairs = Object.entries(deferred).map(([key, value]) => `${key}=${value}`);
+    if (pairs.length === 0) return;
+    const command = `kts configs --alter ${topic} --add-config ${pairs.join(',')}`;
+    if (!isFinished) return this.report(`when the copy is complete, run this in the target cluster: ${command}`);
+    await alterTopicCopy(cluster, topic, { configs: {}, required: deferred }).catch((error: Error) =>
+      this.#reportLoss(`cannot set the timestamp configs of ${topic} (${error.message}); run: ${command}`),
+    );
+  }
+
+  #reportLoss(text: string): void {
+    this.report(text);
+    this.exitCode ||= EXIT.partial;
   }
 
   #selection({ browser, filter }: RecordReader): CopySelection | undefined {
@@ -200,20 +216,22 @@ export default class Copy extends Command<Summary> {
     this.#records = accepts === undefined ? offsetCount(spans) : progress.count;
   }
 
-  #reportTarget(to: string, { partitions, created }: CopyTarget, sourcePartitions: number): void {
+  #reportTarget(to: string, { partitions, created, deferred, notes }: CopyTarget, sourcePartitions: number): void {
     const count = counted(partitions, 'partition');
     if (created !== undefined) {
-      const configs = Object.entries(created.configs).map(([key, value]) => `, ${key}=${value}`);
+      const configs = Object.entries({ ...created.configs, ...deferred }).map(([key, value]) => `, ${key}=${value}`);
       this.report(
         `${this.options.has('dry-run') ? 'would create' : 'created'} topic ${to} with ${count}${configs.join('')}`,
       );
     }
+    for (const { text } of notes) this.report(`warning: ${text}`);
+    if (notes.some(({ isRisk }) => isRisk)) this.exitCode ||= EXIT.partial;
     if (partitions !== sourcePartitions) {
       this.report(`${to} has ${count}, but the source has ${sourcePartitions}: records are partitioned by key`);
     }
   }
 
-  async #plan(reader: RecordReader, { cluster, topic, partitions, group }: Target): Promise<CopyPlan> {
+  async #plan(reader: RecordReader, { source, cluster, topic, partitions, group }: Target) {
     const [isAgain, hasFrom] = [this.options.has('again'), this.options.has('from')];
     const range = await reader.range({ follows: this.options.has('follow') && !this.options.has('dry-run') });
     const earlier = isAgain ? new Map() : await readCopied(cluster, group);
@@ -221,7 +239,17 @@ export default class Copy extends Command<Summary> {
       const kind = this.#selectionOptions(reader).length === 0 ? 'copy' : 'copy with this selection';
       this.report(`${topic} already has records, but no earlier ${kind} was found: copying from the beginning`);
     }
-    const plan = planCopy(range, earlier);
+    const from = { cluster: reader.browser.consumer.cluster, name: source.name };
+    const guard = new SourceGuard({
+      source: from,
+      target: { cluster, name: topic },
+      hasTopicId: source.id !== ZERO_UUID,
+      configs: await readTopicConfigs(from.cluster, from.name),
+      earlier,
+      onStale: this.#hasSelection ? undefined : (text) => this.#reportLoss(text),
+    });
+    await guard.checkResume(range.readableEnds);
+    const plan = planCopy(hasFrom || this.options.has('to') ? range : withEmptyPartitions(range), earlier);
     if (plan.alreadyCopied > 0) {
       const verb = this.#hasSelection ? 'searched' : 'copied';
       this.report(
@@ -238,9 +266,9 @@ export default class Copy extends Command<Summary> {
         'the earlier copy ended before --from, so the records in between are skipped; use --again to include them',
       );
     } else if (plan.gap > 0) {
-      this.report(`skipping up to ${counted(plan.gap, 'record')} deleted from the source since the earlier copy`);
+      this.#reportLoss(`skipping up to ${counted(plan.gap, 'record')} deleted from the source since the earlier copy`);
     }
-    return plan;
+    return { ...plan, guard, compaction: reader.watchCompaction(range) };
   }
 
   async #run(copy: TopicCopy, to: string, { browser }: RecordReader, late: CopyPlan['late']): Promise<void> {
@@ -285,10 +313,7 @@ export default class Copy extends Command<Summary> {
       });
     }
     if (copy.isStopped && copy.remaining) this.report('stopped; run the same command again to resume');
-    else if (
-      !copy.isStopped &&
-      browser.gaps.some(({ reason }) => reason !== 'records-deleted' && reason !== 'no-schema')
-    ) {
+    else if (!copy.isStopped && isResumable(browser.gaps)) {
       this.report('the copy is incomplete; run the same command again later to resume');
     }
   }
@@ -302,6 +327,10 @@ export default class Copy extends Command<Summary> {
   override async show(summary: Summary): Promise<Shown> {
     return { data: summary, sheets: [] };
   }
+}
+
+function isResumable(gaps: readonly Gap[]): boolean {
+  return gaps.some(({ reason }) => reason !== 'records-deleted' && reason !== 'no-schema' && reason !== 'compacted');
 }
 
 /** Explains the failures that are specific to a copy, which writes transactions and commits offsets to a group. */
@@ -326,6 +355,6 @@ function copyError(cause: unknown): CommandError | undefined {
 
 function progressText({ records, bytes, remaining }: TopicCopy, total: number | undefined, ms: number): string {
   const rate = `${countText(records)} records, ${sizeText(bytes)}, ${sizeText((bytes / Math.max(1, ms)) * 1000)}/s`;
-  if (remaining === undefined || total === undefined || remaining === total) return rate;
+  if (remaining === undefined || total === undefined || remaining >= total) return rate;
   return `${rate}, ${Math.floor((1 - remaining / total) * 100)} %, ${spanText((ms * remaining) / (total - remaining))} left`;
 }

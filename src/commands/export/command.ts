@@ -1,6 +1,6 @@
 /** `kts export`: writes the records of topics as JSON lines, for `kts import` and other programs. */
-import { ExportEncoder } from '../../admin/records/export-format.ts';
-import { describeTopicSettings, type TopicSettings } from '../../admin/records/topic-settings.ts';
+import { describeTopicSettings, ExportEncoder } from '../../admin/records/export-format.ts';
+import type { TopicSettings } from '../../admin/records/topic-settings.ts';
 import { counted } from '../../base/plural.ts';
 import { Command } from '../../console/command.ts';
 import { CommandError, usageError } from '../../console/command-error.ts';
@@ -32,7 +32,8 @@ export default class Export extends Command<void> {
       if (readsContent && reader.browser.decoder === undefined) {
         throw usageError('--decode requires a schema', 'pass --schema-registry URL or --value-schema FILE');
       }
-      const write = (output: BulkOutput) => this.#write(reader, output).then(() => isWhole(reader));
+      const write = (output: BulkOutput) =>
+        this.#write(reader, output).then(() => isWhole(reader, this.options.has('to')));
       await this.#export({ topics: reader.topics, progress: reader.progress, write }, reader.output);
     });
   }
@@ -48,7 +49,7 @@ export default class Export extends Command<void> {
     if (range.starts.length === 0) return;
     const encoder = new ExportEncoder(await this.#describe(reader), new Set(range.starts.map(({ topic }) => topic)));
     const decodes = this.options.has('decode');
-    await reader.print(range, {
+    await reader.printState(range, {
       format: (record, partition, topic) => {
         const line = Buffer.from(encoder.encode(decodes ? record : (record.stored ?? record), partition, topic));
         output.bytes(line, 0, line.length);
@@ -112,9 +113,12 @@ export default class Export extends Command<void> {
  * A file that lacks a partition must not replace a complete backup. One that ends at an open transaction may, because no
  * earlier export could read further, and so may one that lacks records which no later export can read.
  */
-function isWhole({ browser, progress }: RecordReader): boolean {
+function isWhole({ browser, progress }: RecordReader, hasFixedEnd: boolean): boolean {
   return (
     !progress.stopped &&
-    browser.gaps.every(({ reason }) => reason === 'open-transaction' || reason === 'records-deleted')
+    browser.gaps.every(
+      ({ reason }) =>
+        reason === 'open-transaction' || reason === 'records-deleted' || (reason === 'compacted' && hasFixedEnd),
+    )
   );
 }

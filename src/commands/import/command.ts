@@ -47,7 +47,10 @@ export default class Import extends Command<Importer> {
       producerSettings: plan.settings,
       inferPartitions: () => inferPartitionCounts(files, () => signal.aborted),
       isDryRun: options.has('dry-run'),
-      notify: (notice) => this.report(noticeText(notice, options.has('dry-run'))),
+      notify: (notice) => {
+        this.report(noticeText(notice, options.has('dry-run')));
+        if (notice.kind === 'config-differs' && notice.isRisk) this.exitCode ||= EXIT.partial;
+      },
     });
     await this.#import(importer, sources).finally(() => cluster.close());
     return importer;

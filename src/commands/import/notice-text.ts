@@ -24,12 +24,12 @@ export function noticeText(notice: ImportNotice, isDryRun = false): string {
       const hint = notice.hasDefaultPartitions ? '; use --partitions N to choose another count' : '';
       return `${isDryRun ? 'would create' : 'created'} topic ${notice.topic} with ${settings}${hint}`;
     }
-    case 'settings-rejected':
-      return `the cluster rejected the exported settings of ${notice.topic}, so only its cleanup policy, retention and size limit are restored: ${notice.reason}`;
+    case 'replicas-rejected':
+      return `the cluster rejected the exported replication factor of ${notice.topic}, so the topic gets the default one: ${notice.reason}`;
     case 'replicas-reduced':
       return `${notice.topic} gets ${counted(notice.replicas, 'replica')} instead of the exported ${notice.sourceReplicas}, because the cluster has too few brokers`;
-    case 'min-isr-omitted':
-      return `the exported min.insync.replicas=${notice.minIsr} of ${notice.topic} is not restored, because the topic has fewer replicas`;
+    case 'config-differs':
+      return notice.text;
     case 'policy-differs':
       return `${notice.topic} has cleanup.policy=${notice.policy}, but the exported topic had ${notice.sourcePolicy}; to change it: ${alterCommand(notice.topic, `'cleanup.policy=[${notice.sourcePolicy}]'`)}`;
     case 'repartitioned':

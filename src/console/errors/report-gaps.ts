@@ -12,6 +12,7 @@ const HINTS: Readonly<Partial<Record<Gap['reason'], string>>> = {
   'no-schema': 'check that this is the right registry, or pass --value-schema FILE',
   'no-registry': 'check the schema registry',
   unreadable: "see the broker's log and kts cluster doctor",
+  compacted: 'read to the end of the topic, or raise its min.compaction.lag.ms and delete.retention.ms',
   denied: 'see kts acls --list',
   'open-transaction': 'see kts transactions list, and try again when it has ended',
 };

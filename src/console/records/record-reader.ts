@@ -1,9 +1,10 @@
 /** Connects a `RecordBrowser` to a command's options, signals and output. Used by tail, grep, export and copy. */
 import type { Gap } from '../../admin/completeness/gap.ts';
 import { RecordBrowser } from '../../admin/records/browser.ts';
+import { CompactionWatch } from '../../admin/records/compaction-watch.ts';
 import { DECODED_PARTS, DECODER_NAMES } from '../../admin/records/decoder-names.ts';
 import type { Filter } from '../../admin/records/filter/filter.ts';
-import type { PlannedRange } from '../../admin/records/range.ts';
+import type { PlannedRange, ResolvedRange } from '../../admin/records/range.ts';
 import type { RecordDecoder } from '../../admin/records/record-view.ts';
 import type { ScanOptions } from '../../admin/records/scan.ts';
 import { NoMatchingTopicError } from '../../admin/records/topic-selection.ts';
@@ -28,7 +29,7 @@ import { noSuchTopic } from '../topics/select.ts';
 import { parseRangeOptions, warnIfBeyondEnd } from './range-options.ts';
 import { isolationOption, keyOption, warnIfKeyMissed, whereFilter } from './selection-options.ts';
 
-export type PrintOptions = Pick<ScanOptions, 'accepts' | 'acceptsBatch' | 'maxRecords'>;
+export type PrintOptions = Pick<ScanOptions, 'accepts' | 'acceptsBatch' | 'maxRecords' | 'onFetched'>;
 
 export class RecordReader {
   readonly browser: RecordBrowser;
@@ -57,12 +58,35 @@ export class RecordReader {
   }
 
   /** Resolves `--from` and `--to`. Unless the command follows, the range ends at the current log end by default. */
-  async range({ follows }: { readonly follows: boolean }): Promise<PlannedRange> {
+  async range({ follows }: { readonly follows: boolean }): Promise<ResolvedRange> {
     const { options, context } = this.#command;
     const { from, to } = parseRangeOptions(options, context.runtime.clock.nowMs());
     const range = await this.browser.plan({ from, to: follows ? undefined : (to ?? { kind: 'latest' }) });
     warnIfBeyondEnd(context.output, range);
     return range;
+  }
+
+  /** Returns nothing for a range without an end, or for a slice with two chosen bounds, which is no state of a topic. */
+  watchCompaction(range: ResolvedRange): CompactionWatch | undefined {
+    const { options, context } = this.#command;
+    const { from, to } = parseRangeOptions(options, context.runtime.clock.nowMs());
+    const mayExtend = to === undefined || to.kind === 'latest';
+    const isSlice = !mayExtend && from !== undefined && from.kind !== 'earliest';
+    return range.ends === undefined || isSlice ? undefined : new CompactionWatch(this.browser, range, mayExtend);
+  }
+
+  /** Prints a range, and the later records that replace those which compaction has removed from it. */
+  async printState(range: ResolvedRange, format: RecordFormat): Promise<void> {
+    const watch = this.watchCompaction(range);
+    for (let pass: PlannedRange | undefined = range; pass !== undefined; pass = await watch?.nextPass()) {
+      await this.print(pass, format, { ...this.#filterOptions(), onFetched: watch?.onFetched });
+      if (this.progress.stopped) return;
+    }
+    await watch?.checkTombstones();
+  }
+
+  #filterOptions(): PrintOptions {
+    return { accepts: this.filter?.matches, acceptsBatch: this.filter?.batchCheck(this.topics) };
   }
 
   /** Prints the records of a range. By default, these are the records that `--where` selects. */
@@ -86,8 +110,7 @@ export class RecordReader {
 
   /** A batch check searches the stored bytes, which do not contain the text of decoded records. */
   #selection(given: PrintOptions | undefined): PrintOptions {
-    const { filter } = this;
-    const selection = given ?? { accepts: filter?.matches, acceptsBatch: filter?.batchCheck(this.topics) };
+    const selection = given ?? this.#filterOptions();
     if (this.browser.decoder !== undefined) return { ...selection, acceptsBatch: undefined };
     return { ...selection, accepts: selection.accepts && this.#hint.watch(selection.accepts) };
   }

@@ -4,7 +4,7 @@ import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { listOffsets, OffsetSpec } from '../../../client/offsets.ts';
 import { Producer } from '../../../client/producer/producer.ts';
 import type { ProducerSettings } from '../../../client/producer/settings.ts';
-import { offsetIn, type PlannedRange } from '../range.ts';
+import { offsetIn, type PlannedRange, type ResolvedRange } from '../range.ts';
 import { readTopicConfigs } from '../topic-settings.ts';
 import type { CopiedRanges } from './progress.ts';
 
@@ -26,6 +26,12 @@ export interface CopyPlan {
   /** The number of offsets between the end of the earlier copy and the requested start. They are not copied. */
   readonly gap: number;
   readonly late: PlannedRange['late'];
+}
+
+/** A range over whole logs omits the empty ones, although records that were never copied may have been deleted there. */
+export function withEmptyPartitions(range: ResolvedRange): PlannedRange {
+  const starts = new Map([...range.readableEnds, ...range.starts].map((one) => [one.partition, one]));
+  return { ...range, starts: [...starts.values()] };
 }
 
 /** Combines the requested range with the progress of earlier copies. */

@@ -33,15 +33,29 @@ export function isCopyGroup(group: string): boolean {
   return group.startsWith(COPY_PREFIX);
 }
 
+/** Identifies a copied record, by which a source without a topic id is recognized. */
+export interface Anchor {
+  readonly offset: number;
+  readonly checksum: number;
+}
+
 /** The offsets of one source partition that have been copied. */
 export interface CopiedRange {
   readonly first: number;
   /** The next offset to copy. */
   readonly next: number;
+  readonly anchor?: Anchor | undefined;
+  /** The copy may have missed a tombstone, and no comparison of the keys has ruled that out. */
+  readonly mayBeStale?: boolean | undefined;
 }
 
 /** Copied ranges by source partition. */
 export type CopiedRanges = ReadonlyMap<number, CopiedRange>;
+
+/** Earlier releases ignore the suffixes. */
+function rangeText({ first, next, anchor, mayBeStale }: CopiedRange): string {
+  return `${first}-${next}${anchor ? `@${anchor.offset}.${anchor.checksum}` : ''}${mayBeStale ? '?' : ''}`;
+}
 
 /**
  * Offsets are committed for the target's partitions, which may be fewer than the source's. The metadata of each offset
@@ -51,7 +65,7 @@ export type CopiedRanges = ReadonlyMap<number, CopiedRange>;
 export function offsetsOf(copied: CopiedRanges, target: string, targetEnds: readonly number[]): OffsetToCommit[] {
   const shared = Map.groupBy(copied, ([partition]) => partition % targetEnds.length);
   return [...shared].map(([partition, list]) => {
-    const metadata = list.map(([from, { first, next }]) => `${from}:${first}-${next}`).join(',');
+    const metadata = list.map(([from, range]) => `${from}:${rangeText(range)}`).join(',');
     return { topic: target, partition, offset: targetEnds[partition] as number, metadata };
   });
 }
@@ -82,8 +96,15 @@ function pageGroup(group: string, page: number): string {
 export function copiedOf(offsets: Iterable<{ readonly metadata: string }>): Map<number, CopiedRange> {
   const copied = new Map<number, CopiedRange>();
   for (const { metadata } of offsets) {
-    for (const [, partition, first, next] of metadata.matchAll(/(\d+):(\d+)-(\d+)/g)) {
-      copied.set(Number(partition), { first: Number(first), next: Number(next) });
+    for (const [, partition, first, next, offset, checksum, stale] of metadata.matchAll(
+      /(\d+):(\d+)-(\d+)(?:@(\d+)\.(\d+))?(\?)?/g,
+    )) {
+      copied.set(Number(partition), {
+        first: Number(first),
+        next: Number(next),
+        ...(offset && { anchor: { offset: Number(offset), checksum: Number(checksum) } }),
+        ...(stale && { mayBeStale: true }),
+      });
     }
   }
   return copied;

@@ -4,12 +4,17 @@ import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import { checkTopicName } from '../../../protocol/topic-name.ts';
-import { portableConfigs, readTopicConfigs } from '../topic-settings.ts';
+import { type ConfigNote, fitTopicToFill } from '../../target-topics/fit.ts';
+import { type Configs, effectOf, sourceConfigs, valuesOf } from '../../target-topics/rules.ts';
+import { readTopicConfigs } from '../topic-settings.ts';
 
 export interface CopyTarget {
   readonly partitions: number;
   /** The settings of the new topic. Undefined if the topic already existed. */
-  readonly created?: { readonly replicationFactor: number; readonly configs: Readonly<Record<string, string>> };
+  readonly created?: { readonly replicationFactor: number; readonly configs: Configs };
+  /** The configs to set after the last record. */
+  readonly deferred: Configs;
+  readonly notes: readonly Omit<ConfigNote, 'key'>[];
 }
 
 export async function describeTopicIfExists(
@@ -30,6 +35,21 @@ export async function readRetentionMs(cluster: ClusterClient, topic: string): Pr
   return retentionMs >= 0 && configs.get('cleanup.policy')?.includes('delete') ? retentionMs : Number.POSITIVE_INFINITY;
 }
 
+/** The user has chosen the configs of an existing topic, so they are named, but neither changed nor counted as a risk. */
+function conflicts(from: string, source: Configs, to: string, target: Configs): string[] {
+  return Object.entries(target).flatMap(([key, value]) => {
+    if (value === 'LogAppendTime') return [`${to} has ${key}=${value}, so the brokers replace the copied timestamps`];
+    const effect = effectOf(key, source, target);
+    if (effect === undefined || effect === 'reject') return [];
+    if (key !== 'retention.ms')
+      return [
+        `${to} has ${key}=${value}, but ${from} has ${source[key]}${effect === 'delete' ? ', so copied records may be deleted' : ''}`,
+      ];
+    const text = `${to} has a shorter retention than ${from} (${key}=${value}), so it will delete older copied records`;
+    return target['cleanup.policy']?.includes('delete') ? [text] : [];
+  });
+}
+
 export async function prepareTarget(
   source: { readonly cluster: ClusterClient; readonly topic: TopicDescription },
   target: { readonly cluster: ClusterClient; readonly name: string },
@@ -38,22 +58,21 @@ export async function prepareTarget(
   // A broker would only report that the name is invalid, without the reason.
   checkTopicName(target.name);
   const present = await describeTopicIfExists(target.cluster, target.name);
-  if (present !== undefined) return { partitions: present.partitions.length };
   const { topic } = source;
+  const entries = await readTopicConfigs(source.cluster, topic.name);
+  if (present !== undefined) {
+    const own = valuesOf(await readTopicConfigs(target.cluster, target.name));
+    const notes = conflicts(topic.name, valuesOf(entries), target.name, own).map((text) => ({ text, isRisk: false }));
+    return { partitions: present.partitions.length, deferred: {}, notes };
+  }
   const partitions = topic.partitions.length;
   const wanted = topic.partitions[0]?.replicas.length ?? 1;
   const replicationFactor = Math.min(wanted, target.cluster.metadata.brokers.length || wanted);
-  let configs = portableConfigs(await readTopicConfigs(source.cluster, topic.name));
-  const create = async () =>
-    (await createTopics(target.cluster, [{ name: target.name, partitions, replicationFactor, configs }], options)).get(
-      target.name,
-    );
-  let error = await create();
-  // The target cluster may have no tiered storage.
-  if (error?.errorName === 'INVALID_CONFIG' && configs['remote.storage.enable'] === 'true') {
-    configs = Object.fromEntries(Object.entries(configs).filter(([key]) => !/^(?:remote|local)\./.test(key)));
-    error = await create();
-  }
+  const shape = { name: target.name, partitions, replicationFactor };
+  const { configs, deferred, notes } = await fitTopicToFill(target.cluster, shape, sourceConfigs(entries));
+  const error = (await createTopics(target.cluster, [{ ...shape, configs }], options)).get(target.name);
   if (error) throw error;
-  return { partitions, created: { replicationFactor, configs } };
+  const text = `the configs of ${topic.name} are not copied: reading them requires the DescribeConfigs permission`;
+  const unread = entries.length === 0 ? [{ text, isRisk: false }] : [];
+  return { partitions, created: { replicationFactor, configs }, deferred, notes: [...unread, ...notes] };
 }

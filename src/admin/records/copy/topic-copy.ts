@@ -11,12 +11,14 @@ import { baseOffsetAt } from '../../../protocol/batch/batch.ts';
 import { RecordCursor } from '../../../protocol/batch/record.ts';
 import { type Gap, numberOf } from '../../completeness/gap.ts';
 import { BRIEF_WAITS, lookUpOffsets } from '../../completeness/offset-lookup.ts';
+import type { CompactionWatch } from '../compaction-watch.ts';
 import { deletedRecords } from '../deletion-watch.ts';
-import type { PartitionOffset } from '../range.ts';
+import { offsetIn, type PartitionOffset } from '../range.ts';
 import { StallWatch } from '../stall-watch.ts';
 import { BatchForwarder, type CopyRange, committedBatches } from './batch-forwarder.ts';
 import { type CopiedRanges, progressOf } from './progress.ts';
 import type { CopySelection } from './selection.ts';
+import { replacedError, type SourceGuard } from './source-guard.ts';
 
 /** A transaction is committed when it has been open for this long. */
 const COMMIT_INTERVAL_MS = 5_000;
@@ -36,6 +38,9 @@ export interface TopicCopyOptions {
   readonly group: string | undefined;
   /** By default all records are copied. If it throws, the copy commits the preceding batches and then fails. */
   readonly selection?: CopySelection | undefined;
+  readonly guard?: SourceGuard;
+  /** Moves the ends if compaction has removed records before them. */
+  readonly compaction?: CompactionWatch | undefined;
   readonly commitIntervalMs?: number;
   readonly onCommit?: () => void;
   /** The range of each partition that earlier copies have covered. This copy starts at its end. */
@@ -116,7 +121,7 @@ export class TopicCopy {
   async run(): Promise<void> {
     const { consumer, producer, source, target, partitions, keepsPartitions } = this.#options;
     const open = [...this.#positions].filter(([partition, offset]) => offset < this.#endOf(partition));
-    if (open.length === 0 && this.#ends !== undefined) return;
+    if (open.length === 0 && this.#ends !== undefined) return this.#compareKeys(true);
     consumer.assign(open.map(([partition, offset]) => ({ topic: source, partition, offset })));
     this.#targetEnds = await this.#findTargetEnds();
     const writer = await producer.bulk(target, ({ partition, baseOffset, count }) => {
@@ -125,7 +130,7 @@ export class TopicCopy {
     });
     this.#forwarder = new BatchForwarder(writer, { repartitionTo: keepsPartitions ? undefined : partitions });
     const stalls = new StallWatch(consumer.cluster, consumer);
-    while (!this.isStopped && this.remaining !== 0) {
+    while (!this.isStopped && (this.remaining !== 0 || (await this.#extend()))) {
       const fetched = await consumer.nextBatches(this.#inTransaction ? WAIT_MS : 2 * WAIT_MS);
       if (fetched === undefined) {
         await this.#skipDeleted();
@@ -135,10 +140,38 @@ export class TopicCopy {
         await this.#copyFetched(fetched);
       }
       if (this.#inTransaction && (fetched === undefined || this.#shouldCommit())) await this.#commit();
+      if (!this.#inTransaction && this.#ends === undefined) await this.#compareKeys(false);
     }
     if (this.#inTransaction) await this.#commit();
     this.committed = this.#progress();
     if (this.#selectionError !== undefined) throw this.#selectionError;
+    if (!this.isStopped) await this.#compareKeys(true);
+  }
+
+  /** Returns whether more records must be copied to replace those that compaction has removed. */
+  async #extend(): Promise<boolean> {
+    const { consumer, compaction } = this.#options;
+    const pass = await compaction?.nextPass();
+    if (pass?.ends === undefined) return false;
+    for (const start of pass.starts) {
+      const { partition, offset } = start;
+      this.#ends?.set(partition, offsetIn(pass.ends, start));
+      if (this.#positions.has(partition)) continue;
+      this.#positions.set(partition, offset);
+      this.#firsts.set(partition, offset);
+    }
+    // The last fetch may have gone past the previous end.
+    consumer.assign(pass.starts.map((start) => ({ ...start, offset: this.#position(start.partition) })));
+    consumer.resume(pass.starts);
+    return true;
+  }
+
+  /** Runs between transactions, because a comparison can outlast the transaction timeout. */
+  async #compareKeys(isFinal: boolean): Promise<void> {
+    if (!(await this.#options.guard?.compareKeys(isFinal))) return;
+    this.#targetEnds = await this.#findTargetEnds();
+    this.#begin();
+    await this.#commit();
   }
 
   /** The ends are only for display, so an unavailable partition counts as empty. */
@@ -171,10 +204,13 @@ export class TopicCopy {
   }
 
   async #commit(): Promise<void> {
-    const { producer, target, group, onCommit } = this.#options;
+    const { producer, target, group, guard, onCommit } = this.#options;
     this.#forwarder?.flush();
     await producer.flush();
-    const ranges = new Map([...this.#firsts].map(([at, first]) => [at, { first, next: this.#position(at) }]));
+    await guard?.beforeCommit();
+    const ranges = new Map(
+      [...this.#firsts].map(([at, first]) => [at, { first, next: this.#position(at), ...guard?.evidenceOf(at) }]),
+    );
     // Errors are ignored here because the commit reports them.
     for (const [groupId, offsets] of group === undefined ? [] : progressOf(group, ranges, target, this.#targetEnds)) {
       producer.sendOffsetsToTransaction(offsets, { groupId }).catch(() => undefined);
@@ -195,7 +231,9 @@ export class TopicCopy {
   }
 
   #skipTo(partition: number, consumerOffset: number): void {
-    const { source: topic, onGaps } = this.#options;
+    const { source: topic, target, guard, onGaps } = this.#options;
+    // The consumer moves back only if the log has become shorter.
+    if (guard && consumerOffset < this.#position(partition)) throw replacedError(topic, target);
     const offset = Math.min(this.#endOf(partition), consumerOffset);
     const gaps = deletedRecords({ topic, partition }, this.#position(partition), offset);
     if (gaps.length === 0) return;
@@ -217,11 +255,13 @@ export class TopicCopy {
   }
 
   async #copyFetched(fetched: FetchedPartition): Promise<void> {
-    const { consumer } = this.#options;
+    const { consumer, guard, compaction } = this.#options;
     const { partition, records } = fetched;
     this.#skipTo(partition, fetched.offset);
     const end = this.#endOf(partition);
     const batches = committedBatches(fetched, end);
+    guard?.onFetched(fetched, end, batches.at(-1));
+    compaction?.onFetched(fetched);
     this.#begin();
     const range = { partition, start: fetched.offset, end };
     const { selection } = this.#options;

@@ -10,12 +10,12 @@ type TopicNotice = { readonly topic: string } & (
       /** The broker chose the partition count. */
       readonly hasDefaultPartitions: boolean;
     }
-  /** The cluster rejected the exported settings, so the topic was created with the data configs only. */
-  | { readonly kind: 'settings-rejected'; readonly reason: string }
+  /** The cluster rejected the exported replication factor, so the topic has the default one. */
+  | { readonly kind: 'replicas-rejected'; readonly reason: string }
   /** The cluster has fewer brokers than the exported topic had replicas. */
   | { readonly kind: 'replicas-reduced'; readonly replicas: number; readonly sourceReplicas: number }
-  /** The exported `min.insync.replicas` exceeds the replication factor, so it would reject every record. */
-  | { readonly kind: 'min-isr-omitted'; readonly minIsr: string }
+  /** An exported config was omitted or translated. With `isRisk`, the topic may delete or restamp records as a result. */
+  | { readonly kind: 'config-differs'; readonly text: string; readonly isRisk: boolean }
   /** An existing topic has another cleanup policy than the exported topic. */
   | { readonly kind: 'policy-differs'; readonly policy: string; readonly sourcePolicy: string }
   | { readonly kind: 'repartitioned'; readonly partitions: number; readonly sourcePartitions: number }

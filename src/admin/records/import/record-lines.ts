@@ -170,8 +170,10 @@ function locationOf({ topic, partition: given }: Fields): Pick<ImportedRecord, '
 
 function isTopicSettings(data: unknown): data is TopicSettings {
   if (!isObject(data) || typeof data['name'] !== 'string') return false;
-  const { partitions, replicationFactor, configs = {} } = data;
-  const hasConfigs = isObject(configs) && Object.values(configs).every((value) => typeof value === 'string');
+  const { partitions, replicationFactor, configs = {}, inherited = {} } = data;
+  const hasConfigs = [configs, inherited].every(
+    (one) => isObject(one) && Object.values(one).every((value) => typeof value === 'string'),
+  );
   return hasConfigs && isCount(partitions, 1, MAX_INT32) && isCount(replicationFactor, 1, 0x7fff);
 }
 

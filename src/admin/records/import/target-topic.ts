@@ -7,27 +7,20 @@ import { createTopics, type NewTopic } from '../../../client/admin/topics.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import type { Producer } from '../../../client/producer/producer.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
-import { KafkaError } from '../../../protocol/kafka-error.ts';
+import { hasErrorCode, KafkaError } from '../../../protocol/kafka-error.ts';
 import { checkTopicName } from '../../../protocol/topic-name.ts';
-import { DATA_CONFIGS, readTopicConfigs, type TopicSettings } from '../topic-settings.ts';
+import { fitTopicToFill } from '../../target-topics/fit.ts';
+import type { Configs } from '../../target-topics/rules.ts';
+import { readTopicConfigs, type TopicSettings } from '../topic-settings.ts';
 import type { ImportNotice } from './notices.ts';
-
-type Configs = Readonly<Record<string, string>>;
 
 const DEFAULT_RETENTION_MS = 604_800_000;
 const DEFAULT_MAX_MESSAGE_BYTES = 1_048_588;
 const MIB = 1 << 20;
 /** How long to wait for brokers to apply a new topic or config. */
 const PROPAGATION_TIMEOUT_MS = 5_000;
-const MIN_ISR = 'min.insync.replicas';
 const TIMESTAMP_TYPE = 'message.timestamp.type';
-/** These configs would replace or reject old timestamps, so they are set after the last record. */
-const DEFERRED_CONFIGS = [TIMESTAMP_TYPE, 'message.timestamp.before.max.ms', 'message.timestamp.difference.max.ms'];
-const SETTINGS_ERRORS: ReadonlySet<number> = new Set([
-  ErrorCode.INVALID_CONFIG,
-  ErrorCode.INVALID_REPLICATION_FACTOR,
-  ErrorCode.POLICY_VIOLATION,
-]);
+const REPLICATION_ERRORS = [ErrorCode.INVALID_REPLICATION_FACTOR, ErrorCode.POLICY_VIOLATION, ErrorCode.INVALID_CONFIG];
 
 export interface TargetOptions {
   readonly producer: Producer;
@@ -43,10 +36,6 @@ export interface TargetRequest {
   readonly source: TopicSettings | undefined;
   /** Returns the partition count for a new topic, or undefined for the broker's default. */
   readonly partitions: () => Promise<number | undefined>;
-}
-
-function filterConfigs(configs: Configs, keep: (name: string, value: string) => boolean): Configs {
-  return Object.fromEntries(Object.entries(configs).filter(([name, value]) => keep(name, value)));
 }
 
 function sortedPolicy(policy: string): string {
@@ -132,43 +121,38 @@ export class TargetTopic {
 
   /** Returns the request that created the topic, or undefined if another client created it first. */
   async #create({ name, source, partitions }: TargetRequest): Promise<NewTopic | undefined> {
-    const { configs: overrides, notify, isDryRun: validateOnly = false } = this.#options;
-    const brokers = this.#cluster.metadata.brokers.length || 1;
-    const replicationFactor = source && Math.min(source.replicationFactor, brokers);
-    const exported = filterConfigs(source?.configs ?? {}, (key, value) => {
-      const exceedsReplicas = key === MIN_ISR && Number(value) > (replicationFactor ?? 1);
-      return !exceedsReplicas && !Object.hasOwn(overrides, key);
-    });
-    let deferred = filterConfigs(exported, (key, value) => DEFERRED_CONFIGS.includes(key) && value !== 'CreateTime');
-    const immediate = filterConfigs(exported, (key) => !Object.hasOwn(deferred, key));
-    const keepsTimestamps: Configs = Object.hasOwn(deferred, TIMESTAMP_TYPE) ? { [TIMESTAMP_TYPE]: 'CreateTime' } : {};
-    const configs = { ...immediate, ...keepsTimestamps, ...overrides };
-    let topic: NewTopic = { name, partitions: await partitions(), replicationFactor, configs };
-    let error = (await createTopics(this.#cluster, [topic], { validateOnly })).get(name);
-    if (error && source !== undefined && SETTINGS_ERRORS.has(error.code)) {
-      const reason = error.message;
-      const essential = filterConfigs(exported, (key) => DATA_CONFIGS.includes(key));
-      topic = { name, partitions: topic.partitions, configs: { ...essential, ...overrides } };
-      deferred = {};
-      error = (await createTopics(this.#cluster, [topic], { validateOnly })).get(name);
-      if (!error) notify({ kind: 'settings-rejected', topic: name, reason });
-    }
-    if (error?.code === ErrorCode.TOPIC_ALREADY_EXISTS) return undefined;
-    if (error) throw error;
-    this.#deferred = deferred;
-    if (source !== undefined) this.#reportReplication(source, topic);
-    return topic;
+    const { configs, isDryRun: validateOnly = false } = this.#options;
+    const plain = { name, partitions: await partitions(), configs };
+    const topic = source === undefined ? plain : await this.#withSettings(plain, source);
+    const error = (await createTopics(this.#cluster, [topic], { validateOnly })).get(name);
+    if (!error) return topic;
+    this.#deferred = {};
+    if (error.code === ErrorCode.TOPIC_ALREADY_EXISTS) return undefined;
+    throw error;
   }
 
-  /** A topic that was created without the exported settings has no replication factor, and has its own notice. */
-  #reportReplication(source: TopicSettings, { replicationFactor: replicas, configs }: NewTopic): void {
-    if (replicas === undefined) return;
+  /** Adds the exported settings that the cluster accepts, and reports the others. */
+  async #withSettings(plain: NewTopic, source: TopicSettings): Promise<NewTopic> {
     const { name: topic } = this;
     const { notify } = this.#options;
+    const wanted = { configs: source.configs ?? {}, inherited: source.inherited, required: plain.configs };
     const sourceReplicas = source.replicationFactor;
-    if (replicas < sourceReplicas) notify({ kind: 'replicas-reduced', topic, replicas, sourceReplicas });
-    const minIsr = source.configs?.[MIN_ISR];
-    if (minIsr !== undefined && configs?.[MIN_ISR] === undefined) notify({ kind: 'min-isr-omitted', topic, minIsr });
+    const replicas = Math.min(sourceReplicas, this.#cluster.metadata.brokers.length || 1);
+    let request: NewTopic = { ...plain, replicationFactor: replicas };
+    const { configs, deferred, notes } = await fitTopicToFill(this.#cluster, request, wanted).catch(
+      async (error: Error) => {
+        if (!hasErrorCode(error, ...REPLICATION_ERRORS)) throw error;
+        request = plain;
+        const fitted = await fitTopicToFill(this.#cluster, plain, wanted);
+        notify({ kind: 'replicas-rejected', topic, reason: error.message });
+        return fitted;
+      },
+    );
+    if (request !== plain && replicas < sourceReplicas)
+      notify({ kind: 'replicas-reduced', topic, replicas, sourceReplicas });
+    for (const { text, isRisk } of notes) notify({ kind: 'config-differs', topic, text, isRisk });
+    this.#deferred = deferred;
+    return { ...request, configs };
   }
 
   async #loadConfigs(): Promise<void> {

@@ -1,0 +1,118 @@
+/**
+ * Finds the offsets that compaction has removed from a range. The record that replaced such an offset may lie past the
+ * end of the range, so a read that stops there can lack keys that the topic has always had. The cleaner never passes the
+ * last stable offset, so it is enough to read on to the current one, until a pass finds no offset missing.
+ */
+import type { ConfigEntry } from '../../client/admin/configs.ts';
+import type { FetchedPartition } from '../../client/consumer/fetch/fetched-partition.ts';
+import type { TopicPartition } from '../../client/offsets.ts';
+import { baseOffsetAt, nextOffsetAt, recordCountAt, wholeBatchSize } from '../../protocol/batch/batch.ts';
+import type { Gap } from '../completeness/gap.ts';
+import { partitionText } from '../topics/partition-list.ts';
+import type { RecordBrowser } from './browser.ts';
+import { offsetIn, type PartitionOffset, type PlannedRange, planRange, type ResolvedRange } from './range.ts';
+import { readTopicConfigs } from './topic-settings.ts';
+
+/** A reader that is slower than the cleaner would never finish. */
+const MAX_PASSES = 20;
+
+/** Counts the offsets before `end` that have no record. A batch that overlaps a bound counts as a whole. */
+export function removedOffsets({ records, offset }: FetchedPartition, end: number): number {
+  let removed = 0;
+  for (let at = 0, expected = offset; expected < end; ) {
+    const size = wholeBatchSize(records, at, records.length);
+    if (size <= 0) break;
+    const [base, next] = [baseOffsetAt(records, at), nextOffsetAt(records, at)];
+    removed += Math.max(0, Math.min(base, end) - expected);
+    if (base < end) removed += next - base - recordCountAt(records, at);
+    expected = next;
+    at += size;
+  }
+  return removed;
+}
+
+export class CompactionWatch {
+  readonly #browser: RecordBrowser;
+  readonly #mayExtend: boolean;
+  readonly #startMs: number;
+  readonly #starts: Map<string, PartitionOffset>;
+  readonly #ends: Map<string, number>;
+  readonly #removed = new Map<string, number>();
+  /** The partitions in which the current pass has found offsets missing. */
+  readonly #unsettled = new Map<string, TopicPartition>();
+  #passes = 1;
+
+  /** Without `mayExtend` the user has chosen the end, so keys that may be missing are only reported. */
+  constructor(browser: RecordBrowser, { starts, ends, readableEnds }: ResolvedRange, mayExtend: boolean) {
+    this.#browser = browser;
+    this.#mayExtend = mayExtend;
+    this.#startMs = browser.consumer.cluster.runtime.clock.monotonicMs();
+    this.#starts = new Map([...readableEnds, ...starts].map((one) => [partitionText(one), one]));
+    this.#ends = new Map([...this.#starts].map(([key, { offset }]) => [key, ends?.get(key) ?? offset]));
+  }
+
+  readonly onFetched = (fetched: FetchedPartition): void => {
+    if (this.#count(this.#removed, fetched) === 0) return;
+    this.#unsettled.set(partitionText(fetched), { topic: fetched.topic, partition: fetched.partition });
+  };
+
+  #count(totals: Map<string, number>, fetched: FetchedPartition): number {
+    const [key, removed] = [partitionText(fetched), removedOffsets(fetched, offsetIn(this.#ends, fetched))];
+    if (removed > 0) totals.set(key, (totals.get(key) ?? 0) + removed);
+    return removed;
+  }
+
+  /** Returns the range to read after a pass, if any. It extends all partitions, so that they end at the same moment. */
+  async nextPass(): Promise<PlannedRange | undefined> {
+    if (this.#unsettled.size === 0) return undefined;
+    const partitions = [...this.#starts.values()];
+    const latest = { kind: 'latest' } as const;
+    const { readableEnds } = await planRange(this.#browser.consumer, partitions, { from: latest, to: latest });
+    const current = new Map(readableEnds.map((one) => [partitionText(one), one.offset]));
+    const open = [...this.#unsettled].filter(([key]) => current.get(key) !== this.#ends.get(key));
+    this.#unsettled.clear();
+    const mayRead = this.#mayExtend && this.#passes++ < MAX_PASSES;
+    const lost = open.filter(([key]) => !mayRead || !current.has(key));
+    this.#browser.addGaps(lost.map(([, place]) => compactedGap(place)));
+    if (lost.length === open.length) return undefined;
+    const grown = readableEnds.filter((one) => one.offset > offsetIn(this.#ends, one));
+    const starts = grown.map((one) => ({ ...one, offset: offsetIn(this.#ends, one) }));
+    const ends = new Map(grown.map((one) => [partitionText(one), one.offset]));
+    for (const [key, end] of ends) this.#ends.set(key, end);
+    return { starts, ends };
+  }
+
+  /**
+   * A read that outlasts `delete.retention.ms` can see a value and miss its tombstone. That value has then been removed
+   * too, so a second pass over the batch headers shows whether this can have happened.
+   */
+  async checkTombstones(): Promise<void> {
+    const { cluster } = this.#browser.consumer;
+    const elapsedMs = cluster.runtime.clock.monotonicMs() - this.#startMs;
+    const compacted = [...this.#starts.values()].filter((one) => this.#removed.has(partitionText(one)));
+    for (const [topic, starts] of Map.groupBy(compacted, (one) => one.topic)) {
+      if (elapsedMs < tombstoneLifetimeMs(await readTopicConfigs(cluster, topic))) continue;
+      const removed = new Map<string, number>();
+      await this.#browser.readStored(
+        { starts, ends: this.#ends },
+        {
+          progress: { count: 0, stopped: false },
+          acceptsBatch: () => false,
+          visit: () => {},
+          onFetched: (fetched) => this.#count(removed, fetched),
+        },
+      );
+      const changed = starts.filter((one) => offsetIn(removed, one) > offsetIn(this.#removed, one));
+      this.#browser.addGaps(changed.map(compactedGap));
+    }
+  }
+}
+
+/** Assumes Kafka's default if the configs could not be read. */
+export function tombstoneLifetimeMs(entries: readonly ConfigEntry[]): number {
+  return Number(entries.find(({ name }) => name === 'delete.retention.ms')?.value ?? 86_400_000);
+}
+
+function compactedGap({ topic, partition }: TopicPartition): Gap {
+  return { what: 'records', reason: 'compacted', topic, partition };
+}

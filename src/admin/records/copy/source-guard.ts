@@ -1,0 +1,158 @@
+/**
+ * Checks that the source of a copy still continues what has been copied. Two changes are invisible in its offsets: a
+ * topic without an id can be recreated, and compaction can remove a tombstone before the copy reads it. The evidence for
+ * both is committed with the progress, so that an interrupted run cannot lose it.
+ */
+import { crc32 } from 'node:zlib';
+import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { counted } from '../../../base/plural.ts';
+import type { ConfigEntry } from '../../../client/admin/configs.ts';
+import type { FetchedPartition } from '../../../client/consumer/fetch/fetched-partition.ts';
+import type { ConsumerRecord } from '../../../client/consumer/record.ts';
+import { OffsetSpec, requireOffsets } from '../../../client/offsets.ts';
+import { RecordCursor } from '../../../protocol/batch/record.ts';
+import { KafkaError } from '../../../protocol/kafka-error.ts';
+import { readCommitted } from '../../state-topic/read.ts';
+import { valuesOf } from '../../target-topics/rules.ts';
+import { removedOffsets, tombstoneLifetimeMs } from '../compaction-watch.ts';
+import type { PartitionOffset } from '../range.ts';
+import type { Anchor, CopiedRange, CopiedRanges } from './progress.ts';
+import { type ClusterTopic, countStaleKeys } from './stale-keys.ts';
+
+export interface SourceGuardOptions {
+  readonly source: ClusterTopic;
+  readonly target: ClusterTopic;
+  readonly hasTopicId: boolean;
+  readonly configs: readonly ConfigEntry[];
+  /** The progress of earlier runs. */
+  readonly earlier: CopiedRanges;
+  /** Receives a difference between the topics. Undefined for a selection, which need not have the source's keys. */
+  readonly onStale: ((text: string) => void) | undefined;
+}
+
+export function replacedError(source: string, target: string): KtsError {
+  return new KtsError(`${source} was recreated or truncated after records had been copied to ${target}`, {
+    exitCode: EXIT.refused,
+    hint: `delete ${target} and run the command again, or add --again to append all records to it`,
+  });
+}
+
+function checksumOf({ timestamp, key, value }: Pick<ConsumerRecord, 'timestamp' | 'key' | 'value'>): number {
+  return crc32(`${timestamp} ${crc32(key ?? '')} ${crc32(value ?? '')}`);
+}
+
+export class SourceGuard {
+  readonly #options: SourceGuardOptions;
+  readonly #startMs: number;
+  readonly #anchors = new Map<number, Anchor>();
+  /** A record that was read no later than the first one of the open transaction. */
+  #witness: readonly [number, Anchor] | undefined;
+  #newest: readonly [number, Anchor] | undefined;
+  #mayBeStale: boolean;
+  #isReported = false;
+  #hasNewRemovals = false;
+
+  constructor(options: SourceGuardOptions) {
+    this.#options = options;
+    this.#startMs = options.source.cluster.runtime.clock.monotonicMs();
+    this.#mayBeStale = options.earlier.values().some(({ mayBeStale }) => mayBeStale);
+    for (const [partition, { anchor }] of options.earlier) if (anchor) this.#anchors.set(partition, anchor);
+  }
+
+  /** Throws unless the source, whose available partitions have these ends, contains what earlier runs have copied. */
+  async checkResume(ends: readonly PartitionOffset[]): Promise<void> {
+    const { source, target, earlier } = this.#options;
+    const count = source.cluster.metadata.topic(source.name)?.partitions.length ?? Number.POSITIVE_INFINITY;
+    const isShorter = ends.some(({ partition, offset }) => offset < (earlier.get(partition)?.next ?? 0));
+    if (isShorter || earlier.keys().some((partition) => partition >= count))
+      throw replacedError(source.name, target.name);
+    for (const { partition } of ends) {
+      const anchor = this.#anchors.get(partition);
+      if (anchor === undefined || !(await this.#verify(partition, anchor))) continue;
+      this.#witness = [partition, anchor];
+      return;
+    }
+    // Compaction may have removed every anchor. The keys of a previous topic then show up as stale.
+    this.#mayBeStale ||= this.#anchors.size > 0 && this.#config('cleanup.policy')?.includes('compact') === true;
+  }
+
+  #config(key: string): string | undefined {
+    return valuesOf(this.#options.configs)[key];
+  }
+
+  /** Returns false if retention or compaction has removed the record, and throws if the log has another in its place. */
+  async #verify(partition: number, { offset, checksum }: Anchor): Promise<boolean> {
+    const { cluster, name: topic } = this.#options.source;
+    const bound = async (timestamp: number) =>
+      [...(await requireOffsets(cluster, [{ topic, partition, timestamp }])).values()][0]?.offset ?? 0;
+    const replaced = () => replacedError(topic, this.#options.target.name);
+    if ((await bound(OffsetSpec.latest)) <= offset) throw replaced();
+    const settings = { starts: new Map([[partition, offset]]), partitionMaxBytes: 1 };
+    for await (const records of readCommitted(cluster, topic, new Map([[partition, offset + 1]]), settings)) {
+      if (records.some((record) => checksumOf(record) === checksum)) return true;
+      throw replaced();
+    }
+    if (this.#config('cleanup.policy') === 'delete' && (await bound(OffsetSpec.earliest)) <= offset) throw replaced();
+    return false;
+  }
+
+  /** `lastBatchAt` is the position of the last committed batch that starts before `end`. */
+  onFetched(fetched: FetchedPartition, end: number, lastBatchAt: number | undefined): void {
+    const { source, earlier, configs, hasTopicId } = this.#options;
+    if (removedOffsets(fetched, end) > 0) {
+      const elapsedMs = source.cluster.runtime.clock.monotonicMs() - this.#startMs;
+      this.#mayBeStale ||= earlier.size > 0 || elapsedMs >= tombstoneLifetimeMs(configs);
+      this.#hasNewRemovals = true;
+    }
+    if (hasTopicId || lastBatchAt === undefined) return;
+    const record = RecordCursor.open(fetched.records, lastBatchAt);
+    if (!record.next()) return;
+    this.#newest = [fetched.partition, { offset: record.offset, checksum: checksumOf(record) }];
+    this.#anchors.set(...this.#newest);
+    this.#witness ??= this.#newest;
+  }
+
+  /** If the witness still exists after the transaction's records were read, they all come from the same topic. */
+  async beforeCommit(): Promise<void> {
+    // An outage is no evidence, and must not stop the other partitions. The witness then stays for the next commit.
+    try {
+      const { cluster, name } = this.#options.source;
+      if (this.#witness === undefined || cluster.metadata.topic(name)?.partitions[this.#witness[0]]?.leader === -1)
+        return;
+      await this.#verify(...this.#witness);
+      this.#witness = this.#newest;
+    } catch (error) {
+      if (!(error instanceof KafkaError && error.retriable)) throw error;
+    }
+  }
+
+  evidenceOf(partition: number): Pick<CopiedRange, 'anchor' | 'mayBeStale'> {
+    return { anchor: this.#anchors.get(partition), mayBeStale: this.#mayBeStale };
+  }
+
+  /**
+   * Compares the keys of both topics if a tombstone may have been missed. Unless `isFinal`, it waits until the copy has
+   * left the compacted part of the log. Returns true if the suspicion was cleared, which the caller must commit.
+   */
+  async compareKeys(isFinal: boolean): Promise<boolean> {
+    const { source, target, onStale } = this.#options;
+    const isDue = isFinal || !this.#hasNewRemovals;
+    this.#hasNewRemovals = false;
+    if (!this.#mayBeStale || this.#isReported || !isDue || onStale === undefined) return false;
+    const retentionMs = this.#config('cleanup.policy')?.includes('delete') ? Number(this.#config('retention.ms')) : -1;
+    const sinceMs = retentionMs >= 0 ? source.cluster.runtime.clock.nowMs() - retentionMs : Number.NEGATIVE_INFINITY;
+    try {
+      const count = await countStaleKeys(source, target, sinceMs);
+      this.#mayBeStale = count > 0;
+      if (count === 0) return true;
+      onStale(
+        `${target.name} has ${counted(count, 'key')} that ${source.name} does not have, and compaction has removed records before they were copied; to drop deleted keys, delete ${target.name} and copy again`,
+      );
+    } catch (error) {
+      if (!(error instanceof KafkaError)) throw error;
+      onStale(`cannot check whether ${target.name} has keys that were deleted in ${source.name}: ${error.message}`);
+    }
+    this.#isReported = true;
+    return false;
+  }
+}
