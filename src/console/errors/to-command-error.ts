@@ -14,6 +14,11 @@ import { OptionError, type OptionErrorKind } from '../parser/option-error.ts';
 import { optionNames } from '../parser/parsed-options.ts';
 import { exitCodeOf, NO_COORDINATOR_HINT } from './exit-code.ts';
 
+const HINTS: ReadonlyMap<number, string> = new Map([
+  [ErrorCode.COORDINATOR_NOT_AVAILABLE, NO_COORDINATOR_HINT],
+  [ErrorCode.UNSUPPORTED_VERSION, 'the brokers are too old or lack this feature; see kts broker-api-versions'],
+]);
+
 /** The joptsimple exception classes, which some tools print. */
 const JAVA_CLASS: Readonly<Record<OptionErrorKind, string>> = {
   unknown: 'joptsimple.UnrecognizedOptionException',

@@ -15,7 +15,7 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   CreateTopics: createTopics,
   ListGroups: (_, { broker }, code) => ({
     errorCode: code,
-    groups: code === 0 ? [{ groupId: `g${broker}`, protocolType: 'consumer' }] : [],
+    groups: code === 0 ? [{ groupId: `g${broker}`, protocolType: 'consumer', groupState: 'Empty' }] : [],
   }),
   Fetch: fetch,
   ListOffsets: listOffsets,
