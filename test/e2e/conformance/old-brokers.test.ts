@@ -6,6 +6,7 @@ import process from 'node:process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { fetchKafka } from '../../../scripts/foreign-programs.ts';
 import { type Admin, type Client, connect, ErrorCode, OffsetSpec, ResourceType } from '../../../src/entry/client.ts';
+import { inspectionChecks, migrationChecks } from './support/migration-checks.ts';
 import { kts } from './support/node.ts';
 import { OlderCluster } from './support/older-cluster.ts';
 
@@ -193,4 +194,9 @@ function checks(version: string, jars: string): void {
     await command('topics', '--delete', '--topic', 'typed');
     await soon('topics', '--list').not.toContain('typed');
   });
+
+  // These brokers have no topic ids, no quota API and no group states in their listings.
+  if (isSince(version, 2, 6)) return;
+  inspectionChecks(() => ({ client, bootstrap: cluster.bootstrap }));
+  migrationChecks(() => ({ client, bootstrap: cluster.bootstrap }));
 }
