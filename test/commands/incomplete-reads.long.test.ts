@@ -86,7 +86,7 @@ describe('records that are deleted during a read', () => {
     await kts('delete-records nightly:0:5');
     const { exitCode, stderr } = await kts('copy nightly archive');
     expect(stderr).toContain('up to 3 records deleted from the source since the earlier copy');
-    expect(exitCode).toBe(0);
+    expect(exitCode).toBe(6);
   });
 
   it('fail a download only if they leave a hole in it, and are not repeated by the live view', async () => {

@@ -153,6 +153,7 @@ export default class Configs extends Command<ConfigsResult> {
 
   /** Wraps a broker's error and adds a hint if one is known. */
   async #explained(error: KafkaError, { types }: ConfigsTask, changes?: ConfigChanges): Promise<Error> {
+    if (error.code === ErrorCode.UNSUPPORTED_VERSION && !this.strict) return error;
     const isMissing = error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     const hint = isMissing
       ? 'kts topics --list shows the topics that you can access'
