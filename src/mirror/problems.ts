@@ -1,8 +1,10 @@
 /** What keeps a mirror from being complete. Each problem names its topic, partition or group. */
+
 import { asError } from '../base/as-error.ts';
 import { EXIT, KtsError } from '../base/kts-error.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
+import { listed } from '../schemas/errors.ts';
 
 /** The most severe comes first. */
 export const PROBLEM_KINDS = ['blocked', 'lost', 'note'] as const;
@@ -18,6 +20,11 @@ export const WARNING = 'warning: ';
 
 export const blocked = (text: string): Problem => ({ kind: 'blocked', text });
 export const note = (text: string): Problem => ({ kind: 'note', text });
+
+/** Returns one note for all names, or none without names. */
+export function noteOn(names: readonly string[], textOf: (list: string) => string): Problem[] {
+  return names.length === 0 ? [] : [note(textOf(listed(names.toSorted())))];
+}
 
 export function reasonOf(error: unknown): string {
   return asError(error).message.replace(/\.$/, '');

@@ -91,10 +91,10 @@ export interface MirrorOptions {
   readonly report: (line: string) => void;
 }
 
-/** MirrorMaker's defaults, and the state of kts's own tools. A pattern that equals a name selects it all the same. */
-const SKIPPED_TOPICS = ['__.*', 'mm2.*\\.internal', '.*\\.checkpoints\\.internal', '.*\\.replica', SCHEMAS_TOPIC];
+/** The state of brokers and tools, which no application needs. A pattern that equals a name selects it all the same. */
+const SKIPPED_TOPICS = ['__.*', 'mm2.*\\.internal', '.*\\.checkpoints\\.internal', SCHEMAS_TOPIC];
 const COPY_GROUPS = `\\Q${COPY_PREFIX}\\E.*`;
-const SKIPPED_GROUPS = ['__.*', 'console-consumer-.*', 'connect-.*', COPY_GROUPS];
+const SKIPPED_GROUPS = ['__.*', 'console-consumer-.*', COPY_GROUPS];
 
 /** Throws if a pattern is invalid. */
 export function matcher(patterns: readonly string[], hasWildcards = false): (name: string) => boolean {
@@ -128,4 +128,17 @@ export function topicSelector({ topics, excludedTopics, policy, hasWildcards }: 
 /** Throws if a pattern is invalid. */
 export function groupSelector({ groups, excludedGroups, policy, hasWildcards }: Selection): (name: string) => boolean {
   return selector(groups, excludedGroups, policy === undefined ? SKIPPED_GROUPS : [COPY_GROUPS], hasWildcards);
+}
+
+/** Returns the names that the selection asks for, and that only a default of kts or MirrorMaker leaves out. */
+export function skippedByDefault(selection: Selection, kind: 'topics' | 'groups', names: readonly string[]): string[] {
+  const { policy, hasWildcards } = selection;
+  const [excluded, skipped, ofFlows, isSelected] =
+    kind === 'topics'
+      ? [selection.excludedTopics, SKIPPED_TOPICS, '.*\\.replica', topicSelector(selection)]
+      : [selection.excludedGroups, SKIPPED_GROUPS, 'connect-.*', groupSelector(selection)];
+  const defaults = policy === undefined ? skipped : excluded.filter((pattern) => pattern === ofFlows);
+  const given = policy === undefined ? excluded : excluded.filter((pattern) => pattern !== ofFlows);
+  const [isAsked, isDefault] = [selector(selection[kind], given, [], hasWildcards), matcher(defaults)];
+  return names.filter((name) => isDefault(name) && isAsked(name) && !isSelected(name));
 }

@@ -1,9 +1,17 @@
 /** `--dry-run` for `kts mirror run` and `kts mirror cutover`. Both only read. */
 
+import { isInternalTopic } from '../../admin/topics/internal-topic.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
-import { type MirrorOptions, matcher, resumedSelection, topicSelector, wildcardsOf } from '../../mirror/settings.ts';
+import {
+  type MirrorOptions,
+  matcher,
+  resumedSelection,
+  skippedByDefault,
+  topicSelector,
+  wildcardsOf,
+} from '../../mirror/settings.ts';
 import { StateReader, stateTopicOf } from '../../mirror/state/state-topic.ts';
 import { viewTopics } from '../../mirror/view-topics.ts';
 import { type Invocation, type Result, report } from './invocation.ts';
@@ -20,6 +28,9 @@ export async function previewRun(invocation: Invocation, options: MirrorOptions)
     if (!sources.keys().some(matcher([pattern], selection.hasWildcards)))
       report(invocation, `no topic of the source matches '${pattern}'`);
   }
+  const names = [...sources.values()].flatMap((topic) => (isInternalTopic(topic) ? [] : topic.name));
+  for (const skipped of skippedByDefault(selection, 'topics', names))
+    report(invocation, `${skipped} is left out by default`);
   const topics = [...sources.values()]
     .filter(({ name, isInternal }) => !isInternal && isSelected(name))
     .map(({ name, partitions }) => {

@@ -109,7 +109,9 @@ export async function connectAdmin(
   const bootstrap = await bootstrapOf(context, options, strictMissing);
   const properties = await clientProperties(context, options.value('command-config'));
   const checked = await checkProperties(context, 'admin', properties);
-  return connect(context, { bootstrap, clientId: ADMIN_CLIENT_ID, checked, settings });
+  // Quotas depend on a given client.id, so a command's own id is only a default.
+  const clientId = checked?.settings.clientId ?? settings.clientId ?? ADMIN_CLIENT_ID;
+  return connect(context, { bootstrap, clientId: ADMIN_CLIENT_ID, checked, settings: { ...settings, clientId } });
 }
 
 /** Checks a consumer's properties and converts them to settings. The converter is loaded only if there are any. */

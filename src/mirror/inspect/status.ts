@@ -1,12 +1,16 @@
 /** Reports how far a mirror is behind. The positions come from the target, so they are known while the source is down. */
+
 import { KtsError } from '../../base/kts-error.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
+import { ZERO_UUID } from '../../base/uuid.ts';
 import { type ListedTopic, listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { runWithTimeLimit } from '../../runtime/scheduling/time-limit.ts';
+import { listed } from '../../schemas/errors.ts';
 import { isHeartbeats } from '../mirror-maker/policy.ts';
-import { type Problem, reasonOf } from '../problems.ts';
+import { blocked, type Problem, reasonOf } from '../problems.ts';
 import { findBounds, firstRecord, offsetIn } from '../read-range.ts';
+import { isRecreated } from '../recreated.ts';
 import { EVERYTHING, topicSelector } from '../settings.ts';
 import { MirroredPartition } from '../state/mirrored-partition.ts';
 import type { MirrorState } from '../state/state.ts';
@@ -74,7 +78,34 @@ export function unstartedTopics(source: ClusterClient, topics: readonly ListedTo
 
 export async function mirrorStatus(source: ClusterClient, target: ClusterClient, name: string): Promise<MirrorStatus> {
   const state = await (await StateReader.open(target, name)).readAll();
-  return statusOf(name, state, target.runtime.clock.nowMs(), source);
+  const status = await statusOf(name, state, target.runtime.clock.nowMs(), source);
+  const measured = new Set(status.partitions.flatMap(({ topic, lag }) => (lag === null ? [] : [topic])));
+  const withoutIds = [...measured].filter((topic) => state.get('topic', topic)?.sourceId === ZERO_UUID);
+  const doubts = await mapConcurrently(withoutIds, (topic) =>
+    isRecreated({ source, target }, MirroredPartition.loadAll(state, topic)).then(
+      (isNew) => (isNew ? [`${topic} was deleted and recreated in the source`] : []),
+      (error: unknown) => [`cannot compare ${topic} with its copy: ${reasonOf(error)}`],
+    ),
+  );
+  return { ...status, unknown: [...status.unknown, ...doubts.flat()] };
+}
+
+/**
+ * Names what an application would miss after a failover, apart from the lag. A mirror that is copying completes its
+ * transactions within moments, so they matter only if it is interrupted.
+ */
+function failoverProblems(stored: readonly MirroredPartition[], isInterrupted: boolean): Problem[] {
+  const compacted = stored.flatMap(({ key, hasGap }) => (hasGap ? [key] : []));
+  const partial = stored.flatMap(({ key, partialFrom }) =>
+    isInterrupted && partialFrom !== undefined ? [`${key} from offset ${partialFrom}`] : [],
+  );
+  const lists = [
+    [compacted, 'keys may be missing or outdated, because the source has compacted uncopied records'],
+    [partial, "the source's last transactions may be copied only in part"],
+  ] as const;
+  return lists.flatMap(([places, text]) =>
+    places.length === 0 ? [] : [blocked(`until the mirror catches up, ${text}: ${listed(places)}`)],
+  );
 }
 
 /** Without a source, the lags of the partitions are null. */
@@ -93,6 +124,12 @@ export async function statusOf(
     unknown.add(`the source cannot be read: ${reasonOf(error)}`);
     return [];
   });
+  const isBehind = lags?.some(({ lag }) => lag !== 0) ?? true;
+  const isInterrupted = unknown.size > 0 || ((isSilent || status.phase === 'stopped') && isBehind);
+  // A crash can come between the commit of a loss and the next status.
+  const losses = stored.flatMap(({ problems }) => problems);
+  const reported = status?.problems ?? [];
+  const unreported = losses.filter(({ text }) => reported.every((one) => one.text !== text));
   return {
     name,
     phase: isSilent ? 'silent' : status.phase,
@@ -108,7 +145,7 @@ export async function statusOf(
       position: next,
       ...(lags?.[at] ?? UNKNOWN),
     })),
-    problems: status?.problems ?? [],
+    problems: [...failoverProblems(stored, isInterrupted), ...unreported, ...reported],
     unknown: [...unknown],
   };
 }

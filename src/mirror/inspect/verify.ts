@@ -1,14 +1,16 @@
 /** Compares both clusters record by record, up to the mirror's position. */
+
 import { describeTopicConfigs } from '../../admin/records/topic-settings.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
+import { counted } from '../../base/plural.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { ConsumerRecord } from '../../client/consumer/record.ts';
 import { reasonOf } from '../problems.ts';
 import { boundOf, readRange } from '../read-range.ts';
 import { differenceOf } from '../record-difference.ts';
+import { findStaleKeys } from '../stale-keys.ts';
 import type { MirroredPartition } from '../state/mirrored-partition.ts';
-import type { OffsetMap } from '../state/offset-map.ts';
 import { StateReader } from '../state/state-topic.ts';
 import { valueIn } from '../sync/configs.ts';
 import { selectedPartitions, unstartedTopics } from './status.ts';
@@ -38,16 +40,6 @@ interface Side {
   readonly cluster: ClusterClient;
   readonly topic: string;
   readonly isCompacted: boolean;
-}
-
-/** Returns a function that maps ascending source offsets, and gives undefined for one that the mapping does not have. */
-function walk(map: OffsetMap): (offset: number) => number | undefined {
-  const runs = map.runs();
-  let run = runs.next().value;
-  return (offset) => {
-    while (run !== undefined && run.source + run.count <= offset) run = runs.next().value;
-    return run !== undefined && run.source <= offset ? run.target + offset - run.source : undefined;
-  };
 }
 
 async function* recordsOf(...range: Parameters<typeof readRange>): AsyncGenerator<ConsumerRecord, undefined> {
@@ -80,13 +72,17 @@ async function comparePartition(stored: MirroredPartition, source: Side, target:
   };
   for (const side of [source, target]) starts.set(side, await startOf(side));
   const { source: firstSource, target: firstTarget } = map.chunks[0] ?? { source: 0, target: 0 };
-  const [toTarget, toSource] = [walk(map), walk(map.inverted())];
+  // After a move back, the source has the tombstones with which the first mirror has repaired it.
+  const isUnneeded = ({ offset, value }: ConsumerRecord) =>
+    offset < firstSource || (source.isCompacted && value === null);
+  const [toTarget, toSource] = [map.walk(), map.inverted().walk()];
   const copies = recordsOf(target.cluster, stored.target, firstTarget, map.targetEnd);
   try {
     let copy = (await copies.next()).value;
     const skipCopiesBefore = async (offset: number): Promise<void> => {
       for (; copy !== undefined && copy.offset < offset; copy = (await copies.next()).value) {
         const origin = toSource(copy.offset);
+        if (origin === undefined && copy.value === null && copy.offset < (stored.repairedEnd ?? 0)) continue;
         if (origin !== undefined && (await isDeleted(source, origin))) result.oneSided++;
         else differs(`offset ${copy.offset} of the target is not in the source`);
       }
@@ -100,8 +96,7 @@ async function comparePartition(stored: MirroredPartition, source: Side, target:
           if (part === undefined) result.equal++;
           else differs(`offset ${record.offset} has a different ${part} at offset ${expected} of the target`);
           copy = (await copies.next()).value;
-        } else if (expected === undefined ? record.offset < firstSource : await isDeleted(target, expected))
-          result.oneSided++;
+        } else if (expected === undefined ? isUnneeded(record) : await isDeleted(target, expected)) result.oneSided++;
         else differs(`offset ${record.offset} is missing in the target`);
       }
     }
@@ -111,6 +106,21 @@ async function comparePartition(stored: MirroredPartition, source: Side, target:
   }
   result.pending = Math.max(0, (await boundOf(source.cluster, stored, 'end')) - next);
   return result;
+}
+
+/** Counts the deleted keys that the target still has. Pending records may replace their values, so there must be none. */
+async function addStaleKeys(
+  clusters: Parameters<typeof findStaleKeys>[0],
+  stored: MirroredPartition,
+  result: PartitionComparison,
+): Promise<void> {
+  if (result.oneSided === 0 || result.pending > 0 || result.different > 0) return;
+  let count = 0;
+  for await (const { keys } of findStaleKeys(clusters, stored)) count += keys.size;
+  result.pending = Math.max(0, (await boundOf(clusters.source, stored, 'end')) - stored.next);
+  if (count === 0 || result.pending > 0) return;
+  result.different = count;
+  result.firstDifference = `the target has ${counted(count, 'key')} that the source has deleted`;
 }
 
 /** Returns a function that reads the configs of each topic once. */
@@ -144,7 +154,10 @@ export async function verifyMirror(source: ClusterClient, target: ClusterClient,
         incomplete.push(
           `${one.key} is not compared before offset ${one.inherited.source}, which MirrorMaker has copied`,
         );
-      return [await comparePartition(one, await sourceSide(one.topic), await targetSide(one.target.topic))];
+      const side = await sourceSide(one.topic);
+      const result = await comparePartition(one, side, await targetSide(one.target.topic));
+      if (side.isCompacted) await addStaleKeys({ source, target, appends: state.get('status')?.appends }, one, result);
+      return [result];
     } catch (error) {
       incomplete.push(`cannot compare ${one.key}: ${reasonOf(error)}`);
       return [];
@@ -152,6 +165,7 @@ export async function verifyMirror(source: ClusterClient, target: ClusterClient,
   };
   const stored = selectedPartitions(state);
   const partitions = (await mapConcurrently(stored, compare, CONCURRENCY)).flat();
-  const lost = stored.flatMap(({ problems }) => problems.flatMap(({ kind, text }) => (kind === 'lost' ? [text] : [])));
+  const problems = [...stored.flatMap((one) => one.problems), ...(state.get('status')?.problems ?? [])];
+  const lost = new Set(problems.flatMap(({ kind, text }) => (kind === 'lost' ? [text] : [])));
   return { partitions, incomplete: [...incomplete, ...lost] };
 }

@@ -2,6 +2,7 @@
  * The loop that moves records. It alone uses the session's producer: each transaction has the records, their mapping and
  * all other changes of the state, so none of them can exist without the others.
  */
+
 import { BatchForwarder, committedBatches } from '../../admin/records/copy/batch-forwarder.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
@@ -20,7 +21,9 @@ import { boundOf } from '../read-range.ts';
 import type { MirrorOptions } from '../settings.ts';
 import type { MirrorState } from '../state/state.ts';
 import { stateTopicOf } from '../state/state-topic.ts';
+import { SchemaSync } from '../sync/schemas.ts';
 import type { PartitionCopy, TopicCopies } from './partition-copy.ts';
+import { isPurged } from './purged.ts';
 import type { WriteFailures } from './write-failures.ts';
 
 const WAIT_MS = 50;
@@ -38,6 +41,7 @@ export interface Totals {
 
 export class Copier {
   readonly topics = new Map<string, TopicCopies>();
+  readonly schemas: SchemaSync | undefined;
   readonly #options: MirrorOptions;
   readonly #producer: Producer;
   readonly #state: MirrorState;
@@ -50,6 +54,7 @@ export class Copier {
   /** The partitions whose position the open transaction has changed. */
   readonly #moved = new Set<PartitionCopy>();
   readonly #retried = new Set<PartitionCopy>();
+  readonly #deletions: { readonly copy: PartitionCopy; readonly keys: readonly Buffer[] }[] = [];
   #waiters: PromiseWithResolvers<void>[] = [];
   #needsAssignment = true;
   #isInTransaction = false;
@@ -63,6 +68,7 @@ export class Copier {
     this.#producer = producer;
     this.#state = state;
     this.#totals = totals;
+    this.schemas = options.registries && new SchemaSync(options, options.registries);
     this.#consumer = new Consumer(options.source, CONSUMER_SETTINGS);
     this.#isTransactional = producer.settings.transactionalId !== undefined;
   }
@@ -89,6 +95,18 @@ export class Copier {
     const waiter = Promise.withResolvers<void>();
     this.#waiters.push(waiter);
     return waiter.promise;
+  }
+
+  /** Writes tombstones to a paused partition, and resolves when they are committed. */
+  deleteKeys(copy: PartitionCopy, keys: readonly Buffer[]): Promise<void> {
+    this.#deletions.push({ copy, keys });
+    return this.saved();
+  }
+
+  /** False if a problem or the end of the session keeps the partition from moving. */
+  isCopying({ stored, isHeld }: PartitionCopy): boolean {
+    if (this.#failure !== undefined || !this.topics.get(stored.topic)?.isInSource) return false;
+    return !stored.stop && !isHeld && !this.#totals.failures.isWaiting(stored.key);
   }
 
   /** Ends `run` after a last commit. */
@@ -137,9 +155,7 @@ export class Copier {
 
   #assign(): void {
     this.#needsAssignment = false;
-    const active = this.partitions.filter(
-      ({ stored, isHeld }) => !stored.stop && !isHeld && !this.#totals.failures.isWaiting(stored.key),
-    );
+    const active = this.partitions.filter((copy) => this.isCopying(copy) && !copy.isPaused);
     this.#consumer.assign(
       active.map(({ stored: { topic, partition }, next, epoch }) => {
         const isInPlace = this.#consumer.stateOf({ topic, partition })?.position?.offset === next;
@@ -183,9 +199,13 @@ export class Copier {
     if (this.#isRecreated(topic, this.#consumer.stateOf(fetched)?.topicId)) return;
     const { batches, corruptAt } = validBatches(fetched);
     const forwarder = await this.#forwarderOf(topic);
+    if (this.schemas !== undefined && !(await this.#hasSchemas(this.schemas, copy, fetched)))
+      return this.#hold(copy, `${copy.stored.key} waits for the schemas of its records to be mirrored`);
+    if (copy.isPaused || !topic.isInSource) return this.reassign();
     this.#move(copy);
     copy.obstacle = undefined;
     let end = corruptAt ?? fetched.nextOffset;
+    if (!topic.isHeartbeats) copy.onFetched(records, end);
     if (corruptAt !== undefined)
       this.#hold(
         copy,
@@ -206,6 +226,16 @@ export class Copier {
     copy.next = end;
     if (end === fetched.nextOffset) copy.epoch = fetched.leaderEpoch;
     this.#consumer.recycle(fetched);
+  }
+
+  /** One check of the registry covers all records below the high watermarks that were known before it. */
+  async #hasSchemas(schemas: SchemaSync, copy: PartitionCopy, fetched: FetchedPartition): Promise<boolean> {
+    if (fetched.nextOffset <= copy.schemasEnd) return true;
+    if (schemas.isCheckSlow && (await schemas.hasSchemasOf(fetched))) return true;
+    const ends = this.partitions.map((one) => [one, this.#consumer.stateOf(one.stored)?.highWatermark ?? 0] as const);
+    if (!(await schemas.catchUp())) return schemas.hasSchemasOf(fetched);
+    for (const [one, end] of ends) one.schemasEnd = end;
+    return true;
   }
 
   #isRecreated(topic: TopicCopies, id: string = ZERO_UUID): boolean {
@@ -252,9 +282,12 @@ export class Copier {
       return;
     // The consumer repeats the fetch.
     if (start <= next && next <= end && !(error instanceof TruncationError)) return undefined;
+    const isRoutine = start > next && (await isPurged(this.#options, stored, start));
     this.#move(copy);
     if (start > next) {
-      stored.lost = { count: (stored.lost?.count ?? 0) + start - next, from: stored.lost?.from ?? next, to: start };
+      if (isRoutine) copy.purges++;
+      else
+        stored.lost = { count: (stored.lost?.count ?? 0) + start - next, from: stored.lost?.from ?? next, to: start };
       Object.assign(copy, { next: start, epoch: -1 });
     } else stored.stop = { reason: 'truncated', offset: next };
     this.#assign();
@@ -280,8 +313,23 @@ export class Copier {
     await this.#producer.flush();
     if (this.#failure !== undefined) throw this.#failure;
     const served = this.#waiters.length;
+    const markers = this.#isTransactional ? 1 : 0;
     let records = 0;
-    for (const copy of this.#moved) records += copy.settle(this.#isTransactional ? 1 : 0);
+    for (const copy of this.#moved) records += copy.settle(markers);
+    for (const { copy, keys } of this.#deletions.splice(0)) {
+      const { topic, partition } = copy.stored.target;
+      const tombstones = keys.map((key) => ({ partition, key, value: null }));
+      this.#begin();
+      const ranges = await this.#producer.sendAll(topic, tombstones).catch((error: Error) => {
+        this.#totals.failures.add(copy.stored, error, true);
+        throw error;
+      });
+      copy.onRepaired(
+        ranges.map(({ baseOffset, count }) => ({ offset: baseOffset, count })),
+        markers,
+      );
+      this.#totals.failures.resolve(copy.stored.key);
+    }
     if (this.#state.hasChanges) {
       this.#begin();
       await this.#producer.sendAll(stateTopicOf(this.#options.name), this.#state.takeChanges());

@@ -1,6 +1,16 @@
 /** A partition that a session copies: what its open transaction has read, and where the target has stored it. */
+
 import { assert } from '../../base/assert.ts';
 import { KtsError } from '../../base/kts-error.ts';
+import {
+  baseOffsetAt,
+  batchSizeAt,
+  isControlAt,
+  isTransactionalAt,
+  nextOffsetAt,
+  recordCountAt,
+  wholeBatchSize,
+} from '../../protocol/batch/batch.ts';
 import type { MirroredPartition } from '../state/mirrored-partition.ts';
 
 interface Stretch {
@@ -17,6 +27,17 @@ export class PartitionCopy {
   obstacle: string | undefined;
   /** The partition waits until its topic's configs are next read. */
   isHeld = false;
+  /** The partition waits while its deleted keys are repaired. */
+  isPaused = false;
+  /** How often this session has skipped records because of compaction, and because Kafka Streams had purged them. */
+  gaps = 0;
+  purges = 0;
+  /** When this session found the copy empty. */
+  emptyAtMs = Number.NEGATIVE_INFINITY;
+  /** The target has the schemas of the records before this source offset. */
+  schemasEnd = 0;
+  /** No transactional record has been copied from this source offset on. */
+  #transactionsEnd: number;
   /** Stretches of the target between this mirror's records that are too long for a marker, and have not been read yet. */
   readonly unexplained: Stretch[] = [];
   /** The highest target offset at which the next batch is expected. */
@@ -30,6 +51,54 @@ export class PartitionCopy {
     this.next = stored.next;
     this.epoch = stored.epoch;
     this.#expected = targetEnd;
+    this.#transactionsEnd = stored.next;
+  }
+
+  /** Notes the gaps and the transactions among the fetched batches that start before `end`. */
+  onFetched(records: Buffer, end: number): void {
+    let expected = this.next;
+    for (
+      let at = 0;
+      wholeBatchSize(records, at, records.length) > 0 && expected < end;
+      at += batchSizeAt(records, at)
+    ) {
+      const [base, next] = [baseOffsetAt(records, at), nextOffsetAt(records, at)];
+      if (base > expected || recordCountAt(records, at) < next - base) {
+        this.gaps++;
+        this.stored.hasGap = true;
+      }
+      if (isTransactionalAt(records, at) && !isControlAt(records, at)) {
+        this.stored.partialFrom ??= base;
+        this.#transactionsEnd = next;
+      }
+      expected = next;
+    }
+  }
+
+  /** Call it when the transactions with records before this source offset have been copied in all partitions. */
+  confirmTransactions(offset: number): void {
+    const { stored } = this;
+    if (stored.partialFrom === undefined || offset <= stored.partialFrom) return;
+    stored.partialFrom = this.#transactionsEnd > offset ? offset : undefined;
+    stored.save();
+  }
+
+  /** Accounts for the mirror's own tombstones in the target. */
+  onRepaired(stretches: readonly Stretch[], markers: number): void {
+    for (const { offset, count } of stretches.toSorted((a, b) => a.offset - b.offset)) {
+      this.#expect(offset, count);
+      this.stored.repairedEnd = offset + count;
+    }
+    this.#expected += markers;
+    this.stored.save();
+  }
+
+  #expect(offset: number, count: number): void {
+    const { key, targetEnd } = this.stored;
+    if (offset < targetEnd)
+      throw new KtsError(`the target has stored records of ${key} at the unexpected offset ${offset}`);
+    if (offset > this.#expected) this.unexplained.push({ offset: targetEnd, count: offset - targetEnd });
+    this.#expected = offset + count;
   }
 
   onRead(offset: number, count: number): void {
@@ -50,11 +119,7 @@ export class PartitionCopy {
     assert(total === this.#read.reduce((sum, { count }) => sum + count, 0), 'every record is acknowledged');
     let at = 0;
     for (let { offset, count } of written) {
-      if (offset < stored.map.targetEnd)
-        throw new KtsError(`the target has stored records of ${stored.key} at the unexpected offset ${offset}`);
-      if (offset > this.#expected)
-        this.unexplained.push({ offset: stored.map.targetEnd, count: offset - stored.map.targetEnd });
-      this.#expected = offset + count;
+      this.#expect(offset, count);
       while (count > 0) {
         const read = this.#read[at] as Stretch;
         const length = Math.min(count, read.count);

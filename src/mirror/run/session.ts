@@ -2,6 +2,7 @@
  * One attempt to run a mirror, from the fencing of earlier producers to the first failure of a transaction. A session
  * starts from the committed state, so nothing that a failed one had in memory matters.
  */
+
 import { counted } from '../../base/plural.ts';
 import type { Producer } from '../../client/producer/producer.ts';
 import { waitAtMost } from '../../client/wait-at-most.ts';
@@ -11,9 +12,10 @@ import { blocked, note, PROBLEM_KINDS, type Problem, type Problems, reasonOf } f
 import { findBounds, offsetIn } from '../read-range.ts';
 import { DEFAULT_INTERVALS, type MirrorOptions } from '../settings.ts';
 import type { CutoverEntry, MirrorState, StatusEntry } from '../state/state.ts';
-import { syncAcls } from '../sync/acls.ts';
+import { rememberSource, syncAcls } from '../sync/acls.ts';
+import { CompactionRepair } from '../sync/compaction.ts';
 import { GroupSync } from '../sync/groups.ts';
-import { schemaSync } from '../sync/schemas.ts';
+import { SourceTopics } from '../sync/source-topics.ts';
 import { TargetChangedError, TopicSync } from '../sync/topics.ts';
 import { Copier, type Totals } from './copier.ts';
 
@@ -44,7 +46,7 @@ export class Session {
   readonly #topics: TopicSync;
   readonly #groups: GroupSync;
   readonly #flowRecords: FlowRecords | undefined;
-  readonly #syncSchemas: (isFinal: boolean) => Promise<Problem[]>;
+  readonly #compaction: CompactionRepair;
   #request: CutoverEntry | undefined;
   #waitingFor = 'the mirror to reach the source';
   /** The source's offsets, and since when they have been like this. */
@@ -60,10 +62,12 @@ export class Session {
     this.#state = state;
     this.isTransactional = producer.settings.transactionalId !== undefined;
     this.copier = new Copier(options, producer, state, host.totals);
-    this.#topics = new TopicSync(options, state, this.copier, this.isTransactional);
-    this.#groups = new GroupSync(options, state, this.copier);
+    const sources = new SourceTopics(options, state, this.copier);
+    this.#topics = new TopicSync(options, state, this.copier, sources, this.isTransactional);
+    this.#groups = new GroupSync(options, state, this.copier, sources);
+    this.#compaction = new CompactionRepair(options, this.copier, sources);
     this.#flowRecords = options.flow && new FlowRecords(options.target, options.flow, this.copier);
-    this.#syncSchemas = schemaSync(options);
+    rememberSource(state);
   }
 
   /** False once the target has missed several status writes. The requests themselves take much longer to fail. */
@@ -78,7 +82,7 @@ export class Session {
       await this.#writeStatus();
       onStarted();
       const syncing = this.#syncLoop();
-      const phase = await Promise.race([syncing, this.#statusLoop()]);
+      const phase = await Promise.race([syncing, this.#statusLoop(), this.#repairLoop()]);
       this.#isOver = true;
       // The last commit has this status, so that no record is copied after a cutover has become visible.
       this.#state.set('status', [], this.#status(phase));
@@ -118,6 +122,18 @@ export class Session {
     return 'stopped';
   }
 
+  /** It is separate from the other steps, because it reads whole partitions. */
+  async #repairLoop(): Promise<'stopped'> {
+    const { target, intervals } = this.#host.options;
+    while (!this.#isOver) {
+      const problems = await this.#step('compaction', 'check for deleted keys', () => this.#compaction.run());
+      await pause(target.runtime, problems.length > 0 ? intervals.syncMs : Math.min(TICK_MS, intervals.syncMs), {
+        unref: true,
+      });
+    }
+    return 'stopped';
+  }
+
   async #syncLoop(): Promise<'cut-over' | 'stopped'> {
     const { target, intervals } = this.#host.options;
     let sync = new Deadline(target.runtime, 0);
@@ -142,13 +158,14 @@ export class Session {
     return 'stopped';
   }
 
-  async #step(name: string, what: string, work: () => Promise<Problem[]>): Promise<void> {
-    if (this.#isOver) return;
+  async #step(name: string, what: string, work: () => Promise<Problem[]>): Promise<Problem[]> {
+    if (this.#isOver) return [];
     const problems = await work().catch((error: unknown) => {
       if (error instanceof TargetChangedError) throw error;
       return [blocked(`cannot ${what}: ${reasonOf(error)}`)];
     });
     if (!this.#isOver) this.#host.problems.set(name, problems);
+    return problems;
   }
 
   async #sync(): Promise<void> {
@@ -164,7 +181,8 @@ export class Session {
 
   async #refresh(isFinal: boolean): Promise<void> {
     const { options } = this.#host;
-    await this.#step('schemas', 'mirror the schemas', () => this.#syncSchemas(isFinal));
+    const { schemas } = this.copier;
+    if (schemas) await this.#step('schemas', 'mirror the schemas', () => schemas.sync(isFinal));
     if (options.hasAcls) await this.#step('acls', 'mirror the ACLs', () => syncAcls(options, this.#state, this.copier));
     await this.#step('configs', 'mirror the configs', () => this.#topics.syncConfigs(false));
     await this.#step('mapping', 'look up the offsets in the target', () => this.#topics.prune());
@@ -179,10 +197,14 @@ export class Session {
     await this.#sync();
     const second = await this.#findObstacle(request);
     if (second !== null) return second;
+    const { waitingFor } = this.#groups.barriers;
+    if (waitingFor !== undefined) return `the last records of ${waitingFor} to be copied`;
     if ((await this.#host.readControl())?.id !== request.id) return 'a new request';
-    const [failure] = await this.#topics.syncConfigs(true);
+    const problems = await this.#step('configs', 'mirror the configs', () => this.#topics.syncConfigs(true));
+    if (this.#isOver) return 'the mirror to run again';
+    const failure = problems.find(({ kind }) => kind === 'blocked');
     if (failure === undefined) return null;
-    await this.#topics.syncConfigs(false);
+    await this.#step('configs', 'mirror the configs', () => this.#topics.syncConfigs(false));
     return `a problem to be resolved: ${failure.text}`;
   }
 
@@ -207,7 +229,9 @@ export class Session {
     const open = partitions.find((one) => offsetIn(stable, one) < offsetIn(ends, one));
     if (open !== undefined) return `an open transaction in ${open.key} to end`;
     const behind = partitions.find((one) => one.next !== offsetIn(ends, one));
-    return behind === undefined ? null : `the last records of ${behind.key} to be copied`;
+    if (behind !== undefined) return `the last records of ${behind.key} to be copied`;
+    const compacted = partitions.find(({ hasGap }) => hasGap);
+    return compacted === undefined ? null : `${compacted.key} to be checked for deleted keys`;
   }
 
   /** The most severe come first. */

@@ -9,6 +9,11 @@ import type { MirrorState, PartitionEntry } from './state.ts';
 export const COPY_AGAIN = 'delete the topic in the target to copy it again';
 const APPEND = 'stop that producer and delete the topic in the target, or pass --append';
 
+function detailsOf(from: Omit<PartitionEntry, 'firstChunk' | 'lastChunk' | 'open'>) {
+  const { epoch, lost, stop, inherited, hasGap, repairedEnd, staleKeys, partialFrom, checked } = from;
+  return { epoch, lost, stop, inherited, hasGap, repairedEnd, staleKeys, partialFrom, checked };
+}
+
 export class MirroredPartition implements TopicPartition {
   readonly topic: string;
   readonly partition: number;
@@ -22,6 +27,11 @@ export class MirroredPartition implements TopicPartition {
   lost: PartitionEntry['lost'];
   stop: PartitionEntry['stop'];
   inherited: PartitionEntry['inherited'];
+  hasGap: PartitionEntry['hasGap'] = false;
+  repairedEnd: PartitionEntry['repairedEnd'];
+  staleKeys: PartitionEntry['staleKeys'];
+  partialFrom: PartitionEntry['partialFrom'];
+  checked: PartitionEntry['checked'];
   /** The target's log start offset when it was last looked up. */
   targetStart = 0;
   readonly #state: MirrorState;
@@ -53,7 +63,7 @@ export class MirroredPartition implements TopicPartition {
   static load(state: MirrorState, topic: string, partition: number): MirroredPartition | undefined {
     const entry = state.get('partition', topic, partition);
     if (entry === undefined) return undefined;
-    const { next, epoch, lost, stop, inherited, firstChunk, lastChunk, open } = entry;
+    const { next, firstChunk, lastChunk, open } = entry;
     const chunks = Array.from({ length: lastChunk - firstChunk }, (_, at) =>
       state.get('chunk', topic, partition, firstChunk + at),
     );
@@ -73,7 +83,7 @@ export class MirroredPartition implements TopicPartition {
       state.get('topic', topic)?.targetName,
     );
     loaded.#firstChunk = firstChunk;
-    return Object.assign(loaded, { epoch, lost, stop, inherited });
+    return Object.assign(loaded, detailsOf(entry));
   }
 
   /** Returns the stored partitions of a topic, in order. */
@@ -88,6 +98,11 @@ export class MirroredPartition implements TopicPartition {
     return all;
   }
 
+  /** The offset after the last record that the mirror has written in the target. */
+  get targetEnd(): number {
+    return Math.max(this.map.targetEnd, this.repairedEnd ?? 0);
+  }
+
   get problems(): Problem[] {
     const { key, lost, stop } = this;
     const problems: Problem[] = [];
@@ -98,6 +113,11 @@ export class MirroredPartition implements TopicPartition {
         text: `the source deleted up to ${counted(lost.count, 'record')} of ${key} ${range} before they were copied`,
       });
     }
+    if (this.staleKeys !== undefined)
+      problems.push({
+        kind: 'lost',
+        text: `${this.target.key} keeps ${counted(this.staleKeys, 'key')} in the target that the source no longer has; ${COPY_AGAIN}`,
+      });
     if (stop?.reason === 'truncated')
       problems.push(
         blocked(`${key} was truncated in the source after it was copied up to offset ${stop.offset}; ${COPY_AGAIN}`),
@@ -127,7 +147,7 @@ export class MirroredPartition implements TopicPartition {
   }
 
   save(): void {
-    const { topic, partition, next, epoch, lost, stop, inherited } = this;
+    const { topic, partition, next } = this;
     const { chunks } = this.map;
     const firstChunk = this.#firstChunk;
     const lastChunk = firstChunk + chunks.length - 1;
@@ -135,16 +155,7 @@ export class MirroredPartition implements TopicPartition {
     for (let at = Math.max(to, firstChunk); at < lastChunk; at++)
       this.#state.set('chunk', [topic, partition, at], chunks[at - firstChunk]);
     const open = chunks.at(-1) as Chunk;
-    this.#state.set('partition', [topic, partition], {
-      next,
-      epoch,
-      firstChunk,
-      lastChunk,
-      open,
-      lost,
-      stop,
-      inherited,
-    });
+    this.#state.set('partition', [topic, partition], { next, firstChunk, lastChunk, open, ...detailsOf(this) });
     for (let at = from; at < Math.min(to, firstChunk); at++)
       this.#state.set('chunk', [topic, partition, at], undefined);
     this.#stored = { from: firstChunk, to: lastChunk };

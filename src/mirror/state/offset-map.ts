@@ -62,6 +62,16 @@ export class OffsetMap {
     return this.#targetEnd;
   }
 
+  /** The first source offset that the mapping covers. */
+  get sourceStart(): number {
+    return (this.#chunks[0] as Chunk).source;
+  }
+
+  /** The offset after the last mapped record in the source. */
+  get sourceEnd(): number {
+    return this.#sourceEnd;
+  }
+
   get #open(): Chunk {
     return this.#chunks.at(-1) as Chunk;
   }
@@ -100,6 +110,16 @@ export class OffsetMap {
     for (let at = low; at < this.#chunks.length; at++) {
       for (const run of runsOf(this.#chunks[at] as Chunk)) if (run.source + run.count > from) yield run;
     }
+  }
+
+  /** Returns a function that maps ascending source offsets, and gives undefined for one that the mapping does not have. */
+  walk(): (offset: number) => number | undefined {
+    const runs = this.runs();
+    let run = runs.next().value;
+    return (offset) => {
+      while (run !== undefined && run.source + run.count <= offset) run = runs.next().value;
+      return run !== undefined && run.source <= offset ? run.target + offset - run.source : undefined;
+    };
   }
 
   /** Drops the chunks whose records the target has deleted, and returns their number. */

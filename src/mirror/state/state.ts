@@ -33,6 +33,22 @@ export interface PartitionEntry {
   readonly stop?: { readonly reason: 'truncated' | 'foreign'; readonly offset: number } | undefined;
   /** The offsets at which the mirror took over from MirrorMaker. The mapping lacks the records before them. */
   readonly inherited?: { readonly source: number; readonly target: number } | undefined;
+  /** Compaction has removed uncopied records, and the copy is not whole again. Absent if no check has been made. */
+  readonly hasGap?: boolean | undefined;
+  /** The target offset after the last tombstone that the mirror has added. The mapping lacks such tombstones. */
+  readonly repairedEnd?: number | undefined;
+  /** The number of keys that the source no longer has, and that the mirror could not safely delete. */
+  readonly staleKeys?: number | undefined;
+  /** From this source offset on, the copied records may be parts of transactions whose other records are missing. */
+  readonly partialFrom?: number | undefined;
+  /** Without topic ids: the source offset of the last record that is known to be from the original topic. */
+  readonly checked?: number | undefined;
+}
+
+/** Identifies a source. A rebuilt cluster often has the old cluster id, but never the old topics. */
+export interface SourceIdentity {
+  readonly clusterId: string | null;
+  readonly topics: readonly (readonly [name: string, id: string])[];
 }
 
 /** By partition: a source offset, the target offset that is committed for it, and the one that it replaces. */
@@ -70,8 +86,10 @@ interface Entries {
   partition: [key: [topic: string, partition: number], value: PartitionEntry];
   chunk: [key: [topic: string, partition: number, chunk: number], value: Chunk];
   group: [key: [group: string], value: { readonly offsets: SyncedOffsets }];
-  /** An ACL that the mirror has created. */
-  acl: [key: [acl: string], value: object];
+  /** An ACL that the mirror has created. `origin` is its source, if that has been replaced. */
+  acl: [key: [acl: string], value: { readonly origin?: SourceIdentity }];
+  /** The source when its ACLs were last read. */
+  source: [key: [], value: SourceIdentity];
   status: [key: [], value: StatusEntry];
   /** The latest instance to start. It writes this without a transaction, before it fences the previous one. */
   owner: [key: [], value: { readonly instance: string }];

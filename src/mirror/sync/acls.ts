@@ -1,16 +1,23 @@
-/** Creates the source's ACLs in the target, and deletes those that it has created once the source has revoked them. */
+/**
+ * Creates the source's ACLs in the target, and deletes those that it has created once the source has revoked them. An
+ * absent ACL counts as revoked only if the cluster that had it is still the source.
+ */
+
 import { KtsError } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { throwFirstError } from '../../base/throw-first.ts';
+import { ZERO_UUID } from '../../base/uuid.ts';
 import { type Acl, createAcls, deleteAcls, describeAcls } from '../../client/admin/acls.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { remoteAcls } from '../mirror-maker/remote-acls.ts';
-import { note, type Problem } from '../problems.ts';
+import { note, noteOn, type Problem } from '../problems.ts';
 import type { Copier } from '../run/copier.ts';
 import { groupSelector, type MirrorOptions, type Selection, topicSelector } from '../settings.ts';
-import type { MirrorState } from '../state/state.ts';
+import type { MirrorState, SourceIdentity } from '../state/state.ts';
+
+const IDENTIFYING_TOPICS = 8;
 
 function keyOf({ resource: { type, name, pattern }, entry: { principal, host, operation, permission } }: Acl): string {
   return JSON.stringify({ resource: { type, name, pattern }, entry: { principal, host, operation, permission } });
@@ -40,6 +47,50 @@ async function aclsOf(side: string, cluster: ClusterClient, isOptional: boolean)
   }
 }
 
+/** Identifies the source of a state that has ACLs but no identity. Call it before new topics are added to the state. */
+export function rememberSource(state: MirrorState): void {
+  if (state.get('source') !== undefined || state.names('acl').length === 0) return;
+  const topics = state.names('topic').map((name) => [name, state.get('topic', name)?.sourceId ?? ''] as const);
+  state.set('source', [], { clusterId: null, topics: topics.slice(0, IDENTIFYING_TOPICS) });
+}
+
+/**
+ * Returns the keys of the revoked ACLs. The source is identified after its ACLs were read. If it has been replaced,
+ * `inSource` may be from either cluster, so nothing counts as revoked in this pass.
+ */
+async function findRevoked(
+  source: ClusterClient,
+  state: MirrorState,
+  inSource: ReadonlySet<string>,
+): Promise<string[]> {
+  const { clusterId, topics } = await source.refresh(null);
+  const ids = new Map(
+    topics
+      .filter(
+        ({ name, topicId, isInternal }) =>
+          topicId !== ZERO_UUID ||
+          (!isInternal && (state.get('topic', name ?? '')?.sourceId ?? ZERO_UUID) === ZERO_UUID),
+      )
+      .sort((a, b) => Number(b.isInternal) - Number(a.isInternal))
+      .map(({ name, topicId }) => [name ?? '', topicId as string]),
+  );
+  const survivorsOf = (known: SourceIdentity) => known.topics.filter(([name, id]) => ids.get(name) === id);
+  const isSource = (known: SourceIdentity) =>
+    (known.clusterId ?? clusterId) === clusterId && (known.topics.length === 0 || survivorsOf(known).length > 0);
+  const last = state.get('source') ?? { clusterId: null, topics: [] };
+  const current = { clusterId, topics: [...new Map([...survivorsOf(last), ...ids])].slice(0, IDENTIFYING_TOPICS) };
+  const isSame = isSource(last);
+  const revoked: string[] = [];
+  for (const key of state.names('acl')) {
+    const { origin } = state.get('acl', key) ?? {};
+    if (!isSame) state.set('acl', [key], { origin: origin ?? last });
+    else if (inSource.has(key) && origin !== undefined) state.set('acl', [key], {});
+    else if (!inSource.has(key) && isSource(origin ?? last)) revoked.push(key);
+  }
+  if (clusterId !== last.clusterId || `${current.topics}` !== `${last.topics}`) state.set('source', [], current);
+  return revoked;
+}
+
 export async function syncAcls(
   { source, target, selection, report }: MirrorOptions,
   state: MirrorState,
@@ -59,8 +110,15 @@ export async function syncAcls(
   const missing = [...new Map(wanted.map((acl) => [keyOf(acl), acl]))].flatMap(([key, acl]) =>
     inTarget.has(key) ? [] : [acl],
   );
-  const revoked = state.names('acl').flatMap((key): Acl[] => (inSource.has(key) ? [] : [JSON.parse(key)]));
-  if (missing.length === 0 && revoked.length === 0) return [];
+  const revokedKeys = new Set(await findRevoked(source, state, inSource));
+  const revoked = [...revokedKeys].map((key): Acl => JSON.parse(key));
+  const kept = state.names('acl').filter((key) => !inSource.has(key) && !revokedKeys.has(key) && inTarget.has(key));
+  const problems = noteOn(
+    [...new Set(kept.map((key) => (JSON.parse(key) as Acl).entry.principal))],
+    (list) =>
+      `the target keeps ${counted(kept.length, 'ACL')} of ${list} that the source lacks, because the source seems to be a new cluster; remove them with kts acls if they are revoked`,
+  );
+  if (missing.length === 0 && revoked.length === 0) return problems;
   // After a crash, an ACL without an entry would never be revoked.
   for (const acl of missing) state.set('acl', [keyOf(acl)], {});
   await copier.saved();
@@ -77,5 +135,5 @@ export async function syncAcls(
   }
   for (const acl of revoked) state.set('acl', [keyOf(acl)], undefined);
   report(`created ${counted(missing.length, 'ACL')}, and deleted ${revoked.length} that the source has revoked`);
-  return [];
+  return problems;
 }

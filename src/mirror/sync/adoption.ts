@@ -2,10 +2,12 @@
  * Decides where the partitions of a topic continue. A target that has records which this mirror cannot account for is
  * left alone, because copying into it would repeat records or close a loop.
  */
+
 import type { FoundOffsets } from '../../admin/completeness/offset-lookup.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import type { TopicView } from '../../client/cluster/metadata.ts';
 import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
+import { isHeartbeats } from '../mirror-maker/policy.ts';
 import { readPositions } from '../mirror-maker/takeover.ts';
 import { boundOf, firstRecord, offsetIn } from '../read-range.ts';
 import { PartitionCopy } from '../run/partition-copy.ts';
@@ -56,7 +58,7 @@ export class Adopter {
     const { name } = source;
     const state = this.#state;
     const opposites = await this.#findOpposites(adoption);
-    const isKnown = state.get('topic', name)?.targetId === target.id;
+    const isKnown = !adoption.isCreated && state.get('topic', name)?.targetId === target.id;
     const loaded = places.map(({ partition }) =>
       isKnown ? MirroredPartition.load(state, name, partition) : undefined,
     );
@@ -67,7 +69,7 @@ export class Adopter {
       (one, at) =>
         !inherited[at] && (this.#isTransactional || !stored.has(one)) && !this.#endsWithMarker(adoption, one),
     );
-    const foreign = await this.#findRecord(adoption, checked, (one) => (stored.has(one) ? one.map.targetEnd : 0));
+    const foreign = await this.#findRecord(adoption, checked, (one) => (stored.has(one) ? one.targetEnd : 0));
     if (foreign !== undefined) {
       const reversed = await this.#reverse(adoption, opposites, isKnown);
       if (reversed === undefined && !this.#options.appends) {
@@ -94,7 +96,16 @@ export class Adopter {
       });
     if (partitions.some((one, at) => one === inherited[at]))
       this.#options.report(`${name} continues at the offsets that MirrorMaker has stored`);
-    return partitions.map((one) => new PartitionCopy(one, endOf(adoption, one)));
+    return partitions.map((one) => this.#copyOf(one, endOf(adoption, one)));
+  }
+
+  #copyOf(stored: MirroredPartition, targetEnd: number): PartitionCopy {
+    const { source, selection } = this.#options;
+    const policy = this.#state.get('topic', stored.topic)?.configs['cleanup.policy'] ?? '';
+    stored.hasGap ??= policy.includes('compact') && !isHeartbeats(selection.policy, stored.topic);
+    const copy = new PartitionCopy(stored, targetEnd);
+    if (targetEnd === 0) copy.emptyAtMs = source.runtime.clock.nowMs();
+    return copy;
   }
 
   /**
@@ -116,7 +127,7 @@ export class Adopter {
       const [known, end] = [loaded[at], endOf(adoption, place)];
       const next = positions.get(partitionKey(place.topic, place.partition)) ?? 0;
       if (end === 0 || next <= (known?.next ?? 0)) continue;
-      if (known && (await this.#findRecord(adoption, [place], () => known.map.targetEnd)) === undefined) continue;
+      if (known && (await this.#findRecord(adoption, [place], () => known.targetEnd)) === undefined) continue;
       const one = new MirroredPartition(
         this.#state,
         place,
@@ -131,7 +142,7 @@ export class Adopter {
 
   /** Saves a read for the usual case, in which only the marker of the last transaction follows the copied records. */
   #endsWithMarker(adoption: Adoption, one: MirroredPartition): boolean {
-    return one.map.chunks[0]?.runs !== '' && endOf(adoption, one) === one.map.targetEnd + 1;
+    return one.map.chunks[0]?.runs !== '' && endOf(adoption, one) === one.targetEnd + 1;
   }
 
   /** A partition that was added to a mirrored topic has started at offset 0, so the mirror has missed anything below. */
@@ -202,10 +213,10 @@ export class Adopter {
         );
       }
       return places.map((place) => {
-        const map = earlier[place.partition]?.map;
-        return map === undefined
+        const forward = earlier[place.partition];
+        return forward === undefined
           ? this.#fresh(adoption, place)
-          : new MirroredPartition(this.#state, place, map.inverted(), map.targetEnd);
+          : new MirroredPartition(this.#state, place, forward.map.inverted(), forward.targetEnd);
       });
     }
     return undefined;

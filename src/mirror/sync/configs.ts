@@ -2,7 +2,16 @@
  * Keeps the configs of mirrored topics in step. Only changes in the source are applied, so that an override in the
  * target stays until the same key changes in the source.
  */
+
 import { DATA_CONFIGS, portableConfigs } from '../../admin/records/topic-settings.ts';
+import {
+  effectOf,
+  filterConfigs,
+  sourceConfigs,
+  valuesOf,
+  type WantedConfigs,
+  whileCopying,
+} from '../../admin/target-topics/rules.ts';
 import { alterConfigs, type ConfigEntry, ConfigSource, ResourceType } from '../../client/admin/configs.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { Flow } from '../mirror-maker/flow.ts';
@@ -34,13 +43,44 @@ export function wantedConfigs(source: readonly ConfigEntry[], isCutover: boolean
 }
 
 /** Follows MirrorMaker, which leaves out the defaults and the static broker configs of the source. */
-export function wantedFlowConfigs({ configs }: Flow, source: readonly ConfigEntry[], isCutover: boolean): Configs {
+function wantedFlowConfigs({ configs }: Flow, source: readonly ConfigEntry[], isCutover: boolean): Configs {
   const isExcluded = matcher(configs.excluded);
   const wanted = source.filter(({ name, value, source: origin, isReadOnly }) => {
     if (value === null || isReadOnly || isExcluded(name) || (!isCutover && DEFERRED.test(name))) return false;
     return origin === ConfigSource.default ? configs.hasDefaults : origin !== ConfigSource.staticBroker;
   });
   return { [TIMESTAMP_TYPE]: 'CreateTime', ...Object.fromEntries(wanted.map(({ name, value }) => [name, value])) };
+}
+
+/** A flow leaves the choice of defaults to `use.defaults.from`, and lifts only the limits on timestamps. */
+export function copyConfigs(flow: Flow | undefined, source: readonly ConfigEntry[], isCutover: boolean): WantedConfigs {
+  const configs = flow === undefined ? wantedConfigs(source, isCutover) : wantedFlowConfigs(flow, source, isCutover);
+  const wanted = { configs, inherited: flow === undefined ? sourceConfigs(source).inherited : {} };
+  return isCutover ? wanted : { ...whileCopying(wanted), configs };
+}
+
+/**
+ * Returns the arguments of `alterTopicCopy`. An override in the target with an inherited value is a pin from the topic's
+ * creation. Any other override stays, unless it would change or reject the copied timestamps.
+ */
+export function planConfigs(
+  { configs, inherited = {} }: WantedConfigs,
+  current: readonly ConfigEntry[],
+  before: Configs,
+) {
+  const overrides = valuesOf(current.filter(({ source }) => source === ConfigSource.topic));
+  const pins = filterConfigs(overrides, (key, value) => inherited[key] === value);
+  const previous = filterConfigs({ ...pins, ...before }, (key) => key !== TIMESTAMP_TYPE);
+  const isFree = (key: string) => key in previous || !(key in overrides) || DEFERRED.test(key);
+  return { wanted: { configs, inherited: filterConfigs(inherited, isFree) }, previous };
+}
+
+/** Names the target's defaults that delete records earlier than the source does. */
+export function stricterDefaults(source: readonly ConfigEntry[], current: readonly ConfigEntry[]): string[] {
+  const [theirs, ours] = [valuesOf(source), valuesOf(current)];
+  return current
+    .filter(({ name, source: origin }) => origin !== ConfigSource.topic && effectOf(name, theirs, ours) === 'delete')
+    .map(({ name }) => name);
 }
 
 /**

@@ -1,8 +1,10 @@
 /**
  * Commits the translated offsets of the source's groups in the target. A group with members there is never changed: the
  * mirror skips it, and the coordinator rejects a commit from outside. Each commit is recorded in the state first, so that
- * the mirror can tell its own offsets from those that somebody else has committed in the target.
+ * the mirror can tell its own offsets from those that somebody else has committed in the target. An offset moves
+ * forward only when the copy has passed its barrier.
  */
+
 import { gapError } from '../../admin/completeness/gap-summary.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
@@ -13,13 +15,14 @@ import { Coordinators } from '../../client/cluster/coordinator.ts';
 import { hasMembers, listGroupStates } from '../list-groups.ts';
 import { findInherited } from '../mirror-maker/inherited-offsets.ts';
 import type { Checkpoint } from '../mirror-maker/records.ts';
-import { blocked, isDenied, needing, note, type Problem, reasonOf } from '../problems.ts';
+import { blocked, isDenied, needing, note, noteOn, type Problem, reasonOf } from '../problems.ts';
+import { findBounds, offsetIn } from '../read-range.ts';
 import type { Copier } from '../run/copier.ts';
-import { groupSelector, type MirrorOptions } from '../settings.ts';
+import { groupSelector, type MirrorOptions, skippedByDefault } from '../settings.ts';
 import type { MirroredPartition } from '../state/mirrored-partition.ts';
 import type { MirrorState, SyncedOffsets } from '../state/state.ts';
-
-type Offsets = ReadonlyMap<string, CommittedOffset>;
+import { Barriers, limited, type Offsets } from './barriers.ts';
+import type { SourceTopics } from './source-topics.ts';
 
 const NOT_FOUND =
   'cannot be translated, because MirrorMaker has copied its record, which was not found in both clusters; let the group consume past it, or exclude the group';
@@ -90,13 +93,17 @@ export class GroupSync {
     previous: new Map<string, Promise<number | undefined>>(),
     current: new Map<string, Promise<number | undefined>>(),
   };
+  readonly barriers: Barriers;
+  readonly #sources: SourceTopics;
   readonly #options: MirrorOptions;
   readonly #state: MirrorState;
   readonly #copier: Copier;
   readonly #isSelected: (name: string) => boolean;
   readonly #coordinators: Readonly<Record<'source' | 'target', Coordinators>>;
 
-  constructor(options: MirrorOptions, state: MirrorState, copier: Copier) {
+  constructor(options: MirrorOptions, state: MirrorState, copier: Copier, sources: SourceTopics) {
+    this.barriers = new Barriers(options, copier);
+    this.#sources = sources;
     this.#options = options;
     this.#state = state;
     this.#copier = copier;
@@ -110,27 +117,30 @@ export class GroupSync {
     const problems = sources.gaps
       .slice(0, 1)
       .map((gap) => blocked(`groups of the source may be missing: ${reasonOf(gapError(gap))}`));
-    const listed = new Set(sources.found.map(({ id }) => id));
-    for (const id of problems.length === 0 ? this.#state.names('group') : [])
-      if (!listed.has(id)) this.#state.set('group', [id], undefined);
+    if (problems.length === 0) problems.push(...this.#leftOut(sources.found, targets));
     const busy = new Set(targets.found.filter(hasMembers).map(({ id }) => id));
     const selected = sources.found.filter(({ id }) => this.#isSelected(id)).sort((a, b) => (a.id < b.id ? -1 : 1));
+    const sourceOffsets = await this.#readSource(selected, problems);
     const stored = this.#copier.partitions
       .map((copy) => copy.stored)
       .filter(({ stop }) => stop?.reason !== 'truncated');
     const partitions = new Map(stored.map((one) => [one.key, one]));
     this.#searches = { previous: this.#searches.current, current: new Map() };
     const results = await mapConcurrently(selected, (group) =>
-      this.#plan(group, partitions, busy.has(group.id)).catch((error: unknown) => failed(group, error)),
+      this.#plan(group, sourceOffsets.get(group.id) ?? new Map(), partitions, busy.has(group.id)).catch(
+        (error: unknown) => failed(group, error),
+      ),
     );
-    // This also ensures that the mapping behind the new offsets is committed.
+    // This also ensures that the records before the barrier, and their mapping, are committed.
     if (results.some(({ commits }) => commits.length > 0)) await this.#copier.saved();
     const outcomes = await mapConcurrently(results, (result) =>
       this.#commit(result).catch((error: unknown) => failed(result.group, error)),
     );
     const reading = outcomes.filter(({ offsets }) => offsets.length > 0);
     const commitsGroups = this.#options.flow?.commitsGroups !== false;
-    this.inStep = commitsGroups ? reading.filter(({ problem }) => problem === undefined).length : 0;
+    this.inStep = commitsGroups
+      ? reading.filter(({ group, problem }) => problem === undefined && this.barriers.passed.has(group.id)).length
+      : 0;
     if (!commitsGroups && reading.length > 0)
       problems.push(
         note('group offsets are not committed in the target; set sync.group.offsets.enabled=true for that'),
@@ -138,11 +148,95 @@ export class GroupSync {
     this.checkpoints = results.flatMap(({ checkpoints = [] }) => checkpoints);
     this.active = reading.flatMap(({ group }) => (hasMembers(group) ? [group.id] : []));
     this.fingerprint = JSON.stringify(reading.map(({ group, offsets }) => [group.id, offsets]));
-    return [...problems, ...outcomes.flatMap(({ problem }) => problem ?? [])];
+    return [
+      ...problems,
+      ...outcomes.flatMap(({ problem }) => problem ?? []),
+      ...(await this.#findDeleted(sourceOffsets, partitions, busy)),
+    ];
+  }
+
+  /** A group's entry stays while the target has the group, because the source may only have hidden or lost it. */
+  #leftOut(sources: readonly ListedGroup[], targets: Awaited<ReturnType<typeof listGroupStates>>): Problem[] {
+    const { selection, flow } = this.#options;
+    const [inSource, inTarget] = [new Set(sources.map(({ id }) => id)), new Set(targets.found.map(({ id }) => id))];
+    const dropped = this.#state.names('group').filter((id) => !inSource.has(id) || !this.#isSelected(id));
+    for (const id of dropped)
+      if (targets.gaps.length === 0 && !inTarget.has(id)) this.#state.set('group', [id], undefined);
+    const way = flow === undefined ? 'name a group exactly to mirror it' : 'groups.exclude decides this';
+    return [
+      ...noteOn(
+        skippedByDefault(selection, 'groups', [...inSource]),
+        (list) => `these groups are left out by default: ${list}; ${way}`,
+      ),
+      ...noteOn(
+        dropped.filter((id) => inTarget.has(id)),
+        (list) =>
+          `these groups are no longer selected or listed in the source, and keep their last offsets in the target: ${list}`,
+      ),
+    ];
+  }
+
+  #read(side: 'source' | 'target', id: string): Promise<Offsets> {
+    return needing(side, 'Describe on it', fetchOffsets(this.#options[side], this.#coordinators[side], id));
+  }
+
+  /** Reads the groups' offsets, and sets a barrier for them. */
+  async #readSource(groups: readonly ListedGroup[], problems: Problem[]): Promise<Map<string, Offsets>> {
+    const marks = this.barriers.mark();
+    const found = new Map<string, Offsets>();
+    const failures = await mapConcurrently(groups, async (group) => {
+      try {
+        const offsets = group.type === 'Share' ? undefined : await this.#read('source', group.id);
+        if (offsets?.size) found.set(group.id, offsets);
+        return [];
+      } catch (error) {
+        return failed(group, error).problem ?? [];
+      }
+    });
+    problems.push(...failures.flat());
+    const { places, hidden } = await this.#sources.outputs();
+    const way = 'allow Read on it, delete its copy, or exclude it';
+    problems.push(
+      ...hidden.map((name) => blocked(`the source denies access to ${name}, so group offsets wait; ${way}`)),
+    );
+    if (hidden.length === 0) problems.push(...(await this.barriers.advance(marks, found, places)));
+    // Only committed records can be translated.
+    const isUncommitted = ({ topic, partition, offset }: CommittedOffset) => {
+      const copy = this.#copier.topics.get(topic)?.partitions[partition];
+      return copy !== undefined && copy.stored.next < Math.min(offset, copy.next);
+    };
+    if (this.barriers.passed.values().some((offsets) => offsets.values().some(isUncommitted)))
+      await this.#copier.saved();
+    return found;
+  }
+
+  /** Finds the groups whose next record the source still has, while the target's retention has deleted it. */
+  async #findDeleted(
+    groups: ReadonlyMap<string, Offsets>,
+    partitions: ReadonlyMap<string, MirroredPartition>,
+    busy: ReadonlySet<string>,
+  ): Promise<Problem[]> {
+    const suspects = [...groups].flatMap(([id, offsets]) =>
+      [...offsets].flatMap(([key, { offset }]) => {
+        const stored = partitions.get(key);
+        if (stored === undefined || busy.has(id) || this.#copier.topics.get(stored.topic)?.isHeartbeats) return [];
+        const { map, targetStart } = stored;
+        return map.translate(offset) < Math.min(targetStart, map.targetEnd) ? [{ id, stored, offset }] : [];
+      }),
+    );
+    if (suspects.length === 0) return [];
+    const starts = await findBounds(this.#options.source, [...new Set(suspects.map(({ stored }) => stored))], 'start');
+    return suspects
+      .filter(({ stored, offset }) => offset >= offsetIn(starts, stored))
+      .map(({ id, stored }) => ({
+        kind: 'lost',
+        text: `the target has deleted records of ${stored.target.key} that group ${id} has not read; let the group catch up in the source, and raise the target's retention`,
+      }));
   }
 
   async #plan(
     group: ListedGroup,
+    current: Offsets,
     partitions: ReadonlyMap<string, MirroredPartition>,
     isBusy: boolean,
   ): Promise<Result> {
@@ -150,14 +244,12 @@ export class GroupSync {
     const nothing = { group, offsets: [], commits: [] };
     if (group.type === 'Share')
       return { ...nothing, problem: note(`the share group ${id} is not mirrored; reset its offsets in the target`) };
-    const read = (side: 'source' | 'target') =>
-      needing(side, 'Describe on it', fetchOffsets(this.#options[side], this.#coordinators[side], id));
-    const source = await read('source');
-    const offsets = [...source]
+    const offsets = [...current]
       .flatMap(([key, { offset }]) => (partitions.has(key) ? [`${key}=${offset}`] : []))
       .sort();
     if (offsets.length === 0) return nothing;
     const { flow, appends } = this.#options;
+    const source = limited(current, (key) => this.barriers.passed.get(id)?.get(key));
     const inherited = await this.#findInherited(source, partitions);
     const unmapped = inherited.keys().find((key) => inherited.get(key) === undefined);
     const translated = {
@@ -172,7 +264,14 @@ export class GroupSync {
         problem: note(`group ${id} is active in the target, so its offsets there are not changed`),
       };
     const before = this.#state.get('group', id)?.offsets ?? {};
-    const { commits, synced, own } = planGroup(source, await read('target'), before, partitions, appends, inherited);
+    const target = await this.#read('target', id);
+    const safe = limited(current, (key, committed) => {
+      if (source.has(key)) return source.get(key);
+      // A consumer without an offset may start at the end, so a new group waits at the start of the copy.
+      if (!target.has(partitions.get(key)?.target.key ?? '')) return { ...committed, offset: 0, metadata: '' };
+      return committed.offset < (before[key]?.[0] ?? 0) ? committed : undefined;
+    });
+    const { commits, synced, own } = planGroup(safe, target, before, partitions, appends, inherited);
     if (JSON.stringify(synced) !== JSON.stringify(before)) this.#state.set('group', [id], { offsets: synced });
     const places = own.length > 1 ? `${own[0]}, and likewise in ${own.length - 1} more` : own[0];
     const problem =

@@ -1,6 +1,10 @@
 /** Finds the selected topics, creates them and their partitions in the target, and hands them to the copier. */
+
 import { describeTopicConfigs } from '../../admin/records/topic-settings.ts';
+import { alterTopicCopy, fitNewTopic } from '../../admin/target-topics/fit.ts';
+import type { WantedConfigs } from '../../admin/target-topics/rules.ts';
 import { createIfMissing } from '../../admin/topics/create-if-missing.ts';
+import { isInternalTopic } from '../../admin/topics/internal-topic.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { counted } from '../../base/plural.ts';
@@ -11,16 +15,17 @@ import type { TopicView } from '../../client/cluster/metadata.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { isHeartbeats, targetTopicOf } from '../mirror-maker/policy.ts';
 import { isMirrorMakerRunning } from '../mirror-maker/takeover.ts';
-import { blocked, needing, note, type Problem, reasonOf } from '../problems.ts';
+import { blocked, needing, note, noteOn, type Problem, reasonOf } from '../problems.ts';
 import { boundOf, findBounds, firstRecord } from '../read-range.ts';
 import type { Copier } from '../run/copier.ts';
 import type { TopicCopies } from '../run/partition-copy.ts';
-import { type MirrorOptions, matcher, SCHEMAS_TOPIC, topicSelector } from '../settings.ts';
+import { type MirrorOptions, matcher, SCHEMAS_TOPIC, skippedByDefault, topicSelector } from '../settings.ts';
 import { COPY_AGAIN } from '../state/mirrored-partition.ts';
 import type { MirrorState, TopicEntry } from '../state/state.ts';
 import { viewTopics } from '../view-topics.ts';
 import { Adopter } from './adoption.ts';
-import { applyConfigs, type Configs, keptConfigs, valueIn, wantedConfigs, wantedFlowConfigs } from './configs.ts';
+import { copyConfigs, keptConfigs, planConfigs, stricterDefaults, valueIn } from './configs.ts';
+import type { SourceTopics } from './source-topics.ts';
 
 /** The target has changed in a way that the open transaction does not expect, so only a new session can continue. */
 export class TargetChangedError extends KtsError {}
@@ -29,13 +34,10 @@ export class TargetChangedError extends KtsError {}
 async function forEachTopic<Topic extends { readonly name: string }>(
   topics: readonly Topic[],
   what: string,
-  work: (topic: Topic) => Promise<void>,
+  work: (topic: Topic) => Promise<Problem[]>,
 ): Promise<Problem[]> {
   const results = await mapConcurrently(topics, (topic) =>
-    work(topic).then(
-      () => [],
-      (error: unknown) => [blocked(`cannot mirror ${what} ${topic.name}: ${reasonOf(error)}`)],
-    ),
+    work(topic).catch((error: unknown) => [blocked(`cannot mirror ${what} ${topic.name}: ${reasonOf(error)}`)]),
   );
   return results.flat();
 }
@@ -44,10 +46,18 @@ export class TopicSync {
   readonly #options: MirrorOptions;
   readonly #state: MirrorState;
   readonly #copier: Copier;
+  readonly #sources: SourceTopics;
   readonly #adopter: Adopter;
   readonly #isSelected: (name: string) => boolean;
 
-  constructor(options: MirrorOptions, state: MirrorState, copier: Copier, isTransactional: boolean) {
+  constructor(
+    options: MirrorOptions,
+    state: MirrorState,
+    copier: Copier,
+    sources: SourceTopics,
+    isTransactional: boolean,
+  ) {
+    this.#sources = sources;
     this.#options = options;
     this.#state = state;
     this.#copier = copier;
@@ -63,11 +73,6 @@ export class TopicSync {
     return needing(side, `DescribeConfigs on ${name}`, describeTopicConfigs(this.#options[side], name));
   }
 
-  #wantedConfigs(entries: readonly ConfigEntry[], isCutover: boolean): Configs {
-    const { flow } = this.#options;
-    return flow === undefined ? wantedConfigs(entries, isCutover) : wantedFlowConfigs(flow, entries, isCutover);
-  }
-
   async syncTopics(): Promise<Problem[]> {
     const { target, flow } = this.#options;
     const isCopying = this.#copier.topics.size > 0;
@@ -77,16 +82,10 @@ export class TopicSync {
         blocked(`MirrorMaker is running in the group ${flow.workerGroup}; the mirror takes over when it has stopped`),
       ];
     }
-    const [sources, targets] = await Promise.all([
-      viewTopics(this.#options.source, this.#isSelected),
-      viewTopics(target),
-    ]);
+    const [sources, targets] = await Promise.all([this.#sources.list(), viewTopics(target)]);
     for (const topic of this.#copier.topics.values()) {
       if (targets.get(topic.targetName)?.id !== topic.targetId)
         throw new TargetChangedError(`${topic.targetName} was deleted in the target`);
-      const isInSource = sources.get(topic.name)?.id === topic.sourceId;
-      if (isInSource !== topic.isInSource) this.#copier.reassign();
-      topic.isInSource = isInSource;
     }
     const selected = [...sources.values()].filter(({ name, isInternal }) => !isInternal && this.#isSelected(name));
     this.#adopter.forgetReads();
@@ -129,11 +128,29 @@ export class TopicSync {
         text: `the source no longer lists ${name}, so its copy may lack the last records; delete the copy, or exclude the topic`,
       }),
     );
-    return [...lost, ...notes.map(note)];
+    return [...lost, ...notes.map(note), ...this.#leftOut(sources, targets)];
+  }
+
+  #leftOut(sources: ReadonlyMap<string, TopicView>, targets: ReadonlyMap<string, TopicView>): Problem[] {
+    const { selection, flow } = this.#options;
+    const names = [...sources.values()].flatMap((one) =>
+      isInternalTopic(one) || one.name === SCHEMAS_TOPIC ? [] : one.name,
+    );
+    const dropped = this.#state
+      .names('topic')
+      .filter((name) => !this.#isSelected(name) && sources.has(name) && targets.has(this.#targetNameOf(name)));
+    const way = flow === undefined ? 'name a topic exactly to mirror it' : 'topics.exclude decides this';
+    return [
+      ...noteOn(
+        skippedByDefault(selection, 'topics', names),
+        (list) => `these topics are left out by default: ${list}; ${way}`,
+      ),
+      ...noteOn(dropped, (list) => `these topics are no longer selected, so their copies fall behind: ${list}`),
+    ];
   }
 
   /** Throws if the topic must not be copied. */
-  #checkTopic({ name, id }: TopicView, targets: ReadonlyMap<string, TopicView>): void {
+  async #checkTopic({ name, id }: TopicView, targets: ReadonlyMap<string, TopicView>): Promise<void> {
     const loop = this.#options.flow?.findLoop(name);
     if (loop !== undefined)
       throw new KtsError(
@@ -144,12 +161,20 @@ export class TopicSync {
     if (entry === undefined || entry.targetId !== targets.get(copyName)?.id) return;
     if (copyName !== this.#targetNameOf(name))
       throw new KtsError(`this mirror has copied it to ${copyName}; restore the earlier naming, or delete that topic`);
-    if (entry.sourceId !== id) throw new KtsError(`it was deleted and recreated in the source; ${COPY_AGAIN}`);
+    if (!this.#copier.topics.get(name)?.isInSource) await this.#sources.compareRecords(name);
+    if (this.#state.get('topic', name)?.sourceId !== id)
+      throw new KtsError(`it was deleted and recreated in the source; ${COPY_AGAIN}`);
   }
 
-  async #syncTopic(source: TopicView, targets: ReadonlyMap<string, TopicView>): Promise<void> {
-    this.#checkTopic(source, targets);
+  async #syncTopic(source: TopicView, targets: ReadonlyMap<string, TopicView>): Promise<Problem[]> {
+    await this.#checkTopic(source, targets);
+    const known = this.#copier.topics.get(source.name);
+    if (known?.isInSource === false) {
+      known.isInSource = true;
+      this.#copier.reassign();
+    }
     await this.#addPartitions(source, targets.get(this.#targetNameOf(source.name)));
+    return [];
   }
 
   async #addPartitions(source: TopicView, present: TopicView | undefined): Promise<void> {
@@ -191,7 +216,7 @@ export class TopicSync {
       maxBatchBytes: 0,
       isInSource: true,
     };
-    if (known === undefined) await this.#syncConfigsOf(topic, false);
+    if (known === undefined) await this.#syncConfigsOf(topic, await this.#configsOf('source', name), false);
     // The entry must be stored first, or a crash without transactions would leave records that nothing accounts for.
     if (this.#state.hasChanges) await this.#copier.saved();
     for (const copy of added) topic.partitions.push(copy);
@@ -202,11 +227,16 @@ export class TopicSync {
 
   async #create({ name: sourceName, partitions }: TopicView): Promise<TopicView> {
     const name = this.#targetNameOf(sourceName);
-    const { target, report } = this.#options;
+    const { target, flow, report } = this.#options;
     const { replicationFactor = Math.min(partitions[0]?.replicas.length || 1, target.metadata.brokers.length) } =
       this.#options;
-    const configs = this.#wantedConfigs(await this.#configsOf('source', sourceName), false);
-    const creating = createIfMissing(target, { name, partitions: partitions.length, replicationFactor, configs });
+    const wanted = copyConfigs(flow, await this.#configsOf('source', sourceName), false);
+    const topic = { name, partitions: partitions.length, replicationFactor };
+    const creating = fitNewTopic(target, topic, wanted).then(({ configs, notes }) => {
+      // The sync of the configs reports these otherwise.
+      if (flow?.configs.areSynced === false) for (const { text } of notes) report(`warning: ${text}`);
+      return createIfMissing(target, { ...topic, configs });
+    });
     if (await needing('target', `Create on ${name}`, creating))
       report(`created topic ${name} with ${counted(partitions.length, 'partition')}`);
     const created = target.metadata.topic(name);
@@ -222,34 +252,73 @@ export class TopicSync {
   }
 
   /** Also lets the partitions that wait try again. */
-  syncConfigs(isCutover: boolean): Promise<Problem[]> {
+  async syncConfigs(isCutover: boolean): Promise<Problem[]> {
     const topics = [...this.#copier.topics.values()].filter(({ isInSource }) => isInSource);
-    return forEachTopic(topics, 'the configs of', (topic) => this.#syncConfigsOf(topic, isCutover));
+    const read = new Map<TopicCopies, readonly ConfigEntry[]>();
+    const failures = await forEachTopic(topics, 'the configs of', async (topic) => {
+      const entries = await this.#configsOf('source', topic.name);
+      await this.#sources.compareRecords(topic.name);
+      read.set(topic, entries);
+      return [];
+    });
+    // The retention of a recreated topic must not delete the copy of the old one.
+    await this.#sources.list();
+    const problems = await forEachTopic(topics, 'the configs of', async (topic) => {
+      const entries = read.get(topic);
+      if (isCutover && !topic.isInSource) throw new KtsError('the topic was deleted or recreated in the source');
+      if (entries !== undefined && topic.isInSource) return this.#syncConfigsOf(topic, entries, isCutover);
+      return [];
+    });
+    return [...failures, ...problems];
   }
 
-  async #syncConfigsOf(topic: TopicCopies, isCutover: boolean): Promise<void> {
-    const { target, flow, report } = this.#options;
-    const { name, targetName } = topic;
-    const [theirs, current] = await Promise.all([
-      this.#configsOf('source', name),
-      this.#configsOf('target', targetName),
-    ]);
-    const entry = this.#state.get('topic', name) as TopicEntry;
-    const configs = flow?.configs.areSynced === false ? entry.configs : this.#wantedConfigs(theirs, isCutover);
-    const isFirst = Object.keys(entry.configs).length === 0;
-    const kept = isFirst ? keptConfigs(current, configs, this.#options.appends === true) : {};
-    if (Object.keys(kept).length > 0)
-      report(`warning: ${targetName} keeps its own ${Object.keys(kept).join(', ')} in the target, unlike the source`);
-    const applying = applyConfigs(target, targetName, current, { ...entry.configs, ...kept }, configs);
-    const changed = await needing('target', `AlterConfigs on ${targetName}`, applying);
-    if (changed.length > 0) report(`changed ${changed.join(', ')} of ${targetName}`);
-    if (JSON.stringify(configs) !== JSON.stringify(entry.configs))
-      this.#state.set('topic', [name], { ...entry, configs });
+  async #syncConfigsOf(topic: TopicCopies, theirs: readonly ConfigEntry[], isCutover: boolean): Promise<Problem[]> {
+    const { targetName } = topic;
+    const current = await this.#configsOf('target', targetName);
+    // An empty response does not show that the source has removed its overrides.
+    const isUnknown = theirs.length === 0 && Object.keys(this.#entryOf(topic).configs).length > 0;
+    const { configs, changed, notes }: Awaited<ReturnType<typeof alterTopicCopy>> =
+      isUnknown || this.#options.flow?.configs.areSynced === false
+        ? { configs: {}, changed: [], notes: [] }
+        : await this.#alter(topic, copyConfigs(this.#options.flow, theirs, isCutover), current);
     const limit = changed.includes('max.message.bytes')
       ? configs['max.message.bytes']
       : valueIn(current, 'max.message.bytes');
     topic.maxBatchBytes = Number(limit ?? Number.POSITIVE_INFINITY);
     for (const copy of topic.partitions) if (copy.isHeld) this.#copier.retry(copy);
+    const handled = [...changed, ...notes.map(({ key }) => key)];
+    return [
+      ...notes.map(({ text, isRisk }): Problem => ({ kind: isRisk ? 'lost' : 'note', text })),
+      ...noteOn(
+        stricterDefaults(theirs, current).filter((key) => !handled.includes(key)),
+        (list) =>
+          `the target's defaults delete records of ${targetName} earlier than the source; set ${list} on the topic there`,
+      ),
+    ];
+  }
+
+  #entryOf({ name }: TopicCopies): TopicEntry {
+    return this.#state.get('topic', name) as TopicEntry;
+  }
+
+  async #alter(topic: TopicCopies, all: WantedConfigs, current: readonly ConfigEntry[]) {
+    const { target, appends, report } = this.#options;
+    const { name, targetName } = topic;
+    const before = this.#entryOf(topic).configs;
+    const kept = Object.keys(before).length === 0 ? keptConfigs(current, all.configs, appends === true) : {};
+    if (Object.keys(kept).length > 0)
+      report(`warning: ${targetName} keeps its own ${Object.keys(kept).join(', ')} in the target, unlike the source`);
+    const { wanted, previous } = planConfigs(all, current, { ...before, ...kept });
+    const result = await needing(
+      'target',
+      `AlterConfigs on ${targetName}`,
+      alterTopicCopy(target, targetName, wanted, previous),
+    );
+    const { configs, changed } = result;
+    if (changed.length > 0) report(`changed ${changed.join(', ')} of ${targetName}`);
+    if (JSON.stringify(configs) !== JSON.stringify(before))
+      this.#state.set('topic', [name], { ...this.#entryOf(topic), configs });
+    return result;
   }
 
   /** Stops the partitions into which another producer writes, because that may be a mirror in the opposite direction. */

@@ -1,6 +1,7 @@
 /** The mirroring of ACLs, which must never allow more in the target than the source does or did. */
 import { expect, it } from 'vitest';
 import { type Acl, createAcls, deleteAcls, describeAcls } from '../../../src/client/admin/acls.ts';
+import { deleteTopics } from '../../../src/client/admin/topics.ts';
 import { eventually } from '../../testing/support/shared-cluster.ts';
 import { twoClusters } from '../support/two-clusters.ts';
 
@@ -46,4 +47,22 @@ it('revokes, denies, allows and lifts denials in this order, and keeps the ACLs 
     'CreateAcls new-allowed',
     'DeleteAcls old-denied',
   ]);
+});
+
+it('keeps the ACLs of a source that was rebuilt with the same cluster id, and follows its later revocations', async () => {
+  const [from, to] = [source.connect(), target.connect()];
+  const users = async () => usersIn(await describeAcls(to)).filter((user) => user.startsWith('app'));
+  await source.cluster.createTopics(['orders']);
+  await createAcls(from, [aclOf('app-old')]);
+  const first = start({ hasAcls: true });
+  await eventually(users).toEqual(['app-old']);
+  await first.stop();
+
+  await Promise.all([deleteTopics(from, ['orders']), deleteAcls(from, [aclOf('app-old')])]);
+  await Promise.all([source.cluster.createTopics(['orders']), createAcls(from, [aclOf('app-new')])]);
+  const second = start({ hasAcls: true });
+  await eventually(second.output).toContain('the target keeps 1 ACL of User:app-old');
+  await eventually(users).toEqual(['app-new', 'app-old']);
+  await deleteAcls(from, [aclOf('app-new')]);
+  await eventually(users).toEqual(['app-old']);
 });

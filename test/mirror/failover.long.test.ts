@@ -1,0 +1,242 @@
+/** After a failover at any moment, an application may repeat work on the target, but must not skip any. */
+import { describe, expect, it, vi } from 'vitest';
+import { describeTopicConfigs } from '../../src/admin/records/topic-settings.ts';
+import { ZERO_UUID } from '../../src/base/uuid.ts';
+import { deleteRecords } from '../../src/client/admin/partitions.ts';
+import { deleteTopics } from '../../src/client/admin/topics.ts';
+import { Producer } from '../../src/client/producer/producer.ts';
+import { mirrorStatus } from '../../src/mirror/inspect/status.ts';
+import { verifyMirror } from '../../src/mirror/inspect/verify.ts';
+import { EVERYTHING } from '../../src/mirror/settings.ts';
+import { findStaleKeys } from '../../src/mirror/stale-keys.ts';
+import { MirroredPartition } from '../../src/mirror/state/mirrored-partition.ts';
+import { StateReader } from '../../src/mirror/state/state-topic.ts';
+import { valueIn } from '../../src/mirror/sync/configs.ts';
+import { startMemoryRegistry } from '../support/memory-registry.ts';
+import { eventually } from '../testing/support/shared-cluster.ts';
+import { twoClusters } from './support/two-clusters.ts';
+
+const { source, target, start } = await twoClusters({});
+const verify = () => verifyMirror(source.connect(), target.connect(), 'default');
+const problems = async () =>
+  (await mirrorStatus(source.connect(), target.connect(), 'default')).problems.map(({ text }) => text).join('\n');
+const denyFetch = (topic: string) =>
+  source.cluster.addFault({ api: 'Fetch', topic, error: 'TOPIC_AUTHORIZATION_FAILED' });
+
+async function copyAndStop(count: number, topic = 'orders') {
+  const mirror = start();
+  await target.cluster.waitForRecords(topic, count);
+  await mirror.stop();
+}
+
+/** A new group shows when the mirror has made a whole pass. */
+async function afterPass() {
+  for (const group of ['first', 'second']) {
+    await source.commit(group, 0);
+    await eventually(() => target.unread(group)).not.toBe('no commit');
+  }
+}
+
+describe('group offsets', () => {
+  it("wait for output that is after another producer's open transaction", async () => {
+    await source.cluster.createTopics({ orders: { records: ['a', 'b'] }, invoices: {} });
+    await source.commit('billing', 1);
+    start();
+    await eventually(() => target.unread('billing')).toEqual(['b']);
+    await source.cluster.produce('invoices', ['x'], { transaction: 'open', transactionalId: 'other' });
+    await source.cluster.produce('invoices', ['B']);
+    await source.commit('billing', 2);
+    await afterPass();
+    expect(await target.unread('billing')).toEqual(['b']);
+    await source.cluster.timeOutTransaction('other');
+    await eventually(() => target.unread('billing')).toEqual([]);
+    await eventually(() => target.values('invoices')).toEqual(['B']);
+  });
+
+  it('stay at the start while an output topic cannot be mirrored', async () => {
+    await source.cluster.createTopics({ orders: { records: ['a'] }, invoices: { records: ['A'] } });
+    await target.cluster.createTopics({ invoices: { records: ['foreign'] } });
+    await source.commit('billing', 1);
+    start();
+    await target.cluster.waitForRecords('orders', 1);
+    await afterPass();
+    expect(await target.unread('billing')).toEqual(['a']);
+  });
+
+  it('are reported if the target has deleted their records', async () => {
+    await source.cluster.createTopics({ orders: { records: ['a', 'b'] } });
+    await source.commit('billing', 0);
+    await copyAndStop(2);
+    await deleteRecords(target.connect(), [{ topic: 'orders', partition: 0, beforeOffset: 1 }]);
+    expect((await start().cutOver()).problems).toEqual([
+      { kind: 'lost', text: expect.stringContaining('billing has not read') },
+    ]);
+  });
+});
+
+it('names a transaction that is copied in part, until the rest has arrived', async () => {
+  await source.cluster.createTopics(['orders', 'invoices']);
+  await using producer = new Producer(source.connect(), { transactionalId: 'app' });
+  await producer.transaction((open) =>
+    Promise.all(['orders', 'invoices'].map((topic) => open.send({ topic, value: 'a' }))),
+  );
+  const fault = await denyFetch('invoices');
+  await copyAndStop(1);
+  await fault.remove();
+  await eventually(problems).toContain('copied only in part: orders-0 from offset 0');
+  await start().cutOver();
+  await deleteTopics(source.connect(), ['invoices']);
+  expect(await problems()).toBe('');
+});
+
+describe('tombstones that have expired before they were copied', () => {
+  const keys = Array.from({ length: 20 }, (_, at) => `k${at}`);
+  async function table({ cluster }: typeof source) {
+    const latest = new Map((await cluster.read('orders')).map(({ key, value }) => [key, value]));
+    return Object.fromEntries([...latest].filter(([, value]) => value !== null));
+  }
+  async function missTombstones() {
+    const configs = { 'cleanup.policy': 'compact', 'delete.retention.ms': 0 };
+    await source.cluster.createTopics({ orders: { configs, records: keys.map((key) => ({ key, value: 'old' })) } });
+    await copyAndStop(keys.length);
+    await source.cluster.produce(
+      'orders',
+      keys.slice(2).map((key) => ({ key, value: null })),
+    );
+    await eventually(async () => {
+      await source.cluster.produce('orders', [{ key: 'k1', value: 'new' }]);
+      await source.cluster.runCompaction('orders');
+      return source.values();
+    }).toEqual(['old', 'new']);
+  }
+
+  it('are written again, and the mirror can resume and move back', async () => {
+    await missTombstones();
+    const mirror = start();
+    await eventually(mirror.output).toContain('deleted 18 keys in orders-0');
+    await mirror.stop();
+    await source.cluster.produce('orders', [{ key: 'k2', value: 'again' }]);
+    expect((await start().cutOver()).problems).toEqual([]);
+    expect(await table(target)).toEqual({ k0: 'old', k1: 'new', k2: 'again' });
+    expect(await verify()).toMatchObject({ partitions: [{ different: 0 }], incomplete: [] });
+    expect((await start({}, [target, source]).cutOver()).problems).toEqual([]);
+    expect(await source.values()).toEqual(['old', 'new', 'again']);
+  });
+
+  it('are reported if the target may have other producers, and are found with little memory', async () => {
+    await missTombstones();
+    expect((await start({ appends: true }).cutOver()).problems).toEqual([
+      { kind: 'lost', text: expect.stringContaining('orders-0 keeps 18 keys') },
+    ]);
+    expect((await verify()).partitions).toMatchObject([{ different: 18 }]);
+    const clusters = { source: source.connect(), target: target.connect() };
+    const stored = MirroredPartition.load(await new StateReader(clusters.target, 'default').readAll(), 'orders', 0);
+    const parts = await Array.fromAsync(findStaleKeys(clusters, stored as MirroredPartition, { maxBytes: 600 }));
+    expect(Math.max(...parts.map((part) => part.keys.size))).toBeLessThan(10);
+    expect(parts.flatMap((part) => [...part.keys.keys()]).sort()).toEqual(keys.slice(2).sort());
+  });
+
+  it('show in the status and hold back offsets until they are repaired', async () => {
+    await missTombstones();
+    await source.commit('billing', 20);
+    const fault = await target.cluster.addFault({ api: 'Fetch', topic: 'orders', error: 'TOPIC_AUTHORIZATION_FAILED' });
+    const mirror = start();
+    await eventually(mirror.output).toContain('cannot check orders-0 for deleted keys');
+    await mirror.stop();
+    await fault.remove();
+    expect(await problems()).toContain('keys may be missing or outdated');
+    expect(await target.unread('billing')).toContain('old');
+    await start().cutOver();
+    expect(await table(target)).toEqual(await table(source));
+  });
+});
+
+it.each([
+  [3, []],
+  [2, [{ kind: 'lost' }]],
+])('accepts the purging of a repartition topic only up to the commit of its application: %i', async (offset, found) => {
+  const topic = 'totals-by-user-repartition';
+  await source.cluster.createTopics({ [topic]: { records: ['a'] } });
+  await copyAndStop(1, topic);
+  await source.cluster.produce(topic, ['b', 'c', 'd']);
+  await source.commit('totals', offset, topic);
+  await deleteRecords(source.connect(), [{ topic, partition: 0, beforeOffset: 3 }]);
+  expect((await start().cutOver()).problems).toMatchObject(found);
+  expect(await target.unread('totals', topic)).toEqual(['d']);
+});
+
+it('copies a schema before its records, and other records while the registry is down', async () => {
+  const [from, to] = [await startMemoryRegistry(), await startMemoryRegistry()];
+  const send = async (id: number) => {
+    const schema = JSON.stringify({ type: 'enum', name: 'E', symbols: ['A', 'B', 'C', 'D'].slice(0, id) });
+    await from.call('POST', '/subjects/orders-value/versions', { schema });
+    await source.cluster.produce('orders', [{ value: Buffer.of(0, 0, 0, 0, id, 0) }]);
+  };
+  await source.cluster.createTopics(['orders', 'plain']);
+  const intervals = { commitMs: 10, syncMs: 50, refreshMs: 600_000 };
+  const mirror = start({ registries: { source: from.client, target: to.client }, intervals });
+  for (const id of [1, 2, 3]) {
+    await send(id);
+    await target.cluster.waitForRecords('orders', id);
+    expect(await to.client.versions('orders-value')).toHaveLength(id);
+  }
+  vi.spyOn(from.client, 'subjects').mockRejectedValue(new Error('the registry is down'));
+  await send(4);
+  await eventually(mirror.output).toContain('orders-0 waits for the schemas');
+  await source.cluster.produce('plain', ['text']);
+  await target.cluster.waitForRecords('plain', 1);
+  expect(await target.values()).toHaveLength(3);
+});
+
+it("copies a future timestamp, and applies the source's limit at the cutover", async () => {
+  const key = 'message.timestamp.after.max.ms';
+  const records = [{ value: 'a', timestamp: Date.now() + 86_400_000 }];
+  await source.cluster.createTopics({ orders: { records, configs: { [key]: 90_000_000 } }, plain: {} });
+  expect((await start().cutOver()).problems).toEqual([]);
+  expect(await target.cluster.read('orders')).toMatchObject(records);
+  const limitOf = async (topic: string) => valueIn(await describeTopicConfigs(target.connect(), topic), key);
+  await eventually(() => Promise.all(['orders', 'plain'].map(limitOf))).toEqual(['90000000', '3600000']);
+});
+
+it('copies the groups of connectors, and names what is left out or has dropped out', async () => {
+  await source.cluster.createTopics({ orders: { records: ['a', 'b'] }, 'db.replica': { records: ['r'] }, __own: {} });
+  for (const group of ['connect-sink', 'console-consumer-1']) await source.commit(group, 1);
+  const first = start();
+  await eventually(() => target.unread('connect-sink')).toEqual(['b']);
+  await first.stop();
+  const selection = { ...EVERYTHING, excludedTopics: ['db.*'], excludedGroups: ['connect-sink'] };
+  expect((await start({ selection }).cutOver()).problems.map(({ text }) => text)).toEqual(
+    [/default: __own;/, /behind: db.replica$/, /default: console-consumer-1;/, /target: connect-sink$/].map((text) =>
+      expect.stringMatching(text),
+    ),
+  );
+});
+
+it('recognizes a recreated topic without topic ids, and copies it again once its copy is deleted', async () => {
+  const withoutIds = () => {
+    const client = source.connect();
+    const learn = client.metadata.learn.bind(client.metadata);
+    vi.spyOn(client.metadata, 'learn').mockImplementation((response, isAll) =>
+      learn({ ...response, topics: response.topics.map((topic) => ({ ...topic, topicId: ZERO_UUID })) }, isAll),
+    );
+    return client;
+  };
+  await source.cluster.createTopics(['orders']);
+  for (const count of [1, 2]) {
+    await source.cluster.produce('orders', ['old']);
+    const earlier = start({ source: withoutIds() });
+    await target.cluster.waitForRecords('orders', count);
+    await earlier.stop();
+  }
+  await deleteTopics(source.connect(), ['orders']);
+  await source.cluster.createTopics({ orders: { records: ['x', 'y', 'z'] } });
+  expect((await mirrorStatus(withoutIds(), target.connect(), 'default')).unknown).toEqual([
+    expect.stringContaining('recreated'),
+  ]);
+  const mirror = start({ source: withoutIds() });
+  await eventually(mirror.output).toContain('it was deleted and recreated in the source');
+  expect(await target.values()).toEqual(['old', 'old']);
+  await deleteTopics(target.connect(), ['orders']);
+  expect((await mirror.cutOver()).problems).toEqual([]);
+  expect(await target.values()).toEqual(['x', 'y', 'z']);
+});
