@@ -62,7 +62,7 @@ class KeyRange {
 async function compare(clusters: Clusters, stored: MirroredPartition, range: KeyRange, check: () => void) {
   const { source, target, appends } = clusters;
   const { next, targetEnd } = stored;
-  const toSource = stored.map.inverted().walk();
+  const toSource = stored.map.walk('target');
   const originals = readRange(source, stored, 0, next);
   try {
     let chunk = await originals.next();

@@ -97,7 +97,8 @@ function create(cluster: ClusterClient, topic: StateTopic, onlineBrokers: number
     })
     .catch((error: unknown) => {
       // Managed services restrict these settings.
-      if (hasErrorCode(error, ErrorCode.POLICY_VIOLATION, ErrorCode.INVALID_CONFIG)) return attempt(fixed ?? -1, {});
+      if (hasErrorCode(error, ErrorCode.POLICY_VIOLATION, ErrorCode.INVALID_CONFIG, ErrorCode.INVALID_REQUEST))
+        return attempt(fixed ?? -1, {});
       throw error;
     });
 }

@@ -75,7 +75,7 @@ async function comparePartition(stored: MirroredPartition, source: Side, target:
   // After a move back, the source has the tombstones with which the first mirror has repaired it.
   const isUnneeded = ({ offset, value }: ConsumerRecord) =>
     offset < firstSource || (source.isCompacted && value === null);
-  const [toTarget, toSource] = [map.walk(), map.inverted().walk()];
+  const [toTarget, toSource] = [map.walk('source'), map.walk('target')];
   const copies = recordsOf(target.cluster, stored.target, firstTarget, map.targetEnd);
   try {
     let copy = (await copies.next()).value;

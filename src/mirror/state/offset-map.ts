@@ -112,13 +112,17 @@ export class OffsetMap {
     }
   }
 
-  /** Returns a function that maps ascending source offsets, and gives undefined for one that the mapping does not have. */
-  walk(): (offset: number) => number | undefined {
-    const runs = this.runs();
-    let run = runs.next().value;
+  /**
+   * Returns a function that maps ascending offsets of one side to the other, and gives undefined for an offset that the
+   * mapping does not have. Later changes of the mapping do not affect it.
+   */
+  walk(from: 'source' | 'target'): (offset: number) => number | undefined {
+    const to = from === 'source' ? 'target' : 'source';
+    const runs = new OffsetMap(this.#chunks).runs();
+    let run: Run | undefined = runs.next().value;
     return (offset) => {
-      while (run !== undefined && run.source + run.count <= offset) run = runs.next().value;
-      return run !== undefined && run.source <= offset ? run.target + offset - run.source : undefined;
+      while (run !== undefined && run[from] + run.count <= offset) run = runs.next().value;
+      return run !== undefined && run[from] <= offset ? run[to] + offset - run[from] : undefined;
     };
   }
 

@@ -89,7 +89,8 @@ export class Barriers {
     const [behind] = (this.#pending[0] ?? barrier).ends.keys();
     const position = this.waitingFor === undefined ? behind?.next : undefined;
     this.waitingFor ??= behind?.stored.key;
-    return this.#stalled(groups.size === 0 ? undefined : this.waitingFor, position);
+    // The status already names a partition that is being repaired.
+    return this.#stalled(groups.size === 0 || behind?.stored.hasGap ? undefined : this.waitingFor, position);
   }
 
   #isInSource({ stored }: PartitionCopy): boolean {
