@@ -14,6 +14,11 @@ import { OptionError, type OptionErrorKind } from '../parser/option-error.ts';
 import { optionNames } from '../parser/parsed-options.ts';
 import { exitCodeOf, NO_COORDINATOR_HINT } from './exit-code.ts';
 
+const HINTS: ReadonlyMap<number, string> = new Map([
+  [ErrorCode.COORDINATOR_NOT_AVAILABLE, NO_COORDINATOR_HINT],
+  [ErrorCode.UNSUPPORTED_VERSION, 'the brokers are too old or lack this feature; see kts broker-api-versions'],
+]);
+
 /** The joptsimple exception classes, which some tools print. */
 const JAVA_CLASS: Readonly<Record<OptionErrorKind, string>> = {
   unknown: 'joptsimple.UnrecognizedOptionException',
@@ -114,7 +119,7 @@ export function toCommandError(error: unknown, table: ToolTable): CommandError |
   if (error instanceof KafkaError) {
     const silent = error.cause instanceof UnreachableError ? error.cause : null;
     const exitCode = exitCodeOf(error);
-    const hint = error.code === ErrorCode.COORDINATOR_NOT_AVAILABLE ? NO_COORDINATOR_HINT : undefined;
+    const hint = HINTS.get(error.code);
     return new CommandError(error.message, { stage: 'run', exitCode, cause: error, hint: silent?.hint ?? hint });
   }
   if (error instanceof ConfigError) {
