@@ -26,7 +26,7 @@ export default class MirrorCommand extends Command<Result> {
       throw usageError('missing target cluster', 'add --to-bootstrap-server HOST:PORT or --to-profile NAME');
     let source: ClusterClient | undefined;
     const connectSource = async (): Promise<ClusterClient> => {
-      source = await connectAdmin(context, options, 'missing --bootstrap-server', { clientId: CLIENT_ID });
+      source = await connectAdmin(context, options, 'missing --bootstrap-server', {}, CLIENT_ID);
       return source;
     };
     try {

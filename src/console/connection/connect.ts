@@ -105,13 +105,13 @@ export async function connectAdmin(
   options: ParsedOptions,
   strictMissing?: string,
   settings: Partial<ClientSettings> = {},
+  defaultClientId?: string,
 ): Promise<ClusterClient> {
   const bootstrap = await bootstrapOf(context, options, strictMissing);
   const properties = await clientProperties(context, options.value('command-config'));
   const checked = await checkProperties(context, 'admin', properties);
-  // Quotas depend on a given client.id, so a command's own id is only a default.
-  const clientId = checked?.settings.clientId ?? settings.clientId ?? ADMIN_CLIENT_ID;
-  return connect(context, { bootstrap, clientId: ADMIN_CLIENT_ID, checked, settings: { ...settings, clientId } });
+  const named = defaultClientId !== undefined && !properties.has('client.id') && { clientId: defaultClientId };
+  return connect(context, { bootstrap, clientId: ADMIN_CLIENT_ID, checked, settings: { ...named, ...settings } });
 }
 
 /** Checks a consumer's properties and converts them to settings. The converter is loaded only if there are any. */
