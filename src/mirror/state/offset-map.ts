@@ -62,6 +62,16 @@ export class OffsetMap {
     return this.#targetEnd;
   }
 
+  /** The first source offset that the mapping covers. */
+  get sourceStart(): number {
+    return (this.#chunks[0] as Chunk).source;
+  }
+
+  /** The offset after the last mapped record in the source. */
+  get sourceEnd(): number {
+    return this.#sourceEnd;
+  }
+
   get #open(): Chunk {
     return this.#chunks.at(-1) as Chunk;
   }
@@ -100,6 +110,20 @@ export class OffsetMap {
     for (let at = low; at < this.#chunks.length; at++) {
       for (const run of runsOf(this.#chunks[at] as Chunk)) if (run.source + run.count > from) yield run;
     }
+  }
+
+  /**
+   * Returns a function that maps ascending offsets of one side to the other, and gives undefined for an offset that the
+   * mapping does not have. Later changes of the mapping do not affect it.
+   */
+  walk(from: 'source' | 'target'): (offset: number) => number | undefined {
+    const to = from === 'source' ? 'target' : 'source';
+    const runs = new OffsetMap(this.#chunks).runs();
+    let run: Run | undefined = runs.next().value;
+    return (offset) => {
+      while (run !== undefined && run[from] + run.count <= offset) run = runs.next().value;
+      return run !== undefined && run[from] <= offset ? run[to] + offset - run[from] : undefined;
+    };
   }
 
   /** Drops the chunks whose records the target has deleted, and returns their number. */
