@@ -11,7 +11,7 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { connect } from '../src/entry/client.ts';
 import { CODEC } from '../src/protocol/compression/compression.ts';
-import { Broker, KTS_BIN } from './harness/broker.ts';
+import { type Broker, KTS_BIN, withKtsBroker } from './harness/broker.ts';
 import { range, recordCount } from './harness/offsets.ts';
 import { fill, jsonLine } from './harness/producing.ts';
 import { cpuSeconds, residentMegabytes, settleDisk, sleep } from './harness/programs.ts';
@@ -45,17 +45,6 @@ const { values } = parseArgs({
   options: { 'mirror-maker': { type: 'string' }, only: { type: 'string' }, record: { type: 'string' } },
 });
 const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-bench-'));
-
-async function withBroker<T>(use: (broker: Broker) => Promise<T>): Promise<T> {
-  const broker = await Broker.make({ name: 'kts', jars: '', bin: KTS_BIN, nodeOptions: [] }, directory);
-  try {
-    await broker.start();
-    return await use(broker);
-  } finally {
-    await broker.kill();
-    broker.remove();
-  }
-}
 
 function mirrorMakerArguments(source: Broker, target: Broker): string[] {
   const topics = [
@@ -108,7 +97,7 @@ async function withMirror<T>(
 
 /** The target topic exists beforehand, so that its end can be polled. Its few transaction markers count as records. */
 function copy(isRival: boolean, source: Broker, { partitions }: Load): Promise<Figures[string]> {
-  return withBroker(async (target) => {
+  return withKtsBroker(directory, async (target) => {
     const topics = [{ topic: 'load', partitions: range(partitions) }];
     await target.createTopic('load', partitions);
     const total = await recordCount(source.port, topics);
@@ -130,7 +119,7 @@ function copy(isRival: boolean, source: Broker, { partitions }: Load): Promise<F
 }
 
 function measureLoad(name: string, load: Load): Promise<Figures> {
-  return withBroker(async (source) => {
+  return withKtsBroker(directory, async (source) => {
     const { partitions, gigabytes, batchRecords: records, compression = CODEC.none } = load;
     await source.createTopic('load', partitions);
     for (const partition of range(partitions)) {
@@ -181,7 +170,8 @@ try {
   for (const name of values.only?.split(',') ?? [...Object.keys(LOADS), 'idle']) {
     const load = LOADS[name];
     if (load === undefined && name !== 'idle') throw new Error(`there is no load '${name}'`);
-    const idle = () => withBroker((source) => withBroker((target) => measureIdle(source, target)));
+    const idle = () =>
+      withKtsBroker(directory, (source) => withKtsBroker(directory, (target) => measureIdle(source, target)));
     const figures = await (load === undefined ? idle() : measureLoad(name, load));
     console.table(figures);
     if (values.record !== undefined) recordFigures(values.record, 'npx node bench/mirror.ts', figures);

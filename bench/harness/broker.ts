@@ -322,3 +322,15 @@ export class Broker {
     }
   }
 }
+
+/** Runs a new kts node in `directory` for the duration of `use`. */
+export async function withKtsBroker<T>(directory: string, use: (broker: Broker) => Promise<T>): Promise<T> {
+  const broker = await Broker.make({ name: 'kts', jars: '', bin: KTS_BIN, nodeOptions: [] }, directory);
+  try {
+    await broker.start();
+    return await use(broker);
+  } finally {
+    await broker.kill();
+    broker.remove();
+  }
+}
