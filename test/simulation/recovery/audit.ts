@@ -21,6 +21,8 @@ export interface Loss {
   readonly text: string;
   /** A fault in any of these can explain the loss. */
   readonly subjects: readonly Subject[];
+  /** A tombstone that was copied without its invoice explains the loss, even if all group offsets are safe. */
+  readonly isFromStore?: boolean;
 }
 
 /** A line about another partition of the same topic does not name the loss. */
@@ -56,13 +58,14 @@ async function auditPrices(client: ClusterClient, { plan, prices }: Application,
 function auditOrders(application: Application, inputs: number[], results: number[], moment: Moment): Loss[] {
   const { plan, orders, deletedBefore } = application;
   const present = orders.filter(({ id }) => inputs.includes(id) || results.includes(id));
-  return orders.flatMap((order: Order): Loss[] => {
+  return orders.flatMap((order): Loss[] => {
     const { id, cart, partition, transaction, committedAtMs, offset = Number.NaN } = order;
+    const isFromStore = application.billedFromStore.includes(id);
     const input: Subject[] = [[ORDERS, partition]];
     const stages = [REPARTITION, CHANGELOG, INVOICES].map((topic): Subject => [topic, partitionOf(cart)]);
     const pipeline: Subject[] = [...stages, [BILLING_GROUP], [plan.routingGroup]];
     const loss = (kind: Loss['kind'], text: string, subjects: Subject[]) => [
-      { kind, text: `order ${id} (${ORDERS}-${partition} at ${offset}, cart ${cart}) ${text}`, subjects },
+      { kind, text: `order ${id} (${ORDERS}-${partition} at ${offset}, cart ${cart}) ${text}`, subjects, isFromStore },
     ];
     const mayBeDeleted = (order.offset ?? 0) < (deletedBefore.get(partition) ?? 0);
     if (!present.includes(order)) {

@@ -28,6 +28,7 @@ function acl(type: 'TOPIC' | 'GROUP', name: string, entry: Partial<Acl['entry']>
 
 export class History {
   readonly application: Application;
+  readonly source: Cluster;
   readonly mirrorTarget: Cluster;
   /** When the newest backup that reported its end was started. */
   lastBackupAtMs = 0;
@@ -38,19 +39,18 @@ export class History {
   endedAtMs = 0;
   readonly #site: Site;
   readonly #plan: Plan;
-  readonly #source: Cluster;
   #mirror: Mirror | undefined;
 
   constructor(site: Site, plan: Plan) {
     this.#site = site;
     this.#plan = plan;
-    this.#source = site.startSource(plan.has('denials'));
+    this.source = site.startSource(plan.has('denials'));
     this.mirrorTarget = site.startTarget('failover');
     this.application = new Application(plan, site.world.random.fork('application'));
   }
 
   play(): void {
-    const [site, plan, source] = [this.#site, this.#plan, this.#source];
+    const [site, plan, source] = [this.#site, this.#plan, this.source];
     const { random } = site.world;
     site.run('operator', source, async (client) => {
       await this.application.createTopics(client, source.replicationFactor);
@@ -90,7 +90,7 @@ export class History {
     const host = this.#site.network.host(name);
     if (host.process?.alive) return;
     const process = host.boot();
-    start(connect(process.runtime, this.#source), process);
+    start(connect(process.runtime, this.source), process);
   }
 
   #ensureCopier(name: keyof History['alarms'], work: (client: ClusterClient) => Promise<unknown>): void {
@@ -106,7 +106,7 @@ export class History {
   }
 
   #restart(): void {
-    for (const node of this.#source.nodes) node.start();
+    for (const node of this.source.nodes) node.start();
     this.#ensure('pipeline', (client) => this.application.startPipeline(client));
     this.#ensureCopier('backups', (client) => this.#backUp(client));
     this.#ensureCopier('mirror', (source) => {
@@ -146,7 +146,7 @@ export class History {
   #kill(): void {
     const { world, network } = this.#site;
     const hosts = ['pipeline', ...COPYING_HOSTS].map((name) => network.host(name));
-    const victim = world.random.pick([...hosts, world.random.pick(this.#source.nodes)]);
+    const victim = world.random.pick([...hosts, world.random.pick(this.source.nodes)]);
     this.#site.say(`${victim.name} is killed`);
     victim.crash('kill');
   }
@@ -157,7 +157,7 @@ export class History {
     const host = network.host(world.random.pick(COPYING_HOSTS));
     const [latencyMs, frozenMs] = [world.random.pick([1, 100, 400]), world.random.pick([0, 0, 1_500, 4_000])];
     this.#site.say(`${host.name} freezes for ${frozenMs} ms, and has a latency of up to ${latencyMs} ms`);
-    network.slow(world.random.pick(this.#source.nodes).host, host, latencyMs / 4, latencyMs);
+    network.slow(world.random.pick(this.source.nodes).host, host, latencyMs / 4, latencyMs);
     if (host.process !== null) host.process.heldUntilMs = world.nowMs + frozenMs;
   }
 

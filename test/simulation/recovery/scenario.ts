@@ -5,15 +5,14 @@
  */
 import { listBackupsIn } from '../../../src/mirror/backup/inspect.ts';
 import { restore } from '../../../src/mirror/backup/restore/restore.ts';
-import { statusOf } from '../../../src/mirror/inspect/status.ts';
-import { StateReader } from '../../../src/mirror/state/state-topic.ts';
+import { mirrorStatus } from '../../../src/mirror/inspect/status.ts';
 import { type Trace, World } from '../../support/sim/world.ts';
 import type { Cluster } from '../shapes.ts';
 import { audit, isNamedIn, type Loss, type Moment } from './audit.ts';
 import { DIRECTORY, History, MIRROR_NAME } from './history.ts';
 import { PRODUCER } from './pipeline.ts';
 import { Plan, randomTraits, type Trait } from './plan.ts';
-import { Site } from './site.ts';
+import { connect, Site } from './site.ts';
 
 export const RECOVERIES = ['failover', 'latest', 'until'] as const;
 export type Recovery = (typeof RECOVERIES)[number];
@@ -33,24 +32,29 @@ interface Copy {
   readonly moment: Moment;
   /** The lines that report a loss. */
   readonly losses: readonly string[];
-  /** Weaker lines, which excuse only a topic that is absent as a whole. */
-  readonly warnings: readonly string[];
+  /** Weaker lines that excuse this particular loss. */
+  readonly warningsFor: (loss: Loss) => readonly string[];
   /** The lines that only a disturbance justifies. */
   readonly alarms: readonly string[];
 }
 
+/** The status is read as after a real disaster, with a source that does not respond. */
 function failOver(site: Site, history: History): Copy {
   const target = history.mirrorTarget;
   site.wait(PRODUCER.transactionTimeoutMs);
-  const { problems } = site.run('operator', target, async (client) =>
-    statusOf(MIRROR_NAME, await (await StateReader.open(client, MIRROR_NAME)).readAll(), site.wallMs),
+  const { problems } = site.run('operator', target, (client) =>
+    mirrorStatus(connect(client.runtime, history.source), client, MIRROR_NAME),
   );
   site.say(`status: ${JSON.stringify(problems)}`);
-  const losses = problems.flatMap(({ kind, text }) => (kind === 'lost' ? [text] : []));
+  const texts = problems.map(({ text }) => text);
+  const lost = problems.flatMap(({ kind, text }) => (kind === 'lost' ? [text] : []));
   const fromMs = history.application.plan.isDisturbed ? 0 : history.endedAtMs - SLACK_MS;
   return {
-    ...{ target, moment: { fromMs, toMs: site.wallMs }, losses },
-    ...{ warnings: problems.map(({ text }) => text), alarms: [...history.alarms.mirror, ...losses] },
+    ...{ target, moment: { fromMs, toMs: site.wallMs }, alarms: [...history.alarms.mirror, ...lost] },
+    losses: [...lost, ...texts.filter((text) => text.includes('keys may be missing'))],
+    // Almost every failover of a busy source reports partial transactions, so that line must not excuse skipped input.
+    warningsFor: ({ kind, isFromStore }) =>
+      texts.filter((text) => kind === 'absent' || (isFromStore && text.includes('copied only in part'))),
   };
 }
 
@@ -69,7 +73,8 @@ function restoreCopy(site: Site, history: History, recovery: Recovery): Copy {
     // Records that existed only between two backups are in neither of them.
     const mayBeUnknown = recovery === 'until' && (plan.has('compaction') || plan.has('purging'));
     return {
-      ...{ target, moment, losses: result.missing, warnings: [...history.warnings, ...result.warnings] },
+      ...{ target, moment, losses: result.missing },
+      warningsFor: ({ kind }) => (kind === 'absent' ? [...history.warnings, ...result.warnings] : []),
       alarms: [...history.alarms.backups, ...(mayBeUnknown ? [] : result.missing)],
     };
   });
@@ -84,9 +89,7 @@ function recover(site: Site, history: History, recovery: Recovery): Verdict {
   site.kill([], copy.target);
   for (const { kind, text } of found) site.say(`${recovery}: ${kind}: ${text}`);
   const losses = found.filter(({ kind }) => recovery !== 'failover' || !FAILOVER_EFFECTS.includes(kind));
-  const silent = losses.filter(
-    (loss) => !isNamedIn([...copy.losses, ...(loss.kind === 'absent' ? copy.warnings : [])], loss),
-  );
+  const silent = losses.filter((loss) => !isNamedIn([...copy.losses, ...copy.warningsFor(loss)], loss));
   const faults = [...Map.groupBy(silent, ({ kind }) => kind)].map(([kind, [first]]) => `${kind}: ${first?.text}`);
   if (!application.plan.isDisturbed && copy.alarms.length > 0) faults.push(`false alarm: ${copy.alarms[0]}`);
   if (faults.length > 0) throw new Error(faults.join('; '));
