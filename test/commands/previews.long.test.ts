@@ -114,6 +114,9 @@ async function heartbeat(groupId: string, memberEpoch: 0 | -1): Promise<void> {
 beforeAll(async () => {
   fs.mkdirSync(path.join(home, 'kts'));
   for (const [name, text] of Object.entries(FILES)) fs.writeFileSync(path.join(home, name), text);
+  const stored = path.join(home, `remote/lost-${UUID}/0`);
+  fs.mkdirSync(stored, { recursive: true });
+  fs.writeFileSync(path.join(stored, `${'0'.repeat(20)}-${UUID}.log`), '');
   await heartbeat('app', 0);
   await heartbeat('app', -1);
   await commitOffsets(new Coordinators(client), 'app', [{ topic: 'orders', partition: 0, offset: 0 }]);
@@ -182,6 +185,7 @@ const KAFKA_PREVIEWS = [
   'console-producer orders',
   'copy orders fresh',
   'restore ~/backup --prefix restored-',
+  'tiered restore ~/remote',
   'import -',
   'apply ~/state.yaml',
   'leader-election orders',

@@ -52,7 +52,7 @@ const RULES: readonly Rule[] = [
       ...each('it needs a shell on each host', 'cluster init', 'cluster restart', 'cluster rolling-restart'),
       ...each('it needs a shell on each host', 'cluster logs', 'cluster exec'),
       ...each('it works on local files', 'dump-log', 'ui-access', 'shims', 'certificates create', 'certificates show'),
-      ...each('it works on local files', 'backup list', 'backup verify', 'backup prune'),
+      ...each('it works on local files', 'backup list', 'backup verify', 'backup prune', 'tiered list'),
       ...each('it works on local files', 'storage info', 'storage format'),
       ...each('it needs no cluster', 'completion', 'storage random-uuid'),
       ...each('it needs no cluster', 'storage version-mapping', 'storage feature-dependencies'),

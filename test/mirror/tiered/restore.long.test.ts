@@ -172,6 +172,7 @@ it('lists clusters and recreated topics, and makes the user choose', async () =>
 
 it('resumes only after its own records', async () => {
   upload(0, 'a 1:no 1:abort b');
+  expect((await kts('restore --dry-run')).stdout).toMatch(/^Would restore 1 topic.\n.*2 records from offsets 0 to 3/);
   await expectRestored('a b');
   upload(4, 'c');
   expect((await kts('restore')).exitCode).toBe(4);
