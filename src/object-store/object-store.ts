@@ -33,8 +33,11 @@ export interface ObjectStore {
   list(prefix: string): AsyncIterable<StoredObject>;
   /** A missing object is not an error. */
   remove(key: string): Promise<void>;
-  /** Removes what interrupted calls of `put`, in any process, have left behind for keys that start with `prefix`. */
-  abortUploads(prefix: string): Promise<void>;
+  /**
+   * Removes what interrupted calls of `put`, in any process, have left behind for keys that start with `prefix`. MinIO
+   * finds an upload only by its whole key, so `suffixes` must complete the prefix to each key that may be large.
+   */
+  abortUploads(prefix: string, suffixes?: readonly string[]): Promise<void>;
   /** Creates the store itself if that is safe without an operator. Only `checkStore` calls it. */
   prepare?(): Promise<void>;
   /** Rejects the calls in flight and all later ones, and releases connections. */
@@ -61,6 +64,11 @@ export class ObjectStoreError extends Error {
 
 export function isMissingObject(error: unknown): boolean {
   return error instanceof ObjectStoreError && error.failure === 'missing';
+}
+
+/** For `catch`: turns a missing object into undefined. */
+export function ifMissing(error: unknown): undefined {
+  if (!isMissingObject(error)) throw error;
 }
 
 export function isMissingOrCorrupt(error: unknown): boolean {

@@ -85,6 +85,10 @@ export class S3Mock {
   region = 'us-east-1';
   clockOffsetMs = 0;
   pageSize = 1000;
+  /** Backblaze B2 rejects `If-None-Match` with status 501, and Alibaba Cloud OSS with 400. */
+  conditionalWrites: 'supported' | 'ignored' | 400 | 501 = 'supported';
+  /** MinIO takes the prefix in a request for uploads as a whole key. */
+  listsUploadsByKey = false;
   connections = 0;
   endpoint = '';
   readonly #metadata = new Map<string, Record<string, string>>();
@@ -194,7 +198,9 @@ export class S3Mock {
     if (operation === 'abort') return { status: this.uploads.delete(id) ? 204 : 404 };
     const md5 = createHash('md5').update(body).digest();
     if (headers['content-md5'] !== md5.toString('base64')) return errorReply(400, 'BadDigest');
-    if (headers['if-none-match'] === '*' && this.objects.has(key)) return errorReply(412, 'PreconditionFailed');
+    const condition = headers['if-none-match'] === '*' ? this.conditionalWrites : 'ignored';
+    if (typeof condition === 'number') return errorReply(condition, 'NotImplemented');
+    if (condition === 'supported' && this.objects.has(key)) return errorReply(412, 'PreconditionFailed');
     const etag = `"${md5.toString('hex')}"`;
     if (upload === undefined) this.#store(key, body, {});
     else upload.parts.set(Number(query.get('partNumber')), { body, etag });
@@ -243,6 +249,7 @@ export class S3Mock {
       : Buffer.from(query.get('continuation-token') ?? '', 'base64');
     const rest = all
       .filter((entry) => entry.key.startsWith(query.get('prefix') ?? '') && orderOf(entry).compare(after) > 0)
+      .filter(({ key }) => !(isUploads && this.listsUploadsByKey) || key === query.get('prefix'))
       .sort((a, b) => orderOf(a).compare(orderOf(b)));
     const page = rest.slice(0, this.pageSize);
     const last = page.at(-1) ?? { key: '', id: '' };

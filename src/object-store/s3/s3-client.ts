@@ -90,9 +90,13 @@ export class S3Client {
     return `s3://${this.#location.bucket}/${key}`;
   }
 
+  isAws(): boolean {
+    return this.#route().endpoint === undefined;
+  }
+
   /** Resolves to a response with a 2xx status. Every request must be safe to repeat. */
   async send(request: S3Request): Promise<S3Response> {
-    const { clock, random } = this.#runtime;
+    const { clock } = this.#runtime;
     const startMs = clock.monotonicMs();
     const corrected = new Set<string>();
     for (let failures = 0; ; ) {
@@ -101,14 +105,15 @@ export class S3Client {
         if (response !== undefined) return { ...response, wasRetried: failures > 0 };
       } catch (error) {
         this.throwIfClosed();
-        if (!(error instanceof ObjectStoreError) || error.failure !== 'unavailable') throw error;
         const isS3 = error instanceof S3Error;
+        if (isS3) error.wasRetried = failures > 0;
+        if (!(error instanceof ObjectStoreError) || error.failure !== 'unavailable') throw error;
         const isLate = failures > 0 && clock.monotonicMs() - startMs > RETRY_WINDOW_MS;
         const isFinal = request.pace === 'brief' || (isS3 && error.code === 'NoSuchUpload');
         const delayMs = backoffMs(isS3 && isThrottled(error) ? THROTTLED_BACKOFF : BACKOFF, failures);
         if (++failures === MAX_ATTEMPTS || isLate || isFinal) throw error;
         // The jitter is wide, because a reader's requests are throttled together.
-        await this.#pause(delayMs / 2 + random.int(delayMs));
+        await this.pause(delayMs);
       }
     }
   }
@@ -250,14 +255,15 @@ export class S3Client {
     return this.#runtime.clock.nowMs() + this.#clockOffsetMs;
   }
 
-  #pause(delayMs: number): Promise<void> {
+  /** Waits for a random time around `delayMs`, or until the client is closed. */
+  pause(delayMs: number): Promise<void> {
     return new Promise((resolve) => {
       const end = (): void => {
         timer.cancel();
         this.#pauses.delete(end);
         resolve();
       };
-      const timer = this.#runtime.timers.after(delayMs, end);
+      const timer = this.#runtime.timers.after(delayMs / 2 + this.#runtime.random.int(delayMs), end);
       this.#pauses.add(end);
     });
   }

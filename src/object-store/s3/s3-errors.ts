@@ -21,6 +21,8 @@ export class S3Error extends ObjectStoreError {
   readonly status: number;
   /** S3's error code, or an empty string. */
   readonly code: string;
+  /** Set if an earlier attempt has failed, and may have taken effect all the same. */
+  wasRetried = false;
 
   constructor(failure: StoreFailure, message: string, { status, code } = { status: 0, code: '' }) {
     super(failure, printable(message));
@@ -45,6 +47,8 @@ const BAD_CREDENTIALS = /^(?:ExpiredToken|InvalidToken|TokenRefreshRequired|Inva
 const WRONG_REGION = /^(?:AuthorizationHeaderMalformed|IllegalLocationConstraintException)$/;
 const TLS_ERROR = /CERT|^UNABLE_TO_|^ERR_TLS|^ERR_SSL_WRONG_VERSION/;
 
+export const hasStatus = (error: unknown, status: number): boolean =>
+  error instanceof S3Error && error.status === status;
 export const isThrottled = ({ status, code }: S3Error): boolean =>
   status === 503 || status === 429 || THROTTLED.test(code);
 export const hasBadCredentials = ({ code }: S3Error): boolean => BAD_CREDENTIALS.test(code);

@@ -3,7 +3,7 @@ import type { ResponseHead } from '../../runtime/net/http-pool.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import {
-  isMissingObject,
+  ifMissing,
   type ObjectSource,
   type ObjectStore,
   ObjectStoreError,
@@ -11,17 +11,16 @@ import {
 } from '../object-store.ts';
 import { checkedKey, endsEarlyError, tooLargeError } from '../store-calls.ts';
 import type { S3Location } from '../store-location.ts';
+import { Creation, type CreationTarget } from './create-once.ts';
 import { S3Client, type S3Options, type S3Request } from './s3-client.ts';
-import { S3Error } from './s3-errors.ts';
+import { hasStatus } from './s3-errors.ts';
 import { S3Uploader } from './s3-uploader.ts';
 import { childrenOf, textOf, type Xml } from './xml.ts';
 
 const DEFAULTS: S3Options = { environment: nodeProcesses, stallMs: 10_000 };
 const GET = { action: 'GetObject', method: 'GET' } as const;
 const RANGE_NOT_SATISFIABLE = 416;
-const PRECONDITION_FAILED = 412;
-
-const hasStatus = (error: unknown, status: number): boolean => error instanceof S3Error && error.status === status;
+const VOTE_PAUSE_MS = 200;
 
 export class S3Store implements ObjectStore {
   readonly location: string;
@@ -42,16 +41,19 @@ export class S3Store implements ObjectStore {
     await this.#uploader.upload(this.#fullKey(key), content);
   }
 
-  /** Creates an object atomically. Returns false if the key exists with other content. */
-  async putIfAbsent(key: string, body: Uint8Array): Promise<boolean> {
-    try {
-      await this.#uploader.send({ key: this.#fullKey(key), body, headers: { 'if-none-match': '*' } });
-      return true;
-    } catch (error) {
-      if (!hasStatus(error, PRECONDITION_FAILED)) throw error;
-      // An attempt whose response was lost may have created the object.
-      return (await this.sizeOf(key)) === body.length && (await this.get(key, body.length)).equals(body);
-    }
+  /**
+   * Creates an object atomically. Returns false if the key exists with other content. After any error other than an
+   * UnsettledWriteError, this call has not created the object and never will.
+   */
+  async putIfAbsent(key: string, content: Uint8Array): Promise<boolean> {
+    const headers = { 'if-none-match': '*' };
+    const target: CreationTarget = {
+      store: this,
+      isConditional: this.#client.isAws(),
+      putIfNoneMatch: (name, body) => this.#uploader.send({ key: this.#fullKey(name), body, headers }),
+      pause: () => this.#client.pause(VOTE_PAUSE_MS),
+    };
+    return new Creation(target, key).run(content);
   }
 
   async read(key: string, target: Uint8Array, position: number): Promise<void> {
@@ -117,13 +119,11 @@ export class S3Store implements ObjectStore {
   }
 
   async remove(key: string): Promise<void> {
-    await this.#client.send({ action: 'DeleteObject', method: 'DELETE', key: this.#fullKey(key) }).catch((error) => {
-      if (!isMissingObject(error)) throw error;
-    });
+    await this.#client.send({ action: 'DeleteObject', method: 'DELETE', key: this.#fullKey(key) }).catch(ifMissing);
   }
 
-  abortUploads(prefix: string): Promise<void> {
-    return this.#abortUploads(prefix, () => true);
+  async abortUploads(prefix: string, suffixes: readonly string[] = ['']): Promise<void> {
+    for (const suffix of suffixes) await this.#abortUploads(prefix + suffix, () => true);
   }
 
   /** `selects` receives keys that include the store's prefix. */

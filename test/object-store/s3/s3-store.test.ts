@@ -152,14 +152,14 @@ describe('multipart uploads', () => {
     await store.abortUploads('p/');
     expect([...mock.uploads.keys()]).toEqual(['5']);
   });
-});
 
-it('creates an object only once, also if a response is lost', async () => {
-  const { mock, store } = await start();
-  mock.failNext('put', 'lose-response');
-  expect(await store.putIfAbsent('a', X)).toBe(true);
-  expect(await store.putIfAbsent('a', Buffer.alloc(X.length))).toBe(false);
-  expect(mock.objects.get('a')).toEqual(X);
+  it('aborts abandoned uploads on a service that lists them only by key', async () => {
+    const { mock, store } = await start();
+    mock.listsUploadsByKey = true;
+    for (const key of ['a.log', 'a.indexes', 'b.log']) mock.uploads.set(key, { key, parts: new Map(), metadata: {} });
+    await store.abortUploads('a', ['.log', '.indexes']);
+    expect([...mock.uploads.keys()]).toEqual(['b.log']);
+  });
 });
 
 describe('errors', () => {

@@ -11,17 +11,19 @@ const UPLOADS_IN_FLIGHT = 3;
 const WINDOW_BYTES = 2 * 1024 * 1024;
 const WINDOWS_AHEAD = 8;
 
+type Put = (key: string, body: Uint8Array) => Promise<void>;
+
 export class RecordsUpload implements RecordsSink {
   /** The objects whose upload has started. */
   readonly objects: StoredObject[] = [];
-  readonly #store: ObjectStore;
+  readonly #put: Put;
   readonly #prefix: string;
   readonly #inFlight: Promise<void>[] = [];
   #buffer = Buffer.allocUnsafeSlow(OBJECT_BYTES);
   #filled = 0;
 
-  constructor(store: ObjectStore, prefix: string) {
-    this.#store = store;
+  constructor(put: Put, prefix: string) {
+    this.#put = put;
     this.#prefix = prefix;
   }
 
@@ -53,7 +55,7 @@ export class RecordsUpload implements RecordsSink {
   #upload(): void {
     const key = `${this.#prefix}records-${String(this.objects.length + 1).padStart(9, '0')}.bin`;
     this.objects.push({ key, size: this.#filled });
-    const upload = explained(this.#store.put(key, this.#buffer.subarray(0, this.#filled)));
+    const upload = this.#put(key, this.#buffer.subarray(0, this.#filled));
     // `drained` reports the failure.
     upload.catch(() => {});
     this.#inFlight.push(upload);

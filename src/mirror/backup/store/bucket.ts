@@ -2,11 +2,15 @@
  * Backups in an S3 bucket. A bucket has no lock that ends with its holder, so writers take none. Each writes below a
  * prefix of its own, and a backup exists once its manifest does. Only one writer can create that manifest, and the data
  * of other writers is removed only after it exists. A reader sees the bucket as it was when it was opened.
+ *
+ * A missing manifest proves nothing, because it may have been lost. The cleanup therefore removes only data that a
+ * marker declares unfinished or pruned. A marker is written before the first change that it covers, and removed last.
  */
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { mapConcurrently } from '../../../base/map-concurrently.ts';
 import { appendTo } from '../../../base/maps.ts';
-import { isMissingObject, type StoredObject } from '../../../object-store/object-store.ts';
+import { ifMissing, type StoredObject } from '../../../object-store/object-store.ts';
+import { isVote, UnsettledWriteError } from '../../../object-store/s3/create-once.ts';
 import { S3Store } from '../../../object-store/s3/s3-store.ts';
 import { parseStoreUrl, type S3Location } from '../../../object-store/store-location.ts';
 import type { Runtime } from '../../../runtime/runtime.ts';
@@ -27,7 +31,12 @@ import { type Index, type Manifest, parseIndex, seal } from './manifest.ts';
 import { type Block, readBlocks } from './records-file.ts';
 
 /** Matches the key of a backup's file, and captures its folder, its writer's salt and its name. */
-const FILE = /^([^/]+)\/(?:([\w-]+)\/)?(manifest\.jsonl|schemas\.json|records(?:-\d{9})?\.bin)$/;
+const FILE =
+  /^([^/]+)\/(?:([\w-]+)\/)?(unfinished|pruned|manifest\.jsonl(?:\.(?:vote|probe)-[\da-f-]+)?|schemas\.json|records(?:-\d{9})?\.bin)$/;
+const UNFINISHED = 'unfinished';
+const PRUNED = 'pruned';
+/** Not empty, because tools that copy buckets may take an empty object for a folder. */
+const MARKER = Buffer.from('\n');
 const MAX_INDEX_BYTES = 64 * 1024;
 
 interface BackupObject extends StoredObject {
@@ -37,11 +46,10 @@ interface BackupObject extends StoredObject {
 }
 
 const sizeOf = (objects: readonly StoredObject[]): number => objects.reduce((sum, { size }) => sum + size, 0);
+const isData = ({ name }: BackupObject): boolean => name.startsWith('records') || name === NAMES.schemas;
+/** These objects have no use once the manifest exists and the data of other writers is removed. */
+const isTemporary = ({ name }: BackupObject): boolean => name === UNFINISHED || name.startsWith(`${NAMES.manifest}.`);
 const manifestKey = (id: number): string => `${folderName(id)}/${NAMES.manifest}`;
-
-function ifMissing(error: unknown): undefined {
-  if (!isMissingObject(error)) throw error;
-}
 
 function ifCorrupt(error: unknown): undefined {
   if (!(error instanceof CorruptBackupError)) throw error;
@@ -91,7 +99,7 @@ class BackupBucket extends BackupStore {
   }
 
   bytesOf(id: number): number {
-    return sizeOf(this.#folders.get(id) ?? []);
+    return sizeOf(this.#folders.get(id)?.filter((object) => !isTemporary(object)) ?? []);
   }
 
   checkSize(link: Link): void {
@@ -107,6 +115,7 @@ class BackupBucket extends BackupStore {
   }
 
   async asWriter<Result>(work: () => Promise<Result>): Promise<Result> {
+    await this.#finishCommit();
     // A failure must not prevent a backup. The cleanup after its commit reports it.
     await this.#removeLeftovers().catch(() => {});
     return work();
@@ -115,7 +124,13 @@ class BackupBucket extends BackupStore {
   draft(index: Index, salt: string): Draft {
     const id = index.last;
     const prefix = `${folderName(id)}/${salt}/`;
-    const records = new RecordsUpload(this.#store, prefix);
+    const marker = { key: prefix + UNFINISHED, size: MARKER.length };
+    let marking: Promise<void> | undefined;
+    const put = (key: string, body: Uint8Array): Promise<void> => {
+      marking ??= this.#store.put(marker.key, MARKER);
+      return explained(marking.then(() => this.#store.put(key, body)));
+    };
+    const records = new RecordsUpload(put, prefix);
     const written = records.objects;
     let mayBeCommitted = false;
     return {
@@ -124,24 +139,25 @@ class BackupBucket extends BackupStore {
         await records.finish();
         if (schemas !== undefined) {
           written.push({ key: prefix + NAMES.schemas, size: Buffer.byteLength(schemas) });
-          await explained(this.#store.put(prefix + NAMES.schemas, Buffer.from(schemas)));
+          await put(prefix + NAMES.schemas, Buffer.from(schemas));
         }
         const sealed = Buffer.from(seal(manifest));
         if (await this.#isTaken(id)) throw this.#conflict(id);
-        // A request that fails may still take effect, so the data must stay from here on.
+        const creating = this.#store.putIfAbsent(manifestKey(id), sealed).catch((error: unknown) => {
+          mayBeCommitted = error instanceof UnsettledWriteError;
+          throw error;
+        });
+        if (!(await explained(creating))) throw this.#conflict(id);
         mayBeCommitted = true;
-        mayBeCommitted = await explained(this.#store.putIfAbsent(manifestKey(id), sealed));
-        if (!mayBeCommitted) throw this.#conflict(id);
         for (const object of [...written, { key: manifestKey(id), size: sealed.length }]) this.#add(object);
-        await this.writeIndex(index)
-          .then(() => this.#removeLeftovers())
-          .catch((error: unknown) =>
-            warn(`backup ${id} is stored, but the next one must clean up: ${reasonOf(error)}`),
-          );
+        if (marking !== undefined) this.#add(marker);
+        await this.#afterCommit(index, salt, warn);
       },
       discard: async () => {
         await records.settled();
-        if (!mayBeCommitted) await this.#removeAll(written);
+        if (mayBeCommitted || marking === undefined) return;
+        await this.#removeAll(written);
+        await this.#removeAll([marker]);
       },
     };
   }
@@ -154,8 +170,11 @@ class BackupBucket extends BackupStore {
   }
 
   async remove(id: number): Promise<void> {
+    const marker = `${folderName(id)}/${PRUNED}`;
+    await explained(this.#store.put(marker, MARKER));
     await explained(this.#store.remove(manifestKey(id)));
-    await this.#removeAll(this.#folders.get(id) ?? []);
+    await this.#removeFrom(id, ({ key }) => key !== marker);
+    await explained(this.#store.remove(marker));
     this.#folders.delete(id);
   }
 
@@ -223,24 +242,69 @@ class BackupBucket extends BackupStore {
     return new KtsError(message, { hint: 'run one backup at a time, or use another prefix', exitCode: EXIT.refused });
   }
 
+  /** A writer that has voted has stored all its data, and would win the id against the next backup. */
+  async #finishCommit(): Promise<void> {
+    const id = this.tolerantIndex(() => {}).last + 1;
+    const vote = this.#folders.get(id)?.find(({ key }) => isVote(key));
+    if (vote === undefined) return;
+    const sealed = await explained(this.#store.get(vote.key, vote.size).catch(ifMissing));
+    if (sealed !== undefined) await explained(this.#store.putIfAbsent(manifestKey(id), sealed));
+    this.#folders.clear();
+    await this.load();
+  }
+
+  async #afterCommit(index: Index, salt: string, warn: (line: string) => void): Promise<void> {
+    const id = index.last;
+    // While this writer was stalled, others may have used its id, removed its data, and pruned their manifest.
+    if (id < ((await this.#currentIndex())?.first ?? 0)) {
+      await this.remove(id);
+      throw this.#conflict(id);
+    }
+    try {
+      await this.writeIndex(index).finally(() => this.#removeLeftovers());
+    } catch (error) {
+      return warn(`backup ${id} is stored, but the next one must clean up: ${reasonOf(error)}`);
+    }
+    const other = this.#folders.get(id)?.find((object) => isData(object) && object.salt !== salt);
+    if (other === undefined) return;
+    const path = this.#store.location + other.key;
+    warn(`${path} may belong to a backup whose manifest is lost, so that data is kept until backup ${id} is pruned`);
+  }
+
   /** Removes the data of writers that lost or were interrupted, and the rest of an interrupted `remove`. */
   async #removeLeftovers(): Promise<void> {
-    const first = (await this.#currentIndex())?.first ?? 0;
+    const cleaned: number[] = [];
     for (const [id, objects] of this.#folders) {
       if (this.#manifestOf(id) === undefined) {
-        if (id < first) await this.remove(id);
-        continue;
-      }
-      const data = objects.filter(({ name }) => name !== NAMES.manifest);
-      // The only data in a folder is the backup's own, unless the backup has no records.
-      const isNewest = !this.#folders.has(id + 1);
-      if (data.length === 0 || (!isNewest && data.every(({ salt }) => salt === data[0]?.salt))) continue;
-      const own = (await this.manifest(id).catch(ifCorrupt))?.records.salt;
-      if (own === undefined) continue;
-      const isKept = ({ salt }: BackupObject) => salt === undefined || salt === own;
-      await this.#removeAll(objects.filter((object) => !isKept(object)));
-      this.#folders.set(id, objects.filter(isKept));
+        if (objects.some(({ name }) => name === PRUNED)) await this.remove(id);
+      } else if (await this.#removeUnfinished(id, objects)) cleaned.push(id);
     }
+    try {
+      for (const id of cleaned) await this.#removeFrom(id, isTemporary);
+    } catch {
+      // A writer may lack the permission to delete, and these objects are small. Pruning removes them.
+    }
+  }
+
+  /** Returns false if a corrupt manifest leaves open which data is the backup's own. */
+  async #removeUnfinished(id: number, objects: readonly BackupObject[]): Promise<boolean> {
+    const unfinished = new Set(objects.flatMap(({ name, salt }) => (name === UNFINISHED && salt) || []));
+    const writers = new Set(objects.filter(isData).map(({ salt }) => salt));
+    // The only data in a folder is the backup's own, unless the backup has no records.
+    const isNewest = !this.#folders.has(id + 1);
+    if (unfinished.size === 0 || (!isNewest && writers.size <= 1)) return true;
+    const own = (await this.manifest(id).catch(ifCorrupt))?.records.salt;
+    if (own === undefined) return false;
+    unfinished.delete(own);
+    await this.#removeFrom(id, (object) => isData(object) && unfinished.has(object.salt ?? ''));
+    return true;
+  }
+
+  async #removeFrom(id: number, selects: (object: BackupObject) => boolean): Promise<void> {
+    const objects = this.#folders.get(id) ?? [];
+    const kept = objects.filter((object) => !selects(object));
+    await this.#removeAll(objects.filter(selects));
+    this.#folders.set(id, kept);
   }
 
   async #removeAll(objects: readonly StoredObject[]): Promise<void> {

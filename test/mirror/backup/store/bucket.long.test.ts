@@ -23,7 +23,8 @@ beforeEach(async () => {
 const toBucket = (more: Partial<BackupOptions> = {}) => backUp({ directory: url, ...more });
 const keys = () => [...mock.objects.keys()].map((key) => key.replace(/^kafka\/|\/[\w-]{22}(?=\/)/g, '')).sort();
 const filesOf = (id: number) => ['manifest.jsonl', 'records-000000001.bin'].map((name) => `backup-00000${id}/${name}`);
-const writes = (name: string) => (request: MockRequest) => request.operation === 'put' && request.key.includes(name);
+const writes = (name: string) => (request: MockRequest) =>
+  request.operation === 'put' && request.key.includes(name) && !request.key.includes('.jsonl.');
 const faults = async () => (await verifyBackups(url)).faults;
 
 async function produceLarge(): Promise<string[]> {
@@ -67,7 +68,7 @@ it('resumes a restore of several objects after the store has failed', async () =
 it('ignores and then removes what an interrupted backup has left', async () => {
   await toBucket();
   await source.cluster.produce('orders', ['b']);
-  mock.fault = (request) => (writes('manifest')(request) ? DENIED : undefined);
+  mock.fault = (request) => (writes('manifest')(request) || request.operation === 'delete' ? DENIED : undefined);
   await expect(toBucket()).rejects.toThrow('allow s3:PutObject');
   expect(keys()).toContain('backup-000002/records-000000001.bin');
   expect(await verifyBackups(url)).toMatchObject({ backups: [{ id: 1 }], faults: [] });
@@ -89,10 +90,16 @@ it('succeeds if the response to its manifest is lost, or the index cannot be wri
   expect(await verifyBackups(url)).toMatchObject({ backups: [{ id: 1 }], faults: [] });
 });
 
-it.each(['records', 'manifest'])('discards a backup that is overtaken while it writes its %s', async (name) => {
+it.each([
+  ['records', 'supported'],
+  ['manifest', 'supported'],
+  ['vote-1', 'ignored'],
+  ['vote-1', 501],
+] as const)('discards a backup that is overtaken while it writes its %s (conditions: %s)', async (name, conditions) => {
+  mock.conditionalWrites = conditions;
   let winner: unknown;
   mock.fault = async (request) => {
-    if (!writes(name)(request)) return undefined;
+    if (!writes(name)(request) && !request.key.includes(`.${name}`)) return undefined;
     mock.fault = () => undefined;
     await source.cluster.produce('orders', ['b']);
     winner = await toBucket();
@@ -101,6 +108,54 @@ it.each(['records', 'manifest'])('discards a backup that is overtaken while it w
   await expect(toBucket()).rejects.toMatchObject({ exitCode: 4, message: expect.stringMatching(/^another kts/) });
   expect(winner).toMatchObject({ id: 1, records: 2 });
   expect([keys(), await faults()]).toEqual([[...filesOf(1), 'kts-backups.jsonl'], []]);
+});
+
+it('leaves nothing behind if its manifest is rejected', async () => {
+  mock.fault = (request) => (writes('manifest')(request) ? DENIED : undefined);
+  await expect(toBucket()).rejects.toThrow('allow s3:PutObject');
+  expect(keys()).toEqual([]);
+});
+
+it('needs no permission to delete', async () => {
+  mock.fault = ({ operation }) => (operation === 'delete' ? DENIED : undefined);
+  for (const id of [1, 2]) expect(await toBucket()).toMatchObject({ id, warnings: [] });
+});
+
+it('finishes the commit of a stalled writer on a store without conditional writes', async () => {
+  mock.conditionalWrites = 400;
+  let next: unknown;
+  mock.fault = async (request) => {
+    if (!writes('manifest')(request)) return undefined;
+    mock.fault = () => undefined;
+    await source.cluster.produce('orders', ['b']);
+    next = await toBucket();
+    return undefined;
+  };
+  expect(await toBucket()).toMatchObject({ id: 1, records: 1, warnings: [] });
+  expect(next).toMatchObject({ id: 2, full: 1, records: 1, warnings: [] });
+  expect([keys(), await faults()]).toEqual([[...filesOf(1), ...filesOf(2), 'kts-backups.jsonl'], []]);
+});
+
+it('discards a backup whose id is used and pruned while it writes its manifest', async () => {
+  mock.fault = async (request) => {
+    if (!writes('manifest')(request)) return undefined;
+    mock.fault = () => undefined;
+    for (const full of [true, true]) await toBucket({ full });
+    await pruneBackups({ directory: url, keep: 1 });
+    return undefined;
+  };
+  await expect(toBucket()).rejects.toMatchObject({ exitCode: 4 });
+  expect(keys()).toEqual([...filesOf(2), 'kts-backups.jsonl']);
+});
+
+it.each([1, 2])('keeps all records if the index and manifest %i are lost', async (id) => {
+  for (const full of [true, true]) await toBucket({ full });
+  for (const name of ['kts-backups.jsonl', filesOf(id)[0]]) mock.objects.delete(`kafka/${name}`);
+  const before = [...mock.objects.keys()];
+  const { warnings } = await toBucket();
+  expect(warnings.join().includes('whose manifest is lost')).toBe(id === 2);
+  await toBucket();
+  expect([...mock.objects.keys()]).toEqual(expect.arrayContaining(before));
 });
 
 it('finishes an interrupted prune, and removes no other objects', async () => {
