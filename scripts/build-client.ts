@@ -11,6 +11,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
+import { buildAwsProviders } from './build/aws-providers.ts';
 import { buildSharedFile, COMMONJS, rewriteForCommonJs } from './build/commonjs.ts';
 import { filesBelow, ROOT, readJson, SOURCE, writeFile } from './build/files.ts';
 import { writeNotices } from './build/notices.ts';
@@ -32,6 +33,7 @@ async function buildCode(directory: string): Promise<void> {
   const results = await Promise.all([
     buildSharedFile('client-library', ['client', 'kafkajs'], { outdir }),
     buildSharedFile('schemas-library', ['schemas'], { outdir }),
+    buildAwsProviders(outdir),
     buildSingleFiles(workers, rewriteForCommonJs),
   ]);
   writeNotices(

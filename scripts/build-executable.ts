@@ -16,6 +16,7 @@ import process from 'node:process';
 import { zstdCompressSync } from 'node:zlib';
 import { KTS_VERSION } from '../src/base/versions.ts';
 import { AWS_SIGNER_PACKAGE } from '../src/runtime/net/aws-signer.ts';
+import { AWS_BUNDLE } from './build/aws-providers.ts';
 import { fetchNode, fetchPackage, ROOT } from './release/npm-packages.ts';
 
 interface Target {
@@ -95,8 +96,9 @@ function dependencyFiles({ platform, arch }: Target): [string, string][] {
 
 function writeAssets(target: Target, node: string, directory: string): Record<string, string> {
   const built: string[] = readJson('dist/.files.json').map((file: string) => `dist/${file.replaceAll('\\', '/')}`);
-  // The library is included, because plugins import it. Node never loads its CommonJS build.
-  const own = ['package.json', 'LICENSE', 'bin/kts.js', ...built.filter((file) => !file.startsWith('dist/cjs/'))];
+  // The library is included, because plugins import it. Node never loads its CommonJS build, except AWS's providers.
+  const isUsed = (file: string) => !/^dist\/cjs\/.*\.cjs$/.test(file) || file.endsWith(AWS_BUNDLE);
+  const own = ['package.json', 'LICENSE', 'bin/kts.js', ...built.filter(isUsed)];
   const files = new Map([...own.map((name) => [name, path.join(ROOT, name)] as const), ...dependencyFiles(target)]);
   const nodeLicense = path.join(node, '../../LICENSE');
   if (fs.existsSync(nodeLicense)) files.set('LICENSE.node', nodeLicense);

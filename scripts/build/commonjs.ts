@@ -6,6 +6,7 @@
  */
 import path from 'node:path';
 import type { BuildOptions } from 'esbuild';
+import { AWS_BUNDLE, AWS_PROVIDERS, AWS_REQUIRE, buildAwsProviders } from './aws-providers.ts';
 import { DIST, ROOT, readJson, writeFile } from './files.ts';
 import { exportsOf, LIBRARY_DEFINES, RE2_LOADER, rewriteForLibrary } from './library.ts';
 import { writeNotices } from './notices.ts';
@@ -14,6 +15,7 @@ import { buildSingleFiles } from './single-files.ts';
 export const COMMONJS: BuildOptions = {
   format: 'cjs',
   packages: 'bundle',
+  external: [`./${AWS_BUNDLE}`],
   mainFields: ['module', 'main'],
   supported: { 'dynamic-import': false },
   define: { ...LIBRARY_DEFINES, 'import.meta.url': 'undefined' },
@@ -21,6 +23,7 @@ export const COMMONJS: BuildOptions = {
 };
 
 export function rewriteForCommonJs(text: string, file: string): string {
+  if (file === AWS_PROVIDERS) return AWS_REQUIRE;
   return file === RE2_LOADER ? "export const loadRe2 = () => require('re2js');" : rewriteForLibrary(text, file);
 }
 
@@ -58,11 +61,13 @@ export async function buildCommonJs(): Promise<string[]> {
   const outdir = path.join(DIST, 'cjs');
   // These are included, because they have no CommonJS build.
   const isIncluded = (name: string) => ['jose', '@rgrove/parse-xml'].includes(name) || name.startsWith('@peculiar/');
-  const external = Object.keys(readJson('package.json').dependencies).filter((name) => !isIncluded(name));
+  const packages = Object.keys(readJson('package.json').dependencies).filter((name) => !isIncluded(name));
+  const external = [...packages, `./${AWS_BUNDLE}`];
   const entries = ['index', 'kafkajs', 'schemas', 'plugin', 'connect', 'testing'];
   const { written, inputs } = await buildSharedFile('library', entries, { outdir, external });
   const aliases = ['client', 'broker'].map((name) =>
     writeFile(path.join(outdir, `${name}.cjs`), "module.exports = require('./index.cjs');\n"),
   );
-  return [...written, ...aliases, writeNotices(outdir, inputs)];
+  const aws = await buildAwsProviders(outdir);
+  return [...written, ...aws.written, ...aliases, writeNotices(outdir, [...inputs, ...aws.inputs])];
 }

@@ -1,6 +1,7 @@
 /** Builds ES modules that share chunks. It uses Rolldown, because esbuild cannot be told which chunks to create. */
 import path from 'node:path';
 import { type ModuleInfo, type Plugin, rolldown } from 'rolldown';
+import { AWS_IMPORT, AWS_PROVIDERS } from './aws-providers.ts';
 import { writeCompact } from './compact.ts';
 import { DIST, ROOT } from './files.ts';
 import { type Module, planChunks } from './plan-chunks.ts';
@@ -51,6 +52,7 @@ export async function buildSplitBundle(bundle: SplitBundle): Promise<string[]> {
   const chunkNames = new Map<string, string>();
   const plugin: Plugin = {
     name: 'kts',
+    load: (file) => (file === AWS_PROVIDERS ? AWS_IMPORT : null),
     transform: (text, file) => (file.endsWith('.ts') ? bundle.rewrite(text, file) : null),
     buildEnd(error) {
       if (error) return;

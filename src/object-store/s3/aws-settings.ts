@@ -14,6 +14,11 @@ import { isEndpoint, isRegion } from '../store-location.ts';
 export type AwsEnvironment = Pick<Processes, 'env' | 'homeDirectory'>;
 type Section = Map<string, string>;
 
+interface EndpointVariant {
+  readonly useFipsEndpoint: boolean;
+  readonly useDualstackEndpoint: boolean;
+}
+
 export const rejected = (message: string): ObjectStoreError => new ObjectStoreError('rejected', printable(message));
 
 /** An indented key below an empty one, as in a `services` section, is returned as `outer.inner`. */
@@ -56,9 +61,8 @@ export class AwsSettings {
     return this.variable('AWS_PROFILE') ?? 'default';
   }
 
-  /** Returns the keys of the selected profile, or undefined if neither file has that profile. */
-  profile(): Section | undefined {
-    const name = this.profileName;
+  /** Returns the keys of a profile, or undefined if neither file has that profile. */
+  profile(name = this.profileName): Section | undefined {
     const config = this.#shared('AWS_CONFIG_FILE', 'config');
     const found = [
       config.get(`profile ${name}`) ?? (name === 'default' ? config.get(name) : undefined),
@@ -84,6 +88,17 @@ export class AwsSettings {
       this.profile()?.get('endpoint_url');
     if (endpoint === undefined || isEndpoint(endpoint)) return endpoint;
     throw rejected(`${variable}, AWS_ENDPOINT_URL or the profile's endpoint_url must be an http:// or https:// URL`);
+  }
+
+  endpointVariant(service: 's3' | 'sts'): EndpointVariant {
+    const isSet = (key: string): boolean => {
+      const inProfile = () => this.profile()?.get(`${service}.${key}`) ?? this.profile()?.get(key);
+      const variable = `AWS_${key.toUpperCase()}`;
+      const value = this.variable(variable) ?? inProfile() ?? 'false';
+      if (/^(?:true|false)$/i.test(value)) return value.toLowerCase() === 'true';
+      throw rejected(`${variable} or the profile's ${key} must be true or false, not '${value}'`);
+    };
+    return { useFipsEndpoint: isSet('use_fips_endpoint'), useDualstackEndpoint: isSet('use_dualstack_endpoint') };
   }
 
   /** Returns the CAs to trust instead of Node's. */
@@ -126,6 +141,7 @@ export class AwsSettings {
   }
 }
 
-export function awsEndpoint(service: string, region: string): string {
+export function s3Endpoint(region: string, variant: EndpointVariant): string {
+  const service = `s3${variant.useFipsEndpoint ? '-fips' : ''}${variant.useDualstackEndpoint ? '.dualstack' : ''}`;
   return `https://${service}.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`;
 }

@@ -1,18 +1,18 @@
 /**
- * Finds AWS credentials, in the order of the AWS SDK for Java. The first source that is configured decides: if it fails,
- * the next one is not tried, because that could silently select another identity.
+ * Selects the source of AWS credentials, in the order of the AWS SDK for Java. The SDK's providers fetch them, and are
+ * not loaded for plain keys. The first source that is configured decides. The SDK's own chain is not used, because it
+ * tries the next source after a failure, which could silently select another identity.
  */
-import { asError } from '../../base/as-error.ts';
-import { excerpt } from '../../base/excerpt.ts';
-import { isLoopbackHost } from '../../base/ip-address.ts';
-import { isObject } from '../../base/is-object.ts';
-import { printable } from '../../base/printable.ts';
-import { tryJson } from '../../base/try-json.ts';
-import { type HttpResponse, type HttpRoute, httpRequest } from '../../runtime/net/http-client.ts';
-import { ObjectStoreError } from '../object-store.ts';
 import { isEndpoint } from '../store-location.ts';
-import { type AwsSettings, awsEndpoint, rejected } from './aws-settings.ts';
-import { textOf, xmlOf } from './xml.ts';
+import { type AwsSettings, rejected } from './aws-settings.ts';
+import {
+  type CreateProvider,
+  CredentialError,
+  callProvider,
+  type ProviderContext,
+  REQUEST_TIMEOUT_MS,
+  SILENT,
+} from './provider-call.ts';
 
 export interface Credentials {
   readonly accessKeyId: string;
@@ -23,21 +23,17 @@ export interface Credentials {
   readonly source: string;
 }
 
-export interface CredentialSearch {
-  readonly settings: AwsSettings;
+export interface CredentialSearch extends ProviderContext {
   readonly region: string;
-  readonly signal: AbortSignal;
   /** The result of an earlier search. If there is one, a metadata service that does not respond is an outage. */
   readonly previous: Credentials | undefined;
 }
 
-const TIMEOUT_MS = 5000;
 /** Outside EC2 nothing responds at the address of the metadata service. */
 const INSTANCE_TIMEOUT_MS = 2000;
-const CONTAINER_HOSTS = ['169.254.170.2', '169.254.170.23', '[fd00:ec2::23]'];
 const CONTAINER_SOURCE = "the container's credential endpoint";
 const INSTANCE_SOURCE = "EC2's instance metadata";
-const UNSUPPORTED_KEYS = ['sso_session', 'sso_start_url', 'login_session', 'credential_process'];
+const PROVIDER_KEYS = ['role_arn', 'sso_session', 'sso_start_url', 'login_session', 'credential_process'];
 
 /** Takes the access key id, the secret, and optionally the session token and the expiration. */
 export function credentialsOf(source: string, fields: readonly unknown[]): Credentials {
@@ -71,7 +67,7 @@ export async function findCredentials(search: CredentialSearch): Promise<Credent
 function fromMachine(search: CredentialSearch): Promise<Credentials> {
   const { previous } = search;
   if (previous !== undefined && ![CONTAINER_SOURCE, INSTANCE_SOURCE].includes(previous.source)) {
-    throw failure(previous.source, 'the profile has no credentials any more', true);
+    throw new CredentialError(previous.source, 'the profile has no credentials any more', true);
   }
   return fromContainer(search) ?? fromInstance(search);
 }
@@ -85,105 +81,96 @@ function fromProfile(search: CredentialSearch): Credentials | Promise<Credential
   }
   const [role, tokenFile] = [profile.get('role_arn'), profile.get('web_identity_token_file')];
   if (role && tokenFile) return fromWebIdentity(search, { tokenFile, role, session: profile.get('role_session_name') });
-  const unsupported = ['role_arn', ...UNSUPPORTED_KEYS].find((key) => profile.has(key));
-  if (unsupported !== undefined) {
-    const remedy = 'set the variables that aws configure export-credentials --format env prints';
-    throw rejected(`${source} uses ${unsupported}, which kts does not support; ${remedy}`);
+  if (PROVIDER_KEYS.some((key) => profile.has(key))) {
+    checkRoles(settings);
+    const init = { profile: settings.profileName, ignoreCache: true, logger: SILENT };
+    // SSO has its own region, which a region in `clientConfig` would replace.
+    return provided(source, search, ({ fromIni }, clientConfig) =>
+      fromIni({ ...init, clientConfig, parentClientConfig: { ...clientConfig, region: search.region } }),
+    );
   }
   const keys = ['aws_access_key_id', 'aws_secret_access_key', 'aws_session_token'].map((key) => profile.get(key));
   return (keys[0] ?? keys[1]) ? credentialsOf(source, keys) : undefined;
 }
 
-interface Call extends HttpRoute {
-  readonly url: string;
-  readonly method?: 'PUT' | 'POST';
-  readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: string;
-  readonly timeoutMs?: number;
-}
-
-async function call(source: string, { signal }: CredentialSearch, request: Call): Promise<HttpResponse> {
-  const { method = 'GET', headers = {}, body = '', timeoutMs = TIMEOUT_MS, ...target } = request;
-  try {
-    // A proxy must not see the credentials of a container or an instance.
-    return await httpRequest({ proxyFor: () => undefined, ...target, timeoutMs, signal }, { method, headers, body });
-  } catch (error) {
-    throw failure(source, asError(error).message, true);
+/**
+ * Checks the roles that the profile assumes. The SDK would ignore a role without a source, ignore a disabled metadata
+ * service, and leave a rejection unhandled if a role needs MFA.
+ */
+function checkRoles(settings: AwsSettings): void {
+  const names = new Set([settings.profileName]);
+  for (const name of names) {
+    const profile = settings.profile(name);
+    // A source profile's keys take precedence over its role.
+    if (profile === undefined || (names.size > 1 && profile.has('aws_access_key_id'))) return;
+    const invalid = (problem: string) => rejected(`the AWS profile '${name}' ${problem}`);
+    if (profile.get('credential_source') === 'Ec2InstanceMetadata' && isInstanceDisabled(settings)) {
+      throw invalid(`needs ${INSTANCE_SOURCE}; unset AWS_EC2_METADATA_DISABLED`);
+    }
+    if (!profile.has('role_arn')) return;
+    if (
+      ['source_profile', 'credential_source', 'web_identity_token_file'].filter((key) => profile.has(key)).length !== 1
+    ) {
+      throw invalid('has role_arn; give it one of source_profile, credential_source and web_identity_token_file');
+    }
+    if (profile.has('mfa_serial')) {
+      throw invalid('needs an MFA code; set the variables that aws configure export-credentials --format env prints');
+    }
+    names.add(profile.get('source_profile') ?? name);
   }
 }
 
-function failure(source: string, reason: string, mayPass: boolean): ObjectStoreError {
-  const message = printable(`cannot get credentials from ${source}: ${reason}`);
-  return new ObjectStoreError(mayPass ? 'unavailable' : 'rejected', message);
+async function provided(source: string, search: CredentialSearch, create: CreateProvider): Promise<Credentials> {
+  const { accessKeyId, secretAccessKey, sessionToken, expiration } = await callProvider(source, search, create);
+  return credentialsOf(source, [accessKeyId, secretAccessKey, sessionToken, expiration?.toJSON()]);
 }
 
-function bodyOf(source: string, { status, text }: HttpResponse): string {
-  if (status === 200) return text;
-  throw failure(source, `HTTP status ${status}`, status >= 500 || status === 429);
-}
-
-async function fromWebIdentity(
+function fromWebIdentity(
   search: CredentialSearch,
   { tokenFile, role, session = 'kts' }: { tokenFile: string; role: string; session: string | undefined },
 ): Promise<Credentials> {
   const { settings, region } = search;
-  const source = `the web identity for ${role}`;
   // Kubernetes rotates the token, so the file is read each time.
-  const token = settings.readFile(tokenFile, 'the web identity token').trim();
-  const action = { Action: 'AssumeRoleWithWebIdentity', Version: '2011-06-15' };
-  const url = settings.endpoint('sts') ?? awsEndpoint('sts', region);
-  const [ca, proxy] = [settings.caBundle(), settings.proxyFor(new URL(url))];
-  const { status, text } = await call(source, search, {
-    url,
-    method: 'POST',
-    headers: { 'content-type': 'application/x-www-form-urlencoded' },
-    body: String(new URLSearchParams({ ...action, RoleArn: role, RoleSessionName: session, WebIdentityToken: token })),
-    tls: ca === undefined ? undefined : { ca },
-    proxyFor: () => proxy,
-  });
-  const xml = xmlOf(text);
-  if (status !== 200) {
-    const [code = `HTTP status ${status}`, message = ''] = ['Code', 'Message'].map((name) =>
-      textOf(xml, 'Error', name),
-    );
-    const mayPass = status >= 500 || /Throttling|IDPCommunicationError/.test(code);
-    throw failure(source, `${code} ${excerpt(message.replaceAll(token || '\0', '…'), 200)}`.trim(), mayPass);
-  }
-  const names = ['AccessKeyId', 'SecretAccessKey', 'SessionToken', 'Expiration'];
-  const fields = names.map((name) => textOf(xml, 'AssumeRoleWithWebIdentityResult', 'Credentials', name));
-  return credentialsOf(source, fields);
-}
-
-function fromJson(source: string, response: HttpResponse): Credentials {
-  const text = bodyOf(source, response);
-  const json = tryJson(text);
-  if (!isObject(json)) throw failure(source, 'the response is not a JSON object', true);
-  return credentialsOf(source, [json['AccessKeyId'], json['SecretAccessKey'], json['Token'], json['Expiration']]);
+  const webIdentityToken = settings.readFile(tokenFile, 'the web identity token').trim();
+  const endpoint = settings.endpoint('sts');
+  // The SDK rejects an endpoint together with a variant or an unusual region. The request is not signed for a region.
+  const route = endpoint
+    ? { endpoint, region: 'us-east-1', useFipsEndpoint: false, useDualstackEndpoint: false }
+    : { region, ...settings.endpointVariant('sts') };
+  const init = { webIdentityToken, roleArn: role, roleSessionName: session };
+  return provided(`the web identity for ${role}`, search, ({ fromWebToken }, clientConfig) =>
+    fromWebToken({ ...init, clientConfig: { ...clientConfig, ...route } }),
+  );
 }
 
 /** ECS task roles and EKS Pod Identity. */
 function fromContainer(search: CredentialSearch): Promise<Credentials> | undefined {
   const { settings } = search;
-  const source = CONTAINER_SOURCE;
-  const path = settings.variable('AWS_CONTAINER_CREDENTIALS_RELATIVE_URI');
-  const text = path ? `http://${CONTAINER_HOSTS[0]}${path}` : settings.variable('AWS_CONTAINER_CREDENTIALS_FULL_URI');
-  if (text === undefined) return undefined;
-  const url = URL.parse(text);
-  const isLocal = url?.protocol === 'http:' && (isLoopbackHost(url.hostname) || CONTAINER_HOSTS.includes(url.hostname));
-  if (!isLocal && url?.protocol !== 'https:') {
-    throw rejected(
-      'AWS_CONTAINER_CREDENTIALS_FULL_URI must use https, a loopback address or the address of ECS or EKS',
-    );
+  const path = settings.variable('AWS_CONTAINER_CREDENTIALS_RELATIVE_URI') ?? '';
+  const url = settings.variable('AWS_CONTAINER_CREDENTIALS_FULL_URI') ?? '';
+  if (path === '' && url === '') return undefined;
+  // The SDK checks the host, but takes any other protocol for HTTP.
+  if (path === '' && !/^https?:$/.test(URL.parse(url)?.protocol ?? '')) {
+    throw rejected('AWS_CONTAINER_CREDENTIALS_FULL_URI must use https, or http with a local address');
   }
+  // The SDK would not remove the line feed at the end of the file.
   const tokenFile = settings.variable('AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE');
-  const authorization = tokenFile
+  const token = tokenFile
     ? settings.readFile(tokenFile, "the container's authorization token").trim()
     : settings.variable('AWS_CONTAINER_AUTHORIZATION_TOKEN');
-  const headers: Record<string, string> = authorization ? { authorization } : {};
-  return call(source, search, { url: text, headers }).then((response) => fromJson(source, response));
+  return provided(CONTAINER_SOURCE, search, ({ fromHttp }) =>
+    fromHttp({
+      ...{ awsContainerCredentialsRelativeUri: path, awsContainerCredentialsFullUri: url },
+      ...{ awsContainerAuthorizationToken: token ?? '', awsContainerAuthorizationTokenFile: '' },
+      ...{ timeout: REQUEST_TIMEOUT_MS, maxRetries: 0, logger: SILENT },
+    }),
+  );
 }
 
-/** The instance's role, through version 2 of EC2's metadata service. */
+function isInstanceDisabled(settings: AwsSettings): boolean {
+  return settings.variable('AWS_EC2_METADATA_DISABLED')?.toLowerCase() === 'true';
+}
+
 async function fromInstance(search: CredentialSearch): Promise<Credentials> {
   const { settings, previous } = search;
   const source = INSTANCE_SOURCE;
@@ -191,30 +178,17 @@ async function fromInstance(search: CredentialSearch): Promise<Credentials> {
     rejected(
       `no AWS credentials were found (${reason}); set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or attach a role`,
     );
-  if (settings.variable('AWS_EC2_METADATA_DISABLED')?.toLowerCase() === 'true') throw none(`${source} is disabled`);
-  const isIpv6 = settings.variable('AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE')?.toLowerCase() === 'ipv6';
-  const endpoint =
-    settings.variable('AWS_EC2_METADATA_SERVICE_ENDPOINT') ??
-    `http://${isIpv6 ? '[fd00:ec2::254]' : '169.254.169.254'}`;
-  if (!isEndpoint(endpoint)) throw rejected('AWS_EC2_METADATA_SERVICE_ENDPOINT must be an http:// or https:// URL');
-  const base = `${endpoint.replace(/\/$/, '')}/latest`;
-  const requestToken = () =>
-    call(source, search, {
-      url: `${base}/api/token`,
-      method: 'PUT',
-      headers: { 'x-aws-ec2-metadata-token-ttl-seconds': '60' },
-      timeoutMs: INSTANCE_TIMEOUT_MS,
-    });
-  const session = await requestToken()
-    .catch(requestToken)
-    .catch((error: unknown) => {
-      throw previous === undefined ? none(`${source} does not respond`) : error;
-    });
-  if (session.status >= 400 && session.status <= 405) throw none(`${source} has HTTP status ${session.status}`);
-  const headers = { 'x-aws-ec2-metadata-token': bodyOf(source, session).trim() };
-  const url = `${base}/meta-data/iam/security-credentials/`;
-  const roles = await call(source, search, { url, headers });
-  if (roles.status === 404) throw none('the EC2 instance has no role');
-  const [role] = bodyOf(source, roles).trim().split('\n');
-  return fromJson(source, await call(source, search, { url: url + role, headers }));
+  if (isInstanceDisabled(settings)) throw none(`${source} is disabled`);
+  const endpoint = settings.variable('AWS_EC2_METADATA_SERVICE_ENDPOINT');
+  if (endpoint && !isEndpoint(endpoint)) throw rejected('AWS_EC2_METADATA_SERVICE_ENDPOINT must be an http:// URL');
+  try {
+    return await provided(source, search, (sdk) => sdk.fromInstanceMetadataSource({ timeout: INSTANCE_TIMEOUT_MS }));
+  } catch (error) {
+    const { status = -1 } = error instanceof CredentialError ? error : {};
+    if (status === 0 && previous === undefined) throw none(`${source} does not respond`);
+    // After a failed request for a session token, the SDK continues without one.
+    if (status === 401) throw new CredentialError(source, 'no session token was received; check the hop limit', true);
+    if (status === 404) throw none('the EC2 instance has no role');
+    throw status >= 400 && status <= 405 ? none(`${source} has HTTP status ${status}`) : error;
+  }
 }

@@ -6,7 +6,7 @@ import type { Runtime } from '../../runtime/runtime.ts';
 import { ObjectStoreError } from '../object-store.ts';
 import { closedError } from '../store-calls.ts';
 import { isEndpoint, isRegion, type S3Location } from '../store-location.ts';
-import { type AwsEnvironment, AwsSettings, awsEndpoint, rejected } from './aws-settings.ts';
+import { type AwsEnvironment, AwsSettings, rejected, s3Endpoint } from './aws-settings.ts';
 import { CredentialCache } from './credential-cache.ts';
 import { type Credentials, credentialsOf, findCredentials } from './credential-sources.ts';
 import { type Action, hasBadCredentials, isThrottled, networkError, responseError, S3Error } from './s3-errors.ts';
@@ -212,11 +212,11 @@ export class S3Client {
     return Object.fromEntries((await signer.sign()).headers);
   }
 
-  #address({ endpoint, region }: Route, { key, query = {} }: S3Request): URL {
+  #address({ settings, endpoint, region }: Route, { key, query = {} }: S3Request): URL {
     const { bucket } = this.#location;
     // A bucket with a dot does not match the wildcard certificate, and compatible services rarely have wildcard DNS.
     const { isPathStyle = endpoint !== undefined || !/^[a-z\d-]+$/.test(bucket) } = this.#location;
-    const base = (endpoint ?? awsEndpoint('s3', region)).replace(/\/+$/, '');
+    const base = (endpoint ?? s3Endpoint(region, settings.endpointVariant('s3'))).replace(/\/+$/, '');
     const path = key === undefined ? '' : `/${key.split('/').map(encode).join('/')}`;
     const pairs = Object.entries(query).flatMap(([name, value]) =>
       value === undefined ? [] : `${name}=${encode(value)}`,
@@ -248,7 +248,7 @@ export class S3Client {
     if (given !== undefined) return credentialsOf('the configuration', [given.accessKeyId, given.secretAccessKey]);
     const settings = this.#settings();
     const region = settings.region() ?? this.#route().region;
-    return findCredentials({ settings, region, signal: this.#closing.signal, previous });
+    return findCredentials({ settings, region, timers: this.#runtime.timers, signal: this.#closing.signal, previous });
   }
 
   #nowMs(): number {

@@ -1,4 +1,5 @@
 /** Each source of credentials, against services on loopback. The harness disables the real metadata service. */
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import fs from 'node:fs';
 import http from 'node:http';
@@ -6,7 +7,8 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { beforeEach, expect, it, vi } from 'vitest';
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { HttpPool } from '../../../src/runtime/net/http-pool.ts';
 import { nodeClock } from '../../../src/runtime/node/node-time.ts';
 import { S3Mock } from '../../support/s3-mock.ts';
 import { failureOf } from '../store-contract.ts';
@@ -18,7 +20,9 @@ let home: string;
 /** The URL of a server that plays STS, the container endpoint and the instance metadata service. */
 let service: string;
 let issued: number;
-let failure: { readonly status: number; readonly body: string } | undefined;
+/** The hosts that the server was asked for as a proxy. It connects to none of them. */
+let tunnels: string[];
+let failure: { readonly status: number; readonly body: string; readonly isBrief?: true } | undefined;
 
 const nowMs = () => Date.now() + mock.clockOffsetMs;
 
@@ -36,9 +40,16 @@ function issue() {
 
 function respond({ method, url, headers }: http.IncomingMessage, body: string): string | undefined {
   const form = new URLSearchParams(body);
-  if (form.get('WebIdentityToken') === 'jwt' && form.get('RoleArn') === 'arn:role') {
+  const isAllowed = form.get('WebIdentityToken') === 'jwt' || headers.authorization?.includes('=base/');
+  if (isAllowed && form.get('RoleArn') === 'arn:role') {
+    const result = `${form.get('Action')}Result`;
     const fields = Object.entries(issue()).map(([name, value]) => `<${name}>${value}</${name}>`);
-    return `<R><AssumeRoleWithWebIdentityResult><Credentials>${fields.join('')}</Credentials></AssumeRoleWithWebIdentityResult></R>`;
+    return `<R><${result}><Credentials>${fields.join('')}</Credentials></${result}></R>`;
+  }
+  if (url?.startsWith('/federation/credentials?') && headers['x-amz-sso_bearer_token'] === 'login') {
+    const { AccessKeyId: accessKeyId, SecretAccessKey: secretAccessKey, Token: sessionToken, Expiration } = issue();
+    const roleCredentials = { accessKeyId, secretAccessKey, sessionToken, expiration: Date.parse(Expiration) };
+    return JSON.stringify({ roleCredentials });
   }
   if (url === '/task' && headers.authorization === 'jwt') return JSON.stringify(issue());
   if (url === '/latest/api/token' && method === 'PUT' && headers['x-aws-ec2-metadata-token-ttl-seconds'])
@@ -55,6 +66,12 @@ beforeEach(async () => {
   const server = http.createServer(async (request, response) => {
     const body = failure?.body ?? respond(request, await text(request));
     response.writeHead(failure?.status ?? (body === undefined ? 401 : 200), { connection: 'close' }).end(body);
+    if (failure?.isBrief) failure = undefined;
+  });
+  tunnels = [];
+  server.on('connect', ({ url = '' }, socket) => {
+    tunnels.push(url);
+    socket.on('error', () => {}).end('HTTP/1.1 403 Forbidden\r\n\r\n');
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   service = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -69,11 +86,27 @@ const write = (name: string, ...lines: string[]) => fs.writeFileSync(join(home, 
 const open = (env: Record<string, string>, location = {}) =>
   openStore(
     { ...mock.location(), credentials: undefined, ...location },
-    { env, homeDirectory: home, clock: { ...nodeClock, nowMs } },
+    // A request that ignores its endpoint ends at this proxy instead of at AWS.
+    { env: { HTTPS_PROXY: service, ...env }, homeDirectory: home, clock: { ...nodeClock, nowMs } },
   );
 const usedId = () => /Credential=([^/]+)/.exec(mock.requests.at(-1)?.headers.authorization ?? '')?.[1];
 
+const ROLE = ['role_arn = arn:role', 'source_profile = base'];
+const SSO = ['sso_session = office', 'sso_account_id = 1', 'sso_role_name = backup'];
+const SSO_SESSION = ['[sso-session office]', 'sso_region = eu-north-1', 'sso_start_url = https://start.test'];
+
 const ROLES = {
+  'assumed role': () => {
+    write('config', '[default]', ...ROLE, '[profile base]', 'aws_access_key_id=base', 'aws_secret_access_key=hunter2');
+    return { AWS_ENDPOINT_URL_STS: service };
+  },
+  'SSO session': () => {
+    write('config', '[default]', ...SSO, ...SSO_SESSION);
+    fs.mkdirSync(join(home, '.aws/sso/cache'), { recursive: true });
+    const token = { accessToken: 'login', expiresAt: new Date(nowMs() + 600 * MINUTE_MS) };
+    write(`sso/cache/${createHash('sha1').update('office').digest('hex')}.json`, JSON.stringify(token));
+    return { AWS_ENDPOINT_URL_SSO: service };
+  },
   'web identity': () => ({
     AWS_WEB_IDENTITY_TOKEN_FILE: join(home, 'jwt'),
     AWS_ROLE_ARN: 'arn:role',
@@ -143,17 +176,63 @@ it('takes the region, the endpoint and a web identity from a named profile', asy
     ...['[services local]', 's3 =', `  endpoint_url = ${mock.endpoint}`, 'sts =', `  endpoint_url = ${service}`],
   );
   mock.region = 'eu-west-3';
-  // If the profile's endpoints were ignored, the requests would end at this proxy instead of at AWS.
-  await open({ AWS_PROFILE: 'other', HTTPS_PROXY: service }, { endpoint: undefined }).remove('a');
+  await open({ AWS_PROFILE: 'other' }, { endpoint: undefined }).remove('a');
   expect([mock.requests.length, usedId()]).toEqual([1, 'id-1']);
 });
 
-it.each(['sso_session', 'credential_process', 'role_arn'])('names the unsupported key %s', async (key) => {
-  write('config', '[default]', `${key} = hunter2`);
-  expect(await failureOf(open(ROLES.container()).remove('a'))).toMatch(
-    new RegExp(`^rejected: the AWS profile 'default' uses ${key}, which kts does not support(?!.*hunter2)`),
-  );
-  expect(issued).toBe(0);
+it('runs a credential_process', async () => {
+  write('keys.json', JSON.stringify({ Version: 1, ...issue() }));
+  const command = `${process.platform === 'win32' ? 'type' : 'cat'} "${join(home, '.aws', 'keys.json')}"`;
+  write('config', '[default]', `credential_process = ${command}`);
+  await open({}).remove('a');
+  expect(usedId()).toBe('id-1');
+});
+
+it.each<[string[], RegExp]>([
+  [['credential_process = echo hunter2 >&2 && exit 1'], /its credential_process has failed/],
+  [['credential_process = echo hunter2'], /invalid JSON/],
+  [[...SSO, ...SSO_SESSION], /aws sso login/],
+  [ROLE, /\[base\]/],
+  [[...ROLE, 'mfa_serial = device'], /needs an MFA code/],
+  [['role_arn = arn:role', 'aws_access_key_id=a', 'aws_secret_access_key=hunter2'], /one of source_profile/],
+])("explains the profile %j, and does not use the machine's role", async (lines, message) => {
+  write('config', '[default]', ...lines);
+  const found = await failureOf(open(ROLES.container()).remove('a'));
+  expect(found).toMatch(/^rejected: (?!.*hunter2).*profile 'default'/);
+  expect([found, issued]).toEqual([expect.stringMatching(message), 0]);
+});
+
+it('does not assume a role through a metadata service that is disabled', async () => {
+  write('config', '[default]', 'role_arn = arn:role', 'credential_source = Ec2InstanceMetadata');
+  const store = open({});
+  vi.stubEnv('AWS_EC2_METADATA_SERVICE_ENDPOINT', service);
+  expect(await failureOf(store.remove('a'))).toMatch(/unset AWS_EC2_METADATA_DISABLED$/);
+});
+
+it("retries while STS cannot fetch the identity provider's keys", async () => {
+  failure = { status: 400, body: '<E><Error><Code>InvalidIdentityToken</Code></Error></E>', isBrief: true };
+  await open(ROLES['web identity']()).remove('a');
+  expect(usedId()).toBe('id-1');
+});
+
+it.each([
+  ['true', 'false', 's3-fips.us-east-2.amazonaws.com', 'sts-fips.us-east-2.amazonaws.com'],
+  ['false', 'true', 's3.dualstack.us-east-2.amazonaws.com', 'sts.us-east-2.api.aws'],
+])('selects the endpoints with FIPS %s and dual-stack %s', async (fips, dualStack, s3, sts) => {
+  const send = vi.spyOn(HttpPool.prototype, 'send').mockRejectedValue(new Error('not sent'));
+  onTestFinished(() => send.mockRestore());
+  write('config', '[default]', 'region = us-east-2', `use_dualstack_endpoint = ${dualStack}`);
+  for (const env of [mock.env, { ...ROLES['web identity'](), AWS_ENDPOINT_URL_STS: '' }]) {
+    await failureOf(open({ ...env, AWS_USE_FIPS_ENDPOINT: fips }, { endpoint: undefined }).remove('a'));
+  }
+  expect([...new Set(send.mock.calls.map(([{ url }]) => url.host))]).toEqual([`bucket.${s3}`, sts]);
+});
+
+it.each(['assumed role', 'SSO session', 'web identity'] as const)('uses the proxy for the %s', async (name) => {
+  const host = 'aws.test:8443';
+  const env = { ...ROLES[name](), AWS_ENDPOINT_URL_STS: `https://${host}`, AWS_ENDPOINT_URL_SSO: `https://${host}` };
+  await failureOf(open(env).remove('a'));
+  expect(tunnels).toContain(host);
 });
 
 it.each<[Record<string, string>, RegExp]>([
@@ -163,7 +242,7 @@ it.each<[Record<string, string>, RegExp]>([
   [{ AWS_ACCESS_KEY_ID: 'a', AWS_SECRET_ACCESS_KEY: 'b', AWS_SESSION_TOKEN: 'hunter2\nx' }, /invalid character/],
   [{ AWS_PROFILE: 'typo' }, /profile 'typo' is in neither/],
   [{ AWS_WEB_IDENTITY_TOKEN_FILE: 'absent' }, /AWS_ROLE_ARN is not/],
-  [{ AWS_CONTAINER_CREDENTIALS_FULL_URI: 'ftp://127.0.0.1/' }, /must use https/],
+  [{ AWS_CONTAINER_CREDENTIALS_FULL_URI: 'no URL' }, /must use https/],
   [{ AWS_REGION: 'eu west' }, /invalid AWS region/],
   [{ AWS_CA_BUNDLE: 'absent.pem' }, /cannot read the CA bundle absent.pem: ENOENT/],
 ])('explains the settings %j', async (env, message) => {
@@ -175,7 +254,7 @@ it.each<[Record<string, string>, RegExp]>([
 it('quotes neither a token nor a malformed response', async () => {
   failure = { status: 400, body: '<E><Error><Code>InvalidIdentityToken</Code><Message>bad jwt</Message></Error></E>' };
   expect(await failureOf(open(ROLES['web identity']()).remove('a'))).toMatch(
-    /^rejected: .*InvalidIdentityToken bad …$/,
+    /^unavailable: .*InvalidIdentityToken bad …$/,
   );
   failure = { status: 200, body: '{"SecretAccessKey": hunter2' };
   expect(await failureOf(open(ROLES.container()).remove('a'))).toMatch(/: the response is not a JSON object$/);
