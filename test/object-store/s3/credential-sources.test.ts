@@ -10,9 +10,10 @@ import { text } from 'node:stream/consumers';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { HttpPool } from '../../../src/runtime/net/http-pool.ts';
 import { nodeClock } from '../../../src/runtime/node/node-time.ts';
+import { certificate, certificatePath } from '../../support/certificates/certificates.ts';
 import { S3Mock } from '../../support/s3-mock.ts';
 import { failureOf } from '../store-contract.ts';
-import { openStore } from './harness.ts';
+import { openStore, startMock } from './harness.ts';
 
 const MINUTE_MS = 60_000;
 let mock: S3Mock;
@@ -233,6 +234,14 @@ it.each(['assumed role', 'SSO session', 'web identity'] as const)('uses the prox
   const env = { ...ROLES[name](), AWS_ENDPOINT_URL_STS: `https://${host}`, AWS_ENDPOINT_URL_SSO: `https://${host}` };
   await failureOf(open(env).remove('a'));
   expect(tunnels).toContain(host);
+});
+
+it('trusts the CA in AWS_CA_BUNDLE for STS, and no unknown one', async () => {
+  const sts = await startMock({ tls: certificate('node') });
+  const env = { ...ROLES['assumed role'](), AWS_ENDPOINT_URL_STS: sts.endpoint };
+  expect(await failureOf(open(env).remove('a'))).toMatch(/certificate/);
+  const trusting = open({ ...env, AWS_CA_BUNDLE: certificatePath('authority.pem') });
+  expect(await failureOf(trusting.remove('a'))).toMatch(/HTTP status 403$/);
 });
 
 it.each<[Record<string, string>, RegExp]>([
