@@ -104,6 +104,8 @@ export class Partition implements Wakeable {
   #proposal: IsrProposal | null = null;
   /** The log end offset when this broker became leader in this epoch, or null while it is a follower. */
   #epochStartOffset: number | null = null;
+  /** This broker is elected, but does not lead until its log has been compared with remote storage. */
+  #awaitsTier = false;
   /** The number of in-flight flushes that appended records are waiting for. */
   #flushes = 0;
   /** The last flush failed. */
@@ -165,7 +167,7 @@ export class Partition implements Wakeable {
   }
 
   get isLeader(): boolean {
-    return this.#closedWith === null && this.#state.leader === this.#context.nodeId;
+    return this.#closedWith === null && this.#state.leader === this.#context.nodeId && !this.#awaitsTier;
   }
 
   get isClosed(): boolean {
@@ -232,7 +234,8 @@ export class Partition implements Wakeable {
     const led = before.leader === this.#context.nodeId;
     // The metadata may skip epochs, in which another broker may have led and followers may have truncated their logs.
     const ledContinuously = led && state.leaderEpoch <= before.leaderEpoch + 1;
-    if (state.leader === this.#context.nodeId) this.#lead(isNewEpoch, ledContinuously);
+    if (isNewEpoch) this.#awaitsTier = startsLeading && this.#recoverFromTier();
+    if (state.leader === this.#context.nodeId && !this.#awaitsTier) this.#lead(isNewEpoch, ledContinuously);
     else this.#followFrom(led);
     if (before.leader !== state.leader || isNewEpoch) this.#wakeAllFetches();
   }
@@ -247,6 +250,7 @@ export class Partition implements Wakeable {
   /** Like checkLeader, for requests that any replica may serve (KIP-392). */
   checkReplica(requestEpoch: number): number {
     if (this.#closedWith !== null) return this.#closedWith;
+    if (this.#awaitsTier) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     if (requestEpoch >= 0 && requestEpoch < this.#state.leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH;
     return requestEpoch > this.#state.leaderEpoch ? ErrorCode.UNKNOWN_LEADER_EPOCH : ErrorCode.NONE;
   }
@@ -391,6 +395,14 @@ export class Partition implements Wakeable {
     this.#clearAwaitedFollowers();
     this.#settleAll(errorCode);
     this.#wakeAllFetches();
+  }
+
+  #recoverFromTier(): boolean {
+    const lead = (): void => {
+      this.#awaitsTier = false;
+      this.#lead(true, false);
+    };
+    return this.tier?.recoverLeader(this, this.#state.leaderRecoveryState === RECOVERING, lead) === true;
   }
 
   #lead(isNewEpoch: boolean, ledBefore: boolean): void {
