@@ -1,7 +1,7 @@
 /** Deletes remote segments. The deletion is recorded first, so that any broker can complete it after a failure. */
 import { SegmentState } from '../../protocol/records/remote-log-events.ts';
 import type { RemoteSegment } from '../../storage/remote/remote-segments.ts';
-import { objectKey, removeObjects } from '../../storage/remote/segment-objects.ts';
+import { INDEXES_OBJECT, LOG_OBJECT, objectKey, removeObjects } from '../../storage/remote/segment-objects.ts';
 import type { TieredContext } from './context.ts';
 
 /** These share their two writes to the metadata topic. */
@@ -40,7 +40,7 @@ export async function deleteSegments(
     const unfinished = new Set(step.filter(({ state }) => state === SegmentState.COPY_STARTED));
     const remove = async (segment: RemoteSegment): Promise<void> => {
       metrics.remoteDeleteRequests++;
-      if (!complete.has(segment)) await store.abortUploads(objectKey(segment, ''));
+      if (!complete.has(segment)) await store.abortUploads(objectKey(segment, ''), [LOG_OBJECT, INDEXES_OBJECT]);
       await removeObjects(store, segment);
       if (abandoned.get(segment) === null) abandoned.set(segment, clock.monotonicMs());
     };

@@ -7,7 +7,7 @@
 import type { Uuid } from '../../base/uuid.ts';
 import { SegmentState } from '../../protocol/records/remote-log-events.ts';
 import type { RemoteSegment } from '../../storage/remote/remote-segments.ts';
-import { objectKey, removeObjects } from '../../storage/remote/segment-objects.ts';
+import { INDEXES_OBJECT, LOG_OBJECT, objectKey, removeObjects } from '../../storage/remote/segment-objects.ts';
 import type { TieredContext } from './context.ts';
 
 /** The number of task intervals after which a request can no longer take effect. */
@@ -71,7 +71,7 @@ export class UploadRemains {
 async function removeRemains(context: TieredContext, segment: RemoteSegment): Promise<void> {
   const { metadata, store } = context;
   await context.checkStore();
-  await store.abortUploads(objectKey(segment, ''));
+  await store.abortUploads(objectKey(segment, ''), [LOG_OBJECT, INDEXES_OBJECT]);
   await metadata.sync(segment.owner);
   const isDeleted = segment.state === SegmentState.DELETE_STARTED || segment.state === SegmentState.DELETE_FINISHED;
   if (isDeleted) await removeObjects(store, segment);
