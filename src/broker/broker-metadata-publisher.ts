@@ -94,6 +94,8 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
   readonly #prepared = new Set<Uuid>();
   /** The tiered topics with replicas that are assigned to this broker but not hosted. */
   readonly #declinedTopics = new Set<Uuid>();
+  /** The current update comes from a snapshot, which proves no deletion. Its logs become stray, as at start-up. */
+  #keepsRemovedLogs = false;
   #retryAtMs = 0;
   #isStopped = false;
 
@@ -111,6 +113,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
 
   /** Deletes and creates logs ahead of the update, because a topic with thousands of partitions takes seconds. */
   prepare(delta: MetadataDelta, image: MetadataImage): Promise<void> | undefined {
+    this.#keepsRemovedLogs = delta.isInferred;
     const waits = [this.deferred.hostChangedInSlices(delta, image), this.#untilStartsAreForgotten(delta)];
     const pending = waits.filter((wait) => wait instanceof Promise);
     if (pending.length === 0) return this.#prepareLogs(delta, image);
@@ -177,6 +180,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
   }
 
   onMetadataUpdate(delta: MetadataDelta, image: MetadataImage): void {
+    this.#keepsRemovedLogs = delta.isInferred;
     this.deferred.hostChanged(delta, image);
     this.#image = image;
     this.#deleteTopics(delta);
@@ -263,7 +267,8 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
     this.#options.followers.unfollow(partition);
     this.#options.moves.abandon(partition);
     partition.close(errorCode);
-    this.#options.logs.deleteLog(partition.log);
+    if (this.#keepsRemovedLogs) this.#options.logs.renameToStray(partition.log);
+    else this.#options.logs.deleteLog(partition.log);
   }
 
   #applyConfigs(delta: MetadataDelta, image: MetadataImage): void {

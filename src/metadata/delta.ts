@@ -51,6 +51,8 @@ export class MetadataDelta {
   readonly base: MetadataImage;
   /** The offset of the record that is being replayed, which broker registrations store. */
   recordOffset = -1;
+  /** Computed from two images. What it removes may have been lost by the controllers instead of deleted by a user. */
+  isInferred = false;
   readonly features = new Map<string, number>();
   readonly brokers = new Map<number, BrokerRegistration | null>();
   readonly controllers = new Map<number, ControllerRegistration | null>();

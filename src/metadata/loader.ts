@@ -179,6 +179,7 @@ function deltaFromEmpty(image: MetadataImage): MetadataDelta {
 /** Computes the delta between two images, for an image that was not built by replay. */
 export function deltaBetween(before: MetadataImage, after: MetadataImage): MetadataDelta {
   const delta = new MetadataDelta(before);
+  delta.isInferred = true;
   for (const topic of before.topics.values()) {
     if (after.topics.byId(topic.id) === undefined) delta.removeTopic(topic.id);
   }

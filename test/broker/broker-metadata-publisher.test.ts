@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { LOST_DIR, UNASSIGNED_DIR } from '../../src/base/uuid.ts';
 import type { IsrProposal } from '../../src/broker/partition/isr-proposal.ts';
 import { RECOVERED, RECOVERING } from '../../src/metadata/image.ts';
+import { deltaBetween } from '../../src/metadata/loader.ts';
 import { metadataRecord } from '../../src/metadata/records.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { FaultyFiles } from '../storage/faulty-files.ts';
@@ -45,6 +46,16 @@ beforeEach(async () => {
 afterEach(() => broker.remove());
 
 describe('topics', () => {
+  it.each([1, 20])('keep their %i logs as strays if they are only absent from a snapshot', async (partitions) => {
+    const { image, metadataPublisher } = broker.withTopics({});
+    broker.apply(...topicRecords('t', { partitions }));
+    const delta = deltaBetween(broker.image, image);
+    await metadataPublisher.prepare(delta, image);
+    metadataPublisher.onMetadataUpdate(delta, image);
+    expect(names().map((name) => name.split('-').at(-1))).toEqual(Array(partitions).fill('stray'));
+    expect(broker.replicas.partitionCount).toBe(0);
+  });
+
   it('get their logs before the metadata is published', () => {
     let hostedWhenPublished = -1;
     const { replicas, services } = broker;

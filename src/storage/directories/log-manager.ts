@@ -222,6 +222,11 @@ export class LogManager {
     this.#table.deleteLog(log);
   }
 
+  /** Renames the log's directory, and keeps it for an operator. */
+  renameToStray(log: UnifiedLog): void {
+    this.#table.renameToStray(log);
+  }
+
   /** Marks the logs that the cluster has not assigned as stray, and returns their number. Needs the metadata. */
   renameStrays(assignedDirectory: AssignedDirectory): number {
     return this.#table.renameStrays(assignedDirectory);
