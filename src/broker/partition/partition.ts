@@ -234,7 +234,7 @@ export class Partition implements Wakeable {
     const led = before.leader === this.#context.nodeId;
     // The metadata may skip epochs, in which another broker may have led and followers may have truncated their logs.
     const ledContinuously = led && state.leaderEpoch <= before.leaderEpoch + 1;
-    if (isNewEpoch) this.#awaitsTier = startsLeading && this.#recoverFromTier();
+    if (isNewEpoch) this.#awaitsTier = startsLeading && this.#recoverFromTier(before);
     if (state.leader === this.#context.nodeId && !this.#awaitsTier) this.#lead(isNewEpoch, ledContinuously);
     else this.#followFrom(led);
     if (before.leader !== state.leader || isNewEpoch) this.#wakeAllFetches();
@@ -397,12 +397,15 @@ export class Partition implements Wakeable {
     this.#wakeAllFetches();
   }
 
-  #recoverFromTier(): boolean {
+  #recoverFromTier({ leader, isr }: PartitionState): boolean {
+    const isUnclean = this.#state.leaderRecoveryState === RECOVERING;
+    // A replica that was in sync with a live leader has all records, so a failover never waits for the store.
+    if (!isUnclean && !this.#awaitsTier && leader >= 0 && isr.includes(this.#context.nodeId)) return false;
     const lead = (): void => {
       this.#awaitsTier = false;
       this.#lead(true, false);
     };
-    return this.tier?.recoverLeader(this, this.#state.leaderRecoveryState === RECOVERING, lead) === true;
+    return this.tier?.recoverLeader(this, isUnclean, lead) === true;
   }
 
   #lead(isNewEpoch: boolean, ledBefore: boolean): void {
@@ -416,8 +419,7 @@ export class Partition implements Wakeable {
       this.#replicas.beginEpoch(!ledBefore, end, this.#context.clock.monotonicMs());
     }
     this.#awaitFollowers();
-    // A partition is RECOVERING after an unclean election. This leader serves its log as it is, so it reports recovery
-    // to the controller immediately.
+    // A partition is RECOVERING after an unclean election. The log is final by now, so report the recovery.
     if (this.#state.leaderRecoveryState === RECOVERING && this.#proposal === null) this.#propose(this.#replicas.isr);
     // Records that a crash left unflushed are flushed like newly appended ones.
     const durable = begins ? log.flushIfDue() : null;

@@ -27,8 +27,8 @@ export interface RemoteTier {
   /** Restarts a follower after the records that its leader has only in remote storage. Resolves to false on failure. */
   restore(partition: Partition, follower: RestoredFollower): Promise<boolean>;
   /**
-   * Called when this broker is elected. Returns true if the log may lack records that are in remote storage. The partition
-   * must then serve nothing until `lead` is called, which happens only in the same leader epoch.
+   * Called when this broker is elected, except in a clean failover. Returns true if the log may lack records that are in
+   * remote storage. The partition must then serve nothing until `lead` is called, in the same leader epoch.
    */
   recoverLeader(partition: Partition, isUnclean: boolean, lead: () => void): boolean;
 }

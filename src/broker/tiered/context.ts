@@ -5,6 +5,7 @@ import type { ObjectStore } from '../../object-store/object-store.ts';
 import type { RemoteFiles } from '../../storage/remote/remote-files.ts';
 import type { BrokerRequests } from '../broker-requests.ts';
 import type { BrokerServices } from '../services.ts';
+import type { KeptSegments } from './kept-segments.ts';
 import type { Problems } from './problems.ts';
 import type { RemoteMetadata } from './remote-metadata.ts';
 import type { TieredSettings } from './settings.ts';
@@ -26,6 +27,7 @@ export interface TieredContext {
   readonly metadata: RemoteMetadata;
   readonly requests: Pick<BrokerRequests, 'send'>;
   readonly problems: Problems;
+  readonly kept: KeptSegments;
   readonly remains: UploadRemains;
   /** The tiered topics whose deletion this node has read in the cluster metadata since it started. */
   readonly removedTopics: ReadonlySet<Uuid>;

@@ -7,7 +7,7 @@
  */
 import { causeText } from '../../base/logger.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
-import { isMissingOrCorrupt } from '../../object-store/object-store.ts';
+import { isMissingObject, isMissingOrCorrupt } from '../../object-store/object-store.ts';
 import { COORDINATOR_ORIGIN } from '../../protocol/batch/append-origin.ts';
 import { encodeEndTxnMarker } from '../../protocol/batch/control-batch.ts';
 import { SegmentState } from '../../protocol/records/remote-log-events.ts';
@@ -22,15 +22,8 @@ import {
   encodeProducerSnapshot,
 } from '../../storage/producers/producer-snapshot.ts';
 import { compareEnds, epochAt, type RemoteSegment } from '../../storage/remote/remote-segments.ts';
-import {
-  LOG_OBJECT,
-  MANIFEST_OBJECT,
-  objectKey,
-  parseObjectKey,
-  partitionPrefix,
-  type SegmentName,
-} from '../../storage/remote/segment-objects.ts';
-import { readStoredSegment } from '../../storage/remote/stored-segments.ts';
+import { LOG_OBJECT, objectKey, partitionPrefix, type SegmentName } from '../../storage/remote/segment-objects.ts';
+import { listStoredSegments, readStoredSegment } from '../../storage/remote/stored-segments.ts';
 import { stateAfter } from './follower-restore.ts';
 import type { TieredLog } from './tiered-log.ts';
 
@@ -80,6 +73,10 @@ export class LeaderRecovery {
     return this.#tiered.isActive && this.#tiered.partition.leaderEpoch === this.#leaderEpoch;
   }
 
+  get #mayHaveNewDisk(): boolean {
+    return this.#isUnclean && this.#tiered.log.logEndOffset === 0;
+  }
+
   /** Calls `lead` at the end, unless the leadership has ended first. */
   async run(lead: () => void): Promise<void> {
     const { context, partition } = this.#tiered;
@@ -98,8 +95,7 @@ export class LeaderRecovery {
     try {
       await this.#bounded(context.metadata.sync(owner));
     } catch (error) {
-      const mayHaveNewDisk = this.#isUnclean && tiered.log.logEndOffset === 0;
-      if (mayHaveNewDisk || !this.#deadline.passed || this.#hasChangedLog || this.#newerSegment()) throw error;
+      if (this.#mayHaveNewDisk || !this.#deadline.passed || this.#hasChangedLog || this.#newerSegment()) throw error;
       return this.#warnUnchecked(error);
     }
     if (isBlank(tiered.log) || (await this.#isOldCopy())) await this.#registerStoredSegments();
@@ -136,7 +132,7 @@ export class LeaderRecovery {
     });
   }
 
-  /** The remote log metadata may have been on the lost disk too. A manifest proves that its upload was complete. */
+  /** The remote log metadata may have been on the lost disk too. */
   async #registerStoredSegments(): Promise<void> {
     const tiered = this.#tiered;
     const { context, owner } = tiered;
@@ -144,10 +140,8 @@ export class LeaderRecovery {
     const isUnrecorded = ({ id }: SegmentName): boolean =>
       (tiered.segments.get(id)?.state ?? SegmentState.COPY_STARTED) === SegmentState.COPY_STARTED;
     try {
-      await this.#bounded(context.checkStore());
-      for await (const { key } of context.store.list(partitionPrefix(owner))) {
-        if (key.endsWith(MANIFEST_OBJECT)) names.push({ owner, ...parseObjectKey(owner, key) });
-      }
+      await this.#bounded(context.checkStore(), this.#mayHaveNewDisk || this.#newerSegment() ? WAIT_MS : PROBE_MS);
+      for await (const name of listStoredSegments(context.store, owner)) names.push(name);
     } catch (error) {
       if (names.length > 0 || this.#newerSegment()) throw error;
       return this.#warnUnchecked(error);
@@ -155,7 +149,11 @@ export class LeaderRecovery {
     const read = (name: SegmentName): Promise<RemoteSegment[]> =>
       readStoredSegment(context.store, objectKey(name, ''), name).then(
         ({ segment }) => [segment],
-        (error) => (isMissingOrCorrupt(error) ? [] : Promise.reject(error)),
+        (error) => {
+          if (!isMissingOrCorrupt(error)) throw error;
+          if (!isMissingObject(error)) this.#warnUnchecked(error);
+          return [];
+        },
       );
     const unrecorded = names.filter(isUnrecorded);
     // A request that had timed out may have left objects of a deleted segment.
@@ -176,7 +174,7 @@ export class LeaderRecovery {
     return epochAt(segment, segment.endOffset) < this.#leaderEpoch;
   }
 
-  /** Returns the newest segment of the earlier leaders, if its last record is newer than the log's. */
+  /** Returns the newest segment of the earlier leaders, if the log must continue after it. */
   #newerSegment(): RemoteSegment | undefined {
     const { log, segments } = this.#tiered;
     const newest = segments.finished
@@ -187,7 +185,10 @@ export class LeaderRecovery {
     const own = log.leaderEpochCache.epochFor(log.logEndOffset - 1);
     const epoch = epochAt(newest, newest.endOffset);
     const isNewer = own < 0 || own === epoch ? newest.endOffset >= log.logEndOffset : epoch > own;
-    return isNewer ? newest : undefined;
+    // An earlier attempt may have been interrupted between replacing the log and aborting its transactions.
+    const endsWithSegment = own === epoch && newest.endOffset + 1 === log.logEndOffset;
+    const lacksMarkers = endsWithSegment && log.sizeInBytes === 0 && log.lastStableOffset < log.logEndOffset;
+    return isNewer || lacksMarkers ? newest : undefined;
   }
 
   async #continueAfter(segment: RemoteSegment): Promise<void> {
@@ -204,7 +205,7 @@ export class LeaderRecovery {
     // A log start offset that is too low is corrected from the metadata.
     log.restartAfterRemote({ ...state, logStartOffset });
     context.logger.warn(
-      `The log of ${partition.name} ended at offset ${logEndOffset} and lacked records that are in remote storage. It continues after them, at offset ${state.localStartOffset}; records that had not been uploaded are lost`,
+      `The log of ${partition.name} ended at offset ${logEndOffset} and lacked records that are in remote storage. It continues after them, at offset ${state.localStartOffset}. Records that had not been uploaded are lost. Repeat the last kts delete-records, if any, because the log start offset may be lost too`,
     );
     this.#abortOpenTransactions(Buffer.from(state.snapshot));
   }

@@ -19,7 +19,6 @@ import { deleteSegments } from './segment-deletion.ts';
 
 /** How many runs without progress each broker leaves to the one before it. */
 const RUNS_PER_BROKER = 3;
-const DELETE_ON_DISABLE = 'remote.log.delete.on.disable';
 const CATCH_UP_CHECK_MS = 20;
 
 export type AllocateProducerIds = () => Promise<{ readonly first: number }>;
@@ -29,7 +28,9 @@ export class OrphanCleanup {
   readonly #allocateProducerIds: AllocateProducerIds;
   /** The number of runs for which a deleted partition has had this many segments. */
   readonly #waits = new WeakMap<RemoteSegments, { readonly size: number; readonly runs: number }>();
-  /** The topics whose segments have been reported as kept. */
+  /** The offsets before which the segments of partitions that are no longer tiered have been protected. */
+  readonly #keptEnds = new WeakMap<RemoteSegments, number>();
+  /** The unknown topics whose segments have been reported as kept. */
   readonly #reported = new Set<Uuid>();
   #isRunning = false;
 
@@ -64,7 +65,7 @@ export class OrphanCleanup {
   }
 
   async #run(): Promise<void> {
-    const { metadata, problems } = this.#context;
+    const { metadata, problems, kept } = this.#context;
     await this.recordDeletions();
     const orphans = [...metadata.all()]
       .filter((segments) => this.#isDue(segments))
@@ -79,35 +80,40 @@ export class OrphanCleanup {
       };
       const name = `${owner.topic}-${owner.partition}`;
       await problems.attempt('delete', name, async () => {
-        if (this.#wasGivenUp(owner)) return deleteSegments(this.#context, segments, isWanted);
+        if (this.#isDeletionRequested(owner)) {
+          await kept.release(owner);
+          return deleteSegments(this.#context, segments, isWanted);
+        }
         const started = segments.filter(({ state }) => state === SegmentState.DELETE_STARTED);
         await deleteSegments(this.#context, started, isWanted);
-        if (!this.#reported.has(owner.topicId) && (await isWanted())) await this.#reportKept(owner);
+        if (!this.#isDeleted(owner)) await this.#protect(metadata.segmentsOf(owner), isWanted);
+        else if (!this.#reported.has(owner.topicId) && (await isWanted())) await this.#reportKept(owner);
       });
     }
   }
 
-  #wasGivenUp(owner: TopicIdPartition): boolean {
-    const { services, metadata, removedTopics } = this.#context;
-    if (this.#isDeleted(owner)) return removedTopics.has(owner.topicId) || metadata.deletedTopics.has(owner.topicId);
-    const sawDisabling = this.#waits.get(metadata.segmentsOf(owner))?.runs === Number.POSITIVE_INFINITY;
-    return (
-      sawDisabling ||
-      topicConfigs(services.image(), owner.topic).get(DELETE_ON_DISABLE)?.trim().toLowerCase() === 'true'
-    );
+  #isDeletionRequested(owner: TopicIdPartition): boolean {
+    const { kept, metadata, removedTopics } = this.#context;
+    if (!this.#isDeleted(owner)) return kept.isDisabledByUser(owner);
+    return removedTopics.has(owner.topicId) || metadata.deletedTopics.has(owner.topicId);
   }
 
-  /** Says nothing once an operator has removed the objects. */
+  async #protect(segments: RemoteSegments, isOrphan: () => Promise<boolean>): Promise<void> {
+    const end = (segments.finished.at(-1)?.endOffset ?? -1) + 1;
+    if (end <= (this.#keptEnds.get(segments) ?? 0)) return;
+    if (!(await isOrphan()) || this.#isDeletionRequested(segments.owner)) return;
+    await this.#context.kept.keep(segments.owner, end);
+    this.#keptEnds.set(segments, end);
+  }
+
+  /** Logs nothing once an operator has removed the objects. */
   async #reportKept(owner: TopicIdPartition): Promise<void> {
     const { store, logger } = this.#context;
     const folder = `${owner.topic}-${owner.topicId}/`;
     for await (const _ of store.list(folder)) {
-      if (this.#wasGivenUp(owner)) return;
-      const state = this.#isDeleted(owner)
-        ? 'is not in the cluster metadata, but no broker has recorded its deletion'
-        : `is not tiered, but ${DELETE_ON_DISABLE} is not set`;
+      if (this.#isDeletionRequested(owner)) return;
       logger.warn(
-        `Keeping ${folder} in ${store.location}: the topic ${state}. Copy its records with kts tiered restore, or remove the folder`,
+        `Keeping ${folder} in ${store.location}: the topic is not in the cluster metadata, but no broker has recorded its deletion. Copy its records with kts tiered restore, or remove the folder`,
       );
       break;
     }

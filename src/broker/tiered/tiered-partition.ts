@@ -3,6 +3,7 @@ import { causeText } from '../../base/logger.ts';
 import { isMissingObject, isMissingOrCorrupt } from '../../object-store/object-store.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { SegmentState } from '../../protocol/records/remote-log-events.ts';
 import { TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
 import type { FetchSlice } from '../../storage/log/fetch-slice.ts';
 import { GroupCommit } from '../../storage/log/group-commit.ts';
@@ -35,6 +36,8 @@ export class TieredPartition extends TieredLog {
   readonly #refreshes = new GroupCommit(() => this.#refreshNow());
   /** The outcome of the last refresh that a read has asked for. */
   #readRefresh: Promise<void> | { readonly atMs: number; readonly error: unknown } | null = null;
+  /** The last result of `KeptSegments.endOf`. */
+  #keptEnd = 0;
   readonly #running = new Set<Task>();
   readonly #awaited = new WeakSet<Promise<void>>();
 
@@ -146,7 +149,13 @@ export class TieredPartition extends TieredLog {
     const start = planLogStart(this.log, this.segments, context.services.runtime.clock.nowMs());
     advanceLogStart(this, start, 'the retention of remote segments');
     void this.#run('retention', async () => checkCanExpire(this));
-    this.deleting = planDeletions(this.log, this.segments).filter(({ id }) => id !== this.#copier.uploadId);
+    const planned = planDeletions(this.log, this.segments).filter(({ id }) => id !== this.#copier.uploadId);
+    const isFinished = ({ state }: RemoteSegment): boolean => state === SegmentState.COPY_FINISHED;
+    const unprotected = () => planned.filter((one) => !isFinished(one) || one.endOffset >= this.#keptEnd);
+    // The metrics show the pending deletions while the store is down, too.
+    this.deleting = unprotected();
+    if (planned.some(isFinished)) this.#keptEnd = await context.kept.endOf(this);
+    this.deleting = unprotected();
     await deleteSegments(context, this.deleting, () => this.isLeading);
     this.deleting = [];
   }

@@ -3,6 +3,7 @@
 import { getOrCreate } from '../../base/maps.ts';
 import { REMOTE_READ_CACHE } from '../../config/keys/kts-keys.ts';
 import type { MetadataDelta } from '../../metadata/delta.ts';
+import type { MetadataImage } from '../../metadata/image.ts';
 import type { ObjectStore } from '../../object-store/object-store.ts';
 import { REMOTE_LOG_METADATA_TOPIC } from '../../protocol/records/remote-log-events.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
@@ -18,11 +19,13 @@ import { BrokerRequests, type BrokerRequestsOptions } from '../broker-requests.t
 import type { Partition } from '../partition/partition.ts';
 import type { RemoteTier, RestoredFollower } from '../partition/remote-tier.ts';
 import type { TieredContext, TieredServices } from './context.ts';
+import { KeptSegments } from './kept-segments.ts';
 import { LeaderRecovery } from './leader-recovery.ts';
 import { MetadataTopic, REPLICATION_FACTOR } from './metadata-topic.ts';
 import { type AllocateProducerIds, OrphanCleanup } from './orphan-cleanup.ts';
 import { Problems } from './problems.ts';
 import { RemoteMetadata } from './remote-metadata.ts';
+import { warnOfRollback } from './rollback-check.ts';
 import type { TieredSettings } from './settings.ts';
 import { Throttle } from './throttle.ts';
 import { TieredPartition } from './tiered-partition.ts';
@@ -71,6 +74,7 @@ export class TieredStorage implements RemoteTier {
       timeoutMs: () => services.config['request.timeout.ms'],
     });
     const isStopped = (): boolean => this.#isStopped;
+    const checkStore = (): Promise<void> => this.#checks.run();
     const remains = new UploadRemains(services);
     this.#options = options;
     this.#requests = requests;
@@ -84,7 +88,8 @@ export class TieredStorage implements RemoteTier {
       isStopped,
       remains,
       removedTopics: options.removedTopics,
-      checkStore: () => this.#checks.run(),
+      checkStore,
+      kept: new KeptSegments({ services, store, logger, checkStore }),
       checkpoint: (directory) => this.#checkpoint(directory),
       files: new RemoteFiles(store, runtime, services.config[REMOTE_READ_CACHE]),
       metadata: new RemoteMetadata(services, this.#metadataTopic, remains),
@@ -145,16 +150,21 @@ export class TieredStorage implements RemoteTier {
   }
 
   recoverLeader(partition: Partition, isUnclean: boolean, lead: () => void): boolean {
-    // The controller takes the only replica for complete, even if the partition's directory is gone.
+    // The controller assumes that the only replica is complete, even if the partition's directory is gone.
     const mayBeReplaced = partition.leaderEpoch > 0 && partition.isr.length === 1 && partition.log.logEndOffset === 0;
-    if (!isUnclean && !mayBeReplaced) return false;
+    if (!isUnclean && !mayBeReplaced) {
+      const isNew = partition.leaderEpoch === 0 && partition.log.logEndOffset === 0;
+      if (!isNew) warnOfRollback(this.#tiered(partition)).catch(this.#options.onBug);
+      return false;
+    }
     new LeaderRecovery(this.#tiered(partition), isUnclean).run(lead).catch(this.#options.onBug);
     return true;
   }
 
   /** Records deletions without waiting for the timer, because a restart may forget them. */
-  onMetadataUpdate({ deletedTopics }: MetadataDelta): void {
-    const isTiered = deletedTopics.keys().some((id) => this.context.removedTopics.has(id));
+  onMetadataUpdate(delta: MetadataDelta, image: MetadataImage): void {
+    this.context.kept.onMetadataUpdate(delta, image);
+    const isTiered = delta.deletedTopics.keys().some((id) => this.context.removedTopics.has(id));
     if (isTiered && !this.#isStopped) this.#orphans.recordDeletions().catch(this.#options.onBug);
   }
 

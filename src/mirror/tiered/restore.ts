@@ -101,6 +101,7 @@ class TieredRestore {
     run.warn(
       'tiered storage has no group offsets, topic configs, ACLs, schemas or untiered topics, and no records after the last upload of each partition, so a transaction across partitions may be incomplete',
     );
+    run.warn('records that kts delete-records had removed are restored if their segment is still in the store');
     if (this.#options.partitions === undefined)
       run.warn(
         'the store does not record partition counts; if a topic had more partitions, add them before producers start',

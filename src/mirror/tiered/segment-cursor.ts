@@ -16,13 +16,13 @@ import type { StoredSegment } from '../../storage/remote/stored-segments.ts';
 import type { ListedSegment } from './catalog.ts';
 
 const WINDOW_BYTES = 4 << 20;
-/** A larger length is taken for corrupt, instead of being loaded. */
+/** A larger length counts as corrupt, and is not loaded. */
 const MAX_BATCH_BYTES = 256 << 20;
 /** The indexes hold offsets relative to the segment's start, as 32-bit integers. */
 const MAX_OFFSETS = 2 ** 31;
 
 export interface SourceSegment extends ListedSegment {
-  /** Null without a valid manifest. The records are usable all the same, because only committed ones are uploaded. */
+  /** Null without a valid manifest. The records are still usable, because only committed ones are uploaded. */
   readonly described: StoredSegment | null;
 }
 

@@ -43,7 +43,7 @@ export class SegmentMerge {
       const advice = time === null ? '' : `; --uploaded-before ${time} ignores the later segments`;
       return `offsets ${first} to ${last} in ${stem}${LOG_OBJECT} are left out, because another leader's log did not have them${advice}`;
     });
-    return [...this.#log.unreadable, ...this.#gaps, ...diverged];
+    return [...this.#log.unreadable, ...this.#log.undated, ...this.#gaps, ...diverged];
   }
 
   /** Returns a cursor that is at the next batch until the next call. */

@@ -7,7 +7,7 @@ import { isMissingOrCorrupt, type ObjectStore } from '../../object-store/object-
 import { CorruptCheckpointError, decodeEpochCheckpoint } from '../../storage/directories/checkpoint-file.ts';
 import { type EpochEntry, LeaderEpochCache } from '../../storage/log/leader-epoch-cache.ts';
 import { compareEnds } from '../../storage/remote/remote-segments.ts';
-import { readIndex, UnreadableSegmentError } from '../../storage/remote/segment-objects.ts';
+import { LOG_OBJECT, readIndex, UnreadableSegmentError } from '../../storage/remote/segment-objects.ts';
 import type { StoredSegment } from '../../storage/remote/stored-segments.ts';
 import type { Run } from '../backup/run.ts';
 import { describeSegment, type ListedSegment } from './catalog.ts';
@@ -19,6 +19,8 @@ export interface StoredLog {
   readonly segments: readonly SourceSegment[];
   /** One line for each segment in a format that kts cannot read. */
   readonly unreadable: readonly string[];
+  /** One line for each segment that `uploadedBeforeMs` leaves out because its upload time is unknown. */
+  readonly undated: readonly string[];
   /** Reports whether the last leader's log may have a batch with this offset and leader epoch. */
   isInHistory(offset: number, epoch: number): boolean;
 }
@@ -41,6 +43,7 @@ export async function openStoredLog(
   run: Run,
 ): Promise<StoredLog> {
   const unreadable: string[] = [];
+  const undated: string[] = [];
   const describe = async (one: ListedSegment): Promise<SourceSegment[]> => {
     run.throwIfStopped();
     const found = await describeSegment(store, one);
@@ -50,6 +53,8 @@ export async function openStoredLog(
     }
     const described = found instanceof Error ? null : found;
     const isLate = uploadedBeforeMs !== undefined && (described?.uploadedMs ?? uploadedBeforeMs) >= uploadedBeforeMs;
+    if (isLate && described === null)
+      undated.push(`${one.stem}${LOG_OBJECT} is left out, because no valid manifest shows when it was uploaded`);
     return isLate ? [] : [{ ...one, described }];
   };
   const segments = (await mapConcurrently(listed, describe)).flat();
@@ -57,7 +62,7 @@ export async function openStoredLog(
     .flatMap(({ described }) => described ?? [])
     .sort((a, b) => compareEnds(a.segment, b.segment))
     .at(-1);
-  if (last === undefined) return { store, segments, unreadable, isInHistory: () => true };
+  if (last === undefined) return { store, segments, unreadable, undated, isInHistory: () => true };
   const epochs = new LeaderEpochCache();
   epochs.replace([...(await epochsBefore(store, last)), ...last.segment.epochs], 0);
   const earliest = epochs.earliest as EpochEntry;
@@ -65,5 +70,5 @@ export async function openStoredLog(
     if (offset < earliest.startOffset) return epoch <= earliest.epoch;
     return offset > last.segment.endOffset ? epoch >= epochs.latestEpoch : epoch === epochs.epochFor(offset);
   };
-  return { store, segments, unreadable, isInHistory };
+  return { store, segments, unreadable, undated, isInHistory };
 }

@@ -278,6 +278,7 @@ export class BrokerNode {
     // now.
     this.#options.configChanged(this.#config);
     loader.addPublisher(this.#topicCreation);
+    if (this.#tiered !== null) loader.addPublisher(this.#tiered);
     logs.start();
     this.#isrExpiration.start();
     loader.addPublisher(this.#withdrawals);
@@ -285,7 +286,6 @@ export class BrokerNode {
     await lifecycle.unfence();
     deferred.start();
     this.#tiered?.start();
-    if (this.#tiered !== null) loader.addPublisher(this.#tiered);
     // A broker in controlled shutdown is released once all others have applied that change, so report it immediately
     // instead of with the next heartbeat.
     loader.addPublisher({

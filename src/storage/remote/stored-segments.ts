@@ -2,12 +2,14 @@
 import { isObject } from '../../base/is-object.ts';
 import type { ObjectStore } from '../../object-store/object-store.ts';
 import { SegmentState } from '../../protocol/records/remote-log-events.ts';
-import type { RemoteSegment } from './remote-segments.ts';
+import type { RemoteSegment, TopicIdPartition } from './remote-segments.ts';
 import {
   corruptObject,
   MANIFEST_OBJECT,
   type Manifest,
   parseManifest,
+  parseObjectKey,
+  partitionPrefix,
   readManifestJson,
   type SegmentName,
 } from './segment-objects.ts';
@@ -19,6 +21,13 @@ export interface StoredSegment {
 }
 
 const isInteger = (value: unknown): value is number => Number.isSafeInteger(value);
+
+/** Yields the segments in the order of their start offsets. Only those with a manifest were uploaded completely. */
+export async function* listStoredSegments(store: ObjectStore, owner: TopicIdPartition): AsyncGenerator<SegmentName> {
+  for await (const { key } of store.list(partitionPrefix(owner))) {
+    if (key.endsWith(MANIFEST_OBJECT)) yield { owner, ...parseObjectKey(owner, key) };
+  }
+}
 
 /** `stem` is the key of the segment's objects without their suffix. */
 export async function readStoredSegment(store: ObjectStore, stem: string, name: SegmentName): Promise<StoredSegment> {

@@ -2,8 +2,10 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { OrphanCleanup } from '../../../src/broker/tiered/orphan-cleanup.ts';
 import type { Client } from '../../../src/entry/client.ts';
 import { readRange } from '../../../src/mirror/read-range.ts';
+import { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import { type Member, TestCluster } from '../../server/cluster-harness.ts';
 import { offloaded, offsetAt, QUICK_TASKS, TIERED, WAIT } from './tiered-home.ts';
 
@@ -16,6 +18,7 @@ const start = (member: Member) => member.start({ 'kts.remote.storage.url': store
 const segments = (topic = 't') => fs.globSync(`${topic}-*/0/*.log`, { cwd: store() }).sort();
 const on = (member: Member, name = '') => path.join(member.logDirs[0] as string, name);
 const remove = (folder: string) => fs.rmSync(folder, { recursive: true });
+const logged = (line: RegExp) => vi.waitFor(() => expect(broker.said(line)).toBe(true), WAIT);
 
 /** Returns a function that puts the copy back. */
 function copyOf(folder: string): () => void {
@@ -58,7 +61,10 @@ beforeEach(async () => {
   await client.createTopics([{ name: 't', assignment: [[2]], configs: TIERED }]);
   await append('a');
 });
-afterEach(() => cluster.remove());
+afterEach(() => {
+  vi.restoreAllMocks();
+  return cluster.remove();
+});
 
 it.each([
   ['a new disk, without the remote log metadata', async () => replaceDisk],
@@ -93,19 +99,28 @@ it('does not reuse the offsets of remote segments that have been deleted', async
   expect(await records()).toEqual(['1:b']);
 });
 
-it('aborts a transaction whose marker was not uploaded', async () => {
-  await client.producer({ transactionalId: 'x' }).transaction(async (transaction) => {
-    await transaction.send({ topic: 't', value: 'undecided' });
-    await vi.waitFor(() => fs.statSync(on(broker, 't-0/00000000000000000002.log')), WAIT);
-  });
-  await vi.waitFor(() => expect(segments()).toHaveLength(3), WAIT);
-  await whileStopped([broker], () => {
-    replaceDisk();
-    for (const file of fs.globSync(`${store()}/t-*/0/00000000000000000002-*`)) remove(file);
-  });
-  await append('b');
-  expect(await records()).toEqual(['0:a', '3:b']);
-});
+it.each([false, true])(
+  'aborts a transaction whose marker was not uploaded (interrupted: %s)',
+  async (isInterrupted) => {
+    await client.producer({ transactionalId: 'x' }).transaction(async (transaction) => {
+      await transaction.send({ topic: 't', value: 'undecided' });
+      await vi.waitFor(() => fs.statSync(on(broker, 't-0/00000000000000000002.log')), WAIT);
+    });
+    await vi.waitFor(() => expect(segments()).toHaveLength(3), WAIT);
+    await whileStopped([broker], () => {
+      replaceDisk();
+      for (const file of fs.globSync(`${store()}/t-*/0/00000000000000000002-*`)) remove(file);
+      if (!isInterrupted) return;
+      const { restartAfterRemote } = UnifiedLog.prototype;
+      vi.spyOn(UnifiedLog.prototype, 'restartAfterRemote').mockImplementationOnce(function (this: UnifiedLog, state) {
+        restartAfterRemote.call(this, state);
+        throw new Error('interrupted');
+      });
+    });
+    await append('b');
+    expect(await records()).toEqual(['0:a', '3:b']);
+  },
+);
 
 it('keeps the segments of topics and configs that an old copy of the controller lacks', async () => {
   const both = [broker, cluster.member(1)];
@@ -116,7 +131,48 @@ it('keeps the segments of topics and configs that an old copy of the controller 
   for (const topic of ['created', 'enabled']) await append('x', topic);
   await whileStopped(both, () => rollBack.map((one) => one()));
   for (const topic of ['created', 'enabled']) {
-    await vi.waitFor(() => expect(broker.said(new RegExp(`WARN.*Keeping ${topic}-`))).toBe(true), WAIT);
+    await logged(new RegExp(`WARN.*Keeping ${topic}-`));
     expect(segments(topic)).toHaveLength(1);
   }
+});
+
+it.each(['before', 'after'])('keeps segments if tiering is turned on again %s a rollback is noticed', async (when) => {
+  const both = [broker, cluster.member(1)];
+  await client.createTopics([{ name: 'u', assignment: [[2]] }]);
+  const rollBack = await whileStopped(both, () => both.map((member) => copyOf(on(member, '__cluster_metadata-0'))));
+  await client.alterTopicConfigs('u', TIERED);
+  await append('x', 'u');
+  const kept = segments('u');
+  if (when === 'before') vi.spyOn(OrphanCleanup.prototype, 'run').mockResolvedValue();
+  await whileStopped(both, () => rollBack.map((one) => one()));
+  if (when === 'after') await logged(/WARN.*Keeping u-/);
+  await client.alterTopicConfigs('u', TIERED);
+  await logged(/WARN.*Keeping u-/);
+  await whileStopped([broker], () => {});
+  await append('y', 'u');
+  await client.admin.deleteRecords([{ topic: 'u', partition: 0, beforeOffset: 2 }]);
+  await logged(/Deleted remote segment .* of u-0, with offsets 1 to 1/);
+  expect(segments('u')).toEqual(kept);
+  if (when === 'after') await client.deleteTopics(['u']);
+  else for (const marker of fs.globSync(`${store()}/u-*/0.keep-before-1`)) remove(marker);
+  await vi.waitFor(() => expect(fs.globSync(`${store()}/u-*/**/*.*`)).toEqual([]), WAIT);
+});
+
+it('warns of reused offsets after a rollback of the controller and the broker, but not after a restart', async () => {
+  const both = [broker, cluster.member(1)];
+  const rollBack = await whileStopped(both, () => both.map((member) => copyOf(on(member))));
+  for (const value of ['b', 'c']) await append(value);
+  expect(broker.said(/WARN.*remote storage/)).toBe(false);
+  await whileStopped(both, () => rollBack.map((one) => one()));
+  await logged(/WARN.*t-0 ended at offset 1, .* up to offset 2/);
+  await append('d');
+  expect(segments()).toHaveLength(4);
+});
+
+it('warns of a corrupt manifest that hides a segment from a new disk', async () => {
+  await whileStopped([broker], () => {
+    replaceDisk();
+    for (const file of fs.globSync(`${store()}/t-*/0/*.rsm-manifest`)) fs.truncateSync(file, 5);
+  });
+  await logged(/WARN.*Cannot compare t-0 .*rsm-manifest/);
 });

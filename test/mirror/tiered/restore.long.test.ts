@@ -96,7 +96,7 @@ beforeEach(() => {
 it("keeps old and large records despite the target's defaults, and says what a store never has", async () => {
   const values = `a ${'x'.repeat(5 << 20)} b`;
   upload(7, values);
-  expect(await expectRestored(values)).toMatch(/no group offsets[\s\S]*differ from the original/);
+  expect(await expectRestored(values)).toMatch(/no group offsets[\s\S]*delete-records[\s\S]*differ from the original/);
   expect((await recordsOf(topic)).map(({ timestamp }) => timestamp)).toEqual([1000, 1000, 1000]);
 });
 
@@ -144,6 +144,15 @@ it.each([1, 0])('follows the newer of two histories, in epoch %i, and offers the
   const stderr = await expectRestored('a b c', /offsets 1 to 3 in .* are left out/);
   await kts(`restore --prefix old- ${/--uploaded-before \S+/.exec(stderr)}`);
   expect(await valuesOf(`old-${topic}`)).toBe('a old old old');
+});
+
+it('reports a segment that --uploaded-before leaves out for lack of a manifest', async () => {
+  upload(0, 'a');
+  fs.rmSync(`${upload(1, 'b')}.rsm-manifest`);
+  expect(await kts('restore --uploaded-before 1h')).toMatchObject({
+    exitCode: 6,
+    stderr: expect.stringContaining('no valid manifest'),
+  });
 });
 
 it('follows a last leader that has returned to an earlier history', async () => {
