@@ -104,6 +104,8 @@ export class Partition implements Wakeable {
   #proposal: IsrProposal | null = null;
   /** The log end offset when this broker became leader in this epoch, or null while it is a follower. */
   #epochStartOffset: number | null = null;
+  /** This broker is elected, but does not lead until its log has been compared with remote storage. */
+  #awaitsTier = false;
   /** The number of in-flight flushes that appended records are waiting for. */
   #flushes = 0;
   /** The last flush failed. */
@@ -165,7 +167,7 @@ export class Partition implements Wakeable {
   }
 
   get isLeader(): boolean {
-    return this.#closedWith === null && this.#state.leader === this.#context.nodeId;
+    return this.#closedWith === null && this.#state.leader === this.#context.nodeId && !this.#awaitsTier;
   }
 
   get isClosed(): boolean {
@@ -232,7 +234,8 @@ export class Partition implements Wakeable {
     const led = before.leader === this.#context.nodeId;
     // The metadata may skip epochs, in which another broker may have led and followers may have truncated their logs.
     const ledContinuously = led && state.leaderEpoch <= before.leaderEpoch + 1;
-    if (state.leader === this.#context.nodeId) this.#lead(isNewEpoch, ledContinuously);
+    if (isNewEpoch) this.#awaitsTier = startsLeading && this.#recoverFromTier(before);
+    if (state.leader === this.#context.nodeId && !this.#awaitsTier) this.#lead(isNewEpoch, ledContinuously);
     else this.#followFrom(led);
     if (before.leader !== state.leader || isNewEpoch) this.#wakeAllFetches();
   }
@@ -247,6 +250,7 @@ export class Partition implements Wakeable {
   /** Like checkLeader, for requests that any replica may serve (KIP-392). */
   checkReplica(requestEpoch: number): number {
     if (this.#closedWith !== null) return this.#closedWith;
+    if (this.#awaitsTier) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     if (requestEpoch >= 0 && requestEpoch < this.#state.leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH;
     return requestEpoch > this.#state.leaderEpoch ? ErrorCode.UNKNOWN_LEADER_EPOCH : ErrorCode.NONE;
   }
@@ -393,6 +397,17 @@ export class Partition implements Wakeable {
     this.#wakeAllFetches();
   }
 
+  #recoverFromTier({ leader, isr }: PartitionState): boolean {
+    const isUnclean = this.#state.leaderRecoveryState === RECOVERING;
+    // A replica that was in sync with a live leader has all records, so a failover never waits for the store.
+    if (!isUnclean && !this.#awaitsTier && leader >= 0 && isr.includes(this.#context.nodeId)) return false;
+    const lead = (): void => {
+      this.#awaitsTier = false;
+      this.#lead(true, false);
+    };
+    return this.tier?.recoverLeader(this, isUnclean, lead) === true;
+  }
+
   #lead(isNewEpoch: boolean, ledBefore: boolean): void {
     const { log } = this;
     const begins = isNewEpoch || this.#epochStartOffset === null;
@@ -404,8 +419,7 @@ export class Partition implements Wakeable {
       this.#replicas.beginEpoch(!ledBefore, end, this.#context.clock.monotonicMs());
     }
     this.#awaitFollowers();
-    // A partition is RECOVERING after an unclean election. This leader serves its log as it is, so it reports recovery
-    // to the controller immediately.
+    // A partition is RECOVERING after an unclean election. The log is final by now, so report the recovery.
     if (this.#state.leaderRecoveryState === RECOVERING && this.#proposal === null) this.#propose(this.#replicas.isr);
     // Records that a crash left unflushed are flushed like newly appended ones.
     const durable = begins ? log.flushIfDue() : null;

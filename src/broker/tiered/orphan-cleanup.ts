@@ -2,12 +2,15 @@
  * Deletes the remote segments of topics that were deleted or are no longer tiered. A partition's last leader does so at
  * once. If a deleted topic's leader is down or has restarted, the other brokers take over one after another.
  *
- * Invariant: a segment is deleted only by a broker whose cluster metadata is newer than the segment. With older
- * metadata, a new topic would look like a deleted one.
+ * Invariants: a segment is deleted only by a broker whose cluster metadata is newer than the segment. With older
+ * metadata, a new topic would look like a deleted one. It is also deleted only on evidence that a user has asked for
+ * that, because controllers that were restored from an old copy have lost topics and configs too.
  */
+import type { Uuid } from '../../base/uuid.ts';
 import { isTiered } from '../../config/topic-config.ts';
 import { topicConfigs } from '../../metadata/image.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import { SegmentState } from '../../protocol/records/remote-log-events.ts';
 import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
 import type { RemoteSegments, TopicIdPartition } from '../../storage/remote/remote-segments.ts';
 import type { TieredContext } from './context.ts';
@@ -25,6 +28,10 @@ export class OrphanCleanup {
   readonly #allocateProducerIds: AllocateProducerIds;
   /** The number of runs for which a deleted partition has had this many segments. */
   readonly #waits = new WeakMap<RemoteSegments, { readonly size: number; readonly runs: number }>();
+  /** The offsets before which the segments of partitions that are no longer tiered have been protected. */
+  readonly #keptEnds = new WeakMap<RemoteSegments, number>();
+  /** The unknown topics whose segments have been reported as kept. */
+  readonly #reported = new Set<Uuid>();
   #isRunning = false;
 
   constructor(context: TieredContext, allocateProducerIds: AllocateProducerIds) {
@@ -47,9 +54,19 @@ export class OrphanCleanup {
     }
   }
 
-  async #run(): Promise<void> {
-    const { metadata, problems } = this.#context;
+  /** Passes on the deletions that this broker has seen to the brokers that were down, and to its own next start. */
+  async recordDeletions(): Promise<void> {
+    const { metadata, problems, removedTopics } = this.#context;
     await metadata.syncAll();
+    for (const { owner, size } of [...metadata.all()]) {
+      if (size === 0 || !removedTopics.has(owner.topicId) || metadata.deletedTopics.has(owner.topicId)) continue;
+      await problems.attempt('delete', `${owner.topic}-${owner.partition}`, () => metadata.markDeleted(owner));
+    }
+  }
+
+  async #run(): Promise<void> {
+    const { metadata, problems, kept } = this.#context;
+    await this.recordDeletions();
     const orphans = [...metadata.all()]
       .filter((segments) => this.#isDue(segments))
       .map(({ owner, unsettled, finished }) => ({ owner, segments: [...unsettled, ...finished] }));
@@ -62,8 +79,45 @@ export class OrphanCleanup {
         return this.#isDeleted(owner) || this.#leadsDisabled(owner);
       };
       const name = `${owner.topic}-${owner.partition}`;
-      await problems.attempt('delete', name, () => deleteSegments(this.#context, segments, isWanted));
+      await problems.attempt('delete', name, async () => {
+        if (this.#isDeletionRequested(owner)) {
+          await kept.release(owner);
+          return deleteSegments(this.#context, segments, isWanted);
+        }
+        const started = segments.filter(({ state }) => state === SegmentState.DELETE_STARTED);
+        await deleteSegments(this.#context, started, isWanted);
+        if (!this.#isDeleted(owner)) await this.#protect(metadata.segmentsOf(owner), isWanted);
+        else if (!this.#reported.has(owner.topicId) && (await isWanted())) await this.#reportKept(owner);
+      });
     }
+  }
+
+  #isDeletionRequested(owner: TopicIdPartition): boolean {
+    const { kept, metadata, removedTopics } = this.#context;
+    if (!this.#isDeleted(owner)) return kept.isDisabledByUser(owner);
+    return removedTopics.has(owner.topicId) || metadata.deletedTopics.has(owner.topicId);
+  }
+
+  async #protect(segments: RemoteSegments, isOrphan: () => Promise<boolean>): Promise<void> {
+    const end = (segments.finished.at(-1)?.endOffset ?? -1) + 1;
+    if (end <= (this.#keptEnds.get(segments) ?? 0)) return;
+    if (!(await isOrphan()) || this.#isDeletionRequested(segments.owner)) return;
+    await this.#context.kept.keep(segments.owner, end);
+    this.#keptEnds.set(segments, end);
+  }
+
+  /** Logs nothing once an operator has removed the objects. */
+  async #reportKept(owner: TopicIdPartition): Promise<void> {
+    const { store, logger } = this.#context;
+    const folder = `${owner.topic}-${owner.topicId}/`;
+    for await (const _ of store.list(folder)) {
+      if (this.#isDeletionRequested(owner)) return;
+      logger.warn(
+        `Keeping ${folder} in ${store.location}: the topic is not in the cluster metadata, but no broker has recorded its deletion. Copy its records with kts tiered restore, or remove the folder`,
+      );
+      break;
+    }
+    this.#reported.add(owner.topicId);
   }
 
   #isDue(segments: RemoteSegments): boolean {

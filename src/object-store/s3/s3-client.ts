@@ -6,7 +6,7 @@ import type { Runtime } from '../../runtime/runtime.ts';
 import { ObjectStoreError } from '../object-store.ts';
 import { closedError } from '../store-calls.ts';
 import { isEndpoint, isRegion, type S3Location } from '../store-location.ts';
-import { type AwsEnvironment, AwsSettings, awsEndpoint, rejected } from './aws-settings.ts';
+import { type AwsEnvironment, AwsSettings, rejected, s3Endpoint } from './aws-settings.ts';
 import { CredentialCache } from './credential-cache.ts';
 import { type Credentials, credentialsOf, findCredentials } from './credential-sources.ts';
 import { type Action, hasBadCredentials, isThrottled, networkError, responseError, S3Error } from './s3-errors.ts';
@@ -90,9 +90,13 @@ export class S3Client {
     return `s3://${this.#location.bucket}/${key}`;
   }
 
+  isAws(): boolean {
+    return this.#route().endpoint === undefined;
+  }
+
   /** Resolves to a response with a 2xx status. Every request must be safe to repeat. */
   async send(request: S3Request): Promise<S3Response> {
-    const { clock, random } = this.#runtime;
+    const { clock } = this.#runtime;
     const startMs = clock.monotonicMs();
     const corrected = new Set<string>();
     for (let failures = 0; ; ) {
@@ -101,14 +105,15 @@ export class S3Client {
         if (response !== undefined) return { ...response, wasRetried: failures > 0 };
       } catch (error) {
         this.throwIfClosed();
-        if (!(error instanceof ObjectStoreError) || error.failure !== 'unavailable') throw error;
         const isS3 = error instanceof S3Error;
+        if (isS3) error.wasRetried = failures > 0;
+        if (!(error instanceof ObjectStoreError) || error.failure !== 'unavailable') throw error;
         const isLate = failures > 0 && clock.monotonicMs() - startMs > RETRY_WINDOW_MS;
         const isFinal = request.pace === 'brief' || (isS3 && error.code === 'NoSuchUpload');
         const delayMs = backoffMs(isS3 && isThrottled(error) ? THROTTLED_BACKOFF : BACKOFF, failures);
         if (++failures === MAX_ATTEMPTS || isLate || isFinal) throw error;
         // The jitter is wide, because a reader's requests are throttled together.
-        await this.#pause(delayMs / 2 + random.int(delayMs));
+        await this.pause(delayMs);
       }
     }
   }
@@ -207,11 +212,11 @@ export class S3Client {
     return Object.fromEntries((await signer.sign()).headers);
   }
 
-  #address({ endpoint, region }: Route, { key, query = {} }: S3Request): URL {
+  #address({ settings, endpoint, region }: Route, { key, query = {} }: S3Request): URL {
     const { bucket } = this.#location;
     // A bucket with a dot does not match the wildcard certificate, and compatible services rarely have wildcard DNS.
     const { isPathStyle = endpoint !== undefined || !/^[a-z\d-]+$/.test(bucket) } = this.#location;
-    const base = (endpoint ?? awsEndpoint('s3', region)).replace(/\/+$/, '');
+    const base = (endpoint ?? s3Endpoint(region, settings.endpointVariant('s3'))).replace(/\/+$/, '');
     const path = key === undefined ? '' : `/${key.split('/').map(encode).join('/')}`;
     const pairs = Object.entries(query).flatMap(([name, value]) =>
       value === undefined ? [] : `${name}=${encode(value)}`,
@@ -243,21 +248,22 @@ export class S3Client {
     if (given !== undefined) return credentialsOf('the configuration', [given.accessKeyId, given.secretAccessKey]);
     const settings = this.#settings();
     const region = settings.region() ?? this.#route().region;
-    return findCredentials({ settings, region, signal: this.#closing.signal, previous });
+    return findCredentials({ settings, region, timers: this.#runtime.timers, signal: this.#closing.signal, previous });
   }
 
   #nowMs(): number {
     return this.#runtime.clock.nowMs() + this.#clockOffsetMs;
   }
 
-  #pause(delayMs: number): Promise<void> {
+  /** Waits for a random time around `delayMs`, or until the client is closed. */
+  pause(delayMs: number): Promise<void> {
     return new Promise((resolve) => {
       const end = (): void => {
         timer.cancel();
         this.#pauses.delete(end);
         resolve();
       };
-      const timer = this.#runtime.timers.after(delayMs, end);
+      const timer = this.#runtime.timers.after(delayMs / 2 + this.#runtime.random.int(delayMs), end);
       this.#pauses.add(end);
     });
   }

@@ -176,6 +176,7 @@ export class BrokerNode {
         security: options.security,
         endpointOf: (brokerId) => this.#endpointOf(brokerId),
         allocateProducerIds: () => this.#allocateProducerIds(),
+        removedTopics: options.quorum.loader.removedTieredTopics,
         onBug: options.onFatal,
       }) ?? null;
     this.#metadataPublisher = this.#makeMetadataPublisher(replicas);
@@ -277,6 +278,7 @@ export class BrokerNode {
     // now.
     this.#options.configChanged(this.#config);
     loader.addPublisher(this.#topicCreation);
+    if (this.#tiered !== null) loader.addPublisher(this.#tiered);
     logs.start();
     this.#isrExpiration.start();
     loader.addPublisher(this.#withdrawals);
