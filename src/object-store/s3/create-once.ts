@@ -62,13 +62,15 @@ export class Creation {
 
   /** Returns whether the service refuses to create an object twice. */
   async #probe(key: string): Promise<boolean> {
+    let writes = 0;
     try {
-      for (let i = 0; i < 2; i++) await this.#target.putIfNoneMatch(key, new Uint8Array(1));
+      for (; writes < 2; writes++) await this.#target.putIfNoneMatch(key, new Uint8Array(1));
       return false;
     } catch (error) {
       if (hasStatus(error, PRECONDITION_FAILED)) return true;
       const isPermanent = error instanceof S3Error && error.failure === 'rejected' && !hasBadCredentials(error);
-      if (isPermanent && UNSUPPORTED.includes(error.status)) return false;
+      // A service that ignores the header may still deny the second write, because it overwrites an object.
+      if (isPermanent && (writes > 0 || UNSUPPORTED.includes(error.status))) return false;
       throw error;
     } finally {
       // A writer may lack the permission to delete.

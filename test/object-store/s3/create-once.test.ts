@@ -19,6 +19,14 @@ it.each(['supported', 'ignored', 400, 501] as const)('lets one writer win (condi
   expect([results, [...mock.objects]]).toEqual([[true, false, false], [['key', BODIES[0]]]]);
 });
 
+it('creates an object on a service that ignores the condition, and denies overwrites and deletions', async () => {
+  const mock = await startMock();
+  mock.conditionalWrites = 'ignored';
+  mock.fault = ({ operation, key }) =>
+    ['put', 'delete'].includes(operation) && mock.objects.has(key) ? DENIED : undefined;
+  expect(await openStore(mock.location()).putIfAbsent('key', Buffer.from('a'))).toBe(true);
+});
+
 it.each<[Fault[], boolean]>([
   [[DENIED], false],
   [['lose-response', DENIED], true],

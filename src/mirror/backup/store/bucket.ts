@@ -33,6 +33,9 @@ import { type Block, readBlocks } from './records-file.ts';
 /** Matches the key of a backup's file, and captures its folder, its writer's salt and its name. */
 const FILE =
   /^([^/]+)\/(?:([\w-]+)\/)?(unfinished|pruned|manifest\.jsonl(?:\.(?:vote|probe)-[\da-f-]+)?|schemas\.json|records(?:-\d{9})?\.bin)$/;
+/** Also finds the salt in a manifest that is corrupt elsewhere. */
+const SALT = /"salt":"([\w-]+)","bytes":\d/;
+const KINDS = ['records', 'schemas'] as const;
 const UNFINISHED = 'unfinished';
 const PRUNED = 'pruned';
 /** Not empty, because tools that copy buckets may take an empty object for a folder. */
@@ -73,6 +76,8 @@ class BackupBucket extends BackupStore {
   readonly canFillUp = false;
   readonly #store: S3Store;
   readonly #folders = new Map<number, BackupObject[]>();
+  /** The salt in each manifest that has been read or written. */
+  readonly #salts = new Map<number, string | undefined>();
   #index: StoredFile | undefined;
 
   constructor(store: S3Store, url: string) {
@@ -84,7 +89,9 @@ class BackupBucket extends BackupStore {
   /** The index is read first, so that it never names a backup that is newer than the listing. */
   async load(): Promise<this> {
     this.#index = await this.#readIndex();
-    for (const object of await explained(Array.fromAsync(this.#store.list('backup-')))) this.#add(object);
+    const objects = await explained(Array.fromAsync(this.#store.list('backup-')));
+    this.#folders.clear();
+    for (const object of objects) this.#add(object);
     return this;
   }
 
@@ -98,8 +105,14 @@ class BackupBucket extends BackupStore {
     return [...this.#folders.keys()].filter((id) => this.#manifestOf(id) !== undefined).sort((a, b) => a - b);
   }
 
+  /** Leaves out the data of other writers, once the manifest has been read. */
   bytesOf(id: number): number {
-    return sizeOf(this.#folders.get(id)?.filter((object) => !isTemporary(object)) ?? []);
+    const salt = this.#salts.get(id);
+    const data =
+      salt === undefined
+        ? (this.#folders.get(id)?.filter(isData) ?? [])
+        : KINDS.flatMap((kind) => this.#filesOf({ id, records: { salt } }, kind));
+    return sizeOf(data) + (this.#manifestOf(id)?.size ?? 0);
   }
 
   checkSize(link: Link): void {
@@ -151,7 +164,8 @@ class BackupBucket extends BackupStore {
         mayBeCommitted = true;
         for (const object of [...written, { key: manifestKey(id), size: sealed.length }]) this.#add(object);
         if (marking !== undefined) this.#add(marker);
-        await this.#afterCommit(index, salt, warn);
+        this.#salts.set(id, salt);
+        await this.#afterCommit(index, manifest, warn);
       },
       discard: async () => {
         await records.settled();
@@ -185,7 +199,9 @@ class BackupBucket extends BackupStore {
   protected async manifestFile(id: number): Promise<StoredFile> {
     const object = this.#manifestOf(id);
     if (object === undefined) throw new CorruptBackupError(`backup ${id} is missing from ${this.path}`);
-    return this.#read(object);
+    const file = await this.#read(object);
+    this.#salts.set(id, SALT.exec(String(file.bytes))?.[1]);
+    return file;
   }
 
   protected async schemasFile(manifest: Manifest): Promise<StoredFile> {
@@ -206,7 +222,7 @@ class BackupBucket extends BackupStore {
     return this.#folders.get(id)?.find(({ key }) => key === manifestKey(id));
   }
 
-  #filesOf({ id, records }: Link, kind: 'records' | 'schemas'): BackupObject[] {
+  #filesOf({ id, records }: { id: number; records: { salt: string } }, kind: (typeof KINDS)[number]): BackupObject[] {
     const all = this.#folders.get(id)?.filter(({ name }) => name.startsWith(kind)) ?? [];
     const own = all.filter(({ salt }) => salt === records.salt);
     return own.length > 0 ? own : all.filter(({ salt }) => salt === undefined);
@@ -249,26 +265,38 @@ class BackupBucket extends BackupStore {
     if (vote === undefined) return;
     const sealed = await explained(this.#store.get(vote.key, vote.size).catch(ifMissing));
     if (sealed !== undefined) await explained(this.#store.putIfAbsent(manifestKey(id), sealed));
-    this.#folders.clear();
     await this.load();
   }
 
-  async #afterCommit(index: Index, salt: string, warn: (line: string) => void): Promise<void> {
-    const id = index.last;
-    // While this writer was stalled, others may have used its id, removed its data, and pruned their manifest.
-    if (id < ((await this.#currentIndex())?.first ?? 0)) {
-      await this.remove(id);
-      throw this.#conflict(id);
-    }
+  /**
+   * While a writer was stalled, others may have used its id, removed its data, and pruned their manifest. The index alone
+   * does not prove that, because pruning keeps an older chain that holds a last copy.
+   */
+  async #isPruned({ id, full }: Manifest): Promise<boolean> {
+    if (id >= ((await this.#currentIndex())?.first ?? 0)) return false;
+    await this.load();
+    return (await this.chain(full, id).catch(ifCorrupt)) === undefined;
+  }
+
+  async #afterCommit(index: Index, manifest: Manifest, warn: (line: string) => void): Promise<void> {
+    const { id, records } = manifest;
+    let isPruned: boolean;
     try {
-      await this.writeIndex(index).finally(() => this.#removeLeftovers());
+      isPruned = await this.#isPruned(manifest);
+      if (!isPruned) await this.writeIndex(index).finally(() => this.#removeLeftovers());
     } catch (error) {
       return warn(`backup ${id} is stored, but the next one must clean up: ${reasonOf(error)}`);
     }
-    const other = this.#folders.get(id)?.find((object) => isData(object) && object.salt !== salt);
+    if (isPruned) {
+      await this.remove(id);
+      throw this.#conflict(id);
+    }
+    const other = this.#folders.get(id)?.find((object) => isData(object) && object.salt !== records.salt);
     if (other === undefined) return;
     const path = this.#store.location + other.key;
-    warn(`${path} may belong to a backup whose manifest is lost, so that data is kept until backup ${id} is pruned`);
+    warn(
+      `${path} is left from an interrupted backup or one whose manifest is lost; it is kept until backup ${id} is pruned`,
+    );
   }
 
   /** Removes the data of writers that lost or were interrupted, and the rest of an interrupted `remove`. */

@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { type BackupOptions, listBackups, pruneBackups, verifyBackups } from '../../../../src/entry/client.ts';
+import { seal } from '../../../../src/mirror/backup/store/manifest.ts';
 import { errorReply, type MockRequest, S3Mock } from '../../../support/s3-mock.ts';
 import { backups } from '../support/backups.ts';
 
@@ -146,6 +147,30 @@ it('discards a backup whose id is used and pruned while it writes its manifest',
   };
   await expect(toBucket()).rejects.toMatchObject({ exitCode: 4 });
   expect(keys()).toEqual([...filesOf(2), 'kts-backups.jsonl']);
+});
+
+it('keeps an intact backup that a prune has spared while its writer was stalled', async () => {
+  mock.fault = (request) => {
+    if (writes('manifest')(request))
+      mock.objects.set('kafka/kts-backups.jsonl', Buffer.from(seal({ first: 2, last: 2 })));
+    return undefined;
+  };
+  expect(await toBucket()).toMatchObject({ id: 1, warnings: [] });
+  expect(keys()).toEqual([...filesOf(1), 'kts-backups.jsonl']);
+});
+
+it('reports a backup as stored if the store fails right after its manifest', async () => {
+  mock.fault = () => (keys().includes('backup-000001/manifest.jsonl') ? DENIED : undefined);
+  expect((await toBucket()).warnings).toEqual([expect.stringMatching(/^backup 1 is stored, but/)]);
+});
+
+it("counts neither another writer's data nor a marker in a backup's size", async () => {
+  mock.objects.set('kafka/backup-000001/other/records-000000001.bin', Buffer.alloc(100));
+  const { bytes } = await toBucket();
+  const own = [...mock.objects].flatMap(([key, body]) => (/backup-000001\/(?!other)/.test(key) ? [body] : []));
+  expect(bytes).toBe(Buffer.concat(own).length);
+  mock.objects.set('kafka/backup-000001/pruned', Buffer.alloc(1));
+  expect((await listBackups(url)).backups[0]?.summary?.bytes).toBe(bytes);
 });
 
 it.each([1, 2])('keeps all records if the index and manifest %i are lost', async (id) => {
