@@ -60,6 +60,8 @@ check('the tarball holds the build with its types, the pages, the examples, and 
     'dist/kafkajs.js',
     'dist/plugin.js',
     'dist/connect.js',
+    'dist/cjs/aws-providers.cjs',
+    'dist/cjs/THIRD-PARTY-NOTICES',
   ]) {
     if (!names.includes(name)) throw new Error(`${name} is missing`);
   }

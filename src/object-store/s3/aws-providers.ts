@@ -1,7 +1,10 @@
 /** The credential providers of the AWS SDK. `scripts/build/aws-providers.ts` bundles this file once for all builds. */
-import { fromHttp } from '@aws-sdk/credential-provider-http';
 import { fromIni } from '@aws-sdk/credential-provider-ini';
 import { fromWebToken } from '@aws-sdk/credential-provider-web-identity';
-import { fromInstanceMetadataSource } from '@smithy/credential-provider-imds';
+import { externalDataInterceptor } from '@smithy/core/config';
+import { cancellableExec, withSignal } from '../../runtime/process/cancellable-exec.ts';
 
-export const awsProviders = { fromHttp, fromIni, fromWebToken, fromInstanceMetadataSource };
+// The SDK has no option that ends a `credential_process`. This hook is internal, so the version is pinned and tested.
+externalDataInterceptor.interceptToken('exec', cancellableExec);
+
+export const awsProviders = { fromIni, fromWebToken, withSignal };

@@ -1,6 +1,6 @@
 /** Keeps credentials, and refreshes them in the background so that no request waits while they are still valid. */
 import type { Clock } from '../../runtime/runtime.ts';
-import type { Credentials } from './credential-sources.ts';
+import type { Credentials } from './credentials.ts';
 
 /** EC2 offers new credentials at least five minutes before the old ones expire. */
 const REFRESH_MARGIN_MS = 5 * 60_000;

@@ -4,21 +4,21 @@
  */
 import { asError } from '../../base/as-error.ts';
 import { excerpt } from '../../base/excerpt.ts';
-import { printable } from '../../base/printable.ts';
 import { MAX_BYTES } from '../../runtime/net/http-client.ts';
 import { HttpPool } from '../../runtime/net/http-pool.ts';
-import type { Timers } from '../../runtime/runtime.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
 import { ObjectStoreError } from '../object-store.ts';
 import type { awsProviders } from './aws-providers.ts';
 import type { AwsSettings } from './aws-settings.ts';
+import {
+  type CredentialSearch,
+  type Credentials,
+  credentialsOf,
+  isTransientStatus,
+  REQUEST_TIMEOUT_MS,
+  sourceError,
+} from './credentials.ts';
 import { textOf, xmlOf } from './xml.ts';
-
-export interface ProviderContext {
-  readonly settings: AwsSettings;
-  readonly timers: Timers;
-  readonly signal: AbortSignal;
-}
 
 interface SdkRequest {
   readonly method: string;
@@ -33,9 +33,8 @@ interface SdkRequest {
 
 type Providers = typeof awsProviders;
 type ClientConfig = ReturnType<Transport['clientConfig']>;
-export type CreateProvider = (providers: Providers, clientConfig: ClientConfig) => ReturnType<Providers['fromHttp']>;
+type CreateProvider = (providers: Providers, clientConfig: ClientConfig) => ReturnType<Providers['fromWebToken']>;
 
-export const REQUEST_TIMEOUT_MS = 5000;
 /** A `credential_process` may wait for a person to sign in. */
 export const PROVIDER_TIMEOUT_MS = 120_000;
 /** Without a logger, the SDK prints warnings to the console. */
@@ -43,18 +42,6 @@ export const SILENT = { debug() {}, info() {}, warn() {}, error() {} };
 /** STS also responds with InvalidIdentityToken while it cannot fetch the identity provider's keys. */
 const TRANSIENT = /Throttling|RequestLimitExceeded|IDPCommunicationError|InvalidIdentityToken/;
 const RESPONSE_HEADERS = ['content-type', 'date', 'x-amzn-errortype'];
-
-const isTransientStatus = (status: number): boolean => status >= 500 || status === 429;
-
-export class CredentialError extends ObjectStoreError {
-  /** The HTTP status of a container's or an instance's endpoint, or zero if that endpoint has not responded. */
-  readonly status: number | undefined;
-
-  constructor(source: string, reason: string, mayPass: boolean, status?: number) {
-    super(mayPass ? 'unavailable' : 'rejected', printable(`cannot get credentials from ${source}: ${reason}`));
-    this.status = status;
-  }
-}
 
 /** The SDK's request handler. */
 class Transport {
@@ -95,7 +82,7 @@ class Transport {
     const sending = this.#pool.send({ url, method, headers, body: sent, proxy, receive, ...timeouts });
     const { status, header } = await sending.catch(({ message, code }: NodeJS.ErrnoException) => {
       const route = proxy ? ` through the proxy ${proxy.host}:${proxy.port}` : '';
-      this.failure = new CredentialError(this.#source, `${message || code} (${url.origin}${route})`, true);
+      this.failure = sourceError(this.#source, `${message || code} (${url.origin}${route})`, true);
       throw this.failure;
     });
     const token = new URLSearchParams(sent?.toString()).get('WebIdentityToken') ?? headers['x-amz-security-token'];
@@ -106,14 +93,14 @@ class Transport {
 
   /** STS names its error in XML. The sign-in services name theirs in a header, which is `type`. */
   #responseFailure(status: number, text: string, type: string | undefined, token: string | undefined) {
-    if (status === 200) return new CredentialError(this.#source, 'the response holds no valid credentials', true);
+    if (status === 200) return sourceError(this.#source, 'the response holds no valid credentials', true);
     const xml = xmlOf(text);
     const code = textOf(xml, 'Error', 'Code') ?? type?.split(':')[0] ?? `HTTP status ${status}`;
     const message = excerpt((textOf(xml, 'Error', 'Message') ?? '').replaceAll(token || '\0', '…'), 200);
     const mayPass = isTransientStatus(status) || TRANSIENT.test(code);
     const hint =
       type && !xml && !mayPass ? '; check the profile, and sign in again with aws sso login or aws login' : '';
-    return new CredentialError(this.#source, `${excerpt(code)} ${message}`.trim() + hint, mayPass);
+    return sourceError(this.#source, `${excerpt(code)} ${message}`.trim() + hint, mayPass);
   }
 }
 
@@ -122,31 +109,42 @@ function providerFailure(source: string, error: unknown): ObjectStoreError {
   if (error instanceof ObjectStoreError) return error;
   const { name, message, statusCode } = asError(error) as Error & { statusCode?: number };
   if (message.startsWith('Command failed')) {
-    return new CredentialError(source, 'its credential_process has failed; run that command to see why', false);
+    return sourceError(source, 'its credential_process has failed; run that command to see why', false);
   }
   if (`${name} ${message}`.includes('SyntaxError')) {
-    return new CredentialError(source, 'the response is not a JSON object', true);
+    return sourceError(source, 'the response is not a JSON object', true);
   }
   const status = statusCode ?? Number(/responded with status: (\d+)/.exec(message)?.[1]);
-  if (status) return new CredentialError(source, `HTTP status ${status}`, isTransientStatus(status), status);
+  if (status) return sourceError(source, `HTTP status ${status}`, isTransientStatus(status));
   const isOutage = /^(?:\w*Error\b|Unable to connect|aborted)/.test(message);
-  return new CredentialError(source, excerpt(message.replace(/\s+/g, ' '), 300), isOutage, isOutage ? 0 : undefined);
+  return sourceError(source, excerpt(message.replace(/\s+/g, ' '), 300), isOutage);
 }
 
 /** Each call creates its provider, so that CredentialCache alone decides when credentials are refreshed. */
-export async function callProvider(source: string, context: ProviderContext, create: CreateProvider) {
+export async function callProvider(
+  source: string,
+  context: CredentialSearch,
+  create: CreateProvider,
+): Promise<Credentials> {
   const { awsProviders } = await import('./aws-providers.ts');
   context.signal.throwIfAborted();
   const transport = new Transport(source, context.settings);
   const done = new AbortController();
-  const provide = async () => create(awsProviders, transport.clientConfig())();
+  const signal = AbortSignal.any([context.signal, done.signal]);
+  const provide = async () => awsProviders.withSignal(signal, create(awsProviders, transport.clientConfig()));
   try {
     const found = await Promise.race([
       provide().catch((error: unknown) => Promise.reject(transport.failure ?? providerFailure(source, error))),
-      pause(context, PROVIDER_TIMEOUT_MS, { signal: AbortSignal.any([context.signal, done.signal]) }),
+      pause(context, PROVIDER_TIMEOUT_MS, { signal }),
     ]);
-    if (found) return found;
-    throw new CredentialError(source, `no result within ${PROVIDER_TIMEOUT_MS / 1000} s`, false);
+    if (!found)
+      throw sourceError(
+        source,
+        `no result within ${PROVIDER_TIMEOUT_MS / 1000} s; check whether a credential_process waits for input`,
+        false,
+      );
+    const { accessKeyId, secretAccessKey, sessionToken, expiration } = found;
+    return credentialsOf(source, [accessKeyId, secretAccessKey, sessionToken, expiration?.toJSON()]);
   } finally {
     done.abort();
     transport.close();

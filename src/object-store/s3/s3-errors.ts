@@ -2,7 +2,7 @@
 import { excerpt } from '../../base/excerpt.ts';
 import { printable } from '../../base/printable.ts';
 import { ObjectStoreError, type StoreFailure } from '../object-store.ts';
-import type { Credentials } from './credential-sources.ts';
+import type { Credentials } from './credentials.ts';
 import { textOf, type Xml } from './xml.ts';
 
 /** The IAM actions, with the verb for messages. */
@@ -56,6 +56,7 @@ export const hasBadCredentials = ({ code }: S3Error): boolean => BAD_CREDENTIALS
 function hintFor({ action, origin, credentials }: Attempt, status: number, code: string): string {
   if (code === 'NoSuchBucket') return `create the bucket at ${origin}, or correct its name`;
   if (code === 'RequestTimeTooSkewed') return "correct this machine's clock";
+  if (code === 'SecondLevelDomainForbidden') return 'turn off path-style access, with path-style=false in the URL';
   if (code === 'InvalidObjectState') return 'restore the object from its archive storage class';
   if (BAD_CREDENTIALS.test(code)) return `check the credentials from ${credentials.source}`;
   if ((status >= 300 && status < 400) || WRONG_REGION.test(code)) return "set the bucket's region, or its endpoint";

@@ -21,6 +21,7 @@ let home: string;
 /** The URL of a server that plays STS, the container endpoint and the instance metadata service. */
 let service: string;
 let issued: number;
+let paths: (string | undefined)[];
 /** The hosts that the server was asked for as a proxy. It connects to none of them. */
 let tunnels: string[];
 let failure: { readonly status: number; readonly body: string; readonly isBrief?: true } | undefined;
@@ -65,11 +66,12 @@ beforeEach(async () => {
   fs.mkdirSync(join(home, '.aws'));
   fs.writeFileSync(join(home, 'jwt'), 'jwt\n');
   const server = http.createServer(async (request, response) => {
+    paths.push(request.url);
     const body = failure?.body ?? respond(request, await text(request));
     response.writeHead(failure?.status ?? (body === undefined ? 401 : 200), { connection: 'close' }).end(body);
     if (failure?.isBrief) failure = undefined;
   });
-  tunnels = [];
+  [tunnels, paths] = [[], []];
   server.on('connect', ({ url = '' }, socket) => {
     tunnels.push(url);
     socket.on('error', () => {}).end('HTTP/1.1 403 Forbidden\r\n\r\n');
@@ -186,6 +188,51 @@ it('runs a credential_process', async () => {
   const command = `${process.platform === 'win32' ? 'type' : 'cat'} "${join(home, '.aws', 'keys.json')}"`;
   write('config', '[default]', `credential_process = ${command}`);
   await open({}).remove('a');
+  expect(usedId()).toBe('id-1');
+});
+
+it.skipIf(process.platform === 'win32')('kills a credential_process that hangs', async () => {
+  const pidFile = join(home, 'pid');
+  write('hang.sh', 'trap "" TERM', 'read line', `echo $$ > "${pidFile}"`, 'exec sleep 100');
+  write('config', '[default]', ...ROLE, '[profile base]', `credential_process = sh "${join(home, '.aws/hang.sh')}"`);
+  const store = open({ AWS_ENDPOINT_URL_STS: service });
+  const failing = failureOf(store.remove('a'));
+  const pid = await vi.waitUntil(() => fs.existsSync(pidFile) && Number(fs.readFileSync(pidFile, 'utf8')), 30_000);
+  store.close();
+  await failing;
+  await vi.waitFor(() => expect(() => process.kill(pid, 0)).toThrow('ESRCH'), 30_000);
+});
+
+it("accepts a container's keys without a session token and an expiration", async () => {
+  failure = { status: 200, body: JSON.stringify({ AccessKeyId: 'mock-id', SecretAccessKey: 'mock-secret' }) };
+  await open(ROLES.container()).remove('a');
+  expect(usedId()).toBe('mock-id');
+});
+
+it('sends no plain HTTP to a metadata service with an https URL', async () => {
+  const endpoint = service.replace('http', 'https');
+  await failureOf(open({ AWS_EC2_METADATA_SERVICE_ENDPOINT: endpoint }).remove('a'));
+  expect(paths).toEqual([]);
+});
+
+it.each([[[]], [['role_arn = arn:role', 'credential_source = Ec2InstanceMetadata']]])(
+  'does not fall back to IMDSv1 with the profile %j',
+  async (lines) => {
+    write('config', '[default]', ...lines);
+    failure = { status: 403, body: '' };
+    await failureOf(open({ ...ROLES.instance(), AWS_ENDPOINT_URL_STS: service }).remove('a'));
+    expect([...new Set(paths)]).toEqual(['/latest/api/token']);
+  },
+);
+
+it.each(['/sts/tenant', '/sts/'])('sends a web identity to the exact path %s', async (path) => {
+  await open({ ...ROLES['web identity'](), AWS_ENDPOINT_URL_STS: service + path }).remove('a');
+  expect(paths).toEqual([path]);
+});
+
+it('accepts a web identity that looks expired because the local clock is ahead', async () => {
+  mock.clockOffsetMs = -120 * MINUTE_MS;
+  await open(ROLES['web identity']()).remove('a');
   expect(usedId()).toBe('id-1');
 });
 

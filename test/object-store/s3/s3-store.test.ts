@@ -163,6 +163,12 @@ describe('multipart uploads', () => {
 });
 
 describe('errors', () => {
+  it('explains that Alibaba Cloud OSS rejects path-style access', async () => {
+    const { mock, store } = await start();
+    mock.failNext('put', errorReply(403, 'SecondLevelDomainForbidden'));
+    await expect(store.put('a', X)).rejects.toThrow('path-style=false');
+  });
+
   it.each<[Operation, Fault, RegExp]>([
     ['put', errorReply(403, 'AccessDenied'), /allow s3:PutObject for the credentials from the configuration/],
     ['get', errorReply(403, 'AccessDenied'), /allow s3:GetObject /],
