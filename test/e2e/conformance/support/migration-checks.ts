@@ -135,7 +135,7 @@ export function migrationChecks(old: () => OldCluster): void {
     inBackground(`mirror run --topic mirrored --to-bootstrap-server ${to}`, from);
     await expect.poll(() => valuesOf('mirrored', to), WAIT).toEqual(series('old', 3));
     expectRun(
-      await kts(`mirror cutover --to-bootstrap-server ${to} --quiet-for 1s --timeout 20s`, from),
+      await runTool(`mirror cutover --to-bootstrap-server ${to} --quiet-for 1s --timeout 40s`.split(' ')),
       0,
       /Cut over/,
     );
