@@ -44,6 +44,7 @@ const REASONS: Readonly<Record<Gap['reason'], string>> = {
   deleted: 'the topic was deleted',
   'records-deleted': 'they were deleted during the read',
   compacted: 'compaction removed them, so keys may be missing or outdated',
+  recreated: 'the topic was recreated or truncated during the read',
   'no-schema': 'the registry does not have their schema',
   'no-registry': 'the request for their schema failed',
   'no-remote-metadata': 'that topic is missing or lacks some segments',
@@ -87,7 +88,7 @@ export function summarizeGaps(gaps: readonly Gap[]): GapSummary[] {
 /** The error for a gap that leaves no useful result. */
 export function gapError(gap: Gap): KtsError {
   const isRejected = gap.reason === 'denied' || gap.reason === 'error';
-  const isGone = gap.reason === 'deleted' || gap.reason === 'records-deleted';
+  const isGone = ['deleted', 'records-deleted', 'compacted', 'recreated'].includes(gap.reason);
   const exitCode = isRejected ? EXIT.refused : isGone ? EXIT.notFound : EXIT.unreachable;
   return new KtsError((summarizeGaps([gap])[0] as GapSummary).message, { exitCode });
 }

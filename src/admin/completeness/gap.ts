@@ -35,6 +35,7 @@ export const GAP_REASONS = [
   'deleted',
   'records-deleted',
   'compacted',
+  'recreated',
   'no-schema',
   'no-registry',
   'no-remote-metadata',

@@ -11,6 +11,7 @@ import type { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Gap } from '../completeness/gap.ts';
 import type { Waits } from '../completeness/offset-lookup.ts';
 import { partitionText } from '../topics/partition-list.ts';
+import { hasNewId } from './deletion-watch.ts';
 import type { KeyLookup } from './key-lookup.ts';
 import { visitNewestRecords } from './newest-records.ts';
 import { PartitionWatcher, type PartitionWatcherOptions } from './partition-watcher.ts';
@@ -28,7 +29,7 @@ import { type ScanOptions, type ScanProgress, scanRecords } from './scan.ts';
 import type { PartitionGap } from './stall-watch.ts';
 import { type SelectedTopics, selectPartitions } from './topic-selection.ts';
 
-const STANDALONE: Partial<ConsumerSettings> = {
+export const STANDALONE: Partial<ConsumerSettings> = {
   groupId: undefined,
   autoCommit: false,
   allowAutoCreate: false,
@@ -72,6 +73,7 @@ export class RecordBrowser {
   readonly #deniedTopics = new Set<string>();
   readonly #unavailable = new Set<string>();
   readonly #undecoded = new Set<string>();
+  readonly #topicIds: ReadonlyMap<string, string | undefined>;
   #hasFoundKey = false;
 
   private constructor(consumer: Consumer, selection: SelectedTopics, options: BrowserOptions) {
@@ -80,6 +82,7 @@ export class RecordBrowser {
     this.view = options.decoder === undefined && options.rewrite === undefined ? undefined : this.#viewOf;
     this.consumer = consumer;
     this.selection = selection;
+    this.#topicIds = new Map(selection.topics.map((topic) => [topic, consumer.cluster.metadata.topic(topic)?.id]));
   }
 
   /** Records are rewritten after they are decoded, so that a rewriter sees their fields. */
@@ -166,7 +169,8 @@ export class RecordBrowser {
         prepare: this.decoder?.prepare,
         starts,
         ends,
-        onDeleted: (gaps) => this.addGaps(gaps),
+        isRecreated: (topic) => hasNewId(this.consumer.cluster, topic, this.#topicIds.get(topic)),
+        onDeleted: options.onDeleted ?? ((gaps) => this.addGaps(gaps)),
         onUnavailable: (gap) => this.#skipUnavailable(gap),
         onDenied: (topic, error) => this.#skipDenied(topic, error),
       });

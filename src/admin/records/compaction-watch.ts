@@ -99,6 +99,8 @@ export class CompactionWatch {
           progress: { count: 0, stopped: false },
           acceptsBatch: () => false,
           visit: () => {},
+          // The first pass has read the records that retention has deleted since.
+          onDeleted: () => {},
           onFetched: (fetched) => this.#count(removed, fetched),
         },
       );

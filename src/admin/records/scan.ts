@@ -57,6 +57,8 @@ export interface ScanOptions {
   readonly starts?: readonly PartitionOffset[] | undefined;
   /** Receives the records that were deleted before the scan reached them. */
   readonly onDeleted?: ((gaps: readonly Gap[]) => void) | undefined;
+  /** If given, a partition counts as unavailable once its topic is recreated or its log is truncated. */
+  readonly isRecreated?: ((topic: string) => boolean) | undefined;
   /** If given, the scan skips a topic that the user may not read, instead of failing. */
   readonly onDenied?: ((topic: string, error: KafkaError) => void) | undefined;
 }
@@ -103,7 +105,8 @@ class RemainingPartitions {
 }
 
 /** Returns the functions that leave out the partitions which cannot be read, as far as the options allow that. */
-function skipping(consumer: Consumer, { ends, onUnavailable, onDenied }: ScanOptions, remaining: RemainingPartitions) {
+function skipping(consumer: Consumer, options: ScanOptions, remaining: RemainingPartitions, deletions?: DeletionWatch) {
+  const { ends, onUnavailable, onDenied, isRecreated } = options;
   const giveUp = (gap: PartitionGap) => {
     if (onUnavailable === undefined || remaining.among([gap]).length === 0) return;
     remaining.finish(consumer, gap);
@@ -119,9 +122,20 @@ function skipping(consumer: Consumer, { ends, onUnavailable, onDenied }: ScanOpt
       for (const one of consumer.assignment) if (one.topic === topic) remaining.finish(consumer, one);
     } else throw error;
   };
+  // The end offset refers to the previous log, so the scan would mix both logs, or wait forever.
+  const skipReplaced = (place: TopicPartition, offset = Number.POSITIVE_INFINITY): boolean => {
+    const { topic, partition } = place;
+    if (!ends || !isRecreated || !(isRecreated(topic) || deletions?.hasMovedBack(place, offset))) return false;
+    giveUp({ what: 'records', reason: 'recreated', topic, partition });
+    return true;
+  };
   const nextBatches = async (waitMs: number) => {
     try {
-      return await consumer.nextBatches(waitMs);
+      const fetched = await consumer.nextBatches(waitMs);
+      if (fetched !== undefined) return skipReplaced(fetched, fetched.offset) ? undefined : fetched;
+      for (const place of waitMs > 0 ? remaining.among(consumer.assignment) : [])
+        skipReplaced(place, consumer.stateOf(place)?.position?.offset);
+      return undefined;
     } catch (error) {
       return skip(error);
     }
@@ -139,7 +153,7 @@ export async function scanRecords(consumer: Consumer, options: ScanOptions): Pro
   const isDone = () => progress.stopped || progress.count >= maxRecords;
   const stalls = options.ends && options.onUnavailable && new StallWatch(consumer.cluster, consumer);
   const deletions = options.onDeleted && new DeletionWatch(options.starts ?? [], options.onDeleted);
-  const { giveUp, nextBatches } = skipping(consumer, options, remaining);
+  const { giveUp, nextBatches } = skipping(consumer, options, remaining, deletions);
   while (!isDone() && !remaining.isEmpty) {
     let fetched = await nextBatches(0);
     if (fetched === undefined) {

@@ -419,6 +419,14 @@ export class Producer<K = Data, V = Data> implements AsyncDisposable {
     return this.#transactional.abort();
   }
 
+  /**
+   * The producer id of the open transaction, or -1 if there is none yet.
+   * @internal
+   */
+  get producerId(): number {
+    return this.#transactions?.current?.id ?? -1;
+  }
+
   get #transactional(): TransactionManager {
     if (this.#transactions === undefined) throw withoutTransactions();
     return this.#transactions;

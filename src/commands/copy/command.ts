@@ -9,10 +9,12 @@ import {
   planCopy,
   withEmptyPartitions,
 } from '../../admin/records/copy/plan.ts';
-import { COPY_PREFIX, copyGroup, readCopied } from '../../admin/records/copy/progress.ts';
+import { COPY_PREFIX, copiedOf, copyGroup, readProgress } from '../../admin/records/copy/progress.ts';
+import { RetentionWatch } from '../../admin/records/copy/retention-watch.ts';
 import { type CopySelection, copySelection } from '../../admin/records/copy/selection.ts';
 import { SourceGuard } from '../../admin/records/copy/source-guard.ts';
 import { type CopyTarget, describeTopicIfExists, prepareTarget } from '../../admin/records/copy/target.ts';
+import { configPairs, TargetState } from '../../admin/records/copy/target-state.ts';
 import { TopicCopy } from '../../admin/records/copy/topic-copy.ts';
 import { offsetCount, rangeOf } from '../../admin/records/message-page.ts';
 import type { PartitionOffset } from '../../admin/records/range.ts';
@@ -23,7 +25,6 @@ import { spanText } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
-import { ZERO_UUID } from '../../base/uuid.ts';
 import type { TopicDescription } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
@@ -120,11 +121,13 @@ export default class Copy extends Command<Summary> {
     // Initialising the producer would fence a copy that is running.
     if (validateOnly) return this.#dryRun(reader, place, target);
     const producer = await createCopyProducer(cluster, to, { ...settings, transactionalId: group });
-    let isFinished = false;
+    let pending: Pick<CopyTarget, 'deferred'> = target;
     try {
       // This ends the transaction of an interrupted copy. Its committed offsets are not stable before that.
       await producer.initTransactions();
-      const { copied, ends, late, guard, compaction } = await this.#plan(reader, place);
+      const { copied, ends, late, guard, compaction, state, needsCommit } = await this.#plan(reader, place);
+      if (target.created !== undefined) state.deferred = target.deferred;
+      pending = state;
       const keepsPartitions = partitions === source.partitions.length;
       const options = {
         consumer,
@@ -139,27 +142,54 @@ export default class Copy extends Command<Summary> {
         ends,
         guard,
         compaction,
+        state,
+        retention: this.#watchRetention(to, target),
         onGaps: (gaps: readonly Gap[]) => reader.browser.addGaps(gaps),
       };
       const copy = new TopicCopy(options);
+      if (needsCommit || Object.keys(target.deferred).length > 0) await copy.saveProgress();
       await this.#run(copy, to, reader, late);
-      isFinished = !copy.isStopped && !isResumable(reader.browser.gaps);
+      if (!copy.isStopped && !isResumable(reader.browser.gaps)) await this.#setDeferred(place, state, copy);
     } catch (error) {
       throw copyError(error) ?? error;
     } finally {
       await producer.close();
-      await this.#setDeferred(place, target, isFinished);
+      this.#reportDeferred(to, pending);
     }
   }
 
-  /** An unfinished copy leaves the configs unset, because they would restamp or reject the records of the next run. */
-  async #setDeferred({ cluster, topic }: Target, { deferred }: CopyTarget, isFinished: boolean): Promise<void> {
-    const pairs = Object.entries(deferred).map(([key, value]) => `${key}=${value}`);
-    if (pairs.length === 0) return;
-    const command = `kts configs --alter ${topic} --add-config ${pairs.join(',')}`;
-    if (!isFinished) return this.report(`when the copy is complete, run this in the target cluster: ${command}`);
-    await alterTopicCopy(cluster, topic, { configs: {}, required: deferred }).catch((error: Error) =>
-      this.#reportLoss(`cannot set the timestamp configs of ${topic} (${error.message}); run: ${command}`),
+  /**
+   * An unfinished copy leaves the configs unset, because they would restamp or reject the records of the next run. They
+   * are committed before the first record and forgotten only once they are set, so that a kill cannot lose them.
+   */
+  async #setDeferred({ cluster, topic }: Target, state: TargetState, copy: TopicCopy): Promise<void> {
+    if (Object.keys(state.deferred).length === 0) return;
+    try {
+      await alterTopicCopy(cluster, topic, { configs: {}, required: state.deferred });
+    } catch (error) {
+      return this.#reportLoss(`cannot set the timestamp configs of ${topic}: ${(error as Error).message}`);
+    }
+    this.report(`set ${configPairs(state.deferred).join(', ')} on ${topic}`);
+    state.deferred = {};
+    await copy.saveProgress();
+  }
+
+  #reportDeferred(topic: string, { deferred }: Pick<CopyTarget, 'deferred'>): void {
+    const pairs = configPairs(deferred).join(',');
+    if (pairs === '') return;
+    const command = `kts configs --alter ${topic} --add-config ${pairs}`;
+    this.report(
+      `${topic} still lacks its timestamp configs; to set them after the last record, run in the target cluster: ${command}`,
+    );
+  }
+
+  #watchRetention(topic: string, { effective }: CopyTarget): RetentionWatch {
+    // Over time, a copy that follows the source exceeds any size limit, as every other producer does.
+    const target = this.options.has('follow') ? { ...effective.target, 'retention.bytes': '-1' } : effective.target;
+    return new RetentionWatch({ ...effective, target }, this.context.runtime.clock.nowMs(), (key) =>
+      this.#reportLoss(
+        `copied records already exceed ${key}=${effective.target[key]} of ${topic} and may be deleted within minutes; raise that limit now, or copy to a new topic`,
+      ),
     );
   }
 
@@ -234,7 +264,8 @@ export default class Copy extends Command<Summary> {
   async #plan(reader: RecordReader, { source, cluster, topic, partitions, group }: Target) {
     const [isAgain, hasFrom] = [this.options.has('again'), this.options.has('from')];
     const range = await reader.range({ follows: this.options.has('follow') && !this.options.has('dry-run') });
-    const earlier = isAgain ? new Map() : await readCopied(cluster, group);
+    const stored = await readProgress(cluster, group);
+    const [earlier, state] = [copiedOf(isAgain ? [] : stored), new TargetState(stored)];
     if (earlier.size === 0 && !isAgain && !hasFrom && (await hasRecords(cluster, topic, partitions))) {
       const kind = this.#selectionOptions(reader).length === 0 ? 'copy' : 'copy with this selection';
       this.report(`${topic} already has records, but no earlier ${kind} was found: copying from the beginning`);
@@ -242,8 +273,8 @@ export default class Copy extends Command<Summary> {
     const from = { cluster: reader.browser.consumer.cluster, name: source.name };
     const guard = new SourceGuard({
       source: from,
-      target: { cluster, name: topic },
-      hasTopicId: source.id !== ZERO_UUID,
+      target: { cluster, name: topic, isWriter: state.isWriter },
+      topicId: source.id,
       configs: await readTopicConfigs(from.cluster, from.name),
       earlier,
       onStale: this.#hasSelection ? undefined : (text) => this.#reportLoss(text),
@@ -268,7 +299,12 @@ export default class Copy extends Command<Summary> {
     } else if (plan.gap > 0) {
       this.#reportLoss(`skipping up to ${counted(plan.gap, 'record')} deleted from the source since the earlier copy`);
     }
-    return { ...plan, guard, compaction: reader.watchCompaction(range) };
+    // A run without records must still store where it ended, or the next run would repeat or miss a deletion.
+    const isIdle = range.readableEnds.every(
+      ({ partition, offset }) => offset <= (plan.copied.get(partition)?.next ?? 0),
+    );
+    const needsCommit = !hasFrom && (plan.gap > 0 || (isIdle && (isAgain || plan.copied.size > earlier.size)));
+    return { ...plan, guard, state, needsCommit, compaction: reader.watchCompaction(range) };
   }
 
   async #run(copy: TopicCopy, to: string, { browser }: RecordReader, late: CopyPlan['late']): Promise<void> {

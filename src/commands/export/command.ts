@@ -32,8 +32,7 @@ export default class Export extends Command<void> {
       if (readsContent && reader.browser.decoder === undefined) {
         throw usageError('--decode requires a schema', 'pass --schema-registry URL or --value-schema FILE');
       }
-      const write = (output: BulkOutput) =>
-        this.#write(reader, output).then(() => isWhole(reader, this.options.has('to')));
+      const write = (output: BulkOutput) => this.#write(reader, output).then(() => isWhole(reader));
       await this.#export({ topics: reader.topics, progress: reader.progress, write }, reader.output);
     });
   }
@@ -113,7 +112,7 @@ export default class Export extends Command<void> {
  * A file that lacks a partition must not replace a complete backup. One that ends at an open transaction may, because no
  * earlier export could read further, and so may one that lacks records which no later export can read.
  */
-function isWhole({ browser, progress }: RecordReader, hasFixedEnd: boolean): boolean {
+function isWhole({ browser, progress, hasFixedEnd }: RecordReader): boolean {
   return (
     !progress.stopped &&
     browser.gaps.every(

@@ -41,6 +41,7 @@ export default class Import extends Command<Importer> {
     const bootstrap = await bootstrapOf(context, options, '');
     const cluster = connect(context, { bootstrap, clientId: 'kts-import', checked: plan.checked });
     const files = sources.every(({ isRegularFile }) => isRegularFile) ? sources.map(({ open }) => open) : [];
+    let isAtRisk = false;
     const importer = new Importer({
       ...userOptions,
       cluster,
@@ -49,10 +50,11 @@ export default class Import extends Command<Importer> {
       isDryRun: options.has('dry-run'),
       notify: (notice) => {
         this.report(noticeText(notice, options.has('dry-run')));
-        if (notice.kind === 'config-differs' && notice.isRisk) this.exitCode ||= EXIT.partial;
+        isAtRisk ||= notice.kind === 'configs-not-set' || ('isRisk' in notice && notice.isRisk);
       },
     });
     await this.#import(importer, sources).finally(() => cluster.close());
+    if (isAtRisk && this.#failure(importer) === undefined) this.exitCode ||= EXIT.partial;
     return importer;
   }
 

@@ -13,6 +13,7 @@ const HINTS: Readonly<Partial<Record<Gap['reason'], string>>> = {
   'no-registry': 'check the schema registry',
   unreadable: "see the broker's log and kts cluster doctor",
   compacted: 'read to the end of the topic, or raise its min.compaction.lag.ms and delete.retention.ms',
+  recreated: 'run the command again to read the current records',
   denied: 'see kts acls --list',
   'open-transaction': 'see kts transactions list, and try again when it has ended',
 };

@@ -3,6 +3,7 @@ import type { Gap } from '../../admin/completeness/gap.ts';
 import { RecordBrowser } from '../../admin/records/browser.ts';
 import { CompactionWatch } from '../../admin/records/compaction-watch.ts';
 import { DECODED_PARTS, DECODER_NAMES } from '../../admin/records/decoder-names.ts';
+import { ExportWatch } from '../../admin/records/export-watch.ts';
 import type { Filter } from '../../admin/records/filter/filter.ts';
 import type { PlannedRange, ResolvedRange } from '../../admin/records/range.ts';
 import type { RecordDecoder } from '../../admin/records/record-view.ts';
@@ -66,23 +67,29 @@ export class RecordReader {
     return range;
   }
 
+  /** Whether `--to` names another end than that of the log. */
+  get hasFixedEnd(): boolean {
+    const { options, context } = this.#command;
+    const { to } = parseRangeOptions(options, context.runtime.clock.nowMs());
+    return to !== undefined && to.kind !== 'latest';
+  }
+
   /** Returns nothing for a range without an end, or for a slice with two chosen bounds, which is no state of a topic. */
   watchCompaction(range: ResolvedRange): CompactionWatch | undefined {
     const { options, context } = this.#command;
-    const { from, to } = parseRangeOptions(options, context.runtime.clock.nowMs());
-    const mayExtend = to === undefined || to.kind === 'latest';
+    const { from } = parseRangeOptions(options, context.runtime.clock.nowMs());
+    const mayExtend = !this.hasFixedEnd;
     const isSlice = !mayExtend && from !== undefined && from.kind !== 'earliest';
     return range.ends === undefined || isSlice ? undefined : new CompactionWatch(this.browser, range, mayExtend);
   }
 
   /** Prints a range, and the later records that replace those which compaction has removed from it. */
   async printState(range: ResolvedRange, format: RecordFormat): Promise<void> {
-    const watch = this.watchCompaction(range);
-    for (let pass: PlannedRange | undefined = range; pass !== undefined; pass = await watch?.nextPass()) {
-      await this.print(pass, format, { ...this.#filterOptions(), onFetched: watch?.onFetched });
+    const watch = new ExportWatch(this.browser, this.watchCompaction(range));
+    for await (const pass of watch.passes(range)) {
+      await this.print(pass, format, { ...this.#filterOptions(), onFetched: watch.onFetched });
       if (this.progress.stopped) return;
     }
-    await watch?.checkTombstones();
   }
 
   #filterOptions(): PrintOptions {

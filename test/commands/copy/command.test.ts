@@ -1,6 +1,6 @@
 /** `copy` against embedded brokers: every record arrives exactly once, even after an interruption. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { copiedOf, copyGroup, offsetsOf, progressOf, readCopied } from '../../../src/admin/records/copy/progress.ts';
+import { copiedOf, copyGroup, offsetsOf, progressOf, readProgress } from '../../../src/admin/records/copy/progress.ts';
 import { TopicCopy } from '../../../src/admin/records/copy/topic-copy.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
 import { TransactionError } from '../../../src/client/producer/transaction/transaction-error.ts';
@@ -314,7 +314,7 @@ it('splits the progress of hundreds of partitions to fit the offset metadata lim
   const progress = progressOf('kts-copy.wide.slim', copied, 'slim', [0]);
   expect([...progress.keys()]).toEqual(['', '.1', '.2'].map((page) => `kts-copy.wide.slim${page}`));
   for (const [group, offsets] of progress) await client.admin.alterGroupOffsets(group, offsets);
-  expect(await readCopied(client.admin.cluster, 'kts-copy.wide.slim')).toEqual(copied);
+  expect(copiedOf(await readProgress(client.admin.cluster, 'kts-copy.wide.slim'))).toEqual(copied);
 });
 
 it('stores its progress in a group without lag', async () => {

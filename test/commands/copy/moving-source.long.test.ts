@@ -1,19 +1,25 @@
 /** `copy` and `export` of a topic from which compaction or a deletion removes records before they are read. */
-import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { RecordBrowser } from '../../../src/admin/records/browser.ts';
 import { CompactionWatch } from '../../../src/admin/records/compaction-watch.ts';
-import { readCopied } from '../../../src/admin/records/copy/progress.ts';
+import { copiedOf, readProgress } from '../../../src/admin/records/copy/progress.ts';
 import { countStaleKeys } from '../../../src/admin/records/copy/stale-keys.ts';
+import { TopicCopy } from '../../../src/admin/records/copy/topic-copy.ts';
 import { readCommitted, stateEnds } from '../../../src/admin/state-topic/read.ts';
+import { ZERO_UUID } from '../../../src/base/uuid.ts';
+import { Metadata } from '../../../src/client/cluster/metadata.ts';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { type Client, connect } from '../../../src/entry/client.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
+import { startDashboard } from '../../../src/web/server/dashboard.ts';
 import { runTool } from '../../support/run-tool.ts';
 
 const EAGER = { 'cleanup.policy': 'compact', 'segment.ms': '1', 'min.cleanable.dirty.ratio': '0' };
 
 let broker: Broker;
 let client: Client;
-const kts = (line: string) => runTool(line.split(' '), { env: { KTS_BOOTSTRAP_SERVER: broker.bootstrapServers } });
+const kts = (line: string, stdin = '') =>
+  runTool(line.split(' '), { stdin, env: { KTS_BOOTSTRAP_SERVER: broker.bootstrapServers } });
 
 async function send(topic: string, values: Record<string, string | null>): Promise<void> {
   await using producer = client.producer();
@@ -44,11 +50,18 @@ async function replace(topic: string, value: string | null): Promise<void> {
   await expect.poll(rolled, { timeout: 30_000 }).not.toMatch(/a=(old|null)/);
 }
 
-function replaceAfterPlanning(topic: string): void {
+async function recreate(topic: string, values: Record<string, string>): Promise<void> {
+  await client.admin.deleteTopics([topic]);
+  await client.createTopics([{ name: topic }]);
+  await client.admin.cluster.refresh([topic]);
+  await send(topic, values);
+}
+
+function afterPlanning(change: () => Promise<unknown>): void {
   const { plan } = RecordBrowser.prototype;
   vi.spyOn(RecordBrowser.prototype, 'plan').mockImplementationOnce(async function (this: RecordBrowser, range) {
     const planned = await plan.call(this, range);
-    await replace(topic, 'new');
+    await change();
     return planned;
   });
 }
@@ -65,14 +78,14 @@ afterAll(async () => {
 
 it('copies a key that compaction moves past the planned end', async () => {
   await create('moved');
-  replaceAfterPlanning('moved');
+  afterPlanning(() => replace('moved', 'new'));
   expect(await kts('copy moved moved2')).toMatchObject({ exitCode: 0 });
   expect(await contents('moved2')).toMatch(/^b=old a=new roll/);
 });
 
 it('exports such a key, or reports it if --to excludes it', async () => {
   await create('saved');
-  replaceAfterPlanning('saved');
+  afterPlanning(() => replace('saved', 'new'));
   const { exitCode, stdout } = await kts('export saved');
   expect([exitCode, stdout.match(/"(old|new)"/g)]).toEqual([0, ['"old"', '"new"']]);
   for (const line of ['export saved --to 2', 'copy saved cut --to 2'])
@@ -94,21 +107,28 @@ it('reports compaction during an export that outlasts the tombstones', async () 
 it('accepts compaction between two runs, but reports a missed tombstone on every later run', async () => {
   await create('users', { 'delete.retention.ms': '0' });
   await kts('copy users users2');
+  // Neither a plain producer's keys nor those of another copy are stale.
+  await send('users2', { own: '' });
+  await send('guests', { guest: '' });
+  await kts('copy guests users2');
   await send('users', { a: 'old' });
   await replace('users', 'new');
   expect(await kts('copy users users2')).toMatchObject({ exitCode: 0 });
   const group = (await client.admin.listGroups()).find(({ id }) => id.includes('.users2.'))?.id ?? '';
-  expect((await readCopied(client.admin.cluster, group)).get(0)).not.toHaveProperty('mayBeStale');
+  expect(copiedOf(await readProgress(client.admin.cluster, group)).get(0)).not.toHaveProperty('mayBeStale');
   await replace('users', null);
-  const stale = { exitCode: 6, stderr: expect.stringContaining('users2 has 1 key that users does not have') };
+  const stale = { exitCode: 6, stderr: expect.stringContaining('users2 has 1 key that users no longer has') };
   expect([await kts('copy users users2'), await kts('copy users users2')]).toMatchObject([stale, stale]);
 });
 
 it('compares more keys than fit into one pass', async () => {
   for (const name of ['few', 'many']) await create(name);
   await send('many', { c: '', d: '', e: '', f: '', g: '', h: null });
+  await kts('copy many many2');
   const { cluster } = client.admin;
-  expect(await countStaleKeys({ cluster, name: 'few' }, { cluster, name: 'many' }, 0, 3)).toBe(5);
+  expect(await countStaleKeys({ cluster, name: 'few' }, { cluster, name: 'many2', isWriter: () => true }, 0, 3)).toBe(
+    5,
+  );
 });
 
 it('reports records that were deleted between two runs, even if none are left', async () => {
@@ -122,6 +142,10 @@ it('reports records that were deleted between two runs, even if none are left', 
     exitCode: 6,
     stderr: expect.stringContaining('1 record deleted'),
   });
+  expect(await kts('copy purged purged2')).toMatchObject({ exitCode: 0 });
+  await send('purged', { d: '' });
+  afterPlanning(() => kts('delete-records purged:0:-1'));
+  for (const exitCode of [6, 0]) expect(await kts('copy purged purged2')).toMatchObject({ exitCode });
 });
 
 it('keeps broker-assigned timestamps in a new topic, and then sets its timestamp type', async () => {
@@ -130,4 +154,80 @@ it('keeps broker-assigned timestamps in a new topic, and then sets its timestamp
   const times = async (topic: string) => (await kts(`export ${topic}`)).stdout.match(/"timestamp":"[^"]+/g);
   expect(await times('timed2')).toEqual(await times('timed'));
   await expect.poll(async () => (await kts('topics --describe timed2')).stdout).toContain('LogAppendTime');
+});
+
+it('sets the timestamp configs of an interrupted copy in the next run, and only once', async () => {
+  await create('killed', { 'message.timestamp.type': 'LogAppendTime' });
+  vi.spyOn(TopicCopy.prototype, 'run').mockRejectedValueOnce(new Error('killed'));
+  await kts('copy killed killed2').catch(() => undefined);
+  const text = 'set message.timestamp.type=LogAppendTime on killed2';
+  expect(await kts('copy killed killed2')).toMatchObject({ exitCode: 0, stderr: expect.stringContaining(text) });
+  await expect.poll(async () => (await kts('topics --describe killed2')).stdout).toContain('LogAppendTime');
+  expect((await kts('copy killed killed2')).stderr).not.toContain(text);
+});
+
+it('reports a deletion after a run that found the source empty', async () => {
+  await client.createTopics([{ name: 'idle' }]);
+  await kts('copy idle idle2');
+  await send('idle', { a: '' });
+  await kts('delete-records idle:0:-1');
+  expect(await kts('copy idle idle2')).toMatchObject({ exitCode: 6 });
+});
+
+it.each([
+  ['fresh', '-1', 0, 0],
+  ['expired', '-1', 7_200_000, 6],
+  ['equal', '3600000', 7_200_000, 0],
+])('fails only if a stricter target will delete the records at once: %s', async (name, retention, ageMs, exitCode) => {
+  await client.createTopics([
+    { name, configs: { 'retention.ms': retention } },
+    { name: `${name}2`, configs: { 'retention.ms': '3600000' } },
+  ]);
+  await using producer = client.producer();
+  await producer.send({ topic: name, value: '', timestamp: Date.now() - ageMs });
+  expect(await kts(`copy ${name} ${name}2`)).toMatchObject({ exitCode });
+  expect(await kts(`import --topic ${name}2`, (await kts(`export ${name}`)).stdout)).toMatchObject({ exitCode });
+});
+
+it("reports records that exceed the target's size limit", async () => {
+  await client.createTopics([{ name: 'small', configs: { 'retention.bytes': '1', 'segment.bytes': '1048576' } }]);
+  for (const key of ['a', 'b']) await send('big', { [key]: 'x'.repeat(600_000) });
+  const stderr = expect.stringContaining('already exceed retention.bytes=1 of small');
+  expect(await kts('copy big small')).toMatchObject({ exitCode: 6, stderr });
+});
+
+it.each([
+  ['export shorter', { x: '' }, 6],
+  ['export longer', { x: '', y: '', z: '' }, 6],
+  ['copy swapped swapped2', { x: '', y: '', z: '' }, 4],
+])('notices a recreation during %s', async (line, values, exitCode) => {
+  const topic = line.split(' ')[1] as string;
+  await create(topic);
+  afterPlanning(() => recreate(topic, values));
+  expect(await kts(line)).toMatchObject({ exitCode, stdout: '', stderr: expect.stringContaining('was recreated') });
+});
+
+it('notices the recreation of an exported topic that has no id', async () => {
+  await create('anonymous');
+  const { topic } = Metadata.prototype;
+  vi.spyOn(Metadata.prototype, 'topic').mockImplementation(function (this: Metadata, name) {
+    const found = topic.call(this, name);
+    return found && { ...found, id: ZERO_UUID };
+  });
+  expect(await kts('export anonymous')).toMatchObject({ exitCode: 0 });
+  vi.spyOn(CompactionWatch.prototype, 'checkTombstones').mockImplementationOnce(() => recreate('anonymous', { x: '' }));
+  expect(await kts('export anonymous')).toMatchObject({
+    exitCode: 6,
+    stderr: expect.stringContaining('was recreated'),
+  });
+});
+
+it('downloads a key that compaction moves past the planned end', async () => {
+  const clusters = [{ name: 'c', settings: { bootstrapServers: broker.bootstrapServers } }];
+  const dashboard = await startDashboard({ runtime: nodeRuntime, port: 0, clusters });
+  onTestFinished(() => dashboard.close());
+  await create('shown');
+  afterPlanning(() => replace('shown', 'new'));
+  const response = await fetch(`${dashboard.url}/api/clusters/c/topics/shown/messages/export`);
+  expect((await response.text()).match(/"(old|new)"/g)).toEqual(['"old"', '"new"']);
 });

@@ -14,6 +14,7 @@ import {
   isLogAppendTimeAt,
   lastOffsetAt,
   lastOffsetDeltaAt,
+  maxTimestampAt,
   recordCountAt,
 } from '../../../protocol/batch/batch.ts';
 import { BatchBuilder } from '../../../protocol/batch/batch-builder.ts';
@@ -33,6 +34,8 @@ export interface ForwarderOptions {
   readonly repartitionTo?: number | undefined;
   /** Receives the source offsets of the records, in the order in which they are written. */
   readonly onForwarded?: (partition: number, firstOffset: number, count: number) => void;
+  /** Receives each batch for a partition of the target. */
+  readonly onWritten?: ((partition: number, bytes: number, maxTimestamp: number) => void) | undefined;
 }
 
 /**
@@ -58,6 +61,8 @@ export class BatchForwarder {
   readonly #options: ForwarderOptions;
   /** Small batches of one partition that are being merged. They are sent before any later batch. */
   #merged: { readonly partition: number; readonly batch: MergedBatch } | undefined;
+  /** The timestamp of the first of those batches. */
+  #mergedTimestamp = -1;
   #roundRobin = 0;
   /** Merging stops at this size, if it is below the producer's batch size. */
   maxMergedBytes = Number.POSITIVE_INFINITY;
@@ -90,6 +95,7 @@ export class BatchForwarder {
     this.#merged = undefined;
     this.records += batch.count;
     this.bytes += batch.end - batch.start;
+    this.#options.onWritten?.(partition, batch.end - batch.start, this.#mergedTimestamp);
     this.#writer.sendMerged(partition, batch);
   }
 
@@ -101,12 +107,14 @@ export class BatchForwarder {
     let batch = this.#writer.merged(size);
     for (; batch === undefined; batch = this.#writer.merged(size)) await this.#writer.room();
     this.#merged = { partition, batch };
+    this.#mergedTimestamp = maxTimestampAt(records, at);
     batch.add(records, at);
   }
 
   async #write(partition: number, batch: Buffer, at: number): Promise<void> {
     this.flush();
     while (!this.#writer.whole(partition, batch, at)) await this.#writer.room();
+    this.#options.onWritten?.(partition, batchSizeAt(batch, at), maxTimestampAt(batch, at));
     this.records += recordCountAt(batch, at);
     this.bytes += batchSizeAt(batch, at);
   }

@@ -10,6 +10,7 @@ import { fetchOffsets } from '../../../client/admin/committed-offsets.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../../client/cluster/coordinator.ts';
 import type { OffsetToCommit } from '../../../client/consumer/record.ts';
+import type { Anchor } from '../anchor.ts';
 
 /** Matches a run of complete ranges that fits the default `offset.metadata.max.bytes` of 4096. */
 const METADATA_PAGE = /.{1,4000}(?:,|$)/g;
@@ -31,12 +32,6 @@ export function copyGroup(
 /** Progress groups do not consume, so their lag has no meaning. */
 export function isCopyGroup(group: string): boolean {
   return group.startsWith(COPY_PREFIX);
-}
-
-/** Identifies a copied record, by which a source without a topic id is recognized. */
-export interface Anchor {
-  readonly offset: number;
-  readonly checksum: number;
 }
 
 /** The offsets of one source partition that have been copied. */
@@ -61,11 +56,17 @@ function rangeText({ first, next, anchor, mayBeStale }: CopiedRange): string {
  * Offsets are committed for the target's partitions, which may be fewer than the source's. The metadata of each offset
  * therefore lists the ranges of all source partitions that map to it, for example `0:0-120,3:5-7`. The offset itself is
  * never read. It is the end of the target partition, from `targetEnds`, so that other tools show no lag for the group.
+ * `items` follow the ranges of every offset.
  */
-export function offsetsOf(copied: CopiedRanges, target: string, targetEnds: readonly number[]): OffsetToCommit[] {
+export function offsetsOf(
+  copied: CopiedRanges,
+  target: string,
+  targetEnds: readonly number[],
+  items: readonly string[] = [],
+): OffsetToCommit[] {
   const shared = Map.groupBy(copied, ([partition]) => partition % targetEnds.length);
   return [...shared].map(([partition, list]) => {
-    const metadata = list.map(([from, range]) => `${from}:${rangeText(range)}`).join(',');
+    const metadata = [...list.map(([from, range]) => `${from}:${rangeText(range)}`), ...items].join(',');
     return { topic: target, partition, offset: targetEnds[partition] as number, metadata };
   });
 }
@@ -110,7 +111,7 @@ export function copiedOf(offsets: Iterable<{ readonly metadata: string }>): Map<
   return copied;
 }
 
-export async function readCopied(target: ClusterClient, group: string): Promise<Map<number, CopiedRange>> {
+export async function readProgress(target: ClusterClient, group: string): Promise<{ readonly metadata: string }[]> {
   const coordinators = new Coordinators(target);
   const found: { readonly metadata: string }[] = [];
   for (let page = 0, hasMore = true; hasMore; page++) {
@@ -118,5 +119,5 @@ export async function readCopied(target: ClusterClient, group: string): Promise<
     found.push(...offsets.values());
     hasMore = [...offsets.values()].some(({ metadata }) => metadata.endsWith(','));
   }
-  return copiedOf(found);
+  return found;
 }

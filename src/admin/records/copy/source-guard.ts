@@ -3,26 +3,25 @@
  * topic without an id can be recreated, and compaction can remove a tombstone before the copy reads it. The evidence for
  * both is committed with the progress, so that an interrupted run cannot lose it.
  */
-import { crc32 } from 'node:zlib';
+
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { counted } from '../../../base/plural.ts';
+import { ZERO_UUID } from '../../../base/uuid.ts';
 import type { ConfigEntry } from '../../../client/admin/configs.ts';
 import type { FetchedPartition } from '../../../client/consumer/fetch/fetched-partition.ts';
-import type { ConsumerRecord } from '../../../client/consumer/record.ts';
-import { OffsetSpec, requireOffsets } from '../../../client/offsets.ts';
-import { RecordCursor } from '../../../protocol/batch/record.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
-import { readCommitted } from '../../state-topic/read.ts';
 import { valuesOf } from '../../target-topics/rules.ts';
+import { type Anchor, anchorAt, findAnchor } from '../anchor.ts';
 import { removedOffsets, tombstoneLifetimeMs } from '../compaction-watch.ts';
+import { hasNewId } from '../deletion-watch.ts';
 import type { PartitionOffset } from '../range.ts';
-import type { Anchor, CopiedRange, CopiedRanges } from './progress.ts';
-import { type ClusterTopic, countStaleKeys } from './stale-keys.ts';
+import type { CopiedRange, CopiedRanges } from './progress.ts';
+import { type ClusterTopic, type CopiedTopic, countStaleKeys } from './stale-keys.ts';
 
 export interface SourceGuardOptions {
   readonly source: ClusterTopic;
-  readonly target: ClusterTopic;
-  readonly hasTopicId: boolean;
+  readonly target: CopiedTopic;
+  readonly topicId: string;
   readonly configs: readonly ConfigEntry[];
   /** The progress of earlier runs. */
   readonly earlier: CopiedRanges;
@@ -35,10 +34,6 @@ export function replacedError(source: string, target: string): KtsError {
     exitCode: EXIT.refused,
     hint: `delete ${target} and run the command again, or add --again to append all records to it`,
   });
-}
-
-function checksumOf({ timestamp, key, value }: Pick<ConsumerRecord, 'timestamp' | 'key' | 'value'>): number {
-  return crc32(`${timestamp} ${crc32(key ?? '')} ${crc32(value ?? '')}`);
 }
 
 export class SourceGuard {
@@ -81,33 +76,31 @@ export class SourceGuard {
   }
 
   /** Returns false if retention or compaction has removed the record, and throws if the log has another in its place. */
-  async #verify(partition: number, { offset, checksum }: Anchor): Promise<boolean> {
+  async #verify(partition: number, anchor: Anchor): Promise<boolean> {
     const { cluster, name: topic } = this.#options.source;
-    const bound = async (timestamp: number) =>
-      [...(await requireOffsets(cluster, [{ topic, partition, timestamp }])).values()][0]?.offset ?? 0;
-    const replaced = () => replacedError(topic, this.#options.target.name);
-    if ((await bound(OffsetSpec.latest)) <= offset) throw replaced();
-    const settings = { starts: new Map([[partition, offset]]), partitionMaxBytes: 1 };
-    for await (const records of readCommitted(cluster, topic, new Map([[partition, offset + 1]]), settings)) {
-      if (records.some((record) => checksumOf(record) === checksum)) return true;
-      throw replaced();
-    }
-    if (this.#config('cleanup.policy') === 'delete' && (await bound(OffsetSpec.earliest)) <= offset) throw replaced();
-    return false;
+    const outcome = await findAnchor(cluster, { topic, partition, ...anchor }, this.#config('cleanup.policy'));
+    if (outcome === 'replaced') throw replacedError(topic, this.#options.target.name);
+    return outcome === 'found';
+  }
+
+  /** The consumer notices a new topic id only in a partition from which it has already fetched. */
+  checkTopicId(): void {
+    const { source, target, topicId } = this.#options;
+    if (hasNewId(source.cluster, source.name, topicId)) throw replacedError(source.name, target.name);
   }
 
   /** `lastBatchAt` is the position of the last committed batch that starts before `end`. */
   onFetched(fetched: FetchedPartition, end: number, lastBatchAt: number | undefined): void {
-    const { source, earlier, configs, hasTopicId } = this.#options;
+    const { source, earlier, configs, topicId } = this.#options;
     if (removedOffsets(fetched, end) > 0) {
       const elapsedMs = source.cluster.runtime.clock.monotonicMs() - this.#startMs;
       this.#mayBeStale ||= earlier.size > 0 || elapsedMs >= tombstoneLifetimeMs(configs);
       this.#hasNewRemovals = true;
     }
-    if (hasTopicId || lastBatchAt === undefined) return;
-    const record = RecordCursor.open(fetched.records, lastBatchAt);
-    if (!record.next()) return;
-    this.#newest = [fetched.partition, { offset: record.offset, checksum: checksumOf(record) }];
+    if (topicId !== ZERO_UUID || lastBatchAt === undefined) return;
+    const anchor = anchorAt(fetched.records, lastBatchAt);
+    if (anchor === undefined) return;
+    this.#newest = [fetched.partition, anchor];
     this.#anchors.set(...this.#newest);
     this.#witness ??= this.#newest;
   }
@@ -120,7 +113,7 @@ export class SourceGuard {
       if (this.#witness === undefined || cluster.metadata.topic(name)?.partitions[this.#witness[0]]?.leader === -1)
         return;
       await this.#verify(...this.#witness);
-      this.#witness = this.#newest;
+      this.#witness = this.#newest ?? this.#witness;
     } catch (error) {
       if (!(error instanceof KafkaError && error.retriable)) throw error;
     }
@@ -146,7 +139,7 @@ export class SourceGuard {
       this.#mayBeStale = count > 0;
       if (count === 0) return true;
       onStale(
-        `${target.name} has ${counted(count, 'key')} that ${source.name} does not have, and compaction has removed records before they were copied; to drop deleted keys, delete ${target.name} and copy again`,
+        `${target.name} has ${counted(count, 'key')} that ${source.name} no longer has: compaction may have removed tombstones before they were copied; to drop such keys, delete ${target.name} and copy again`,
       );
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;

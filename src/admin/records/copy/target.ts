@@ -7,6 +7,7 @@ import { checkTopicName } from '../../../protocol/topic-name.ts';
 import { type ConfigNote, fitTopicToFill } from '../../target-topics/fit.ts';
 import { type Configs, effectOf, sourceConfigs, valuesOf } from '../../target-topics/rules.ts';
 import { readTopicConfigs } from '../topic-settings.ts';
+import type { EffectiveConfigs } from './retention-watch.ts';
 
 export interface CopyTarget {
   readonly partitions: number;
@@ -14,6 +15,8 @@ export interface CopyTarget {
   readonly created?: { readonly replicationFactor: number; readonly configs: Configs };
   /** The configs to set after the last record. */
   readonly deferred: Configs;
+  /** Empty for a new topic that has the source's configs. */
+  readonly effective: EffectiveConfigs;
   readonly notes: readonly Omit<ConfigNote, 'key'>[];
 }
 
@@ -35,7 +38,7 @@ export async function readRetentionMs(cluster: ClusterClient, topic: string): Pr
   return retentionMs >= 0 && configs.get('cleanup.policy')?.includes('delete') ? retentionMs : Number.POSITIVE_INFINITY;
 }
 
-/** The user has chosen the configs of an existing topic, so they are named, but neither changed nor counted as a risk. */
+/** The user has chosen the configs of an existing topic, so they are only named. `RetentionWatch` reports a loss. */
 function conflicts(from: string, source: Configs, to: string, target: Configs): string[] {
   return Object.entries(target).flatMap(([key, value]) => {
     if (value === 'LogAppendTime') return [`${to} has ${key}=${value}, so the brokers replace the copied timestamps`];
@@ -63,7 +66,12 @@ export async function prepareTarget(
   if (present !== undefined) {
     const own = valuesOf(await readTopicConfigs(target.cluster, target.name));
     const notes = conflicts(topic.name, valuesOf(entries), target.name, own).map((text) => ({ text, isRisk: false }));
-    return { partitions: present.partitions.length, deferred: {}, notes };
+    return {
+      partitions: present.partitions.length,
+      deferred: {},
+      effective: { source: valuesOf(entries), target: own },
+      notes,
+    };
   }
   const partitions = topic.partitions.length;
   const wanted = topic.partitions[0]?.replicas.length ?? 1;
@@ -74,5 +82,7 @@ export async function prepareTarget(
   if (error) throw error;
   const text = `the configs of ${topic.name} are not copied: reading them requires the DescribeConfigs permission`;
   const unread = entries.length === 0 ? [{ text, isRisk: false }] : [];
-  return { partitions, created: { replicationFactor, configs }, deferred, notes: [...unread, ...notes] };
+  const defaults = entries.length === 0 ? valuesOf(await readTopicConfigs(target.cluster, target.name)) : {};
+  const effective = { source: {}, target: defaults };
+  return { partitions, created: { replicationFactor, configs }, deferred, effective, notes: [...unread, ...notes] };
 }

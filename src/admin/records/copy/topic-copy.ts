@@ -17,8 +17,10 @@ import { offsetIn, type PartitionOffset } from '../range.ts';
 import { StallWatch } from '../stall-watch.ts';
 import { BatchForwarder, type CopyRange, committedBatches } from './batch-forwarder.ts';
 import { type CopiedRanges, progressOf } from './progress.ts';
+import type { RetentionWatch } from './retention-watch.ts';
 import type { CopySelection } from './selection.ts';
 import { replacedError, type SourceGuard } from './source-guard.ts';
+import type { TargetState } from './target-state.ts';
 
 /** A transaction is committed when it has been open for this long. */
 const COMMIT_INTERVAL_MS = 5_000;
@@ -39,6 +41,9 @@ export interface TopicCopyOptions {
   /** By default all records are copied. If it throws, the copy commits the preceding batches and then fails. */
   readonly selection?: CopySelection | undefined;
   readonly guard?: SourceGuard;
+  /** Committed with the progress. */
+  readonly state?: TargetState;
+  readonly retention?: RetentionWatch;
   /** Moves the ends if compaction has removed records before them. */
   readonly compaction?: CompactionWatch | undefined;
   readonly commitIntervalMs?: number;
@@ -119,7 +124,7 @@ export class TopicCopy {
   }
 
   async run(): Promise<void> {
-    const { consumer, producer, source, target, partitions, keepsPartitions } = this.#options;
+    const { consumer, producer, source, target, partitions, keepsPartitions, guard, retention } = this.#options;
     const open = [...this.#positions].filter(([partition, offset]) => offset < this.#endOf(partition));
     if (open.length === 0 && this.#ends !== undefined) return this.#compareKeys(true);
     consumer.assign(open.map(([partition, offset]) => ({ topic: source, partition, offset })));
@@ -128,10 +133,14 @@ export class TopicCopy {
       // The transaction's marker will follow the last batch.
       if (baseOffset >= 0) this.#targetEnds[partition] = baseOffset + count + 1;
     });
-    this.#forwarder = new BatchForwarder(writer, { repartitionTo: keepsPartitions ? undefined : partitions });
+    this.#forwarder = new BatchForwarder(writer, {
+      repartitionTo: keepsPartitions ? undefined : partitions,
+      onWritten: retention?.onWritten,
+    });
     const stalls = new StallWatch(consumer.cluster, consumer);
     while (!this.isStopped && (this.remaining !== 0 || (await this.#extend()))) {
       const fetched = await consumer.nextBatches(this.#inTransaction ? WAIT_MS : 2 * WAIT_MS);
+      guard?.checkTopicId();
       if (fetched === undefined) {
         await this.#skipDeleted();
         this.#skipUnavailable(stalls);
@@ -168,7 +177,11 @@ export class TopicCopy {
 
   /** Runs between transactions, because a comparison can outlast the transaction timeout. */
   async #compareKeys(isFinal: boolean): Promise<void> {
-    if (!(await this.#options.guard?.compareKeys(isFinal))) return;
+    if (await this.#options.guard?.compareKeys(isFinal)) await this.saveProgress();
+  }
+
+  /** Commits the progress without records. No transaction may be open. */
+  async saveProgress(): Promise<void> {
     this.#targetEnds = await this.#findTargetEnds();
     this.#begin();
     await this.#commit();
@@ -204,15 +217,17 @@ export class TopicCopy {
   }
 
   async #commit(): Promise<void> {
-    const { producer, target, group, guard, onCommit } = this.#options;
+    const { producer, target, group, guard, state, onCommit } = this.#options;
     this.#forwarder?.flush();
     await producer.flush();
     await guard?.beforeCommit();
+    state?.addWriter(producer.producerId);
     const ranges = new Map(
       [...this.#firsts].map(([at, first]) => [at, { first, next: this.#position(at), ...guard?.evidenceOf(at) }]),
     );
+    const progress = group === undefined ? [] : progressOf(group, ranges, target, this.#targetEnds, state?.items);
     // Errors are ignored here because the commit reports them.
-    for (const [groupId, offsets] of group === undefined ? [] : progressOf(group, ranges, target, this.#targetEnds)) {
+    for (const [groupId, offsets] of progress) {
       producer.sendOffsetsToTransaction(offsets, { groupId }).catch(() => undefined);
     }
     await producer.commitTransaction();
@@ -231,7 +246,7 @@ export class TopicCopy {
   }
 
   #skipTo(partition: number, consumerOffset: number): void {
-    const { source: topic, target, guard, onGaps } = this.#options;
+    const { source: topic, target, group, guard, onGaps } = this.#options;
     // The consumer moves back only if the log has become shorter.
     if (guard && consumerOffset < this.#position(partition)) throw replacedError(topic, target);
     const offset = Math.min(this.#endOf(partition), consumerOffset);
@@ -239,6 +254,8 @@ export class TopicCopy {
     if (gaps.length === 0) return;
     onGaps(gaps);
     this.#positions.set(partition, offset);
+    // Without a commit, the next run would report the same records.
+    if (group !== undefined) this.#begin();
   }
 
   #skipUnavailable(stalls: StallWatch): void {

@@ -22,8 +22,11 @@ type TopicNotice = { readonly topic: string } & (
   | { readonly kind: 'missing-partition'; readonly partition: number }
   /** Records keep partitions that do not match their keys, and the partition count of the source is unknown. */
   | { readonly kind: 'keys-may-split'; readonly partitions: number }
-  /** Records are older than the retention time. `isLifted` means that the time limit has been removed. */
-  | { readonly kind: 'expired'; readonly retentionMs: number; readonly isLifted: boolean }
+  /**
+   * Records are older than the retention time. `isLifted` means that the time limit has been removed, and `isRisk` that
+   * it stays although it comes from neither the source nor the user's options.
+   */
+  | { readonly kind: 'expired'; readonly retentionMs: number; readonly isLifted: boolean; readonly isRisk: boolean }
   /** Records are older than Kafka's default retention time, and the topic's configs cannot be read. */
   | { readonly kind: 'may-expire' }
   | { readonly kind: 'timestamps-replaced' }

@@ -45,12 +45,23 @@ function sortedPolicy(policy: string): string {
     .join(',');
 }
 
+/** Returns -1 if the topic had no time limit, or its configs are unknown. */
+function retentionMsOf(source: TopicSettings | undefined): number {
+  if (source?.configs === undefined) return -1;
+  const configs = { ...source.inherited, ...source.configs };
+  return (configs['cleanup.policy'] ?? 'delete').includes('delete')
+    ? Number(configs['retention.ms'] ?? DEFAULT_RETENTION_MS)
+    : -1;
+}
+
 export class TargetTopic {
   readonly name: string;
   partitions = 0;
   readonly #options: TargetOptions;
   readonly #cluster: ClusterClient;
   #isCreated = false;
+  /** The retention time that the user has asked for, or that the source had. */
+  #wantedRetentionMs = -1;
   /** The effective configs. If the client cannot read them, at most those that it has created the topic with. */
   #configs = new Map<string, string | null>();
   #deferred: Configs = {};
@@ -79,6 +90,7 @@ export class TargetTopic {
     const isMissing = this.#cluster.metadata.topic(topic)?.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     const created = isMissing ? await this.#create(request) : undefined;
     this.#isCreated = created !== undefined;
+    this.#wantedRetentionMs = Number(this.#options.configs['retention.ms'] ?? retentionMsOf(request.source));
     if (created !== undefined && this.#options.isDryRun) {
       this.partitions = created.partitions ?? 1;
       this.#assumeConfigs(created.configs ?? {});
@@ -177,7 +189,10 @@ export class TargetTopic {
     this.protectBeforeMs = Number.NEGATIVE_INFINITY;
     if (this.#replacesTimestamps) return notify({ kind: 'timestamps-replaced', topic });
     const isLifted = await this.#relax('retention.ms', '-1');
-    notify(isKnown || isLifted ? { kind: 'expired', topic, retentionMs, isLifted } : { kind: 'may-expire', topic });
+    const isRisk = !isLifted && (this.#wantedRetentionMs < 0 || retentionMs < this.#wantedRetentionMs);
+    notify(
+      isKnown || isLifted ? { kind: 'expired', topic, retentionMs, isLifted, isRisk } : { kind: 'may-expire', topic },
+    );
   }
 
   /** Raises `max.message.bytes` to fit a batch of this size. Returns false if the limit may not be changed. */

@@ -1,8 +1,11 @@
 /** Streams the committed messages of a topic as a download. The next part is read only when the client has taken the last. */
 import type { Gap } from '../../../admin/completeness/gap.ts';
 import { gapError } from '../../../admin/completeness/gap-summary.ts';
+import { CompactionWatch } from '../../../admin/records/compaction-watch.ts';
 import { decodedText } from '../../../admin/records/decode.ts';
-import { rangeOf } from '../../../admin/records/message-page.ts';
+import { ExportWatch } from '../../../admin/records/export-watch.ts';
+import { rangeOf, spansOf } from '../../../admin/records/message-page.ts';
+import type { PlannedRange } from '../../../admin/records/range.ts';
 import { type RecordView, recordData } from '../../../admin/records/record-view.ts';
 import { csvLine } from '../../../base/csv.ts';
 import type { Cluster } from '../cluster.ts';
@@ -45,11 +48,17 @@ const FORMATS = {
   },
 };
 
+async function* spansToRead(watch: ExportWatch, range: PlannedRange, topic: string) {
+  for await (const pass of watch.passes(range)) yield* spansOf(pass, topic);
+}
+
 async function* parts(cluster: Cluster, reader: TopicReader, topic: string, encode: Encode, signal: AbortSignal) {
-  const { browser, filter, spans } = reader;
+  const { browser, filter, spans, range, hasFixedEnd } = reader;
   const { clock } = cluster.client.runtime;
   const announced = browser.gaps.length;
-  for (const { partition, start, end } of spans) {
+  // A download with a fixed end is a search result. Compaction before that end would fail it on every attempt.
+  const watch = new ExportWatch(browser, hasFixedEnd ? undefined : new CompactionWatch(browser, range, true));
+  for await (const { partition, start, end } of spansToRead(watch, range, topic)) {
     for (let next = start; next < end; ) {
       let text = '';
       const untilMs = clock.monotonicMs() + PART_MS;
@@ -61,6 +70,7 @@ async function* parts(cluster: Cluster, reader: TopicReader, topic: string, enco
           visit: (record) => {
             text += encode(record, partition, topic);
           },
+          onFetched: watch.onFetched,
           onConsumed: (_, offset) => {
             next = offset;
             progress.stopped ||= text.length >= PART_LENGTH || clock.monotonicMs() > untilMs;

@@ -6,7 +6,7 @@ import { chosenDecoder } from '../../../admin/records/chosen-decoder.ts';
 import type { DecoderName } from '../../../admin/records/decoder-names.ts';
 import { compileFilter, type Filter } from '../../../admin/records/filter/filter.ts';
 import { type OffsetSpan, spansOf } from '../../../admin/records/message-page.ts';
-import { type Bound, parseBound } from '../../../admin/records/range.ts';
+import { type Bound, parseBound, type ResolvedRange } from '../../../admin/records/range.ts';
 import type { ScanProgress } from '../../../admin/records/scan.ts';
 import { LOCAL_ZONE, namedZone, type TimeZone } from '../../../base/time-zone.ts';
 import type { Cluster } from '../cluster.ts';
@@ -43,6 +43,9 @@ export interface TopicReader {
   readonly filter: Filter | undefined;
   /** The selected offsets that exist. */
   readonly spans: readonly OffsetSpan[];
+  readonly range: ResolvedRange;
+  /** Whether the selection names another end than that of the log. */
+  readonly hasFixedEnd: boolean;
 }
 
 /** An unknown zone is an error only if a time needs it, because a browser may know a zone that this Node.js does not. */
@@ -110,7 +113,8 @@ export async function openTopic(cluster: Cluster, selection: Selection, readComm
   try {
     // A name that does not exist must not act as a pattern, because permissions were checked for the name.
     if (browser.selection.hasPattern) throw new HttpError(404, `topic '${topic}' does not exist`);
-    return { browser, filter, spans: spansOf(await browser.plan({ from, to }), topic) };
+    const range = await browser.plan({ from, to });
+    return { browser, filter, spans: spansOf(range, topic), range, hasFixedEnd: to.kind !== 'latest' };
   } catch (error) {
     browser.close();
     throw error;
