@@ -198,6 +198,16 @@ it("copies a future timestamp, and applies the source's limit at the cutover", a
   await eventually(() => Promise.all(['orders', 'plain'].map(limitOf))).toEqual(['90000000', '3600000']);
 });
 
+it('does not need AlterConfigs only to lift the limits on timestamps', async () => {
+  await source.cluster.createTopics({ orders: { records: ['a'] }, created: {} });
+  await target.cluster.createTopics(['orders']);
+  await target.cluster.addFault({ api: 'IncrementalAlterConfigs', error: 'TOPIC_AUTHORIZATION_FAILED' });
+  const mirror = start();
+  expect((await mirror.cutOver()).problems).toMatchObject([{ kind: 'note' }]);
+  expect(mirror.output()).toContain('orders keeps its limits in the target');
+  expect(await target.values()).toEqual(['a']);
+});
+
 it('copies the groups of connectors, and names what is left out or has dropped out', async () => {
   await source.cluster.createTopics({ orders: { records: ['a', 'b'] }, 'db.replica': { records: ['r'] }, __own: {} });
   for (const group of ['connect-sink', 'console-consumer-1']) await source.commit(group, 1);

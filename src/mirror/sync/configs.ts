@@ -4,6 +4,7 @@
  */
 
 import { DATA_CONFIGS, portableConfigs } from '../../admin/records/topic-settings.ts';
+import { alterTopicCopy } from '../../admin/target-topics/fit.ts';
 import {
   effectOf,
   filterConfigs,
@@ -14,6 +15,8 @@ import {
 } from '../../admin/target-topics/rules.ts';
 import { alterConfigs, type ConfigEntry, ConfigSource, ResourceType } from '../../client/admin/configs.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { hasErrorCode } from '../../protocol/kafka-error.ts';
 import type { Flow } from '../mirror-maker/flow.ts';
 import { matcher } from '../settings.ts';
 
@@ -60,19 +63,33 @@ export function copyConfigs(flow: Flow | undefined, source: readonly ConfigEntry
 }
 
 /**
- * Returns the arguments of `alterTopicCopy`. An override in the target with an inherited value is a pin from the topic's
- * creation. Any other override stays, unless it would change or reject the copied timestamps.
+ * An override in the target with an inherited value is a pin from the topic's creation. Any other override stays, unless
+ * it would change or reject the copied timestamps. A target that allows no changes blocks only the source's own configs.
  */
-export function planConfigs(
+export async function alterCopy(
+  target: ClusterClient,
+  topic: string,
   { configs, inherited = {} }: WantedConfigs,
   current: readonly ConfigEntry[],
   before: Configs,
-) {
+): ReturnType<typeof alterTopicCopy> {
   const overrides = valuesOf(current.filter(({ source }) => source === ConfigSource.topic));
   const pins = filterConfigs(overrides, (key, value) => inherited[key] === value);
   const previous = filterConfigs({ ...pins, ...before }, (key) => key !== TIMESTAMP_TYPE);
   const isFree = (key: string) => key in previous || !(key in overrides) || DEFERRED.test(key);
-  return { wanted: { configs, inherited: filterConfigs(inherited, isFree) }, previous };
+  try {
+    return await alterTopicCopy(target, topic, { configs, inherited: filterConfigs(inherited, isFree) }, previous);
+  } catch (error) {
+    if (!hasErrorCode(error, ErrorCode.TOPIC_AUTHORIZATION_FAILED, ErrorCode.UNSUPPORTED_VERSION)) throw error;
+    const own = filterConfigs(previous, (key) => key in configs || !(key in pins || DEFERRED.test(key)));
+    const result = await alterTopicCopy(target, topic, { configs }, own);
+    const text = `${topic} keeps its limits in the target, such as those on timestamps; allow AlterConfigs on it there`;
+    return {
+      ...result,
+      configs: { ...previous, ...result.configs },
+      notes: [...result.notes, { key: '', text, isRisk: false }],
+    };
+  }
 }
 
 /** Names the target's defaults that delete records earlier than the source does. */

@@ -1,7 +1,7 @@
 /** Finds the selected topics, creates them and their partitions in the target, and hands them to the copier. */
 
 import { describeTopicConfigs } from '../../admin/records/topic-settings.ts';
-import { alterTopicCopy, fitNewTopic } from '../../admin/target-topics/fit.ts';
+import { fitNewTopic } from '../../admin/target-topics/fit.ts';
 import type { WantedConfigs } from '../../admin/target-topics/rules.ts';
 import { createIfMissing } from '../../admin/topics/create-if-missing.ts';
 import { isInternalTopic } from '../../admin/topics/internal-topic.ts';
@@ -24,7 +24,7 @@ import { COPY_AGAIN } from '../state/mirrored-partition.ts';
 import type { MirrorState, TopicEntry } from '../state/state.ts';
 import { viewTopics } from '../view-topics.ts';
 import { Adopter } from './adoption.ts';
-import { copyConfigs, keptConfigs, planConfigs, stricterDefaults, valueIn } from './configs.ts';
+import { alterCopy, copyConfigs, keptConfigs, stricterDefaults, valueIn } from './configs.ts';
 import type { SourceTopics } from './source-topics.ts';
 
 /** The target has changed in a way that the open transaction does not expect, so only a new session can continue. */
@@ -277,7 +277,7 @@ export class TopicSync {
     const current = await this.#configsOf('target', targetName);
     // An empty response does not show that the source has removed its overrides.
     const isUnknown = theirs.length === 0 && Object.keys(this.#entryOf(topic).configs).length > 0;
-    const { configs, changed, notes }: Awaited<ReturnType<typeof alterTopicCopy>> =
+    const { configs, changed, notes }: Awaited<ReturnType<typeof alterCopy>> =
       isUnknown || this.#options.flow?.configs.areSynced === false
         ? { configs: {}, changed: [], notes: [] }
         : await this.#alter(topic, copyConfigs(this.#options.flow, theirs, isCutover), current);
@@ -308,12 +308,8 @@ export class TopicSync {
     const kept = Object.keys(before).length === 0 ? keptConfigs(current, all.configs, appends === true) : {};
     if (Object.keys(kept).length > 0)
       report(`warning: ${targetName} keeps its own ${Object.keys(kept).join(', ')} in the target, unlike the source`);
-    const { wanted, previous } = planConfigs(all, current, { ...before, ...kept });
-    const result = await needing(
-      'target',
-      `AlterConfigs on ${targetName}`,
-      alterTopicCopy(target, targetName, wanted, previous),
-    );
+    const altering = alterCopy(target, targetName, all, current, { ...before, ...kept });
+    const result = await needing('target', `AlterConfigs on ${targetName}`, altering);
     const { configs, changed } = result;
     if (changed.length > 0) report(`changed ${changed.join(', ')} of ${targetName}`);
     if (JSON.stringify(configs) !== JSON.stringify(before))
