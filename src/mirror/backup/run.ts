@@ -5,9 +5,9 @@ import {
   ambiguityWarnings,
   EVERYTHING,
   groupSelector,
-  matcher,
   type Selection,
   selectionOf,
+  skippedByDefault,
   topicSelector,
 } from '../settings.ts';
 import type { BackupRunOptions } from './types.ts';
@@ -59,12 +59,7 @@ export class Run {
 
   /** Warns of the names that the user's patterns select, but that are left out by default. */
   warnOfSkipped(names: readonly string[], noun: 'topic' | 'group'): void {
-    const { selection } = this;
-    const [isIncluded, isExcluded, isSelected] =
-      noun === 'topic'
-        ? [matcher(selection.topics, true), matcher(selection.excludedTopics, true), topicSelector(selection)]
-        : [matcher(selection.groups, true), matcher(selection.excludedGroups, true), groupSelector(selection)];
-    const skipped = names.filter((name) => isIncluded(name) && !isExcluded(name) && !isSelected(name));
+    const skipped = skippedByDefault(this.selection, `${noun}s`, names);
     this.warnOf(
       skipped,
       noun,

@@ -14,7 +14,7 @@ const [source, target] = await Promise.all([
     acls: [
       { user: 'reader', topic: 'orders', operations: ['Read', 'DescribeConfigs'] },
       { user: 'reader', group: '*', operations: ['Describe'] },
-      { user: 'reader', cluster: true, operations: ['Describe'] },
+      { user: 'reader', cluster: true, operations: ['Describe', 'DescribeConfigs'] },
     ],
   }),
   startCluster({ ...COMMON, acls: [] }),
@@ -54,7 +54,13 @@ it('backs up with read access, and restores records, groups, ACLs and schemas in
   );
 
   const restore = (...more: string[]) =>
-    kts('restore --rename orders=copy --acls', DIR, ...as('admin', target), ...registryOf(target), ...more);
+    kts(
+      'restore --rename orders=copy --acls --cluster-settings',
+      DIR,
+      ...as('admin', target),
+      ...registryOf(target),
+      ...more,
+    );
   fs.writeFileSync(FILE, '"int"');
   await kts('schemas register taken-value', FILE, ...registryOf(target));
   expect(await restore()).toMatchObject({ exitCode: 4, stderr: expect.stringContaining('uses for another schema') });
@@ -63,7 +69,7 @@ it('backs up with read access, and restores records, groups, ACLs and schemas in
   expect(JSON.parse((await restore('--dry-run', '--json')).stdout)).toMatchObject({ dryRun: true, complete: true });
   expect(await restore()).toEqual({
     stdout: expect.stringMatching(
-      /^Restored 1 topic, 1 group, 3 ACLs, 1 schema version \(backup 1 of .*\)\.\n {2}copy \(from orders\): 2 records in 1 partition\n$/,
+      /^Restored 1 topic, 1 group, 5 ACLs, 0 settings, 1 schema version \(backup 1 of .*\)\.\n {2}copy \(from orders\): 2 records in 1 partition\n$/,
     ),
     stderr:
       'kts: warning: the replication factor of topic copy is lower than in the backup; the cluster has 1 running broker, and kts reassign-partitions adds replicas later\n',
@@ -76,7 +82,7 @@ it('backs up with read access, and restores records, groups, ACLs and schemas in
   const fault = await source.addFault({ api: 'DescribeAcls', error: 'CLUSTER_AUTHORIZATION_FAILED' });
   expect(await create()).toEqual({
     stdout: expect.stringContaining('Created backup 2 (incremental, incomplete, '),
-    stderr: expect.stringMatching(/^kts: incomplete: the ACLs were not read: .*\n$/),
+    stderr: expect.stringMatching(/^kts: warning: unlike backup 1, .*\nkts: incomplete: the ACLs were not read: .*\n$/),
     exitCode: 6,
   });
   await fault.remove();
@@ -90,6 +96,40 @@ it('backs up with read access, and restores records, groups, ACLs and schemas in
   expect((await kts('backup prune --keep 1', DIR)).stdout).toMatch(
     /^Removed backups 1 to 2 \(.*\), and kept 1 backup\./,
   );
+});
+
+it('reports a topic that a lost permission hides, until it is excluded', async () => {
+  await source.createTopics({ pay: {} });
+  const create = (user: string, ...more: string[]) =>
+    kts('backup create', `${DIR}-hidden`, ...as(user, source), ...more);
+  await create('admin');
+  const incomplete = { exitCode: 6, stderr: expect.stringContaining('incomplete: topic pay was not read') };
+  expect([await create('reader'), await create('reader')]).toMatchObject([incomplete, incomplete]);
+  expect((await create('reader', '--exclude-topic', 'pay')).exitCode).toBe(0);
+});
+
+it('restores the settings of the cluster, except those of its hosts and those that could lock the user out', async () => {
+  for (const change of [
+    'clients --entity-name app --add-config producer_byte_rate=5000',
+    'groups --entity-name g --add-config consumer.session.timeout.ms=50000',
+    'brokers --entity-default --add-config message.max.bytes=2000000,max.connections=500',
+    'users --entity-name ann --add-config SCRAM-SHA-256=[password=secret]',
+  ])
+    expect(await kts(`configs --alter --entity-type ${change}`, ...as('admin', source))).toMatchObject({ exitCode: 0 });
+  await kts('acls --add --deny-principal User:ops --operation Alter --cluster', ...as('admin', source));
+  await eventually(async () => (await kts('acls --list', ...as('admin', source))).stdout).toContain('User:ops');
+  await kts('backup create --acls', `${DIR}-whole`, ...as('admin', source));
+  expect(
+    await kts('restore --acls --cluster-settings --prefix whole-', `${DIR}-whole`, ...as('admin', target)),
+  ).toEqual({
+    stdout: expect.stringContaining(' 3 settings'),
+    stderr: expect.stringMatching(
+      /max.connections of all brokers is not restored.*those of ann .*User:ops.* lock you out/s,
+    ),
+    exitCode: 6,
+  });
+  const quotas = () => kts('configs --describe --entity-type clients', ...as('admin', target));
+  await eventually(async () => (await quotas()).stdout).toContain('producer_byte_rate=5000');
 });
 
 it('exits with 130 after Ctrl-C', async () => {
@@ -117,6 +157,7 @@ it.each([
   ['backup list DIR-none', 3, 'does not exist'],
   ['backup verify FOLDER', 3, 'has no backups'],
   ['backup prune DIR', 2, 'missing --keep'],
+  ['backup prune DIR --keep 1 --allow-loss all', 2, "invalid --allow-loss 'all'"],
   ['restore DIR --until soon', 2, "invalid --until 'soon'"],
   ['restore DIR --rename orders', 2, "--rename takes OLD=NEW, not 'orders'"],
   ['restore DIR --rename a=b --rename a=c', 2, 'several values for the same name'],

@@ -82,9 +82,9 @@ it('stops at an unknown format version, and rejects a topic name that is a path'
   await history('F');
   const file = fileOf(1, 'manifest.jsonl');
   const { checksum: _, ...manifest } = await new BackupDirectory(nodeRuntime.files, directory).manifest(1);
-  fs.writeFileSync(file, seal(manifest).replace('"version":1', '"version":2'));
+  fs.writeFileSync(file, seal(manifest).replace('"version":2', '"version":3'));
   for (const call of [backUp, restore, faultsOf, () => pruneBackups({ directory, keep: 1 })])
-    await expect(call()).rejects.toMatchObject({ message: expect.stringContaining('format version 2'), exitCode: 4 });
+    await expect(call()).rejects.toMatchObject({ message: expect.stringContaining('format version 3'), exitCode: 4 });
   fs.writeFileSync(file, seal({ ...manifest, topics: manifest.topics.map((one) => ({ ...one, name: '../x' })) }));
   await expect(restore()).rejects.toThrow('it has an invalid field');
 });
@@ -94,8 +94,8 @@ it('prunes whole chains, and names the topics that only those had', async () => 
   await deleteTopic('other');
   for (const full of [true, false, true]) await backUp({ full });
   const result = { removed: [1, 2], kept: [3, 4, 5], warnings: ['none of the backups that are kept has topic other'] };
-  expect(await pruneBackups({ directory, keep: 2, dryRun: true })).toMatchObject(result);
-  expect(await pruneBackups({ directory, keep: 2 })).toMatchObject(result);
+  expect(await pruneBackups({ directory, keep: 2, allowLoss: ['topics'], dryRun: true })).toMatchObject(result);
+  expect(await pruneBackups({ directory, keep: 2, allowLoss: ['topics'] })).toMatchObject(result);
   expect(await pruneBackups({ directory, keep: 2 })).toMatchObject({ removed: [], warnings: [] });
   expect([await faultsOf(), fs.existsSync(fileOf(1))]).toEqual([[], false]);
   expect(await backUp()).toMatchObject({ id: 6, full: 5 });
@@ -114,10 +114,48 @@ it('does not count a corrupt or an incomplete chain among those to keep', async 
   });
 });
 
-it('warns before it prunes the only backup with ACLs', async () => {
+it('keeps the last copy of a recreated topic, and prunes the chains around it', async () => {
   await history('FF');
-  const { checksum: _, ...manifest } = await new BackupDirectory(nodeRuntime.files, directory).manifest(1);
-  fs.writeFileSync(fileOf(1, 'manifest.jsonl'), seal({ ...manifest, acls: [] }));
-  const { warnings } = await pruneBackups({ directory, keep: 1, dryRun: true });
-  expect(warnings).toEqual(['none of the backups that are kept has ACLs']);
+  await deleteTopic('other');
+  await source.cluster.createTopics({ other: {} });
+  for (const full of [true, true]) await backUp({ full });
+  const warnings = [expect.stringMatching(/backup 2 is kept, .* last copy of topic other; .* --allow-loss topics$/)];
+  expect(await pruneBackups({ directory, keep: 1 })).toMatchObject({ removed: [1, 3], kept: [2, 4], warnings });
+  expect(await faultsOf()).toEqual([]);
+  await restore({ backup: 2 });
+  expect(await target.values('other')).toEqual(['x']);
+});
+
+it('keeps an older copy of a group if the newer one is corrupt', async () => {
+  await history('F');
+  await source.commit('billing', 1);
+  for (const groups of [undefined, undefined, []]) await backUp({ full: true, groups });
+  fs.truncateSync(fileOf(3, 'records.bin'), 10);
+  expect((await pruneBackups({ directory, keep: 1 })).removed).toEqual([1]);
+});
+
+const LOST = 'no intact part of the backup has the records of orders-0 (offsets 1 to 1)';
+it.each<[string, () => void, string[], unknown[]]>([
+  ['a corrupt block', () => corrupt(2), ['r1', 'r3'], [LOST]],
+  ['a short file', () => fs.truncateSync(fileOf(2, 'records.bin'), 90), ['r1', 'r3'], [LOST]],
+  ['a missing backup', () => fs.rmSync(fileOf(2), { recursive: true }), ['r1', 'r3'], [LOST]],
+  ['a corrupt older manifest', () => corrupt(1, 'manifest.jsonl'), ['r1', 'r2', 'r3'], []],
+  [
+    'a corrupt newest manifest',
+    () => corrupt(3, 'manifest.jsonl'),
+    ['r1', 'r2'],
+    [expect.stringContaining('so backup 2')],
+  ],
+])('restores what is intact despite %s', async (_, damage, values, missing) => {
+  await history('Fii');
+  damage();
+  expect(await restore({ skipCorrupt: true })).toMatchObject({ missing });
+  expect([await target.values(), await target.values('other')]).toEqual([values, ['x']]);
+});
+
+it('finds the blocks after a corrupt header', async () => {
+  await history('F');
+  fs.writeFileSync(fileOf(1, 'records.bin'), 'torn', { flag: 'r+' });
+  const { topics, missing } = await restore({ skipCorrupt: true });
+  expect([topics.map(({ records }) => records).sort(), missing.length]).toEqual([[0, 1], 1]);
 });

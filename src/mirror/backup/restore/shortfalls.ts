@@ -31,6 +31,16 @@ export function shortfallsOf(
   const report = (names: readonly string[], line: (names: string) => string) => {
     if (names.length > 0) lines.push(line(named(names, 'topic')));
   };
+  const unread = [
+    ...newest.gaps.filter(({ reason }) => reason !== 'records-deleted'),
+    ...(damage.faults.size > 0 ? holes : []),
+  ];
+  if (having(({ scan }) => scan.hasTransactions).length > 0)
+    report(
+      having(({ topic: { source } }) => unread.some(({ topic }) => topic === source.name)),
+      (names) =>
+        `restored transactions may lack their records in ${names}; to produce those again, move the writing application's group back`,
+    );
   for (const fault of damage.faults) run.warn(fault);
   run.warnOf(
     having(({ range: { start, end, seam = 0 } }) => start < seam && seam < end),

@@ -77,7 +77,7 @@ it.each<[string, string, (entry: PartitionEntry) => Partial<PartitionEntry>]>([
   fs.writeFileSync(fileOf(1, 'manifest.jsonl'), seal({ ...manifest, topics }));
   await cluster.produce('orders', keyed('c'));
   const warnings = [
-    'the log of partition orders-0 was truncated, and is read again; backup 1 has the previous records',
+    'the log of partition orders-0 was truncated or replaced, and is read again; backup 1 has the previous records',
   ];
   expect(await backUp()).toMatchObject({ records: 3, warnings, missing: [] });
   expect(await backUp()).toMatchObject({ records: 0, warnings: [] });
@@ -85,19 +85,19 @@ it.each<[string, string, (entry: PartitionEntry) => Partial<PartitionEntry>]>([
   expect(await target.values()).toEqual(['a', 'b', 'c']);
 });
 
-it('continues a compacted topic whose last batch was compacted, unless a tombstone may have expired', async () => {
+it('continues a compacted topic whose last batch was compacted, unless unread records were removed', async () => {
   const topic = (keptMs: string) => ({
     configs: { 'cleanup.policy': 'compact', 'delete.retention.ms': keptMs },
     records: ['a', 'b'].map((key) => ({ key, value: key })),
   });
-  await cluster.createTopics({ orders: topic('3600000'), brief: topic('0') });
+  await cluster.createTopics({ orders: topic('3600000'), brief: topic('1000000') });
   await backUp();
   for (const name of ['orders', 'brief']) {
     await cluster.produce(name, [
       { key: 'b', value: null },
       { key: 'c', value: 'c' },
     ]);
-    await cluster.runCompaction(name);
+    if (name === 'brief') await cluster.produce(name, [{ key: 'b', value: null }]);
     await cluster.runCompaction(name);
   }
   expect(await backUp()).toMatchObject({ warnings: [], missing: [] });
@@ -112,6 +112,7 @@ it('keeps the previous configs of a topic whose configs cannot be read, and miss
   await cluster.createTopics({ orders: { configs, records: [{ key: 'a', value: 'a' }] } });
   await backUp();
   await cluster.produce('orders', [
+    { key: 'a', value: null },
     { key: 'a', value: null },
     { key: 'b', value: 'b' },
   ]);
@@ -247,4 +248,42 @@ it('warns of a group that is gone, and of a group pattern that matches nothing',
     "no group that the client may describe matches 'bill.*'",
     'the cluster no longer lists group billing; backup 1 has the previous offsets',
   ]);
+});
+
+it('has every key of a topic that is rewritten and compacted during the backup', async () => {
+  const keyed = (value: string) => ['a', 'b'].map((key) => ({ key, value }));
+  await cluster.createTopics({ orders: { records: keyed('old'), configs: { 'cleanup.policy': 'compact' } } });
+  const fault = await cluster.addFault({ api: 'Fetch', topic: 'orders', error: 'NOT_LEADER_OR_FOLLOWER' });
+  const running = backUp();
+  await fault.wait();
+  const untilMs = Date.now() - 1;
+  await cluster.produce('orders', keyed('new'));
+  await cluster.runCompaction('orders');
+  await fault.remove();
+  expect([(await running).missing, (await restore()).missing, await target.values()]).toEqual([[], [], ['new', 'new']]);
+  expect((await restore({ untilMs, prefix: 'x' })).missing).toEqual([expect.stringContaining('compaction may have')]);
+});
+
+it('accepts the purging of a repartition topic up to the offset of its application', async () => {
+  const topic = 'app-counts-repartition';
+  await cluster.createTopics({ [topic]: {} });
+  await backUp();
+  await cluster.produce(topic, ['a', 'b']);
+  await source.commit('app', 2, topic);
+  await deleteRecords(2, topic);
+  expect((await backUp()).missing).toEqual([]);
+  await cluster.produce(topic, ['unprocessed']);
+  await deleteRecords(3, topic);
+  expect((await backUp()).missing).toEqual([expect.stringContaining('(offsets 2 to 2) were deleted')]);
+});
+
+it('falls back on older offsets for a point in time if the commits cannot be read, and names the group', async () => {
+  await orders('a', 'b');
+  await source.commit('billing', 1);
+  await cluster.addFault({ api: 'Fetch', topic: '__consumer_offsets', error: 'TOPIC_AUTHORIZATION_FAILED' });
+  const untilMs = (await backUp()).atMs + 1;
+  await source.commit('billing', 2);
+  expect(await backUp()).toMatchObject({ missing: [], warnings: [] });
+  expect((await restore({ untilMs })).missing).toEqual([expect.stringContaining('group billing may repeat work')]);
+  expect(await target.unread('billing')).toEqual(['b']);
 });

@@ -201,20 +201,23 @@ it('commits no offsets if the cluster has lost acknowledged records', async () =
   expect(await target.unread('billing')).toBe('no commit');
 });
 
-it('cuts each partition before its first later record, and limits the groups to the cut', async () => {
+it('cuts each partition before its first later record, and ignores later commits', async () => {
   const t = Date.now() - 60_000;
   const records = [1, 2, 5, 3, 6].map((at) => ({ value: `t${at}`, timestamp: t + at }));
   await cluster.createTopics({ orders: { records } });
   await Promise.all([source.commit('early', 1), source.commit('late', 5)]);
   await backUp();
   expect(await restore({ untilMs: t + 3 })).toMatchObject({
-    warnings: [expect.stringContaining('out of order, so the cut also leaves out 1 record')],
+    warnings: [
+      expect.stringContaining('out of order, so the cut also leaves out 1 record'),
+      expect.stringContaining('will start at the first record'),
+    ],
     missing: [],
   });
   expect([await target.values(), await target.unread('early'), await target.unread('late')]).toEqual([
     ['t1', 't2'],
-    ['t2'],
-    [],
+    ['t1', 't2'],
+    ['t1', 't2'],
   ]);
   const { missing } = await restore({ untilMs: Date.now() + 1_000, dryRun: true, prefix: 'x' });
   expect(missing).toEqual([expect.stringMatching(/^the records after .* are unknown, because backup 1 was made then/)]);
@@ -261,5 +264,17 @@ it.each([false, true])('undoes deletions after the point in time (the later back
   const missing = [expect.stringMatching(/^the records of topic gone after .* are unknown/)];
   expect(await restore({ untilMs })).toMatchObject({ backup: 2, missing });
   expect(await target.values()).toEqual(['a', 'b', 'c']);
-  expect([await target.unread('billing'), await target.unread('billing', 'gone')]).toEqual([['c'], ['h']]);
+  expect([await target.unread('billing'), await target.unread('billing', 'gone')]).toEqual([['a', 'b', 'c'], ['h']]);
+});
+
+it('raises retention limits that would delete restored records', async () => {
+  const configs = { 'retention.ms': '3600000', 'retention.bytes': '10' };
+  await cluster.createTopics({ orders: { configs, records: [{ value: 'old', timestamp: Date.now() - 9_000_000 }] } });
+  await cluster.produce('orders', ['new']);
+  await backUp();
+  expect((await restore()).warnings).toEqual(
+    Object.keys(configs).map((key) => expect.stringContaining(`${key} of topic orders is raised`)),
+  );
+  await eventually(async () => Number((await overrides())['retention.ms'])).toBeGreaterThan(12_600_000);
+  expect(Object.keys(await overrides())).not.toContain('message.timestamp.after.max.ms');
 });

@@ -1,0 +1,62 @@
+/** The choice of a moment, for interleaved producers, several stages and both transaction protocols. */
+import { expect, it } from 'vitest';
+import { Cut } from '../../../../src/mirror/backup/moment/cut.ts';
+import type { Commit, JournalEvent, Part } from '../../../../src/mirror/backup/moment/events.ts';
+import { offsetKey, Timeline } from '../../../../src/mirror/backup/moment/timeline.ts';
+
+const OFFSETS = '__consumer_offsets-0';
+
+function part(log: string, first: number, atMs: number, more: Partial<Part> = {}): Part {
+  return {
+    kind: 'part',
+    log,
+    first,
+    at: first + 1,
+    atMs,
+    producer: 1,
+    epoch: 0,
+    writtenMs: 0,
+    hasOwnEpoch: false,
+    ...more,
+  };
+}
+
+function commit(at: number, atMs: number, offset: number, more: Partial<Commit> = {}): Commit {
+  const position = { group: 'g', topic: 'a', partition: 0, offset, metadata: '' };
+  return { kind: 'commit', log: OFFSETS, at, atMs, producer: 2, lastHole: -1, ...position, ...more };
+}
+
+function cutAt(untilMs: number, events: JournalEvent[], settledMs = -1): Cut {
+  const timeline = new Timeline(({ atMs }) => (atMs <= settledMs ? 'settled' : atMs <= untilMs ? 'early' : 'late'));
+  for (const event of events) timeline.add(event);
+  return new Cut(timeline, []);
+}
+
+const TWO = [part('a-0', 0, 100), part('b-0', 0, 103), part('a-0', 2, 200), part('b-0', 2, 203)];
+const KEY = offsetKey('g', 'a', 0);
+
+it('withholds a transaction whose markers surround the moment, but not another producer after it', () => {
+  const cut = cutAt(201, [...TWO, part('a-0', 4, 201, { producer: 3 })]);
+  expect([cut.withheldIn('a-0'), cut.withheldIn('b-0'), cut.unprovenTopics]).toEqual([[[1, 2]], [[1, 2]], []]);
+});
+
+it('does not mistake a delayed marker for the next transaction', () => {
+  const events = [part('a-0', 0, 100), part('b-0', 0, 5_000), part('a-0', 2, 5_010), part('b-0', 2, 5_011)];
+  expect(cutAt(3_000, events).firstWithheld('a-0')).toBe(0);
+  expect(cutAt(3_000, events, 100).unprovenTopics).toEqual(['a', 'b']);
+});
+
+it('withholds the next stage if it has consumed withheld records', () => {
+  const stage = (epoch: number) => ({ producer: 2, epoch, hasOwnEpoch: true });
+  const cut = cutAt(202, [
+    ...TWO,
+    ...[commit(0, 110, 2), part(OFFSETS, 0, 111, stage(0)), part('c-0', 0, 111, stage(0))],
+    ...[commit(2, 201, 4), part(OFFSETS, 2, 202, stage(1)), part('c-0', 2, 202, stage(1))],
+  ]);
+  expect([cut.firstWithheld('c-0'), cut.commitOf(KEY)]).toMatchObject([2, { commit: { offset: 2 }, isExact: true }]);
+});
+
+it('is inexact if compaction may have removed the commit of that time', () => {
+  const cut = cutAt(150, [commit(0, 100, 1, { producer: -1 }), commit(5, 200, 9, { producer: -1, lastHole: 4 })]);
+  expect(cut.commitOf(KEY)).toMatchObject({ commit: { offset: 1 }, isExact: false });
+});
