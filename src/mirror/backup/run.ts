@@ -7,6 +7,7 @@ import {
   groupSelector,
   type Selection,
   selectionOf,
+  skippedByDefault,
   topicSelector,
 } from '../settings.ts';
 import type { BackupRunOptions } from './types.ts';
@@ -46,6 +47,7 @@ export class Run {
   }
 
   warn(line: string): void {
+    if (this.warnings.includes(line)) return;
     this.warnings.push(line);
     this.#options.onWarning?.(line);
   }
@@ -53,6 +55,16 @@ export class Run {
   /** Warns once for all names, if there are any. */
   warnOf(names: readonly string[], noun: string, line: (names: string) => string): void {
     if (names.length > 0) this.warn(line(named(names, noun)));
+  }
+
+  /** Warns of the names that the user's patterns select, but that are left out by default. */
+  warnOfSkipped(names: readonly string[], noun: 'topic' | 'group'): void {
+    const skipped = skippedByDefault(this.selection, `${noun}s`, names);
+    this.warnOf(
+      skipped,
+      noun,
+      (text) => `the backup leaves out ${text} by default; see --${noun} and --exclude-${noun}`,
+    );
   }
 
   addRecords(count: number): void {
