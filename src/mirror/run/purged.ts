@@ -1,16 +1,16 @@
 /** Recognizes the records that Kafka Streams deletes from its repartition topics once it has processed them. */
+
 import { fetchOffsets } from '../../client/admin/committed-offsets.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
+import { isRepartitionTopic } from '../backup/moment/purging.ts';
 import { listGroupStates } from '../list-groups.ts';
 import { groupSelector, type MirrorOptions } from '../settings.ts';
 import type { MirroredPartition } from '../state/mirrored-partition.ts';
 
-const REPARTITION_TOPIC = /-(?:repartition|subscription-(?:registration|response)(?:-\d+)?-topic)$/i;
-
 /** The application's id is both its group and the prefix of its topics. `start` is the log start offset. */
 export async function isPurged(options: MirrorOptions, stored: MirroredPartition, start: number): Promise<boolean> {
   const { source, selection } = options;
-  if (!REPARTITION_TOPIC.test(stored.topic)) return false;
+  if (!isRepartitionTopic(stored.topic)) return false;
   const groups = (await listGroupStates(source)).found.map(({ id }) => id).filter(groupSelector(selection));
   for (const group of groups.filter((id) => stored.topic.startsWith(`${id}-`))) {
     const offsets = await fetchOffsets(source, new Coordinators(source), group, {

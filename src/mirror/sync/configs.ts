@@ -13,7 +13,7 @@ import {
   type WantedConfigs,
   whileCopying,
 } from '../../admin/target-topics/rules.ts';
-import { alterConfigs, type ConfigEntry, ConfigSource, ResourceType } from '../../client/admin/configs.ts';
+import { type ConfigEntry, ConfigSource } from '../../client/admin/configs.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { hasErrorCode } from '../../protocol/kafka-error.ts';
@@ -28,7 +28,6 @@ const LOCAL =
 /** These would replace or reject the timestamps of copied records, so they take effect at the cutover. */
 const DEFERRED = /^message\.timestamp\./;
 const TIMESTAMP_TYPE = 'message.timestamp.type';
-const [SET, DELETE] = [0, 1] as const;
 
 export function valueIn(entries: readonly ConfigEntry[], key: string): string | undefined {
   return entries.find(({ name }) => name === key)?.value ?? undefined;
@@ -110,27 +109,4 @@ export function keptConfigs(current: readonly ConfigEntry[], wanted: Configs, ha
     return isOwn && name !== TIMESTAMP_TYPE && name in wanted && wanted[name] !== value;
   });
   return Object.fromEntries(kept.map(({ name }) => [name, wanted[name] as string]));
-}
-
-/** Applies the differences between `before` and `wanted` that the target does not have yet. Returns the changed keys. */
-export async function applyConfigs(
-  target: ClusterClient,
-  topic: string,
-  current: readonly ConfigEntry[],
-  before: Configs,
-  wanted: Configs,
-): Promise<string[]> {
-  const resource = { type: ResourceType.topic, name: topic };
-  const changes = Object.keys({ ...before, ...wanted })
-    .filter(
-      (name) => (wanted[name] !== before[name] || name === TIMESTAMP_TYPE) && wanted[name] !== valueIn(current, name),
-    )
-    .map((name) => ({
-      resource,
-      name,
-      operation: wanted[name] === undefined ? DELETE : SET,
-      value: wanted[name] ?? null,
-    }));
-  if (changes.length > 0) await alterConfigs(target, changes, {});
-  return changes.map(({ name }) => name);
 }
