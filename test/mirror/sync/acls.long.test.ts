@@ -51,7 +51,7 @@ it('revokes, denies, allows and lifts denials in this order, and keeps the ACLs 
 
 it('keeps the ACLs of a source that was rebuilt with the same cluster id, and follows its later revocations', async () => {
   const [from, to] = [source.connect(), target.connect()];
-  const users = async () => usersIn(await describeAcls(to)).filter((user) => user.startsWith('app'));
+  const users = async () => usersIn(await describeAcls(to)).filter((user) => user?.startsWith('app'));
   await source.cluster.createTopics(['orders']);
   await createAcls(from, [aclOf('app-old')]);
   const first = start({ hasAcls: true });
