@@ -139,6 +139,7 @@ export async function cutOverMirror(target: AdminClient, options: CutOverMirrorO
 /**
  * Translates the next offsets to read in the source into those of the target, for programs that store offsets
  * themselves. If the mirror has not reached an offset, `isCopied` is false and the result is the end of the copy.
+ * It waits up to 30 seconds for a running mirror to copy the program's output, and `hasOutput` has the outcome.
  */
 export async function translateMirrorOffsets(
   target: AdminClient,

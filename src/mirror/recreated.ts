@@ -26,12 +26,14 @@ export async function isRecreated(clusters: Clusters, partitions: readonly Mirro
   for (const stored of partitions) {
     const { next, checked = 0 } = stored;
     if (next === 0 || stored.stop?.reason === 'truncated') continue;
-    const count = clusters.source.metadata.topic(stored.topic)?.partitions.length ?? Number.POSITIVE_INFINITY;
+    // A topic that has an error is listed without partitions.
+    const count = clusters.source.metadata.topic(stored.topic)?.partitions.length || Number.POSITIVE_INFINITY;
     if (stored.partition >= count || (await boundOf(clusters.source, stored, 'end')) < next) return true;
     const last = stored.map.sourceEnd - 1;
     const differs = await differsFrom(clusters, stored, checked);
     if (differs || (last > checked && (await differsFrom(clusters, stored, last)))) return true;
     if (differs === false) return false;
   }
-  return false;
+  // A running mirror first sees the new topic as a truncation, which would not stop the partitions that were empty.
+  return partitions.some(({ stop }) => stop?.reason === 'truncated');
 }

@@ -1,4 +1,5 @@
 /** After a failover at any moment, an application may repeat work on the target, but must not skip any. */
+
 import { describe, expect, it, vi } from 'vitest';
 import { describeTopicConfigs } from '../../src/admin/records/topic-settings.ts';
 import { ZERO_UUID } from '../../src/base/uuid.ts';
@@ -6,13 +7,16 @@ import { deleteRecords } from '../../src/client/admin/partitions.ts';
 import { deleteTopics } from '../../src/client/admin/topics.ts';
 import { Producer } from '../../src/client/producer/producer.ts';
 import { mirrorStatus } from '../../src/mirror/inspect/status.ts';
+import { translateOffsets } from '../../src/mirror/inspect/translate.ts';
 import { verifyMirror } from '../../src/mirror/inspect/verify.ts';
+import { isRecreated } from '../../src/mirror/recreated.ts';
 import { EVERYTHING } from '../../src/mirror/settings.ts';
 import { findStaleKeys } from '../../src/mirror/stale-keys.ts';
 import { MirroredPartition } from '../../src/mirror/state/mirrored-partition.ts';
 import { StateReader } from '../../src/mirror/state/state-topic.ts';
 import { valueIn } from '../../src/mirror/sync/configs.ts';
 import { startMemoryRegistry } from '../support/memory-registry.ts';
+import { runTool } from '../support/run-tool.ts';
 import { eventually } from '../testing/support/shared-cluster.ts';
 import { twoClusters } from './support/two-clusters.ts';
 
@@ -22,6 +26,15 @@ const problems = async () =>
   (await mirrorStatus(source.connect(), target.connect(), 'default')).problems.map(({ text }) => text).join('\n');
 const denyFetch = (topic: string) =>
   source.cluster.addFault({ api: 'Fetch', topic, error: 'TOPIC_AUTHORIZATION_FAILED' });
+
+const withoutIds = () => {
+  const client = source.connect();
+  const learn = client.metadata.learn.bind(client.metadata);
+  vi.spyOn(client.metadata, 'learn').mockImplementation((response, isAll) =>
+    learn({ ...response, topics: response.topics.map((topic) => ({ ...topic, topicId: ZERO_UUID })) }, isAll),
+  );
+  return client;
+};
 
 async function copyAndStop(count: number, topic = 'orders') {
   const mirror = start();
@@ -72,6 +85,25 @@ describe('group offsets', () => {
       { kind: 'lost', text: expect.stringContaining('billing has not read') },
     ]);
   });
+});
+
+it('translates a stored offset when the output has arrived, and warns if the mirror cannot confirm that', async () => {
+  await source.cluster.createTopics({ orders: { records: ['a'] }, invoices: {} });
+  const mirror = start();
+  await target.cluster.waitForRecords('orders', 1);
+  const fault = await denyFetch('invoices');
+  await eventually(mirror.output).toContain('cannot read invoices-0');
+  await source.cluster.produce('invoices', ['A']);
+  const onResult = vi.fn();
+  void translateOffsets(target.connect(), 'default', [{ topic: 'orders', partition: 0, offset: 1 }]).then(onResult);
+  await afterPass();
+  expect(onResult).not.toHaveBeenCalled();
+  await fault.remove();
+  await eventually(() => onResult.mock.lastCall?.[0]).toMatchObject([{ targetOffset: 1, hasOutput: true }]);
+  await mirror.stop();
+  expect(
+    await runTool(['mirror', 'offsets', 'orders:0:1', '--to-bootstrap-server', target.cluster.bootstrapServers]),
+  ).toMatchObject({ exitCode: 6, stdout: 'orders:0:1\n', stderr: expect.stringMatching(/stored before \d{4}-/) });
 });
 
 it('names a transaction that is copied in part, until the rest has arrived', async () => {
@@ -134,6 +166,34 @@ describe('tombstones that have expired before they were copied', () => {
     const parts = await Array.fromAsync(findStaleKeys(clusters, stored as MirroredPartition, { maxBytes: 600 }));
     expect(Math.max(...parts.map((part) => part.keys.size))).toBeLessThan(10);
     expect(parts.flatMap((part) => [...part.keys.keys()]).sort()).toEqual(keys.slice(2).sort());
+  });
+
+  it('do not delete a value that an application has since written in the target', async () => {
+    await missTombstones();
+    const fault = await target.cluster.addFault({ api: 'Fetch', topic: 'orders', error: 'TOPIC_AUTHORIZATION_FAILED' });
+    const mirror = start();
+    await eventually(mirror.output).toContain('cannot check orders-0 for deleted keys');
+    await target.cluster.produce('orders', [{ key: 'k5', value: 'live' }]);
+    await fault.remove();
+    await eventually(() => table(target)).toEqual({ k0: 'old', k1: 'new', k5: 'live' });
+  });
+
+  it('are not searched for after a short delay of a running mirror', async () => {
+    const records = [{ key: 'k', value: 'v' }];
+    await source.cluster.createTopics({ orders: { configs: { 'cleanup.policy': 'compact' }, records } });
+    await copyAndStop(1);
+    const mirror = start();
+    await source.commit('billing', 1);
+    await eventually(() => target.unread('billing')).toEqual([]);
+    const fault = await denyFetch('orders');
+    await eventually(mirror.output).toContain('cannot read orders-0');
+    await source.cluster.produce('orders', [...records, ...records]);
+    await source.cluster.runCompaction('orders');
+    await target.cluster.clearRequests();
+    await fault.remove();
+    await mirror.cutOver();
+    expect(await target.cluster.requests({ api: 'Fetch', topic: 'orders' })).toEqual([]);
+    expect(await target.values()).toEqual(['v', 'v']);
   });
 
   it('show in the status and hold back offsets until they are repaired', async () => {
@@ -223,14 +283,6 @@ it('copies the groups of connectors, and names what is left out or has dropped o
 });
 
 it('recognizes a recreated topic without topic ids, and copies it again once its copy is deleted', async () => {
-  const withoutIds = () => {
-    const client = source.connect();
-    const learn = client.metadata.learn.bind(client.metadata);
-    vi.spyOn(client.metadata, 'learn').mockImplementation((response, isAll) =>
-      learn({ ...response, topics: response.topics.map((topic) => ({ ...topic, topicId: ZERO_UUID })) }, isAll),
-    );
-    return client;
-  };
   await source.cluster.createTopics(['orders']);
   for (const count of [1, 2]) {
     await source.cluster.produce('orders', ['old']);
@@ -249,4 +301,32 @@ it('recognizes a recreated topic without topic ids, and copies it again once its
   await deleteTopics(target.connect(), ['orders']);
   expect((await mirror.cutOver()).problems).toEqual([]);
   expect(await target.values()).toEqual(['x', 'y', 'z']);
+});
+
+it('commits nothing from a topic without an id that is recreated between two passes', async () => {
+  await source.cluster.createTopics({ orders: { partitions: 2 } });
+  const mirror = start({ source: withoutIds(), intervals: { commitMs: 10, syncMs: 600_000, refreshMs: 600_000 } });
+  for (const count of [1, 2, 3]) {
+    await source.cluster.produce('orders', [{ partition: 0, value: 'old' }]);
+    await target.cluster.waitForRecords('orders', count);
+  }
+  await deleteTopics(source.connect(), ['orders']);
+  await source.cluster.createTopics({ orders: { partitions: 2, records: [{ partition: 1, value: 'new' }] } });
+  await eventually(mirror.output).toContain('it was deleted and recreated in the source');
+  expect(await target.values()).toEqual(['old', 'old', 'old']);
+});
+
+it('does not take a denied topic without an id for a recreated one', async () => {
+  await source.cluster.createTopics({ orders: { records: ['a'] } });
+  await copyAndStop(1);
+  const clusters = { source: withoutIds(), target: target.connect() };
+  const partitions = MirroredPartition.loadAll(await new StateReader(clusters.target, 'default').readAll(), 'orders');
+  const fault = await source.cluster.addFault({
+    api: 'Metadata',
+    topic: 'orders',
+    error: 'TOPIC_AUTHORIZATION_FAILED',
+  });
+  await clusters.source.refresh(['orders']);
+  await fault.remove();
+  expect(await isRecreated(clusters, partitions).catch(() => false)).toBe(false);
 });

@@ -41,6 +41,12 @@ function sparkJson(translations: readonly Translation[]): string {
   return JSON.stringify(Object.fromEntries(topics));
 }
 
+function outputWarning({ copiedUntilMs }: Translation): string {
+  const earlier =
+    copiedUntilMs === null ? '' : `, or use offsets that were stored before ${new Date(copiedUntilMs).toISOString()}`;
+  return `the target may lack records that the program has produced for these offsets; let the mirror catch up${earlier}`;
+}
+
 export async function offsets(invocation: Invocation): Promise<Result> {
   const { options, name, target } = invocation;
   const path = options.value('file');
@@ -55,6 +61,8 @@ export async function offsets(invocation: Invocation): Promise<Result> {
       invocation,
       `the mirror has not reached offset ${offset} of ${topic}-${partition}, so the result is the end of the copy`,
     );
+  const unconfirmed = data.find(({ hasOutput }) => !hasOutput);
+  if (unconfirmed !== undefined) report(invocation, outputWarning(unconfirmed));
   const columns = [
     { head: 'TOPIC', key: 'topic' },
     { head: 'PARTITION', key: 'partition', right: true },
@@ -71,6 +79,6 @@ export async function offsets(invocation: Invocation): Promise<Result> {
         ? data.map(({ targetTopic, partition, targetOffset }) => `${targetTopic}:${partition}:${targetOffset}`)
         : [sparkJson(data)],
     shown: { data, sheets: path === undefined ? [sheet] : [], csv: sheet },
-    exitCode: ahead.length === 0 ? EXIT.ok : EXIT.partial,
+    exitCode: ahead.length === 0 && unconfirmed === undefined ? EXIT.ok : EXIT.partial,
   };
 }

@@ -6,7 +6,6 @@ import { ZERO_UUID } from '../../base/uuid.ts';
 import { type ListedTopic, listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { runWithTimeLimit } from '../../runtime/scheduling/time-limit.ts';
-import { listed } from '../../schemas/errors.ts';
 import { isHeartbeats } from '../mirror-maker/policy.ts';
 import { blocked, type Problem, reasonOf } from '../problems.ts';
 import { findBounds, firstRecord, offsetIn } from '../read-range.ts';
@@ -101,10 +100,10 @@ function failoverProblems(stored: readonly MirroredPartition[], isInterrupted: b
   );
   const lists = [
     [compacted, 'keys may be missing or outdated, because the source has compacted uncopied records'],
-    [partial, "the source's last transactions may be copied only in part"],
+    [partial, 'state stores and output may disagree, because the last transactions may be copied only in part'],
   ] as const;
   return lists.flatMap(([places, text]) =>
-    places.length === 0 ? [] : [blocked(`until the mirror catches up, ${text}: ${listed(places)}`)],
+    places.length === 0 ? [] : [blocked(`until the mirror catches up, ${text}: ${places.join(', ')}`)],
   );
 }
 

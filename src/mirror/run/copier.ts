@@ -24,6 +24,7 @@ import { stateTopicOf } from '../state/state-topic.ts';
 import { SchemaSync } from '../sync/schemas.ts';
 import type { PartitionCopy, TopicCopies } from './partition-copy.ts';
 import { isPurged } from './purged.ts';
+import { RecreationGuard } from './recreation-guard.ts';
 import type { WriteFailures } from './write-failures.ts';
 
 const WAIT_MS = 50;
@@ -47,6 +48,7 @@ export class Copier {
   readonly #state: MirrorState;
   readonly #totals: Totals;
   readonly #consumer: Consumer;
+  readonly #guard: RecreationGuard;
   readonly #isTransactional: boolean;
   readonly #forwarders = new Map<string, BatchForwarder>();
   /** The only one that may hold back a merged batch, so that the producer's memory cannot run out. */
@@ -70,6 +72,7 @@ export class Copier {
     this.#totals = totals;
     this.schemas = options.registries && new SchemaSync(options, options.registries);
     this.#consumer = new Consumer(options.source, CONSUMER_SETTINGS);
+    this.#guard = new RecreationGuard(options);
     this.#isTransactional = producer.settings.transactionalId !== undefined;
   }
 
@@ -146,6 +149,7 @@ export class Copier {
       this.abort();
       for (const { reject } of this.#waiters.splice(0)) reject(this.#failure);
       this.#consumer.abort();
+      this.#guard.close();
     }
   }
 
@@ -212,6 +216,7 @@ export class Copier {
         `the source has a corrupt batch of ${copy.stored.key} at offset ${corruptAt}; repair the replica, or skip the batch with kts delete-records`,
       );
     for (const at of batches) {
+      this.#guard.onBatch(topic, fetched, at);
       const tooLarge = findTooLarge(records, at, start, topic.maxBatchBytes);
       end = tooLarge?.offset ?? end;
       await forwarder.forward(records, at, { partition, start, end });
@@ -310,7 +315,7 @@ export class Copier {
   /** The mapping needs the offsets from the target, so the state follows the acknowledgement of the records. */
   async #commit(): Promise<void> {
     this.#forwarder?.flush();
-    await this.#producer.flush();
+    await Promise.all([this.#producer.flush(), this.#guard.check()]);
     if (this.#failure !== undefined) throw this.#failure;
     const served = this.#waiters.length;
     const markers = this.#isTransactional ? 1 : 0;

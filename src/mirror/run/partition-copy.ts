@@ -32,8 +32,8 @@ export class PartitionCopy {
   /** How often this session has skipped records because of compaction, and because Kafka Streams had purged them. */
   gaps = 0;
   purges = 0;
-  /** When this session found the copy empty. */
-  emptyAtMs = Number.NEGATIVE_INFINITY;
+  /** The latest time in this session at which the copy was empty, or lacked none of the source's tombstones. */
+  wholeAtMs = Number.NEGATIVE_INFINITY;
   /** The target has the schemas of the records before this source offset. */
   schemasEnd = 0;
   /** No transactional record has been copied from this source offset on. */

@@ -90,6 +90,8 @@ interface Entries {
   acl: [key: [acl: string], value: { readonly origin?: SourceIdentity }];
   /** The source when its ACLs were last read. */
   source: [key: [], value: SourceIdentity];
+  /** The mirror has copied every partition as far as the source had it at this time, by the mirror's clock. */
+  barrier: [key: [], value: { readonly atMs: number }];
   status: [key: [], value: StatusEntry];
   /** The latest instance to start. It writes this without a transaction, before it fences the previous one. */
   owner: [key: [], value: { readonly instance: string }];

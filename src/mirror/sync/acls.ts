@@ -17,7 +17,8 @@ import type { Copier } from '../run/copier.ts';
 import { groupSelector, type MirrorOptions, type Selection, topicSelector } from '../settings.ts';
 import type { MirrorState, SourceIdentity } from '../state/state.ts';
 
-const IDENTIFYING_TOPICS = 8;
+/** Topics are sampled by their random ids, so that the removal of one application's topics leaves some of the sample. */
+const IDENTIFYING_TOPICS = 64;
 
 function keyOf({ resource: { type, name, pattern }, entry: { principal, host, operation, permission } }: Acl): string {
   return JSON.stringify({ resource: { type, name, pattern }, entry: { principal, host, operation, permission } });
@@ -51,6 +52,7 @@ async function aclsOf(side: string, cluster: ClusterClient, isOptional: boolean)
 export function rememberSource(state: MirrorState): void {
   if (state.get('source') !== undefined || state.names('acl').length === 0) return;
   const topics = state.names('topic').map((name) => [name, state.get('topic', name)?.sourceId ?? ''] as const);
+  topics.sort(([, a], [, b]) => (a < b ? -1 : 1));
   state.set('source', [], { clusterId: null, topics: topics.slice(0, IDENTIFYING_TOPICS) });
 }
 
@@ -71,7 +73,7 @@ async function findRevoked(
           topicId !== ZERO_UUID ||
           (!isInternal && (state.get('topic', name ?? '')?.sourceId ?? ZERO_UUID) === ZERO_UUID),
       )
-      .sort((a, b) => Number(b.isInternal) - Number(a.isInternal))
+      .sort((a, b) => Number(b.isInternal) - Number(a.isInternal) || (a.topicId < b.topicId ? -1 : 1))
       .map(({ name, topicId }) => [name ?? '', topicId as string]),
   );
   const survivorsOf = (known: SourceIdentity) => known.topics.filter(([name, id]) => ids.get(name) === id);

@@ -104,7 +104,7 @@ export class Adopter {
     const policy = this.#state.get('topic', stored.topic)?.configs['cleanup.policy'] ?? '';
     stored.hasGap ??= policy.includes('compact') && !isHeartbeats(selection.policy, stored.topic);
     const copy = new PartitionCopy(stored, targetEnd);
-    if (targetEnd === 0) copy.emptyAtMs = source.runtime.clock.nowMs();
+    if (targetEnd === 0) copy.wholeAtMs = source.runtime.clock.nowMs();
     return copy;
   }
 

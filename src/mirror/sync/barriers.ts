@@ -29,6 +29,7 @@ const STALLED_MS = 75_000;
 interface Barrier {
   groups: GroupOffsets;
   readonly marks: Marks;
+  readonly atMs: number;
   /** The high watermarks that the copy has not reached. */
   readonly ends: Map<PartitionCopy, number>;
 }
@@ -49,8 +50,11 @@ export function limited(
 export class Barriers {
   /** The offsets of the latest barrier that the copy has passed. */
   passed: GroupOffsets = new Map();
+  /** When that barrier was set. */
+  passedAtMs: number | undefined;
   /** What the offsets of the last pass wait for, if anything. */
   waitingFor: string | undefined;
+  #markedAtMs = 0;
   #pending: Barrier[] = [];
   #stall: { readonly at: string; readonly deadline: Deadline } | undefined;
   readonly #options: MirrorOptions;
@@ -62,6 +66,7 @@ export class Barriers {
   }
 
   mark(): Marks {
+    this.#markedAtMs = this.#options.source.runtime.clock.nowMs();
     return new Map(this.#copier.partitions.map((copy) => [copy, { next: copy.next, purges: copy.purges }]));
   }
 
@@ -74,9 +79,9 @@ export class Barriers {
       new Map([...earlier].map(([id, offsets]) => [id, limited(groups.get(id) ?? offsets, (key) => offsets.get(key))]));
     this.passed = rewound(this.passed);
     for (const barrier of this.#pending) barrier.groups = rewound(barrier.groups);
-    if (groups.size === 0 && marks.keys().every(({ stored }) => stored.partialFrom === undefined)) return [];
     const found = await findBounds(source, places, 'end');
-    const barrier: Barrier = { groups, marks, ends: new Map() };
+    if (groups.size === 0 && found.values().some((end) => typeof end !== 'number')) return [];
+    const barrier: Barrier = { groups, marks, atMs: this.#markedAtMs, ends: new Map() };
     for (const place of places) {
       const [copy, end] = [this.#copier.topics.get(place.topic)?.partitions[place.partition], offsetIn(found, place)];
       if (copy !== undefined && marks.has(copy) && this.#isInSource(copy)) barrier.ends.set(copy, end);
@@ -102,13 +107,17 @@ export class Barriers {
     this.#pending = this.#pending.filter(({ marks, ends }) =>
       ends.keys().every((copy) => this.#isInSource(copy) && copy.purges === marks.get(copy)?.purges),
     );
-    for (const { ends } of this.#pending) {
-      for (const [copy, end] of ends)
-        if (copy.next >= end && !copy.stored.hasGap && !copy.stored.stop) ends.delete(copy);
+    for (const { ends, atMs } of this.#pending) {
+      for (const [copy, end] of ends) {
+        if (copy.next < end || copy.stored.hasGap || copy.stored.stop) continue;
+        ends.delete(copy);
+        copy.wholeAtMs = atMs;
+      }
     }
     const latest = this.#pending.splice(0, this.#pending.findLastIndex(({ ends }) => ends.size === 0) + 1).at(-1);
     if (latest === undefined) return;
     this.passed = latest.groups;
+    this.passedAtMs = latest.atMs;
     for (const [copy, { next }] of latest.marks) copy.confirmTransactions(next);
   }
 

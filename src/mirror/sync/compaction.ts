@@ -68,12 +68,12 @@ export class CompactionRepair {
     const { source, appends, report } = this.#options;
     const { stored, gaps } = copy;
     const configs = await describeTopicConfigs(source, stored.topic);
-    // A tombstone starts to expire only when the value before it is removed, so a short first copy has missed none.
-    const isShort = source.runtime.clock.nowMs() - copy.emptyAtMs < Number(valueIn(configs, 'delete.retention.ms')) / 2;
+    // A tombstone starts to expire only when the value before it is removed, so a short delay has missed none.
+    const isShort = source.runtime.clock.nowMs() - copy.wholeAtMs < Number(valueIn(configs, 'delete.retention.ms')) / 2;
     // With other producers in the target, a tombstone could delete a value that one of them has just written.
     const mayDelete = !appends && valueIn(configs, 'cleanup.policy')?.includes('compact') === true;
     const check = () => this.#check(copy);
-    let [deleted, left] = [0, 0];
+    let [deleted, left] = [0, isShort ? (stored.staleKeys ?? 0) : 0];
     for await (const stale of isShort ? [] : findStaleKeys(this.#options, stored, { check })) {
       try {
         await this.#pauseWhenWhole(copy, stale);
@@ -107,7 +107,9 @@ export class CompactionRepair {
     copy.isPaused = true;
     this.#copier.reassign();
     await this.#copier.saved();
-    for await (const records of readRange(target, stored.target, targetEnd, stored.targetEnd)) {
+    // An application that has failed over may have written values after the mirror's last record.
+    const end = Math.max(stored.targetEnd, await boundOf(target, stored.target, 'end'));
+    for await (const records of readRange(target, stored.target, targetEnd, end)) {
       for (const { key } of records) if (key !== null) keys.delete(key.toString('latin1'));
     }
     // Every key is absent from a recreated topic.

@@ -131,7 +131,6 @@ export class GroupSync {
         (error: unknown) => failed(group, error),
       ),
     );
-    // This also ensures that the records before the barrier, and their mapping, are committed.
     if (results.some(({ commits }) => commits.length > 0)) await this.#copier.saved();
     const outcomes = await mapConcurrently(results, (result) =>
       this.#commit(result).catch((error: unknown) => failed(result.group, error)),
@@ -200,13 +199,12 @@ export class GroupSync {
       ...hidden.map((name) => blocked(`the source denies access to ${name}, so group offsets wait; ${way}`)),
     );
     if (hidden.length === 0) problems.push(...(await this.barriers.advance(marks, found, places)));
-    // Only committed records can be translated.
-    const isUncommitted = ({ topic, partition, offset }: CommittedOffset) => {
-      const copy = this.#copier.topics.get(topic)?.partitions[partition];
-      return copy !== undefined && copy.stored.next < Math.min(offset, copy.next);
-    };
-    if (this.barriers.passed.values().some((offsets) => offsets.values().some(isUncommitted)))
+    const { passedAtMs: atMs } = this.barriers;
+    if (atMs !== undefined && atMs !== this.#state.get('barrier')?.atMs) {
+      // The records before the barrier, and their mapping, must be committed before any offset is translated.
+      this.#state.set('barrier', [], { atMs });
       await this.#copier.saved();
+    }
     return found;
   }
 

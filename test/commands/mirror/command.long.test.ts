@@ -139,6 +139,18 @@ it('mirrors records, groups, ACLs and schemas with read access to the source, an
   await source.restartBroker(1);
 });
 
+it.each([
+  ['kts-mirror', ''],
+  ['limited', 'client.id=limited'],
+])('uses the client id %s in both clusters', async (clientId, line) => {
+  const args = [FROM, TO].flatMap((side, at) =>
+    side.with(3, write(`${clientId}.${at}`, fs.readFileSync(side[3] as string, 'utf8') + line)),
+  );
+  await Promise.all([source.clearRequests(), target.clearRequests()]);
+  expect((await mirror('run', '--dry-run', '--name', clientId, ...args)).exitCode).toBe(0);
+  for (const cluster of [source, target]) expect(await cluster.requests({ api: 'Metadata', clientId })).not.toEqual([]);
+});
+
 it('stops although the target does not respond', async () => {
   let stop = (_: 'SIGINT') => {};
   const running = runTool(['mirror', 'run', 'none', '--name', 'frozen', ...FROM, ...TO], {

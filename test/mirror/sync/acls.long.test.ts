@@ -1,7 +1,9 @@
 /** The mirroring of ACLs, which must never allow more in the target than the source does or did. */
+
 import { expect, it } from 'vitest';
 import { type Acl, createAcls, deleteAcls, describeAcls } from '../../../src/client/admin/acls.ts';
 import { deleteTopics } from '../../../src/client/admin/topics.ts';
+import { EVERYTHING } from '../../../src/mirror/settings.ts';
 import { eventually } from '../../testing/support/shared-cluster.ts';
 import { twoClusters } from '../support/two-clusters.ts';
 
@@ -65,4 +67,19 @@ it('keeps the ACLs of a source that was rebuilt with the same cluster id, and fo
   await eventually(users).toEqual(['app-new', 'app-old']);
   await deleteAcls(from, [aclOf('app-new')]);
   await eventually(users).toEqual(['app-old']);
+});
+
+it('revokes the ACLs of an application whose many topics are deleted with them', async () => {
+  const [from, to] = [source.connect(), target.connect()];
+  const users = async () => usersIn(await describeAcls(to));
+  const topics = Array.from({ length: 10 }, (_, at) => `app-${at}`);
+  const options = { hasAcls: true, selection: { ...EVERYTHING, topics: ['orders'] } };
+  await source.cluster.createTopics([...topics, 'orders']);
+  await createAcls(from, [aclOf('tenant')]);
+  const first = start(options);
+  await eventually(users).toContain('tenant');
+  await first.stop();
+  await Promise.all([deleteTopics(from, topics), deleteAcls(from, [aclOf('tenant')])]);
+  start(options);
+  await eventually(users).not.toContain('tenant');
 });
