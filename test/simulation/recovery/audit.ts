@@ -65,7 +65,12 @@ function auditOrders(application: Application, inputs: number[], results: number
     const stages = [REPARTITION, CHANGELOG, INVOICES].map((topic): Subject => [topic, partitionOf(cart)]);
     const pipeline: Subject[] = [...stages, [BILLING_GROUP], [plan.routingGroup]];
     const loss = (kind: Loss['kind'], text: string, subjects: Subject[]) => [
-      { kind, text: `order ${id} (${ORDERS}-${partition} at ${offset}, cart ${cart}) ${text}`, subjects, isFromStore },
+      {
+        kind,
+        text: `order ${id} (${ORDERS}-${partition} at ${offset}, cart ${cart}, sent ${order.sentAtMs}, committed ${committedAtMs}) ${text}`,
+        subjects,
+        isFromStore,
+      },
     ];
     const mayBeDeleted = (order.offset ?? 0) < (deletedBefore.get(partition) ?? 0);
     if (!present.includes(order)) {
@@ -82,7 +87,8 @@ function auditOrders(application: Application, inputs: number[], results: number
     if (order.isAborted) return loss('aborted', 'is in the copy', []);
     if (count === 0) return loss('skipped', 'is in no cart or invoice', pipeline);
     if (count > 1) return loss('repeated', `is counted ${count} times`, pipeline);
-    if (!inputs.includes(id) && !mayBeDeleted) return loss('uncaused', 'has a result but no input', input);
+    if (!inputs.includes(id) && !mayBeDeleted)
+      return loss('uncaused', 'has a result but no input', [...input, ...pipeline]);
     return order.sentAtMs > moment.toMs ? loss('early', 'was sent after the requested time', input) : [];
   });
 }

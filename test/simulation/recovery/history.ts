@@ -158,6 +158,13 @@ export class History {
     const [latencyMs, frozenMs] = [world.random.pick([1, 100, 400]), world.random.pick([0, 0, 1_500, 4_000])];
     this.#site.say(`${host.name} freezes for ${frozenMs} ms, and has a latency of up to ${latencyMs} ms`);
     network.slow(world.random.pick(this.source.nodes).host, host, latencyMs / 4, latencyMs);
+    // The markers of one transaction then reach their partitions at different times.
+    network.slow(
+      world.random.pick(this.source.nodes).host,
+      world.random.pick(this.source.nodes).host,
+      0,
+      latencyMs / 4,
+    );
     if (host.process !== null) host.process.heldUntilMs = world.nowMs + frozenMs;
   }
 
