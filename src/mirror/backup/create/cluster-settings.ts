@@ -50,7 +50,10 @@ export async function readConfigs(
   );
   return described.flatMap(({ resource: { name }, entries }) => {
     const ofBroker = name === '' ? ConfigSource.dynamicDefaultBroker : ConfigSource.dynamicBroker;
-    const own = entries.filter(({ source }) => source === (kind === 'group' ? ConfigSource.group : ofBroker));
+    // A controller sets this default itself (KIP-966).
+    const own = entries
+      .filter((one) => one.name !== 'min.insync.replicas' || one.value !== '1')
+      .filter(({ source }) => source === (kind === 'group' ? ConfigSource.group : ofBroker));
     return own.length === 0 ? [] : { kind, name, values: Object.fromEntries(own.map((one) => [one.name, one.value])) };
   });
 }

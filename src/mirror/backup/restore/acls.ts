@@ -62,7 +62,7 @@ export function planAcls(
   return [denials.map(creationOf), others.map(creationOf)];
 }
 
-/** Apache Kafka reports the key without its value if it is set. */
+/** Brokers report the key without its value if it is set. */
 async function mayBeOpenByDefault(cluster: ClusterClient): Promise<boolean> {
   const id = cluster.metadata.brokers[0]?.id ?? 0;
   const [values] = await configValues(cluster, id, ResourceType.broker, [String(id)], [OPEN_BY_DEFAULT]);
@@ -87,7 +87,7 @@ export async function planClusterAcls(cluster: ClusterClient, acls: readonly Acl
       closes || denied.some((one) => one === principal || [one, principal].includes('User:*')),
   );
   const reason = closes
-    ? `the first cluster ACL ends ${OPEN_BY_DEFAULT} for the cluster; add ACLs for yourself and the brokers, and run again with --resume`
+    ? `the first cluster ACL could lock out those who rely on ${OPEN_BY_DEFAULT}; add ACLs for yourself and the brokers, and run again with --resume`
     : 'a denial of Alter could lock you out; add it with kts acls';
   const safe = [...absent.values()].filter((acl) => !held.includes(acl));
   return {
