@@ -26,7 +26,7 @@ export interface Order {
   isAborted?: boolean;
 }
 
-export interface PriceChange {
+interface PriceChange {
   readonly key: string;
   readonly value: string | null;
   readonly sentAtMs: number;

@@ -79,7 +79,7 @@ function auditOrders(application: Application, inputs: number[], results: number
       if (committedAtMs < moment.fromMs) return loss('stale', 'is missing', causes);
       const isPassed = (other: Order) => other.partition === partition && other.sentAtMs > committedAtMs;
       if (present.some((other) => inputs.includes(other.id) && isPassed(other)))
-        return loss('skipped', 'is missing before later orders', causes);
+        return loss('mixed', 'is missing before later orders', causes);
       const isTorn = transaction !== undefined && present.some((other) => other.transaction === transaction);
       return isTorn ? loss('torn', 'is missing from its transaction', causes) : [];
     }
@@ -87,8 +87,7 @@ function auditOrders(application: Application, inputs: number[], results: number
     if (order.isAborted) return loss('aborted', 'is in the copy', []);
     if (count === 0) return loss('skipped', 'is in no cart or invoice', pipeline);
     if (count > 1) return loss('repeated', `is counted ${count} times`, pipeline);
-    if (!inputs.includes(id) && !mayBeDeleted)
-      return loss('uncaused', 'has a result but no input', [...input, ...pipeline]);
+    if (!inputs.includes(id) && !mayBeDeleted) return loss('uncaused', 'has a result but no input', input);
     return order.sentAtMs > moment.toMs ? loss('early', 'was sent after the requested time', input) : [];
   });
 }

@@ -16,8 +16,11 @@ import { connect, type Site } from './site.ts';
 
 export const DIRECTORY = '/backups/cluster';
 export const MIRROR_NAME = 'default';
-const COPYING_HOSTS = ['backups', 'mirror'];
+const FIRST_BACKUP_MS = 2_500;
 const BUGS = ['AssertionFailure', 'TypeError', 'RangeError'];
+
+/** Each runs on the host of the same name. */
+type Copier = 'backups' | 'mirror';
 
 function acl(type: 'TOPIC' | 'GROUP', name: string, entry: Partial<Acl['entry']> = {}): Acl {
   return {
@@ -39,9 +42,11 @@ export class History {
   endedAtMs = 0;
   readonly #site: Site;
   readonly #plan: Plan;
+  readonly #copiers: readonly Copier[];
   #mirror: Mirror | undefined;
 
-  constructor(site: Site, plan: Plan) {
+  constructor(site: Site, plan: Plan, copiers: readonly Copier[]) {
+    this.#copiers = copiers;
     this.#site = site;
     this.#plan = plan;
     this.source = site.startSource(plan.has('denials'));
@@ -59,13 +64,16 @@ export class History {
     this.#ensure('writers', (client) => this.application.startWriters(client));
     this.#restart();
     // A client cannot report a topic or a group that it was never allowed to see.
-    site.wait(60_000, () => this.lastBackupAtMs > 0);
+    site.wait(FIRST_BACKUP_MS);
+    this.#awaitBackup();
     this.#every(random.pick([1_000, 6_000]), () => this.#restart());
     this.#every(300, () => this.#watchMirror());
     if (plan.has('kills')) this.#every(5_000, () => this.#kill());
     if (plan.has('slowness')) this.#every(3_000, () => this.#slowDown());
     if (plan.has('denials')) this.#ensure('operator', (client) => void this.#changePermissions(client));
-    site.wait(random.between(6_000, 18_000));
+    site.wait(random.between(4_000, 12_000));
+    // Otherwise a slow backup would rarely be the newest.
+    if (random.chance(0.6)) this.#awaitBackup();
     this.endedAtMs = site.wallMs;
     site.say('the source is lost');
     site.kill(['writers', 'pipeline', 'backups', 'operator'], source);
@@ -75,6 +83,11 @@ export class History {
       site.wait(30_000, () => !site.network.host('mirror').process?.alive);
     }
     site.kill(['mirror']);
+  }
+
+  #awaitBackup(): void {
+    const previousMs = this.lastBackupAtMs;
+    if (this.#copiers.includes('backups')) this.#site.wait(20_000, () => this.lastBackupAtMs > previousMs);
   }
 
   #every(maxMs: number, action: () => void): void {
@@ -93,7 +106,8 @@ export class History {
     start(connect(process.runtime, this.source), process);
   }
 
-  #ensureCopier(name: keyof History['alarms'], work: (client: ClusterClient) => Promise<unknown>): void {
+  #ensureCopier(name: Copier, work: (client: ClusterClient) => Promise<unknown>): void {
+    if (!this.#copiers.includes(name)) return;
     this.#ensure(name, async (client, process) => {
       await work(client).catch((error: Error) => {
         if (process.dying) return;
@@ -123,7 +137,7 @@ export class History {
   async #backUp(client: ClusterClient): Promise<void> {
     const site = this.#site;
     const { random } = site.world;
-    await pause(client.runtime, this.lastBackupAtMs === 0 ? 2_500 : random.between(0, 2_500));
+    await pause(client.runtime, this.lastBackupAtMs === 0 ? FIRST_BACKUP_MS : random.between(0, 2_500));
     const startedAtMs = site.wallMs;
     site.say('a backup starts');
     const onWarning = (line: string) => this.warnings.push(line);
@@ -145,7 +159,7 @@ export class History {
 
   #kill(): void {
     const { world, network } = this.#site;
-    const hosts = ['pipeline', ...COPYING_HOSTS].map((name) => network.host(name));
+    const hosts = ['pipeline', ...this.#copiers].map((name) => network.host(name));
     const victim = world.random.pick([...hosts, world.random.pick(this.source.nodes)]);
     this.#site.say(`${victim.name} is killed`);
     victim.crash('kill');
@@ -154,8 +168,8 @@ export class History {
   /** A slow or frozen reader gives the cleaner and the purges time to overtake it. */
   #slowDown(): void {
     const { world, network } = this.#site;
-    const host = network.host(world.random.pick(COPYING_HOSTS));
-    const [latencyMs, frozenMs] = [world.random.pick([1, 100, 400]), world.random.pick([0, 0, 1_500, 4_000])];
+    const host = network.host(world.random.pick(this.#copiers));
+    const [latencyMs, frozenMs] = [world.random.pick([1, 40, 200]), world.random.pick([0, 0, 1_500, 4_000])];
     this.#site.say(`${host.name} freezes for ${frozenMs} ms, and has a latency of up to ${latencyMs} ms`);
     network.slow(world.random.pick(this.source.nodes).host, host, latencyMs / 4, latencyMs);
     // The markers of one transaction then reach their partitions at different times.
@@ -173,7 +187,7 @@ export class History {
     const { random } = this.#site.world;
     for (;;) {
       await pause(client.runtime, random.between(0, 5_000));
-      const { name, address: host } = this.#site.network.host(random.pick(COPYING_HOSTS));
+      const { name, address: host } = this.#site.network.host(random.pick(this.#copiers));
       const operation = random.pick(['READ', 'READ', 'DESCRIBE_CONFIGS', 'ALL'] as const);
       const denial = random.chance(0.2)
         ? acl('GROUP', random.pick([BILLING_GROUP, this.#plan.routingGroup]), { host, permission: 'DENY' })

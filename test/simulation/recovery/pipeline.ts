@@ -18,7 +18,7 @@ import { BILLING_GROUP, CHANGELOG, INVOICES, ORDERS, PARTITIONS, type Plan, REPA
 export const PRODUCER = { requestTimeoutMs: 2_000, deliveryTimeoutMs: 4_000, transactionTimeoutMs: 5_000 };
 const CART_SIZE = 4;
 
-export type Table = Map<string, string>;
+type Table = Map<string, string>;
 
 export const partitionOf = (cart: number): number => cart % PARTITIONS.length;
 

@@ -14,7 +14,7 @@ import { PRODUCER } from './pipeline.ts';
 import { Plan, randomTraits, type Trait } from './plan.ts';
 import { connect, Site } from './site.ts';
 
-export const RECOVERIES = ['failover', 'latest', 'until'] as const;
+const RECOVERIES = ['failover', 'latest', 'until'] as const;
 export type Recovery = (typeof RECOVERIES)[number];
 
 /** `warned` is a right result despite an alarm, and `excused` is a loss that kts has named. */
@@ -98,10 +98,11 @@ function recover(site: Site, history: History, recovery: Recovery): Verdict {
   return found.length > 0 ? 'repeated' : 'exact';
 }
 
-export interface SeedOptions {
+interface SeedOptions {
   readonly trace?: Trace;
   /** Defaults to a random choice. */
   readonly traits?: readonly Trait[];
+  /** Defaults to all. Only the copies that these need are made. */
   readonly recoveries?: readonly Recovery[];
 }
 
@@ -119,7 +120,8 @@ export function runRecoverySeed(seed: string, { trace, traits, recoveries = RECO
       return 'failed';
     }
   };
-  const history = new History(site, plan);
+  const copiers = new Set(recoveries.map((recovery) => (recovery === 'failover' ? 'mirror' : 'backups')));
+  const history = new History(site, plan, [...copiers]);
   if (attempt('history', () => history.play()) !== 'failed')
     for (const recovery of recoveries) verdicts[recovery] = attempt(recovery, () => recover(site, history, recovery));
   return { failure: failures.join('\n') || null, verdicts, traits: plan.traits.join(' ') };

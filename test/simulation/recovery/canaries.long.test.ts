@@ -1,0 +1,115 @@
+/** Removes each protection of backups and mirrors in turn, and expects the recovery simulation to find the fault. */
+import { expect, it, onTestFinished } from 'vitest';
+import { filterConfigs, RULES } from '../../../src/admin/target-topics/rules.ts';
+import { SourceState } from '../../../src/mirror/backup/create/cluster-state.ts';
+import { PartitionRead } from '../../../src/mirror/backup/create/partition-read.ts';
+import { Cut } from '../../../src/mirror/backup/moment/cut.ts';
+import { Timeline } from '../../../src/mirror/backup/moment/timeline.ts';
+import { PartitionCopy } from '../../../src/mirror/run/partition-copy.ts';
+import { EVERYTHING } from '../../../src/mirror/settings.ts';
+import { Barriers } from '../../../src/mirror/sync/barriers.ts';
+import { outside } from '../../support/sim/outside.ts';
+import { replace } from '../planted-bug.ts';
+import type { Trait } from './plan.ts';
+import { type Recovery, runRecoverySeed } from './scenario.ts';
+
+const SEEDS = 60;
+const WRONG_STATE = /never had|is in no cart|is counted/;
+
+type Method = (...args: never[]) => unknown;
+
+/** Passes each result of a method through `change`, until the end of the test. */
+function alter<Name extends string, T extends Record<Name, Method>>(
+  prototype: T,
+  name: Name,
+  change: (self: T, result: ReturnType<T[Name]>, ...args: Parameters<T[Name]>) => unknown,
+): void {
+  const original = prototype[name];
+  function value(this: T, ...args: Parameters<T[Name]>) {
+    return change(this, original.apply(this, args) as ReturnType<T[Name]>, ...args);
+  }
+  onTestFinished(replace(prototype, name, { value }));
+}
+
+function ignoreOvertaking(): void {
+  alter(PartitionRead.prototype, 'acceptHoles', (read, isAccepted) => {
+    read.hasNewHoles = false;
+    return isAccepted;
+  });
+  onTestFinished(replace(PartitionRead.prototype, 'mayLackTombstones', { get: () => false }));
+}
+
+function neverReadAgain(): void {
+  function value(this: PartitionRead) {
+    this.hasNewHoles = !this.isOffsetsLog;
+    return true;
+  }
+  onTestFinished(replace(PartitionRead.prototype, 'acceptHoles', { value }));
+}
+
+function restoreNewestOffsets(): void {
+  let timeline: Timeline | undefined;
+  alter(Timeline.prototype, 'add', (self) => {
+    timeline = self;
+  });
+  alter(Cut.prototype, 'commitOf', (_cut, _result, key) => ({
+    commit: timeline?.commits.get(key)?.events.at(-1),
+    isExact: true,
+  }));
+}
+
+function passEveryBarrier(): void {
+  alter(Barriers.prototype, 'advance', (barriers, problems, _marks, groups) =>
+    problems.finally(() => Object.assign(barriers, { passed: groups })),
+  );
+}
+
+function ignoreGaps(): void {
+  alter(PartitionCopy.prototype, 'onFetched', ({ stored }) => Object.assign(stored, { hasGap: false }));
+}
+
+function inheritRetention(): void {
+  const isKept = (key: string) => !key.startsWith('retention.');
+  alter(SourceState.prototype, 'topic', async (_state, result) => {
+    const { configs, inherited = {}, ...topic } = await result;
+    return { ...topic, configs: filterConfigs(configs, isKept), inherited: filterConfigs(inherited, isKept) };
+  });
+}
+
+function inheritTimestampLimit(): void {
+  const rule = RULES.get('message.timestamp.after.max.ms') ?? expect.unreachable();
+  alter(rule, 'isStricter', () => false);
+}
+
+const withholdNothing = () => alter(Cut.prototype, 'withheldIn', () => []);
+const excludeReplicas = () => onTestFinished(replace(EVERYTHING, 'excludedTopics', { value: ['.*\\.replica'] }));
+/** A module's function cannot be replaced, so this disables its regex for the names of repartition topics. */
+const ignorePurging = () =>
+  alter(RegExp.prototype, 'test', ({ source }, isMatch) => isMatch && !source.includes('repartition'));
+
+/** `firstSeed` only saves time. */
+type Canary = [name: string, Recovery, Trait[], says: RegExp, plant: () => void, firstSeed: number];
+
+const CANARIES: Canary[] = [
+  ['a backup that compaction overtakes', 'latest', ['compaction', 'slowness'], WRONG_STATE, ignoreOvertaking, 3],
+  ['tombstones that expire between two backups', 'latest', ['compaction'], WRONG_STATE, neverReadAgain, 1],
+  ['a mirror that compaction overtakes', 'failover', ['compaction', 'slowness'], /never had/, ignoreGaps, 5],
+  ['half a transaction', 'until', [], /torn|is counted/, withholdNothing, 2],
+  ['restored offsets that skip input', 'until', [], /is in no cart/, restoreNewestOffsets, 1],
+  ['mirrored offsets that skip input', 'failover', ['denials'], /is in no cart/, passEveryBarrier, 2],
+  ['a silent exclusion', 'failover', ['unusualNames'], /does not exist/, excludeReplicas, 1],
+  ["records that the target's retention deletes", 'latest', [], /stale|is in no cart/, inheritRetention, 2],
+  ['a mirror that a future timestamp blocks', 'failover', ['futureTimestamp'], /timestamp/, inheritTimestampLimit, 1],
+  ['an alarm for routine purging', 'latest', ['purging'], /false alarm.*were deleted/, ignorePurging, 1],
+];
+
+it.each(CANARIES)('finds %s', { timeout: 600_000 }, async (name, recovery, traits, says, plant, firstSeed) => {
+  plant();
+  let failure = '';
+  for (let seed = firstSeed; seed < firstSeed + SEEDS && !says.test(failure); seed++) {
+    await outside(() => {
+      failure = runRecoverySeed(String(seed), { traits, recoveries: [recovery] }).failure ?? '';
+    });
+  }
+  expect(failure, `${SEEDS} seeds did not find ${name}`).toMatch(says);
+});

@@ -1,0 +1,28 @@
+/** Fixed seeds of the recovery simulation. `node test/simulation/recovery/run.ts 1 100` runs more. */
+import { expect, it } from 'vitest';
+import { outside } from '../../support/sim/outside.ts';
+import { runRecoverySeed } from './scenario.ts';
+
+const SEEDS = 8;
+
+it('continues the pipeline on every copy, or names the loss', { timeout: 600_000 }, async () => {
+  const counts: Record<string, number> = {};
+  for (let seed = 1; seed <= SEEDS; seed++) {
+    await outside(() => {
+      const { failure, verdicts } = runRecoverySeed(String(seed));
+      expect.soft(failure, `seed ${seed}`).toBeNull();
+      for (const key of Object.entries(verdicts).map((pair) => pair.join(' '))) counts[key] = (counts[key] ?? 0) + 1;
+    });
+  }
+  console.log(Object.fromEntries(Object.entries(counts).sort()));
+  // A product that reports a loss every time must not pass.
+  expect(counts['latest exact']).toBeGreaterThanOrEqual(SEEDS / 2);
+  expect((counts['failover exact'] ?? 0) + (counts['failover repeated'] ?? 0)).toBeGreaterThanOrEqual(SEEDS / 2);
+});
+
+it('restores any time exactly if the source keeps its records', { timeout: 120_000 }, () =>
+  outside(() => {
+    const result = runRecoverySeed('1', { traits: ['growth', 'eventTime'], recoveries: ['until'] });
+    expect(result).toMatchObject({ failure: null, verdicts: { until: 'exact' } });
+  }),
+);
