@@ -46,7 +46,8 @@ export function addEvents(read: PartitionRead, records: Buffer, at: number, sink
   if (!isTransactionalAt(records, at)) return;
   const [producer, epoch] = [producerIdAt(records, at), producerEpochAt(records, at)];
   const [offset, atMs, open] = [baseOffsetAt(records, at), maxTimestampAt(records, at), read.open.get(producer)];
-  if (!isMarker) read.open.set(producer, { producer, epoch, first: open?.first ?? offset, writtenMs: atMs });
+  if (!isMarker)
+    read.open.set(producer, { producer, epoch, first: open?.first ?? offset, last: offset, writtenMs: atMs });
   else if (open !== undefined) {
     read.open.delete(producer);
     sink.add({ kind: 'part', ...open, log: read.log, at: offset, atMs, hasOwnEpoch: epoch > open.epoch });

@@ -99,7 +99,7 @@ export class MomentLookup {
     return [...(described ?? [])].flatMap(([log, producers]) =>
       (producers instanceof Error ? [] : producers).flatMap(
         ({ producerId: producer, producerEpoch: epoch, transactionStartOffset: first }) =>
-          first < 0 ? [] : { log, producer, epoch, first, writtenMs: 0, isCommitting: committing.has(producer) },
+          first < 0 ? [] : { log, producer, epoch, first, isCommitting: committing.has(producer) },
       ),
     );
   }

@@ -89,7 +89,10 @@ export class Snapshot {
       const unfinished = [...this.#reads.values()].flatMap(({ log, open }) =>
         [...open.values()].map((part) => ({ ...part, log, isCommitting: round.moment.stuck.has(log) })),
       );
-      const cut = new Cut(this.#timeline, [...unfinished, ...round.moment.open]);
+      const unread = this.#readGaps.map(
+        ({ topic = '', partition = 0, toOffset = 0 }) => [partitionKey(topic, partition), toOffset] as const,
+      );
+      const cut = new Cut(this.#timeline, [...unfinished, ...round.moment.open], new Map(unread));
       const { groups, inexact } = this.#groupsAt(round, cut);
       const later = await viewTopics(this.#cluster, this.#isSelected, () => this.#run.throwIfStopped());
       const shapes = new Set([...views.values()].map(shapeOf));

@@ -9,7 +9,7 @@ const BURST_SHARE = 1 / 3;
 const MAX_BURST_GAP_MS = 100;
 /** A smaller gap may be the rounding of two timestamps. */
 const MIN_GAP_MS = 2;
-const CLOCK_SKEW_MS = 1_000;
+const CLOCK_SKEW_MS = 100;
 
 export const inCommitOrder = (a: Part, b: Part): number => a.epoch - b.epoch || a.atMs - b.atMs || a.at - b.at;
 

@@ -1,19 +1,21 @@
 /**
  * Chooses the transactions and offset commits of one moment. It starts with everything before the moment, and withholds
- * transactions until each is whole, and none has consumed a withheld record or follows a withheld offset commit. A
- * producer always loses its newest transactions, so one offset for each producer and log describes the result.
+ * transactions until each is whole, and none has consumed a withheld record or follows a withheld marker or commit.
+ * A producer always loses its newest transactions, so one offset for each producer and log describes the result.
  */
+
 import { getOrCreate } from '../../../base/maps.ts';
 import { partitionKey } from '../../../client/offsets.ts';
 import type { GroupEntry, Withheld } from '../store/manifest.ts';
 import { inCommitOrder, isBoundary } from './boundaries.ts';
 import { type Commit, OFFSETS_TOPIC, type OpenPart, type Part, topicOfLog } from './events.ts';
+import { isRepartitionTopic } from './purging.ts';
 import { offsetKey, type Timeline, type Track } from './timeline.ts';
 
 /** A producer learns of its commit, and may commit a group's offsets, before the markers are written. */
 const MARKER_DELAY_MS = 100;
 
-export interface UnfinishedPart extends OpenPart {
+export interface UnfinishedPart extends Pick<OpenPart, 'producer' | 'epoch' | 'first'> {
   readonly log: string;
   /** Other markers of the transaction may precede the moment. */
   readonly isCommitting?: boolean;
@@ -54,17 +56,25 @@ export class Cut {
   /** The first withheld offset, by log and producer. */
   readonly #withheld = new Map<string, Map<number, number>>();
   /** A later commit outside of a transaction may acknowledge output that is withheld. */
-  #plainCommitsUntilMs = Number.POSITIVE_INFINITY;
+  readonly #plainCommitsUntilMs: number;
+  /** The time of the oldest withheld marker. */
+  #withheldSinceMs = Number.POSITIVE_INFINITY;
+  readonly #unreadBefore: ReadonlyMap<string, number>;
 
-  constructor(timeline: Timeline, unfinished: readonly UnfinishedPart[]) {
+  /** `unreadBefore` has the end of the records that were deleted from a log before they could be read. */
+  constructor(timeline: Timeline, unfinished: readonly UnfinishedPart[], unreadBefore: ReadonlyMap<string, number>) {
+    this.#unreadBefore = unreadBefore;
     this.#timeline = timeline;
     for (const part of unfinished) this.#withhold(part);
     const open = Map.groupBy(unfinished, ({ producer }) => producer);
     for (const [id, parts] of Map.groupBy(timeline.parts, ({ producer }) => producer))
       this.#addProducer(id, parts.sort(inCommitOrder), open.get(id) ?? []);
     // Each pass follows a pipeline at least one stage downstream.
-    for (let hasChanged = true; hasChanged; )
-      hasChanged = [...timeline.commits.values()].filter((track) => this.#withholdDependent(track)).length > 0;
+    for (let changes = 1; changes > 0; ) {
+      changes = [...timeline.commits.values()].filter((track) => this.#withholdDependent(track)).length;
+      changes += [...this.#producers.values()].filter((producer) => this.#withholdOvertaking(producer)).length;
+    }
+    this.#plainCommitsUntilMs = this.#withheldSinceMs;
     for (const { parts, count } of this.#producers.values()) {
       const next = parts[count];
       if (next === undefined || parts.some(({ log }) => topicOfLog(log) === OFFSETS_TOPIC)) continue;
@@ -79,7 +89,7 @@ export class Cut {
     const isUnproven = !parts.at(-1)?.hasOwnEpoch && open.some(({ isCommitting }) => isCommitting);
     const producer = { parts, floor, count: parts.length, isUnproven };
     this.#producers.set(id, producer);
-    for (const part of parts) if (timeline.isLate(part)) this.#withhold(part);
+    for (const part of parts) if (timeline.isLate(part)) this.#withholdPart(part);
     const index = parts.findIndex(
       (part) => timeline.isLate(part) || (part.hasOwnEpoch && open.some(({ epoch }) => epoch <= part.epoch)),
     );
@@ -91,29 +101,50 @@ export class Cut {
     firsts.set(producer, Math.min(first, firsts.get(producer) ?? first));
   }
 
+  /** Records after the marker were written after the commit, and must not be restored without the transaction. */
+  #withholdPart(part: Part): void {
+    this.#withhold(part);
+    this.#withheldSinceMs = Math.min(this.#withheldSinceMs, part.atMs);
+    if (topicOfLog(part.log) !== OFFSETS_TOPIC) this.#withhold({ ...part, producer: -1, first: part.at });
+  }
+
+  #withholdOvertaking(producer: ProducerCut): boolean {
+    const index = producer.parts.findIndex(({ log, last }) => this.#isWithheld({ log, producer: -1, at: last }));
+    if (index < 0 || index >= producer.count || producer.isUnproven) return false;
+    this.#rollBack(producer, index);
+    return true;
+  }
+
+  /** Purged records may have come from any transaction that committed before they were consumed. */
+  #mayConsumeWithheld(commit: Commit, from = 0): boolean {
+    const log = partitionKey(commit.topic, commit.partition);
+    if (commit.offset > this.firstWithheld(log)) return true;
+    const isUnread = isRepartitionTopic(commit.topic) && from < (this.#unreadBefore.get(log) ?? 0);
+    return isUnread && commit.atMs > this.#withheldSinceMs && this.#timeline.standingOf(commit) === 'early';
+  }
+
   /** Withholds the transaction of the part at `index`, and all later ones. */
   #rollBack(producer: ProducerCut, index: number): void {
     let count = index;
     while (count >= producer.floor && !isBoundary(producer.parts, count)) count--;
     if (count < producer.floor) producer.isUnproven = true;
     else {
-      for (const part of producer.parts.slice(count, producer.count)) this.#withhold(part);
+      for (const part of producer.parts.slice(count, producer.count)) this.#withholdPart(part);
       producer.count = count;
     }
   }
 
-  #isWithheld({ log, producer, at }: Commit | Part): boolean {
+  #isWithheld({ log, producer, at }: Pick<Part, 'log' | 'producer' | 'at'>): boolean {
     return at >= (this.#withheld.get(log)?.get(producer) ?? Number.POSITIVE_INFINITY);
   }
 
   #withholdDependent({ events }: Track<Commit>): boolean {
     let followsWithheld = false;
-    for (const commit of events) {
+    for (const [index, commit] of events.entries()) {
       const producer = this.#producers.get(commit.producer);
       if (this.#isWithheld(commit)) followsWithheld = true;
       else if (producer !== undefined && !producer.isUnproven) {
-        if (!followsWithheld && commit.offset <= this.firstWithheld(partitionKey(commit.topic, commit.partition)))
-          continue;
+        if (!followsWithheld && !this.#mayConsumeWithheld(commit, events[index - 1]?.offset)) continue;
         const holds = ({ log, first, at }: Part) => log === commit.log && first <= commit.at && commit.at < at;
         this.#rollBack(producer, producer.parts.findIndex(holds));
         return true;

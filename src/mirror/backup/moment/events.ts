@@ -14,7 +14,9 @@ const EVENTS_PER_BLOCK = 4_096;
 export interface OpenPart {
   readonly producer: number;
   readonly epoch: number;
+  /** The base offsets of the first and the last batch. */
   readonly first: number;
+  readonly last: number;
   /** The newest timestamp of the records. The producer chooses it, except in the offsets topic. */
   readonly writtenMs: number;
 }

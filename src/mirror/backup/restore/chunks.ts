@@ -27,7 +27,7 @@ function withoutWithheld(batches: Buffer, { withheld = [] }: PartitionSource, en
   const firsts = new Map(withheld);
   const kept: Buffer[] = [];
   forEachBatch(batches, (_, at, size) => {
-    const first = isTransactionalAt(batches, at) ? firsts.get(producerIdAt(batches, at)) : undefined;
+    const first = firsts.get(isTransactionalAt(batches, at) ? producerIdAt(batches, at) : -1);
     if (first === undefined || baseOffsetAt(batches, at) < first) kept.push(batches.subarray(at, at + size));
   });
   return Buffer.concat(kept);

@@ -57,7 +57,8 @@ export async function readCut(store: BackupStore, { earlier, newest, untilMs, co
   }
   const last = [...[...before].filter(([log]) => !continues(log)), ...[...after].filter(([log]) => continues(log))];
   const unfinished = last.flatMap(([log, { open = [] }]) => open.map((part) => ({ ...part, log })));
-  return { timeline, cut: new Cut(timeline, unfinished) };
+  const unread = [...after].filter(([log, { start }]) => start > (before.get(log)?.end ?? 0));
+  return { timeline, cut: new Cut(timeline, unfinished, new Map(unread.map(([log, { start }]) => [log, start]))) };
 }
 
 /**

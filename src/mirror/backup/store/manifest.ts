@@ -20,7 +20,7 @@ import { corruptFile } from './errors.ts';
 const FORMAT = 'kts-backup';
 const FORMAT_VERSION = 2;
 
-/** The transactional records of a producer from this offset on were committed after the moment. */
+/** The transactional records of a producer from this offset on follow the moment. -1 stands for all other records. */
 export type Withheld = readonly [producer: number, first: number];
 
 export interface PartitionEntry {
@@ -203,7 +203,7 @@ function object(checks: Readonly<Record<string, Check>>): Check {
 const PARTITION = object({
   ...{ start: count, end: count, since: count, firstByte: optional(count) },
   ...{ momentEnd: optional(count), origin: optional(count), seam: optional(count) },
-  withheld: optional(list(tuple([count, count]))),
+  withheld: optional(list(tuple([integer, count]))),
   open: optional(list(object({ producer: count, epoch: count, first: count }))),
   holes: optional(object({ first: count, firstNew: optional(count), newestMs: count })),
   last: optional(object({ crc: count, epoch: integer })),

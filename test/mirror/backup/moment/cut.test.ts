@@ -11,6 +11,7 @@ function part(log: string, first: number, atMs: number, more: Partial<Part> = {}
     kind: 'part',
     log,
     first,
+    last: first,
     at: first + 1,
     atMs,
     producer: 1,
@@ -29,15 +30,17 @@ function commit(at: number, atMs: number, offset: number, more: Partial<Commit> 
 function cutAt(untilMs: number, events: JournalEvent[], settledMs = -1): Cut {
   const timeline = new Timeline(({ atMs }) => (atMs <= settledMs ? 'settled' : atMs <= untilMs ? 'early' : 'late'));
   for (const event of events) timeline.add(event);
-  return new Cut(timeline, []);
+  return new Cut(timeline, [], new Map());
 }
 
 const TWO = [part('a-0', 0, 100), part('b-0', 0, 103), part('a-0', 2, 200), part('b-0', 2, 203)];
 const KEY = offsetKey('g', 'a', 0);
 
-it('withholds a transaction whose markers surround the moment, but not another producer after it', () => {
-  const cut = cutAt(201, [...TWO, part('a-0', 4, 201, { producer: 3 })]);
-  expect([cut.withheldIn('a-0'), cut.withheldIn('b-0'), cut.unprovenTopics]).toEqual([[[1, 2]], [[1, 2]], []]);
+it('withholds a transaction whose markers surround the moment, and only the records after its marker', () => {
+  const split = [part('a-0', 2, 200, { at: 5 }), part('b-0', 2, 203)];
+  const others = [part('a-0', 3, 199, { producer: 3 }), part('a-0', 6, 201, { producer: 4 })];
+  const cut = cutAt(201, [...TWO.slice(0, 2), ...split, ...others]);
+  expect([Object.fromEntries(cut.withheldIn('a-0')), cut.unprovenTopics]).toEqual([{ 1: 2, 4: 6, '-1': 5 }, []]);
 });
 
 it('does not mistake a delayed marker for the next transaction', () => {
