@@ -13,7 +13,6 @@ import { RawProducer } from './support/raw-producer.ts';
 
 const CLASS_PATH = classPathOf('streams');
 const WORDS = 50;
-const BACKUPS = 3;
 const WAIT = { timeout: PROGRESS_MS, interval: 200 };
 
 const lineOf = (n: number) => [n, n * 7, n * n].map((word) => `w${word % WORDS}`).join(' ');
@@ -58,22 +57,21 @@ async function awaitPurge({ client }: Cluster): Promise<void> {
   await vi.waitUntil(async () => (await boundOf(client.admin.cluster, { topic, partition: 0 }, 'start')) > end, WAIT);
 }
 
-/** Returns the number of counts that were committed before the last backup began. */
+/** Makes a full backup and an increment. Returns a number of counts that the increment must have. */
 async function backUpWhileCounting(source: Cluster, directory: string): Promise<number> {
   await source.client.createTopics(['lines', 'counts'].map((name) => ({ name, partitions: 1 })));
   const application = startWordCount(source.home);
   const producer = new RawProducer({
-    ...{ bootstrap: source.home.bootstrap, topic: 'lines', pauseMs: 20 },
+    ...{ bootstrap: source.home.bootstrap, topic: 'lines', pauseMs: 50 },
     batchSize: (batch) => 1 + (batch % 3),
     value: (record) => Buffer.from(lineOf(record)),
   });
   const backUp = async () => {
-    let counted = await vi.waitUntil(async () => (await source.read('counts')).length, WAIT);
-    for (let backup = 0; backup < BACKUPS; backup++) {
-      counted = (await source.read('counts')).length;
-      await awaitPurge(source);
-      await expectSuccess(source, 'backup', 'create', directory);
-    }
+    await vi.waitUntil(async () => (await source.read('counts')).length, WAIT);
+    await expectSuccess(source, 'backup', 'create', directory);
+    const counted = (await source.read('counts')).length;
+    await awaitPurge(source);
+    await expectSuccess(source, 'backup', 'create', directory);
     return counted;
   };
   const [counted] = await Promise.all([backUp().finally(() => producer.stop()), producer.run()]);

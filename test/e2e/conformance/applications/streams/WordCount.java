@@ -27,7 +27,7 @@ public final class WordCount {
     properties.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, "100");
     properties.put(StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, "0");
     properties.put(StreamsConfig.REPLICATION_FACTOR_CONFIG, "1");
-    properties.put(StreamsConfig.REPARTITION_PURGE_INTERVAL_MS_CONFIG, "1000");
+    properties.put(StreamsConfig.REPARTITION_PURGE_INTERVAL_MS_CONFIG, "8000");
     if (args.length > 2) {
       properties.put(StreamsConfig.GROUP_PROTOCOL_CONFIG, args[2]);
     } else {
