@@ -1,3 +1,7 @@
+/**
+ * Decides which backups a restore reads. A point in time lies between two backups. The earlier one decides which topics
+ * and records existed, so that a deletion after that time is undone, and the later one adds the records up to the time.
+ */
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { compareNames } from '../../../base/sorted.ts';
 import type { Acl } from '../../../client/admin/acls.ts';

@@ -1,3 +1,4 @@
+/** Checks that the topics of a restore can be created or continued, and that they accept the records. */
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { mapConcurrently } from '../../../base/map-concurrently.ts';
 import { appendTo } from '../../../base/maps.ts';
