@@ -65,7 +65,12 @@ function auditOrders(application: Application, inputs: number[], results: number
     const stages = [REPARTITION, CHANGELOG, INVOICES].map((topic): Subject => [topic, partitionOf(cart)]);
     const pipeline: Subject[] = [...stages, [BILLING_GROUP], [plan.routingGroup]];
     const loss = (kind: Loss['kind'], text: string, subjects: Subject[]) => [
-      { kind, text: `order ${id} (${ORDERS}-${partition} at ${offset}, cart ${cart}) ${text}`, subjects, isFromStore },
+      {
+        kind,
+        text: `order ${id} (${ORDERS}-${partition} at ${offset}, cart ${cart}, sent ${order.sentAtMs}, committed ${committedAtMs}) ${text}`,
+        subjects,
+        isFromStore,
+      },
     ];
     const mayBeDeleted = (order.offset ?? 0) < (deletedBefore.get(partition) ?? 0);
     if (!present.includes(order)) {
@@ -74,7 +79,7 @@ function auditOrders(application: Application, inputs: number[], results: number
       if (committedAtMs < moment.fromMs) return loss('stale', 'is missing', causes);
       const isPassed = (other: Order) => other.partition === partition && other.sentAtMs > committedAtMs;
       if (present.some((other) => inputs.includes(other.id) && isPassed(other)))
-        return loss('skipped', 'is missing before later orders', causes);
+        return loss('mixed', 'is missing before later orders', causes);
       const isTorn = transaction !== undefined && present.some((other) => other.transaction === transaction);
       return isTorn ? loss('torn', 'is missing from its transaction', causes) : [];
     }
