@@ -1,4 +1,5 @@
 /** `kts backup`: adds a backup to a directory, and lists, verifies and removes the backups there. */
+
 import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
@@ -9,6 +10,7 @@ import { durationOption } from '../../console/parser/duration-option.ts';
 import { countText } from '../../console/show/quantity.ts';
 import type { Column, Shown } from '../../console/show/shown.ts';
 import { listBackupsIn, pruneBackupsIn } from '../../mirror/backup/inspect.ts';
+import { rangesOf } from '../../mirror/backup/store/manifest.ts';
 import type { BackupSummary, ListedBackup, PruneOptions } from '../../mirror/backup/types.ts';
 import { directoryOf, report, runWithCluster } from '../backup-run.ts';
 import { backupTable } from './options.ts';
@@ -96,10 +98,7 @@ export default class BackupCommand extends Command<Result> {
     const result = await pruneBackupsIn(context.runtime, { directory, keep, allowLoss, dryRun });
     const { removed, kept, bytes, warnings } = result;
     for (const line of warnings) report(this, `warning: ${line}`);
-    const ends = removed.filter((id, at) => removed[at + 1] !== id + 1);
-    const ranges = removed
-      .filter((id, at) => removed[at - 1] !== id - 1)
-      .map((id, at) => (id === ends[at] ? id : `${id} to ${ends[at]}`));
+    const ranges = rangesOf(removed).map(([first, last]) => (first === last ? first : `${first} to ${last}`));
     const ids = `${removed.length === 1 ? 'backup' : 'backups'} ${ranges.join(', ')}`;
     const what = removed.length === 0 ? 'nothing' : `${ids} (${sizeText(bytes)})`;
     const rest = counted(kept.length, 'backup');

@@ -5,7 +5,7 @@ import type { Runtime } from '../../runtime/runtime.ts';
 import { avoidableGaps, Inventory, type Item, itemsText, NOUNS } from './last-copies.ts';
 import type { BackupStore } from './store/backup-store.ts';
 import { isCorruption } from './store/errors.ts';
-import { type Manifest, missingIn, type SealedManifest } from './store/manifest.ts';
+import { type IdRange, type Manifest, missingIn, rangesOf, type SealedManifest } from './store/manifest.ts';
 import { withBackups } from './store/open.ts';
 import type { BackupListing, BackupSummary, ListedBackup, PruneOptions, PruneResult } from './types.ts';
 
@@ -65,16 +65,26 @@ export function listBackupsIn(runtime: Runtime, path: string, isThorough: boolea
   });
 }
 
+/** Returns a line for each run of backups in these ranges that does not exist. */
+function absentIn(store: BackupStore, ranges: readonly IdRange[]): string[] {
+  const ids = store.ids();
+  const lines: string[] = [];
+  for (const [first, last] of ranges) {
+    let expected = first;
+    for (const id of [...ids.filter((one) => one >= first && one <= last), last + 1]) {
+      if (id === expected + 1) lines.push(`backup ${expected} is missing from ${store.path}`);
+      else if (id > expected) lines.push(`backups ${expected} to ${id - 1} are missing from ${store.path}`);
+      expected = id + 1;
+    }
+  }
+  return lines;
+}
+
 async function list(store: BackupStore, isThorough: boolean): Promise<BackupListing> {
   const faults: string[] = [];
-  const { first, last } = store.tolerantIndex(({ message }) => faults.push(message));
+  const { first, last, spared = [] } = store.tolerantIndex(({ message }) => faults.push(message));
   const ids = store.ids();
-  let expected = first;
-  for (const id of [...ids.filter((one) => one >= first), last + 1]) {
-    if (id === expected + 1) faults.push(`backup ${expected} is missing from ${store.path}`);
-    else if (id > expected) faults.push(`backups ${expected} to ${id - 1} are missing from ${store.path}`);
-    expected = id + 1;
-  }
+  faults.push(...absentIn(store, [...spared, [first, last]]));
   const backups = await examine(store, ids, isThorough);
   return { backups, faults: [...faults, ...backups.flatMap(({ fault }) => fault ?? [])] };
 }
@@ -177,8 +187,12 @@ async function prune(store: BackupStore, options: PruneOptions): Promise<PruneRe
   const { old = [], kept = [] } = Object.groupBy(backups, ({ id }) => (id < first && !spared.has(id) ? 'old' : 'kept'));
   const bytes = old.reduce((sum, { id }) => sum + store.bytesOf(id), 0);
   const index = store.tolerantIndex(() => {});
-  if (!dryRun && (old.length > 0 || first > index.first)) {
-    const writeIndex = () => store.writeIndex({ ...index, first: Math.max(first, index.first) });
+  const absent = absentIn(store, index.spared ?? []);
+  warnings.push(...absent.map((line) => `${line}, so a last copy that pruning had kept may be lost`));
+  if (!dryRun && (old.length + absent.length > 0 || first > index.first)) {
+    const start = Math.max(first, index.first);
+    const older = rangesOf(kept.flatMap(({ id }) => (id < start ? id : [])));
+    const writeIndex = () => store.writeIndex({ ...index, first: start, spared: older });
     // The index comes first, so that an interruption does not look like a loss. On a full disk it must wait for space.
     const isIndexed = await writeIndex().then(
       () => true,

@@ -31,22 +31,27 @@ export function avoidableGaps({ gaps }: Manifest): Manifest['gaps'] {
   return gaps.filter(({ reason }) => reason !== 'records-deleted' && reason !== 'open-transaction');
 }
 
+const keyOf = (kind: Kind, name: string, detail = ''): string => `${kind} ${name} ${detail}`;
+
 export class Inventory {
   readonly #store: BackupStore;
   /** A topic that was recreated and a log that was truncated are no copies of their predecessors. */
   readonly #origins = new Map<string, number>();
+  readonly #chains: Map<string, Item>[] = [];
 
   constructor(store: BackupStore) {
     this.#store = store;
   }
 
-  /** Returns the items of a chain by their identities. Call it for the oldest chain first. */
+  /** Returns the items of a chain by their identities. Call it for the oldest chain first: a later chain removes obsolete items. */
   async of(ids: readonly number[]): Promise<Map<string, Item>> {
     const items = new Map<string, Item>();
+    this.#chains.push(items);
+    let knownSchemas: string | undefined;
     for (const id of ids) {
       const manifest = await this.#store.manifest(id);
       const add = (kind: Kind, name: string, detail = '', isWhole = true): void => {
-        const key = `${kind} ${name} ${detail}`;
+        const key = keyOf(kind, name, detail);
         const wholeIn = Math.min(
           items.get(key)?.wholeIn ?? Number.POSITIVE_INFINITY,
           isWhole ? id : Number.POSITIVE_INFINITY,
@@ -64,11 +69,17 @@ export class Inventory {
         }
       }
       for (const group of manifest.groups) add('groups', group.id);
+      for (const group of manifest.formerGroups ?? []) {
+        if (group.offsets.length > 0) add('groups', group.id);
+        else for (const chain of this.#chains) chain.delete(keyOf('groups', group.id));
+      }
       for (const acl of manifest.acls ?? []) add('acls', aclSubject(acl).replace('ACL ', ''));
       for (const { kind, name } of manifest.settings ?? []) add('settings', `${kind} ${name || 'defaults'}`);
+      if (manifest.schemas?.sha256 === knownSchemas) continue;
       const schemas = await this.#store.schemas(manifest).catch((error: unknown) => {
         if (!isCorruption(error)) throw error;
       });
+      if (schemas) knownSchemas = manifest.schemas?.sha256;
       for (const { subject, versions } of schemas
         ? parseSchemaExport(schemas, `the schema file of backup ${id}`).subjects
         : [])

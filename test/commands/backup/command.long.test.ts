@@ -132,6 +132,29 @@ it('restores the settings of the cluster, except those of its hosts and those th
   await eventually(async () => (await quotas()).stdout).toContain('producer_byte_rate=5000');
 });
 
+it('fetches with a given client.id, on which quotas depend', async () => {
+  const fault = await source.addFault({
+    api: 'Fetch',
+    topic: 'orders',
+    error: 'TOPIC_AUTHORIZATION_FAILED',
+    clientId: 'nightly',
+  });
+  const run = await kts('backup create --command-property client.id=nightly', `${DIR}-named`, ...as('admin', source));
+  await fault.remove();
+  expect(run).toMatchObject({ exitCode: 6, stderr: expect.stringMatching(/orders-0 .* permission denied/) });
+});
+
+it('does not create the first cluster ACL where everyone is allowed without one', async () => {
+  const properties = { 'allow.everyone.if.no.acl.found': 'true' };
+  await using open = await startCluster({ ...COMMON, schemaRegistry: false, acls: [], properties });
+  await kts('backup create --acls', `${DIR}-open`, ...as('admin', source));
+  expect(await kts('restore --acls --cluster-settings', `${DIR}-open`, ...as('admin', open))).toMatchObject({
+    stderr: expect.stringMatching(/User:reader.* rely on allow.everyone.if.no.acl.found/),
+    exitCode: 6,
+  });
+  expect((await kts('acls --list --cluster', ...as('admin', open))).stdout).not.toContain('User:reader');
+});
+
 it('exits with 130 after Ctrl-C', async () => {
   const fault = await source.addFault({
     api: 'Fetch',

@@ -1,4 +1,5 @@
 /** Verification and pruning of a directory of backups, with corrupt and missing files. */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
@@ -7,9 +8,11 @@ import { listBackups, pruneBackups, verifyBackups } from '../../../src/entry/cli
 import { BackupDirectory } from '../../../src/mirror/backup/store/directory.ts';
 import { seal } from '../../../src/mirror/backup/store/manifest.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
+import { runTool } from '../../support/run-tool.ts';
 import { backups } from './support/backups.ts';
 
-const { source, target, directory, fileOf, topicsOf, backUp, restore, corrupt, deleteTopic } = await backups();
+const { source, target, directory, fileOf, topicsOf, backUp, restore, corrupt, deleteTopic, deleteRecords } =
+  await backups();
 
 /** Makes a backup with one new record for each letter: `F` is full, and `i` is incremental. */
 async function history(kinds: string): Promise<void> {
@@ -124,6 +127,28 @@ it('keeps the last copy of a recreated topic, and prunes the chains around it', 
   expect(await faultsOf()).toEqual([]);
   await restore({ backup: 2 });
   expect(await target.values('other')).toEqual(['x']);
+
+  await backUp();
+  fs.rmSync(fileOf(2), { recursive: true });
+  expect(await faultsOf()).toEqual([`backup 2 is missing from ${directory}`]);
+  expect((await pruneBackups({ directory, keep: 1 })).warnings).toEqual([expect.stringContaining('may be lost')]);
+  expect(await faultsOf()).toEqual([]);
+});
+
+it('prunes the chain of a deleted group, whose offsets stay until retention has passed them', async () => {
+  await source.cluster.createTopics({ orders: { records: ['a', 'b'] } });
+  for (const group of ['job', 'console-consumer-7']) await source.commit(group, 1);
+  expect((await backUp()).warnings).toEqual([]);
+  await runTool(['consumer-groups', '--delete', '--group', 'job', '-b', source.cluster.bootstrapServers]);
+  for (const full of [true, true]) await backUp({ full });
+  expect(await pruneBackups({ directory, keep: 1 })).toMatchObject({ removed: [1, 2], warnings: [] });
+  expect((await restore({ dryRun: true })).groups).toEqual([]);
+  await restore({ groups: ['job'] });
+  expect(await target.unread('job')).toEqual(['b']);
+  await deleteRecords(2);
+  for (const full of [true, true]) await backUp({ full });
+  expect(await pruneBackups({ directory, keep: 1 })).toMatchObject({ removed: [3, 4], warnings: [] });
+  await expect(restore({ groups: ['job'] })).rejects.toThrow('has no group');
 });
 
 it('keeps an older copy of a group if the newer one is corrupt', async () => {
@@ -158,4 +183,24 @@ it('finds the blocks after a corrupt header', async () => {
   fs.writeFileSync(fileOf(1, 'records.bin'), 'torn', { flag: 'r+' });
   const { topics, missing } = await restore({ skipCorrupt: true });
   expect([topics.map(({ records }) => records).sort(), missing.length]).toEqual([[0, 1], 1]);
+});
+
+it('restores the intact records if the records and the schemas both have the wrong size', async () => {
+  await history('F');
+  const { checksum: _, ...manifest } = await new BackupDirectory(nodeRuntime.files, directory).manifest(1);
+  fs.writeFileSync(fileOf(1, 'manifest.jsonl'), seal({ ...manifest, schemas: { sha256: '', bytes: 50 } }));
+  fs.truncateSync(fileOf(1, 'records.bin'), manifest.records.bytes - 1);
+  expect((await restore({ skipCorrupt: true })).topics.map(({ records }) => records).sort()).toEqual([0, 1]);
+});
+
+it('reports transactions in a backup without a moment, as format version 1 wrote it', async () => {
+  await source.cluster.createTopics({ orders: {}, other: { records: ['x'] } });
+  await source.cluster.produce('orders', ['a'], { transaction: 'commit' });
+  await backUp();
+  const [, body = ''] = fs.readFileSync(fileOf(1, 'manifest.jsonl'), 'utf8').split('\n');
+  fs.writeFileSync(
+    fileOf(1, 'manifest.jsonl'),
+    seal(JSON.parse(body, (key, value) => (key.startsWith('moment') ? undefined : value))),
+  );
+  expect((await restore()).missing).toEqual([expect.stringContaining('so topic orders may have only a part')]);
 });

@@ -9,9 +9,11 @@ import { mapConcurrently } from '../../../base/map-concurrently.ts';
 import { type Acl, describeAcls } from '../../../client/admin/acls.ts';
 import { fetchOffsets } from '../../../client/admin/committed-offsets.ts';
 import { listGroups } from '../../../client/admin/groups.ts';
+import { shareGroupOffsets } from '../../../client/admin/share-groups.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../../client/cluster/coordinator.ts';
 import type { TopicView } from '../../../client/cluster/metadata.ts';
+import { toKafkaError } from '../../../client/error-text.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { RegistryClient } from '../../../schemas/registry-client.ts';
 import { reasonOf } from '../../problems.ts';
@@ -21,10 +23,28 @@ import { valueIn, wantedConfigs } from '../../sync/configs.ts';
 import type { Run } from '../run.ts';
 import { type GroupEntry, isClusterAcl, type Manifest, type Omission, type TopicEntry } from '../store/manifest.ts';
 
+/** A console consumer invents such an id, and by default commits nothing under it. */
+const CONSOLE_GROUP = /^console-consumer-\d+$/;
+
 export interface SourceTopic extends Omit<TopicEntry, 'partitions'> {
   readonly partitionCount: number;
   /** How long compaction keeps a tombstone. Infinite without compaction, and 0 if the policy is unknown. */
   readonly tombstoneMs: number;
+}
+
+/** Records after a start offset may have been acknowledged, and are delivered again after a restore. */
+async function readShareGroup(
+  coordinators: Coordinators,
+  id: string,
+  topics: ReadonlySet<string>,
+): Promise<GroupEntry> {
+  const starts = await shareGroupOffsets(coordinators, id, ({ topic }, code) => {
+    if (topics.has(topic)) throw toKafkaError(code);
+  });
+  const offsets = starts.flatMap(({ topic, partition, offset }) =>
+    offset !== undefined && topics.has(topic) ? [[topic, partition, offset, ''] as const] : [],
+  );
+  return { id, isShare: true, offsets };
 }
 
 export class SourceState {
@@ -85,7 +105,10 @@ export class SourceState {
     this.gaps.push(...listing.gaps);
     const selected = listing.found.filter(({ id }) => isSelected(id));
     const ids = new Set(listing.found.map(({ id }) => id));
-    this.#run.warnOfSkipped([...ids], 'group');
+    this.#run.warnOfSkipped(
+      [...ids].filter((id) => !CONSOLE_GROUP.test(id)),
+      'group',
+    );
     for (const pattern of listing.gaps.length === 0 ? this.#run.unmatchedGroups([...ids]) : [])
       this.#run.warn(`no group that the client may describe matches '${pattern}'`);
     // A listing omits a group that the client may no longer describe, but a request for its offsets is denied.
@@ -94,15 +117,14 @@ export class SourceState {
       ...(previous?.gaps.flatMap(({ group }) => group ?? []) ?? []),
     ];
     const unlisted = new Set(known.filter((id) => listing.gaps.length === 0 && isSelected(id) && !ids.has(id)));
-    const { share = [], others = [] } = Object.groupBy(selected, ({ type }) => (type === 'Share' ? 'share' : 'others'));
-    const shareIds = share.map(({ id }) => id);
-    this.#run.warnOf(shareIds, 'share group', (names) => `the offsets of ${names} are not backed up`);
+    const shareIds = new Set(selected.flatMap(({ id, type }) => (type === 'Share' ? id : [])));
     const coordinators = new Coordinators(cluster);
     const groups = await mapConcurrently(
-      [...others.map(({ id }) => id), ...unlisted].sort(),
+      [...selected.map(({ id }) => id), ...unlisted].sort(),
       async (id): Promise<GroupEntry> => {
         this.#run.throwIfStopped();
         try {
+          if (shareIds.has(id)) return await readShareGroup(coordinators, id, topics);
           const committed = [...(await fetchOffsets(cluster, coordinators, id)).values()];
           const wanted = committed.filter(({ topic }) => topics.has(topic));
           return { id, offsets: wanted.map((one) => [one.topic, one.partition, one.offset, one.metadata]) };

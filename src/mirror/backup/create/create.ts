@@ -15,6 +15,7 @@ import { withBackups } from '../store/open.ts';
 import { RecordsWriter } from '../store/records-file.ts';
 import type { BackupOptions, BackupResult } from '../types.ts';
 import { readSettings } from './cluster-settings.ts';
+import { formerGroupsOf } from './former-groups.ts';
 import { type History, readHistory } from './history.ts';
 import { checkTopics, warnOfAcls, warnOfSchemas } from './left-out.ts';
 import { Snapshot } from './snapshot.ts';
@@ -69,6 +70,7 @@ async function write(job: Job, all: ReadonlyMap<string, TopicView>, writer: Reco
     schemas: schemas === undefined ? null : { sha256: sha256(schemas), bytes: Buffer.byteLength(schemas) },
     ...{ gaps: state.gaps, omissions: [...state.omissions, ...hidden, ...(whole?.omissions ?? [])] },
     ...{ topics, groups, moment, acls: acls ?? null, settings: whole?.settings, unreadSettings: whole?.unread },
+    formerGroups: formerGroupsOf(snapshot, run, previous),
   };
   return { manifest, schemas };
 }

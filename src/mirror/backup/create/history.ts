@@ -43,8 +43,8 @@ export async function readHistory(
     const message = `${store.path} has backups of the cluster ${previous.clusterId}, but this cluster is ${clusterId}`;
     throw new KtsError(message, { hint: 'use a new directory for each cluster', exitCode: EXIT.refused });
   }
-  const { first, last } = store.tolerantIndex(({ message }) => run.warn(`${message}, so it is written again`));
-  const history = { index: { first, last: last + 1 }, clusterId, previous, base: undefined };
+  const { last, ...index } = store.tolerantIndex(({ message }) => run.warn(`${message}, so it is written again`));
+  const history = { index: { ...index, last: last + 1 }, clusterId, previous, base: undefined };
   if (full || last === 0) return history;
   const chain = await store.chain(previous?.full ?? last, last).catch(asCorruption);
   if (chain instanceof Error) run.warn(`${chain.message}, so this is a full backup`);

@@ -237,6 +237,8 @@ export class Snapshot {
     for (const [key, { events }] of this.#timeline.commits) {
       const [first] = events;
       if (first === undefined || !topics.has(first.topic) || !this.#isTraced(round, first.group)) continue;
+      // A deleted consumer group may have had the id of a share group.
+      if (positions.get(key)?.isShare) continue;
       const { commit, isExact } = cut.commitOf(key);
       if (commit !== undefined) positions.set(key, commit);
       if (!isExact) inexact.push(first.group);
@@ -252,7 +254,7 @@ export class Snapshot {
     const before = positionsOf(round.fetched);
     const after = positionsOf(await new SourceState(this.#cluster, this.#run).groups(topics, undefined));
     const moved = [...before, ...after].filter(([key]) => before.get(key)?.offset !== after.get(key)?.offset);
-    return moved.map(([, { group }]) => group).filter((group) => !this.#isTraced(round, group));
+    return moved.flatMap(([, { group, isShare }]) => (isShare || this.#isTraced(round, group) ? [] : group));
   }
 
   /** Compaction removes a value only for a stable record, so the holes are harmless if all those are in the cut. */

@@ -21,7 +21,8 @@ export interface UnfinishedPart extends Pick<OpenPart, 'producer' | 'epoch' | 'f
   readonly isCommitting?: boolean;
 }
 
-export type Position = Pick<Commit, 'group' | 'topic' | 'partition' | 'offset' | 'metadata'>;
+export type Position = Pick<Commit, 'group' | 'topic' | 'partition' | 'offset' | 'metadata'> &
+  Pick<GroupEntry, 'isShare'>;
 
 interface ProducerCut {
   readonly parts: readonly Part[];
@@ -33,10 +34,10 @@ interface ProducerCut {
 
 export function positionsOf(groups: readonly GroupEntry[]): Map<string, Position> {
   return new Map(
-    groups.flatMap(({ id: group, offsets }) =>
+    groups.flatMap(({ id: group, offsets, isShare }) =>
       offsets.map(([topic, partition, offset, metadata]) => [
         offsetKey(group, topic, partition),
-        { group, topic, partition, offset, metadata },
+        { group, topic, partition, offset, metadata, isShare },
       ]),
     ),
   );
@@ -46,6 +47,7 @@ export function groupsOf(positions: Iterable<Position>): GroupEntry[] {
   const committed = [...positions].filter(({ offset }) => offset >= 0);
   return [...Map.groupBy(committed, ({ group }) => group)].map(([id, list]) => ({
     id,
+    isShare: list[0]?.isShare,
     offsets: list.map(({ topic, partition, offset, metadata }) => [topic, partition, offset, metadata]),
   }));
 }

@@ -1,24 +1,23 @@
 /** Commits the translated offsets of a restore. A group's own offsets are replaced only on request, and never with members. */
-import { listFromCoordinators } from '../../../admin/completeness/coordinator-listing.ts';
+
 import { gapError } from '../../../admin/completeness/gap-summary.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { mapConcurrently } from '../../../base/map-concurrently.ts';
 import { throwFirstError } from '../../../base/throw-first.ts';
 import { type CommittedOffset, commitOffsets, fetchOffsets } from '../../../client/admin/committed-offsets.ts';
-import { listGroups } from '../../../client/admin/groups.ts';
+import { alterShareGroupOffsets, shareGroupOffsets } from '../../../client/admin/share-groups.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../../client/cluster/coordinator.ts';
 import { partitionKey } from '../../../client/offsets.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
-import { hasMembers } from '../../list-groups.ts';
+import { hasMembers, listGroupStates } from '../../list-groups.ts';
 import { reasonOf } from '../../problems.ts';
 import { named } from '../run.ts';
 import type { GroupEntry } from '../store/manifest.ts';
 import type { ScannedTopic } from './scan.ts';
 
-interface GroupCommit {
-  readonly id: string;
+interface GroupCommit extends Omit<GroupEntry, 'offsets'> {
   readonly offsets: readonly CommittedOffset[];
 }
 
@@ -27,23 +26,23 @@ const LEAVE_OUT = 'leave groups out with --exclude-group or --no-groups';
 export class GroupRestore {
   readonly #cluster: ClusterClient;
   readonly #coordinators: Coordinators;
-  readonly #groups: readonly GroupEntry[];
+  /** The offsets may be replaced until `checkOffsets` is called. */
+  entries: readonly GroupEntry[];
   readonly #overwrites: boolean;
   #existing: ReadonlySet<string> = new Set();
 
   constructor(cluster: ClusterClient, groups: readonly GroupEntry[], overwrites: boolean) {
     this.#cluster = cluster;
     this.#coordinators = new Coordinators(cluster);
-    this.#groups = groups;
+    this.entries = groups;
     this.#overwrites = overwrites;
   }
 
   async checkMembers(): Promise<void> {
-    if (this.#groups.length === 0) return;
-    const cluster = this.#cluster;
-    const { found, gaps } = await listFromCoordinators(cluster, 'groups', {}, (all) => listGroups(cluster, {}, all));
+    if (this.entries.length === 0) return;
+    const { found, gaps } = await listGroupStates(this.#cluster);
     if (gaps[0] !== undefined) throw gapError(gaps[0]);
-    const ids = new Set(this.#groups.map(({ id }) => id));
+    const ids = new Set(this.entries.map(({ id }) => id));
     this.#existing = ids.intersection(new Set(found.map(({ id }) => id)));
     const active = found.filter((group) => ids.has(group.id) && hasMembers(group)).map(({ id }) => id);
     if (active.length === 0) return;
@@ -54,8 +53,8 @@ export class GroupRestore {
 
   #translate(topics: readonly ScannedTopic[]): GroupCommit[] {
     const bySource = new Map(topics.map((topic) => [topic.source.name, topic]));
-    return this.#groups.map(({ id, offsets }) => ({
-      id,
+    return this.entries.map(({ offsets, ...group }) => ({
+      ...group,
       offsets: offsets.flatMap(([source, partition, offset, metadata]) => {
         const one = bySource.get(source)?.partitions[partition];
         // The source's leader epoch means nothing in the target.
@@ -66,9 +65,19 @@ export class GroupRestore {
     }));
   }
 
-  async #hasOwnOffsets({ id, offsets }: GroupCommit): Promise<boolean> {
+  async #shareOffsets(id: string) {
+    const offsets = await shareGroupOffsets(this.#coordinators, id).catch((error: unknown) => {
+      if (error instanceof KafkaError && error.code === ErrorCode.GROUP_ID_NOT_FOUND) return [];
+      throw error;
+    });
+    return new Map(offsets.map((one) => [partitionKey(one.topic, one.partition), one]));
+  }
+
+  async #hasOwnOffsets({ id, offsets, isShare }: GroupCommit): Promise<boolean> {
     if (this.#overwrites) return false;
-    const current = await fetchOffsets(this.#cluster, this.#coordinators, id, { partitions: offsets });
+    const current = isShare
+      ? await this.#shareOffsets(id)
+      : await fetchOffsets(this.#cluster, this.#coordinators, id, { partitions: offsets });
     return offsets.some(
       ({ topic, partition, offset }) => (current.get(partitionKey(topic, partition))?.offset ?? offset) !== offset,
     );
@@ -90,6 +99,7 @@ export class GroupRestore {
     await mapConcurrently(this.#translate(topics), async (commit) => {
       try {
         if (await this.#hasOwnOffsets(commit)) failures.set(commit.id, 'it has committed others during the restore');
+        else if (commit.isShare) await alterShareGroupOffsets(this.#coordinators, commit.id, commit.offsets);
         else {
           const outcomes = await commitOffsets(this.#coordinators, commit.id, commit.offsets);
           throwFirstError(outcomes.values().map(({ error }) => error));

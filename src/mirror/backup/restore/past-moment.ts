@@ -78,7 +78,7 @@ export function groupsAt({ earlier, newest, continues }: Interval, journal?: { t
     const isOldBehind = earlier?.moment?.behind.includes(place.group);
     if (!continues(partitionKey(place.topic, place.partition))) {
       if (old !== undefined) positions.push(old);
-    } else if (journal === undefined || !logs[offsetsPartitionOf(place.group, logs.length)]) {
+    } else if (journal === undefined || place.isShare || !logs[offsetsPartitionOf(place.group, logs.length)]) {
       const position = latest !== undefined && latest.offset <= fallback.offset ? latest : fallback;
       positions.push(position);
       if (old?.offset !== latest?.offset || newest.moment?.behind.includes(place.group)) behind.push(position);

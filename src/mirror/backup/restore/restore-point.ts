@@ -20,7 +20,7 @@ const NOTICEABLE_MS = 5_000;
 
 /** The offsets of a partition to restore, and the backups whose records files have them. */
 export interface PartitionSource
-  extends Pick<PartitionEntry, 'start' | 'end' | 'firstByte' | 'momentEnd' | 'withheld' | 'seam'> {
+  extends Pick<PartitionEntry, 'start' | 'end' | 'firstByte' | 'momentEnd' | 'withheld' | 'seam' | 'origin'> {
   /** The first offset that compaction may have removed after the point in time. */
   readonly firstHole?: number | undefined;
   readonly firstBackup: number;

@@ -16,10 +16,11 @@ import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { RegistryClient } from '../../../schemas/registry-client.ts';
 import { reasonOf } from '../../problems.ts';
 import { wildcardsOf } from '../../settings.ts';
+import { isPurged } from '../moment/purging.ts';
 import { named, Run } from '../run.ts';
 import type { BackupStore } from '../store/backup-store.ts';
 import { isFileError } from '../store/errors.ts';
-import { isClusterAcl, type Manifest } from '../store/manifest.ts';
+import { type GroupEntry, isClusterAcl, type Manifest } from '../store/manifest.ts';
 import { withBackups } from '../store/open.ts';
 import type { RestoreOptions, RestoreResult } from '../types.ts';
 import { planAcls, planClusterAcls } from './acls.ts';
@@ -29,7 +30,8 @@ import { Damage } from './damage.ts';
 import { GroupRestore } from './groups.ts';
 import { checkEndOffsets, isUnfinished, writeRecords } from './record-writer.ts';
 import { RestorePoint, timeText } from './restore-point.ts';
-import { type ScannedTopic, scanRecords } from './scan.ts';
+import { Rewind, unreadIn } from './rewind.ts';
+import { type ScannedTopic, scanRecords, type TargetTopic } from './scan.ts';
 import { type NamedTopic, nameTopics, selectGroups, selectTopics } from './selection.ts';
 import { shortfallsOf } from './shortfalls.ts';
 import { TopicConfigs } from './topic-configs.ts';
@@ -152,6 +154,23 @@ function checkParts(
   );
 }
 
+/** Only a scan finds corrupt blocks, and translates offsets. Groups that move back therefore need a second scan. */
+async function scanAndRewind(
+  source: ChunkSource & { readonly nowMs: number },
+  newest: Manifest,
+  targets: readonly TargetTopic[],
+  groups: readonly GroupEntry[],
+  options: RestoreOptions,
+) {
+  const first = await scanRecords(source, targets, groups, options);
+  const corrupt = source.damage.faults.size > 0 ? first.holes.filter((hole) => !isPurged(hole, groups)) : [];
+  const unread = [...unreadIn(newest), ...corrupt];
+  const rewind = new Rewind(source, newest, first.topics, unread);
+  const moved = await rewind.apply(groups);
+  const scanned = moved === undefined ? first : await scanRecords(source, targets, moved, options);
+  return { ...scanned, unread, groups: moved ?? groups, moves: rewind.report(scanned.topics) };
+}
+
 async function restoreFrom(
   store: BackupStore,
   cluster: ClusterClient,
@@ -175,14 +194,25 @@ async function restoreFrom(
   const missing = [...point.missing(sourceNames, run), ...checkParts(point, registry !== undefined, run, options)];
   const importSchemas = registry && (await planSchemas(source, newest, registry, missing));
   const schemas = (await importSchemas?.(true)) ?? 0;
-  const scanned = await scanRecords({ ...source, nowMs: cluster.runtime.clock.nowMs() }, targets, entries, options);
+  const scanned = await scanAndRewind(
+    { ...source, nowMs: cluster.runtime.clock.nowMs() },
+    newest,
+    targets,
+    entries,
+    options,
+  );
+  groups.entries = scanned.groups;
   const { topics } = scanned;
   await checkPresentRecords(cluster, topics);
   await groups.checkOffsets(topics);
   const configs = new TopicConfigs(cluster, run, options.configs);
   const createTopics = await configs.plan(topics);
   checkRecords(topics, run);
-  missing.push(...shortfallsOf(point, scanned, source.damage, run), ...point.inexact(sourceNames, entries, run));
+  missing.push(
+    ...shortfallsOf(point, scanned, source.damage, run),
+    ...scanned.moves,
+    ...point.inexact(sourceNames, entries, run),
+  );
   run.throwIfStopped();
 
   const { dryRun = false } = options;

@@ -49,7 +49,15 @@ export async function selectTopics(
 
 /** Returns the selected groups with their offsets in these topics. */
 export function selectGroups(point: RestorePoint, topics: ReadonlySet<string>, run: Run, options: RestoreOptions) {
-  const all = point.groups;
+  const { formerGroups = [] } = point.pastMs === undefined ? point.newest : {};
+  const former = formerGroups.filter(({ id, offsets }) => offsets.length > 0 && options.groups?.includes(id));
+  run.warnOf(
+    former.map(({ id }) => id),
+    'group',
+    (names) =>
+      `backup ${point.newest.id} did not find ${names}, so the offsets are the last that an earlier backup saw`,
+  );
+  const all = [...point.groups, ...former];
   for (const pattern of options.groups ?? []) {
     const matches = groupSelector({ ...EVERYTHING, groups: [pattern] });
     if (all.some(({ id }) => matches(id))) continue;
@@ -59,7 +67,7 @@ export function selectGroups(point: RestorePoint, topics: ReadonlySet<string>, r
   const isExcluded = matcher(run.selection.excludedGroups, run.selection.hasWildcards);
   return all
     .filter(({ id }) => isIncluded(id) && !isExcluded(id))
-    .map(({ id, offsets }): GroupEntry => ({ id, offsets: offsets.filter(([topic]) => topics.has(topic)) }))
+    .map(({ offsets, ...group }): GroupEntry => ({ ...group, offsets: offsets.filter(([topic]) => topics.has(topic)) }))
     .filter(({ offsets }) => offsets.length > 0);
 }
 

@@ -19,7 +19,11 @@ function mayLackValues(one: ScannedPartition): boolean {
 
 export function shortfallsOf(
   point: RestorePoint,
-  { topics, holes }: { readonly topics: readonly ScannedTopic[]; readonly holes: readonly Gap[] },
+  {
+    topics,
+    holes,
+    unread,
+  }: { readonly topics: readonly ScannedTopic[]; readonly holes: readonly Gap[]; readonly unread: readonly Gap[] },
   damage: Damage,
   run: Run,
 ): string[] {
@@ -31,15 +35,12 @@ export function shortfallsOf(
   const report = (names: readonly string[], line: (names: string) => string) => {
     if (names.length > 0) lines.push(line(named(names, 'topic')));
   };
-  const unread = [
-    ...newest.gaps.filter(({ reason }) => reason !== 'records-deleted'),
-    ...(damage.faults.size > 0 ? holes : []),
-  ];
+  const incomplete = new Set(unread.map(({ topic }) => topic));
   if (having(({ scan }) => scan.hasTransactions).length > 0)
     report(
-      having(({ topic: { source } }) => unread.some(({ topic }) => topic === source.name)),
+      having(({ topic: { source } }) => incomplete.has(source.name)),
       (names) =>
-        `restored transactions may lack their records in ${names}; to produce those again, move the writing application's group back`,
+        `restored transactions may lack their records in ${names}; check the offsets of the applications that write there`,
     );
   for (const fault of damage.faults) run.warn(fault);
   run.warnOf(
@@ -48,14 +49,12 @@ export function shortfallsOf(
     (names) =>
       `the source has no topic ids, so the older records of ${names} may belong to a deleted topic of that name`,
   );
-  const unmarked = having(({ range, scan }) => range.momentEnd === undefined && scan.hasTransactions);
-  const unknown = (names: string) =>
-    `backup ${newest.id} does not show when transactions committed, so ${names} may have only a part of a transaction`;
-  if (pastMs === undefined) {
-    run.warnOf(unmarked, 'topic', unknown);
-    return lines;
-  }
-  report(unmarked, unknown);
+  report(
+    having(({ range, scan }) => range.momentEnd === undefined && scan.hasTransactions),
+    (names) =>
+      `backup ${newest.id} does not show when transactions committed, so ${names} may have only a part of a transaction`,
+  );
+  if (pastMs === undefined) return lines;
   if (having(({ scan }) => scan.records > 0).length === 0)
     run.warn(`the backup has no record up to ${timeText(pastMs)}; check --until`);
   report(

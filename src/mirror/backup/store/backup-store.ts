@@ -51,6 +51,8 @@ export abstract class BackupStore {
   abstract writeIndex(index: Index): Promise<void>;
   /** An interrupted removal leaves no part of the backup visible. */
   abstract remove(id: number): Promise<void>;
+  /** The size of the records as they are stored now. */
+  protected abstract recordsBytes(link: Link): number;
   protected abstract indexFile(): StoredFile | undefined;
   protected abstract manifestFile(id: number): Promise<StoredFile>;
   protected abstract schemasFile(manifest: Manifest, bytes: number): Promise<StoredFile>;
@@ -60,7 +62,7 @@ export abstract class BackupStore {
     const file = this.indexFile();
     const stored = file && parseIndex(file.path, file.bytes);
     const ids = this.ids();
-    return { first: stored?.first ?? ids[0] ?? 1, last: Math.max(stored?.last ?? 0, ids.at(-1) ?? 0) };
+    return { ...stored, first: stored?.first ?? ids[0] ?? 1, last: Math.max(stored?.last ?? 0, ids.at(-1) ?? 0) };
   }
 
   /** Like `index`, but falls back on the folders if the index is corrupt. */
@@ -114,9 +116,7 @@ export abstract class BackupStore {
       this.checkSize({ id, records: { salt, bytes } });
     } catch (error) {
       onFault(error);
-      const schemaBytes = /"schemas":\{[^}]*"bytes":(\d+)/.exec(String(text))?.[1] ?? 0;
-      bytes = this.bytesOf(id) - text.length - Number(schemaBytes);
-      this.checkSize({ id, records: { salt, bytes } });
+      bytes = this.recordsBytes({ id, records: { salt, bytes } });
     }
     return { id, records: { salt, bytes, salvage: { lostBytes: Math.max(0, Number(written) - bytes), onFault } } };
   }

@@ -116,7 +116,7 @@ class BackupBucket extends BackupStore {
   }
 
   checkSize(link: Link): void {
-    const size = sizeOf(this.#filesOf(link, 'records'));
+    const size = this.recordsBytes(link);
     const { bytes } = link.records;
     if (size !== bytes) throw corruptFile(this.#recordsPath(link), `it has ${size} bytes instead of ${bytes}`);
   }
@@ -177,9 +177,13 @@ class BackupBucket extends BackupStore {
   }
 
   /** Keeps what another writer has recorded before this call reads the index. */
-  async writeIndex({ first, last }: Index): Promise<void> {
+  async writeIndex({ first, last, spared }: Index): Promise<void> {
     const stored = await this.#currentIndex();
-    const merged = { first: Math.max(first, stored?.first ?? 0), last: Math.max(last, stored?.last ?? 0) };
+    const merged = {
+      first: Math.max(first, stored?.first ?? 0),
+      last: Math.max(last, stored?.last ?? 0),
+      spared: spared ?? stored?.spared,
+    };
     await explained(this.#store.put(INDEX, Buffer.from(seal(merged))));
   }
 
@@ -190,6 +194,10 @@ class BackupBucket extends BackupStore {
     await this.#removeFrom(id, ({ key }) => key !== marker);
     await explained(this.#store.remove(marker));
     this.#folders.delete(id);
+  }
+
+  protected recordsBytes(link: Link): number {
+    return sizeOf(this.#filesOf(link, 'records'));
   }
 
   protected indexFile(): StoredFile | undefined {
@@ -283,7 +291,8 @@ class BackupBucket extends BackupStore {
     let isPruned: boolean;
     try {
       isPruned = await this.#isPruned(manifest);
-      if (!isPruned) await this.writeIndex(index).finally(() => this.#removeLeftovers());
+      // Pruning may have removed spared backups since this writer read the index.
+      if (!isPruned) await this.writeIndex({ ...index, spared: undefined }).finally(() => this.#removeLeftovers());
     } catch (error) {
       return warn(`backup ${id} is stored, but the next one must clean up: ${reasonOf(error)}`);
     }

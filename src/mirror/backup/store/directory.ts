@@ -82,6 +82,10 @@ export class BackupDirectory extends BackupStore {
     return this.#read(this.#existing(id, 'schemas', bytes));
   }
 
+  protected recordsBytes({ id }: Link): number {
+    return this.#files.statSync(this.#existing(id, 'records'))?.size ?? 0;
+  }
+
   checkSize({ id, records }: Link): void {
     this.#existing(id, 'records', records.bytes);
   }

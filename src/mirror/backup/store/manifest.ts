@@ -68,6 +68,8 @@ export interface TopicEntry {
 
 export interface GroupEntry {
   readonly id: string;
+  /** The offsets are the start offsets of a share group. */
+  readonly isShare?: true | undefined;
   readonly offsets: readonly (readonly [topic: string, partition: number, offset: number, metadata: string])[];
 }
 
@@ -102,6 +104,8 @@ export interface Manifest {
   readonly schemas: { readonly sha256: string; readonly bytes: number } | null;
   readonly topics: readonly TopicEntry[];
   readonly groups: readonly GroupEntry[];
+  /** The groups that only earlier backups found. One whose offsets retention has passed is listed once more, without them. */
+  readonly formerGroups?: readonly GroupEntry[];
   readonly acls: readonly Acl[] | null;
   /** Absent in version 1, and in a backup of selected topics. */
   readonly settings?: readonly Setting[] | undefined;
@@ -118,10 +122,20 @@ export interface Manifest {
   readonly omissions: readonly Omission[];
 }
 
+export type IdRange = readonly [first: number, last: number];
+
+/** Joins ascending ids that are consecutive. */
+export function rangesOf(ids: readonly number[]): IdRange[] {
+  const ends = ids.filter((id, at) => ids[at + 1] !== id + 1);
+  return ids.filter((id, at) => ids[at - 1] !== id - 1).map((id, at) => [id, ends[at] as number]);
+}
+
 /** The backups that a directory should have. Without it, the loss of the newest backup would go unnoticed. */
 export interface Index {
   readonly first: number;
   readonly last: number;
+  /** The backups before `first` that pruning has kept for a last copy. */
+  readonly spared?: readonly IdRange[] | undefined;
 }
 
 /** Whether an ACL is about the cluster, a user or a delegation token. */
@@ -223,12 +237,14 @@ const ACL = object({
   resource: object({ type: text, name: text, pattern: text }),
   entry: object({ principal: text, host: text, operation: text, permission: text }),
 });
+const GROUP = object({ id: text, offsets: list(tuple([topicName, count, count, text])) });
 const MANIFEST = object({
   ...{ id: count, full: count, previous: nullable(text), clusterId: nullable(text), atMs: time },
   records: object({ salt: text, bytes: count, count }),
   schemas: nullable(object({ sha256: text, bytes: count })),
   topics: list(TOPIC),
-  groups: list(object({ id: text, offsets: list(tuple([topicName, count, count, text])) })),
+  groups: list(GROUP),
+  formerGroups: optional(list(GROUP)),
   acls: nullable(list(ACL)),
   settings: optional(list(object({ kind: text, name: text, values: isObject }))),
   unreadSettings: optional(list(text)),
@@ -247,5 +263,6 @@ export function parseManifest(path: string, bytes: Buffer): SealedManifest {
 }
 
 export function parseIndex(path: string, bytes: Buffer): Index {
-  return unseal(path, bytes, object({ first: count, last: count })).content as Index;
+  return unseal(path, bytes, object({ first: count, last: count, spared: optional(list(tuple([count, count]))) }))
+    .content as Index;
 }

@@ -66,6 +66,18 @@ it('resumes a restore of several objects after the store has failed', async () =
   expect((await target.values()).join() === values.join()).toBe(true);
 });
 
+it('restores the records after a lost object, and lists exactly the others', async () => {
+  const values = await produceLarge();
+  await toBucket();
+  await source.cluster.produce('orders', ['z']);
+  await toBucket();
+  mock.objects.delete([...mock.objects.keys()].find((key) => /backup-000001.*1\.bin$/.test(key)) as string);
+  const { missing } = await restore({ directory: url, skipCorrupt: true });
+  const last = Number(/^no intact .*offsets 0 to (\d+)\)$/.exec(missing.join())?.[1]);
+  expect(last).toBeLessThan(values.length - 1);
+  expect((await target.values()).join() === [...values.slice(last + 1), 'z'].join()).toBe(true);
+});
+
 it('ignores and then removes what an interrupted backup has left', async () => {
   await toBucket();
   await source.cluster.produce('orders', ['b']);
