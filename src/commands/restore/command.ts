@@ -1,14 +1,12 @@
 /** `kts restore`: restores topics and group offsets from the directory of `kts backup`. */
-import { DATE_TIME_FORMS, parseTime } from '../../admin/records/time.ts';
 import { counted } from '../../base/plural.ts';
 import { Command } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
 import { connectRegistry } from '../../console/connection/registry.ts';
-import { parsePairs } from '../../console/files/properties-file.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { restore } from '../../mirror/backup/restore/restore.ts';
 import type { RestoreResult } from '../../mirror/backup/types.ts';
 import { runWithCluster } from '../backup-run.ts';
+import { pairsOption, timeOption } from '../restore-options.ts';
 import { restoreTable } from './options.ts';
 
 export default class Restore extends Command<RestoreResult> {
@@ -17,9 +15,10 @@ export default class Restore extends Command<RestoreResult> {
   run(): Promise<RestoreResult> {
     const { context, options } = this;
     const own = {
-      ...{ backup: options.integer('backup'), untilMs: this.#untilMs(), prefix: options.value('prefix') },
-      rename: Object.fromEntries(this.#pairs('rename', 'OLD=NEW')),
-      configs: Object.fromEntries(this.#pairs('config', 'KEY=VALUE')),
+      ...{ backup: options.integer('backup'), prefix: options.value('prefix') },
+      untilMs: timeOption(options, 'until', context.runtime.clock.nowMs()),
+      rename: pairsOption(options, 'rename', 'OLD=NEW'),
+      configs: pairsOption(options, 'config', 'KEY=VALUE'),
       ...{ replicationFactor: options.integer('replication-factor'), includeDeleted: options.has('include-deleted') },
       ...{ resume: options.has('resume'), overwriteOffsets: options.has('overwrite-offsets') },
       ...{ clusterSettings: options.has('cluster-settings'), skipCorrupt: options.has('skip-corrupt') },
@@ -30,23 +29,6 @@ export default class Restore extends Command<RestoreResult> {
       const registry = options.has('schema-registry') ? await connectRegistry(context) : undefined;
       return restore(cluster, registry, { ...shared, ...own });
     });
-  }
-
-  #pairs(option: string, form: string): ReadonlyMap<string, string> {
-    const given = this.options.values(option);
-    const invalid = given.find((pair) => pair.indexOf('=') < 1);
-    if (invalid !== undefined) throw usageError(`--${option} takes ${form}, not '${invalid}'`);
-    const pairs = parsePairs(given);
-    if (pairs.size < given.length) throw usageError(`--${option} has several values for the same name`, 'remove one');
-    return pairs;
-  }
-
-  #untilMs(): number | undefined {
-    const text = this.options.value('until');
-    if (text === undefined) return undefined;
-    const ms = parseTime(text, this.context.runtime.clock.nowMs());
-    if (ms !== undefined) return ms;
-    throw usageError(`invalid --until '${text}'`, `use an age such as 2h, or a time: ${DATE_TIME_FORMS}`);
   }
 
   render({ backup, atMs, topics, resumedRecords, groups, acls, settings, schemas, missing }: RestoreResult): void {
