@@ -169,6 +169,17 @@ it('warns of reused offsets after a rollback of the controller and the broker, b
   expect(segments()).toHaveLength(4);
 });
 
+it('warns of reused offsets if the remote log metadata has survived the rollback', async () => {
+  const both = [broker, cluster.member(1)];
+  const rollBack = await whileStopped(both, () => both.map((member) => copyOf(on(member))));
+  for (const value of ['b', 'c']) await append(value);
+  await whileStopped(both, () => {
+    const survivors = fs.globSync(on(broker, '__remote_log_metadata-*')).map(copyOf);
+    for (const putBack of [...rollBack, ...survivors]) putBack();
+  });
+  await logged(/WARN.*t-0 ended at offset 1\b.* up to offset 2/);
+});
+
 it('warns of a corrupt manifest that hides a segment from a new disk', async () => {
   await whileStopped([broker], () => {
     replaceDisk();
