@@ -61,7 +61,7 @@ export async function cutOver(
     if (status?.phase !== 'running' || status.cutover === undefined || grace.passed) break;
   }
   throw new KtsError(`the mirror '${name}' was not cut over, because it was still waiting for ${reason}`, {
-    hint: 'keep the applications away from the target, and run the cutover again',
+    hint: 'keep the applications away from the target, and run the cutover again; if the source is lost, stop the mirror and fail over instead',
     exitCode: EXIT.failed,
   });
 }

@@ -6,7 +6,7 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
 import { findBounds, offsetIn } from '../read-range.ts';
-import { COPY_AGAIN, MirroredPartition } from '../state/mirrored-partition.ts';
+import { MirroredPartition, ONLY_COPY } from '../state/mirrored-partition.ts';
 import type { MirrorState } from '../state/state.ts';
 import { StateReader } from '../state/state-topic.ts';
 import { SILENT_MS } from './status.ts';
@@ -73,7 +73,7 @@ async function translateIn(state: MirrorState, target: ClusterClient, name: stri
     }
     if (stored.stop?.reason === 'truncated')
       throw new KtsError(`${stored.key} was truncated in the source, so its offsets are ambiguous`, {
-        hint: COPY_AGAIN,
+        hint: ONLY_COPY,
       });
     return { given, stored };
   });

@@ -6,7 +6,8 @@ import { blocked, type Problem } from '../problems.ts';
 import { type Chunk, OffsetMap } from './offset-map.ts';
 import type { MirrorState, PartitionEntry } from './state.ts';
 
-export const COPY_AGAIN = 'delete the topic in the target to copy it again';
+const COPY_AGAIN = 'delete the topic in the target to copy it again';
+export const ONLY_COPY = `the target may have the only copy of the old records, so export them before you ${COPY_AGAIN}`;
 const APPEND = 'stop that producer and delete the topic in the target, or pass --append';
 
 function detailsOf(from: Omit<PartitionEntry, 'firstChunk' | 'lastChunk' | 'open'>) {
@@ -120,7 +121,7 @@ export class MirroredPartition implements TopicPartition {
       });
     if (stop?.reason === 'truncated')
       problems.push(
-        blocked(`${key} was truncated in the source after it was copied up to offset ${stop.offset}; ${COPY_AGAIN}`),
+        blocked(`${key} was truncated in the source after it was copied up to offset ${stop.offset}; ${ONLY_COPY}`),
       );
     if (stop?.reason === 'foreign')
       problems.push(

@@ -20,7 +20,7 @@ import { boundOf, findBounds, firstRecord } from '../read-range.ts';
 import type { Copier } from '../run/copier.ts';
 import type { TopicCopies } from '../run/partition-copy.ts';
 import { type MirrorOptions, matcher, SCHEMAS_TOPIC, skippedByDefault, topicSelector } from '../settings.ts';
-import { COPY_AGAIN } from '../state/mirrored-partition.ts';
+import { ONLY_COPY } from '../state/mirrored-partition.ts';
 import type { MirrorState, TopicEntry } from '../state/state.ts';
 import { viewTopics } from '../view-topics.ts';
 import { Adopter } from './adoption.ts';
@@ -125,7 +125,7 @@ export class TopicSync {
     const lost = gone.map(
       (name): Problem => ({
         kind: 'lost',
-        text: `the source no longer lists ${name}, so its copy may lack the last records; delete the copy, or exclude the topic`,
+        text: `the source no longer lists ${name}, so its copy may lack the last records; if the source has lost the topic, stop this mirror and mirror the copy back, and otherwise exclude the topic`,
       }),
     );
     return [...lost, ...notes.map(note), ...this.#leftOut(sources, targets)];
@@ -163,7 +163,7 @@ export class TopicSync {
       throw new KtsError(`this mirror has copied it to ${copyName}; restore the earlier naming, or delete that topic`);
     if (!this.#copier.topics.get(name)?.isInSource) await this.#sources.compareRecords(name);
     if (this.#state.get('topic', name)?.sourceId !== id)
-      throw new KtsError(`it was deleted and recreated in the source; ${COPY_AGAIN}`);
+      throw new KtsError(`it was deleted and recreated in the source; ${ONLY_COPY}`);
   }
 
   async #syncTopic(source: TopicView, targets: ReadonlyMap<string, TopicView>): Promise<Problem[]> {

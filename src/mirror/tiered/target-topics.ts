@@ -12,6 +12,7 @@ import { recordCountAt } from '../../protocol/batch/batch.ts';
 import { readRecords } from '../../protocol/batch/record.ts';
 import { fingerprintOf } from '../backup/restore/partition-scan.ts';
 import { named, type Run } from '../backup/run.ts';
+import { needing } from '../problems.ts';
 import { boundOf, firstRecord } from '../read-range.ts';
 import { readCommittedBatches, type ScannedLog } from './committed-records.ts';
 import type { SelectedTopic } from './selection.ts';
@@ -110,13 +111,18 @@ export async function prepareTopic(
   wanted: WantedConfigs,
   { replicationFactor, dryRun }: TieredRestoreOptions,
 ): Promise<readonly ConfigNote[]> {
-  if (exists) return dryRun ? [] : (await alterTopicCopy(cluster, name, wanted)).notes;
+  if (exists)
+    return dryRun
+      ? []
+      : (await needing('target', `DescribeConfigs or AlterConfigs on ${name}`, alterTopicCopy(cluster, name, wanted)))
+          .notes;
   const topic = { name, partitions, replicationFactor };
-  const { configs, notes } = await fitNewTopic(cluster, topic, wanted);
+  const { configs, notes } = await needing('target', `Create on ${name}`, fitNewTopic(cluster, topic, wanted));
   if (dryRun || (await createIfMissing(cluster, { ...topic, configs }))) return notes;
   throw new KtsError(`another client has created the topic ${name}`);
 }
 
 export async function maxBatchBytesOf(cluster: ClusterClient, name: string): Promise<number> {
-  return Number(valuesOf(await describeTopicConfigs(cluster, name))[MAX_BYTES] ?? Number.POSITIVE_INFINITY);
+  const entries = await needing('target', `DescribeConfigs on ${name}`, describeTopicConfigs(cluster, name));
+  return Number(valuesOf(entries)[MAX_BYTES] ?? Number.POSITIVE_INFINITY);
 }

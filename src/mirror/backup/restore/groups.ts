@@ -12,7 +12,7 @@ import { partitionKey } from '../../../client/offsets.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import { hasMembers, listGroupStates } from '../../list-groups.ts';
-import { reasonOf } from '../../problems.ts';
+import { needing, reasonOf } from '../../problems.ts';
 import { named } from '../run.ts';
 import type { GroupEntry } from '../store/manifest.ts';
 import type { ScannedTopic } from './scan.ts';
@@ -41,7 +41,10 @@ export class GroupRestore {
   async checkMembers(): Promise<void> {
     if (this.entries.length === 0) return;
     const { found, gaps } = await listGroupStates(this.#cluster);
-    if (gaps[0] !== undefined) throw gapError(gaps[0]);
+    if (gaps[0] !== undefined) {
+      const { message, exitCode } = gapError(gaps[0]);
+      throw new KtsError(message, { hint: 'nothing was changed; try again later, or add --no-groups', exitCode });
+    }
     const ids = new Set(this.entries.map(({ id }) => id));
     this.#existing = ids.intersection(new Set(found.map(({ id }) => id)));
     const active = found.filter((group) => ids.has(group.id) && hasMembers(group)).map(({ id }) => id);
@@ -86,7 +89,12 @@ export class GroupRestore {
   /** Call it after `checkMembers`. */
   async checkOffsets(topics: readonly ScannedTopic[]): Promise<void> {
     const commits = this.#translate(topics).filter(({ id }) => this.#existing.has(id));
-    const own = await mapConcurrently(commits, async (one) => ((await this.#hasOwnOffsets(one)) ? [one.id] : []));
+    const own = await mapConcurrently(commits, async (one) => {
+      const names = named([...new Set(one.offsets.map(({ topic }) => topic))], 'topic');
+      return (await needing('target', `Describe on group ${one.id} or ${names}`, this.#hasOwnOffsets(one)))
+        ? [one.id]
+        : [];
+    });
     if (own.flat().length === 0) return;
     const hint = `replace them with --overwrite-offsets, or ${LEAVE_OUT}`;
     const message = `the cluster has other offsets of ${named(own.flat(), 'group')} in the topics to restore`;

@@ -136,6 +136,10 @@ function checkParts(
   run: Run,
   options: RestoreOptions,
 ): string[] {
+  if (newest.id > 1 && newest.topics.some(({ partitions }) => partitions.includes(null)))
+    run.warn(
+      `backup ${newest.id} lacks whole partitions; kts backup list shows the complete backups, and --backup ID restores one`,
+    );
   if (!options.acls && newest.acls?.length) run.warn('the backup has ACLs, which are not restored; add --acls');
   if (!hasRegistry && newest.schemas)
     run.warn('the backup has schemas, which are not restored; add --schema-registry URL');

@@ -99,7 +99,11 @@ export class TopicConfigs {
     const changes = await mapConcurrently(absent, async (one): Promise<Change> => {
       const shape = { name: one.name, partitions: one.partitions.length, replicationFactor: one.replicationFactor };
       try {
-        const final = await fitNewTopic(this.#cluster, shape, this.#final(one));
+        const final = await needing(
+          'target',
+          `Create on ${one.name}`,
+          fitNewTopic(this.#cluster, shape, this.#final(one)),
+        );
         const loading = await fitNewTopic(this.#cluster, shape, this.#loading(one));
         this.#report([...final.notes, ...loading.notes.filter(({ key, isRisk }) => isRisk && isTimestampConfig(key))]);
         const configs = { ...filterConfigs(final.configs, (key) => !isTimestampConfig(key)), ...loading.configs };
