@@ -49,7 +49,7 @@ export class History {
     this.#copiers = copiers;
     this.#site = site;
     this.#plan = plan;
-    this.source = site.startSource(plan.has('denials'));
+    this.source = site.startSource(plan);
     this.mirrorTarget = site.startTarget('failover');
     this.application = new Application(plan, site.world.random.fork('application'));
   }

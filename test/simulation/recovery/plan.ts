@@ -15,7 +15,8 @@ const ROUTINES = ['compaction', 'purging', 'growth', 'eventTime'] as const;
 const ODDITIES = ['futureTimestamp', 'unusualNames'] as const;
 const DISTURBANCES = ['kills', 'denials', 'deletions', 'slowness'] as const;
 
-export type Trait = (typeof ROUTINES | typeof ODDITIES | typeof DISTURBANCES)[number];
+/** The last two are only used on request. Both run the first transaction protocol on several brokers. */
+export type Trait = (typeof ROUTINES | typeof ODDITIES | typeof DISTURBANCES)[number] | 'equalClocks' | 'skewedClocks';
 
 export function randomTraits(random: Seeded): Trait[] {
   const some = (traits: readonly Trait[], share: number) => traits.filter(() => random.chance(share));
@@ -31,7 +32,7 @@ export class Plan {
 
   constructor(traits: readonly Trait[]) {
     this.traits = traits;
-    this.isDisturbed = DISTURBANCES.some((trait) => this.has(trait));
+    this.isDisturbed = DISTURBANCES.some((trait) => this.has(trait)) || this.has('skewedClocks');
     // MirrorMaker leaves out such names by default.
     this.prices = this.has('unusualNames') ? 'prices.replica' : 'prices';
     this.routingGroup = this.has('unusualNames') ? 'connect-routing' : BILLING_GROUP;

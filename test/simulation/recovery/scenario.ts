@@ -72,9 +72,10 @@ function restoreCopy(site: Site, history: History, recovery: Recovery): Copy {
     const moment = { fromMs: (untilMs ?? history.lastBackupAtMs) - slackMs, toMs: (untilMs ?? site.wallMs) + 1 };
     // Records that existed only between two backups are in neither of them.
     const mayBeUnknown = recovery === 'until' && (plan.has('compaction') || plan.has('purging'));
+    const clockWarnings = result.warnings.filter((line) => plan.has('skewedClocks') && line.includes('clocks'));
     return {
       ...{ target, moment, losses: result.missing },
-      warningsFor: ({ kind }) => (kind === 'absent' ? [...history.warnings, ...result.warnings] : []),
+      warningsFor: ({ kind }) => (kind === 'absent' ? [...history.warnings, ...result.warnings] : clockWarnings),
       alarms: [...history.alarms.backups, ...(mayBeUnknown ? [] : result.missing)],
     };
   });

@@ -4,6 +4,7 @@ import type { Runtime } from '../../../src/runtime/runtime.ts';
 import { SimNetwork } from '../../support/sim/sim-network.ts';
 import { WORLD_OWNER, type World } from '../../support/sim/world.ts';
 import { buildCluster, type Cluster } from '../shapes.ts';
+import type { Plan } from './plan.ts';
 
 const STEP_MS = 300_000;
 const CLIENT = { requestTimeoutMs: 3_000, apiTimeoutMs: 10_000, connectTimeoutMs: 2_000, metricsPush: false };
@@ -35,14 +36,20 @@ export class Site {
     this.network = new SimNetwork(world);
   }
 
-  /** All hosts have the same wall clock. */
+  /** All hosts have this wall clock, except for one broker with `skewedClocks`. */
   get wallMs(): number {
     return this.network.host('operator').wallMs();
   }
 
   /** Several nodes with an authorizer would need a super user, and all simulated clients have the same principal. */
-  startSource(hasAuthorizer: boolean): Cluster {
+  startSource(plan: Plan): Cluster {
     const random = this.world.random.fork('source');
+    if (plan.has('skewedClocks')) this.network.host('n2').skewMs = random.pick([-1_000, -300, -20, 100, 500, 5_000]);
+    if (plan.has('skewedClocks') || plan.has('equalClocks'))
+      return this.#start(
+        buildCluster(this.network, 'combined', random, SOURCE, { features: ['transaction.version=1'] }),
+      );
+    const hasAuthorizer = plan.has('denials');
     const shape = random.chance(0.2) && !hasAuthorizer ? 'combined' : 'one';
     return this.#start(buildCluster(this.network, shape, random, { ...SOURCE, ...(hasAuthorizer && AUTHORIZER) }));
   }

@@ -27,6 +27,8 @@ export interface Moment {
   readonly settled: Offsets;
   /** The high watermarks at the moment. */
   readonly highs: Offsets;
+  /** The next high watermarks. A transaction that has a marker before `highs` has all records before these. */
+  readonly written: Offsets;
   /** Last stable offsets. A transaction that has a marker before `highs` has all markers before these, unless `stuck`. */
   readonly ends: Offsets;
   /** The logs that end at a transaction which stayed open, and the transactions that are open there. */
@@ -67,8 +69,8 @@ export class MomentLookup {
   }
 
   /** Waits for the transactions that are open now. Returns the high watermarks that were not reached. */
-  async #settle(): Promise<Offsets> {
-    const pending = new Map(await this.#highs());
+  async #settle(highs?: Offsets): Promise<Offsets> {
+    const pending = new Map(highs ?? (await this.#highs()));
     for (const deadline = this.#cluster.deadline(DEFAULT_WAITS.electionMs); ; ) {
       let mustWait = false;
       for (const [log, stable] of await this.stables((place) => pending.has(partitionText(place)))) {
@@ -112,8 +114,9 @@ export class MomentLookup {
     await this.#pause(marginMs);
     const highs = await this.#highs();
     const atMs = cluster.runtime.clock.nowMs();
+    const written = await this.#highs();
     // The first wait is for the markers. The second makes them readable, since another transaction may precede them.
-    await this.#settle();
+    await this.#settle(written);
     const pending = await this.#settle();
     const waiting = this.#lookup.available.filter((place) => pending.has(partitionText(place)));
     const open = await this.#openParts(waiting);
@@ -137,6 +140,6 @@ export class MomentLookup {
           toOffset: end,
         });
     });
-    return { atMs, settled, highs, ends, stuck, open };
+    return { atMs, settled, highs, written, ends, stuck, open };
   }
 }

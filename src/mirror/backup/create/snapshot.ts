@@ -13,8 +13,9 @@ import type { TopicView } from '../../../client/cluster/metadata.ts';
 import { partitionKey } from '../../../client/offsets.ts';
 import { groupSelector, topicSelector } from '../../settings.ts';
 import { viewTopics } from '../../view-topics.ts';
-import { Cut, groupsOf, positionsOf } from '../moment/cut.ts';
-import { JournalWriter, OFFSETS_TOPIC, offsetsPartitionOf } from '../moment/events.ts';
+import { type Clocks, showsSkew } from '../moment/boundaries.ts';
+import { Cut, groupsOf, positionsOf, timedWarning } from '../moment/cut.ts';
+import { JournalWriter, OFFSETS_TOPIC, offsetsPartitionOf, type Part } from '../moment/events.ts';
 import { isPurged, isRepartitionTopic } from '../moment/purging.ts';
 import { Timeline } from '../moment/timeline.ts';
 import type { Run } from '../run.ts';
@@ -29,6 +30,8 @@ import { RecordReader } from './record-reader.ts';
 
 /** The margin of each round. See `MomentLookup.take`. */
 const MARGINS_MS = [0, 50, 100, 200, 400, 800, 800, 1_600];
+/** The first rounds are repeated if their cut depends on the clocks of several brokers. */
+const CLOCK_FREE_ROUNDS = 3;
 /** An older transaction cannot have overlapped with a round, even if the clocks differ. */
 const RECENT_MS = 60_000;
 
@@ -60,6 +63,7 @@ export class Snapshot {
   readonly #readGaps: Gap[] = [];
   readonly #expired = new Map<string, number>();
   #moment: Moment | undefined;
+  #clocks: Clocks = 'single';
   readonly #timeline = new Timeline(({ log, at }) => {
     if (at < (this.#moment?.settled.get(log) ?? Number.POSITIVE_INFINITY)) return 'settled';
     return at < (this.#moment?.highs.get(log) ?? 0) ? 'early' : 'late';
@@ -86,13 +90,7 @@ export class Snapshot {
   async take(first: Views) {
     for (let attempt = 0, views = first; ; attempt++) {
       const round = await this.#readRound(views, MARGINS_MS[attempt] as number);
-      const unfinished = [...this.#reads.values()].flatMap(({ log, open }) =>
-        [...open.values()].map((part) => ({ ...part, log, isCommitting: round.moment.stuck.has(log) })),
-      );
-      const unread = this.#readGaps.map(
-        ({ topic = '', partition = 0, toOffset = 0 }) => [partitionKey(topic, partition), toOffset] as const,
-      );
-      const cut = new Cut(this.#timeline, [...unfinished, ...round.moment.open], new Map(unread));
+      const cut = this.#cutAt(round.moment, views);
       const { groups, inexact } = this.#groupsAt(round, cut);
       const later = await viewTopics(this.#cluster, this.#isSelected, () => this.#run.throwIfStopped());
       const shapes = new Set([...views.values()].map(shapeOf));
@@ -101,15 +99,35 @@ export class Snapshot {
       const isOvertaken = this.#readGaps.some(
         (gap) => gap.reason === 'records-deleted' && isRepartitionTopic(gap.topic ?? '') && !isPurged(gap, groups),
       );
-      const isSpoiled = flaws.length + inexact.length + changed.length > 0 || isOvertaken;
+      const seeksProof = attempt < CLOCK_FREE_ROUNDS && cut.timedTopics.length > 0;
+      const isSpoiled = flaws.length + inexact.length + changed.length > 0 || isOvertaken || seeksProof;
       if (!isSpoiled || attempt === MARGINS_MS.length - 1) {
         this.#journal.flush();
         round.state.omissions.push(...flaws);
+        this.#run.warnOf(cut.timedTopics, 'topic', timedWarning);
         const behind = [...new Set([...inexact, ...(await this.#untracedMovers(round, cut))])];
         return { views, ...this.#describe(round, cut, groups, behind) };
       }
       views = later;
     }
+  }
+
+  #cutAt(moment: Moment, views: Views): Cut {
+    const timeline = this.#timeline;
+    const followsMoment = ({ log, last }: Part) => last >= (moment.written.get(log) ?? Number.POSITIVE_INFINITY);
+    const brokers = this.#wanted(views).flatMap(({ partitions }) => partitions.flatMap(({ replicas }) => replicas));
+    if (new Set(brokers).size > 1 && this.#clocks !== 'skewed') {
+      const { parts } = timeline;
+      const early = parts.filter((part) => !timeline.isLate(part));
+      this.#clocks = showsSkew(early, parts.filter(followsMoment)) ? 'skewed' : 'several';
+    }
+    const unfinished = [...this.#reads.values()].flatMap(({ log, open }) =>
+      [...open.values()].map((part) => ({ ...part, log, isCommitting: moment.stuck.has(log) })),
+    );
+    const unread = this.#readGaps.map(
+      ({ topic = '', partition = 0, toOffset = 0 }) => [partitionKey(topic, partition), toOffset] as const,
+    );
+    return new Cut(timeline, [...unfinished, ...moment.open], new Map(unread), { clocks: this.#clocks, followsMoment });
   }
 
   #wanted(views: Views): TopicView[] {
@@ -266,6 +284,10 @@ export class Snapshot {
     );
     const hasTransactions = cut.parts.restored?.some(({ atMs }) => atMs > moment.atMs - RECENT_MS);
     const grown = changed.filter(({ name }) => name !== OFFSETS_TOPIC && hasTransactions);
+    const cause =
+      this.#clocks === 'skewed'
+        ? "the brokers' clocks differ; synchronize them and"
+        : "no boundary between its producer's transactions was found;";
     return [
       ...compacted.map(({ topic, log }) => ({
         topic,
@@ -273,7 +295,7 @@ export class Snapshot {
       })),
       ...cut.unprovenTopics.map((topic) => ({
         topic,
-        text: `${topic} may have only a part of a transaction, because no boundary between its producer's transactions was found; back up again`,
+        text: `${topic} may have only a part of a transaction, because ${cause} back up again`,
       })),
       ...grown.map(({ name }) => ({ topic: name, text: `the new partitions of ${name} were not read; back up again` })),
     ].map((flaw) => ({ ...flaw, kind: 'records' }));
@@ -307,7 +329,8 @@ export class Snapshot {
     const reads = [...this.#reads.values()].filter(({ isOffsetsLog }) => !isOffsetsLog);
     const reported = new Set(lookup.gaps.map(({ topic = '', partition = 0 }) => partitionKey(topic, partition)));
     return {
-      ...{ state, topics, groups, atMs: moment.atMs, moment: { offsetsLogs, behind } },
+      ...{ state, topics, groups, atMs: moment.atMs },
+      moment: { offsetsLogs, behind, clocks: this.#clocks, timed: cut.timedTopics },
       count: reads.reduce((sum, { records }) => sum + records, 0),
       truncated: reads.flatMap(({ log, isTruncated }) => (isTruncated ? log : [])),
       open: reads.flatMap(({ log }) => (moment.stuck.has(log) && !reported.has(log) ? log : [])),

@@ -1,6 +1,7 @@
 /**
  * Finds where one transaction of a producer ends and the next begins. A coordinator writes all markers of a transaction
  * before the next one may start, so the parts of a transaction are adjacent in the order of epochs and marker times.
+ * Each marker has the time of its partition's leader, so that order is only as reliable as the brokers' clocks.
  */
 import { OFFSETS_TOPIC, type Part, topicOfLog } from './events.ts';
 
@@ -10,6 +11,17 @@ const MAX_BURST_GAP_MS = 100;
 /** A smaller gap may be the rounding of two timestamps. */
 const MIN_GAP_MS = 2;
 const CLOCK_SKEW_MS = 100;
+/** Synchronized clocks differ by less. */
+const TOLERATED_SKEW_MS = 20;
+
+/** Whether one broker or several wrote the markers. `skewed` clocks are known to differ. */
+export type Clocks = 'single' | 'several' | 'skewed';
+
+/** Whether the marker times contradict the fact that all of `earlier` were written before any of `later`. */
+export function showsSkew(earlier: readonly Part[], later: readonly Part[]): boolean {
+  const newestMs = earlier.reduce((newest, { atMs }) => Math.max(newest, atMs), 0);
+  return later.some(({ atMs }) => atMs <= newestMs - TOLERATED_SKEW_MS);
+}
 
 export const inCommitOrder = (a: Part, b: Part): number => a.epoch - b.epoch || a.atMs - b.atMs || a.at - b.at;
 
@@ -24,15 +36,20 @@ function burstAt(parts: readonly Part[], index: number, step: number, gapMs: num
   }
 }
 
-/**
- * Whether no transaction has parts both before and from `index`. In the first transaction protocol nothing in the logs
- * identifies a transaction. The evidence is then a pause between two bursts of markers that cannot be one transaction.
- */
-export function isBoundary(parts: readonly Part[], index: number): boolean {
+/** Whether no transaction has parts both before and from `index`, whatever the clocks say. */
+export function isProvenBoundary(parts: readonly Part[], index: number): boolean {
   const [last, next] = [parts[index - 1], parts[index]];
   if (last === undefined || next === undefined || last.epoch !== next.epoch) return true;
-  if (last.hasOwnEpoch) return false;
-  if (parts.every(({ log }) => log === last.log)) return true;
+  return !last.hasOwnEpoch && parts.every(({ log }) => log === last.log);
+}
+
+/**
+ * In the first transaction protocol nothing in the logs identifies a transaction. The evidence for a boundary within an
+ * epoch is then a pause between two bursts of markers that cannot be one transaction.
+ */
+export function isTimedBoundary(parts: readonly Part[], index: number): boolean {
+  const [last, next] = [parts[index - 1], parts[index]];
+  if (last === undefined || next === undefined || last.hasOwnEpoch) return false;
   const gapMs = next.atMs - last.atMs;
   if (gapMs < MIN_GAP_MS) return false;
   if (last.log === next.log) return true;

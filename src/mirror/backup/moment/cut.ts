@@ -7,7 +7,7 @@
 import { getOrCreate } from '../../../base/maps.ts';
 import { partitionKey } from '../../../client/offsets.ts';
 import type { GroupEntry, Withheld } from '../store/manifest.ts';
-import { inCommitOrder, isBoundary } from './boundaries.ts';
+import { type Clocks, inCommitOrder, isProvenBoundary, isTimedBoundary } from './boundaries.ts';
 import { type Commit, OFFSETS_TOPIC, type OpenPart, type Part, topicOfLog } from './events.ts';
 import { isRepartitionTopic } from './purging.ts';
 import { offsetKey, type Timeline, type Track } from './timeline.ts';
@@ -24,12 +24,20 @@ export interface UnfinishedPart extends Pick<OpenPart, 'producer' | 'epoch' | 'f
 export type Position = Pick<Commit, 'group' | 'topic' | 'partition' | 'offset' | 'metadata'> &
   Pick<GroupEntry, 'isShare'>;
 
+interface Evidence {
+  readonly clocks: Clocks;
+  /** Whether offsets prove that the part's transaction had no marker at the moment. */
+  readonly followsMoment?: (part: Part) => boolean;
+}
+
 interface ProducerCut {
   readonly parts: readonly Part[];
   /** The number of parts that must be restored, and of those that are. */
   readonly floor: number;
   count: number;
   isUnproven: boolean;
+  /** Only marker times show that `count` is a boundary. */
+  isTimed: boolean;
 }
 
 export function positionsOf(groups: readonly GroupEntry[]): Map<string, Position> {
@@ -52,6 +60,9 @@ export function groupsOf(positions: Iterable<Position>): GroupEntry[] {
   }));
 }
 
+export const timedWarning = (names: string): string =>
+  `the transactions of ${names} are whole only if the source brokers' clocks were synchronized; producers that use transaction.version 2 do not depend on that`;
+
 export class Cut {
   readonly #timeline: Timeline;
   readonly #producers = new Map<number, ProducerCut>();
@@ -62,9 +73,16 @@ export class Cut {
   /** The time of the oldest withheld marker. */
   #withheldSinceMs = Number.POSITIVE_INFINITY;
   readonly #unreadBefore: ReadonlyMap<string, number>;
+  readonly #evidence: Evidence;
 
   /** `unreadBefore` has the end of the records that were deleted from a log before they could be read. */
-  constructor(timeline: Timeline, unfinished: readonly UnfinishedPart[], unreadBefore: ReadonlyMap<string, number>) {
+  constructor(
+    timeline: Timeline,
+    unfinished: readonly UnfinishedPart[],
+    unreadBefore: ReadonlyMap<string, number>,
+    evidence: Evidence,
+  ) {
+    this.#evidence = evidence;
     this.#unreadBefore = unreadBefore;
     this.#timeline = timeline;
     for (const part of unfinished) this.#withhold(part);
@@ -85,17 +103,26 @@ export class Cut {
     }
   }
 
-  #addProducer(id: number, parts: readonly Part[], open: readonly UnfinishedPart[]): void {
+  #addProducer(id: number, ordered: readonly Part[], open: readonly UnfinishedPart[]): void {
     const timeline = this.#timeline;
+    const { early = [], late = [] } = Object.groupBy(ordered, (part) => (timeline.isLate(part) ? 'late' : 'early'));
+    const isMomentBoundary = late.every((part) => this.#evidence.followsMoment?.(part));
+    const parts = isMomentBoundary ? [...early, ...late] : ordered;
     const floor = parts.findLastIndex((part) => timeline.standingOf(part) === 'settled') + 1;
     const isUnproven = !parts.at(-1)?.hasOwnEpoch && open.some(({ isCommitting }) => isCommitting);
-    const producer = { parts, floor, count: parts.length, isUnproven };
+    const producer = {
+      parts,
+      floor,
+      count: isMomentBoundary ? early.length : parts.length,
+      isUnproven,
+      isTimed: false,
+    };
     this.#producers.set(id, producer);
-    for (const part of parts) if (timeline.isLate(part)) this.#withholdPart(part);
+    for (const part of late) this.#withholdPart(part);
     const index = parts.findIndex(
       (part) => timeline.isLate(part) || (part.hasOwnEpoch && open.some(({ epoch }) => epoch <= part.epoch)),
     );
-    if (index >= 0) this.#rollBack(producer, index);
+    if (index >= 0 && index < producer.count) this.#rollBack(producer, index);
   }
 
   #withhold({ log, producer, first }: UnfinishedPart): void {
@@ -127,12 +154,18 @@ export class Cut {
 
   /** Withholds the transaction of the part at `index`, and all later ones. */
   #rollBack(producer: ProducerCut, index: number): void {
+    const { parts, floor } = producer;
+    const trustsTimes = this.#evidence.clocks !== 'skewed';
+    const isBoundary = (at: number) => isProvenBoundary(parts, at) || (trustsTimes && isTimedBoundary(parts, at));
     let count = index;
-    while (count >= producer.floor && !isBoundary(producer.parts, count)) count--;
-    if (count < producer.floor) producer.isUnproven = true;
+    while (count >= floor && !isBoundary(count)) count--;
+    if (count < floor) producer.isUnproven = true;
     else {
-      for (const part of producer.parts.slice(count, producer.count)) this.#withholdPart(part);
+      for (const part of parts.slice(count, producer.count)) this.#withholdPart(part);
       producer.count = count;
+      producer.isTimed = !isProvenBoundary(parts, count);
+      // The times contradict the offsets if a part before the boundary follows a withheld part in its log.
+      producer.isUnproven ||= producer.isTimed && parts.slice(0, count).some((part) => this.#isWithheld(part));
     }
   }
 
@@ -170,7 +203,17 @@ export class Cut {
 
   /** The topics that may have only a part of a transaction. */
   get unprovenTopics(): string[] {
-    const parts = this.#producers.values().flatMap((one) => (one.isUnproven ? one.parts : []));
+    return this.#topicsOf(({ isUnproven }) => isUnproven);
+  }
+
+  /** The topics whose transactions are whole only if the clocks of several brokers agree. */
+  get timedTopics(): string[] {
+    if (this.#evidence.clocks === 'single') return [];
+    return this.#topicsOf(({ isTimed, isUnproven }) => isTimed && !isUnproven);
+  }
+
+  #topicsOf(isWanted: (producer: ProducerCut) => boolean): string[] {
+    const parts = this.#producers.values().flatMap((one) => (isWanted(one) ? one.parts : []));
     return [...new Set(parts.map(({ log }) => topicOfLog(log)))].filter((topic) => topic !== OFFSETS_TOPIC);
   }
 

@@ -1,5 +1,6 @@
 /** Computes the transactions and group offsets of a time between two backups from their journals. */
 import { partitionKey } from '../../../client/offsets.ts';
+import type { Clocks } from '../moment/boundaries.ts';
 import { Cut, groupsOf, type Position, positionsOf } from '../moment/cut.ts';
 import { type Commit, OFFSETS_TOPIC, offsetsPartitionOf, type Part, readJournal } from '../moment/events.ts';
 import { type Standing, Timeline } from '../moment/timeline.ts';
@@ -35,6 +36,12 @@ function isInMoment(entry: PartitionEntry | undefined, { at, producer }: Part | 
   return !entry.withheld?.some(([id, first]) => id === producer && first <= at);
 }
 
+function clocksOf(manifests: readonly Manifest[]): Clocks {
+  const all = manifests.map(({ moment }) => moment?.clocks);
+  if (all.includes('skewed')) return 'skewed';
+  return all.every((clocks) => clocks === 'single') ? 'single' : 'several';
+}
+
 /** The result lies between the moments of the two backups, whatever the brokers' clocks say. */
 export async function readCut(store: BackupStore, { earlier, newest, untilMs, continues }: Interval, run: Run) {
   const [before, after] = [logsOf(earlier), logsOf(newest)];
@@ -44,7 +51,8 @@ export async function readCut(store: BackupStore, { earlier, newest, untilMs, co
     if (after.has(event.log) && continues(event.log) && !isInMoment(after.get(event.log), event)) return 'late';
     return event.atMs < untilMs - WINDOW_MS ? 'settled' : 'early';
   });
-  for (const manifest of earlier?.moment ? [earlier, newest] : [newest]) {
+  const manifests = earlier?.moment ? [earlier, newest] : [newest];
+  for (const manifest of manifests) {
     for await (const events of readJournal(store, manifest)) {
       run.throwIfStopped();
       for (const event of events) {
@@ -58,7 +66,8 @@ export async function readCut(store: BackupStore, { earlier, newest, untilMs, co
   const last = [...[...before].filter(([log]) => !continues(log)), ...[...after].filter(([log]) => continues(log))];
   const unfinished = last.flatMap(([log, { open = [] }]) => open.map((part) => ({ ...part, log })));
   const unread = [...after].filter(([log, { start }]) => start > (before.get(log)?.end ?? 0));
-  return { timeline, cut: new Cut(timeline, unfinished, new Map(unread.map(([log, { start }]) => [log, start]))) };
+  const unreadBefore = new Map(unread.map(([log, { start }]) => [log, start]));
+  return { timeline, cut: new Cut(timeline, unfinished, unreadBefore, { clocks: clocksOf(manifests) }) };
 }
 
 /**

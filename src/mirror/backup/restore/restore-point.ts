@@ -7,6 +7,7 @@ import { compareNames } from '../../../base/sorted.ts';
 import type { Acl } from '../../../client/admin/acls.ts';
 import { partitionKey } from '../../../client/offsets.ts';
 import { topicSelector } from '../../settings.ts';
+import { timedWarning } from '../moment/cut.ts';
 import { topicOfLog } from '../moment/events.ts';
 import { isPurged } from '../moment/purging.ts';
 import { named, type Run } from '../run.ts';
@@ -49,6 +50,7 @@ export class RestorePoint {
   #behind: readonly GroupEntry[];
   #unstarted: readonly GroupEntry[] = [];
   #unproven: readonly string[] = [];
+  #timed: readonly string[];
   /** The topics that lack transactions from well before the point in time. */
   #shortened: readonly string[] = [];
   /** The backups that should have been used, but whose manifests are corrupt. */
@@ -62,6 +64,7 @@ export class RestorePoint {
     this.newest = newest;
     this.groups = newest.groups;
     this.#behind = newest.groups.filter(({ id }) => newest.moment?.behind.includes(id));
+    this.#timed = newest.moment?.timed ?? [];
     this.#earlier = earlier;
     this.#untilMs = untilMs;
     const later = new Map(newest.topics.map((topic) => [topic.name, topic]));
@@ -124,6 +127,7 @@ export class RestorePoint {
     for (const [topic, partition, offset] of this.groups.flatMap(({ offsets }) => offsets))
       raise(partitionKey(topic, partition), offset);
     this.#unproven = journal?.cut.unprovenTopics ?? [];
+    this.#timed = journal?.cut.timedTopics ?? [];
     this.#shortened = withheld.flatMap(({ log, atMs }) => (atMs < untilMs - NOTICEABLE_MS ? topicOfLog(log) : []));
     this.topics = this.topics.map((topic) => ({
       ...topic,
@@ -199,6 +203,7 @@ export class RestorePoint {
       (names) =>
         `to keep transactions whole, the restore of ${names} also leaves out some from the minute before that time`,
     );
+    run.warnOf([...topics.intersection(new Set(this.#timed))], 'topic', timedWarning);
     const lines = restored(this.#behind).map(({ id, offsets }) => {
       const places = offsets.flatMap(([topic, partition, offset]) =>
         topics.has(topic) ? `${partitionKey(topic, partition)} from source offset ${offset}` : [],

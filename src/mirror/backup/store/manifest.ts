@@ -14,6 +14,7 @@ import type { QuotaEntityPart } from '../../../client/admin/quotas.ts';
 import { topicNameProblem } from '../../../protocol/topic-name.ts';
 import { cryptoModule } from '../../../runtime/modules/builtin-modules.ts';
 import type { Configs } from '../../sync/configs.ts';
+import type { Clocks } from '../moment/boundaries.ts';
 import type { OpenPart } from '../moment/events.ts';
 import { corruptFile } from './errors.ts';
 
@@ -117,6 +118,9 @@ export interface Manifest {
     readonly offsetsLogs: readonly (PartitionEntry | null)[];
     /** The groups whose offsets may be older than the moment. */
     readonly behind: readonly string[];
+    readonly clocks?: Clocks;
+    /** The topics whose transactions are whole only if the brokers' clocks agreed. */
+    readonly timed?: readonly string[];
   };
   readonly gaps: readonly Gap[];
   readonly omissions: readonly Omission[];
@@ -248,7 +252,7 @@ const MANIFEST = object({
   acls: nullable(list(ACL)),
   settings: optional(list(object({ kind: text, name: text, values: isObject }))),
   unreadSettings: optional(list(text)),
-  moment: optional(object({ offsetsLogs: list(nullable(PARTITION)), behind: list(text) })),
+  moment: optional(object({ offsetsLogs: list(nullable(PARTITION)), behind: list(text), timed: optional(list(text)) })),
   gaps: list(object({ what: oneOf(GAP_SUBJECTS), reason: oneOf(GAP_REASONS), topic: optional(text) })),
   omissions: list(object({ text, topic: optional(text) })),
 });

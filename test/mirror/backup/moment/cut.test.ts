@@ -1,5 +1,6 @@
 /** The choice of a moment, for interleaved producers, several stages and both transaction protocols. */
 import { expect, it } from 'vitest';
+import { type Clocks, showsSkew } from '../../../../src/mirror/backup/moment/boundaries.ts';
 import { Cut } from '../../../../src/mirror/backup/moment/cut.ts';
 import type { Commit, JournalEvent, Part } from '../../../../src/mirror/backup/moment/events.ts';
 import { offsetKey, Timeline } from '../../../../src/mirror/backup/moment/timeline.ts';
@@ -27,10 +28,10 @@ function commit(at: number, atMs: number, offset: number, more: Partial<Commit> 
   return { kind: 'commit', log: OFFSETS, at, atMs, producer: 2, lastHole: -1, ...position, ...more };
 }
 
-function cutAt(untilMs: number, events: JournalEvent[], settledMs = -1): Cut {
+function cutAt(untilMs: number, events: JournalEvent[], settledMs = -1, clocks: Clocks = 'single'): Cut {
   const timeline = new Timeline(({ atMs }) => (atMs <= settledMs ? 'settled' : atMs <= untilMs ? 'early' : 'late'));
   for (const event of events) timeline.add(event);
-  return new Cut(timeline, [], new Map());
+  return new Cut(timeline, [], new Map(), { clocks });
 }
 
 const TWO = [part('a-0', 0, 100), part('b-0', 0, 103), part('a-0', 2, 200), part('b-0', 2, 203)];
@@ -62,4 +63,52 @@ it('withholds the next stage if it has consumed withheld records', () => {
 it('is inexact if compaction may have removed the commit of that time', () => {
   const cut = cutAt(150, [commit(0, 100, 1, { producer: -1 }), commit(5, 200, 9, { producer: -1, lastHole: 4 })]);
   expect(cut.commitOf(KEY)).toMatchObject({ commit: { offset: 1 }, isExact: false });
+});
+
+const SKEWS_MS = [0, 20, -20, 90, -150, 1_000, -5_000];
+const PERIODS_MS = [20, 100, 1_000];
+
+/** Transaction N has the offset 2N in both logs. The leader of `b-0` has the skewed clock. */
+function history(periodMs: number, skewMs: number): Part[] {
+  return Array.from({ length: 40 }, (_, index) => [
+    part('a-0', 2 * index, 10_000 + index * periodMs),
+    part('b-0', 2 * index, 10_001 + index * periodMs + skewMs),
+  ]).flat();
+}
+
+const isTorn = (cut: Cut) => cut.firstWithheld('a-0') !== cut.firstWithheld('b-0');
+
+it.each(SKEWS_MS)('never splits a transaction silently at a past time with a skew of %i ms', (skewMs) => {
+  for (const parts of PERIODS_MS.map((periodMs) => history(periodMs, skewMs))) {
+    for (const { atMs } of parts) {
+      const cut = cutAt(atMs, parts, -1, 'several');
+      if (skewMs === 0) expect([isTorn(cut), cut.unprovenTopics]).toEqual([false, []]);
+      if (isTorn(cut)) expect(cut.timedTopics.sort()).toEqual(['a', 'b']);
+      expect(isTorn(cutAt(atMs, parts, -1, 'skewed'))).toBe(false);
+    }
+  }
+});
+
+it.each(SKEWS_MS)("cuts at a backup's moment by offsets with a skew of %i ms", (skewMs) => {
+  const followsMoment = ({ last }: Part) => last >= 40;
+  for (const periodMs of PERIODS_MS) {
+    const timeline = new Timeline(({ at }) => (at < 10 ? 'settled' : at < 40 ? 'early' : 'late'));
+    const parts = history(periodMs, skewMs);
+    for (const one of parts) timeline.add(one);
+    const cut = new Cut(timeline, [], new Map(), { clocks: 'several', followsMoment });
+    expect([cut.firstWithheld('a-0'), isTorn(cut), cut.timedTopics, cut.unprovenTopics]).toEqual([40, false, [], []]);
+    expect(showsSkew(parts.slice(0, 40), parts.slice(40))).toBe(Math.abs(skewMs) > periodMs);
+  }
+});
+
+it('does not warn of clocks with one broker, one log or a new epoch', () => {
+  const epochs = TWO.map((one) => ({ ...one, epoch: one.first }));
+  const oneLog = TWO.filter(({ log }) => log === 'a-0');
+  const cuts = [cutAt(150, TWO), cutAt(150, oneLog, -1, 'several'), cutAt(150, epochs, -1, 'several')];
+  expect(cuts.flatMap(({ timedTopics }) => timedTopics)).toEqual([]);
+});
+
+it('is unproven if the clocks are skewed, or if the times in a log contradict its offsets', () => {
+  expect(cutAt(150, TWO, 110, 'skewed').unprovenTopics).toEqual(['a', 'b']);
+  expect(cutAt(150, [...TWO, part('a-0', 4, 50), part('b-0', 4, 300)]).unprovenTopics).toEqual(['a', 'b']);
 });
