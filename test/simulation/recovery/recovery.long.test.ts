@@ -26,3 +26,13 @@ it('restores any time exactly if the source keeps its records', { timeout: 120_0
     expect(result).toMatchObject({ failure: null, verdicts: { until: 'exact' } });
   }),
 );
+
+it.each([
+  ['equalClocks', /exact/],
+  ['skewedClocks', /excused|warned/],
+] as const)('splits no transaction of the first protocol silently with %s', { timeout: 120_000 }, (trait, until) =>
+  outside(() => {
+    const result = runRecoverySeed('2', { traits: [trait], recoveries: ['latest', 'until'] });
+    expect(result).toMatchObject({ failure: null, verdicts: { latest: 'exact', until: expect.stringMatching(until) } });
+  }),
+);

@@ -105,6 +105,8 @@ export class Snapshot {
         this.#journal.flush();
         round.state.omissions.push(...flaws);
         this.#run.warnOf(cut.timedTopics, 'topic', timedWarning);
+        if (this.#clocks === 'skewed')
+          this.#run.warn("the brokers' clocks differ, so a restore with --until may be inexact; synchronize them");
         const behind = [...new Set([...inexact, ...(await this.#untracedMovers(round, cut))])];
         return { views, ...this.#describe(round, cut, groups, behind) };
       }

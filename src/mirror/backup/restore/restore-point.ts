@@ -211,9 +211,11 @@ export class RestorePoint {
       return `group ${id} may repeat work in ${named(places, 'partition')}, because the backup lacks its exact offsets at that moment`;
     });
     const unproven = this.#unproven.filter((topic) => topics.has(topic));
+    const isSkewed = [this.#earlier, this.newest].some((manifest) => manifest?.moment?.clocks === 'skewed');
+    const advice = isSkewed ? "the source brokers' clocks differed, so" : 'choose another time, or';
     if (unproven.length > 0)
       lines.push(
-        `${named(unproven, 'topic')} may have only a part of a transaction; choose another time, or use --backup ID instead`,
+        `${named(unproven, 'topic')} may have only a part of a transaction; ${advice} use --backup ID instead`,
       );
     return lines;
   }
