@@ -3,8 +3,9 @@
  * on first use and the rejection of client writes all derive from this table. Their coordinators are started in
  * start-coordinators.ts, which a node loads later than this file.
  */
+
+import { partitionFor } from '../base/java/partition-for.ts';
 import type { BrokerConfig, BrokerNumberKey } from '../config/broker-config.ts';
-import { partitionFor } from './partition-for.ts';
 
 export interface InternalTopic {
   readonly name: string;

@@ -1,8 +1,8 @@
 /** Every coordinator serves clients from a log that lacks tombstones. See group/repair for generated group histories. */
 import { describe, expect, it } from 'vitest';
+import { partitionFor } from '../../src/base/java/partition-for.ts';
 import { Seeded } from '../../src/base/seeded.ts';
 import { encodeRecord } from '../../src/coordinator/group/group-records.ts';
-import { partitionFor } from '../../src/coordinator/partition-for.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { compacted, logsOf } from './compacted-logs.ts';
 import { settle, T, TestConsumer, Topics } from './group/consumer/consumers.ts';

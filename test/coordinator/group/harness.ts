@@ -2,6 +2,8 @@
  * A coordinator with in-memory logs and a manual clock. Tests can hold commits, reject appends, and revoke and restore
  * leadership.
  */
+
+import { partitionFor } from '../../../src/base/java/partition-for.ts';
 import { type Logger, SILENT_LOGGER } from '../../../src/base/logger.ts';
 import type { JoinResult, SyncResult } from '../../../src/coordinator/group/classic/classic-member.ts';
 import type { JoinRequest } from '../../../src/coordinator/group/classic/join-group.ts';
@@ -9,7 +11,6 @@ import type { GroupCoordinatorConfig } from '../../../src/coordinator/group/grou
 import type { Requester } from '../../../src/coordinator/group/group-context.ts';
 import { GroupCoordinator } from '../../../src/coordinator/group/group-coordinator.ts';
 import { decodeRecord, type GroupRecord } from '../../../src/coordinator/group/group-records.ts';
-import { partitionFor } from '../../../src/coordinator/partition-for.ts';
 import type { AppendedBatch, PartitionLoader, PartitionWriter } from '../../../src/coordinator/partition-writer.ts';
 import { MetadataDelta } from '../../../src/metadata/delta.ts';
 import { EMPTY_IMAGE, type MetadataImage } from '../../../src/metadata/image.ts';

@@ -4,8 +4,8 @@
  * generation and the log must match memory.
  */
 import { describe, expect, it } from 'vitest';
+import { partitionFor } from '../../../src/base/java/partition-for.ts';
 import type { JoinResult } from '../../../src/coordinator/group/classic/classic-member.ts';
-import { partitionFor } from '../../../src/coordinator/partition-for.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import type { Random } from '../../../src/runtime/runtime.ts';
 import {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { partitionFor } from '../../../src/base/java/partition-for.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { decodeRecord, encodeRecord } from '../../../src/coordinator/group/group-records.ts';
-import { partitionFor } from '../../../src/coordinator/partition-for.ts';
 import { baseTimestampAt } from '../../../src/protocol/batch/batch.ts';
 import { buildBatch, buildControlBatch } from '../../../src/protocol/batch/batch-builder.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';

@@ -1,5 +1,5 @@
 /** A share coordinator that leads all partitions of in-memory logs, with the topics `t` (three partitions) and `u`. */
-import { partitionFor } from '../../../src/coordinator/partition-for.ts';
+import { partitionFor } from '../../../src/base/java/partition-for.ts';
 import {
   type SharePartitionKey,
   type ShareStateChange,

@@ -1,5 +1,5 @@
 /** A transaction coordinator with in-memory logs and a manual clock. Tests can make partitions reject markers. */
-import { partitionFor } from '../../../src/coordinator/partition-for.ts';
+import { partitionFor } from '../../../src/base/java/partition-for.ts';
 import { buildRecordBatch } from '../../../src/coordinator/record-batches.ts';
 import type { ProducerResponse } from '../../../src/coordinator/transaction/decision.ts';
 import type {

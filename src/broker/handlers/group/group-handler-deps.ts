@@ -1,8 +1,9 @@
 /** Dependencies of the group API handlers. */
+
+import { javaAddress } from '../../../base/java/partition-for.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { Requester } from '../../../coordinator/group/group-context.ts';
 import type { GroupCoordinator } from '../../../coordinator/group/group-coordinator.ts';
-import { javaAddress } from '../../../coordinator/partition-for.ts';
 import { GROUP_VERSION, STREAMS_VERSION } from '../../../metadata/features.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
 import type { RequestContext } from '../../../network/server/handler.ts';

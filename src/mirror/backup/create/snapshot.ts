@@ -6,6 +6,7 @@
 import type { Gap } from '../../../admin/completeness/gap.ts';
 import { deletedRecords } from '../../../admin/records/deletion-watch.ts';
 import { partitionText } from '../../../admin/topics/partition-list.ts';
+import { partitionFor } from '../../../base/java/partition-for.ts';
 import { mapConcurrently } from '../../../base/map-concurrently.ts';
 import { compareNames } from '../../../base/sorted.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
@@ -15,7 +16,7 @@ import { groupSelector, topicSelector } from '../../settings.ts';
 import { viewTopics } from '../../view-topics.ts';
 import { type Clocks, showsSkew } from '../moment/boundaries.ts';
 import { Cut, groupsOf, positionsOf, timedWarning } from '../moment/cut.ts';
-import { JournalWriter, OFFSETS_TOPIC, offsetsPartitionOf, type Part } from '../moment/events.ts';
+import { JournalWriter, OFFSETS_TOPIC, type Part } from '../moment/events.ts';
 import { isPurged, isRepartitionTopic } from '../moment/purging.ts';
 import { Timeline } from '../moment/timeline.ts';
 import type { Run } from '../run.ts';
@@ -220,7 +221,7 @@ export class Snapshot {
   #planOffsetsLogs(round: Round, { name: topic, id: topicId, partitions }: TopicView, beforeFetch: Offsets): void {
     const { base, previous: last } = this.#history;
     const [known, current] = [positionsOf(base?.groups ?? []), positionsOf(round.fetched)];
-    const partitionsOf = (ids: string[]) => new Set(ids.map((id) => offsetsPartitionOf(id, partitions.length)));
+    const partitionsOf = (ids: string[]) => new Set(ids.map((id) => partitionFor(id, partitions.length)));
     const used = partitionsOf([...round.fetched, ...(last?.groups ?? [])].map(({ id }) => id));
     const unknown = partitionsOf([...current].flatMap(([key, { group }]) => (known.has(key) ? [] : group)));
     for (const partition of partitions.keys()) {
@@ -247,7 +248,7 @@ export class Snapshot {
 
   #isTraced(round: Round, group: string): boolean {
     const count = round.offsetsTopic?.partitions.length;
-    return count !== undefined && this.#tracedLog(round, offsetsPartitionOf(group, count)) !== undefined;
+    return count !== undefined && this.#tracedLog(round, partitionFor(group, count)) !== undefined;
   }
 
   #groupsAt(round: Round, cut: Cut): { groups: GroupEntry[]; inexact: string[] } {

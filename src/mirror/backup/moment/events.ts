@@ -2,7 +2,6 @@
  * The events from which one moment of a cluster is computed: committed transactions and offset commits. A backup stores
  * them as its journal, in blocks of the records file that have no topic. A `log` is the `partitionKey` of a partition.
  */
-import { javaHashCode } from '../../../base/java/order.ts';
 import type { BackupStore, Link } from '../store/backup-store.ts';
 import type { RecordsWriter } from '../store/records-file.ts';
 
@@ -53,10 +52,6 @@ export interface Commit extends Stamp {
 export type JournalEvent = Part | Commit | { readonly kind: 'reset'; readonly log: string };
 
 export const topicOfLog = (log: string): string => log.slice(0, log.lastIndexOf('-'));
-
-export function offsetsPartitionOf(group: string, partitions: number): number {
-  return (Math.abs(javaHashCode(group)) & 0x7fffffff) % partitions;
-}
 
 export class JournalWriter {
   readonly #writer: RecordsWriter;

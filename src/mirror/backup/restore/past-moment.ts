@@ -1,8 +1,10 @@
 /** Computes the transactions and group offsets of a time between two backups from their journals. */
+
+import { partitionFor } from '../../../base/java/partition-for.ts';
 import { partitionKey } from '../../../client/offsets.ts';
 import type { Clocks } from '../moment/boundaries.ts';
 import { Cut, groupsOf, type Position, positionsOf } from '../moment/cut.ts';
-import { type Commit, OFFSETS_TOPIC, offsetsPartitionOf, type Part, readJournal } from '../moment/events.ts';
+import { type Commit, OFFSETS_TOPIC, type Part, readJournal } from '../moment/events.ts';
 import { type Standing, Timeline } from '../moment/timeline.ts';
 import type { Run } from '../run.ts';
 import type { BackupStore } from '../store/backup-store.ts';
@@ -87,7 +89,7 @@ export function groupsAt({ earlier, newest, continues }: Interval, journal?: { t
     const isOldBehind = earlier?.moment?.behind.includes(place.group);
     if (!continues(partitionKey(place.topic, place.partition))) {
       if (old !== undefined) positions.push(old);
-    } else if (journal === undefined || place.isShare || !logs[offsetsPartitionOf(place.group, logs.length)]) {
+    } else if (journal === undefined || place.isShare || !logs[partitionFor(place.group, logs.length)]) {
       const position = latest !== undefined && latest.offset <= fallback.offset ? latest : fallback;
       positions.push(position);
       if (old?.offset !== latest?.offset || newest.moment?.behind.includes(place.group)) behind.push(position);

@@ -1,7 +1,7 @@
 /** Every version of the group APIs, through the codec and against an in-memory coordinator. */
 
 import { describe, expect, it } from 'vitest';
-import { partitionFor } from '../../../../src/coordinator/partition-for.ts';
+import { partitionFor } from '../../../../src/base/java/partition-for.ts';
 import { type ApiRow, NO_RESPONSE } from '../../../../src/network/server/handler.ts';
 import { decodeMessage, encodeMessage } from '../../../../src/protocol/codec.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';

@@ -1,9 +1,9 @@
 /** Transactional offset commits, from the request to the end marker and across a leader change. */
 import { describe, expect, it } from 'vitest';
+import { partitionFor } from '../../../../src/base/java/partition-for.ts';
 import { Seeded } from '../../../../src/base/seeded.ts';
 import { ZERO_UUID } from '../../../../src/base/uuid.ts';
 import type { CommitRequest } from '../../../../src/coordinator/group/offsets/group-offsets.ts';
-import { partitionFor } from '../../../../src/coordinator/partition-for.ts';
 import {
   BATCH_HEADER_BYTES,
   baseSequenceAt,

@@ -1,7 +1,7 @@
 /** Share group members, from the first heartbeat to session expiry. */
 import { describe, expect, it } from 'vitest';
+import { partitionFor } from '../../../../src/base/java/partition-for.ts';
 import type { RecordBytes } from '../../../../src/coordinator/coordinator-shard.ts';
-import { partitionFor } from '../../../../src/coordinator/partition-for.ts';
 import { buildRecordBatch } from '../../../../src/coordinator/record-batches.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { T, Topics } from '../consumer/consumers.ts';

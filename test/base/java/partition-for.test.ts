@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { javaHashCode } from '../../src/base/java/order.ts';
-import { javaAddress, partitionFor } from '../../src/coordinator/partition-for.ts';
+import { javaHashCode } from '../../../src/base/java/order.ts';
+import { javaAddress, partitionFor } from '../../../src/base/java/partition-for.ts';
 
 describe('the partition of a group', () => {
   it.each([

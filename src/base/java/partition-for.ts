@@ -3,7 +3,7 @@
  * brokers must compute the same values.
  */
 
-import { javaHashCode } from '../base/java/order.ts';
+import { javaHashCode } from './order.ts';
 
 export function partitionFor(key: string, partitionCount: number): number {
   const hash = javaHashCode(key);
