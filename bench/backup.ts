@@ -57,17 +57,15 @@ function restore(partitions: readonly number[], minRecords: number): Promise<Fig
   });
 }
 
-/** The cutover ends the mirror once everything is copied, so the time includes the cutover's quiet period. */
-function mirror(source: Broker): Promise<Figures[string]> {
-  return withKtsBroker(directory, async (target) => {
-    const to = ['--to-bootstrap-server', target.bootstrap];
-    const cutOver = async () => {
-      while ((await recordCount(target.port, [{ topic: TOPIC, partitions: [0] }])) < keys) await sleep(200);
-      await run(process.execPath, [values.bin, 'mirror', 'cutover', ...to]);
-    };
-    const [figures] = await Promise.all([measure(source, 'mirror', 'run', TOPIC, ...to), cutOver()]);
-    return figures;
-  });
+/** Runs the mirror until the target has `minRecords`, and cuts over. The time includes the cutover's quiet period. */
+async function mirror(source: Broker, target: Broker, minRecords: number): Promise<Figures[string]> {
+  const to = ['--to-bootstrap-server', target.bootstrap];
+  const cutOver = async () => {
+    while ((await recordCount(target.port, [{ topic: TOPIC, partitions: [0] }])) < minRecords) await sleep(200);
+    await run(process.execPath, [values.bin, 'mirror', 'cutover', ...to]);
+  };
+  const [figures] = await Promise.all([measure(source, 'mirror', 'run', TOPIC, ...to), cutOver()]);
+  return figures;
 }
 
 async function writeBatches(source: Broker, batchRecords: number, compression: number): Promise<void> {
@@ -93,7 +91,7 @@ async function measureLog(source: Broker, write: () => Promise<void>): Promise<F
 }
 
 /** All keys are in one partition, which is the worst case for memory. */
-async function measureCompacted(source: Broker): Promise<Figures> {
+async function measureCompacted(source: Broker, target: Broker): Promise<Figures> {
   await using client = connect({ bootstrapServers: source.bootstrap });
   const [producer, consumer] = [client.producer(), client.consumer()];
   const write = async (stride: number, value: string | null) => {
@@ -106,7 +104,7 @@ async function measureCompacted(source: Broker): Promise<Figures> {
   await source.createTopic(TOPIC);
   await source.configure('topic', TOPIC, { 'cleanup.policy': 'compact', 'delete.retention.ms': '1000' });
   await write(1, lineOf(50, 0));
-  const figures = { full: await backUp(source), mirror: await mirror(source) };
+  const figures = { full: await backUp(source), mirror: await mirror(source, target, keys) };
   await write(DELETION_STRIDE, null);
   await source.configure('topic', TOPIC, { 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0' });
   consumer.assign([{ topic: TOPIC, partition: 0 }]);
@@ -116,15 +114,16 @@ async function measureCompacted(source: Broker): Promise<Figures> {
     consumer.seek(TOPIC, 0, keys);
     hasTombstones = !(await consumer.poll(5_000))[0]?.value;
   }
-  const remaining = keys - Math.ceil(keys / DELETION_STRIDE);
-  return { ...figures, increment: await backUp(source), restore: await restore([0], remaining) };
+  const deleted = Math.ceil(keys / DELETION_STRIDE);
+  const repair = await mirror(source, target, keys + deleted);
+  return { ...figures, repair, increment: await backUp(source), restore: await restore([0], keys - deleted) };
 }
 
 const LOADS: Readonly<Record<string, (source: Broker) => Promise<Figures>>> = {
   plain: (source) => measureLog(source, () => writeBatches(source, 15, CODEC.none)),
   zstd: (source) => measureLog(source, () => writeBatches(source, 200, CODEC.zstd)),
   transactions: (source) => measureLog(source, () => writeTransactions(source)),
-  compacted: measureCompacted,
+  compacted: (source) => withKtsBroker(directory, (target) => measureCompacted(source, target)),
 };
 
 try {
