@@ -64,7 +64,7 @@ async function mirror(source: Broker, target: Broker, minRecords: number): Promi
     while ((await recordCount(target.port, [{ topic: TOPIC, partitions: [0] }])) < minRecords) await sleep(200);
     await run(process.execPath, [values.bin, 'mirror', 'cutover', ...to]);
   };
-  const [figures] = await Promise.all([measure(source, 'mirror', 'run', TOPIC, ...to), cutOver()]);
+  const [figures] = await Promise.all([measure(source, 'mirror', 'run', TOPIC, '--resume', ...to), cutOver()]);
   return figures;
 }
 

@@ -4,9 +4,9 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
+import { partitionFor } from '../../src/base/java/partition-for.ts';
 import type { Logger } from '../../src/base/logger.ts';
 import { GROUP_RECORD_SERDE } from '../../src/coordinator/group/group-records.ts';
-import { partitionFor } from '../../src/coordinator/partition-for.ts';
 import { COORDINATOR_ORIGIN } from '../../src/protocol/batch/append-origin.ts';
 import { buildBatch } from '../../src/protocol/batch/batch-builder.ts';
 import { findCoordinatorRequest, findCoordinatorResponse } from '../../src/protocol/messages/find-coordinator.ts';
