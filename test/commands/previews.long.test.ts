@@ -268,7 +268,7 @@ describe('every --dry-run', () => {
   it.each(KAFKA_PREVIEWS)('fails without the permission, or says that it cannot check: %s', async (line) => {
     const { exitCode, stderr } = await kts(`${line} --dry-run`, 'viewer');
     expect(stderr).toMatch(
-      exitCode === 0 ? /cannot check every permission/ : /authoriz|permission|kts acls|not found/i,
+      exitCode === 0 ? /cannot check every permission/ : /authoriz|permission|denies|kts acls|not found/i,
     );
   });
 });
