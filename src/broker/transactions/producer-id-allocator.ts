@@ -2,8 +2,10 @@
  * Allocates producer ids from blocks granted by the controller (AllocateProducerIds). The next block is requested when
  * 90% of the current one is used, so that producers do not have to wait.
  */
+import type { Logger } from '../../base/logger.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import type { UnifiedLog } from '../../storage/log/unified-log.ts';
 
 export interface ProducerIdBlock {
   readonly first: number;
@@ -11,6 +13,25 @@ export interface ProducerIdBlock {
 }
 
 const PREFETCH_SHARE = 0.9;
+
+/**
+ * Returns the part of a new block after the ids that the logs already know, which may be empty. Controllers that were
+ * restored from an old copy grant their blocks again, and a log would drop a new producer's records as retries.
+ */
+export function unusedPart(block: ProducerIdBlock, logs: Iterable<UnifiedLog>, logger: Logger): ProducerIdBlock {
+  const end = block.first + block.size;
+  let { first } = block;
+  for (const { producers } of logs) {
+    for (const { producerId } of producers.entries())
+      if (producerId >= first && producerId < end) first = producerId + 1;
+  }
+  if (first > block.first) {
+    logger.warn(
+      `Skipping producer ids ${block.first} to ${first - 1}, because this broker's logs already have some of them. If the controllers were restored from an old copy, partitions without a replica here may drop a new producer's records as duplicates`,
+    );
+  }
+  return { first, size: end - first };
+}
 
 export class ProducerIdAllocator {
   readonly #requestBlock: () => Promise<ProducerIdBlock>;

@@ -189,7 +189,7 @@ export class BrokerNode {
 
   /** Loads the handlers of all other APIs, in stages, so that requests are served in between. */
   async *loadRemainingRows(): AsyncGenerator<readonly ApiRow[]> {
-    const { config, configRules, runtime, quorum, logger } = this.#options;
+    const { config, configRules, runtime, quorum, logs, logger } = this.#options;
     const { adminRows, openClientMetrics, IneffectiveConfigs, PooledValidation } = await import(
       '../../broker/handlers/admin-apis.ts'
     );
@@ -198,7 +198,9 @@ export class BrokerNode {
     this.#clientMetrics = openClientMetrics(config, runtime, () => this.#image);
     this.#validation = new PooledValidation(this.#services);
     yield adminRows(this.#services, config, configRules);
-    const { BrokerRequests, CoordinatingBroker, ProducerIdAllocator } = await import('./coordinating-broker.ts');
+    const { BrokerRequests, CoordinatingBroker, ProducerIdAllocator, unusedPart } = await import(
+      './coordinating-broker.ts'
+    );
     const requests = new BrokerRequests({
       nodeId: config.nodeId,
       runtime,
@@ -207,7 +209,9 @@ export class BrokerNode {
       timeoutMs: () => this.#config['request.timeout.ms'],
     });
     this.#requests = requests;
-    const producerIds = new ProducerIdAllocator(() => this.#allocateProducerIds());
+    const producerIds = new ProducerIdAllocator(async () =>
+      unusedPart(await this.#allocateProducerIds(), logs.logs(), logger),
+    );
     const { coordinators, shares, rows } = new CoordinatingBroker({
       ...this.#coordinatorOptions(),
       producerIds,

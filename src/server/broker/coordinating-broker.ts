@@ -16,7 +16,7 @@ import { writeTxnMarkers } from '../../broker/transactions/txn-markers.ts';
 import type { ApiRow } from '../../network/server/handler.ts';
 
 export { BrokerRequests } from '../../broker/broker-requests.ts';
-export { ProducerIdAllocator } from '../../broker/transactions/producer-id-allocator.ts';
+export { ProducerIdAllocator, unusedPart } from '../../broker/transactions/producer-id-allocator.ts';
 
 export interface CoordinatingBrokerOptions extends Omit<CoordinatorsOptions, 'writeMarkers'> {
   readonly services: BrokerServices;

@@ -158,6 +158,16 @@ it.each(['before', 'after'])('keeps segments if tiering is turned on again %s a 
   await vi.waitFor(() => expect(fs.globSync(`${store()}/u-*/**/*.*`)).toEqual([]), WAIT);
 });
 
+it("stores a new producer's record although an old copy of the controller grants the same producer ids", async () => {
+  const both = [broker, cluster.member(1)];
+  const rollBack = await whileStopped(both, () => both.map((member) => copyOf(on(member, '__cluster_metadata-0'))));
+  await cluster.client().producer().send({ topic: 't', value: 'b' });
+  await whileStopped(both, () => rollBack.map((one) => one()));
+  await cluster.client().producer().send({ topic: 't', value: 'c' });
+  expect(await records()).toEqual(['0:a', '1:b', '2:c']);
+  expect(broker.said(/WARN.*Skipping producer ids/)).toBe(true);
+});
+
 it('warns of reused offsets after a rollback of the controller and the broker, but not after a restart', async () => {
   const both = [broker, cluster.member(1)];
   const rollBack = await whileStopped(both, () => both.map((member) => copyOf(on(member))));
