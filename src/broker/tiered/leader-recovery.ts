@@ -24,6 +24,7 @@ import {
 import { compareEnds, epochAt, type RemoteSegment } from '../../storage/remote/remote-segments.ts';
 import { LOG_OBJECT, objectKey, partitionPrefix, type SegmentName } from '../../storage/remote/segment-objects.ts';
 import { listStoredSegments, readStoredSegment } from '../../storage/remote/stored-segments.ts';
+import type { LogSegment } from '../../storage/segment/log-segment.ts';
 import { stateAfter } from './follower-restore.ts';
 import type { TieredLog } from './tiered-log.ts';
 
@@ -42,10 +43,21 @@ function isBlank(log: UnifiedLog): boolean {
  * Detects an old copy of a disk that also holds the remote log metadata. The last batch is compared, because a controller
  * that was rolled back too has repeated its leader epochs.
  */
-async function isActiveSegmentStored({ context: { store }, owner, log }: TieredLog): Promise<boolean> {
-  const { baseOffset = 0, size: localBytes = 0 } = log.segments.at(-1) ?? {};
+async function isActiveSegmentStored(tiered: TieredLog): Promise<boolean> {
+  const [active, previous] = tiered.log.segments.slice(-2).reverse() as [LogSegment, LogSegment?];
+  if (await isStored(tiered, active, active.size)) return true;
+  // Retention may have rolled the copy's active segment since the start.
+  return active.size === 0 && previous !== undefined && isStored(tiered, previous, previous.size + 1);
+}
+
+/** Reports whether the store has a copy of at least `minBytes` of a segment that ends at the log end offset. */
+async function isStored(
+  { context: { store }, owner, log }: TieredLog,
+  { baseOffset, size: localBytes }: LogSegment,
+  minBytes: number,
+): Promise<boolean> {
   for await (const { key, size } of store.list(partitionPrefix(owner) + offsetName(baseOffset))) {
-    if (!key.endsWith(LOG_OBJECT) || size < localBytes) continue;
+    if (!key.endsWith(LOG_OBJECT) || size < minBytes) continue;
     if (localBytes === 0) return true;
     const local = log.read(log.logEndOffset - 1, 1, { maxOffset: log.logEndOffset, minOneBatch: true }).toBuffer();
     const stored = Buffer.alloc(local.length);
