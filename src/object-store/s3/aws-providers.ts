@@ -7,4 +7,8 @@ import { cancellableExec, withSignal } from '../../runtime/process/cancellable-e
 // The SDK has no option that ends a `credential_process`. This hook is internal, so the version is pinned and tested.
 externalDataInterceptor.interceptToken('exec', cancellableExec);
 
-export const awsProviders = { fromIni, fromWebToken, withSignal };
+export const awsProviders: {
+  readonly fromIni: typeof fromIni;
+  readonly fromWebToken: typeof fromWebToken;
+  readonly withSignal: typeof withSignal;
+} = { fromIni, fromWebToken, withSignal };
