@@ -46,6 +46,8 @@ const LONGEST = [
 
 /** Tests in these folders check which modules and handles a thread has, or change prototypes and globals. */
 const ISOLATED = /^test\/(?:bin|e2e|kafkajs|simulation|testing)\//;
+/** A long test that changes a prototype or the environment gets a worker of its own. */
+const CHANGES_GLOBALS = /\.prototype\b|stubEnv|process\.env\[.*\] = /;
 /** Tests in these folders allocate large buffers, which trigger garbage collections. Those are cheap in a small heap. */
 const BUFFERS = /^test\/(?:network|object-store|protocol|runtime|storage)\//;
 /** These conformance tests use all cores, measure memory, or compare a terminal's screen. */
@@ -69,8 +71,9 @@ function projectOf(file: string): keyof typeof PROJECTS {
   const suite = suiteOf(file);
   if (suite === 'browser') return 'browser';
   if (suite === 'conformance' || suite === 'heavy') return EXCLUSIVE.test(file) ? 'exclusive' : 'conformance';
-  if (fs.readFileSync(file, 'utf8').includes('vi.mock(')) return 'mocking';
-  if (suite === 'long' || ISOLATED.test(file)) return 'isolated';
+  const source = fs.readFileSync(file, 'utf8');
+  if (source.includes('vi.mock(')) return 'mocking';
+  if (ISOLATED.test(file) || (suite === 'long' && CHANGES_GLOBALS.test(source))) return 'isolated';
   return BUFFERS.test(file) ? 'buffers' : 'sharing';
 }
 
