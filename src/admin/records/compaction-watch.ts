@@ -3,6 +3,7 @@
  * end of the range, so a read that stops there can lack keys that the topic has always had. The cleaner never passes the
  * last stable offset, so it is enough to read on to the current one, until a pass finds no offset missing.
  */
+import { hash } from 'node:crypto';
 import type { ConfigEntry } from '../../client/admin/configs.ts';
 import type { FetchedPartition } from '../../client/consumer/fetch/fetched-partition.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
@@ -10,11 +11,15 @@ import { baseOffsetAt, nextOffsetAt, recordCountAt, wholeBatchSize } from '../..
 import type { Gap } from '../completeness/gap.ts';
 import { partitionText } from '../topics/partition-list.ts';
 import type { RecordBrowser } from './browser.ts';
+import { rangeOf } from './message-page.ts';
 import { offsetIn, type PartitionOffset, type PlannedRange, planRange, type ResolvedRange } from './range.ts';
+import type { ScanProgress } from './scan.ts';
 import { readTopicConfigs } from './topic-settings.ts';
 
 /** A reader that is slower than the cleaner would never finish. */
 const MAX_PASSES = 20;
+/** Bounds the time and memory that are spent on the records after a chosen end. */
+const MAX_LATER_OFFSETS = 500_000;
 
 /** Counts the offsets before `end` that have no record. A batch that overlaps a bound counts as a whole. */
 export function removedOffsets({ records, offset }: FetchedPartition, end: number): number {
@@ -30,6 +35,9 @@ export function removedOffsets({ records, offset }: FetchedPartition, end: numbe
   }
   return removed;
 }
+
+/** Deleted records are reported by the pass that reads the records. */
+const HEADERS_ONLY = { acceptsBatch: (): boolean => false, visit: (): void => {}, onDeleted: (): void => {} };
 
 export class CompactionWatch {
   readonly #browser: RecordBrowser;
@@ -73,13 +81,55 @@ export class CompactionWatch {
     this.#unsettled.clear();
     const mayRead = this.#mayExtend && this.#passes++ < MAX_PASSES;
     const lost = open.filter(([key]) => !mayRead || !current.has(key));
-    this.#browser.addGaps(lost.map(([, place]) => compactedGap(place)));
+    for (const [key, place] of lost) {
+      const logEnd = this.#mayExtend ? undefined : current.get(key);
+      if (logEnd === undefined || !(await this.#hasLaterKeys(place, logEnd)))
+        this.#browser.addGaps([compactedGap(place)]);
+    }
     if (lost.length === open.length) return undefined;
     const grown = readableEnds.filter((one) => one.offset > offsetIn(this.#ends, one));
     const starts = grown.map((one) => ({ ...one, offset: offsetIn(this.#ends, one) }));
     const ends = new Map(grown.map((one) => [partitionText(one), one.offset]));
     for (const [key, end] of ends) this.#ends.set(key, end);
     return { starts, ends };
+  }
+
+  /** Reports a chosen end's gaps before the range is read, for a caller that cannot report them afterwards. */
+  async checkAhead(range: PlannedRange, progress: ScanProgress): Promise<void> {
+    await this.#browser.readStored(range, { ...HEADERS_ONLY, progress, onFetched: this.onFetched });
+    if (!progress.stopped) await this.nextPass();
+  }
+
+  /**
+   * Reports whether the range still has a record of every key that follows it. The cleaner removes a key's oldest records
+   * first, so no later record has then replaced the last one in the range. A missing later offset may have had any key.
+   */
+  async #hasLaterKeys(place: TopicPartition, logEnd: number): Promise<boolean> {
+    const { topic, partition } = place;
+    const [start, end] = [this.#starts.get(partitionText(place))?.offset ?? 0, offsetIn(this.#ends, place)];
+    if (logEnd < end || logEnd - end > MAX_LATER_OFFSETS) return false;
+    const keys = new Set<string>();
+    const progress = { count: 0, stopped: false };
+    await this.#browser.readStored(rangeOf([{ partition, start: end, end: logEnd }], topic), {
+      progress,
+      visit: ({ key }) => key && keys.add(hash('sha256', key, 'base64')),
+      onFetched: (fetched) => {
+        progress.stopped ||= removedOffsets(fetched, logEnd) > 0;
+      },
+      onDeleted: () => {
+        progress.stopped = true;
+      },
+    });
+    if (progress.stopped) return false;
+    await this.#browser.readStored(rangeOf([{ partition, start, end }], topic), {
+      progress,
+      visit: ({ key }) => {
+        if (key !== null) keys.delete(hash('sha256', key, 'base64'));
+        progress.stopped = keys.size === 0;
+      },
+      onDeleted: () => {},
+    });
+    return keys.size === 0;
   }
 
   /**
@@ -97,10 +147,7 @@ export class CompactionWatch {
         { starts, ends: this.#ends },
         {
           progress: { count: 0, stopped: false },
-          acceptsBatch: () => false,
-          visit: () => {},
-          // The first pass has read the records that retention has deleted since.
-          onDeleted: () => {},
+          ...HEADERS_ONLY,
           onFetched: (fetched) => this.#count(removed, fetched),
         },
       );

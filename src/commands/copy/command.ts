@@ -25,6 +25,7 @@ import { spanText } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
+import type { ConfigEntry } from '../../client/admin/configs.ts';
 import type { TopicDescription } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
@@ -58,6 +59,7 @@ interface Summary extends TopicNames {
 
 interface Target {
   readonly source: TopicDescription;
+  readonly sourceConfigs: readonly ConfigEntry[];
   readonly cluster: ClusterClient;
   readonly topic: string;
   readonly partitions: number;
@@ -109,15 +111,16 @@ export default class Copy extends Command<Summary> {
       throw usageError(`cannot copy ${from} to itself`, 'choose another name for the target topic');
     }
     const validateOnly = this.options.has('dry-run');
+    const sourceConfigs = await readTopicConfigs(consumer.cluster, from);
     const target = await prepareTarget(
-      { cluster: consumer.cluster, topic: source },
+      { topic: source, configs: sourceConfigs },
       { cluster, name: to },
       { validateOnly },
     );
     const { partitions } = target;
     this.#reportTarget(to, target, source.partitions.length);
     const group = copyGroup(source, to, this.#selectionOptions(reader));
-    const place = { source, cluster, group, topic: to, partitions };
+    const place = { source, sourceConfigs, cluster, group, topic: to, partitions };
     // Initialising the producer would fence a copy that is running.
     if (validateOnly) return this.#dryRun(reader, place, target);
     const producer = await createCopyProducer(cluster, to, { ...settings, transactionalId: group });
@@ -261,7 +264,7 @@ export default class Copy extends Command<Summary> {
     }
   }
 
-  async #plan(reader: RecordReader, { source, cluster, topic, partitions, group }: Target) {
+  async #plan(reader: RecordReader, { source, sourceConfigs, cluster, topic, partitions, group }: Target) {
     const [isAgain, hasFrom] = [this.options.has('again'), this.options.has('from')];
     const range = await reader.range({ follows: this.options.has('follow') && !this.options.has('dry-run') });
     // This preview needs no coordinator.
@@ -276,7 +279,7 @@ export default class Copy extends Command<Summary> {
       source: from,
       target: { cluster, name: topic, isWriter: state.isWriter },
       topicId: source.id,
-      configs: await readTopicConfigs(from.cluster, from.name),
+      configs: sourceConfigs,
       earlier,
       onStale: this.#hasSelection ? undefined : (text) => this.#reportLoss(text),
     });

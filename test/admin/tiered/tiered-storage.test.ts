@@ -3,6 +3,7 @@ import { describeTieredStorage } from '../../../src/admin/admin-functions.ts';
 import { SnapshotBuilder } from '../../../src/admin/cluster/snapshot.ts';
 import { exact } from '../../../src/admin/completeness/measured.ts';
 import { prepareTarget } from '../../../src/admin/records/copy/target.ts';
+import { readTopicConfigs } from '../../../src/admin/records/topic-settings.ts';
 import { REMOTE_METADATA_TOPIC } from '../../../src/admin/topics/internal-topic.ts';
 import { configWarnings } from '../../../src/admin/warnings/config-warnings.ts';
 import { describeTopics, type TopicDescription } from '../../../src/client/admin/topics.ts';
@@ -193,8 +194,9 @@ it('creates the target of a copy without tiered storage if its cluster rejects t
   );
   const { cluster } = fake.admin;
   const topic = (await fake.until(describeTopics(cluster, ['t']))).get('t') as TopicDescription;
+  const configs = await fake.until(readTopicConfigs(cluster, 't'));
   const { created } = await fake.until(
-    prepareTarget({ cluster, topic }, { cluster, name: 'u' }, { validateOnly: true }),
+    prepareTarget({ topic, configs }, { cluster, name: 'u' }, { validateOnly: true }),
   );
   expect(created?.configs).toEqual({ 'cleanup.policy': 'delete', 'retention.bytes': '-1' });
 });

@@ -92,6 +92,17 @@ it('exports such a key, or reports it if --to excludes it', async () => {
     expect(await kts(line)).toMatchObject({ exitCode: 6, stderr: expect.stringContaining('compaction removed them') });
 });
 
+it('accepts compaction before --to if no later record can have caused it', async () => {
+  await create('early');
+  await replace('early', 'new');
+  await client.alterTopicConfigs('early', { 'min.compaction.lag.ms': '3600000' });
+  const end = (await stateEnds(client.admin.cluster, 'early')).get(0);
+  await send('early', { b: 'later' });
+  for (const line of [`export early --to ${end}`, `copy early early2 --to ${end}`])
+    expect(await kts(line)).toMatchObject({ exitCode: 0 });
+  expect(await contents('early2')).toMatch(/^b=old a=new( roll=)+$/);
+});
+
 it('reports compaction during an export that outlasts the tombstones', async () => {
   await create('slow', { 'delete.retention.ms': '0' });
   await replace('slow', 'new');
@@ -194,6 +205,12 @@ it("reports records that exceed the target's size limit", async () => {
   for (const key of ['a', 'b']) await send('big', { [key]: 'x'.repeat(600_000) });
   const stderr = expect.stringContaining('already exceed retention.bytes=1 of small');
   expect(await kts('copy big small')).toMatchObject({ exitCode: 6, stderr });
+  const { stdout } = await kts('export big');
+  const exceeded = { exitCode: 6, stderr: expect.stringContaining('exceed retention.bytes=1 of small') };
+  expect(await kts('import --topic small', stdout)).toMatchObject(exceeded);
+  expect(await kts('import --topic small --dry-run', stdout)).toMatchObject({ stderr: exceeded.stderr });
+  const chosen = 'import --topic chosen --config retention.bytes=1 --config segment.bytes=1048576';
+  expect(await kts(chosen, stdout)).toMatchObject({ exitCode: 0 });
 });
 
 it.each([
@@ -230,4 +247,7 @@ it('downloads a key that compaction moves past the planned end', async () => {
   afterPlanning(() => replace('shown', 'new'));
   const response = await fetch(`${dashboard.url}/api/clusters/c/topics/shown/messages/export`);
   expect((await response.text()).match(/"(old|new)"/g)).toEqual(['"old"', '"new"']);
+  const cut = await fetch(`${response.url}?to=2`);
+  expect(cut.headers.get('content-disposition')).toContain('shown.incomplete.');
+  expect((await cut.text()).match(/"(old|new)"/g)).toEqual(['"old"']);
 });

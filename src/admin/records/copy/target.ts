@@ -1,4 +1,5 @@
 /** Creates the target topic of a copy, with the source's settings as far as the target cluster allows. */
+import type { ConfigEntry } from '../../../client/admin/configs.ts';
 import { createTopics, describeTopics, type TopicDescription } from '../../../client/admin/topics.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -54,15 +55,14 @@ function conflicts(from: string, source: Configs, to: string, target: Configs): 
 }
 
 export async function prepareTarget(
-  source: { readonly cluster: ClusterClient; readonly topic: TopicDescription },
+  source: { readonly topic: TopicDescription; readonly configs: readonly ConfigEntry[] },
   target: { readonly cluster: ClusterClient; readonly name: string },
   options: { readonly validateOnly?: boolean } = {},
 ): Promise<CopyTarget> {
   // A broker would only report that the name is invalid, without the reason.
   checkTopicName(target.name);
   const present = await describeTopicIfExists(target.cluster, target.name);
-  const { topic } = source;
-  const entries = await readTopicConfigs(source.cluster, topic.name);
+  const { topic, configs: entries } = source;
   if (present !== undefined) {
     const own = valuesOf(await readTopicConfigs(target.cluster, target.name));
     const notes = conflicts(topic.name, valuesOf(entries), target.name, own).map((text) => ({ text, isRisk: false }));

@@ -5,7 +5,7 @@
 import { gzipSync } from 'node:zlib';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { Producer } from '../../../client/producer/producer.ts';
-import type { ProducerRecord } from '../../../client/producer/record.ts';
+import type { ProducerRecord, RecordMetadata } from '../../../client/producer/record.ts';
 import type { ProducerSettings } from '../../../client/producer/settings.ts';
 import { CODEC } from '../../../protocol/compression/compression.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -28,6 +28,8 @@ const MAX_PENDING_BYTES = 1 << 26;
 /** Upper bounds for what a batch of one record, and each header, add to the data. */
 const BATCH_OVERHEAD_BYTES = 128;
 const HEADER_OVERHEAD_BYTES = 10;
+/** The least that a record adds to its data in a larger batch. */
+const RECORD_OVERHEAD_BYTES = 7;
 /** The size limit is left to the topic. A request must stay below the broker's `socket.request.max.bytes` of 100 MiB. */
 const PRODUCER_DEFAULTS: Partial<ProducerSettings> = { maxRequestBytes: 99 << 20, bufferBytes: 99 << 20 };
 
@@ -141,8 +143,8 @@ export class Importer {
         timestamp,
       };
       const bytes = batchSizeOf(record);
-      if (this.#options.isDryRun) await this.#count(record, target, bytes, where);
-      else if (bytes <= target.maxMessageBytes) this.#track(this.#producer.send(outgoing), target.name, bytes, where);
+      if (this.#options.isDryRun) await this.#count({ ...record, partition: outgoing.partition }, target, bytes, where);
+      else if (bytes <= target.maxMessageBytes) this.#track(this.#producer.send(outgoing), target, bytes, where);
       else await this.#sendOversized(outgoing, target, bytes, where);
     }
   }
@@ -260,7 +262,7 @@ export class Importer {
       if (!isTooLarge || bytes > settings.maxRequestBytes || !(await target.allowSize(bytes))) throw error;
       return this.#producer.send(record);
     });
-    this.#track(sent, target.name, bytes, where);
+    this.#track(sent, target, bytes, where);
     await this.#allAcknowledged();
   }
 
@@ -268,11 +270,21 @@ export class Importer {
   async #count(record: ImportedRecord, target: TargetTopic, bytes: number, where: string): Promise<void> {
     const { name, maxMessageBytes } = target;
     if (bytes <= maxMessageBytes || compressedSizeOf(record) <= maxMessageBytes || (await target.allowSize(bytes))) {
-      this.stored.set(name, (this.stored.get(name) ?? 0) + 1);
+      // A record without a partition is assumed to be spread evenly.
+      this.#countStored(target, record.partition ?? (this.stored.get(name) ?? 0) % target.partitions, bytes);
     } else this.#reject(new Error(`the record is larger than max.message.bytes=${maxMessageBytes} of ${name}`), where);
   }
 
-  #track(sent: Promise<unknown>, topic: string, bytes: number, where: string): void {
+  #countStored(target: TargetTopic, partition: number, batchBytes: number): void {
+    this.stored.set(target.name, (this.stored.get(target.name) ?? 0) + 1);
+    // An oversized record is stored compressed.
+    target.onStored(
+      partition,
+      Math.min(batchBytes, target.maxMessageBytes) - BATCH_OVERHEAD_BYTES + RECORD_OVERHEAD_BYTES,
+    );
+  }
+
+  #track(sent: Promise<RecordMetadata>, target: TargetTopic, bytes: number, where: string): void {
     this.#pendingRecords++;
     this.#pendingBytes += bytes;
     const settle = () => {
@@ -281,8 +293,8 @@ export class Importer {
       if (!this.#exceeds(1 / 2)) this.#wake();
     };
     sent.then(
-      () => {
-        this.stored.set(topic, (this.stored.get(topic) ?? 0) + 1);
+      ({ partition }) => {
+        this.#countStored(target, partition, bytes);
         settle();
       },
       (error: Error) => {

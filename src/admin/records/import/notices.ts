@@ -29,6 +29,8 @@ type TopicNotice = { readonly topic: string } & (
   | { readonly kind: 'expired'; readonly retentionMs: number; readonly isLifted: boolean; readonly isRisk: boolean }
   /** Records are older than Kafka's default retention time, and the topic's configs cannot be read. */
   | { readonly kind: 'may-expire' }
+  /** A partition has received more than `retention.bytes`. Without `isRisk`, the records may fit once compressed. */
+  | { readonly kind: 'retention-bytes-exceeded'; readonly retentionBytes: number; readonly isRisk: boolean }
   | { readonly kind: 'timestamps-replaced' }
   | { readonly kind: 'size-limit-raised'; readonly maxMessageBytes: number }
   /** Configs that are applied after the last record could not be set. */

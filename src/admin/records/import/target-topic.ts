@@ -11,6 +11,7 @@ import { hasErrorCode, KafkaError } from '../../../protocol/kafka-error.ts';
 import { checkTopicName } from '../../../protocol/topic-name.ts';
 import { fitTopicToFill } from '../../target-topics/fit.ts';
 import type { Configs } from '../../target-topics/rules.ts';
+import { RetentionWatch } from '../copy/retention-watch.ts';
 import { readTopicConfigs, type TopicSettings } from '../topic-settings.ts';
 import type { ImportNotice } from './notices.ts';
 
@@ -65,6 +66,7 @@ export class TargetTopic {
   /** The effective configs. If the client cannot read them, at most those that it has created the topic with. */
   #configs = new Map<string, string | null>();
   #deferred: Configs = {};
+  #sizes: RetentionWatch | undefined;
   /** `protect` must be called before a record with an earlier timestamp is sent. */
   protectBeforeMs = Number.NEGATIVE_INFINITY;
   maxMessageBytes = DEFAULT_MAX_MESSAGE_BYTES;
@@ -80,6 +82,7 @@ export class TargetTopic {
     checkTopicName(request.name);
     const target = new TargetTopic(request.name, options);
     await target.#open(request);
+    target.#watchSizes(request.source);
     return target;
   }
 
@@ -117,6 +120,31 @@ export class TargetTopic {
     else if (this.#retentionMs >= 0 && this.#policy.includes('delete')) {
       this.protectBeforeMs = this.#cluster.runtime.clock.nowMs() - this.#retentionMs;
     }
+  }
+
+  /** A limit that the source had, or that the user has asked for, is no loss. */
+  #watchSizes(exported: TopicSettings | undefined): void {
+    const { configs, producer, notify } = this.#options;
+    const source = {
+      'cleanup.policy': 'delete',
+      'retention.bytes': '-1',
+      ...exported?.inherited,
+      ...exported?.configs,
+      ...configs,
+    };
+    const target = Object.fromEntries(
+      [...this.#configs].flatMap(([key, value]) => (value === null ? [] : [[key, value]])),
+    );
+    const codec = target['compression.type'] ?? 'producer';
+    const isRisk = codec === 'uncompressed' || (codec === 'producer' && !producer.settings.compression);
+    this.#sizes = new RetentionWatch({ source, target }, 0, (key) =>
+      notify({ kind: 'retention-bytes-exceeded', topic: this.name, retentionBytes: Number(target[key]), isRisk }),
+    );
+  }
+
+  /** Counts a record towards `retention.bytes`. `protect` handles its age. */
+  onStored(partition: number, bytes: number): void {
+    this.#sizes?.onWritten(partition, bytes, -1);
   }
 
   get #policy(): string {

@@ -7,6 +7,8 @@ import { ExportWatch } from '../../../admin/records/export-watch.ts';
 import { rangeOf, spansOf } from '../../../admin/records/message-page.ts';
 import type { PlannedRange } from '../../../admin/records/range.ts';
 import { type RecordView, recordData } from '../../../admin/records/record-view.ts';
+import { readTopicConfigs } from '../../../admin/records/topic-settings.ts';
+import { valuesOf } from '../../../admin/target-topics/rules.ts';
 import { csvLine } from '../../../base/csv.ts';
 import type { Cluster } from '../cluster.ts';
 import { gapsHeader } from '../gaps.ts';
@@ -17,6 +19,10 @@ const EXPORTS = new Slots(4, 'exports');
 /** A part ends at this size or after this time, whichever comes first. */
 const PART_LENGTH = 4 << 20;
 const PART_MS = 2_000;
+
+interface Download extends TopicReader {
+  readonly compaction: CompactionWatch | undefined;
+}
 
 type Encode = (record: RecordView, partition: number, topic: string) => string;
 
@@ -52,12 +58,11 @@ async function* spansToRead(watch: ExportWatch, range: PlannedRange, topic: stri
   for await (const pass of watch.passes(range)) yield* spansOf(pass, topic);
 }
 
-async function* parts(cluster: Cluster, reader: TopicReader, topic: string, encode: Encode, signal: AbortSignal) {
-  const { browser, filter, spans, range, hasFixedEnd } = reader;
+async function* parts(cluster: Cluster, reader: Download, topic: string, encode: Encode, signal: AbortSignal) {
+  const { browser, filter, spans, range, compaction } = reader;
   const { clock } = cluster.client.runtime;
   const announced = browser.gaps.length;
-  // A download with a fixed end is a search result. Compaction before that end would fail it on every attempt.
-  const watch = new ExportWatch(browser, hasFixedEnd ? undefined : new CompactionWatch(browser, range, true));
+  const watch = new ExportWatch(browser, compaction);
   for await (const { partition, start, end } of spansToRead(watch, range, topic)) {
     for (let next = start; next < end; ) {
       let text = '';
@@ -90,15 +95,35 @@ async function* parts(cluster: Cluster, reader: TopicReader, topic: string, enco
   if (lost !== undefined) throw gapError(lost);
 }
 
+/** Earlier compaction before a fixed end would fail every download, so it must be found in time for the file's name. */
+async function watchCompaction(
+  reader: TopicReader,
+  topic: string,
+  signal: AbortSignal,
+): Promise<Download['compaction']> {
+  const { browser, range, hasFixedEnd, isSlice } = reader;
+  if (!hasFixedEnd) return new CompactionWatch(browser, range, true);
+  if (isSlice) return undefined;
+  const configs = valuesOf(await readTopicConfigs(browser.consumer.cluster, topic));
+  if (configs['cleanup.policy'] === 'delete') return undefined;
+  const progress = { count: 0, stopped: signal.aborted };
+  signal.addEventListener('abort', () => {
+    progress.stopped = true;
+  });
+  await new CompactionWatch(browser, range, false).checkAhead(range, progress);
+  const isAnnounced = browser.gaps.some(({ reason }) => reason === 'compacted');
+  return isAnnounced ? undefined : new CompactionWatch(browser, range, false);
+}
+
 /** Reads the first offset, so that a missing permission is an error response and not a broken download. */
-async function openReadable(cluster: Cluster, selection: Selection, signal: AbortSignal): Promise<TopicReader> {
+async function openReadable(cluster: Cluster, selection: Selection, signal: AbortSignal): Promise<Download> {
   const reader = await openTopic(cluster, selection, true);
   const first = reader.spans.slice(0, 1).map((span) => ({ ...span, end: span.start + 1 }));
   try {
     await withDeadline(cluster, signal, (progress) =>
       reader.browser.read(rangeOf(first, selection.topic), { progress, visit: () => {} }),
     );
-    return reader;
+    return { ...reader, compaction: await watchCompaction(reader, selection.topic, signal) };
   } catch (error) {
     reader.browser.close();
     throw error;

@@ -46,6 +46,8 @@ export interface TopicReader {
   readonly range: ResolvedRange;
   /** Whether the selection names another end than that of the log. */
   readonly hasFixedEnd: boolean;
+  /** Both bounds are chosen, so the selection is no state of a compacted topic. */
+  readonly isSlice: boolean;
 }
 
 /** An unknown zone is an error only if a time needs it, because a browser may know a zone that this Node.js does not. */
@@ -114,7 +116,9 @@ export async function openTopic(cluster: Cluster, selection: Selection, readComm
     // A name that does not exist must not act as a pattern, because permissions were checked for the name.
     if (browser.selection.hasPattern) throw new HttpError(404, `topic '${topic}' does not exist`);
     const range = await browser.plan({ from, to });
-    return { browser, filter, spans: spansOf(range, topic), range, hasFixedEnd: to.kind !== 'latest' };
+    const hasFixedEnd = to.kind !== 'latest';
+    const isSlice = hasFixedEnd && from !== undefined && from.kind !== 'earliest';
+    return { browser, filter, spans: spansOf(range, topic), range, hasFixedEnd, isSlice };
   } catch (error) {
     browser.close();
     throw error;
