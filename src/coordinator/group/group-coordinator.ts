@@ -123,12 +123,13 @@ export class GroupCoordinator implements Coordinator {
     this.#runtime.onResigned(partition, leaderEpoch);
   }
 
-  /** Deletes the offsets of deleted topics. */
+  /** Deletes the offsets of deleted topics. A topic that is only absent from a snapshot may return. */
   onMetadataUpdate(delta: MetadataDelta, image: MetadataImage): void {
     this.#runtime.onMetadataUpdate(delta, image);
     if (delta.deletedTopics.size === 0) return;
     const topics = [...delta.deletedTopics.values()];
-    this.#runtime.submitToAll('topics-deleted', (shard) => shard.offsets.onTopicsDeleted(topics));
+    this.#runtime.submitToAll('topics-deleted', (shard) => shard.offsets.onTopicsDeleted(topics, delta.isInferred));
+    if (delta.isInferred) return;
     const topicIds = new Set(topics.map(({ id }) => id));
     this.#runtime.submitToAll('share-topics-deleted', (shard) => shard.shareOffsets.onTopicsDeleted(topicIds));
   }

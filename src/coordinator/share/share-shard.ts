@@ -23,10 +23,14 @@ export type ShareResult<Result> = CoordinatorResult<ShareRecord, Result | KafkaE
 
 const UNKNOWN_STATE: ShareStateSummary = { stateEpoch: 0, leaderEpoch: 0, startOffset: -1, deliveryCompleteCount: -1 };
 
+/** The time that an operator has to repair controllers that have lost a topic. It is the default for group offsets. */
+const UNKNOWN_TOPIC_RETENTION_MS = 7 * 24 * 60 * 60_000;
+
 export class ShareShard implements CoordinatorShard<ShareRecord> {
   readonly #context: ShardContext<ShareRecord>;
   readonly #config: () => ShareCoordinatorConfig;
   readonly #partitions: TimelineMap<KnownSharePartition>;
+  #unknownSinceMs = new Map<string, number>();
 
   constructor(context: ShardContext<ShareRecord>, config: () => ShareCoordinatorConfig) {
     this.#context = context;
@@ -57,8 +61,9 @@ export class ShareShard implements CoordinatorShard<ShareRecord> {
     // Nothing to do: the shard has no timers or waiting requests.
   }
 
-  onMetadataUpdate({ deletedTopics }: MetadataDelta): void {
-    if (deletedTopics.size === 0) return;
+  /** A snapshot proves no deletion. The states that it leaves behind cannot apply to another topic. */
+  onMetadataUpdate({ deletedTopics, isInferred }: MetadataDelta): void {
+    if (deletedTopics.size === 0 || isInferred) return;
     this.#context.submit('on-topics-deleted', () => {
       const deleted = this.#latest().filter(({ key }) => deletedTopics.has(key.topicId));
       return resultOf(deleted.map(tombstone), undefined);
@@ -119,19 +124,21 @@ export class ShareShard implements CoordinatorShard<ShareRecord> {
 
   /**
    * Writes snapshots for share partitions that have not had one for a long time, so that earlier records become
-   * redundant. Nothing is needed if only such snapshots were written since the last run. Cold share partitions whose
-   * topic is unknown are deleted: the topic must have been removed while they had no coordinator, because its metadata
-   * would have arrived by now.
+   * redundant. Nothing is needed if only such snapshots were written since the last run. Share partitions whose topic
+   * stays unknown are deleted in the end, because it may have been removed while they had no coordinator.
    */
   snapshotColdPartitions(): ShareResult<void> {
     const known = this.#latest();
     const nowMs = this.#nowMs;
     const { coldSnapshotIntervalMs } = this.#config();
     const cold = known.filter(({ state }) => nowMs - state.writeTimestamp >= coldSnapshotIntervalMs);
-    const hasTopic = ({ key }: KnownSharePartition) => this.#unknown(key) === null;
-    const forgotten = cold.filter((one) => !hasTopic(one));
+    const unknown = known.filter(({ key }) => this.#unknown(key) !== null).map(({ key }) => sharePartitionName(key));
+    this.#unknownSinceMs = new Map(unknown.map((name) => [name, this.#unknownSinceMs.get(name) ?? nowMs]));
+    const isKept = ({ key }: KnownSharePartition) =>
+      nowMs - (this.#unknownSinceMs.get(sharePartitionName(key)) ?? nowMs) < UNKNOWN_TOPIC_RETENTION_MS;
+    const forgotten = cold.filter((one) => !isKept(one));
     const isQuiet = known.every(({ state }) => state.createTimestamp !== state.writeTimestamp);
-    const snapshots = (isQuiet ? [] : cold.filter(hasTopic)).map(({ key, state }) => {
+    const snapshots = (isQuiet ? [] : cold.filter(isKept)).map(({ key, state }) => {
       return { key, snapshot: { ...state, snapshotEpoch: state.snapshotEpoch + 1, writeTimestamp: nowMs } };
     });
     return resultOf([...forgotten.map(tombstone), ...snapshots], undefined);

@@ -410,9 +410,10 @@ export function createTopic({ coordinator }: Harness, name: string, topicId: str
 }
 
 /** Notifies the coordinator that a topic was deleted. */
-export function deleteTopic(harness: Harness, name: string, topicId: string): void {
+export function deleteTopic(harness: Harness, name: string, topicId: string, isInferred = false): void {
   const { coordinator } = harness;
   const deleted = new MetadataDelta(createTopic(harness, name, topicId));
+  deleted.isInferred = isInferred;
   deleted.replay(metadataRecord('removeTopic', 0, { topicId }), 1);
   coordinator.onMetadataUpdate(deleted, deleted.apply({ offset: 1, epoch: 1, timestampMs: 1 }));
 }

@@ -86,6 +86,17 @@ describe('a share partition', () => {
     expect(records(harness, other).at(-1)).toEqual({ key: other, snapshot: null });
     expect((await restart(harness)).logs.starts.size).toBe(0);
   });
+
+  it('outlasts a snapshot that lacks the topic', async () => {
+    const harness = await startCoordinator();
+    await harness.coordinator.initialize(KEY, { stateEpoch: 0, startOffset: 7 });
+    changeTopics(harness, (delta) => {
+      delta.isInferred = true;
+      delta.removeTopic(KEY.topicId);
+    });
+    await harness.time.advance(0);
+    expect(records(harness)).toHaveLength(1);
+  });
 });
 
 describe('the log', () => {
@@ -102,13 +113,15 @@ describe('the log', () => {
     expect([...logs.starts.values()].reduce((sum, start) => sum + start, 0)).toBe(3);
   });
 
-  it('drops share partitions whose topic was deleted while they had no coordinator', async () => {
+  it('drops share partitions whose topic has been unknown for a week', async () => {
     const harness = await startCoordinator();
     const other = { ...KEY, topicId: U };
     for (const key of [KEY, other]) await harness.coordinator.initialize(key, { stateEpoch: 0, startOffset: 0 });
     const next = await restart(harness);
     next.coordinator.onMetadataUpdate(new MetadataDelta(EMPTY_IMAGE), EMPTY_IMAGE);
-    await next.time.advance(300_000);
+    await next.time.advance(600_000);
+    expect(records(next).at(-1)).not.toEqual({ key: KEY, snapshot: null });
+    await next.time.advance(7 * 86_400_000);
     for (const key of [KEY, other]) expect(records(next, key).at(-1)).toEqual({ key, snapshot: null });
   });
 

@@ -262,21 +262,27 @@ export class GroupOffsets {
     return records;
   }
 
-  /** Deletes the offsets of deleted topics, but not those of a newer topic with the same name. */
-  onTopicsDeleted(topics: readonly { readonly id: Uuid; readonly name: string }[]): GroupResult {
+  /**
+   * Deletes the offsets of deleted topics, but not those of a newer topic with the same name. If the deletion is only
+   * inferred, committed offsets stay. They get their topic's id, so that they never apply to a newer topic.
+   */
+  onTopicsDeleted(topics: readonly { readonly id: Uuid; readonly name: string }[], isInferred: boolean): GroupResult {
     const records: GroupRecord[] = [];
+    const mustChange = (topicId: Uuid, id: Uuid): boolean => topicId === ZERO_UUID || (topicId === id && !isInferred);
     const { offsets } = this.#context;
     for (const groupId of offsets.groups()) {
       const ofGroup = offsets.ofGroup(groupId, 'latest');
       for (const { id, name } of topics) {
-        for (const [partition, { topicId }] of ofGroup.get(name) ?? []) {
-          if (topicId === ZERO_UUID || topicId === id) records.push(tombstone(groupId, name, partition));
+        for (const [partition, offset] of ofGroup.get(name) ?? []) {
+          if (!mustChange(offset.topicId, id)) continue;
+          const value = isInferred ? { ...offset, topicId: id } : null;
+          records.push({ kind: 'offset-commit', group: groupId, topic: name, partition, value });
         }
       }
     }
     for (const [key, { topicId }] of offsets.transactional.all()) {
       if (offsets.get(key, 'latest') !== undefined) continue;
-      const isDeleted = topics.some(({ id, name }) => name === key.topic && (topicId === ZERO_UUID || topicId === id));
+      const isDeleted = topics.some(({ id, name }) => name === key.topic && mustChange(topicId, id));
       if (isDeleted) records.push(tombstone(key.group, key.topic, key.partition));
     }
     return { records, response: undefined, replay: true, isAtomic: false };

@@ -226,6 +226,17 @@ describe('deleting offsets', () => {
   });
 });
 
+it.each([{ topicId: T1 }, {}])('an offset with %o outlasts a snapshot that lacks its topic', async (committed) => {
+  const harness = await startCoordinator();
+  await commit(harness, committed);
+  deleteTopic(harness, 't', T1, true);
+  await settled();
+  createTopic(harness, 't', T2);
+  expect((await fetched(harness))?.committedOffset).toBe(-1);
+  createTopic(harness, 't', T1);
+  expect((await fetched(harness))?.committedOffset).toBe(5);
+});
+
 it('offsets left behind by a full disk do not apply to a recreated topic', async () => {
   const harness = await startCoordinator();
   await commit(harness, { topicId: T1 });
