@@ -9,6 +9,7 @@ interface RetentionSegment {
   readonly baseOffset: number;
   readonly size: number;
   readonly largestTimestampMs: number;
+  readonly lastModifiedMs: number;
 }
 
 export interface RetentionLog {
@@ -89,6 +90,11 @@ function deletionReason(log: RetentionLog, segment: RetentionSegment, at: Positi
   if (at.hasNext && at.upperOffset <= log.logStartOffset) return `log start offset ${log.logStartOffset} breach`;
   if (ms >= 0 && at.nowMs - segment.largestTimestampMs > ms) {
     return `${name} time ${ms}ms breach based on the largest record timestamp in the segment`;
+  }
+  // One future timestamp would keep this segment and all later ones on the disk, although they have copies (KAFKA-20609).
+  const isFuture = isOffloading(log.config) && segment.largestTimestampMs > at.nowMs;
+  if (ms >= 0 && isFuture && at.nowMs - segment.lastModifiedMs > ms) {
+    return `${name} time ${ms}ms breach based on the last modified time of the segment`;
   }
   if (bytes >= 0 && at.excess - segment.size >= 0) {
     return `${name} size ${bytes} breach. Log size is above the limit by ${at.excess}`;

@@ -156,7 +156,10 @@ export class LogSegment {
   /** The timestamp used for retention. Falls back to the file's modification time if the records have no timestamps. */
   get largestTimestampMs(): number {
     this.#withIndexRepair(() => this.#loadMaxTimestamp());
-    if (this.#maxTimestampMs >= 0) return this.#maxTimestampMs;
+    return this.#maxTimestampMs >= 0 ? this.#maxTimestampMs : this.lastModifiedMs;
+  }
+
+  get lastModifiedMs(): number {
     return this.#pool.files.statSync(this.log.path)?.modifiedMs ?? this.createdMs;
   }
 

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { fetchRequest, fetchResponse } from '../../../src/protocol/messages/fetch.ts';
 import { MAX_REMOTE_BYTES } from '../../../src/storage/log/fetch-slice.ts';
-import { offsetAt, TIERED, TieredHome, WAIT } from './tiered-home.ts';
+import { offloaded, offsetAt, TIERED, TieredHome, WAIT } from './tiered-home.ts';
 
 let tiered: TieredHome;
 
@@ -53,4 +53,22 @@ it('deletes remote segments for DeleteRecords, for retention, and with their top
   await tiered.fill(['new']);
   await objectCount(3);
   expect(await tiered.read()).toEqual({ values: ['new'], errorCode: 0 });
+});
+
+it('frees the local disk of a segment with a future timestamp (KAFKA-20609)', async () => {
+  await tiered.client.producer().send({ topic: 't', value: 'e', timestamp: Date.now() + 1_800_000 });
+  await tiered.append(['f']);
+  expect((await tiered.read(4)).values).toEqual(['e', 'f']);
+});
+
+it('uploads a segment that has no producer snapshot (KAFKA-15195)', async () => {
+  await tiered.node.createTopic('old', { 'segment.ms': '1' });
+  const [producer, nowMs] = [tiered.client.producer(), Date.now()];
+  for (const ageMs of [300, 200, 100]) await producer.send({ topic: 'old', value: 'x', timestamp: nowMs - ageMs });
+  await tiered.stop();
+  fs.rmSync(tiered.logFile('old-0/00000000000000000001.snapshot'));
+  await tiered.start();
+  await tiered.client.alterTopicConfigs('old', TIERED);
+  await offloaded(tiered.client, 'old');
+  expect((await tiered.node.read('old', 0, 0)).values).toContain('x');
 });

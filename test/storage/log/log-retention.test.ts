@@ -9,6 +9,7 @@ function deletedCount(logStartOffset: number, limits: Partial<LogConfig>): numbe
   const segments = [0, 0, 1_000].map((largestTimestampMs, i) => ({
     baseOffset: 10 * (i + 1),
     size: 100,
+    lastModifiedMs: 0,
     largestTimestampMs,
   }));
   const offsets = { logStartOffset, logEndOffset: 40, highWatermark: 40, offloadedEnd: 10 };

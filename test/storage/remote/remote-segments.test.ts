@@ -149,3 +149,32 @@ describe('the leader', () => {
     expect(planDeletions(logWith({}, { leaderEpochCache: epochsOf({ 3: 30 }) }), segments)).toEqual([]);
   });
 });
+
+describe('retention', () => {
+  it('expires a segment that starts within an epoch and overlaps the log start (KAFKA-16511)', () => {
+    const overlapping = described(segments, [4, 19], { epochs: { 1: 4, 2: 6, 3: 15 } });
+    const log = logWith({ retentionMs: 1 }, { logStartOffset: 10, leaderEpochCache: epochsOf({ 2: 10, 3: 15 }) });
+    expect(planLogStart(log, segments, 900)).toBe(20);
+    expect(planDeletions({ ...log, logStartOffset: 20 }, segments)).toEqual([overlapping]);
+  });
+
+  it('does not count failed uploads for retention.bytes (KAFKA-17062)', () => {
+    described(segments, [0, 19]);
+    for (let i = 0; i < 5; i++) described(segments, [20, 29], { state: COPY_STARTED });
+    expect(planLogStart(logWith({ retentionBytes: 201 }), segments, 0)).toBe(0);
+  });
+
+  it('counts a segment with several epochs once (KAFKA-15479)', () => {
+    described(segments, [0, 9], { epochs: { 0: 0, 1: 3, 2: 6 } });
+    described(segments, [10, 19], { epochs: { 2: 10 } });
+    const epochs = { leaderEpochCache: epochsOf({ 0: 0, 1: 3, 2: 6 }) };
+    const startFor = (retentionBytes: number) => planLogStart(logWith({ retentionBytes }, epochs), segments, 0);
+    expect([400, 300, 200].map(startFor)).toEqual([0, 10, 20]);
+  });
+
+  it('deletes an expired segment only after the log start has passed it (KAFKA-15352)', () => {
+    described(segments, [0, 19]);
+    const log = logWith({ retentionBytes: 0 });
+    expect([planLogStart(log, segments, 0), planDeletions(log, segments)]).toEqual([20, []]);
+  });
+});
