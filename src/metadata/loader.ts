@@ -4,14 +4,14 @@
  * current image.
  */
 import { getOrCreate } from '../base/maps.ts';
-import type { Uuid } from '../base/uuid.ts';
 import type { CommittedBatch, LeaderAndEpoch, RaftListener, SnapshotReader } from '../raft/raft-client.ts';
 import { MetadataDelta } from './delta.ts';
-import { EMPTY_IMAGE, type MetadataImage, type PartitionImage, topicConfigs } from './image.ts';
+import { EMPTY_IMAGE, type MetadataImage, type PartitionImage } from './image.ts';
 import { ImageBuilder, type ImageStep } from './image-builder.ts';
 import type { MetadataRecord } from './records.ts';
 import { type ScheduledAppend, ScheduledRecords } from './scheduled-records.ts';
 import { metadataRecordsOf } from './snapshot-records.ts';
+import { TieringHistory } from './tiering-history.ts';
 
 export interface MetadataPublisher {
   /** `delta.base` is the previous image. An empty delta means that only the offset has changed. */
@@ -33,11 +33,7 @@ export interface UpdateManifest {
 }
 
 export class MetadataLoader implements RaftListener {
-  /**
-   * The topics with configs of tiered storage whose RemoveTopicRecord has been replayed. Their absence from an image
-   * proves no deletion, and the records that are replayed at start-up precede every publisher.
-   */
-  readonly removedTieredTopics = new Set<Uuid>();
+  readonly tiering: TieringHistory = new TieringHistory();
   readonly #builder = new ImageBuilder();
   readonly #scheduled = new ScheduledRecords();
   readonly #publishers: MetadataPublisher[] = [];
@@ -101,6 +97,7 @@ export class MetadataLoader implements RaftListener {
   onSnapshot(snapshot: SnapshotReader): void {
     const before = this.#builder.image;
     const step = this.#builder.applySnapshot(snapshot);
+    this.tiering.onSnapshot(step.image);
     // Publishers must also see deletions. A snapshot replaces an existing image only on a node that has fallen behind.
     const delta = before.offset < 0 ? step.delta : deltaBetween(before, step.image);
     this.#publish({ delta, image: step.image }, { logBytes: 0, fromSnapshot: true, endOfBatch: true });
@@ -109,10 +106,7 @@ export class MetadataLoader implements RaftListener {
   onCommit(batch: CommittedBatch): void {
     const steps = this.#builder.applyBatch(batch, this.#scheduled.take(batch));
     for (const [index, step] of steps.entries()) {
-      for (const { name, id } of step.delta.deletedTopics.values()) {
-        const keys = topicConfigs(step.delta.base, name).keys();
-        if (keys.some((key) => key.startsWith('remote.'))) this.removedTieredTopics.add(id);
-      }
+      this.tiering.onCommit(step);
       const logBytes = index === 0 ? batch.sizeInBytes : 0;
       this.#publish(step, { logBytes, fromSnapshot: false, endOfBatch: step.image.offset === batch.lastOffset });
     }

@@ -109,8 +109,8 @@ export class DirectoryStore implements ObjectStore {
     return found.size;
   }
 
-  async *list(prefix: string): AsyncIterable<StoredObject> {
-    for await (const object of this.#filesWith(prefix)) if (!UPLOAD_SUFFIX.test(object.key)) yield object;
+  async *list(prefix: string, startAfter?: string): AsyncIterable<StoredObject> {
+    for await (const object of this.#filesWith(prefix, startAfter)) if (!UPLOAD_SUFFIX.test(object.key)) yield object;
   }
 
   async remove(key: string): Promise<void> {
@@ -205,29 +205,31 @@ export class DirectoryStore implements ObjectStore {
     }
   }
 
-  async *#filesWith(prefix: string): AsyncIterable<StoredObject> {
+  async *#filesWith(prefix: string, startAfter = ''): AsyncIterable<StoredObject> {
     const start = this.#prefix + prefix;
     checkedKey(`${start}x`, this.location);
     try {
-      yield* this.#walk(start.slice(0, start.lastIndexOf('/') + 1), start);
+      yield* this.#walk(start.slice(0, start.lastIndexOf('/') + 1), start, this.#prefix + startAfter);
     } catch (error) {
       throw await this.#failure('list', join(this.#root, start), error);
     }
   }
 
-  /** `folder` is empty or ends with a slash. It and `start` are relative to the root. */
-  async *#walk(folder: string, start: string): AsyncIterable<StoredObject> {
+  /** `folder` is empty or ends with a slash. It, `start` and `after` are relative to the root. */
+  async *#walk(folder: string, start: string, after: string): AsyncIterable<StoredObject> {
     const names = await this.#bounded(() => this.#calls.list(join(this.#root, folder))).catch(async (error) => {
       if (!isAbsent(error)) throw error;
       await this.#checkRoot();
       return [];
     });
-    const sorted = names.filter((name) => (folder + name).startsWith(start)).sort(byUtf8);
+    const isWanted = (path: string): boolean =>
+      path.startsWith(start) && (after.startsWith(path) || byUtf8(path, after) > 0);
+    const sorted = names.filter((name) => isWanted(folder + name)).sort(byUtf8);
     // A folder's keys continue with a slash, so it comes after siblings such as `NAME.log`.
     const folders: string[] = [];
     for (const name of [...sorted, null]) {
       while (folders.length > 0 && (name === null || byUtf8(folders.at(-1) as string, name) < 0)) {
-        yield* this.#walk(folder + folders.pop(), start);
+        yield* this.#walk(folder + folders.pop(), start, after);
       }
       // Files are inspected only on demand, because a caller may need just the first of very many.
       const found = name === null ? null : await this.#stat(join(this.#root, folder + name));

@@ -29,8 +29,11 @@ export interface ObjectStore {
   /** Returns a whole object. One that is larger than `maxBytes` is `corrupt`. */
   get(key: string, maxBytes: number): Promise<Buffer>;
   sizeOf(key: string): Promise<number>;
-  /** Lists the objects whose keys start with `prefix`, in the order of their keys. Pages are requested on demand. */
-  list(prefix: string): AsyncIterable<StoredObject>;
+  /**
+   * Lists the objects whose keys start with `prefix`, in the order of their keys. Pages are requested on demand. A store
+   * may omit the keys up to `startAfter`.
+   */
+  list(prefix: string, startAfter?: string): AsyncIterable<StoredObject>;
   /** A missing object is not an error. */
   remove(key: string): Promise<void>;
   /**

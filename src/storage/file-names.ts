@@ -24,6 +24,7 @@ export const CLEAN_SHUTDOWN_FILE = '.kafka_cleanshutdown';
 export const TRANSACTION_INDEX_MARK = '.kts_transaction_indexes';
 /** A kts-specific file in a log directory. */
 export const ISR_CHECKPOINT = '.kts_isr_checkpoint';
+export const PRODUCER_ID_CHECKPOINT = '.kts_producer_id_checkpoint';
 /** A kts-specific file in a log directory. */
 export const SEGMENT_CHECKPOINT = '.kts_segment_checkpoint';
 /** A kts-specific file in the directory of a compacted partition. */

@@ -111,4 +111,5 @@ it('lists folders and files in the order of their keys, and inspects files only 
   stats = 0;
   await store.list('')[Symbol.asyncIterator]().next();
   expect(stats).toBeLessThan(keys.length);
+  expect(await Array.fromAsync(store.list('', '~'), ({ key }) => key)).toEqual(['～', '🍵']);
 });

@@ -99,6 +99,8 @@ export function storeContract(open: () => Promise<ObjectStore>): void {
     expect(await Array.fromAsync(store.list(''))).toEqual(keys.map((key) => ({ key, size: key.length })));
     expect(await keysOf(store, 't-1/')).toEqual(keys.slice(0, 4));
     expect(await keysOf(store, 't-1/1')).toEqual(['t-1/1/a', 't-1/10/a']);
+    const later = await Array.fromAsync(store.list('t-1/', 't-1/0/aa'), ({ key }) => key);
+    expect(later.slice(-3)).toEqual(keys.slice(1, 4));
     expect(await keysOf(store, 'v/w/')).toEqual([]);
   });
 

@@ -7,7 +7,8 @@ import type { Uuid } from '../../base/uuid.ts';
 import { isTiered } from '../../config/topic-config.ts';
 import type { MetadataDelta } from '../../metadata/delta.ts';
 import { ConfigResourceType, configResourceOf, type MetadataImage, topicConfigs } from '../../metadata/image.ts';
-import type { TopicIdPartition } from '../../storage/remote/remote-segments.ts';
+import type { TieringHistory } from '../../metadata/tiering-history.ts';
+import type { RemoteSegment, RemoteSegments, TopicIdPartition } from '../../storage/remote/remote-segments.ts';
 import { partitionPrefix } from '../../storage/remote/segment-objects.ts';
 import type { Partition } from '../partition/partition.ts';
 import type { TieredContext } from './context.ts';
@@ -18,35 +19,59 @@ const DELETE_ON_DISABLE = 'remote.log.delete.on.disable';
 /** The key ends with an offset. It is next to the partition's folder, which holds only segments. */
 const markerPrefix = (owner: TopicIdPartition): string => `${partitionPrefix(owner).slice(0, -1)}.keep-before-`;
 
-type Options = Pick<TieredContext, 'services' | 'store' | 'logger' | 'checkStore'>;
+/** Allows for skewed clocks, and for a leader that learns late that tiering has been turned off. */
+const LATE_UPLOAD_MS = 5 * 60_000;
+/** A request that is made while this broker runs covers every segment. */
+const WITNESSED = Number.POSITIVE_INFINITY;
+
+interface Options extends Pick<TieredContext, 'services' | 'store' | 'logger' | 'checkStore'> {
+  readonly history: TieringHistory;
+}
+
+function requestsDeletion(configs: ReadonlyMap<string, string>): boolean {
+  return !isTiered(configs) && configs.get(DELETE_ON_DISABLE)?.trim().toLowerCase() === 'true';
+}
+
+/** A later upload shows that tiering was turned on again, and that a rollback has brought the request back. */
+function covers(requestedMs: number | undefined, segments: readonly RemoteSegment[]): boolean {
+  return (
+    requestedMs !== undefined && segments.every(({ recordedMs = 0 }) => recordedMs <= requestedMs + LATE_UPLOAD_MS)
+  );
+}
 
 export class KeptSegments {
   readonly #options: Options;
-  /** The topics that a user has stopped tiering. The config that proves it may be removed before the segments are. */
-  readonly #disabled = new Set<Uuid>();
+  /** When users stopped tiering their topics. The config that proves it may be removed before the segments are. */
+  readonly #requestedMs = new Map<Uuid, number>();
   /** The log start offsets at which tiering was turned on. That may happen before a leader has written the marker. */
-  readonly #enabledAt = new WeakMap<Partition, number>();
+  readonly #enabledAt = new WeakMap<Partition, { readonly offset: number; readonly requestedMs: number | undefined }>();
 
   constructor(options: Options) {
     this.#options = options;
   }
 
-  isDisabledByUser({ topicId }: TopicIdPartition): boolean {
-    return this.#disabled.has(topicId);
+  async isDisabledByUser({ owner, finished }: RemoteSegments): Promise<boolean> {
+    const requestedMs = this.#requestedMs.get(owner.topicId);
+    if (requestedMs === WITNESSED) return true;
+    // A snapshot from after the rollback makes the request look recent, but the marker exists by then.
+    return covers(requestedMs, finished) && (await this.#markers(owner)).length === 0;
   }
 
-  onMetadataUpdate({ base, configs, deletedTopics }: MetadataDelta, image: MetadataImage): void {
-    for (const id of deletedTopics.keys()) this.#disabled.delete(id);
+  onMetadataUpdate({ base, configs, deletedTopics, isInferred }: MetadataDelta, image: MetadataImage): void {
+    const { services, history } = this.#options;
+    for (const id of deletedTopics.keys()) this.#requestedMs.delete(id);
     for (const { type, name } of configs.keys().map(configResourceOf)) {
       const id = image.topics.byName(name)?.id;
       if (type !== ConfigResourceType.TOPIC || id === undefined) continue;
-      const values = topicConfigs(image, name);
-      if (!isTiered(values)) {
-        if (values.get(DELETE_ON_DISABLE)?.trim().toLowerCase() === 'true') this.#disabled.add(id);
-      } else if (base.topics.byId(id) !== undefined && !isTiered(topicConfigs(base, name))) {
-        const wasRequested = this.#disabled.delete(id);
-        for (const partition of this.#options.services.replicas.partitionsOf(name))
-          this.#enabledAt.set(partition, wasRequested ? 0 : partition.log.logStartOffset);
+      const [before, after] = [topicConfigs(base, name), topicConfigs(image, name)];
+      if (requestsDeletion(after)) {
+        if (base.offset < 0 || isInferred) this.#requestedMs.set(id, history.switchedAtMs(name));
+        else if (!requestsDeletion(before)) this.#requestedMs.set(id, WITNESSED);
+      } else if (isTiered(after) && base.topics.byId(id) !== undefined && !isTiered(before)) {
+        const requestedMs = this.#requestedMs.get(id);
+        this.#requestedMs.delete(id);
+        for (const partition of services.replicas.partitionsOf(name))
+          this.#enabledAt.set(partition, { offset: partition.log.logStartOffset, requestedMs });
       }
     }
   }
@@ -58,7 +83,7 @@ export class KeptSegments {
     for await (const _ of store.list(partitionPrefix(owner))) {
       await store.put(markerPrefix(owner) + end, new Uint8Array());
       logger.warn(
-        `Keeping ${partitionPrefix(owner)} in ${store.location} up to offset ${end - 1}: tiering was turned off without ${DELETE_ON_DISABLE}. Consumers cannot read the records that are only there; copy them with kts tiered restore`,
+        `Keeping ${partitionPrefix(owner)} in ${store.location} up to offset ${end - 1}: tiering is off, but ${DELETE_ON_DISABLE} is not set or predates these segments. Consumers cannot read the records that are only there; copy them with kts tiered restore`,
       );
       return;
     }
@@ -66,8 +91,9 @@ export class KeptSegments {
 
   /** Returns the offset before which the leader must keep the finished segments. */
   async endOf({ partition, owner, segments }: TieredLog): Promise<number> {
-    const enabledAt = this.#enabledAt.get(partition) ?? 0;
-    if (segments.finished.some(({ endOffset }) => endOffset < enabledAt)) await this.keep(owner, enabledAt);
+    const { offset = 0, requestedMs } = this.#enabledAt.get(partition) ?? {};
+    const hidden = segments.finished.filter(({ endOffset }) => endOffset < offset);
+    if (hidden.length > 0 && !covers(requestedMs, hidden)) await this.keep(owner, offset);
     this.#enabledAt.delete(partition);
     const markers = await this.#markers(owner);
     return Math.max(0, ...markers.map((key) => Number(key.slice(markerPrefix(owner).length)) || 0));

@@ -80,7 +80,7 @@ export class OrphanCleanup {
       };
       const name = `${owner.topic}-${owner.partition}`;
       await problems.attempt('delete', name, async () => {
-        if (this.#isDeletionRequested(owner)) {
+        if (await this.#isDeletionRequested(owner)) {
           await kept.release(owner);
           return deleteSegments(this.#context, segments, isWanted);
         }
@@ -92,16 +92,16 @@ export class OrphanCleanup {
     }
   }
 
-  #isDeletionRequested(owner: TopicIdPartition): boolean {
+  async #isDeletionRequested(owner: TopicIdPartition): Promise<boolean> {
     const { kept, metadata, removedTopics } = this.#context;
-    if (!this.#isDeleted(owner)) return kept.isDisabledByUser(owner);
+    if (!this.#isDeleted(owner)) return kept.isDisabledByUser(metadata.segmentsOf(owner));
     return removedTopics.has(owner.topicId) || metadata.deletedTopics.has(owner.topicId);
   }
 
   async #protect(segments: RemoteSegments, isOrphan: () => Promise<boolean>): Promise<void> {
     const end = (segments.finished.at(-1)?.endOffset ?? -1) + 1;
     if (end <= (this.#keptEnds.get(segments) ?? 0)) return;
-    if (!(await isOrphan()) || this.#isDeletionRequested(segments.owner)) return;
+    if (!(await isOrphan()) || (await this.#isDeletionRequested(segments.owner))) return;
     await this.#context.kept.keep(segments.owner, end);
     this.#keptEnds.set(segments, end);
   }
@@ -111,7 +111,7 @@ export class OrphanCleanup {
     const { store, logger } = this.#context;
     const folder = `${owner.topic}-${owner.topicId}/`;
     for await (const _ of store.list(folder)) {
-      if (this.#isDeletionRequested(owner)) return;
+      if (await this.#isDeletionRequested(owner)) return;
       logger.warn(
         `Keeping ${folder} in ${store.location}: the topic is not in the cluster metadata, but no broker has recorded its deletion. Copy its records with kts tiered restore, or remove the folder`,
       );

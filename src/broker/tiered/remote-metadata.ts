@@ -203,6 +203,7 @@ export class RemoteMetadata {
       endOffset: value.endOffset,
       sizeInBytes: value.segmentSizeInBytes,
       maxTimestampMs: value.maxTimestampMs,
+      recordedMs: value.eventTimestampMs,
       epochs: value.segmentLeaderEpochs
         .map(({ leaderEpoch, offset }) => ({ epoch: leaderEpoch, startOffset: offset }))
         .sort((a, b) => a.epoch - b.epoch),

@@ -44,7 +44,10 @@ export async function warnOfRollback(tiered: TieredLog): Promise<void> {
 async function lastEarlierOffset(tiered: TieredLog, election: Election): Promise<number> {
   const { context, owner } = tiered;
   await context.checkStore();
-  const names = await Array.fromAsync(listStoredSegments(context.store, owner));
+  await context.metadata.sync(owner);
+  // The listing starts one segment early, because another replica's segments have other boundaries.
+  const known = tiered.segments.finished.filter(({ endOffset }) => endOffset < election.logEndOffset).at(-2);
+  const names = await Array.fromAsync(listStoredSegments(context.store, owner, known?.startOffset));
   await context.metadata.sync(owner);
   const { segments } = tiered;
   const last = names.findLast(({ id, startOffset }) => {

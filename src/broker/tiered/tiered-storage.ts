@@ -4,6 +4,7 @@ import { getOrCreate } from '../../base/maps.ts';
 import { REMOTE_READ_CACHE } from '../../config/keys/kts-keys.ts';
 import type { MetadataDelta } from '../../metadata/delta.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
+import type { TieringHistory } from '../../metadata/tiering-history.ts';
 import type { ObjectStore } from '../../object-store/object-store.ts';
 import { REMOTE_LOG_METADATA_TOPIC } from '../../protocol/records/remote-log-events.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
@@ -36,7 +37,7 @@ import { UploadRemains } from './upload-remains.ts';
 export interface TieredHost extends Pick<BrokerRequestsOptions, 'security' | 'endpointOf'> {
   readonly services: TieredServices;
   readonly allocateProducerIds: AllocateProducerIds;
-  readonly removedTopics: TieredContext['removedTopics'];
+  readonly history: TieringHistory;
   readonly onBug: (cause: unknown) => void;
 }
 
@@ -87,9 +88,9 @@ export class TieredStorage implements RemoteTier {
       requests,
       isStopped,
       remains,
-      removedTopics: options.removedTopics,
+      removedTopics: options.history.removedTopics,
       checkStore,
-      kept: new KeptSegments({ services, store, logger, checkStore }),
+      kept: new KeptSegments({ services, store, logger, checkStore, history: options.history }),
       checkpoint: (directory) => this.#checkpoint(directory),
       files: new RemoteFiles(store, runtime, services.config[REMOTE_READ_CACHE]),
       metadata: new RemoteMetadata(services, this.#metadataTopic, remains),
@@ -157,7 +158,13 @@ export class TieredStorage implements RemoteTier {
       if (!isNew) warnOfRollback(this.#tiered(partition)).catch(this.#options.onBug);
       return false;
     }
-    new LeaderRecovery(this.#tiered(partition), isUnclean).run(lead).catch(this.#options.onBug);
+    const tiered = this.#tiered(partition);
+    const checkAndLead = (): void => {
+      // The recovery does not recognize an old copy whose last segment has no counterpart in the store.
+      warnOfRollback(tiered).catch(this.#options.onBug);
+      lead();
+    };
+    new LeaderRecovery(tiered, isUnclean).run(checkAndLead).catch(this.#options.onBug);
     return true;
   }
 

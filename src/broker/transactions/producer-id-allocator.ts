@@ -15,8 +15,8 @@ export interface ProducerIdBlock {
 const PREFETCH_SHARE = 0.9;
 
 /**
- * Returns the part of a new block after the ids that the logs already know, which may be empty. Controllers that were
- * restored from an old copy grant their blocks again, and a log would drop a new producer's records as retries.
+ * Returns the part of a new block after the ids that the logs already know, which may be empty. This covers logs
+ * that `ProducerIdGuard` has no checkpoint for, such as those that Kafka has written.
  */
 export function unusedPart(block: ProducerIdBlock, logs: Iterable<UnifiedLog>, logger: Logger): ProducerIdBlock {
   const end = block.first + block.size;
@@ -35,19 +35,21 @@ export function unusedPart(block: ProducerIdBlock, logs: Iterable<UnifiedLog>, l
 
 export class ProducerIdAllocator {
   readonly #requestBlock: () => Promise<ProducerIdBlock>;
+  readonly #minProducerId: () => number;
   #next = 0;
   #end = 0;
   #prefetchAt = 0;
   #following: ProducerIdBlock | null = null;
   #pendingBlock: Promise<void> | null = null;
 
-  constructor(requestBlock: () => Promise<ProducerIdBlock>) {
+  constructor(requestBlock: () => Promise<ProducerIdBlock>, minProducerId: () => number = () => 0) {
+    this.#minProducerId = minProducerId;
     this.#requestBlock = requestBlock;
   }
 
   /** Returns a new id. Throws the retriable COORDINATOR_LOAD_IN_PROGRESS while no block can be obtained. */
   async next(): Promise<number> {
-    while (this.#next >= this.#end) {
+    while (this.#next >= this.#end || this.#next < this.#minProducerId()) {
       if (this.#following) this.#take(this.#following);
       else await this.#fetchNextBlock();
     }

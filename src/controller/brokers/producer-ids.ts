@@ -16,9 +16,10 @@ export function allocateProducerIds(
   context: OperationContext,
   brokerId: number,
   brokerEpoch: number,
+  minProducerId = 0,
 ): OperationResult<ProducerIdBlock> {
   checkBrokerEpoch(context.image, brokerId, brokerEpoch);
-  const start = Math.max(0, context.image.nextProducerId);
+  const start = Math.max(0, minProducerId, context.image.nextProducerId);
   const next = start + BLOCK_SIZE;
   if (!Number.isSafeInteger(next)) {
     throw new KafkaError(

@@ -1,11 +1,12 @@
 /** Requests that brokers send about themselves: registration, heartbeats and producer id allocation. */
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { extendedHeartbeatRequest, extendedRegistrationRequest } from '../../protocol/extensions/replica-fields.ts';
 import {
-  allocateProducerIdsRequest,
-  allocateProducerIdsResponse,
-} from '../../protocol/messages/allocate-producer-ids.ts';
+  extendedHeartbeatRequest,
+  extendedProducerIdsRequest,
+  extendedRegistrationRequest,
+} from '../../protocol/extensions/replica-fields.ts';
+import { allocateProducerIdsResponse } from '../../protocol/messages/allocate-producer-ids.ts';
 import { brokerHeartbeatResponse } from '../../protocol/messages/broker-heartbeat.ts';
 import { brokerRegistrationResponse } from '../../protocol/messages/broker-registration.ts';
 import {
@@ -70,11 +71,11 @@ function unregisterRow({ controller }: Deps): ApiRow {
 
 function producerIdsRow({ controller }: Deps): ApiRow {
   return apiRow({
-    request: allocateProducerIdsRequest,
+    request: extendedProducerIdsRequest,
     response: allocateProducerIdsResponse,
     handle: async (request) => {
       const block = await controller.submit('getNextProducerIds', (context) =>
-        allocateProducerIds(context, request.brokerId, request.brokerEpoch),
+        allocateProducerIds(context, request.brokerId, request.brokerEpoch, request.minProducerId),
       );
       return { ...OK, producerIdStart: block.start, producerIdLen: block.size };
     },

@@ -107,10 +107,11 @@ export class S3Store implements ObjectStore {
     return size;
   }
 
-  async *list(prefix: string): AsyncIterable<StoredObject> {
+  async *list(prefix: string, startAfter?: string): AsyncIterable<StoredObject> {
+    const start = startAfter === undefined ? {} : { 'start-after': this.#prefix + startAfter };
     const request = { action: 'ListBucket', result: 'ListBucketResult', query: { 'list-type': '2' } } as const;
     const markers = { 'continuation-token': 'NextContinuationToken' };
-    for await (const { key, entry } of this.#listed(request, prefix, 'Contents', markers)) {
+    for await (const { key, entry } of this.#listed(request, prefix, 'Contents', markers, start)) {
       const size = Number(textOf(entry, 'Size'));
       if (!Number.isSafeInteger(size)) throw invalidResponse(this.location, 'lists an object without a size');
       // Consoles create such objects to show an empty folder.
@@ -157,9 +158,10 @@ export class S3Store implements ObjectStore {
     relativePrefix: string,
     element: string,
     markers: Readonly<Record<string, string>>,
+    start: Readonly<Record<string, string | undefined>> = {},
   ): AsyncIterable<{ readonly key: string; readonly entry: Xml }> {
     const prefix = this.#fullKey(`${relativePrefix}x`).slice(0, -1);
-    for (let position: Record<string, string | undefined> = {}; ; ) {
+    for (let position = start; ; ) {
       // XML cannot represent every key, so the keys are requested in URL encoding.
       const query = { ...request.query, prefix, 'encoding-type': 'url', ...position };
       const { xml } = await this.#client.send({ ...request, method: 'GET', query });

@@ -3,6 +3,7 @@
  * work in a mixed cluster, where an absent field shows that the peer lacks the feature. Tags start at 10,000.
  */
 import { extended } from '../api-message.ts';
+import { allocateProducerIdsRequest } from '../messages/allocate-producer-ids.ts';
 import { brokerHeartbeatRequest } from '../messages/broker-heartbeat.ts';
 import { brokerRegistrationRequest } from '../messages/broker-registration.ts';
 import { fetchResponseWith } from '../messages/fetch.ts';
@@ -45,6 +46,11 @@ export const extendedHeartbeatRequest = extended(brokerHeartbeatRequest, {
 export type ExtendedHeartbeatRequest = Decoded<typeof extendedHeartbeatRequest>;
 export type ReplicaLog = NonNullable<ExtendedHeartbeatRequest['replicaLogs']>[number];
 export type IncompleteReplica = ExtendedHeartbeatRequest['incompleteReplicas'][number];
+
+export const extendedProducerIdsRequest = extended(allocateProducerIdsRequest, {
+  /** The lowest id at which the block may start. Set if the controllers have forgotten earlier grants. */
+  minProducerId: int64('0+', { tagged: '0+', tag: 10_000, default: 0 }),
+});
 
 /** Only followers get these fields. */
 export const extendedFetchResponse = fetchResponseWith({

@@ -33,6 +33,7 @@ import type { ClientMetricsManager } from '../../broker/telemetry/client-metrics
 import type { TieredStorage } from '../../broker/tiered/tiered-storage.ts';
 import { AutoTopicCreation } from '../../broker/topics/auto-topic-creation.ts';
 import { effectiveTopicConfig } from '../../broker/topics/effective-topic-config.ts';
+import { ProducerIdGuard } from '../../broker/transactions/producer-id-guard.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { withDynamicConfigs } from '../../config/config-layers.ts';
 import { usesEnsemble } from '../../config/keys/controller-keys.ts';
@@ -50,11 +51,9 @@ import type { ChannelSecurity } from '../../network/client/channel-security.ts';
 import type { ClientQuotas } from '../../network/quotas/client-quotas.ts';
 import type { ApiRow } from '../../network/server/handler.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
+import { extendedProducerIdsRequest } from '../../protocol/extensions/replica-fields.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import {
-  allocateProducerIdsRequest,
-  allocateProducerIdsResponse,
-} from '../../protocol/messages/allocate-producer-ids.ts';
+import { allocateProducerIdsResponse } from '../../protocol/messages/allocate-producer-ids.ts';
 import type { Authorization } from '../../security/authorizer/authorization.ts';
 import type { AdvertisedEndpoint } from '../listeners/node-listeners.ts';
 import { AlterPartitionManager } from './alter-partition-manager.ts';
@@ -119,6 +118,7 @@ export class BrokerNode {
   readonly #fetchers: ReplicaFetchers;
   readonly #moves: DirectoryMoves;
   readonly #isrExpiration: IsrExpiration;
+  readonly #producerIdGuard: ProducerIdGuard;
   readonly #withdrawals: Withdrawals;
   readonly #tiered: TieredStorage | null;
   /** Sends requests to other brokers. Null until the coordinators' code is loaded. */
@@ -170,13 +170,18 @@ export class BrokerNode {
       maxLagMs: () => this.#config['replica.lag.time.max.ms'],
       assignDirectory: this.#assignDirectory,
     });
+    this.#producerIdGuard = new ProducerIdGuard({
+      checkpoint: options.logs.producerIdCheckpoint,
+      logger,
+      requestBlock: (minProducerId) => this.#allocateProducerIds(minProducerId),
+    });
     this.#tiered =
       options.remoteStore?.attach({
         services: this.#services,
         security: options.security,
         endpointOf: (brokerId) => this.#endpointOf(brokerId),
         allocateProducerIds: () => this.#allocateProducerIds(),
-        removedTopics: options.quorum.loader.removedTieredTopics,
+        history: options.quorum.loader.tiering,
         onBug: options.onFatal,
       }) ?? null;
     this.#metadataPublisher = this.#makeMetadataPublisher(replicas);
@@ -209,8 +214,9 @@ export class BrokerNode {
       timeoutMs: () => this.#config['request.timeout.ms'],
     });
     this.#requests = requests;
-    const producerIds = new ProducerIdAllocator(async () =>
-      unusedPart(await this.#allocateProducerIds(), logs.logs(), logger),
+    const producerIds = new ProducerIdAllocator(
+      async () => unusedPart(await this.#producerIdGuard.nextBlock(), logs.logs(), logger),
+      () => this.#producerIdGuard.minProducerId,
     );
     const { coordinators, shares, rows } = new CoordinatingBroker({
       ...this.#coordinatorOptions(),
@@ -277,7 +283,7 @@ export class BrokerNode {
     if (strays > 0)
       logger.warn(`${strays} logs are not assigned to this broker's directories and were renamed to -stray`);
     lifecycle.setIncompleteReplicas(reporter.incompleteReplicas(loader.image));
-    this.#unfollow = [loader.addPublisher(this.#metadataPublisher), loader.addPublisher(reporter)];
+    this.#unfollow = [this.#metadataPublisher, reporter, this.#producerIdGuard].map((one) => loader.addPublisher(one));
     // Call this even without dynamic configs, so that the listeners resolve any doubts about the static configuration
     // now.
     this.#options.configChanged(this.#config);
@@ -522,14 +528,15 @@ export class BrokerNode {
     };
   }
 
-  async #allocateProducerIds() {
+  async #allocateProducerIds(minProducerId = 0) {
     const response = await this.#options.channels.forwarding.send(
-      allocateProducerIdsRequest,
+      extendedProducerIdsRequest,
       allocateProducerIdsResponse,
       0,
       {
         brokerId: this.#options.config.nodeId,
         brokerEpoch: this.#lifecycle?.brokerEpoch ?? -1,
+        minProducerId,
       },
     );
     if (response.errorCode !== ErrorCode.NONE) throw new KafkaError(response.errorCode, errorName(response.errorCode));

@@ -14,7 +14,7 @@ import { inSlices } from '../../runtime/scheduling/time-slicer.ts';
 import { ISR_CHECKPOINT } from '../file-names.ts';
 import { GroupCommit } from '../log/group-commit.ts';
 import { encodeOffsetHeader, readNumberRows } from './checkpoint-file.ts';
-import type { LogDirectory } from './log-directory.ts';
+import { type LogDirectory, responsiveDirectory } from './log-directory.ts';
 
 export interface IsrEntry {
   readonly topicId: Uuid;
@@ -80,8 +80,7 @@ export class IsrCheckpoint {
   }
 
   async #writeNow(): Promise<void> {
-    const writable = this.#directories.filter(({ isWritable }) => isWritable);
-    const directory = writable.find(({ disk }) => !disk.mayBlock) ?? writable[0];
+    const directory = responsiveDirectory(this.#directories);
     if (!this.#isDirty || directory === undefined) return;
     this.#isDirty = false;
     const lines: string[] = [];

@@ -273,3 +273,9 @@ export class LogDirectory {
     }
   }
 }
+
+/** Chooses the directory for a file that describes the whole broker. A stalled disk is the last choice. */
+export function responsiveDirectory(directories: readonly LogDirectory[]): LogDirectory | undefined {
+  const writable = directories.filter(({ isWritable }) => isWritable);
+  return writable.find(({ disk }) => !disk.mayBlock) ?? writable[0];
+}

@@ -37,6 +37,7 @@ import { LogRemoval } from './log-removal.ts';
 import { LogScheduler } from './log-scheduler.ts';
 import { type AssignedDirectory, LogTable } from './log-table.ts';
 import { PageCacheProbe } from './page-cache-probe.ts';
+import { ProducerIdCheckpoint } from './producer-id-checkpoint.ts';
 import { SpaceGuard } from './space-guard.ts';
 
 export interface LogRequest {
@@ -63,6 +64,7 @@ export class LogManager {
   readonly pool: FilePool;
   readonly tasks: DirectoryTasks;
   readonly isrCheckpoint: IsrCheckpoint;
+  readonly producerIdCheckpoint: ProducerIdCheckpoint;
   readonly #options: LogManagerOptions;
   readonly #logger: Logger;
   readonly #table: LogTable;
@@ -130,6 +132,7 @@ export class LogManager {
       throw error;
     }
     this.isrCheckpoint = new IsrCheckpoint(options, this.directories, this.#logger);
+    this.producerIdCheckpoint = new ProducerIdCheckpoint(options.files, this.directories, this.#logger);
     const epochs = new Set(this.directories.map((d) => d.cleanShutdown?.brokerEpoch ?? UNKNOWN_BROKER_EPOCH));
     this.previousBrokerEpoch = epochs.size === 1 ? ([...epochs][0] as number) : UNKNOWN_BROKER_EPOCH;
   }
@@ -286,7 +289,8 @@ export class LogManager {
     await new Promise<void>((resolve) => {
       // The cleaner may be waiting for a disk that hangs. It cannot replace segments of a closed log.
       if (Number.isFinite(stallTimeoutMs)) this.#scheduler.after(stallTimeoutMs, resolve);
-      void Promise.all([this.cleaner.stop(), this.isrCheckpoint.write()]).then(() => resolve());
+      const pending = [this.cleaner.stop(), this.isrCheckpoint.write(), this.producerIdCheckpoint.write()];
+      void Promise.all(pending).then(() => resolve());
     });
     await this.deferred.recoverAll(this.#options);
     // The new checkpoints hide that a log was found shortened, which an abandoned start has not reported.

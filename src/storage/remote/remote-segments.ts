@@ -23,6 +23,8 @@ export interface RemoteSegment {
   readonly endOffset: number;
   readonly sizeInBytes: number;
   readonly maxTimestampMs: number;
+  /** When the upload began. Set for a segment that was read from the remote log metadata. */
+  readonly recordedMs?: number;
   /** In ascending order. */
   readonly epochs: readonly EpochEntry[];
   /** False also if that is not known: Kafka records it only since version 4.0. */

@@ -2,6 +2,7 @@
 import { isObject } from '../../base/is-object.ts';
 import type { ObjectStore } from '../../object-store/object-store.ts';
 import { SegmentState } from '../../protocol/records/remote-log-events.ts';
+import { offsetName } from '../file-names.ts';
 import type { RemoteSegment, TopicIdPartition } from './remote-segments.ts';
 import {
   corruptObject,
@@ -22,9 +23,17 @@ export interface StoredSegment {
 
 const isInteger = (value: unknown): value is number => Number.isSafeInteger(value);
 
-/** Yields the segments in the order of their start offsets. Only those with a manifest were uploaded completely. */
-export async function* listStoredSegments(store: ObjectStore, owner: TopicIdPartition): AsyncGenerator<SegmentName> {
-  for await (const { key } of store.list(partitionPrefix(owner))) {
+/**
+ * Yields the segments in the order of their start offsets. Only those with a manifest were uploaded completely. Those that
+ * start before `fromOffset` may be omitted.
+ */
+export async function* listStoredSegments(
+  store: ObjectStore,
+  owner: TopicIdPartition,
+  fromOffset = 0,
+): AsyncGenerator<SegmentName> {
+  const prefix = partitionPrefix(owner);
+  for await (const { key } of store.list(prefix, fromOffset > 0 ? prefix + offsetName(fromOffset) : undefined)) {
     if (key.endsWith(MANIFEST_OBJECT)) yield { owner, ...parseObjectKey(owner, key) };
   }
 }

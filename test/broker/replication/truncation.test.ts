@@ -352,6 +352,20 @@ describe('an out-of-range offset', () => {
     ]);
   });
 
+  it('appends nothing to a restarted log until a checkpoint has recorded its new start', async () => {
+    const disk = Promise.withResolvers<void>();
+    world.disk = disk.promise;
+    const { led, own, follower } = world.pair('t');
+    for (let i = 0; i < 5; i++) world.leader.append(led, batch({ records: 2 }));
+    led.log.deleteRecordsBefore(6);
+    world.fetchers.follow(follower, 2, 1);
+    await world.pass(2000);
+    expect([own.logStartOffset, own.logEndOffset]).toEqual([6, 6]);
+    disk.resolve();
+    await world.pass(510);
+    expect(own.logEndOffset).toBe(10);
+  });
+
   it("accepts a whole batch when the leader's log starts within it", async () => {
     const { led, own, follower } = world.pair('t');
     for (let i = 0; i < 3; i++) world.leader.append(led, batch({ records: 4 }));

@@ -163,9 +163,37 @@ it("stores a new producer's record although an old copy of the controller grants
   const rollBack = await whileStopped(both, () => both.map((member) => copyOf(on(member, '__cluster_metadata-0'))));
   await cluster.client().producer().send({ topic: 't', value: 'b' });
   await whileStopped(both, () => rollBack.map((one) => one()));
+  await logged(/WARN.*Skipping producer ids below 2000/);
   await cluster.client().producer().send({ topic: 't', value: 'c' });
   expect(await records()).toEqual(['0:a', '1:b', '2:c']);
-  expect(broker.said(/WARN.*Skipping producer ids/)).toBe(true);
+  const checkpoint = () => fs.readFileSync(on(broker, '.kts_producer_id_checkpoint'), 'utf8');
+  await vi.waitFor(() => expect(checkpoint()).toMatch(/^0\n1\nnext 100\d000\n$/), WAIT);
+});
+
+it('keeps segments that are newer than a request to delete them, which a rollback has brought back', async () => {
+  const both = [broker, cluster.member(1)];
+  const deleteOnDisable = (value: string) => client.alterTopicConfigs('t', { 'remote.log.delete.on.disable': value });
+  await client.alterTopicConfigs('t', { 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' });
+  await logged(/Deleted remote segment/);
+  const rollBack = await whileStopped(both, () => both.map((member) => copyOf(on(member, '__cluster_metadata-0'))));
+  const { now } = Date;
+  vi.spyOn(Date, 'now').mockImplementation(() => now() + 600_000);
+  await client.alterTopicConfigs('t', TIERED);
+  await append('b');
+  await whileStopped(both, () => rollBack.map((one) => one()));
+  await logged(/WARN.*Keeping t-/);
+  expect(segments()).toHaveLength(1);
+  for (const value of ['false', 'true']) await deleteOnDisable(value);
+  await vi.waitFor(() => expect(segments()).toEqual([]), WAIT);
+});
+
+it('warns of reused offsets on an old disk whose next segment has expired', async () => {
+  const rollBack = await whileStopped([broker], () => copyOf(on(broker)));
+  for (const value of ['b', 'c']) await append(value);
+  await client.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 2 }]);
+  await vi.waitFor(() => expect(segments()).toHaveLength(1), WAIT);
+  await whileStopped([broker], rollBack);
+  await logged(/WARN.*t-0 ended at offset 1, .* up to offset 2/);
 });
 
 it('warns of reused offsets after a rollback of the controller and the broker, but not after a restart', async () => {
