@@ -16,10 +16,13 @@ import { offsetIn, type PartitionOffset, type PlannedRange, planRange, type Reso
 import type { ScanProgress } from './scan.ts';
 import { readTopicConfigs } from './topic-settings.ts';
 
-/** A reader that is slower than the cleaner would never finish. */
-const MAX_PASSES = 20;
+/** Deleted records are reported by the pass that reads the records. */
+const HEADERS_ONLY = { acceptsBatch: (): boolean => false, visit: (): void => {}, onDeleted: (): void => {} };
+
 /** Bounds the time and memory that are spent on the records after a chosen end. */
 const MAX_LATER_OFFSETS = 500_000;
+/** A reader that is slower than the cleaner would never finish. */
+const MAX_PASSES = 20;
 
 /** Counts the offsets before `end` that have no record. A batch that overlaps a bound counts as a whole. */
 export function removedOffsets({ records, offset }: FetchedPartition, end: number): number {
@@ -35,9 +38,6 @@ export function removedOffsets({ records, offset }: FetchedPartition, end: numbe
   }
   return removed;
 }
-
-/** Deleted records are reported by the pass that reads the records. */
-const HEADERS_ONLY = { acceptsBatch: (): boolean => false, visit: (): void => {}, onDeleted: (): void => {} };
 
 export class CompactionWatch {
   readonly #browser: RecordBrowser;
