@@ -274,8 +274,10 @@ export class GroupOffsets {
       const ofGroup = offsets.ofGroup(groupId, 'latest');
       for (const { id, name } of topics) {
         for (const [partition, offset] of ofGroup.get(name) ?? []) {
-          if (!mustChange(offset.topicId, id)) continue;
-          const value = isInferred ? { ...offset, topicId: id } : null;
+          // A record with an expire timestamp has no field for the topic id.
+          const stays = isInferred && offset.expireTimestampMs === -1;
+          if (isOtherTopic(offset.topicId, id) || (stays && offset.topicId === id)) continue;
+          const value = stays ? { ...offset, topicId: id } : null;
           records.push({ kind: 'offset-commit', group: groupId, topic: name, partition, value });
         }
       }

@@ -226,15 +226,23 @@ describe('deleting offsets', () => {
   });
 });
 
-it.each([{ topicId: T1 }, {}])('an offset with %o outlasts a snapshot that lacks its topic', async (committed) => {
+it.each([T1, ZERO_UUID])('an offset with topic id %s outlasts a snapshot that lacks its topic', async (topicId) => {
   const harness = await startCoordinator();
-  await commit(harness, committed);
+  await commit(harness, { topicId });
   deleteTopic(harness, 't', T1, true);
   await settled();
   createTopic(harness, 't', T2);
   expect((await fetched(harness))?.committedOffset).toBe(-1);
   createTopic(harness, 't', T1);
   expect((await fetched(harness))?.committedOffset).toBe(5);
+});
+
+it('an offset whose record cannot hold a topic id does not outlast its topic', async () => {
+  const harness = await startCoordinator();
+  await commit(harness, { retentionTimeMs: DAY }, 4);
+  deleteTopic(harness, 't', T1, true);
+  await settled();
+  expect(harness.logs.records('g').at(-1)).toMatchObject({ kind: 'offset-commit', value: null });
 });
 
 it('offsets left behind by a full disk do not apply to a recreated topic', async () => {
