@@ -19,8 +19,6 @@ const DELETE_ON_DISABLE = 'remote.log.delete.on.disable';
 /** The key ends with an offset. It is next to the partition's folder, which holds only segments. */
 const markerPrefix = (owner: TopicIdPartition): string => `${partitionPrefix(owner).slice(0, -1)}.keep-before-`;
 
-/** Allows for skewed clocks, and for a leader that learns late that tiering has been turned off. */
-const LATE_UPLOAD_MS = 5 * 60_000;
 /** A request that is made while this broker runs covers every segment. */
 const WITNESSED = Number.POSITIVE_INFINITY;
 
@@ -32,11 +30,9 @@ function requestsDeletion(configs: ReadonlyMap<string, string>): boolean {
   return !isTiered(configs) && configs.get(DELETE_ON_DISABLE)?.trim().toLowerCase() === 'true';
 }
 
-/** A later upload shows that tiering was turned on again, and that a rollback has brought the request back. */
+/** A later upload may mean that tiering was turned on again, and that a rollback has brought the request back. */
 function covers(requestedMs: number | undefined, segments: readonly RemoteSegment[]): boolean {
-  return (
-    requestedMs !== undefined && segments.every(({ recordedMs = 0 }) => recordedMs <= requestedMs + LATE_UPLOAD_MS)
-  );
+  return requestedMs !== undefined && segments.every(({ recordedMs = 0 }) => recordedMs <= requestedMs);
 }
 
 export class KeptSegments {

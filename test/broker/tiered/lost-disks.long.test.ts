@@ -176,8 +176,6 @@ it('keeps segments that are newer than a request to delete them, which a rollbac
   await client.alterTopicConfigs('t', { 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' });
   await logged(/Deleted remote segment/);
   const rollBack = await whileStopped(both, () => both.map((member) => copyOf(on(member, '__cluster_metadata-0'))));
-  const { now } = Date;
-  vi.spyOn(Date, 'now').mockImplementation(() => now() + 600_000);
   await client.alterTopicConfigs('t', TIERED);
   await append('b');
   await whileStopped(both, () => rollBack.map((one) => one()));
