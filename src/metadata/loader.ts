@@ -97,7 +97,7 @@ export class MetadataLoader implements RaftListener {
   onSnapshot(snapshot: SnapshotReader): void {
     const before = this.#builder.image;
     const step = this.#builder.applySnapshot(snapshot);
-    this.tiering.onSnapshot(step.image);
+    this.tiering.onSnapshot();
     // Publishers must also see deletions. A snapshot replaces an existing image only on a node that has fallen behind.
     const delta = before.offset < 0 ? step.delta : deltaBetween(before, step.image);
     this.#publish({ delta, image: step.image }, { logBytes: 0, fromSnapshot: true, endOfBatch: true });

@@ -3,7 +3,7 @@
  * that are replayed at start-up precede every publisher.
  */
 import type { Uuid } from '../base/uuid.ts';
-import { ConfigResourceType, configResourceOf, type MetadataImage, topicConfigs } from './image.ts';
+import { ConfigResourceType, configResourceOf, topicConfigs } from './image.ts';
 import type { ImageStep } from './image-builder.ts';
 
 const SWITCHES = ['remote.storage.enable', 'remote.log.delete.on.disable'];
@@ -12,16 +12,14 @@ export class TieringHistory {
   /** The topics with configs of tiered storage whose RemoveTopicRecord has been replayed. */
   readonly removedTopics: Set<Uuid> = new Set();
   readonly #switchedAtMs = new Map<string, number>();
-  #snapshotMs = 0;
 
-  /** Returns the latest time, on the controller's clock, at which the topic's tiering can have been turned off. */
-  switchedAtMs(topic: string): number {
-    return this.#switchedAtMs.get(topic) ?? this.#snapshotMs;
+  /** Returns when the topic's tiering was last switched, on the controller's clock. A snapshot does not show that. */
+  switchedAtMs(topic: string): number | undefined {
+    return this.#switchedAtMs.get(topic);
   }
 
-  onSnapshot({ timestampMs }: MetadataImage): void {
+  onSnapshot(): void {
     this.#switchedAtMs.clear();
-    this.#snapshotMs = timestampMs;
   }
 
   onCommit({ delta, image }: ImageStep): void {

@@ -38,7 +38,7 @@ function covers(requestedMs: number | undefined, segments: readonly RemoteSegmen
 export class KeptSegments {
   readonly #options: Options;
   /** When users stopped tiering their topics. The config that proves it may be removed before the segments are. */
-  readonly #requestedMs = new Map<Uuid, number>();
+  readonly #requestedMs = new Map<Uuid, number | undefined>();
   /** The log start offsets at which tiering was turned on. That may happen before a leader has written the marker. */
   readonly #enabledAt = new WeakMap<Partition, { readonly offset: number; readonly requestedMs: number | undefined }>();
 
@@ -49,7 +49,7 @@ export class KeptSegments {
   async isDisabledByUser({ owner, finished }: RemoteSegments): Promise<boolean> {
     const requestedMs = this.#requestedMs.get(owner.topicId);
     if (requestedMs === WITNESSED) return true;
-    // A snapshot from after the rollback makes the request look recent, but the marker exists by then.
+    // Another leader may have found a reason to keep them.
     return covers(requestedMs, finished) && (await this.#markers(owner)).length === 0;
   }
 
@@ -79,7 +79,7 @@ export class KeptSegments {
     for await (const _ of store.list(partitionPrefix(owner))) {
       await store.put(markerPrefix(owner) + end, new Uint8Array());
       logger.warn(
-        `Keeping ${partitionPrefix(owner)} in ${store.location} up to offset ${end - 1}: tiering is off, but ${DELETE_ON_DISABLE} is not set or predates these segments. Consumers cannot read the records that are only there; copy them with kts tiered restore`,
+        `Keeping ${partitionPrefix(owner)} in ${store.location} up to offset ${end - 1}: tiering is off, but ${DELETE_ON_DISABLE} is not set or may predate these segments. Consumers cannot read the records that are only there; copy them with kts tiered restore`,
       );
       return;
     }

@@ -170,7 +170,7 @@ it("stores a new producer's record although an old copy of the controller grants
   await vi.waitFor(() => expect(checkpoint()).toMatch(/^0\n1\nnext 100\d000\n$/), WAIT);
 });
 
-it('keeps segments that are newer than a request to delete them, which a rollback has brought back', async () => {
+it.each(['log', 'snapshot'])('keeps segments that are newer than a deletion request in a restored %s', async (from) => {
   const both = [broker, cluster.member(1)];
   const deleteOnDisable = (value: string) => client.alterTopicConfigs('t', { 'remote.log.delete.on.disable': value });
   await client.alterTopicConfigs('t', { 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' });
@@ -178,7 +178,18 @@ it('keeps segments that are newer than a request to delete them, which a rollbac
   const rollBack = await whileStopped(both, () => both.map((member) => copyOf(on(member, '__cluster_metadata-0'))));
   await client.alterTopicConfigs('t', TIERED);
   await append('b');
+  const paused = vi.spyOn(OrphanCleanup.prototype, 'run').mockResolvedValue();
   await whileStopped(both, () => rollBack.map((one) => one()));
+  if (from === 'snapshot') {
+    await broker.stop();
+    await broker.start({ 'kts.remote.storage.url': store(), 'metadata.log.max.record.bytes.between.snapshots': '1' });
+    await vi.waitFor(
+      () => expect(fs.globSync(on(broker, '__cluster_metadata-0/*[1-9]*-*.checkpoint'))).not.toEqual([]),
+      WAIT,
+    );
+    await whileStopped([broker], () => {});
+  }
+  paused.mockRestore();
   await logged(/WARN.*Keeping t-/);
   expect(segments()).toHaveLength(1);
   for (const value of ['false', 'true']) await deleteOnDisable(value);
