@@ -180,6 +180,12 @@ export const TABLES: Readonly<Record<string, string>> = {
 | Peak memory for the snapshot of 5 million rows | {connect-large-table.kts} MB | |
 | Peak memory for one transaction of 5 million rows | {connect-large-transaction.kts} MB | |
 `,
+  'connect-incremental': `
+| Incremental snapshot of 1 million rows | kts | Java |
+| Rate | {connect-incremental.kts} rows/s | {connect-incremental.rival} rows/s |
+| The worker's CPU time | {connect-incremental-cpu.kts} s | {connect-incremental-cpu.rival} s |
+| Peak memory | {connect-incremental-memory.kts} MB | {connect-incremental-memory.rival} MB |
+`,
   testing: `
 | Measurement | Median | Slowest |
 | Importing \`kts/testing\` | {testing-import.median} ms | {testing-import.slowest} ms |
