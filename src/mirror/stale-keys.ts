@@ -3,6 +3,7 @@
  * only the keys whose copied record the source has compacted are in memory. If even those exceed the limit, the logs are
  * read once for each range of key hashes.
  */
+import { KeyRange } from '../admin/records/key-range.ts';
 import { murmur2 } from '../base/murmur2.ts';
 import { boundOf, readRange } from './read-range.ts';
 import type { MirrorOptions } from './settings.ts';
@@ -23,47 +24,22 @@ export interface StaleKeys {
   readonly targetEnd: number;
 }
 
-/** The keys of a range of hashes, which narrows when they need too much memory. */
-class KeyRange {
-  readonly keys = new Map<string, number>();
-  readonly from: number;
-  size: number;
-  #freeBytes: number;
-
-  constructor(from: number, size: number, maxBytes: number) {
-    this.from = from;
-    this.size = size;
-    this.#freeBytes = maxBytes;
-  }
-
-  /** An undefined offset removes the key. */
-  set(key: Buffer | null, offset: number | undefined): void {
-    if (key === null || !this.#covers(key)) return;
-    const text = key.toString('latin1');
-    this.#delete(text);
-    if (offset === undefined) return;
-    this.keys.set(text, offset);
-    this.#freeBytes -= ENTRY_BYTES + text.length;
-    while (this.#freeBytes < 0 && this.size > 1 && this.keys.size > 1) {
-      this.size /= 2;
-      for (const other of this.keys.keys()) if (!this.#covers(Buffer.from(other, 'latin1'))) this.#delete(other);
-    }
-  }
-
-  #covers(key: Buffer): boolean {
-    return this.size === HASHES || (murmur2(key) - this.from) >>> 0 < this.size;
-  }
-
-  #delete(text: string): void {
-    if (this.keys.delete(text)) this.#freeBytes += ENTRY_BYTES + text.length;
-  }
-}
-
-async function compare(clusters: Clusters, stored: MirroredPartition, range: KeyRange, check: () => void) {
+async function compare(
+  clusters: Clusters,
+  stored: MirroredPartition,
+  range: KeyRange<string, number>,
+  check: () => void,
+) {
   const { source, target, appends } = clusters;
   const { next, targetEnd } = stored;
   const toSource = stored.map.walk('target');
   const originals = readRange(source, stored, 0, next);
+  /** An undefined origin removes the key. */
+  const update = (key: Buffer | null, origin: number | undefined): void => {
+    if (key === null) return;
+    if (origin === undefined) range.delete(key.toString('latin1'));
+    else range.set(key.toString('latin1'), origin);
+  };
   try {
     let chunk = await originals.next();
     let at = 0;
@@ -72,7 +48,7 @@ async function compare(clusters: Clusters, stored: MirroredPartition, range: Key
       if (chunk.done) return true;
       for (let record = chunk.value[at]; record !== undefined; record = chunk.value[++at]) {
         if (record.offset >= offset) return true;
-        range.set(record.key, undefined);
+        update(record.key, undefined);
       }
       check();
       at = 0;
@@ -83,7 +59,7 @@ async function compare(clusters: Clusters, stored: MirroredPartition, range: Key
       for (const { key, value, offset } of copies) {
         const origin = toSource(offset) ?? UNMAPPED;
         while (!removeBefore(origin)) chunk = await originals.next();
-        range.set(key, value === null || (appends && origin === UNMAPPED) ? undefined : origin);
+        update(key, value === null || (appends && origin === UNMAPPED) ? undefined : origin);
       }
     }
     while (!removeBefore(next)) chunk = await originals.next();
@@ -102,8 +78,9 @@ export async function* findStaleKeys(
   stored: MirroredPartition,
   { check = () => {}, maxBytes = MAX_BYTES } = {},
 ): AsyncGenerator<StaleKeys> {
-  let range = new KeyRange(0, HASHES, maxBytes);
-  for (; range.from < HASHES; range = new KeyRange(range.from + range.size, range.size, maxBytes)) {
+  const hashOf = (key: string) => murmur2(Buffer.from(key, 'latin1')) >>> 0;
+  const costOf = (key: string) => ENTRY_BYTES + key.length;
+  for (const range of KeyRange.passes<string, number>({ hashes: HASHES, hashOf, costOf, maxCost: maxBytes })) {
     const targetEnd = await compare(clusters, stored, range, check);
     if (range.keys.size > 0) yield { keys: range.keys, targetEnd };
   }

@@ -1,15 +1,18 @@
 /** After a failover at any moment, an application may repeat work on the target, but must not skip any. */
 
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { describeTopicConfigs } from '../../src/admin/records/topic-settings.ts';
 import { ZERO_UUID } from '../../src/base/uuid.ts';
+import { fetchOffsets } from '../../src/client/admin/committed-offsets.ts';
 import { deleteRecords } from '../../src/client/admin/partitions.ts';
 import { deleteTopics } from '../../src/client/admin/topics.ts';
+import { Coordinators } from '../../src/client/cluster/coordinator.ts';
 import { Producer } from '../../src/client/producer/producer.ts';
 import { mirrorStatus } from '../../src/mirror/inspect/status.ts';
 import { translateOffsets } from '../../src/mirror/inspect/translate.ts';
 import { verifyMirror } from '../../src/mirror/inspect/verify.ts';
 import { isRecreated } from '../../src/mirror/recreated.ts';
+import { StateQueue } from '../../src/mirror/run/state-queue.ts';
 import { EVERYTHING } from '../../src/mirror/settings.ts';
 import { findStaleKeys } from '../../src/mirror/stale-keys.ts';
 import { MirroredPartition } from '../../src/mirror/state/mirrored-partition.ts';
@@ -121,7 +124,45 @@ it('names a transaction that is copied in part, until the rest has arrived', asy
   expect(await problems()).toBe('');
 });
 
+describe('the state of a transaction', () => {
+  const topics = ['invoices', 'totals', 'seen-changelog', 'sums-changelog'];
+  const counts = () => Promise.all(topics.map(async (topic) => (await target.values(topic)).length));
+  async function transact() {
+    const compacted = { configs: { 'cleanup.policy': 'compact' } };
+    const orders = { ...compacted, records: [{ key: 'k', value: 'plain' }] };
+    await source.cluster.createTopics({
+      ...Object.fromEntries(topics.map((topic) => [topic, {}])),
+      totals: compacted,
+      orders,
+    });
+    await using producer = new Producer(source.connect(), { transactionalId: 'app' });
+    await producer.transaction((open) =>
+      Promise.all(topics.map((topic) => open.send({ topic, key: 'k', value: 'a' }))),
+    );
+  }
+
+  it.each([
+    ['invoices', [0, 0, 0, 0], false],
+    ['totals', [1, 0, 0, 0], false],
+    ['sums-changelog', [1, 1, 0, 0], false],
+    ['totals', [1, 0, 0, 0], true],
+  ])('waits for %s with the counts %j (full queue: %s)', async (topic, expected, isFull) => {
+    const spy = vi.spyOn(StateQueue.prototype, 'isFull', 'get').mockReturnValue(isFull);
+    onTestFinished(() => spy.mockRestore());
+    await transact();
+    const fault = await denyFetch(topic);
+    const mirror = start();
+    await target.cluster.waitForRecords('orders', 1);
+    await afterPass();
+    await eventually(counts).toEqual(expected);
+    await fault.remove();
+    expect((await mirror.cutOver()).problems).toEqual([]);
+    await eventually(counts).toEqual([1, 1, 1, 1]);
+  });
+});
+
 describe('tombstones that have expired before they were copied', () => {
+  const REMOVED = '__kts-removed.orders';
   const keys = Array.from({ length: 20 }, (_, at) => `k${at}`);
   async function table({ cluster }: typeof source) {
     const latest = new Map((await cluster.read('orders')).map(({ key, value }) => [key, value]));
@@ -148,11 +189,19 @@ describe('tombstones that have expired before they were copied', () => {
     await eventually(mirror.output).toContain('deleted 18 keys in orders-0');
     await mirror.stop();
     await source.cluster.produce('orders', [{ key: 'k2', value: 'again' }]);
-    expect((await start().cutOver()).problems).toEqual([]);
+    expect((await start().cutOver()).problems).toEqual([{ kind: 'note', text: expect.stringContaining(REMOVED) }]);
+    expect(await target.cluster.read(REMOVED)).toMatchObject(keys.slice(2).map((key) => ({ key, value: 'old' })));
     expect(await table(target)).toEqual({ k0: 'old', k1: 'new', k2: 'again' });
     expect(await verify()).toMatchObject({ partitions: [{ different: 0 }], incomplete: [] });
-    expect((await start({}, [target, source]).cutOver()).problems).toEqual([]);
+    expect((await start({}, [target, source]).cutOver()).problems).toMatchObject([{ kind: 'note' }]);
     expect(await source.values()).toEqual(['old', 'new', 'again']);
+  });
+
+  it('are not written until the values are saved, because the source may have lost them', async () => {
+    await missTombstones();
+    await target.cluster.addFault({ api: 'Produce', topic: REMOVED, error: 'TOPIC_AUTHORIZATION_FAILED' });
+    await eventually(start().output).toContain(`the target denies Create or Write on ${REMOVED}`);
+    expect(Object.keys(await table(target))).toEqual(keys);
   });
 
   it('are reported if the target may have other producers, and are found with little memory', async () => {
@@ -202,6 +251,8 @@ describe('tombstones that have expired before they were copied', () => {
     const fault = await target.cluster.addFault({ api: 'Fetch', topic: 'orders', error: 'TOPIC_AUTHORIZATION_FAILED' });
     const mirror = start();
     await eventually(mirror.output).toContain('cannot check orders-0 for deleted keys');
+    const client = target.connect();
+    await eventually(async () => (await fetchOffsets(client, new Coordinators(client), 'billing')).size).toBe(1);
     await mirror.stop();
     await fault.remove();
     expect(await problems()).toContain('keys may be missing or outdated');

@@ -6,7 +6,7 @@
 import type { ConfigEntry } from '../../client/admin/configs.ts';
 import type { FetchedPartition } from '../../client/consumer/fetch/fetched-partition.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
-import { baseOffsetAt, nextOffsetAt, recordCountAt, wholeBatchSize } from '../../protocol/batch/batch.ts';
+import { removedOffsets } from '../../protocol/batch/holes.ts';
 import type { Gap } from '../completeness/gap.ts';
 import { partitionText } from '../topics/partition-list.ts';
 import type { RecordBrowser } from './browser.ts';
@@ -15,21 +15,6 @@ import { readTopicConfigs } from './topic-settings.ts';
 
 /** A reader that is slower than the cleaner would never finish. */
 const MAX_PASSES = 20;
-
-/** Counts the offsets before `end` that have no record. A batch that overlaps a bound counts as a whole. */
-export function removedOffsets({ records, offset }: FetchedPartition, end: number): number {
-  let removed = 0;
-  for (let at = 0, expected = offset; expected < end; ) {
-    const size = wholeBatchSize(records, at, records.length);
-    if (size <= 0) break;
-    const [base, next] = [baseOffsetAt(records, at), nextOffsetAt(records, at)];
-    removed += Math.max(0, Math.min(base, end) - expected);
-    if (base < end) removed += next - base - recordCountAt(records, at);
-    expected = next;
-    at += size;
-  }
-  return removed;
-}
 
 export class CompactionWatch {
   readonly #browser: RecordBrowser;

@@ -262,7 +262,7 @@ function askPage(
  * Requests metadata by topic id. Brokers before Kafka 3.1 return ids but do not accept them, and brokers before 2.8
  * have none.
  */
-async function askById(cluster: ClusterClient, topicId: string): Promise<MetadataResponse> {
+export async function askById(cluster: ClusterClient, topicId: string): Promise<MetadataResponse> {
   const operation = 'describeTopics';
   try {
     const topics = [{ topicId, name: null }];

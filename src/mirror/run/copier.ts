@@ -25,6 +25,7 @@ import { SchemaSync } from '../sync/schemas.ts';
 import type { PartitionCopy, TopicCopies } from './partition-copy.ts';
 import { isPurged } from './purged.ts';
 import { RecreationGuard } from './recreation-guard.ts';
+import { RANK, StateQueue } from './state-queue.ts';
 import type { WriteFailures } from './write-failures.ts';
 
 const WAIT_MS = 50;
@@ -43,6 +44,7 @@ export interface Totals {
 export class Copier {
   readonly topics = new Map<string, TopicCopies>();
   readonly schemas: SchemaSync | undefined;
+  readonly queues: readonly StateQueue[] = [new StateQueue(RANK.table), new StateQueue(RANK.changelog)];
   readonly #options: MirrorOptions;
   readonly #producer: Producer;
   readonly #state: MirrorState;
@@ -106,6 +108,10 @@ export class Copier {
     return this.saved();
   }
 
+  isInSource({ stored }: PartitionCopy): boolean {
+    return this.topics.get(stored.topic)?.isInSource === true;
+  }
+
   /** False if a problem or the end of the session keeps the partition from moving. */
   isCopying({ stored, isHeld }: PartitionCopy): boolean {
     if (this.#failure !== undefined || !this.topics.get(stored.topic)?.isInSource) return false;
@@ -134,6 +140,7 @@ export class Copier {
     try {
       while (!this.#isStopping) {
         if (this.#failure !== undefined) throw this.#failure;
+        for (const queue of this.queues) if (queue.hasRelease) await this.#copyReleased(queue);
         if (this.#totals.failures.release() || this.#needsAssignment) this.#assign();
         const dueMs = this.#moved.size === 0 ? WAIT_MS : this.#committedMs + commitMs - this.#nowMs;
         const isIdle = !(await this.#copyNext(this.#waiters.length > 0 ? 0 : Math.max(0, Math.min(WAIT_MS, dueMs))));
@@ -159,9 +166,15 @@ export class Copier {
 
   #assign(): void {
     this.#needsAssignment = false;
-    const active = this.partitions.filter((copy) => this.isCopying(copy) && !copy.isPaused);
+    for (const queue of this.queues) for (const copy of queue.waiting) if (!this.isCopying(copy)) queue.remove(copy);
+    const active = this.partitions.filter(
+      (copy) => this.isCopying(copy) && !copy.isPaused && !this.#queueOf(copy)?.overflowing.has(copy),
+    );
     this.#consumer.assign(
-      active.map(({ stored: { topic, partition }, next, epoch }) => {
+      active.map((copy) => {
+        const { topic, partition } = copy.stored;
+        const queued = this.#queueOf(copy)?.fetches.get(copy)?.at(-1);
+        const [next, epoch] = queued ? [queued.nextOffset, queued.leaderEpoch] : [copy.next, copy.epoch];
         const isInPlace = this.#consumer.stateOf({ topic, partition })?.position?.offset === next;
         return isInPlace ? { topic, partition } : { topic, partition, offset: next, leaderEpoch: epoch };
       }),
@@ -172,8 +185,45 @@ export class Copier {
   async #copyNext(waitMs: number): Promise<boolean> {
     const fetched = await this.#consumer.nextBatches(waitMs).catch((error: unknown) => this.#onSourceError(error));
     if (fetched === undefined) this.#onIdle();
-    else await this.#copy(fetched);
+    else {
+      if (this.#admit(fetched)) await this.#copy(fetched);
+      this.#consumer.recycle(fetched);
+    }
     return fetched !== undefined;
+  }
+
+  #queueOf({ stored }: PartitionCopy): StateQueue | undefined {
+    const rank = this.topics.get(stored.topic)?.rank;
+    return this.queues.find((queue) => queue.rank === rank);
+  }
+
+  /** Returns whether the records can be copied now, and queues those that must wait for their output. */
+  #admit(fetched: FetchedPartition): boolean {
+    const state = this.#consumer.stateOf(fetched);
+    if (this.#isRecreated(this.topics.get(fetched.topic) as TopicCopies, state?.topicId)) return false;
+    const copy = this.#copyOf(fetched.topic, fetched.partition);
+    const queue = this.#queueOf(copy);
+    if (!queue?.mustWait(copy, fetched)) return true;
+    copy.stableOffset = state?.lastStableOffset ?? 0;
+    if (!queue.add(copy, fetched)) this.reassign();
+    return false;
+  }
+
+  /** No commit comes between the records of one release. */
+  async #copyReleased(queue: StateQueue): Promise<void> {
+    if (queue.waiting.some(({ isPaused }) => isPaused)) return;
+    if (!this.#isTransactional) {
+      this.#forwarder?.flush();
+      await this.#producer.flush();
+    }
+    if (queue.overflowing.size > 0) this.reassign();
+    for (const fetched of queue.takeReleased()) {
+      const copy = this.#copyOf(fetched.topic, fetched.partition);
+      if (fetched.offset === copy.next && this.isCopying(copy)) await this.#copy(fetched);
+      if (copy.next === fetched.nextOffset) continue;
+      queue.remove(copy);
+      this.reassign();
+    }
   }
 
   /** A partition that can be read again may have no new record with which to show it. */
@@ -200,7 +250,6 @@ export class Copier {
     const { partition, records, offset: start } = fetched;
     const topic = this.topics.get(fetched.topic) as TopicCopies;
     const copy = this.#copyOf(topic.name, partition);
-    if (this.#isRecreated(topic, this.#consumer.stateOf(fetched)?.topicId)) return;
     const { batches, corruptAt } = validBatches(fetched);
     const forwarder = await this.#forwarderOf(topic);
     if (this.schemas !== undefined && !(await this.#hasSchemas(this.schemas, copy, fetched)))
@@ -209,7 +258,7 @@ export class Copier {
     this.#move(copy);
     copy.obstacle = undefined;
     let end = corruptAt ?? fetched.nextOffset;
-    if (!topic.isHeartbeats) copy.onFetched(records, end);
+    if (!topic.isHeartbeats) copy.onFetched(fetched, end);
     if (corruptAt !== undefined)
       this.#hold(
         copy,
@@ -230,7 +279,6 @@ export class Copier {
     }
     copy.next = end;
     if (end === fetched.nextOffset) copy.epoch = fetched.leaderEpoch;
-    this.#consumer.recycle(fetched);
   }
 
   /** One check of the registry covers all records below the high watermarks that were known before it. */
@@ -279,6 +327,8 @@ export class Copier {
     const { stored, next } = copy;
     if (error.code !== ErrorCode.OFFSET_OUT_OF_RANGE)
       return void this.#hold(copy, `cannot read ${stored.key} in the source: ${reasonOf(error)}`);
+    // The queued records are fetched again, so that the checks below apply to the position of the copy.
+    if (this.#queueOf(copy)?.remove(copy).length) return void this.reassign();
     // The consumer may have failed again before it was repositioned.
     if (this.#consumer.stateOf(stored)?.position?.offset !== next) return undefined;
     const [start, end] = [await boundOf(source, stored, 'start'), await boundOf(source, stored, 'end')];

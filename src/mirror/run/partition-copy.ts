@@ -2,16 +2,10 @@
 
 import { assert } from '../../base/assert.ts';
 import { KtsError } from '../../base/kts-error.ts';
-import {
-  baseOffsetAt,
-  batchSizeAt,
-  isControlAt,
-  isTransactionalAt,
-  nextOffsetAt,
-  recordCountAt,
-  wholeBatchSize,
-} from '../../protocol/batch/batch.ts';
+import type { FetchedPartition } from '../../client/consumer/fetch/fetched-partition.ts';
+import { removedOffsets } from '../../protocol/batch/holes.ts';
 import type { MirroredPartition } from '../state/mirrored-partition.ts';
+import { transactionParts } from './transaction-parts.ts';
 
 interface Stretch {
   offset: number;
@@ -36,7 +30,9 @@ export class PartitionCopy {
   wholeAtMs = Number.NEGATIVE_INFINITY;
   /** The target has the schemas of the records before this source offset. */
   schemasEnd = 0;
-  /** No transactional record has been copied from this source offset on. */
+  /** The source's last stable offset when records last had to wait for their output. */
+  stableOffset = 0;
+  /** No transactional batch has been copied from this source offset on. */
   #transactionsEnd: number;
   /** Stretches of the target between this mirror's records that are too long for a marker, and have not been read yet. */
   readonly unexplained: Stretch[] = [];
@@ -55,23 +51,15 @@ export class PartitionCopy {
   }
 
   /** Notes the gaps and the transactions among the fetched batches that start before `end`. */
-  onFetched(records: Buffer, end: number): void {
-    let expected = this.next;
-    for (
-      let at = 0;
-      wholeBatchSize(records, at, records.length) > 0 && expected < end;
-      at += batchSizeAt(records, at)
-    ) {
-      const [base, next] = [baseOffsetAt(records, at), nextOffsetAt(records, at)];
-      if (base > expected || recordCountAt(records, at) < next - base) {
-        this.gaps++;
-        this.stored.hasGap = true;
-      }
-      if (isTransactionalAt(records, at) && !isControlAt(records, at)) {
-        this.stored.partialFrom ??= base;
-        this.#transactionsEnd = next;
-      }
-      expected = next;
+  onFetched(fetched: FetchedPartition, end: number): void {
+    if (removedOffsets(fetched, end) > 0) {
+      this.gaps++;
+      this.stored.hasGap = true;
+    }
+    for (const { first, last } of transactionParts([fetched])) {
+      if (first >= end) break;
+      this.stored.partialFrom ??= first;
+      this.#transactionsEnd = Math.max(this.#transactionsEnd, Math.min(end, last + 1));
     }
   }
 
@@ -88,6 +76,7 @@ export class PartitionCopy {
     for (const { offset, count } of stretches.toSorted((a, b) => a.offset - b.offset)) {
       this.#expect(offset, count);
       this.stored.repairedEnd = offset + count;
+      this.stored.removedKeys = (this.stored.removedKeys ?? 0) + count;
     }
     this.#expected += markers;
     this.stored.save();
@@ -143,6 +132,8 @@ export interface TopicCopies {
   readonly targetName: string;
   /** MirrorMaker's heartbeats never stop, and nothing waits for them. */
   readonly isHeartbeats: boolean;
+  /** One of `RANK`. It stays the same throughout a session. */
+  readonly rank: number;
   readonly sourceId: string;
   readonly targetId: string;
   readonly partitions: PartitionCopy[];

@@ -16,11 +16,14 @@ import { rememberSource, syncAcls } from '../sync/acls.ts';
 import { CompactionRepair } from '../sync/compaction.ts';
 import { GroupSync } from '../sync/groups.ts';
 import { SourceTopics } from '../sync/source-topics.ts';
+import { StateOrder } from '../sync/state-order.ts';
 import { TargetChangedError, TopicSync } from '../sync/topics.ts';
 import { Copier, type Totals } from './copier.ts';
 
 /** How often the mirror looks for a cutover request, and checks the source during a cutover. */
 const TICK_MS = 250;
+/** How often records that wait for their output are checked. */
+const ORDER_MS = 25;
 const SILENT_TARGET_MS = 15_000;
 /** How long a stop waits for the step that is in progress. */
 const LAST_STEP_MS = 2_000;
@@ -47,6 +50,7 @@ export class Session {
   readonly #groups: GroupSync;
   readonly #flowRecords: FlowRecords | undefined;
   readonly #compaction: CompactionRepair;
+  readonly #orders: readonly StateOrder[];
   #request: CutoverEntry | undefined;
   #waitingFor = 'the mirror to reach the source';
   /** The source's offsets, and since when they have been like this. */
@@ -66,6 +70,7 @@ export class Session {
     this.#topics = new TopicSync(options, state, this.copier, sources, this.isTransactional);
     this.#groups = new GroupSync(options, state, this.copier, sources);
     this.#compaction = new CompactionRepair(options, this.copier, sources);
+    this.#orders = this.copier.queues.map((queue) => new StateOrder(options, this.copier, sources, queue));
     this.#flowRecords = options.flow && new FlowRecords(options.target, options.flow, this.copier);
     rememberSource(state);
   }
@@ -82,7 +87,8 @@ export class Session {
       await this.#writeStatus();
       onStarted();
       const syncing = this.#syncLoop();
-      const phase = await Promise.race([syncing, this.#statusLoop(), this.#repairLoop()]);
+      const ordering = this.#orders.map((order, at) => this.#orderLoop(order, `order ${at}`));
+      const phase = await Promise.race([syncing, this.#statusLoop(), this.#repairLoop(), ...ordering]);
       this.#isOver = true;
       // The last commit has this status, so that no record is copied after a cutover has become visible.
       this.#state.set('status', [], this.#status(phase));
@@ -130,6 +136,17 @@ export class Session {
       await pause(target.runtime, problems.length > 0 ? intervals.syncMs : Math.min(TICK_MS, intervals.syncMs), {
         unref: true,
       });
+    }
+    return 'stopped';
+  }
+
+  /** It is separate from the other steps, because records wait for it. */
+  async #orderLoop(order: StateOrder, name: string): Promise<'stopped'> {
+    const { target, intervals } = this.#host.options;
+    while (!this.#isOver) {
+      const problems = await this.#step(name, 'find the output of transactions', () => order.advance());
+      const pauseMs = problems.length > 0 ? intervals.syncMs : order.isIdle ? TICK_MS : ORDER_MS;
+      await pause(target.runtime, Math.min(pauseMs, intervals.syncMs), { unref: true });
     }
     return 'stopped';
   }

@@ -2,17 +2,19 @@
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
-import { blocked, type Problem } from '../problems.ts';
+import { blocked, note, type Problem } from '../problems.ts';
 import { type Chunk, OffsetMap } from './offset-map.ts';
 import type { MirrorState, PartitionEntry } from './state.ts';
 
 const COPY_AGAIN = 'delete the topic in the target to copy it again';
 export const ONLY_COPY = `the target may have the only copy of the old records, so export them before you ${COPY_AGAIN}`;
+/** How long the values of the keys that the mirror has deleted are kept. */
+export const REMOVED_DAYS: number = 30;
 const APPEND = 'stop that producer and delete the topic in the target, or pass --append';
 
 function detailsOf(from: Omit<PartitionEntry, 'firstChunk' | 'lastChunk' | 'open'>) {
-  const { epoch, lost, stop, inherited, hasGap, repairedEnd, staleKeys, partialFrom, checked } = from;
-  return { epoch, lost, stop, inherited, hasGap, repairedEnd, staleKeys, partialFrom, checked };
+  const { epoch, lost, stop, inherited, hasGap, repairedEnd, staleKeys, removedKeys, partialFrom, checked } = from;
+  return { epoch, lost, stop, inherited, hasGap, repairedEnd, staleKeys, removedKeys, partialFrom, checked };
 }
 
 export class MirroredPartition implements TopicPartition {
@@ -31,6 +33,7 @@ export class MirroredPartition implements TopicPartition {
   hasGap: PartitionEntry['hasGap'] = false;
   repairedEnd: PartitionEntry['repairedEnd'];
   staleKeys: PartitionEntry['staleKeys'];
+  removedKeys: PartitionEntry['removedKeys'];
   partialFrom: PartitionEntry['partialFrom'];
   checked: PartitionEntry['checked'];
   /** The target's log start offset when it was last looked up. */
@@ -104,6 +107,11 @@ export class MirroredPartition implements TopicPartition {
     return Math.max(this.map.targetEnd, this.repairedEnd ?? 0);
   }
 
+  /** The topic of the target with the values of the keys that the mirror has deleted. */
+  get removedTopic(): string {
+    return `__kts-removed.${this.target.topic}`;
+  }
+
   get problems(): Problem[] {
     const { key, lost, stop } = this;
     const problems: Problem[] = [];
@@ -119,6 +127,12 @@ export class MirroredPartition implements TopicPartition {
         kind: 'lost',
         text: `${this.target.key} keeps ${counted(this.staleKeys, 'key')} in the target that the source no longer has; ${COPY_AGAIN}`,
       });
+    if (this.removedKeys !== undefined)
+      problems.push(
+        note(
+          `deleted ${counted(this.removedKeys, 'key')} in ${this.target.key} that the source no longer has; in case the source has lost data, ${this.removedTopic} keeps each deleted value for ${REMOVED_DAYS} days`,
+        ),
+      );
     if (stop?.reason === 'truncated')
       problems.push(
         blocked(`${key} was truncated in the source after it was copied up to offset ${stop.offset}; ${ONLY_COPY}`),

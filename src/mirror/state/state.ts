@@ -39,6 +39,8 @@ export interface PartitionEntry {
   readonly repairedEnd?: number | undefined;
   /** The number of keys that the source no longer has, and that the mirror could not safely delete. */
   readonly staleKeys?: number | undefined;
+  /** The number of such keys that the mirror has deleted, after saving their values. */
+  readonly removedKeys?: number | undefined;
   /** From this source offset on, the copied records may be parts of transactions whose other records are missing. */
   readonly partialFrom?: number | undefined;
   /** Without topic ids: the source offset of the last record that is known to be from the original topic. */

@@ -12,6 +12,7 @@ import { findBounds, offsetIn } from '../read-range.ts';
 import type { Copier } from '../run/copier.ts';
 import type { PartitionCopy } from '../run/partition-copy.ts';
 import type { MirrorOptions } from '../settings.ts';
+import { STALL_REMEDY, Stall } from './stall.ts';
 
 /** By `partitionKey`. */
 export type Offsets = ReadonlyMap<string, CommittedOffset>;
@@ -23,8 +24,6 @@ const MAX_PENDING = 8;
 /** A mirror that keeps up passes a barrier within this time, and need not wait for its next pass. */
 const CATCH_UP_MS = 500;
 const POLL_MS = 25;
-/** Kafka's default transaction timeout, and the time that a broker takes to notice it. */
-const STALLED_MS = 75_000;
 
 interface Barrier {
   groups: GroupOffsets;
@@ -56,13 +55,14 @@ export class Barriers {
   waitingFor: string | undefined;
   #markedAtMs = 0;
   #pending: Barrier[] = [];
-  #stall: { readonly at: string; readonly deadline: Deadline } | undefined;
+  readonly #stall: Stall;
   readonly #options: MirrorOptions;
   readonly #copier: Copier;
 
   constructor(options: MirrorOptions, copier: Copier) {
     this.#options = options;
     this.#copier = copier;
+    this.#stall = new Stall(options.source.runtime);
   }
 
   mark(): Marks {
@@ -84,7 +84,7 @@ export class Barriers {
     const barrier: Barrier = { groups, marks, atMs: this.#markedAtMs, ends: new Map() };
     for (const place of places) {
       const [copy, end] = [this.#copier.topics.get(place.topic)?.partitions[place.partition], offsetIn(found, place)];
-      if (copy !== undefined && marks.has(copy) && this.#isInSource(copy)) barrier.ends.set(copy, end);
+      if (copy !== undefined && marks.has(copy) && this.#copier.isInSource(copy)) barrier.ends.set(copy, end);
       else if (end > 0) this.waitingFor ??= place.topic;
     }
     // The oldest barriers stay, so that a mirror which always lags still passes some.
@@ -95,17 +95,15 @@ export class Barriers {
     const position = this.waitingFor === undefined ? behind?.next : undefined;
     this.waitingFor ??= behind?.stored.key;
     // The status already names a partition that is being repaired.
-    return this.#stalled(groups.size === 0 || behind?.stored.hasGap ? undefined : this.waitingFor, position);
-  }
-
-  #isInSource({ stored }: PartitionCopy): boolean {
-    return this.#copier.topics.get(stored.topic)?.isInSource === true;
+    const place = groups.size === 0 || behind?.stored.hasGap ? undefined : this.waitingFor;
+    if (!this.#stall.update(place, position)) return [];
+    return [blocked(`group offsets wait for ${place}, which may have the groups' output; ${STALL_REMEDY}`)];
   }
 
   /** A barrier is void if records before it were purged, because the output for those records may come after it. */
   #pass(): void {
     this.#pending = this.#pending.filter(({ marks, ends }) =>
-      ends.keys().every((copy) => this.#isInSource(copy) && copy.purges === marks.get(copy)?.purges),
+      ends.keys().every((copy) => this.#copier.isInSource(copy) && copy.purges === marks.get(copy)?.purges),
     );
     for (const { ends, atMs } of this.#pending) {
       for (const [copy, end] of ends) {
@@ -119,13 +117,5 @@ export class Barriers {
     this.passed = latest.groups;
     this.passedAtMs = latest.atMs;
     for (const [copy, { next }] of latest.marks) copy.confirmTransactions(next);
-  }
-
-  #stalled(place: string | undefined, position: number | undefined): Problem[] {
-    const at = `${place} ${position}`;
-    if (this.#stall?.at !== at) this.#stall = { at, deadline: new Deadline(this.#options.source.runtime, STALLED_MS) };
-    if (place === undefined || !this.#stall.deadline.passed) return [];
-    const way = 'resolve its problem, end its open transaction, or exclude the topic';
-    return [blocked(`group offsets wait for ${place}, which may have the groups' output; ${way}`)];
   }
 }

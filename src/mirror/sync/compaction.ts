@@ -3,19 +3,20 @@
  *
  * A removed record was either replaced by a later one, or was an expired tombstone. The cleaner stays below the last
  * stable offset, so the copy has every replacement once it has reached that offset without meeting another gap. A key
- * whose copied record is gone, and which has no replacement by then, was therefore deleted.
+ * whose copied record is gone, and which has no replacement by then, was therefore deleted, unless the source has
+ * lost it. Its value is saved for that case.
  */
 import { describeTopicConfigs } from '../../admin/records/topic-settings.ts';
 import { KtsError } from '../../base/kts-error.ts';
-import { counted } from '../../base/plural.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
-import { blocked, type Problem, reasonOf } from '../problems.ts';
+import { blocked, needing, type Problem, reasonOf } from '../problems.ts';
 import { boundOf, findBounds, readRange } from '../read-range.ts';
 import type { Copier } from '../run/copier.ts';
-import type { PartitionCopy } from '../run/partition-copy.ts';
+import type { PartitionCopy, TopicCopies } from '../run/partition-copy.ts';
 import type { MirrorOptions } from '../settings.ts';
 import { findStaleKeys, type StaleKeys, UNMAPPED } from '../stale-keys.ts';
 import { valueIn } from './configs.ts';
+import { saveValues } from './removed-values.ts';
 import type { SourceTopics } from './source-topics.ts';
 
 const POLL_MS = 50;
@@ -65,7 +66,7 @@ export class CompactionRepair {
   }
 
   async #repair(copy: PartitionCopy): Promise<void> {
-    const { source, appends, report } = this.#options;
+    const { source, appends } = this.#options;
     const { stored, gaps } = copy;
     const configs = await describeTopicConfigs(source, stored.topic);
     // A tombstone starts to expire only when the value before it is removed, so a short delay has missed none.
@@ -73,20 +74,19 @@ export class CompactionRepair {
     // With other producers in the target, a tombstone could delete a value that one of them has just written.
     const mayDelete = !appends && valueIn(configs, 'cleanup.policy')?.includes('compact') === true;
     const check = () => this.#check(copy);
-    let [deleted, left] = [0, isShort ? (stored.staleKeys ?? 0) : 0];
+    let left = isShort ? (stored.staleKeys ?? 0) : 0;
     for await (const stale of isShort ? [] : findStaleKeys(this.#options, stored, { check })) {
       try {
         await this.#pauseWhenWhole(copy, stale);
-        const proven = stale.keys.keys().filter((key) => mayDelete && stale.keys.get(key) !== UNMAPPED);
-        const count = await this.#delete(copy, [...proven]);
-        [deleted, left] = [deleted + count, left + stale.keys.size - count];
+        const found = stale.keys.size;
+        for (const [key, origin] of stale.keys) if (!mayDelete || origin === UNMAPPED) stale.keys.delete(key);
+        left += found - stale.keys.size;
+        if (stale.keys.size > 0) await this.#delete(copy, stale);
       } finally {
         copy.isPaused = false;
         this.#copier.reassign();
       }
     }
-    if (deleted > 0)
-      report(`deleted ${counted(deleted, 'key')} in ${stored.target.key} whose tombstones the source no longer has`);
     Object.assign(stored, { hasGap: copy.gaps !== gaps, staleKeys: left || undefined }).save();
     await this.#copier.saved();
   }
@@ -96,8 +96,8 @@ export class CompactionRepair {
   }
 
   /** Removes the keys that were only replaced. The pause keeps a new value from getting ahead of a tombstone. */
-  async #pauseWhenWhole(copy: PartitionCopy, { keys, targetEnd }: StaleKeys): Promise<void> {
-    const { source, target } = this.#options;
+  async #pauseWhenWhole(copy: PartitionCopy, stale: StaleKeys): Promise<void> {
+    const { source } = this.#options;
     const { stored } = copy;
     // The cleaner may have run during the comparison.
     for (this.#goals.delete(copy); !this.#hasCaughtUp(copy); await pause(source.runtime, POLL_MS)) {
@@ -107,22 +107,32 @@ export class CompactionRepair {
     copy.isPaused = true;
     this.#copier.reassign();
     await this.#copier.saved();
-    // An application that has failed over may have written values after the mirror's last record.
-    const end = Math.max(stored.targetEnd, await boundOf(target, stored.target, 'end'));
-    for await (const records of readRange(target, stored.target, targetEnd, end)) {
-      for (const { key } of records) if (key !== null) keys.delete(key.toString('latin1'));
-    }
+    await this.#dropReplaced(copy, stale);
     // Every key is absent from a recreated topic.
     if ((await boundOf(source, stored, 'end')) < stored.next) throw new KtsError('it was truncated in the source');
     await this.#sources.confirm(stored.topic);
     this.#check(copy);
   }
 
-  async #delete(copy: PartitionCopy, keys: readonly string[]): Promise<number> {
+  /** An application that has failed over may have written values after the mirror's last record. */
+  async #dropReplaced({ stored }: PartitionCopy, { keys, targetEnd }: StaleKeys): Promise<void> {
+    const { target } = this.#options;
+    const end = Math.max(stored.targetEnd, await boundOf(target, stored.target, 'end'));
+    for await (const records of readRange(target, stored.target, targetEnd, end)) {
+      for (const { key } of records) if (key !== null) keys.delete(key.toString('latin1'));
+    }
+  }
+
+  async #delete(copy: PartitionCopy, stale: StaleKeys): Promise<void> {
+    const { stored } = copy;
+    const { maxBatchBytes } = this.#copier.topics.get(stored.topic) as TopicCopies;
+    const saving = saveValues(this.#options, stored, stale.keys, maxBatchBytes);
+    await needing('target', `Create or Write on ${stored.removedTopic}`, saving);
+    await this.#dropReplaced(copy, stale);
+    const keys = [...stale.keys.keys()];
     for (let at = 0; at < keys.length; at += TOMBSTONES_PER_COMMIT) {
       const part = keys.slice(at, at + TOMBSTONES_PER_COMMIT).map((key) => Buffer.from(key, 'latin1'));
       await this.#copier.deleteKeys(copy, part);
     }
-    return keys.length;
   }
 }

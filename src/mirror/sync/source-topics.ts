@@ -12,7 +12,7 @@ import type { Copier } from '../run/copier.ts';
 import { type MirrorOptions, topicSelector } from '../settings.ts';
 import { MirroredPartition } from '../state/mirrored-partition.ts';
 import type { MirrorState } from '../state/state.ts';
-import { viewTopics } from '../view-topics.ts';
+import { findHidden, viewTopics } from '../view-topics.ts';
 
 /** Takes the place of the missing id of a topic that was recreated, so that no topic of the source matches any more. */
 const RECREATED = 'recreated';
@@ -50,11 +50,8 @@ export class SourceTopics {
     const gone = this.#state
       .names('topic')
       .filter((name) => !sources.has(name) && this.#isSelected(name) && hasCopy(name));
-    // A listing omits a denied topic, but a request by name distinguishes it from a deleted one.
-    const hidden = (gone.length === 0 ? [] : (await source.refresh(gone)).topics)
-      .filter(({ errorCode }) => errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
-      .map(({ name }) => name ?? '');
-    return { places, hidden };
+    const unlisted = gone.map((name) => ({ name, id: this.#state.get('topic', name)?.sourceId }));
+    return { places, hidden: (await findHidden(source, unlisted)).map(({ name }) => name) };
   }
 
   async confirm(name: string): Promise<void> {

@@ -19,6 +19,7 @@ import { blocked, needing, note, noteOn, type Problem, reasonOf } from '../probl
 import { boundOf, findBounds, firstRecord } from '../read-range.ts';
 import type { Copier } from '../run/copier.ts';
 import type { TopicCopies } from '../run/partition-copy.ts';
+import { rankOf } from '../run/state-queue.ts';
 import { type MirrorOptions, matcher, SCHEMAS_TOPIC, skippedByDefault, topicSelector } from '../settings.ts';
 import { ONLY_COPY } from '../state/mirrored-partition.ts';
 import type { MirrorState, TopicEntry } from '../state/state.ts';
@@ -206,17 +207,19 @@ export class TopicSync {
       sourceStarts,
       targetEnds,
     });
+    const configs = known === undefined ? await this.#configsOf('source', name) : [];
     const topic = known ?? {
       name,
       targetName: target.name,
       isHeartbeats: isHeartbeats(this.#options.selection.policy, name),
+      rank: rankOf(name, valueIn(configs, 'cleanup.policy')),
       sourceId: source.id,
       targetId: target.id,
       partitions: [],
       maxBatchBytes: 0,
       isInSource: true,
     };
-    if (known === undefined) await this.#syncConfigsOf(topic, await this.#configsOf('source', name), false);
+    if (known === undefined) await this.#syncConfigsOf(topic, configs, false);
     // The entry must be stored first, or a crash without transactions would leave records that nothing accounts for.
     if (this.#state.hasChanges) await this.#copier.saved();
     for (const copy of added) topic.partitions.push(copy);

@@ -38,8 +38,6 @@ export class Application {
   readonly prices: PriceChange[] = [];
   /** By partition, the offset before which orders may have been deleted. */
   readonly deletedBefore = new Map<number, number>();
-  /** The orders that an invoice has taken from the store, as opposed to those that have triggered one. */
-  readonly billedFromStore: number[] = [];
   readonly plan: Plan;
   readonly #random: Seeded;
   #partitions = PARTITIONS;
@@ -95,7 +93,6 @@ export class Application {
     }
     for (const partition of PARTITIONS) {
       const task = new Task(client, plan, { topic: REPARTITION, partition });
-      task.onInvoice = (orders) => this.billedFromStore.push(...orders.slice(0, -1));
       void this.#repeat(client, 600, async () => {
         await task.step(random);
         if (plan.has('purging') && random.chance(0.3)) await task.purge();

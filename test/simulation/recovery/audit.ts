@@ -21,8 +21,6 @@ export interface Loss {
   readonly text: string;
   /** A fault in any of these can explain the loss. */
   readonly subjects: readonly Subject[];
-  /** A tombstone that was copied without its invoice explains the loss, even if all group offsets are safe. */
-  readonly isFromStore?: boolean;
 }
 
 /** A line about another partition of the same topic does not name the loss. */
@@ -60,7 +58,6 @@ function auditOrders(application: Application, inputs: number[], results: number
   const present = orders.filter(({ id }) => inputs.includes(id) || results.includes(id));
   return orders.flatMap((order): Loss[] => {
     const { id, cart, partition, transaction, committedAtMs, offset = Number.NaN } = order;
-    const isFromStore = application.billedFromStore.includes(id);
     const input: Subject[] = [[ORDERS, partition]];
     const stages = [REPARTITION, CHANGELOG, INVOICES].map((topic): Subject => [topic, partitionOf(cart)]);
     const pipeline: Subject[] = [...stages, [BILLING_GROUP], [plan.routingGroup]];
@@ -69,7 +66,6 @@ function auditOrders(application: Application, inputs: number[], results: number
         kind,
         text: `order ${id} (${ORDERS}-${partition} at ${offset}, cart ${cart}, sent ${order.sentAtMs}, committed ${committedAtMs}) ${text}`,
         subjects,
-        isFromStore,
       },
     ];
     const mayBeDeleted = (order.offset ?? 0) < (deletedBefore.get(partition) ?? 0);

@@ -6,6 +6,7 @@ import { PartitionRead } from '../../../src/mirror/backup/create/partition-read.
 import { Cut } from '../../../src/mirror/backup/moment/cut.ts';
 import { Timeline } from '../../../src/mirror/backup/moment/timeline.ts';
 import { PartitionCopy } from '../../../src/mirror/run/partition-copy.ts';
+import { StateQueue } from '../../../src/mirror/run/state-queue.ts';
 import { EVERYTHING } from '../../../src/mirror/settings.ts';
 import { Barriers } from '../../../src/mirror/sync/barriers.ts';
 import { outside } from '../../support/sim/outside.ts';
@@ -81,6 +82,7 @@ function inheritTimestampLimit(): void {
   alter(rule, 'isStricter', () => false);
 }
 
+const queueNothing = () => alter(StateQueue.prototype, 'mustWait', () => false);
 const withholdNothing = () => alter(Cut.prototype, 'withheldIn', () => []);
 const excludeReplicas = () => onTestFinished(replace(EVERYTHING, 'excludedTopics', { value: ['.*\\.replica'] }));
 /** A module's function cannot be replaced, so this disables its regex for the names of repartition topics. */
@@ -97,6 +99,7 @@ const CANARIES: Canary[] = [
   ['half a transaction', 'until', [], /torn|is counted/, withholdNothing, 2],
   ['restored offsets that skip input', 'until', [], /is in no cart/, restoreNewestOffsets, 1],
   ['mirrored offsets that skip input', 'failover', ['denials'], /is in no cart/, passEveryBarrier, 2],
+  ['mirrored state without its output', 'failover', ['denials'], /is in no cart/, queueNothing, 1],
   ['a silent exclusion', 'failover', ['unusualNames'], /does not exist/, excludeReplicas, 1],
   ["records that the target's retention deletes", 'latest', [], /stale|is in no cart/, inheritRetention, 2],
   ['a mirror that a future timestamp blocks', 'failover', ['futureTimestamp'], /timestamp/, inheritTimestampLimit, 1],

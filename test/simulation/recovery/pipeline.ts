@@ -53,8 +53,6 @@ function bill({ key, value, partition }: ConsumerRecord, carts: Table) {
 
 /** Processes one partition of either stage. */
 export class Task {
-  /** Receives the orders of each invoice before it is sent. */
-  onInvoice: ((orders: number[]) => void) | undefined;
   readonly #client: ClusterClient;
   readonly #plan: Plan;
   readonly #input: TopicPartition;
@@ -114,7 +112,6 @@ export class Task {
       const inherited = { key: record.key, ...(this.#plan.has('eventTime') && { timestamp: record.timestamp }) };
       return (input.topic === ORDERS ? route(record) : bill(record, carts)).map((one) => ({ ...one, ...inherited }));
     });
-    for (const { topic, value } of outputs) if (topic === INVOICES) this.onInvoice?.(`${value}`.split(' ').map(Number));
     producer.beginTransaction();
     for (const chunk of [outputs.splice(0, random?.int(outputs.length) ?? 0), outputs]) {
       await Promise.all(chunk.map((output) => producer.send(output)));

@@ -53,8 +53,7 @@ function failOver(site: Site, history: History): Copy {
     ...{ target, moment: { fromMs, toMs: site.wallMs }, alarms: [...history.alarms.mirror, ...lost] },
     losses: [...lost, ...texts.filter((text) => text.includes('keys may be missing'))],
     // Almost every failover of a busy source reports partial transactions, so that line must not excuse skipped input.
-    warningsFor: ({ kind, isFromStore }) =>
-      texts.filter((text) => kind === 'absent' || (isFromStore && text.includes('copied only in part'))),
+    warningsFor: ({ kind }) => (kind === 'absent' ? texts : []),
   };
 }
 

@@ -8,6 +8,7 @@ import { isTransactionalAt, producerIdAt } from '../../../protocol/batch/batch.t
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { stateEnds } from '../../state-topic/read.ts';
 import { STANDALONE } from '../browser.ts';
+import { KeyRange } from '../key-range.ts';
 import { rangeOf } from '../message-page.ts';
 import { scanRecords } from '../scan.ts';
 
@@ -81,19 +82,16 @@ export async function countStaleKeys(
   maxKeys = MAX_KEYS,
 ): Promise<number> {
   let count = 0;
-  for (let low = 0, width = HASH_END; low < HASH_END; low += width) {
-    const live = new Set<number>();
+  const limits = { hashes: HASH_END, hashOf: (key: number) => key, costOf: () => 1, maxCost: maxKeys };
+  for (const live of KeyRange.passes<number, true>(limits)) {
     await visitKeys(copy, new Map(), (key, { value, timestamp }, writer) => {
       if (value === null || timestamp < sinceMs || writer === undefined || !copy.isWriter(writer)) live.delete(key);
-      else if (key >= low && key < low + width) live.add(key);
-      if (live.size <= maxKeys) return;
-      width /= 2;
-      for (const one of live) if (one >= low + width) live.delete(one);
+      else live.set(key, true);
     });
     let starts: Offsets = new Map();
-    for (let reads = 0; live.size > 0 && reads < MAX_SOURCE_READS; reads++)
+    for (let reads = 0; live.keys.size > 0 && reads < MAX_SOURCE_READS; reads++)
       starts = await visitKeys(source, starts, (key) => live.delete(key));
-    count += live.size;
+    count += live.keys.size;
   }
   return count;
 }
