@@ -101,7 +101,10 @@ export async function run(invocation: Invocation): Promise<Result> {
 export async function cutover(invocation: Invocation): Promise<Result> {
   const { context, options, name, target } = invocation;
   const [quietMs, timeoutMs] = [durationOption(options, 'quiet-for'), durationOption(options, 'timeout')];
-  if (timeoutMs <= quietMs) throw usageError('--timeout must be longer than --quiet-for');
+  if (timeoutMs <= quietMs)
+    throw usageError(
+      `--timeout (${options.valueOrDefault('timeout')}) must be longer than --quiet-for (${options.valueOrDefault('quiet-for')})`,
+    );
   if (options.has('dry-run')) return previewCutover(invocation);
   let isCancelled = false;
   const release = context.onStop(() => {

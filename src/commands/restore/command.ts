@@ -11,12 +11,14 @@ import { restoreTable } from './options.ts';
 
 export default class Restore extends Command<RestoreResult> {
   static readonly table = restoreTable;
+  #untilMs: number | undefined;
 
   run(): Promise<RestoreResult> {
     const { context, options } = this;
+    this.#untilMs = timeOption(options, 'until', context.runtime.clock.nowMs());
     const own = {
       ...{ backup: options.integer('backup'), prefix: options.value('prefix') },
-      untilMs: timeOption(options, 'until', context.runtime.clock.nowMs()),
+      untilMs: this.#untilMs,
       rename: pairsOption(options, 'rename', 'OLD=NEW'),
       configs: pairsOption(options, 'config', 'KEY=VALUE'),
       ...{ replicationFactor: options.integer('replication-factor'), includeDeleted: options.has('include-deleted') },
@@ -31,6 +33,11 @@ export default class Restore extends Command<RestoreResult> {
     });
   }
 
+  /** The restored time, if it is earlier than the backup. */
+  #until(atMs: number): string | undefined {
+    return this.#untilMs !== undefined && this.#untilMs < atMs ? new Date(this.#untilMs).toISOString() : undefined;
+  }
+
   render({ backup, atMs, topics, resumedRecords, groups, acls, settings, schemas, missing }: RestoreResult): void {
     const { options } = this;
     const parts = [
@@ -42,7 +49,8 @@ export default class Restore extends Command<RestoreResult> {
     ];
     const verb = options.has('dry-run') ? 'Would restore' : 'Restored';
     const origin = `backup ${backup} of ${new Date(atMs).toISOString()}${missing.length > 0 ? ', incomplete' : ''}`;
-    this.print(`${verb} ${parts.join(', ')} (${origin}).`);
+    const until = this.#until(atMs);
+    this.print(`${verb} ${parts.join(', ')}${until ? ` up to ${until}` : ''} (${origin}).`);
     for (const { name, source, partitions, records } of topics) {
       const label = name === source ? name : `${name} (from ${source})`;
       this.print(`  ${label}: ${counted(records, 'record')} in ${counted(partitions, 'partition')}`);
@@ -52,6 +60,9 @@ export default class Restore extends Command<RestoreResult> {
 
   override async show({ atMs, ...result }: RestoreResult): Promise<Shown> {
     const summary = { dryRun: this.options.has('dry-run'), complete: result.missing.length === 0 };
-    return { data: { ...summary, time: new Date(atMs).toISOString(), ...result }, sheets: [] };
+    return {
+      data: { ...summary, time: new Date(atMs).toISOString(), until: this.#until(atMs), ...result },
+      sheets: [],
+    };
   }
 }

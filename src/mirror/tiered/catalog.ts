@@ -38,6 +38,11 @@ export async function withStore<Result>(
     return await work(store);
   } catch (cause) {
     if (!(cause instanceof ObjectStoreError)) throw cause;
+    // The store's own advice is for a broker, which may start with an empty directory.
+    if (location.kind === 'directory' && /directory .* does not exist/.test(cause.message)) {
+      const hint = "use the brokers' kts.remote.storage.url, and check that its disk is mounted";
+      throw new KtsError(`the directory ${store.location} does not exist`, { hint, cause });
+    }
     if (cause.failure !== 'unavailable') throw new KtsError(cause.message, { cause });
     throw new KtsError(cause.message, {
       hint: 'try again when the store is available',

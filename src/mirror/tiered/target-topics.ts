@@ -3,7 +3,7 @@ import { describeTopicConfigs } from '../../admin/records/topic-settings.ts';
 import { alterTopicCopy, type ConfigNote, fitNewTopic } from '../../admin/target-topics/fit.ts';
 import { effectOf, valuesOf, type WantedConfigs, whileCopying } from '../../admin/target-topics/rules.ts';
 import { createIfMissing } from '../../admin/topics/create-if-missing.ts';
-import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { KtsError } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { TopicView } from '../../client/cluster/metadata.ts';
@@ -11,6 +11,7 @@ import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import { recordCountAt } from '../../protocol/batch/batch.ts';
 import { readRecords } from '../../protocol/batch/record.ts';
 import { fingerprintOf } from '../backup/restore/partition-scan.ts';
+import { ELSEWHERE, refusal } from '../backup/restore/topics.ts';
 import { named, type Run } from '../backup/run.ts';
 import { needing } from '../problems.ts';
 import { boundOf, firstRecord } from '../read-range.ts';
@@ -22,7 +23,6 @@ const KEEP_ALL = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.
 const MAX_BYTES = 'max.message.bytes';
 /** A batch that is rebuilt may compress less well than the original. */
 const BATCH_GROWTH = 1.25;
-const ELSEWHERE = 'restore under another name with --rename or --prefix';
 
 export interface TargetTopic extends SelectedTopic {
   readonly partitions: number;
@@ -35,8 +35,6 @@ export interface Progress {
   /** The stored offset after those records. */
   readonly resumeOffset: number;
 }
-
-const refusal = (message: string, hint: string) => new KtsError(message, { hint, exitCode: EXIT.refused });
 
 /** Throws if a topic exists and may not be continued. */
 export function inspectTargets(

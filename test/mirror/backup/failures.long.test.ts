@@ -4,6 +4,7 @@ import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { pruneBackups, verifyBackups } from '../../../src/entry/client.ts';
 import { createBackup } from '../../../src/mirror/backup/create/create.ts';
+import { MomentLookup } from '../../../src/mirror/backup/create/moment-lookup.ts';
 import { pruneBackupsIn } from '../../../src/mirror/backup/inspect.ts';
 import { FailingDisk } from '../../support/failing-disk.ts';
 import { errorReply, S3Mock } from '../../support/s3-mock.ts';
@@ -99,4 +100,32 @@ it('leaves a bucket unchanged after a failed upload, listing or download', async
     operation === 'get' && key.includes('records') ? errorReply(404, 'NoSuchKey') : undefined;
   expect((await pruneBackups({ ...bucket, keep: 1 })).removed).toEqual([]);
   expect(new Map(mock.objects)).toEqual(before);
+});
+
+it('warns that transactions may lack their records in a partition that it could not read', async () => {
+  await source.cluster.createTopics({ invoices: { records: ['A'] } });
+  await source.cluster.produce('orders', ['b'], { transaction: 'commit' });
+  await source.cluster.addFault({ api: 'Fetch', topic: 'invoices', error: 'TOPIC_AUTHORIZATION_FAILED' });
+  await backUp();
+  expect((await restore()).missing.join('\n')).toContain('transactions may lack their records in topic invoices');
+});
+
+it.each([
+  [false, []],
+  [true, [expect.stringContaining('billing may repeat work')]],
+])('doubts a moving group without its log only if transactions commit meanwhile: %s', async (isBusy, missing) => {
+  const transact = () => source.cluster.produce('orders', ['b', 'c', 'd', 'e', 'f'], { transaction: 'commit' });
+  let offset = 0;
+  await transact();
+  await source.commit('billing', offset);
+  await source.cluster.addFault({ api: 'Fetch', topic: '__consumer_offsets', error: 'TOPIC_AUTHORIZATION_FAILED' });
+  const { take } = MomentLookup.prototype;
+  const spy = vi.spyOn(MomentLookup.prototype, 'take').mockImplementation(async function (this: MomentLookup, ...args) {
+    await source.commit('billing', ++offset);
+    if (isBusy) await transact();
+    return take.apply(this, args);
+  });
+  onTestFinished(() => spy.mockRestore());
+  await backUp();
+  expect((await restore()).missing).toEqual(missing);
 });

@@ -4,17 +4,17 @@ import { isInternalTopic } from '../../../admin/topics/internal-topic.ts';
 import { describeAcls } from '../../../client/admin/acls.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import type { TopicView } from '../../../client/cluster/metadata.ts';
-import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { findBounds, readRange } from '../../read-range.ts';
 import { SCHEMAS_TOPIC, topicSelector } from '../../settings.ts';
+import { findHidden } from '../../view-topics.ts';
 import type { Run } from '../run.ts';
 import type { Manifest, Omission } from '../store/manifest.ts';
 
 type Views = ReadonlyMap<string, TopicView>;
 
 /**
- * Returns the topics that the client may no longer describe. A listing omits them like deleted ones, but a request by name
- * is denied. Each backup passes them on to the next, until the permission returns or the user excludes them.
+ * Returns the topics that the client may no longer describe. Each backup passes them on to the next, until they are
+ * deleted, the permission returns or the user excludes them.
  */
 export async function checkTopics(
   cluster: ClusterClient,
@@ -30,16 +30,13 @@ export async function checkTopics(
   );
   if (previous === undefined) return [];
   const known = [
-    ...previous.topics.map(({ name }) => name),
-    ...previous.omissions.flatMap(({ kind, topic = '' }) => (kind === 'hidden' ? topic : [])),
+    ...previous.topics,
+    ...previous.omissions.flatMap(({ kind, topic: name = '', topicId: id }) => (kind === 'hidden' ? { name, id } : [])),
   ];
-  const absent = known.filter((name) => !all.has(name) && isSelected(name));
-  const described = absent.length === 0 ? [] : (await cluster.refresh(absent)).topics;
-  const hidden = described.flatMap(({ name, errorCode }) =>
-    errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED ? (name ?? []) : [],
-  );
+  const absent = known.filter(({ name }) => !all.has(name) && isSelected(name));
+  const hidden = await findHidden(cluster, absent);
   const changes = Object.groupBy(previous.topics, ({ name, id }) => {
-    if (!all.has(name)) return hidden.includes(name) ? 'hidden' : 'deleted';
+    if (!all.has(name)) return hidden.some((one) => one.name === name) ? 'hidden' : 'deleted';
     return !isSelected(name) ? 'deselected' : all.get(name)?.id === id ? 'same' : 'recreated';
   });
   const texts = {
@@ -51,8 +48,9 @@ export async function checkTopics(
     const topics = changes[change]?.map(({ name }) => name) ?? [];
     run.warnOf(topics, 'topic', (names) => `${texts[change](names)}; backup ${previous.id} has the previous records`);
   }
-  return hidden.map((topic) => ({
+  return hidden.map(({ name: topic, id: topicId }) => ({
     topic,
+    topicId,
     kind: 'hidden',
     text: `topic ${topic} was not read, because the client may no longer describe it; allow Read on it, or add --exclude-topic`,
   }));

@@ -2,7 +2,8 @@
  * The offsets that compaction had removed when one pass over a log read it. Offsets are consecutive otherwise, so a range
  * without holes is exactly what was written, whatever the topic's configs were in the meantime.
  */
-import { baseOffsetAt, maxTimestampAt, nextOffsetAt, recordCountAt } from '../../../protocol/batch/batch.ts';
+import { baseOffsetAt, maxTimestampAt, nextOffsetAt } from '../../../protocol/batch/batch.ts';
+import { holesAt } from '../../../protocol/batch/holes.ts';
 import type { PartitionEntry } from '../store/manifest.ts';
 
 export class LogHoles {
@@ -31,7 +32,7 @@ export class LogHoles {
   addBatch(records: Buffer, at: number, expected: number): number {
     const [base, next] = [baseOffsetAt(records, at), nextOffsetAt(records, at)];
     this.add(expected, base);
-    this.add(base, next, next - base - recordCountAt(records, at));
+    this.add(base, next, holesAt(records, at));
     this.#newestMs = Math.max(this.#newestMs, maxTimestampAt(records, at));
     return next;
   }

@@ -9,7 +9,9 @@ import { partitionText } from '../../../admin/topics/partition-list.ts';
 import { partitionFor } from '../../../base/java/partition-for.ts';
 import { mapConcurrently } from '../../../base/map-concurrently.ts';
 import { compareNames } from '../../../base/sorted.ts';
+import { fetchOffsets } from '../../../client/admin/committed-offsets.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
+import { Coordinators } from '../../../client/cluster/coordinator.ts';
 import type { TopicView } from '../../../client/cluster/metadata.ts';
 import { partitionKey } from '../../../client/offsets.ts';
 import { groupSelector, topicSelector } from '../../settings.ts';
@@ -31,8 +33,8 @@ import { RecordReader } from './record-reader.ts';
 
 /** The margin of each round. See `MomentLookup.take`. */
 const MARGINS_MS = [0, 50, 100, 200, 400, 800, 800, 1_600];
-/** The first rounds are repeated if their cut depends on the clocks of several brokers. */
-const CLOCK_FREE_ROUNDS = 3;
+/** The first rounds are repeated if their cut depends on the clocks of several brokers, or if a group is in doubt. */
+const PROOF_ROUNDS = 3;
 /** An older transaction cannot have overlapped with a round, even if the clocks differ. */
 const RECENT_MS = 60_000;
 
@@ -47,6 +49,8 @@ interface Round {
   /** The groups' offsets before the moment. All output that they acknowledge is settled. */
   readonly fetched: readonly GroupEntry[];
   readonly moment: Moment;
+  /** For these groups, `fetched` includes every transaction that has a marker before `ends`. */
+  readonly awaited: { readonly groups: readonly string[]; readonly ends: Offsets };
 }
 
 const shapeOf = ({ name, id, partitions }: TopicView): string => `${name} ${id} ${partitions.length}`;
@@ -64,6 +68,8 @@ export class Snapshot {
   readonly #readGaps: Gap[] = [];
   readonly #expired = new Map<string, number>();
   #moment: Moment | undefined;
+  /** The groups that `untracedMovers` has found in any round. */
+  readonly #movers = new Set<string>();
   #clocks: Clocks = 'single';
   readonly #timeline = new Timeline(({ log, at }) => {
     if (at < (this.#moment?.settled.get(log) ?? Number.POSITIVE_INFINITY)) return 'settled';
@@ -100,7 +106,9 @@ export class Snapshot {
       const isOvertaken = this.#readGaps.some(
         (gap) => gap.reason === 'records-deleted' && isRepartitionTopic(gap.topic ?? '') && !isPurged(gap, groups),
       );
-      const seeksProof = attempt < CLOCK_FREE_ROUNDS && cut.timedTopics.length > 0;
+      const movers = await this.#untracedMovers(round, cut);
+      for (const group of movers) this.#movers.add(group);
+      const seeksProof = attempt < PROOF_ROUNDS && cut.timedTopics.length + movers.length > 0;
       const isSpoiled = flaws.length + inexact.length + changed.length > 0 || isOvertaken || seeksProof;
       if (!isSpoiled || attempt === MARGINS_MS.length - 1) {
         this.#journal.flush();
@@ -108,7 +116,7 @@ export class Snapshot {
         this.#run.warnOf(cut.timedTopics, 'topic', timedWarning);
         if (this.#clocks === 'skewed')
           this.#run.warn("the brokers' clocks differ, so a restore with --until may be inexact; synchronize them");
-        const behind = [...new Set([...inexact, ...(await this.#untracedMovers(round, cut))])];
+        const behind = [...new Set([...inexact, ...movers])];
         return { views, ...this.#describe(round, cut, groups, behind) };
       }
       views = later;
@@ -155,11 +163,12 @@ export class Snapshot {
     const lookup = new MomentLookup(cluster, run, places, this.#expired);
     const starts = await lookup.starts();
     const beforeFetch = await lookup.stables(({ topic }) => topic === OFFSETS_TOPIC);
+    const awaited = await this.#awaitMovers(lookup);
     const fetched = await state.groups(new Set(sources.map(({ name }) => name)), this.#history.previous);
     const compacted = new Set(sources.flatMap(({ name, tombstoneMs }) => (Number.isFinite(tombstoneMs) ? name : [])));
     const moment = await lookup.take(marginMs, ({ topic }) => compacted.has(topic));
     this.#moment = moment;
-    const round = { state, sources, offsetsTopic, lookup, starts, fetched, moment };
+    const round = { state, sources, offsetsTopic, lookup, starts, fetched, moment, awaited };
     for (const { log, topic, topicId } of this.#reads.values()) {
       if (views.get(topic)?.id === topicId) continue;
       this.#reads.delete(log);
@@ -267,7 +276,20 @@ export class Snapshot {
     return { groups: groupsOf(positions.values()), inexact };
   }
 
-  /** Without its commits, any group that has moved may belong to a transaction that the backup has. */
+  /** A request for stable offsets waits for the group's transactions. A group whose request fails stays in doubt. */
+  async #awaitMovers(lookup: MomentLookup): Promise<Round['awaited']> {
+    const ends = await lookup.stables(() => this.#movers.size > 0);
+    const coordinators = new Coordinators(this.#cluster);
+    const groups = await mapConcurrently([...this.#movers], (id) =>
+      fetchOffsets(this.#cluster, coordinators, id, { requireStable: true }).then(
+        () => [id],
+        () => [],
+      ),
+    );
+    return { groups: groups.flat(), ends };
+  }
+
+  /** Without its commits, a group that has moved may belong to any transaction that committed during the round. */
   async #untracedMovers(round: Round, cut: Cut): Promise<string[]> {
     const isTraced = round.offsetsTopic?.partitions.every((_, partition) => this.#tracedLog(round, partition));
     if (isTraced || !cut.parts.restored?.some(({ atMs }) => atMs > round.moment.atMs - RECENT_MS)) return [];
@@ -275,7 +297,11 @@ export class Snapshot {
     const before = positionsOf(round.fetched);
     const after = positionsOf(await new SourceState(this.#cluster, this.#run).groups(topics, undefined));
     const moved = [...before, ...after].filter(([key]) => before.get(key)?.offset !== after.get(key)?.offset);
-    return moved.flatMap(([, { group, isShare }]) => (isShare || this.#isTraced(round, group) ? [] : group));
+    const { groups, ends } = round.awaited;
+    const cleared = cut.parts.restored.every(({ log, at }) => at < (ends.get(log) ?? 0)) ? groups : [];
+    return moved.flatMap(([, { group, isShare }]) =>
+      isShare || cleared.includes(group) || this.#isTraced(round, group) ? [] : group,
+    );
   }
 
   /** Compaction removes a value only for a stable record, so the holes are harmless if all those are in the cut. */

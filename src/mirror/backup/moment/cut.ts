@@ -148,8 +148,23 @@ export class Cut {
   #mayConsumeWithheld(commit: Commit, from = 0): boolean {
     const log = partitionKey(commit.topic, commit.partition);
     if (commit.offset > this.firstWithheld(log)) return true;
-    const isUnread = isRepartitionTopic(commit.topic) && from < (this.#unreadBefore.get(log) ?? 0);
-    return isUnread && commit.atMs > this.#withheldSinceMs && this.#timeline.standingOf(commit) === 'early';
+    return this.#consumesUnread(commit, from) && this.#mayFollow(commit, this.#withheldSinceMs);
+  }
+
+  #consumesUnread({ topic, partition }: Commit, from = 0): boolean {
+    return isRepartitionTopic(topic) && from < (this.#unreadBefore.get(partitionKey(topic, partition)) ?? 0);
+  }
+
+  /** Whether only the clocks can show that the commit precedes a withheld marker. */
+  #isInDoubt(commit: Commit): boolean {
+    return Number.isFinite(this.#withheldSinceMs) && this.#timeline.standingOf(commit) === 'early';
+  }
+
+  /** A backup need not compare the clocks of several brokers, because its early commits span only a moment. */
+  #mayFollow(commit: Commit, markerMs: number): boolean {
+    const { clocks, followsMoment } = this.#evidence;
+    const trustsTimes = clocks === 'single' || (clocks === 'several' && followsMoment === undefined);
+    return this.#isInDoubt(commit) && (!trustsTimes || commit.atMs > markerMs);
   }
 
   /** Withholds the transaction of the part at `index`, and all later ones. */
@@ -212,6 +227,19 @@ export class Cut {
     return this.#topicsOf(({ isTimed, isUnproven }) => isTimed && !isUnproven);
   }
 
+  /** The groups whose offsets rely on the clocks of several brokers, or are older because those clocks differ. */
+  get timedGroups(): string[] {
+    if (this.#evidence.clocks === 'single') return [];
+    const timed = this.#timeline.commits
+      .values()
+      .flatMap(({ events }) =>
+        events.filter(
+          (one, at) => this.#isInDoubt(one) && (one.producer < 0 || this.#consumesUnread(one, events[at - 1]?.offset)),
+        ),
+      );
+    return [...new Set(timed.map(({ group }) => group))];
+  }
+
   #topicsOf(isWanted: (producer: ProducerCut) => boolean): string[] {
     const parts = this.#producers.values().flatMap((one) => (isWanted(one) ? one.parts : []));
     return [...new Set(parts.map(({ log }) => topicOfLog(log)))].filter((topic) => topic !== OFFSETS_TOPIC);
@@ -227,7 +255,7 @@ export class Cut {
     const isUnproven = ({ producer }: Commit) => this.#producers.get(producer)?.isUnproven === true;
     const index = events.findIndex((one) => {
       if (one.producer >= 0) return this.#isWithheld(one) || isUnproven(one) || timeline.isLate(one);
-      return timeline.isLate(one) || (timeline.standingOf(one) === 'early' && one.atMs > this.#plainCommitsUntilMs);
+      return timeline.isLate(one) || this.#mayFollow(one, this.#plainCommitsUntilMs);
     });
     const [commit, next] = [events[index - 1], events[index]];
     if (next === undefined) return { commit: events.at(-1), isExact: true };

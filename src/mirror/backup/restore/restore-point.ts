@@ -50,6 +50,7 @@ export class RestorePoint {
   #behind: readonly GroupEntry[];
   #unstarted: readonly GroupEntry[] = [];
   #unproven: readonly string[] = [];
+  #timedGroups: readonly string[] = [];
   #timed: readonly string[];
   /** The topics that lack transactions from well before the point in time. */
   #shortened: readonly string[] = [];
@@ -128,6 +129,7 @@ export class RestorePoint {
       raise(partitionKey(topic, partition), offset);
     this.#unproven = journal?.cut.unprovenTopics ?? [];
     this.#timed = journal?.cut.timedTopics ?? [];
+    this.#timedGroups = journal?.cut.timedGroups ?? [];
     this.#shortened = withheld.flatMap(({ log, atMs }) => (atMs < untilMs - NOTICEABLE_MS ? topicOfLog(log) : []));
     this.topics = this.topics.map((topic) => ({
       ...topic,
@@ -204,6 +206,12 @@ export class RestorePoint {
         `to keep transactions whole, the restore of ${names} also leaves out some from the minute before that time`,
     );
     run.warnOf([...topics.intersection(new Set(this.#timed))], 'topic', timedWarning);
+    const isSkewed = [this.#earlier, this.newest].some((manifest) => manifest?.moment?.clocks === 'skewed');
+    run.warnOf([...ids.intersection(new Set(this.#timedGroups))], 'group', (names) =>
+      isSkewed
+        ? `the source brokers' clocks differed, so ${names} may repeat the work of the minute before that time`
+        : `the offsets of ${names} match the restored transactions only if the source brokers' clocks were synchronized; --backup ID does not depend on that`,
+    );
     const lines = restored(this.#behind).map(({ id, offsets }) => {
       const places = offsets.flatMap(([topic, partition, offset]) =>
         topics.has(topic) ? `${partitionKey(topic, partition)} from source offset ${offset}` : [],
@@ -211,7 +219,6 @@ export class RestorePoint {
       return `group ${id} may repeat work in ${named(places, 'partition')}, because the backup lacks its exact offsets at that moment`;
     });
     const unproven = this.#unproven.filter((topic) => topics.has(topic));
-    const isSkewed = [this.#earlier, this.newest].some((manifest) => manifest?.moment?.clocks === 'skewed');
     const advice = isSkewed ? "the source brokers' clocks differed, so" : 'choose another time, or';
     if (unproven.length > 0)
       lines.push(

@@ -16,9 +16,10 @@ import type { NamedTopic } from './selection.ts';
 const MIN_ISR = 'min.insync.replicas';
 const TIERED = 'remote.storage.enable';
 const KEEP_TIERED = `, so all records will be on the brokers' disks; if the cluster has tiered storage, add --config ${TIERED}=true --config local.retention.ms=MS`;
-const ELSEWHERE = 'restore under another name with --rename or --prefix';
+export const ELSEWHERE: string = 'restore under another name with --rename or --prefix';
 
-const refusal = (message: string, hint: string) => new KtsError(message, { hint, exitCode: EXIT.refused });
+export const refusal = (message: string, hint: string): KtsError =>
+  new KtsError(message, { hint, exitCode: EXIT.refused });
 
 /** Tiered storage and vendors' features may not exist in the target, and too few replicas would reject all writes. */
 function fitsTarget([key, value]: readonly [string, string], replicationFactor: number): boolean {

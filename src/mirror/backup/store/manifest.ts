@@ -78,6 +78,8 @@ export interface GroupEntry {
 export interface Omission {
   readonly text: string;
   readonly topic?: string;
+  /** The id of a hidden topic. */
+  readonly topicId?: string | undefined;
   /** Absent for a topic's configs, the ACLs and the schemas. `hidden` is a topic that may no longer be described. */
   readonly kind?: 'records' | 'hidden' | 'settings';
 }
@@ -254,7 +256,7 @@ const MANIFEST = object({
   unreadSettings: optional(list(text)),
   moment: optional(object({ offsetsLogs: list(nullable(PARTITION)), behind: list(text), timed: optional(list(text)) })),
   gaps: list(object({ what: oneOf(GAP_SUBJECTS), reason: oneOf(GAP_REASONS), topic: optional(text) })),
-  omissions: list(object({ text, topic: optional(text) })),
+  omissions: list(object({ text, topic: optional(text), topicId: optional(text) })),
 });
 
 export interface SealedManifest extends Manifest {

@@ -112,3 +112,22 @@ it('is unproven if the clocks are skewed, or if the times in a log contradict it
   expect(cutAt(150, TWO, 110, 'skewed').unprovenTopics).toEqual(['a', 'b']);
   expect(cutAt(150, [...TWO, part('a-0', 4, 50), part('b-0', 4, 300)]).unprovenTopics).toEqual(['a', 'b']);
 });
+
+it.each([
+  ['single', 5, []],
+  ['several', 5, ['g']],
+  ['skewed', 1, ['g']],
+] as const)('compares an offset commit with a withheld marker if the clocks are %s', (clocks, offset, groups) => {
+  const withheld = part('b-0', 0, 900);
+  const plain = [commit(0, 10, 1, { producer: -1 }), commit(1, 100, 5, { producer: -1 })];
+  const cut = cutAt(500, [withheld, ...plain], 50, clocks);
+  expect([cut.commitOf(KEY).commit?.offset, cut.timedGroups]).toEqual([offset, groups]);
+
+  const topic = 'g-repartition';
+  const timeline = new Timeline(({ atMs }) => (atMs <= 50 ? 'settled' : atMs <= 500 ? 'early' : 'late'));
+  const markers = [part(OFFSETS, 0, 11, { producer: 2 }), part(OFFSETS, 2, 101, { producer: 2 })];
+  for (const event of [withheld, commit(0, 10, 1, { topic }), commit(2, 100, 5, { topic }), ...markers])
+    timeline.add(event);
+  const purged = new Cut(timeline, [], new Map([[`${topic}-0`, 5]]), { clocks });
+  expect([purged.commitOf(offsetKey('g', topic, 0)).commit?.offset, purged.timedGroups]).toEqual([offset, groups]);
+});
