@@ -11,7 +11,7 @@ import { WORLD_OWNER } from '../../support/sim/world.ts';
 import type { Cluster } from '../shapes.ts';
 import { Application } from './application.ts';
 import { PRODUCER } from './pipeline.ts';
-import { BILLING_GROUP, type Plan } from './plan.ts';
+import { BILLING_GROUP, INVOICES, type Plan } from './plan.ts';
 import { connect, type Site } from './site.ts';
 
 export const DIRECTORY = '/backups/cluster';
@@ -70,7 +70,12 @@ export class History {
     this.#every(300, () => this.#watchMirror());
     if (plan.has('kills')) this.#every(5_000, () => this.#kill());
     if (plan.has('slowness')) this.#every(3_000, () => this.#slowDown());
-    if (plan.has('denials')) this.#ensure('operator', (client) => void this.#changePermissions(client));
+    if (plan.has('blockedOutput')) {
+      const { address: host } = site.network.host('mirror');
+      const denial = acl('TOPIC', INVOICES, { host, permission: 'DENY', operation: 'READ' });
+      site.wait(3_000);
+      site.run('operator', source, (client) => createAcls(client, [denial]));
+    } else if (plan.has('denials')) this.#ensure('operator', (client) => void this.#changePermissions(client));
     site.wait(random.between(4_000, 12_000));
     // Otherwise a slow backup would rarely be the newest.
     if (random.chance(0.6)) this.#awaitBackup();

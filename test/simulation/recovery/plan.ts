@@ -15,8 +15,13 @@ const ROUTINES = ['compaction', 'purging', 'growth', 'eventTime'] as const;
 const ODDITIES = ['futureTimestamp', 'unusualNames'] as const;
 const DISTURBANCES = ['kills', 'denials', 'deletions', 'slowness'] as const;
 
-/** The last two are only used on request. Both run the first transaction protocol on several brokers. */
-export type Trait = (typeof ROUTINES | typeof ODDITIES | typeof DISTURBANCES)[number] | 'equalClocks' | 'skewedClocks';
+/**
+ * These are only used on request. The first two run the first transaction protocol on several brokers. `blockedOutput`
+ * replaces the random `denials`: the mirror may not read the invoices from some moment on.
+ */
+type Requested = 'equalClocks' | 'skewedClocks' | 'blockedOutput';
+
+export type Trait = (typeof ROUTINES | typeof ODDITIES | typeof DISTURBANCES)[number] | Requested;
 
 export function randomTraits(random: Seeded): Trait[] {
   const some = (traits: readonly Trait[], share: number) => traits.filter(() => random.chance(share));

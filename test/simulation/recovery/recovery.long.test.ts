@@ -27,6 +27,13 @@ it('restores any time exactly if the source keeps its records', { timeout: 120_0
   }),
 );
 
+it('skips no work after a failover whose output is behind its state', { timeout: 120_000 }, () =>
+  outside(() => {
+    const result = runRecoverySeed('1', { traits: ['denials', 'blockedOutput'], recoveries: ['failover'] });
+    expect(result).toMatchObject({ failure: null, verdicts: { failover: expect.stringMatching(/exact|repeated/) } });
+  }),
+);
+
 it.each([
   ['equalClocks', /exact/],
   ['skewedClocks', /excused|warned/],
