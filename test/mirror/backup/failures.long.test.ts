@@ -7,6 +7,7 @@ import { createBackup } from '../../../src/mirror/backup/create/create.ts';
 import { MomentLookup } from '../../../src/mirror/backup/create/moment-lookup.ts';
 import { pruneBackupsIn } from '../../../src/mirror/backup/inspect.ts';
 import { FailingDisk } from '../../support/failing-disk.ts';
+import { runTool } from '../../support/run-tool.ts';
 import { errorReply, S3Mock } from '../../support/s3-mock.ts';
 import { backups } from './support/backups.ts';
 
@@ -128,4 +129,15 @@ it.each([
   onTestFinished(() => spy.mockRestore());
   await backUp();
   expect((await restore()).missing).toEqual(missing);
+});
+
+it('names the restored time, a missing store and the conflicting durations', async () => {
+  await backUp();
+  const [until, address] = ['2020-01-01T00:00:00.000Z', target.cluster.bootstrapServers];
+  const restored = await runTool(['restore', directory, '--until', until, '--dry-run', '--bootstrap-server', address]);
+  expect(restored.stdout).toContain(`up to ${until} (backup 1`);
+  const { stderr } = await runTool(['tiered', 'list', `${directory}-none`]);
+  expect(stderr).toMatch(/-none\/? does not exist.*kts.remote.storage.url/s);
+  const cutover = await runTool(['mirror', 'cutover', '--timeout', '2s', '--to-bootstrap-server', address]);
+  expect(cutover.stderr).toContain('--timeout (2s) must be longer than --quiet-for (5s)');
 });
