@@ -168,20 +168,45 @@ describe('tombstones that have expired before they were copied', () => {
     const latest = new Map((await cluster.read('orders')).map(({ key, value }) => [key, value]));
     return Object.fromEntries([...latest].filter(([, value]) => value !== null));
   }
-  async function missTombstones() {
+  async function missTombstones(topics = ['orders']) {
     const configs = { 'cleanup.policy': 'compact', 'delete.retention.ms': 0 };
-    await source.cluster.createTopics({ orders: { configs, records: keys.map((key) => ({ key, value: 'old' })) } });
-    await copyAndStop(keys.length);
-    await source.cluster.produce(
-      'orders',
-      keys.slice(2).map((key) => ({ key, value: null })),
-    );
-    await eventually(async () => {
-      await source.cluster.produce('orders', [{ key: 'k1', value: 'new' }]);
-      await source.cluster.runCompaction('orders');
-      return source.values();
-    }).toEqual(['old', 'new']);
+    const recordsOf = (value: string | null) => keys.map((key) => ({ key, value }));
+    for (const topic of topics) {
+      await source.cluster.createTopics({ [topic]: { configs, records: recordsOf('old') } });
+      await copyAndStop(keys.length, topic);
+    }
+    for (const topic of topics) {
+      await source.cluster.produce(topic, recordsOf(null).slice(2));
+      await eventually(async () => {
+        await source.cluster.produce(topic, [{ key: 'k1', value: 'new' }]);
+        await source.cluster.runCompaction(topic);
+        return source.values(topic);
+      }).toEqual(['old', 'new']);
+    }
   }
+
+  it('are written to a changelog whose new records wait for the repair of another topic', async () => {
+    const topics = ['app-changelog', 'orders'];
+    await missTombstones(topics);
+    const faults = await Promise.all(
+      topics.map((topic) => target.cluster.addFault({ api: 'Fetch', topic, error: 'TOPIC_AUTHORIZATION_FAILED' })),
+    );
+    const mirror = start();
+    for (const topic of topics) await eventually(mirror.output).toContain(`cannot check ${topic}-0`);
+    await using producer = new Producer(source.connect(), { transactionalId: 'app' });
+    await producer.transaction((open) => open.send({ topic: 'app-changelog', key: 'k0', value: 'late' }));
+    for (const fault of faults) {
+      await afterPass();
+      await fault.remove();
+    }
+    for (const topic of topics) await eventually(mirror.output).toContain(`deleted 18 keys in ${topic}-0`);
+    expect(await target.values('app-changelog')).toContain('late');
+  });
+
+  it('are written to a topic with the longest possible name', async () => {
+    await missTombstones(['t'.repeat(249)]);
+    await eventually(start().output).toContain('deleted 18 keys');
+  });
 
   it('are written again, and the mirror can resume and move back', async () => {
     await missTombstones();
@@ -195,6 +220,7 @@ describe('tombstones that have expired before they were copied', () => {
     expect(await verify()).toMatchObject({ partitions: [{ different: 0 }], incomplete: [] });
     expect((await start({}, [target, source]).cutOver()).problems).toMatchObject([{ kind: 'note' }]);
     expect(await source.values()).toEqual(['old', 'new', 'again']);
+    expect(await source.cluster.requests({ api: 'Produce', topic: REMOVED })).toEqual([]);
   });
 
   it('are not written until the values are saved, because the source may have lost them', async () => {

@@ -1,5 +1,6 @@
 /** The position and the offset mapping of one partition, and their entries in the state. */
 import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { murmur2 } from '../../base/murmur2.ts';
 import { counted } from '../../base/plural.ts';
 import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import { blocked, note, type Problem } from '../problems.ts';
@@ -10,6 +11,7 @@ const COPY_AGAIN = 'delete the topic in the target to copy it again';
 export const ONLY_COPY = `the target may have the only copy of the old records, so export them before you ${COPY_AGAIN}`;
 /** How long the values of the keys that the mirror has deleted are kept. */
 export const REMOVED_DAYS: number = 30;
+const MAX_TOPIC_LENGTH = 249;
 const APPEND = 'stop that producer and delete the topic in the target, or pass --append';
 
 function detailsOf(from: Omit<PartitionEntry, 'firstChunk' | 'lastChunk' | 'open'>) {
@@ -109,7 +111,10 @@ export class MirroredPartition implements TopicPartition {
 
   /** The topic of the target with the values of the keys that the mirror has deleted. */
   get removedTopic(): string {
-    return `__kts-removed.${this.target.topic}`;
+    const name = `__kts-removed.${this.target.topic}`;
+    if (name.length <= MAX_TOPIC_LENGTH) return name;
+    const suffix = `-${(murmur2(Buffer.from(name)) >>> 0).toString(16)}`;
+    return name.slice(0, MAX_TOPIC_LENGTH - suffix.length) + suffix;
   }
 
   get problems(): Problem[] {

@@ -41,7 +41,7 @@ export class CompactionRepair {
     await this.#setGoals(copies);
     const problems: Problem[] = [];
     for (const copy of copies) {
-      if (!this.#hasCaughtUp(copy)) continue;
+      if (!this.#hasCaughtUp(copy) || this.#waitsForRepair(copy)) continue;
       await this.#repair(copy).catch((error: unknown) =>
         problems.push(blocked(`cannot check ${copy.stored.key} for deleted keys: ${reasonOf(error)}`)),
       );
@@ -65,6 +65,15 @@ export class CompactionRepair {
     return goal?.gaps === copy.gaps && copy.stored.next >= goal.end;
   }
 
+  /** Queued records wait for the repair of the lower ranks, so a repair that waited for those records would never end. */
+  #waitsForRepair(copy: PartitionCopy): boolean {
+    const { queues, topics } = this.#copier;
+    const queue = queues.find(({ fetches, overflowing }) => fetches.has(copy) || overflowing.has(copy));
+    if (queue === undefined) return false;
+    const lower = topics.values().filter(({ rank, isInSource }) => isInSource && rank < queue.rank);
+    return lower.some(({ partitions }) => partitions.some(({ stored }) => stored.hasGap));
+  }
+
   async #repair(copy: PartitionCopy): Promise<void> {
     const { source, appends } = this.#options;
     const { stored, gaps } = copy;
@@ -76,8 +85,9 @@ export class CompactionRepair {
     const check = () => this.#check(copy);
     let left = isShort ? (stored.staleKeys ?? 0) : 0;
     for await (const stale of isShort ? [] : findStaleKeys(this.#options, stored, { check })) {
+      if (!(await this.#catchUp(copy))) return;
       try {
-        await this.#pauseWhenWhole(copy, stale);
+        await this.#pause(copy, stale);
         const found = stale.keys.size;
         for (const [key, origin] of stale.keys) if (!mayDelete || origin === UNMAPPED) stale.keys.delete(key);
         left += found - stale.keys.size;
@@ -95,15 +105,21 @@ export class CompactionRepair {
     if (!this.#copier.isCopying(copy)) throw new KtsError('the partition is not being copied');
   }
 
-  /** Removes the keys that were only replaced. The pause keeps a new value from getting ahead of a tombstone. */
-  async #pauseWhenWhole(copy: PartitionCopy, stale: StaleKeys): Promise<void> {
+  /** The cleaner may have run during the comparison. Returns false if another partition must be repaired first. */
+  async #catchUp(copy: PartitionCopy): Promise<boolean> {
     const { source } = this.#options;
-    const { stored } = copy;
-    // The cleaner may have run during the comparison.
     for (this.#goals.delete(copy); !this.#hasCaughtUp(copy); await pause(source.runtime, POLL_MS)) {
       this.#check(copy);
+      if (this.#waitsForRepair(copy)) return false;
       await this.#setGoals([copy]);
     }
+    return true;
+  }
+
+  /** Removes the keys that were only replaced. The pause keeps a new value from getting ahead of a tombstone. */
+  async #pause(copy: PartitionCopy, stale: StaleKeys): Promise<void> {
+    const { source } = this.#options;
+    const { stored } = copy;
     copy.isPaused = true;
     this.#copier.reassign();
     await this.#copier.saved();
