@@ -226,8 +226,18 @@ describe('tombstones that have expired before they were copied', () => {
   it('are not written until the values are saved, because the source may have lost them', async () => {
     await missTombstones();
     await target.cluster.addFault({ api: 'Produce', topic: REMOVED, error: 'TOPIC_AUTHORIZATION_FAILED' });
-    await eventually(start().output).toContain(`the target denies Create or Write on ${REMOVED}`);
+    await eventually(start().output).toContain(`the target denies Write on ${REMOVED}`);
     expect(Object.keys(await table(target))).toEqual(keys);
+  });
+
+  it('are saved only in a topic that an administrator has created, if the target has ACLs', async () => {
+    await missTombstones();
+    await target.cluster.addFault({ api: 'DescribeAcls', error: 'CLUSTER_AUTHORIZATION_FAILED' });
+    const mirror = start();
+    await eventually(mirror.output).toContain(`create the topic ${REMOVED} and restrict it like orders`);
+    expect(Object.keys(await table(target))).toEqual(keys);
+    await target.cluster.createTopics({ [REMOVED]: {} });
+    await eventually(mirror.output).toContain('deleted 18 keys in orders-0');
   });
 
   it('are reported if the target may have other producers, and are found with little memory', async () => {

@@ -1,6 +1,7 @@
 /** The position and the offset mapping of one partition, and their entries in the state. */
+
+import { removedValuesTopic } from '../../admin/topics/removed-values-topic.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { murmur2 } from '../../base/murmur2.ts';
 import { counted } from '../../base/plural.ts';
 import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import { blocked, note, type Problem } from '../problems.ts';
@@ -9,9 +10,6 @@ import type { MirrorState, PartitionEntry } from './state.ts';
 
 const COPY_AGAIN = 'delete the topic in the target to copy it again';
 export const ONLY_COPY = `the target may have the only copy of the old records, so export them before you ${COPY_AGAIN}`;
-/** How long the values of the keys that the mirror has deleted are kept. */
-export const REMOVED_DAYS: number = 30;
-const MAX_TOPIC_LENGTH = 249;
 const APPEND = 'stop that producer and delete the topic in the target, or pass --append';
 
 function detailsOf(from: Omit<PartitionEntry, 'firstChunk' | 'lastChunk' | 'open'>) {
@@ -111,10 +109,7 @@ export class MirroredPartition implements TopicPartition {
 
   /** The topic of the target with the values of the keys that the mirror has deleted. */
   get removedTopic(): string {
-    const name = `__kts-removed.${this.target.topic}`;
-    if (name.length <= MAX_TOPIC_LENGTH) return name;
-    const suffix = `-${(murmur2(Buffer.from(name)) >>> 0).toString(16)}`;
-    return name.slice(0, MAX_TOPIC_LENGTH - suffix.length) + suffix;
+    return removedValuesTopic(this.target.topic);
   }
 
   get problems(): Problem[] {
@@ -135,7 +130,7 @@ export class MirroredPartition implements TopicPartition {
     if (this.removedKeys !== undefined)
       problems.push(
         note(
-          `deleted ${counted(this.removedKeys, 'key')} in ${this.target.key} that the source no longer has; in case the source has lost data, ${this.removedTopic} keeps each deleted value for ${REMOVED_DAYS} days`,
+          `deleted ${counted(this.removedKeys, 'key')} in ${this.target.key} that the source no longer has; in case the source has lost data, their values were saved in ${this.removedTopic}`,
         ),
       );
     if (stop?.reason === 'truncated')

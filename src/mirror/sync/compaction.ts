@@ -143,7 +143,7 @@ export class CompactionRepair {
     const { stored } = copy;
     const { maxBatchBytes } = this.#copier.topics.get(stored.topic) as TopicCopies;
     const saving = saveValues(this.#options, stored, stale.keys, maxBatchBytes);
-    await needing('target', `Create or Write on ${stored.removedTopic}`, saving);
+    await needing('target', `Write on ${stored.removedTopic}`, saving);
     await this.#dropReplaced(copy, stale);
     const keys = [...stale.keys.keys()];
     for (let at = 0; at < keys.length; at += TOMBSTONES_PER_COMMIT) {

@@ -7,6 +7,7 @@ import { decodedText } from '../../../admin/records/decode.ts';
 import type { PathStep } from '../../../admin/records/json-path.ts';
 import type { RecordView } from '../../../admin/records/record-view.ts';
 import { rawJSON } from '../../../admin/records/values/number.ts';
+import { holdsRemovedValuesOf } from '../../../admin/topics/removed-values-topic.ts';
 
 const MASK = '***';
 const PARTS = ['key', 'value'] as const;
@@ -99,7 +100,9 @@ function textMasker(rules: readonly MaskRule[]): (text: string) => string {
 }
 
 function rulesOf(all: readonly MaskRule[], topic: string, part: Part): MaskRule[] {
-  return all.filter((rule) => rule.part === part && rule.appliesTo(topic));
+  return all.filter(
+    (rule) => rule.part === part && (rule.appliesTo(topic) || holdsRemovedValuesOf(topic, rule.appliesTo)),
+  );
 }
 
 export function maskedParts(all: readonly MaskRule[], topic: string): Part[] {

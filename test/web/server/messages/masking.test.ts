@@ -19,6 +19,12 @@ it.each([
   expect(masked('orders-eu', text)).toBe(expected);
 });
 
+it('masks the values that a mirror has saved like their original topic', () => {
+  expect(masked('__kts-removed.salaries', '{"amount":1}')).toBe('***');
+  expect(masked('__kts-removed.'.padEnd(249, 'x'), '{"amount":1}')).toBe('***');
+  expect(masked('__kts-removed.visits', '{"amount":1}')).toBeUndefined();
+});
+
 it('masks whole values, and leaves other topics alone', () => {
   expect(masked('salaries', '{"amount":1}')).toBe('***');
   expect(masked('old-salaries', '{"amount":1}')).toBeUndefined();
