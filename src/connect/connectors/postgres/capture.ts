@@ -6,8 +6,9 @@ import type { SourcePosition } from '../../data/record.ts';
 import type { SourceBatch } from '../../plugin/plugin.ts';
 import type { Database } from '../database/database.ts';
 import { Catalog } from './catalog.ts';
+import { streamChanges } from './change-stream.ts';
 import { tableId } from './config/settings.ts';
-import { ChangeReader, type NextSnapshot } from './events/change-reader.ts';
+import type { NextSnapshot } from './events/change-reader.ts';
 import { chooseKey } from './events/table-key.ts';
 import { commitOffset, resumePoint, snapshotOffset } from './offset.ts';
 import { preparePublication } from './replication/publication.ts';
@@ -16,8 +17,6 @@ import { createSlot, findGap, readServerSettings, readSlot, type Slot } from './
 import type { Session } from './session.ts';
 import { type OpenSnapshot, openSnapshot, readSnapshot } from './snapshot.ts';
 
-/** Limits how often a position without a record is written to Kafka. */
-const IDLE_OFFSET_INTERVAL_MS = 1000;
 const AFTER_GAP = 'stop the connector and reset its offsets to take a new snapshot, or set snapshot.mode=when_needed';
 
 interface Server extends ServerSettings {
@@ -147,34 +146,8 @@ export class Capture {
     return this.#stream;
   }
 
-  /** Streams from an offset, until the next snapshot if there is one. */
-  async *#changes(server: Server, start: SourcePosition, snapshot: NextSnapshot | null): AsyncGenerator<SourceBatch> {
-    const { settings, events, context } = this.#session;
-    const catalog = new Catalog(server.database);
-    const heartbeatIntervalMs = snapshot === null ? settings.heartbeatIntervalMs : 0;
-    let reader = new ChangeReader(this.#session, catalog, start, snapshot);
-    let stream = await this.#open(server, start);
-    let reported: SourcePosition | null = null;
-    let [nextOffsetMs, nextHeartbeatMs] = [0, 0];
-    while (!reader.hasEnded) {
-      const nowMs = context.runtime.clock.monotonicMs();
-      const messages = reported === null ? [] : await stream.read();
-      if (messages === null) {
-        stream = await this.#open(server, reader.offset);
-        reader = new ChangeReader(this.#session, catalog, reader.offset, snapshot);
-        continue;
-      }
-      const records = await reader.read(messages);
-      if (heartbeatIntervalMs > 0 && nowMs >= nextHeartbeatMs) {
-        nextHeartbeatMs = nowMs + heartbeatIntervalMs;
-        if (settings.heartbeatQuery) await server.database.query(settings.heartbeatQuery);
-        records.push(events.heartbeat(reader.offset));
-      }
-      if (records.length === 0 && (reader.offset === reported || nowMs < nextOffsetMs)) continue;
-      reported = reader.offset;
-      nextOffsetMs = nowMs + IDLE_OFFSET_INTERVAL_MS;
-      yield { records, offsets: [{ partition: events.partition, offset: reported }] };
-    }
-    await stream.close();
+  #changes(server: Server, start: SourcePosition, snapshot: NextSnapshot | null): AsyncGenerator<SourceBatch> {
+    const open = (offset: SourcePosition) => this.#open(server, offset);
+    return streamChanges({ session: this.#session, database: server.database, open }, start, snapshot);
   }
 }
