@@ -50,11 +50,40 @@ export interface TaskContext extends PluginContext {
   readonly task: number;
   /** Aborts when the task is to stop. */
   readonly signal: AbortSignal;
+  /**
+   * Shows a problem that does not stop the task in its status, the log and a metric. A message replaces the previous one
+   * with the same id, and null removes it. A task has no warnings when it starts.
+   */
+  setWarning?(id: string, message: string | null): void;
+}
+
+/** An operator's request to a source task, in the form of Debezium's signals. */
+export interface Signal {
+  readonly id: string;
+  /** For example `execute-snapshot`. */
+  readonly type: string;
+  readonly data: Readonly<Record<string, unknown>>;
+}
+
+export interface SnapshotProgress {
+  /** `completed` means that every requested table was read to its end. */
+  readonly state: 'running' | 'paused' | 'completed' | 'stopped' | 'failed';
+  readonly rows: number;
+  /** The table that is being read. */
+  readonly table?: string;
+  /** Includes the table that is being read. */
+  readonly remainingTables?: number;
+  /** Why the snapshot has failed or is waiting. */
+  readonly message?: string;
 }
 
 export interface SourceContext extends TaskContext {
   /** Returns the last committed offset of a source partition, or null if it has none. */
   offset(partition: SourcePosition): Promise<SourcePosition | null>;
+  /** The signals that were waiting when the task started. The task's `signal` method still receives each of them. */
+  readonly pendingSignals?: readonly Signal[];
+  /** Shows the progress in the task's status, once the batches that `poll` has returned so far are committed. */
+  setSnapshotProgress?(progress: SnapshotProgress): void;
 }
 
 export interface SourceOffset {
@@ -73,12 +102,19 @@ export interface SourceTask {
   poll(): Promise<SourceBatch>;
   /** Called once Kafka has acknowledged these offsets and all records before them. It may overlap with `poll`. */
   committed?(offsets: readonly SourceOffset[]): Promise<void> | void;
+  /**
+   * Handles a signal, or throws to reject it. Resolve after `poll` has returned the offset that records the signal's effect:
+   * the worker delivers the signal again after a restart until that offset is committed. It may overlap with `poll`.
+   */
+  signal?(signal: Signal): Promise<void> | void;
   /** Called after the last `poll` and `committed`. */
   stop(): Promise<void>;
 }
 
 export interface SourceConnector extends ConnectorBase {
   readonly type: 'source';
+  /** The types of the signals that the tasks handle. The worker rejects other types. */
+  readonly signalTypes?: readonly string[];
   /** Whether a task that resumes from a committed offset returns exactly the records after it. */
   supportsExactlyOnce?(config: Properties): boolean;
   /** Throws if an operator's offset is not one that this connector could have written. Null deletes the offset. */
