@@ -7,6 +7,7 @@ import { causeText } from '../../../base/logger.ts';
 import type { Runtime } from '../../../runtime/runtime.ts';
 import { unlessLate } from '../../../runtime/scheduling/deadline.ts';
 import { RetriableError } from '../../plugin/plugin.ts';
+import { requireChannelBinding } from './channel-binding.ts';
 import { setStatement } from './sql-text.ts';
 import { type ConnectionOptions, type TlsSettings, tlsOptions } from './tls-options.ts';
 
@@ -19,6 +20,13 @@ export interface DatabaseOptions extends TlsSettings {
   readonly connectTimeoutMs?: number | undefined;
   /** Whether the connection also accepts replication commands. It then takes no query parameters. */
   readonly isReplication?: boolean | undefined;
+  readonly channelBinding?: 'disable' | 'prefer' | 'require' | undefined;
+  /** Server settings such as `search_path`, by their names in lower case. They cannot change the formats of values. */
+  readonly settings?: Readonly<Record<string, string>> | undefined;
+  /** Whether settings apply only after `begin`, so that none reach the other clients of a pooler. */
+  readonly hasLocalSettings?: boolean | undefined;
+  /** The `options` of the startup message, by which some proxies choose the server. */
+  readonly startupOptions?: string | undefined;
 }
 
 export type Row = readonly (string | null)[];
@@ -27,10 +35,13 @@ export type Row = readonly (string | null)[];
 export class SqlError extends Error {
   /** The SQLSTATE, such as `42P01`. */
   readonly code: string;
+  /** May quote the values of a row. */
+  readonly detail: string;
 
-  constructor(message: string, code: string) {
+  constructor(message: string, code: string, detail = '') {
     super(message);
     this.code = code;
+    this.detail = detail;
   }
 }
 
@@ -40,7 +51,9 @@ const SESSION_SETTINGS = {
   DateStyle: 'ISO, MDY',
   IntervalStyle: 'postgres',
   TimeZone: 'UTC',
+  array_nulls: 'on',
   bytea_output: 'hex',
+  client_encoding: 'UTF8',
   extra_float_digits: '3',
   standard_conforming_strings: 'on',
 };
@@ -48,7 +61,11 @@ const CONNECT_TIMEOUT_MS = 30_000;
 const KEEPALIVE_DELAY_MS = 30_000;
 const CLOSE_TIMEOUT_MS = 2000;
 /** Connection failures, conflicts between transactions, exhausted resources, shutdowns, and objects in use. */
-const RETRIABLE_STATE = /^(?:08(?!P01)|40|53|57P0[1235]|55006|55P03|25P03)/;
+const RETRIABLE_STATE = /^(?:08(?!P01)|40|53|57P0[1235]|55006|55P03|25P0[34])/;
+/** Poolers and proxies report nearly everything as a protocol violation or an internal error. */
+const POOLER_STATE = /^(?:08P01|XX000)$/;
+const PERMANENT_POOLER_FAILURE =
+  /authentication|auth failed|password|login rejected|no such|not found|does not exist|unsupported|not allowed|(?:SSL|TLS).* required/i;
 /** The errors of pg and Node that a retry would not repair. pg says "an SSL connection" if the server cannot fork. */
 const PERMANENT_FAILURE = /SASL|(?<!an )SSL|certificate|password|PEM|decrypt|DECODER/i;
 /** Among other cases, pg_hba.conf has no line for this kind of connection. */
@@ -60,10 +77,12 @@ export class Database {
   readonly client: pg.Client;
   readonly #address: string;
   readonly #runtime: Runtime;
+  readonly #settings: Readonly<Record<string, string>>;
 
   private constructor(options: DatabaseOptions, ssl: ConnectionOptions | false, runtime: Runtime) {
     this.#address = `${options.host}:${options.port}`;
     this.#runtime = runtime;
+    this.#settings = { ...options.settings, ...SESSION_SETTINGS };
     this.client = new pg.Client({
       host: options.host,
       port: options.port,
@@ -72,6 +91,8 @@ export class Database {
       // A function keeps pg from falling back to the worker's PGPASSWORD and ~/.pgpass.
       password: () => options.password,
       ssl,
+      enableChannelBinding: ssl !== false && (options.channelBinding ?? 'disable') !== 'disable',
+      options: options.startupOptions,
       application_name: options.applicationName,
       connectionTimeoutMillis: options.connectTimeoutMs ?? CONNECT_TIMEOUT_MS,
       keepAlive: true,
@@ -81,6 +102,7 @@ export class Database {
     });
     // The current or the next query reports the error. Without a listener, it would end the process.
     this.client.on('error', () => {});
+    if (options.channelBinding === 'require') requireChannelBinding(this.client);
   }
 
   /** Aborting `signal` interrupts the attempt, but does not affect the connection once it is open. */
@@ -93,7 +115,7 @@ export class Database {
       signal?.addEventListener('abort', destroy);
       try {
         await database.client.connect();
-        await database.client.query(setStatement(SESSION_SETTINGS));
+        await database.client.query(setStatement(database.#settings, options.hasLocalSettings));
         return database;
       } catch (error) {
         destroy();
@@ -112,6 +134,14 @@ export class Database {
     });
   }
 
+  /**
+   * Runs `statements`, which start a transaction, and applies the settings to that transaction. Behind a pooler, each
+   * transaction may run in another session.
+   */
+  async begin(statements: string): Promise<void> {
+    await this.query(`${statements}; ${setStatement(this.#settings, true)}`);
+  }
+
   /** Returns the rows of the last statement. Without parameters, `text` may hold several statements. */
   async query(text: string, parameters: readonly (string | Buffer | null)[] = []): Promise<Row[]> {
     try {
@@ -128,7 +158,9 @@ export class Database {
     const message = `PostgreSQL at ${this.#address}: ${causeText(cause)}`;
     if (error instanceof pg.DatabaseError) {
       const code = error.code ?? '';
-      return RETRIABLE_STATE.test(code) ? new RetriableError(message) : new SqlError(message, code);
+      if (RETRIABLE_STATE.test(code) || isPoolerOutage(error)) return new RetriableError(message);
+      const advice = error.message.startsWith('unsupported startup parameter') ? '; connect without the pooler' : '';
+      return new SqlError(message + advice, code, error.detail);
     }
     const isSystemError = cause instanceof Error && 'syscall' in cause;
     return !isSystemError && PERMANENT_FAILURE.test(causeText(cause))
@@ -147,6 +179,11 @@ export class Database {
     await unlessLate(this.#runtime, CLOSE_TIMEOUT_MS, ended, undefined);
     this.destroy();
   }
+}
+
+/** PostgreSQL's own errors name the routine that raised them. */
+function isPoolerOutage({ code = '', routine, message }: pg.DatabaseError): boolean {
+  return routine === undefined && POOLER_STATE.test(code) && !PERMANENT_POOLER_FAILURE.test(message);
 }
 
 /** Whether the server may accept the other of TLS and plaintext. A failed handshake is no reason to give up TLS. */

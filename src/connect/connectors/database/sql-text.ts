@@ -16,9 +16,11 @@ export function quoteLiteral(text: string): string {
 }
 
 /** Returns a single statement, because a replication connection to an old minor version rejects a list of `SET`s. */
-export function setStatement(settings: Readonly<Record<string, string>>): string {
+export function setStatement(settings: Readonly<Record<string, string>>, isLocal = false): string {
+  // `standard_conforming_strings` may still be off.
+  const literal = (text: string): string => `E${quoteLiteral(text).replaceAll('\\', '\\\\')}`;
   const calls = Object.entries(settings).map(
-    ([name, value]) => `pg_catalog.set_config(${quoteLiteral(name)}, ${quoteLiteral(value)}, false)`,
+    ([name, value]) => `pg_catalog.set_config(${literal(name)}, ${literal(value)}, ${isLocal})`,
   );
   return `SELECT ${calls.join(', ')}`;
 }

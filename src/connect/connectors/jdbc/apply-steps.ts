@@ -11,7 +11,7 @@ import type { Target } from './plan-changes.ts';
 import type { Step } from './plan-steps.ts';
 import { KEY_NAMES, type SinkSettings } from './sink-settings.ts';
 import { planStatements } from './statements.ts';
-import { alterTableSql, createTableSql, type Table } from './table-definition.ts';
+import { alterTableSql, createTableSql, type Table, type TableColumn } from './table-definition.ts';
 import { SEND_WHOLE_ROWS } from './toast-placeholder.ts';
 
 /** `current_schemas(false)` omits pg_catalog, so a topic that is named like a system table does not reach it. */
@@ -22,12 +22,14 @@ const READ_TABLE = `
       AND (n.nspname = $1 OR $1 IS NULL AND n.nspname = ANY (current_schemas(false)))
     ORDER BY array_position(current_schemas(false), n.nspname) LIMIT 1
   ), typed AS (
-    SELECT attname, atttypid AS type, atttypmod AS modifier, 0 AS depth FROM pg_attribute
+    SELECT attname, atttypid AS type, atttypmod AS modifier, 0 AS depth, false AS is_item FROM pg_attribute
     WHERE attrelid = (SELECT oid FROM found) AND attnum > 0 AND NOT attisdropped
     UNION ALL
-    SELECT attname, typbasetype, typtypmod, depth + 1 FROM typed JOIN pg_type t ON t.oid = type WHERE typtype = 'd'
+    SELECT attname, CASE typtype WHEN 'd' THEN typbasetype ELSE typelem END,
+      CASE typtype WHEN 'd' THEN typtypmod ELSE modifier END, depth + 1, is_item OR typtype <> 'd'
+    FROM typed JOIN pg_type t ON t.oid = type WHERE typtype = 'd' OR typcategory = 'A'
   )
-  SELECT nspname, attname, format_type(type, -1), format_type(type, modifier)
+  SELECT nspname, attname, format_type(type, -1), format_type(type, modifier), is_item, scale(0::money::numeric)
   FROM found LEFT JOIN typed ON true ORDER BY depth`;
 
 export interface Session {
@@ -40,14 +42,14 @@ async function readTable(database: Database, { schema, name }: TableName): Promi
   const rows = await database.query(READ_TABLE, [schema, name]);
   const foundSchema = rows[0]?.[0];
   if (!foundSchema) return null;
-  const types = new Map<string, string>();
-  const scales = new Map<string, number>();
-  for (const [, column, type, fullType] of rows) {
-    types.set(column ?? '', type ?? '');
-    const scale = /^numeric\(\d+,(\d+)\)/.exec(fullType ?? '')?.[1];
-    if (scale !== undefined) scales.set(column ?? '', Number(scale));
+  const columns = new Map<string, TableColumn>();
+  // Each further row of a column resolves a domain or an array.
+  for (const [, column, type, fullType, isItem, moneyScale] of rows) {
+    if (!column || !type || !fullType) continue;
+    const outer = isItem === 't' ? columns.get(column) : undefined;
+    columns.set(column, { type: outer?.type ?? type, itemType: type === 'money' ? `money(${moneyScale})` : fullType });
   }
-  return { schema: foundSchema, name, types, scales };
+  return { schema: foundSchema, name, columns };
 }
 
 /** Returns the statement that the table needs before the target can be written, if any. */
@@ -83,16 +85,18 @@ async function prepareTable(session: Session, target: Target, known: Table | nul
  * A replay repeats the updates of rows that the sink has since removed. An error would then fail the task after an ordinary
  * crash, so a missing row is an error only if the sink never removes rows.
  */
-function reportMissingRows({ settings, logger }: Session, table: Table, count: number): void {
+function missingRowsWarning(settings: SinkSettings, table: Table, count: number): string {
   const reason = `the TOAST placeholder, and table ${shownTable(table)} has no such row`;
   if (!settings.deletes && !settings.truncates) throw new DataError(`the update holds ${reason}; ${SEND_WHOLE_ROWS}`);
-  logger.warn(
+  return (
     `Skipped ${counted(count, 'update')} with ${reason}. After a restart, this is expected for deleted rows; ` +
-      `otherwise ${SEND_WHOLE_ROWS}`,
+    `otherwise ${SEND_WHOLE_ROWS}`
   );
 }
 
-export async function applySteps(session: Session, steps: readonly Step[]): Promise<void> {
+/** Returns the warnings to log once the transaction has committed. */
+export async function applySteps(session: Session, steps: readonly Step[]): Promise<string[]> {
+  const warnings: string[] = [];
   const { database, settings } = session;
   const tables = new Map<string, Table | null>();
   // PostgreSQL cannot alter a table that has pending trigger events, so all definitions come first.
@@ -103,9 +107,12 @@ export async function applySteps(session: Session, steps: readonly Step[]): Prom
   for (const step of steps) {
     const table = tables.get(step.target.tableId);
     if (!table) continue;
-    for (const { text, parameters, returnsMissing } of planStatements(step, table, settings)) {
+    for (const { text, parameters, returnsMissing, rejection } of planStatements(step, table, settings)) {
       const rows = await database.query(text, parameters);
-      if (returnsMissing && rows.length > 0) reportMissingRows(session, table, rows.length);
+      if (rows.length === 0) continue;
+      if (rejection !== undefined) throw new DataError(rejection);
+      if (returnsMissing) warnings.push(missingRowsWarning(settings, table, rows.length));
     }
   }
+  return warnings;
 }

@@ -101,6 +101,7 @@ const DEBEZIUM_TYPES = new Map<string | undefined, (schema: Schema) => string>([
   ['io.debezium.data.geometry.Point', () => 'point'],
   ['io.debezium.data.DoubleVector', vectorType('vector')],
   ['io.debezium.data.FloatVector', vectorType('halfvec')],
+  ['io.debezium.data.SparseVector', vectorType('sparsevec')],
 ]);
 
 function stringType(schema: Schema): string {

@@ -3,6 +3,7 @@ import { DataError } from '../../data/data-error.ts';
 import type { SinkRecord } from '../../data/record.ts';
 import type { Field } from '../../data/schema.ts';
 import type { Value } from '../../data/value.ts';
+import { itemSchema } from './exact-fit.ts';
 import { shownName, type TableName, tableName } from './names.ts';
 import { createsRow, EMPTY_TUPLE, type RecordEvent, readEvent, readKey, type Tuple } from './record-parts.ts';
 import { type Column, planLayout, type RowLayout } from './row-layout.ts';
@@ -69,7 +70,8 @@ class Shape {
     if (cached !== undefined) return cached;
     const columns = this.layout.columns.map(({ name, type, isKey, field }) => {
       const { schema } = field;
-      return [name, type, isKey, schema.type, schema.name, schema.type === 'array' && schema.items.name];
+      const item = itemSchema(schema);
+      return [name, type, isKey, schema.type, schema.name, item.type, item.name, item.parameters?.['length']];
     });
     const id = JSON.stringify([this.#tableId, variant, columns]);
     const target = { id, operation, table: this.#table, tableId: this.#tableId, layout: this.layout, unavailable };

@@ -36,6 +36,7 @@ const COMMON_KEYS: readonly ConfigKey[] = [
   key('connection.password', 'password', null, 'The password of the database user.'),
   choiceKey('insert.mode', ['insert', 'upsert', 'update'], 'The statement that writes a record.'),
   key('delete.enabled', 'boolean', 'false', 'Whether a delete event or a tombstone deletes the row.'),
+  key('kts.allow.rounding', 'boolean', 'false', 'Whether a value may be rounded to the precision of its column.'),
   key(
     'unavailable.value.placeholder',
     'string',

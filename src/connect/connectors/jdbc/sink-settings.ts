@@ -4,7 +4,8 @@ import { namedZone, type TimeZone, UTC } from '../../../base/time-zone.ts';
 import { ConfigError } from '../../../config/config-error.ts';
 import { getBoolean, getList, getNumber, getString } from '../../plugin/config.ts';
 import type { Properties } from '../../plugin/plugin.ts';
-import { type JdbcConnection, parseJdbcUrl } from './jdbc-url.ts';
+import type { DatabaseOptions } from '../database/database.ts';
+import { parseJdbcUrl } from './jdbc-url.ts';
 import { CONFLUENT_KEYS, IGNORED_HIBERNATE_KEY } from './sink-keys.ts';
 
 export type Flavor = 'debezium' | 'confluent';
@@ -12,7 +13,7 @@ export type Flavor = 'debezium' | 'confluent';
 export interface SinkSettings {
   /** The original whose names, column types and record formats apply. */
   readonly flavor: Flavor;
-  readonly connection: JdbcConnection;
+  readonly connection: DatabaseOptions;
   readonly insertMode: 'insert' | 'upsert' | 'update';
   readonly keyMode: 'none' | 'kafka' | 'record_key' | 'record_value' | 'record_header';
   readonly keyFields: readonly string[];
@@ -26,6 +27,7 @@ export interface SinkSettings {
   /** The column for a value that is a plain string. Null if such a value is an error. */
   readonly stringColumn: string | null;
   readonly replacesNull: boolean;
+  readonly allowsRounding: boolean;
   readonly timeZone: TimeZone;
   readonly dateZone: TimeZone;
   readonly placeholder: string;
@@ -67,7 +69,7 @@ export class SettingError extends ConfigError {
 
 type CommonSettings = Pick<
   SinkSettings,
-  'flavor' | 'insertMode' | 'keyMode' | 'keyFields' | 'deletes' | 'placeholder' | 'maxStatementRows'
+  'flavor' | 'insertMode' | 'keyMode' | 'keyFields' | 'deletes' | 'placeholder' | 'maxStatementRows' | 'allowsRounding'
 >;
 
 function commonSettings(flavor: Flavor, config: Properties): CommonSettings {
@@ -87,6 +89,7 @@ function commonSettings(flavor: Flavor, config: Properties): CommonSettings {
     keyMode,
     keyFields: [...new Set(getList(config, names.keyFields).filter(Boolean))],
     deletes,
+    allowsRounding: getBoolean(config, 'kts.allow.rounding'),
     placeholder: getString(config, 'unavailable.value.placeholder'),
     maxStatementRows: Math.max(1, getNumber(config, 'batch.size')),
   };

@@ -2,24 +2,30 @@
  * The SQL of a step. Each column's values are one array parameter, so the text of a statement contains no value and does
  * not grow with the batch.
  */
+import { printable } from '../../../base/printable.ts';
 import { DataError } from '../../data/data-error.ts';
 import { quoteName } from '../database/sql-text.ts';
+import { itemSchema, WIDEN, withExactFit } from './exact-fit.ts';
+import type { Operation, Target } from './plan-changes.ts';
 import type { Step } from './plan-steps.ts';
 import type { Column } from './row-layout.ts';
 import type { SinkSettings } from './sink-settings.ts';
-import type { Table } from './table-definition.ts';
-import { arrayLiteral, createFormatter, type Formatter } from './value-text.ts';
+import type { Table, TableColumn } from './table-definition.ts';
+import { arrayLiteral, createFormatter } from './value-text.ts';
 
 export interface Statement {
   readonly text: string;
   readonly parameters: readonly string[];
   /** Whether the statement returns the upserts that have the TOAST placeholder and no row to update. */
   readonly returnsMissing?: boolean;
+  /** Why the step has a bad record if the statement returns a row. */
+  readonly rejection?: string;
 }
 
 /** A column with the values that a step has for it. */
 interface Input {
   readonly name: string;
+  readonly column: TableColumn;
   readonly parameter: string;
   /** Converts the text in `v` to the column's type. */
   readonly expression: string;
@@ -28,35 +34,34 @@ interface Input {
 /** Returns the type that the text has to pass through, because the column's type would read it differently. */
 function intermediateType({ field }: Column, type: string): string | null {
   // A column without a time zone would ignore the offset, and `money` would follow the server's locale.
-  if (field.schema.name === 'io.debezium.time.ZonedTimestamp' && /^(?:date|timestamp without)/.test(type)) {
-    return 'timestamptz';
+  const [item, suffix] = [itemSchema(field.schema), type.endsWith('[]') ? '[]' : ''];
+  if (item.name === 'io.debezium.time.ZonedTimestamp' && /^(?:date|timestamp without)/.test(type)) {
+    return `timestamptz${suffix}`;
   }
-  return type === 'money' && field.schema.type !== 'string' ? 'numeric' : null;
+  return type === `money${suffix}` && item.type !== 'string' ? `numeric${suffix}` : null;
 }
 
-/** PostgreSQL would round a decimal to the column's scale, for example after the source column has become wider. */
-function withinScale(format: Formatter, scale: number): Formatter {
-  const excessDigits = new RegExp(`\\.\\d{${scale}}0*[1-9]`);
-  return (value) => {
-    const text = format(value);
-    if (!excessDigits.test(text)) return text;
-    throw new DataError(`the decimal has more digits than the column's scale of ${scale}; widen the column`);
-  };
+/** A type such as `interval day` drops the smaller units. Intervals have many notations, so PostgreSQL has to compare. */
+function intervalChecks({ name, column, parameter }: Input): Statement[] {
+  if (!column.itemType.startsWith('interval ')) return [];
+  const suffix = column.type.endsWith('[]') ? '[]' : '';
+  const text = `SELECT FROM unnest($1::text[]) v WHERE v::interval${suffix} <> v::${column.itemType}${suffix} LIMIT 1`;
+  const rejection = `column ${printable(name)} of type ${column.itemType} would round the value; ${WIDEN}`;
+  return [{ text, parameters: [parameter], rejection }];
 }
 
 function planInputs({ target, rows }: Step, table: Table, settings: SinkSettings): Input[] {
   return target.layout.columns.map((column, at) => {
-    const type = table.types.get(column.name) ?? 'text';
-    const scale = column.type.startsWith('numeric') ? table.scales.get(column.name) : undefined;
-    const unchecked = createFormatter(column.field.schema, type, settings);
-    const format = scale === undefined ? unchecked : withinScale(unchecked, scale);
+    const existing = table.columns.get(column.name) ?? { type: 'text', itemType: 'text' };
+    const [{ type }, { schema }] = [existing, column.field];
+    const format = withExactFit(createFormatter(schema, type, settings), schema, existing, settings);
     const via = intermediateType(column, type);
     // The type has no length, because an explicit cast would cut a long string instead of failing.
     const expression = `v.c${at}${via === null ? '' : `::${via}`}::${type}`;
     try {
       const values = target.unavailable.includes(at) ? [] : rows.map((row) => row[at] ?? null);
       const parameter = arrayLiteral(values.map((value) => (value === null ? null : format(value))));
-      return { name: quoteName(column.name), parameter, expression };
+      return { name: quoteName(column.name), column: existing, parameter, expression };
     } catch (error) {
       throw DataError.inField(error, column.field.name);
     }
@@ -68,12 +73,24 @@ function equalities(inputs: readonly Input[], prefix: string, separator: string)
 }
 
 export function planStatements(step: Step, table: Table, settings: SinkSettings): Statement[] {
-  const { operation, layout, unavailable } = step.target;
   const name = quoteName(table.schema, table.name);
-  // PostgreSQL cannot truncate a table while the checks of its deferred constraints are pending.
-  if (operation === 'truncate')
-    return [{ text: `SET CONSTRAINTS ALL IMMEDIATE; TRUNCATE TABLE ${name}`, parameters: [] }];
+  if (step.target.operation === 'truncate') {
+    // PostgreSQL cannot truncate a table while the checks of its deferred constraints are pending.
+    return [
+      { text: `SET CONSTRAINTS ALL IMMEDIATE; TRUNCATE TABLE ${name}; SET CONSTRAINTS ALL DEFERRED`, parameters: [] },
+    ];
+  }
   const inputs = planInputs(step, table, settings);
+  const checks = settings.allowsRounding ? [] : inputs.flatMap(intervalChecks);
+  return [...checks, ...planWrites(step.target.operation, step.target, name, inputs)];
+}
+
+function planWrites(
+  operation: Exclude<Operation, 'truncate'>,
+  { layout, unavailable }: Target,
+  name: string,
+  inputs: readonly Input[],
+): Statement[] {
   const parameters = inputs.map(({ parameter }) => parameter);
   const [keys, others] = [inputs.slice(0, layout.keyCount), inputs.slice(layout.keyCount)];
   const names = (list: readonly Input[]): string => list.map((input) => input.name).join(', ');

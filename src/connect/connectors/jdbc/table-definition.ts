@@ -10,10 +10,15 @@ import { createFormatter } from './value-text.ts';
 /** A table in the database. */
 export interface Table extends TableName {
   readonly schema: string;
-  /** The type of each column, without its length and with a domain replaced by its base type. */
-  readonly types: ReadonlyMap<string, string>;
-  /** The scale of each `numeric` column that has one. */
-  readonly scales: ReadonlyMap<string, number>;
+  readonly columns: ReadonlyMap<string, TableColumn>;
+}
+
+/** In both types, a domain is replaced by its base type. */
+export interface TableColumn {
+  /** The type without its length or precision. */
+  readonly type: string;
+  /** The type of the column, or of an array's items, with its length or precision. `money` has its scale. */
+  readonly itemType: string;
 }
 
 const NUMBER_TYPE = /^(?:smallint|integer|bigint|real|double precision|numeric(?:\([\d,]+\))?)$/;
@@ -54,7 +59,7 @@ export function createTableSql(schema: string, name: string, { declared }: RowLa
 
 /** Returns null if the table has all columns. Throws a DataError if a missing column cannot be added. */
 export function alterTableSql(table: Table, { declared }: RowLayout, settings: SinkSettings): string | null {
-  const missing = declared.filter(({ name }) => !table.types.has(name));
+  const missing = declared.filter(({ name }) => !table.columns.has(name));
   for (const { name, field, isKey } of missing) {
     const problem = `table ${shownTable(table)} has no column ${shownName(name)}`;
     if (isKey) throw new DataError(`${problem}, which is part of the primary key; add it`);

@@ -2,6 +2,7 @@
 import { Buffer } from 'node:buffer';
 import { nameUuid } from '../../../base/java/name-uuid.ts';
 import type { Value } from '../../data/value.ts';
+import { structField } from './value-text.ts';
 
 export const SEND_WHOLE_ROWS =
   'set REPLICA IDENTITY FULL on the source table, and update the row again; since PostgreSQL 18, that identity makes ' +
@@ -21,7 +22,10 @@ export function placeholderTest(configured: string): (value: Value) => boolean {
     if (typeof value !== 'object') return false;
     if (value instanceof Uint8Array) return bytes.equals(value);
     if (value instanceof Map) return value.size === 1 && value.get(text) === text;
-    if (!Array.isArray(value)) return false;
+    if (!Array.isArray(value)) {
+      const sparse = structField(value, 'dimensions') === 0 && structField(value, 'vector');
+      return sparse instanceof Map && isPlaceholder(Array.from(bytes, (_, index) => sparse.get(index) ?? null));
+    }
     if (value.length === 1 && (value[0] === uuid || isPlaceholder(value[0]))) return true;
     return value.length === bytes.length && value.every(isByte);
   };

@@ -5,6 +5,7 @@
 import { Buffer } from 'node:buffer';
 import { javaFloatText } from '../../../base/java/double.ts';
 import { DAY_MS, offsetText } from '../../../base/time-zone.ts';
+import { tryOr } from '../../../base/try-or.ts';
 import { DataError } from '../../data/data-error.ts';
 import { decimalFromBytes, decimalPlainText } from '../../data/decimal.ts';
 import { fieldIndex } from '../../data/fields.ts';
@@ -85,24 +86,42 @@ function items(value: Value): readonly Value[] {
   return Array.isArray(value) ? value : mismatch('an array');
 }
 
-function textEntries(value: Value): (readonly [string, string | null])[] {
-  if (!(value instanceof Map)) return mismatch('a map');
-  return [...value].map(([key, item]) => [scalarText(key), item === null ? null : scalarText(item)]);
+function entries(value: Value): [Value, Value][] {
+  return value instanceof Map ? [...value] : mismatch('a map');
 }
 
 function hstoreText(value: Value): string {
-  return textEntries(value)
-    .map(([key, item]) => `${quoted(key)}=>${quoted(item)}`)
+  return entries(value)
+    .map(([key, item]) => `${quoted(scalarText(key))}=>${quoted(item === null ? null : scalarText(item))}`)
     .join(',');
 }
 
-/** Debezium sends an hstore as a JSON object of strings by default. */
+/** Debezium sends an hstore as a JSON object of strings by default. Parsing could round a number. */
 function jsonEntries(value: Value): Value {
-  try {
-    return new Map(Object.entries(JSON.parse(String(value)) as Record<string, Value>));
-  } catch {
-    return mismatch('a JSON object');
+  const parsed: unknown = tryOr(() => JSON.parse(String(value)), null);
+  if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) return mismatch('a JSON object');
+  const pairs = Object.entries(parsed);
+  return pairs.every(([, item]) => item === null || typeof item === 'string')
+    ? new Map(pairs)
+    : mismatch('a JSON object of strings');
+}
+
+function jsonText(value: Value): string {
+  if (value === null) return 'null';
+  if (Array.isArray(value)) return `[${value.map(jsonText).join(',')}]`;
+  if (value instanceof Map) {
+    return `{${entries(value)
+      .map(([key, item]) => `${jsonText(scalarText(key))}:${jsonText(item)}`)
+      .join(',')}}`;
   }
+  return typeof value === 'string' || value instanceof Uint8Array
+    ? JSON.stringify(scalarText(value))
+    : scalarText(value);
+}
+
+function sparseVectorText(value: Value): string {
+  const pairs = entries(structField(value, 'vector')).map((pair) => pair.map(scalarText).join(':'));
+  return `{${pairs.join(',')}}/${scalarText(structField(value, 'dimensions'))}`;
 }
 
 /** Debezium's bits are little-endian, and have no leading zeros. */
@@ -160,7 +179,8 @@ function logicalFormatter(schema: Schema, type: string, { timeZone, dateZone }: 
         const offsetMs = timeZone(epochMs(value));
         const ms = epochMs(value) + offsetMs;
         const offset = type === 'time with time zone' ? offsetText(offsetMs) : '';
-        return clockText(BigInt(((ms % DAY_MS) + DAY_MS) % DAY_MS) * MS_NS) + offset;
+        const isEndOfDay = offsetMs === 0 && ms === DAY_MS;
+        return clockText(BigInt(isEndOfDay ? ms : ((ms % DAY_MS) + DAY_MS) % DAY_MS) * MS_NS) + offset;
       };
     case LogicalType.timestamp:
       // A column without a time zone ignores the offset, and so gets the time on the zone's clocks.
@@ -173,6 +193,8 @@ function logicalFormatter(schema: Schema, type: string, { timeZone, dateZone }: 
         scalarText(decimalFromBytes(bytes(structField(value, 'value')), Number(integer(structField(value, 'scale')))));
     case 'io.debezium.data.geometry.Point':
       return (value) => `(${scalarText(structField(value, 'x'))},${scalarText(structField(value, 'y'))})`;
+    case 'io.debezium.data.SparseVector':
+      return sparseVectorText;
     case 'io.debezium.data.Bits':
       return type === 'bytea' ? undefined : bitsFormatter(schema);
     case 'io.debezium.data.Json':
@@ -188,12 +210,11 @@ export function createFormatter(schema: Schema, type: string, settings: SinkSett
   const wantsTime = settings.flavor === 'debezium' ? !NUMBER_TYPE.test(type) : TEMPORAL_TYPE.test(type);
   const logical = (wantsTime ? DEBEZIUM_TIMES.get(schema.name) : undefined) ?? logicalFormatter(schema, type, settings);
   if (logical !== undefined) return logical;
-  if (schema.type === 'map') {
-    return /^jsonb?$/.test(type) ? (value) => JSON.stringify(Object.fromEntries(textEntries(value))) : hstoreText;
-  }
+  if ((schema.type === 'map' || schema.type === 'array') && /^jsonb?$/.test(type)) return jsonText;
+  if (schema.type === 'map') return hstoreText;
   if (schema.type === 'boolean' && /^"?bit\b/.test(type)) return (value) => (value ? '1' : '0');
   // These columns would keep the digits that a float32 gains as a double, such as 0.10000000149011612 for 0.1.
-  if (schema.type === 'float32' && /^(?:numeric|text|character)\b/.test(type)) {
+  if (schema.type === 'float32' && /^(?:numeric|money|text|character|bpchar)\b/.test(type)) {
     return (value) => scalarText(typeof value === 'number' ? Number(javaFloatText(Math.fround(value))) : value);
   }
   if (schema.type !== 'array') return scalarText;

@@ -9,6 +9,7 @@ import { type ColumnType, debeziumSchema, type PostgresType, plainSchema } from 
 import { arrayItems, hstoreEntries } from './literals.ts';
 import { moneyType, numericType } from './numeric.ts';
 import { dateType, intervalType, timestampType, timeType, zonedTimestampType, zonedTimeType } from './temporal.ts';
+import { denseVectorType, sparseVectorType } from './vectors.ts';
 
 const words = (text: string): ReadonlySet<string> => new Set(text.split(' '));
 const STRINGS = words(
@@ -23,7 +24,8 @@ const NAMED_STRINGS = new Map([
   ['tsvector', 'data.Tsvector'],
 ]);
 /** Debezium has a representation for these types, and kts does not. */
-const UNSUPPORTED = words('geometry geography box lseg path polygon circle line vector halfvec sparsevec');
+const UNSUPPORTED = words('geometry geography box lseg path polygon circle line');
+const VECTORS = words('vector halfvec sparsevec');
 /** Debezium leaves out arrays of these types. */
 const WITHOUT_ARRAYS = words('money name interval bit varbit xml point');
 const DEFAULT_PRECISION = 6;
@@ -31,7 +33,7 @@ const UNLIMITED_BITS = 2 ** 31 - 1;
 
 export function isUnsupported(type: PostgresType): boolean {
   const { name, isStandard } = type.element ?? type;
-  return isStandard && UNSUPPORTED.has(name);
+  return isStandard && (UNSUPPORTED.has(name) || (type.element !== undefined && VECTORS.has(name)));
 }
 
 function stringType(schema: Schema, { placeholder }: TypeSettings): ColumnType {
@@ -152,6 +154,11 @@ function standardType(type: PostgresType, modifier: number, optional: boolean, s
       return hstoreType(settings);
     case 'point':
       return pointType(optional);
+    case 'vector':
+    case 'halfvec':
+      return denseVectorType(type.name, settings);
+    case 'sparsevec':
+      return sparseVectorType(optional, settings);
   }
   const name = NAMED_STRINGS.get(type.name);
   if (name !== undefined) return stringType(debeziumSchema('string', name), settings);

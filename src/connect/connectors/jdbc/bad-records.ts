@@ -1,0 +1,132 @@
+/**
+ * Writes a failed batch without its bad records. Splitting the batch finds the records that fail on their own, but a good
+ * record also does so if it needs a later one, as under a deferred foreign key. Such a suspect is left out only if the
+ * whole batch fails with the suspect's own error.
+ */
+import { DataError } from '../../data/data-error.ts';
+import type { SinkRecord } from '../../data/record.ts';
+import { type Database, SqlError } from '../database/database.ts';
+
+/** Returns warnings. With `isOrdered`, each record has a statement of its own. */
+export type Write = (records: readonly SinkRecord[], isOrdered?: boolean) => Promise<string[]>;
+type Failures = Map<SinkRecord, Error>;
+
+/**
+ * The SQLSTATEs that a single record can cause: cardinality, data and constraint errors, a view's check, a syntax error in
+ * a value such as a tsvector, a size limit, and an exception in a trigger. Any other error affects every record, such as
+ * a missing permission, and must not send the whole topic to the dead-letter queue.
+ */
+const RECORD_STATE = /^(?:2[123]|44|42601|54|P0)/;
+const FOREIGN_KEY_STATE = /^23(?:503|001)/;
+const CONFLICT_STATE = /^23(?:505|P01)/;
+const TRIGGER_STATE = /^P0/;
+
+function hasState(error: unknown, ...states: readonly RegExp[]): boolean {
+  return error instanceof SqlError && states.some((state) => state.test(error.code));
+}
+
+export function isRecordError(error: unknown): error is Error {
+  return error instanceof DataError || hasState(error, RECORD_STATE);
+}
+
+function involvesOtherRows(error: Error): boolean {
+  return hasState(error, FOREIGN_KEY_STATE, CONFLICT_STATE, TRIGGER_STATE);
+}
+
+/** The detail of a constraint violation has the values of the key. */
+function fingerprint(error: Error | undefined): string | undefined {
+  return error instanceof SqlError ? `${error.message}\n${error.detail}` : error?.message;
+}
+
+/** Works in an open transaction. */
+export class BadRecordSearch {
+  /** The warnings of the writes that have not been rolled back. */
+  warnings: string[] = [];
+  readonly #database: Database;
+  readonly #write: Write;
+
+  constructor(database: Database, write: Write) {
+    this.#database = database;
+    this.#write = write;
+  }
+
+  /** Writes the good records, and returns the others in their order. */
+  async run(records: readonly SinkRecord[]): Promise<Failures> {
+    await this.#database.query('SAVEPOINT batch');
+    const failures = await this.#split(records);
+    if (records.length === 1 || !(await this.#mayNeedNeighbours([...failures.values()]))) return failures;
+    // An update with the TOAST placeholder throws a DataError if the insert of its row has failed.
+    const suspects = new Set(
+      [...failures].flatMap(([record, error]) =>
+        error instanceof DataError || involvesOtherRows(error) ? record : [],
+      ),
+    );
+    // Once the later rows exist, a suspect may fail on another constraint.
+    const laterFailures = await this.#split([...suspects]);
+    await this.#database.query('ROLLBACK TO batch');
+    this.warnings = [];
+    const blame = (error: Error): SinkRecord[] => {
+      const wanted = fingerprint(error);
+      const matches = [...suspects].filter((record) =>
+        [failures, laterFailures].some((errors) => fingerprint(errors.get(record)) === wanted),
+      );
+      // One of the rows that want the same key may have it.
+      return hasState(error, CONFLICT_STATE) ? matches.slice(-1) : matches;
+    };
+    while (suspects.size > 0) {
+      const remaining = records.filter((record) => suspects.has(record) || !failures.has(record));
+      let error = await this.#attempt(remaining);
+      if (error !== null && blame(error).length === 0) error = await this.#attempt(remaining, true);
+      if (error === null) return new Map([...failures].filter(([record]) => !suspects.has(record)));
+      const culprits = blame(error);
+      if (culprits.length === 0) throw unattributed(error);
+      for (const record of culprits) {
+        suspects.delete(record);
+        failures.set(record, error);
+      }
+    }
+    return this.#split(records);
+  }
+
+  async #mayNeedNeighbours(errors: readonly Error[]): Promise<boolean> {
+    // Even an immediate foreign key is checked only at the end of a statement.
+    if (errors.some((error) => hasState(error, FOREIGN_KEY_STATE))) return true;
+    if (!errors.some(involvesOtherRows)) return false;
+    return (await this.#database.query('SELECT FROM pg_constraint WHERE condeferrable LIMIT 1')).length > 0;
+  }
+
+  /** The halves run in order. That also resolves a constraint violation that only the grouping of statements caused. */
+  async #split(records: readonly SinkRecord[], failures: Failures = new Map()): Promise<Failures> {
+    const error = await this.#attempt(records);
+    const [first] = records;
+    if (error === null || first === undefined) return failures;
+    if (records.length === 1) return failures.set(first, error);
+    const middle = records.length >> 1;
+    await this.#split(records.slice(0, middle), failures);
+    return this.#split(records.slice(middle), failures);
+  }
+
+  /** Writes all of the records and checks the deferred constraints, or writes nothing and returns the error. */
+  async #attempt(records: readonly SinkRecord[], isOrdered = false): Promise<Error | null> {
+    await this.#database.query('SAVEPOINT part; SET CONSTRAINTS ALL DEFERRED');
+    try {
+      const warnings = await this.#write(records, isOrdered);
+      await this.#database.query('SET CONSTRAINTS ALL IMMEDIATE; RELEASE part');
+      this.warnings.push(...warnings);
+      return null;
+    } catch (error) {
+      if (!isRecordError(error)) throw error;
+      await this.#database.query('ROLLBACK TO part; RELEASE part');
+      return error;
+    }
+  }
+}
+
+/** PostgreSQL's message may quote a value, so only the SQLSTATE is shown. */
+function unattributed(error: Error): Error {
+  const reason = error instanceof SqlError ? `SQLSTATE ${error.code}; see PostgreSQL's log` : error.message;
+  return new Error(
+    `cannot tell which record is bad in a batch with foreign keys or deferred constraints (${reason}); ` +
+      'drop the constraint, or set consumer.override.max.poll.records=1 to check each record alone',
+  );
+}
