@@ -10,6 +10,7 @@ import { streamChanges } from './change-stream.ts';
 import { tableId } from './config/settings.ts';
 import type { NextSnapshot } from './events/change-reader.ts';
 import { chooseKey } from './events/table-key.ts';
+import type { Snapshots } from './incremental/snapshots.ts';
 import { commitOffset, resumePoint, snapshotOffset } from './offset.ts';
 import { preparePublication } from './replication/publication.ts';
 import { ReplicationStream, type ServerSettings } from './replication/replication-stream.ts';
@@ -26,10 +27,12 @@ interface Server extends ServerSettings {
 
 export class Capture {
   readonly #session: Session;
+  readonly #snapshots: Snapshots;
   #stream: ReplicationStream | null = null;
   #confirmedLsn = 0n;
 
-  constructor(session: Session) {
+  constructor(session: Session, snapshots: Snapshots) {
+    this.#snapshots = snapshots;
     this.#session = session;
   }
 
@@ -148,6 +151,10 @@ export class Capture {
 
   #changes(server: Server, start: SourcePosition, snapshot: NextSnapshot | null): AsyncGenerator<SourceBatch> {
     const open = (offset: SourcePosition) => this.#open(server, offset);
-    return streamChanges({ session: this.#session, database: server.database, open }, start, snapshot);
+    return streamChanges(
+      { session: this.#session, database: server.database, snapshots: this.#snapshots, open },
+      start,
+      snapshot,
+    );
   }
 }

@@ -1,9 +1,11 @@
-/** Reads the replication stream as batches of records, with heartbeats and the offsets of an idle database. */
+/** Reads the replication stream as batches of records, with requested snapshots, heartbeats and the offsets of an idle database. */
 import type { SourcePosition } from '../../data/record.ts';
 import type { SourceBatch } from '../../plugin/plugin.ts';
 import type { Database } from '../database/database.ts';
 import { Catalog } from './catalog.ts';
 import { ChangeReader, type NextSnapshot } from './events/change-reader.ts';
+import type { Snapshots } from './incremental/snapshots.ts';
+import type { Message } from './replication/pgoutput.ts';
 import type { ReplicationStream } from './replication/replication-stream.ts';
 import type { Session } from './session.ts';
 
@@ -14,13 +16,36 @@ export interface ChangeSource {
   readonly session: Session;
   /** The connection for the catalog. */
   readonly database: Database;
+  readonly snapshots: Snapshots;
   /** Starts replication at an offset. Throws if the slot cannot deliver every change after the offset. */
   open(offset: SourcePosition): Promise<ReplicationStream>;
 }
 
+/** Returns a function like `read` that also gives the snapshots their turns. */
+function interleaved(read: ReplicationStream['read'], snapshots: Snapshots): ReplicationStream['read'] {
+  let reading: ReturnType<ReplicationStream['read']> | null = null;
+  return async () => {
+    const messages = await new Promise<readonly Message[] | null | undefined>((resolve, reject) => {
+      if (!snapshots.isBlocking) {
+        reading ??= read();
+        reading.then(resolve, reject);
+      }
+      // Messages that are ready come first, so that a fast snapshot cannot starve the stream.
+      snapshots.onWork(() => void Promise.resolve(undefined).then(resolve));
+    });
+    if (messages === undefined) return [];
+    reading = null;
+    if (messages === null || !snapshots.isActive) return messages;
+    // A chunk goes between transactions, where the messages of a busy stream would seldom end.
+    const end = messages.findLastIndex(({ type }) => type === 'COMMIT') + 1 || messages.length;
+    if (end < messages.length) reading = Promise.resolve(messages.slice(end));
+    return messages.slice(0, end);
+  };
+}
+
 /** Streams from an offset, until the next snapshot if there is one. */
 export async function* streamChanges(
-  { session, database, open }: ChangeSource,
+  { session, database, snapshots, open }: ChangeSource,
   start: SourcePosition,
   snapshot: NextSnapshot | null,
 ): AsyncGenerator<SourceBatch> {
@@ -29,26 +54,36 @@ export async function* streamChanges(
   const heartbeatIntervalMs = snapshot === null ? settings.heartbeatIntervalMs : 0;
   let reader = new ChangeReader(session, catalog, start, snapshot);
   let stream = await open(start);
+  const readStream = () => stream.read();
+  const read = snapshot === null ? interleaved(readStream, snapshots) : readStream;
   let reported: SourcePosition | null = null;
   let [nextOffsetMs, nextHeartbeatMs] = [0, 0];
+  if (snapshot === null) snapshots.listen();
   while (!reader.hasEnded) {
     const nowMs = context.runtime.clock.monotonicMs();
-    const messages = reported === null ? [] : await stream.read();
+    const messages = reported === null ? [] : await read();
     if (messages === null) {
       stream = await open(reader.offset);
       reader = new ChangeReader(session, catalog, reader.offset, snapshot);
+      snapshots.rewind();
       continue;
     }
     const records = await reader.read(messages);
+    for (const event of snapshot === null ? await snapshots.step(messages, catalog) : []) {
+      event.sourceOffset = reader.offset;
+      records.push(event);
+    }
     if (heartbeatIntervalMs > 0 && nowMs >= nextHeartbeatMs) {
       nextHeartbeatMs = nowMs + heartbeatIntervalMs;
       if (settings.heartbeatQuery) await database.query(settings.heartbeatQuery);
       records.push(events.heartbeat(reader.offset));
     }
-    if (records.length === 0 && (reader.offset === reported || nowMs < nextOffsetMs)) continue;
+    const isIdle = records.length === 0 && !snapshots.needsBatch;
+    if (isIdle && (reader.offset === reported || nowMs < nextOffsetMs)) continue;
     reported = reader.offset;
     nextOffsetMs = nowMs + IDLE_OFFSET_INTERVAL_MS;
-    yield { records, offsets: [{ partition: events.partition, offset: reported }] };
+    yield { records, offsets: [{ partition: events.partition, offset: { ...reported, ...snapshots.fields } }] };
+    snapshots.reported();
   }
   await stream.close();
 }

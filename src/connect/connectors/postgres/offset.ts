@@ -46,11 +46,6 @@ export function resumePoint(offset: SourcePosition): ResumePoint {
   const [lsn = null, processed = null, commit = null] = LSN_KEYS.map((key) => integer(offset, key));
   const last = lsn ?? processed;
   if (last === null) throw new ConfigError("invalid offset: 'lsn' is missing");
-  if (Object.keys(offset).some((key) => key.startsWith('incremental_snapshot_'))) {
-    throw new ConfigError(
-      'the offset is inside an incremental snapshot, which kts cannot continue; let Debezium finish it',
-    );
-  }
   const isFinished = offset['snapshot_completed'] === true || offset['last_snapshot_record'] === true;
   const isInSnapshot = Boolean(offset['snapshot']) && offset['snapshot'] !== 'false' && !isFinished;
   const transactionId = integer(offset, 'txId');

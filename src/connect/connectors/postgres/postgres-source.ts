@@ -18,6 +18,10 @@ import { SUPPORTED_KEYS } from './config/keys.ts';
 import { crossKeyProblems, OTHER_KEYS } from './config/other-keys.ts';
 import { readSettings } from './config/settings.ts';
 import { DEBEZIUM_VERSION } from './events/event-schemas.ts';
+import { SIGNAL_KEYS } from './incremental/config.ts';
+import { SNAPSHOT_SIGNALS } from './incremental/signals.ts';
+import { Snapshots } from './incremental/snapshots.ts';
+import { readState, withoutState } from './incremental/state.ts';
 import { confirmableLsn, resumePoint } from './offset.ts';
 import { readServerSettings } from './replication/slot.ts';
 import { Session } from './session.ts';
@@ -66,9 +70,10 @@ async function start(config: Properties, context: SourceContext): Promise<Source
   const [problem] = crossKeyProblems(config);
   if (problem !== undefined) throw new ConfigError(problem.message);
   const session = new Session(readSettings(config), context);
-  const capture = new Capture(session);
   const stored = await context.offset(session.events.partition);
-  const batches = await capture.start(stored).catch(async (error: unknown) => {
+  const snapshots = new Snapshots(session, stored);
+  const capture = new Capture(session, snapshots);
+  const batches = await capture.start(stored && withoutState(stored)).catch(async (error: unknown) => {
     await capture.close();
     throw error;
   });
@@ -90,6 +95,7 @@ async function start(config: Properties, context: SourceContext): Promise<Source
     committed(offsets) {
       for (const { offset } of offsets) capture.confirm(confirmableLsn(offset) ?? 0n);
     },
+    signal: (request) => snapshots.signal(request),
     stop: () => capture.close(),
   };
 }
@@ -98,7 +104,8 @@ export const postgresSource: SourceConnector = {
   type: 'source',
   className: 'io.debezium.connector.postgresql.PostgresConnector',
   version: DEBEZIUM_VERSION,
-  config: [...SUPPORTED_KEYS, ...OTHER_KEYS],
+  config: [...SUPPORTED_KEYS, ...SIGNAL_KEYS, ...OTHER_KEYS],
+  signalTypes: SNAPSHOT_SIGNALS,
   validate,
   // The names of slots are unique in a server, not in a database.
   exclusiveResource(config) {
@@ -113,6 +120,7 @@ export const postgresSource: SourceConnector = {
       throw new ConfigError(`invalid source partition; this connector uses {"server":"${config['topic.prefix']}"}`);
     }
     resumePoint(offset);
+    readState(offset);
   },
   start,
 };

@@ -20,7 +20,7 @@ const MAX_TYPO_EDITS = 2;
 /** Keys that are read or rejected without being declared. */
 const UNDECLARED: readonly RegExp[] = [
   /^(?:producer|consumer|admin)\.override\./,
-  /^(?:topic\.creation|hibernate)\./,
+  /^(?:topic\.creation|signal\.consumer|hibernate)\./,
   /^(?:snapshot\.select\.statement\.overrides|column\.mask)\./,
   /^transforms\..+\.(?:delete\.handling\.mode|drop\.tombstones)$/,
   /\.plugin\.version$|^task\.class$/,

@@ -46,5 +46,6 @@ it("rejects an operator's offset that it cannot continue from", () => {
   expect(check('other', { lsn: 1n })).toThrow('{"server":"shop"}');
   expect(check('shop', {})).toThrow("'lsn' is missing");
   for (const lsn of ['0/1', -1n, 1.5]) expect(check('shop', { lsn })).toThrow("'lsn' must be an integer");
-  expect(check('shop', { lsn: 1n, incremental_snapshot_collections: 'a' })).toThrow('incremental snapshot');
+  expect(check('shop', { lsn: 1n, incremental_snapshot_collections: '[' })).toThrow('list of tables');
+  expect(check('shop', { lsn: 1n, kts_snapshots: '{"version":2}' })).toThrow('newer kts');
 });

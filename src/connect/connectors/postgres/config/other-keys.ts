@@ -6,7 +6,7 @@ const IGNORED = `
   connection.validation.timeout.ms custom.metric.tags custom.sanitize.pattern database.exclude.list
   database.include.list database.query.timeout.ms database.tcpKeepAlive errors.max.retries
   executor.shutdown.timeout.ms guardrail.collections.limit.action guardrail.collections.max heartbeat.topics.prefix
-  incremental.snapshot.allow.schema.changes incremental.snapshot.chunk.size incremental.snapshot.watermarking.strategy
+  incremental.snapshot.allow.schema.changes
   internal.advanced.metrics.enable internal.legacy.snapshot.max.threads internal.log.position.check.enable
   internal.offset.activity.monitor.interval.ms internal.signal.processor.semaphore.wait.ms
   internal.signal.synchronous.batch.size internal.snapshot.scan.all.columns.force legacy.snapshot.max.threads
@@ -16,7 +16,7 @@ const IGNORED = `
   openlineage.integration.config.file.path openlineage.integration.dataset.kafka.bootstrap.servers
   openlineage.integration.job.description openlineage.integration.job.namespace openlineage.integration.job.owners
   openlineage.integration.job.tags poll.interval.ms query.fetch.size retriable.restart.connector.wait.ms
-  schema.refresh.mode signal.emit.failure.backoff.ms signal.emit.failure.max.retries signal.poll.interval.ms
+  schema.refresh.mode signal.emit.failure.backoff.ms signal.emit.failure.max.retries
   slot.max.retries slot.retry.delay.ms snapshot.delay.ms snapshot.fetch.size snapshot.isolation.mode
   snapshot.locking.mode snapshot.locking.mode.custom.name snapshot.max.threads snapshot.max.threads.multiplier
   snapshot.mode.configuration.based.snapshot.data snapshot.mode.configuration.based.snapshot.on.data.error
@@ -27,7 +27,6 @@ const IGNORED = `
 
 const USE_JAVA = "remove the key, or run Debezium in Java's Connect against this cluster";
 const JAVA_CLASS = `kts cannot load Java classes; ${USE_JAVA}`;
-const SIGNALS = `kts has no signals or incremental snapshots; ${USE_JAVA}`;
 const SOURCE_TYPES = `kts does not add source types to schemas; ${USE_JAVA}`;
 const OWN_FLUSH = 'kts always advances the slot to what Kafka has acknowledged; remove the key';
 
@@ -40,8 +39,6 @@ const REJECTED: readonly (readonly [string, string, ...string[]])[] = [
   ['sourceinfo.struct.maker', JAVA_CLASS, 'io.debezium.connector.postgresql.PostgresSourceInfoStructMaker'],
   ['transaction.metadata.factory', JAVA_CLASS, 'io.debezium.pipeline.txmetadata.DefaultTransactionMetadataFactory'],
   ['snapshot.query.mode', 'kts cannot load Java classes; use snapshot.select.statement.overrides', 'select_all'],
-  ['signal.data.collection', SIGNALS],
-  ['signal.enabled.channels', SIGNALS, 'source'],
   ['notification.enabled.channels', `kts sends no notifications; ${USE_JAVA}`, 'log'],
   ['openlineage.integration.enabled', `kts does not report to OpenLineage; ${USE_JAVA}`, 'false'],
   ['column.propagate.source.type', SOURCE_TYPES],

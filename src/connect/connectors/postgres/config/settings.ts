@@ -3,6 +3,7 @@ import { getBoolean, getList, getNumber, getString } from '../../../plugin/confi
 import type { Properties } from '../../../plugin/plugin.ts';
 import type { DatabaseOptions } from '../../database/database.ts';
 import type { SslMode } from '../../database/tls-options.ts';
+import { readSignalSettings } from '../incremental/config.ts';
 import { keyColumnPatterns, nameFilter } from './name-patterns.ts';
 
 export interface TableName {
@@ -54,7 +55,9 @@ export function readSettings(config: Properties) {
   const prefix = text('topic.prefix');
   const joined = (...parts: readonly string[]): string => parts.join(text('topic.delimiter'));
   const placeholder = text('unavailable.value.placeholder');
+  const signals = readSignalSettings(config);
   return {
+    signals,
     database: databaseOptions(config),
     prefix,
     topicOf: ({ schema, name }: TableName): string =>
@@ -78,7 +81,8 @@ export function readSettings(config: Properties) {
     ),
     lockTimeoutMs: getNumber(config, 'snapshot.lock.timeout.ms'),
     tableOrder: config['table.include.list'] ?? '',
-    isCaptured: (table: TableName): boolean => hasSchema(table.schema) && hasTable(tableId(table)),
+    isCaptured: (table: TableName): boolean =>
+      (hasSchema(table.schema) && hasTable(tableId(table))) || tableId(table) === signals.table,
     hasColumn: filter('column'),
     hasMessagePrefix: filter('message.prefix'),
     keyColumns: keyColumnPatterns(config['message.key.columns'] ?? ''),

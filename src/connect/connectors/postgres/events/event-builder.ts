@@ -71,11 +71,11 @@ export class EventBuilder {
     });
   }
 
-  /** `marker` is the value of `source.snapshot`. */
-  change(table: Table, change: RowChange, origin: Origin, lsn: bigint, marker: string | null = null): Event {
+  /** `marker` is the value of `source.snapshot`. The rows of an incremental snapshot have no LSN. */
+  change(table: Table, change: RowChange, origin: Origin, lsn: bigint | null, marker: string | null = null): Event {
     const { ms, us, ns } = this.#time();
     const source = this.#source(table, origin, lsn, marker);
-    const block = change.op === 'r' ? null : this.#transactionBlock(table.id, origin, lsn);
+    const block = change.op === 'r' || lsn === null ? null : this.#transactionBlock(table.id, origin, lsn);
     const value = new Struct(table.envelopeSchema, [change.before, change.after, source, block, change.op, ms, us, ns]);
     const headers = change.header === undefined ? this.#headers : [change.header, ...this.#headers];
     return this.#event(table.topic, change.key?.schema ?? null, change.key, value, headers);
@@ -128,7 +128,7 @@ export class EventBuilder {
     };
   }
 
-  #source(table: TableName, origin: Origin, lsn: bigint, marker: string | null): Struct {
+  #source(table: TableName, origin: Origin, lsn: bigint | null, marker: string | null): Struct {
     return new Struct(schemas.SOURCE, [
       schemas.DEBEZIUM_VERSION,
       'postgresql',
@@ -136,7 +136,7 @@ export class EventBuilder {
       origin.timeMs,
       marker,
       this.#settings.database.database,
-      `${origin.sequencePrefix}${lsn}"]`,
+      lsn === null ? '[null,null]' : `${origin.sequencePrefix}${lsn}"]`,
       origin.timeUs,
       origin.timeNs,
       table.schema,
