@@ -27,7 +27,7 @@ const SETTINGS = {
   autovacuum: 'off',
 };
 /** Every other user authenticates with SCRAM. */
-const HBA = 'host all postgres 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 scram-sha-256\n';
+const HBA = 'host all,replication postgres 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 scram-sha-256\n';
 
 /** PostgreSQL does not run as root. */
 function serverUser(): { uid?: number; gid?: number } {
@@ -60,6 +60,34 @@ export class Postgres {
     await postgres.#initialize({ 'pg_hba.conf': HBA, ...files });
     await postgres.restart();
     return postgres;
+  }
+
+  /** Starts a streaming standby with a copy of the slots, as Patroni keeps one. This server is briefly stopped. */
+  async startStandby(): Promise<Postgres> {
+    const primary_conninfo = `host=127.0.0.1 port=${this.port} user=postgres`;
+    const standby = await this.copy({ primary_conninfo, hot_standby_feedback: 'on' });
+    standby.#write('standby.signal', '');
+    await standby.restart();
+    return standby;
+  }
+
+  /** Returns a stopped server on another port, with a copy of this server's files. This server is briefly stopped. */
+  async copy(settings: Readonly<Record<string, string>> = {}): Promise<Postgres> {
+    const copy = new Postgres(await freePort(), { ...this.#settings, ...settings });
+    await this.stop('clean');
+    await promisify(execFile)('cp', ['-a', `${this.#directory}/.`, copy.#directory]);
+    await this.restart();
+    return copy;
+  }
+
+  /** Waits until this standby has replayed everything that the primary has written so far. */
+  async catchUp(primary: Postgres): Promise<void> {
+    const [[lsn] = []] = await primary.query('SELECT pg_current_wal_flush_lsn()');
+    while ((await this.query(`SELECT WHERE pg_last_wal_replay_lsn() >= '${lsn}'`)).length === 0) await sleep(20);
+  }
+
+  async promote(): Promise<void> {
+    await this.query(`SELECT pg_promote(true, ${START_TIMEOUT_MS / 1000})`);
   }
 
   options(database = 'postgres'): DatabaseOptions {
@@ -117,13 +145,18 @@ export class Postgres {
   }
 
   async #initialize(files: Readonly<Record<string, string>>): Promise<void> {
-    const own = (path: string): void => fs.chownSync(path, this.#user.uid ?? -1, this.#user.gid ?? -1);
-    own(this.#directory);
+    this.#own(this.#directory);
     const args = ['-D', this.#directory, '-U', 'postgres', '-A', 'trust', '-E', 'UTF8', '--locale=C', '--no-sync'];
     await promisify(execFile)(join(PROGRAMS ?? '', 'initdb'), args, { ...this.#user, cwd: this.#directory });
-    for (const [name, content] of Object.entries(files)) {
-      fs.writeFileSync(join(this.#directory, name), content, { mode: 0o600 });
-      own(join(this.#directory, name));
-    }
+    for (const [name, content] of Object.entries(files)) this.#write(name, content);
+  }
+
+  #write(name: string, content: string): void {
+    fs.writeFileSync(join(this.#directory, name), content, { mode: 0o600 });
+    this.#own(join(this.#directory, name));
+  }
+
+  #own(path: string): void {
+    fs.chownSync(path, this.#user.uid ?? -1, this.#user.gid ?? -1);
   }
 }

@@ -1,83 +1,63 @@
 /**
  * The course of one task: it decides from the stored offset and the slot whether to take a snapshot, and then streams.
- * It never continues across a gap unless the config asks for that.
+ * It never continues across a gap unless the config or the user asks for that.
  */
 import type { SourcePosition } from '../../data/record.ts';
-import type { SourceBatch } from '../../plugin/plugin.ts';
+import { RetriableError, type SourceBatch } from '../../plugin/plugin.ts';
 import type { Database } from '../database/database.ts';
 import { Catalog } from './catalog.ts';
 import { streamChanges } from './change-stream.ts';
 import { tableId } from './config/settings.ts';
+import { Inspector } from './coverage/inspector.ts';
+import { unpublishableWarnings } from './coverage/obstacles.ts';
+import { Repairs } from './coverage/repairs.ts';
+import { watch } from './coverage/watch.ts';
 import type { NextSnapshot } from './events/change-reader.ts';
 import { chooseKey } from './events/table-key.ts';
 import type { Snapshots } from './incremental/snapshots.ts';
 import { commitOffset, resumePoint, snapshotOffset } from './offset.ts';
+import { identifyServer, type ServerIdentity } from './replication/history.ts';
 import { preparePublication } from './replication/publication.ts';
 import { ReplicationStream, type ServerSettings } from './replication/replication-stream.ts';
+import { gapError, planResumption } from './replication/resumption.ts';
 import { createSlot, findGap, readServerSettings, readSlot, type Slot } from './replication/slot.ts';
 import type { Session } from './session.ts';
 import { type OpenSnapshot, openSnapshot, readSnapshot } from './snapshot.ts';
+import { stampBatches } from './stamped-batches.ts';
 
-const AFTER_GAP = 'stop the connector and reset its offsets to take a new snapshot, or set snapshot.mode=when_needed';
-
-interface Server extends ServerSettings {
-  /** The connection for the catalog and the slot's state. */
-  readonly database: Database;
-}
+type Server = ServerSettings & ServerIdentity;
 
 export class Capture {
   readonly #session: Session;
   readonly #snapshots: Snapshots;
+  readonly #repairs: Repairs;
   #stream: ReplicationStream | null = null;
   #confirmedLsn = 0n;
 
   constructor(session: Session, snapshots: Snapshots) {
     this.#snapshots = snapshots;
     this.#session = session;
+    this.#repairs = new Repairs(session.coverage, snapshots);
   }
 
   /** Prepares the publication and the slot, and returns the task's batches. They end only with `initial_only`. */
   async start(stored: SourcePosition | null): Promise<AsyncGenerator<SourceBatch>> {
     const session = this.#session;
     const mode = session.settings.snapshotMode;
-    const point = stored && resumePoint(stored);
-    if (mode === 'initial_only') {
-      return this.#run(
-        null,
-        point === null || point.isInSnapshot ? await openSnapshot(session, null) : null,
-        null,
-        null,
-      );
-    }
-    if (mode === 'no_data' && point?.isInSnapshot) {
+    const isInSnapshot = stored !== null && resumePoint(stored).isInSnapshot;
+    if (mode === 'initial_only') return this.#startWithoutStream(stored === null || isInSnapshot);
+    if (mode === 'no_data' && isInSnapshot) {
       throw new Error(
         "the previous snapshot was interrupted; set snapshot.mode=initial, or reset the connector's offsets",
       );
     }
+    session.history.load(stored);
+    await session.coverage.load(stored);
     const database = await session.connect();
-    const server = { ...(await readServerSettings(database)), database };
-    let slot = await readSlot(database, session);
-    const gap = point && (await findGap(database, session, slot, point.lsn));
-    if (gap && mode !== 'when_needed' && mode !== 'always') throw new Error(`${gap}; ${AFTER_GAP}`);
-    if (gap)
-      session.warnOnce(`${gap}; taking a new snapshot, which cannot remove the rows that were deleted meanwhile`);
-    const continues = point !== null && !gap;
-    const needsSnapshot = mode !== 'no_data' && (!continues || point.isInSnapshot || mode === 'always');
-    const isNewPublication = await preparePublication(database, session, !continues);
-    // pgoutput cannot decode the changes from before its publication existed.
-    if (slot !== null && !continues && (slot.isInvalid || isNewPublication)) {
-      await this.#discardBacklog(database, slot, needsSnapshot);
-      slot = await readSlot(database, session);
-    }
-    // A new slot would retain changes that no later setting of the publication can repair.
-    if (!continues || needsSnapshot) await this.#checkGeneratedKeys(new Catalog(database));
-    const resumes = slot !== null && continues && !point.isInSnapshot && point.lsn >= slot.confirmedLsn;
-    const backlog = resumes ? stored : slot && this.#at(slot.confirmedLsn);
-    if (slot !== null && !needsSnapshot) return this.#run(server, null, null, backlog);
-    const exported = await createSlot(session, server, slot !== null);
-    const snapshot = needsSnapshot ? await openSnapshot(session, exported) : null;
-    await exported.connection.close();
-    return this.#run(server, snapshot, backlog, this.#at(exported.lsn));
+    const batches = await this.#startStream(database, stored, isInSnapshot);
+    await database.close();
+    session.coverage.show();
+    return stampBatches(session, this.#snapshots, batches);
   }
 
   confirm(lsn: bigint): void {
@@ -88,6 +68,52 @@ export class Capture {
   async close(): Promise<void> {
     await this.#stream?.close();
     await this.#session.close();
+  }
+
+  async #startWithoutStream(needsSnapshot: boolean): Promise<AsyncGenerator<SourceBatch>> {
+    const session = this.#session;
+    if (!needsSnapshot) return this.#run(null, null, null, null);
+    const database = await session.connect();
+    for (const [id, text] of await unpublishableWarnings(database, session.settings))
+      session.context.setWarning?.(id, text);
+    await database.close();
+    return this.#run(null, await openSnapshot(session, null), null, null);
+  }
+
+  async #startStream(
+    database: Database,
+    stored: SourcePosition | null,
+    isInSnapshot: boolean,
+  ): Promise<AsyncGenerator<SourceBatch>> {
+    const session = this.#session;
+    const { coverage, history, settings } = session;
+    let server = { ...(await readServerSettings(database)), ...(await session.identifyServer()) };
+    let slot = await readSlot(database, session);
+    const plan = stored && (await planResumption(session, database, server, slot, stored));
+    const continued = plan?.offset ?? null;
+    const wantsSnapshot = plan === null || plan.needsSnapshot || isInSnapshot || settings.snapshotMode === 'always';
+    const needsSnapshot = wantsSnapshot && settings.snapshotMode !== 'no_data';
+    const isNewPublication = await preparePublication(database, session, continued === null);
+    if (isNewPublication) server = { ...server, ...(await session.identifyServer()) };
+    // pgoutput cannot decode the changes from before its publication existed.
+    if (slot !== null && (slot.isInvalid || isNewPublication)) {
+      await this.#discardBacklog(database, slot, needsSnapshot);
+      slot = await readSlot(database, session);
+    }
+    // A new slot would retain changes that no later setting of the publication can repair.
+    if (continued === null || needsSnapshot) await this.#checkGeneratedKeys(new Catalog(database));
+    // The fingerprints must be older than the snapshot, so that no migration falls between the two.
+    await new Inspector(session, database, server.version).check(continued === null);
+    if (plan?.cause) coverage.addGapEverywhere(plan.cause);
+    const backlog = continued !== null && !isInSnapshot ? continued : slot && this.#at(slot.confirmedLsn);
+    if (backlog !== null) history.adopt(server, resumePoint(continued ?? backlog).lsn, continued !== null);
+    if (backlog !== null && !needsSnapshot) return this.#run(server, null, null, backlog);
+    const exported = await createSlot(session, server, slot !== null);
+    if (backlog === null) history.adopt(server, exported.lsn, false);
+    const snapshot = needsSnapshot ? await openSnapshot(session, exported) : null;
+    await exported.connection.close();
+    const start = commitOffset(exported.lsn, session.nowUs(), snapshot?.origin.transactionId);
+    return this.#run(server, snapshot, backlog, start);
   }
 
   #at(lsn: bigint): SourcePosition {
@@ -102,7 +128,7 @@ export class Capture {
     for (const table of (await catalog.tables()).filter(settings.isCaptured)) {
       const columns = unsent.get(table.oid);
       if (columns === undefined) continue;
-      chooseKey(await catalog.describeTable(table, columns), settings, (message) => this.#session.warnOnce(message));
+      chooseKey(await catalog.describeTable(table, columns), settings, (message) => this.#session.reportLoss(message));
     }
   }
 
@@ -126,7 +152,7 @@ export class Capture {
   ): AsyncGenerator<SourceBatch> {
     if (server !== null && snapshot !== null && backlog !== null) {
       // An earlier snapshot may have written rows that are gone by now. Only the slot knows about their deletion.
-      const sourceOffset = snapshotOffset(snapshot.lsn, snapshot.origin.timeUs);
+      const sourceOffset = snapshotOffset(snapshot.lsn, snapshot.origin.timeUs, snapshot.origin.transactionId);
       const { snapshotQueries } = this.#session.settings;
       const wholeTables = new Set(snapshot.tables.map(tableId).filter((id) => !snapshotQueries.get(id)));
       for await (const { records } of this.#changes(server, backlog, { lsn: snapshot.lsn, wholeTables })) {
@@ -134,27 +160,31 @@ export class Capture {
       }
     }
     if (snapshot !== null) yield* readSnapshot(this.#session, snapshot);
-    if (server !== null && start !== null) yield* this.#changes(server, start, null);
+    if (server === null || start === null) return;
+    yield* watch(this.#session, server.version, this.#repairs, this.#changes(server, start, null));
   }
 
-  async #open(server: Server, offset: SourcePosition): Promise<ReplicationStream> {
+  async #open(server: Server, database: Database, offset: SourcePosition): Promise<ReplicationStream> {
     const session = this.#session;
     const { lsn } = resumePoint(offset);
-    const gap = await findGap(server.database, session, await readSlot(server.database, session), lsn);
-    if (gap !== null) throw new Error(`${gap}; ${AFTER_GAP}`);
     // The connection outlives the task's signal, so that the last offsets can still be confirmed.
     const connection = await session.connect({ isReplication: true, survivesAbort: true });
+    const { system, run } = await identifyServer(connection, session.settings);
+    // The task's next start compares the histories.
+    if (system !== server.system || run !== server.run)
+      throw new RetriableError('PostgreSQL was restarted or replaced');
+    const gap = await findGap(database, session, await readSlot(database, session), lsn);
+    if (gap !== null) throw session.settings.trustsSlot ? new RetriableError(gap) : gapError(session, gap);
     this.#stream = new ReplicationStream(connection, lsn, session.settings, server, session.context.runtime);
     this.#stream.confirm(this.#confirmedLsn);
     return this.#stream;
   }
 
-  #changes(server: Server, start: SourcePosition, snapshot: NextSnapshot | null): AsyncGenerator<SourceBatch> {
-    const open = (offset: SourcePosition) => this.#open(server, offset);
-    return streamChanges(
-      { session: this.#session, database: server.database, snapshots: this.#snapshots, open },
-      start,
-      snapshot,
-    );
+  /** The connection is new, because a proxy may close one that is idle during a long snapshot. */
+  async *#changes(server: Server, start: SourcePosition, snapshot: NextSnapshot | null): AsyncGenerator<SourceBatch> {
+    const database = await this.#session.connect();
+    const open = (offset: SourcePosition) => this.#open(server, database, offset);
+    yield* streamChanges({ session: this.#session, database, snapshots: this.#snapshots, open }, start, snapshot);
+    await database.close();
   }
 }

@@ -126,6 +126,13 @@ export class Catalog {
     }));
   }
 
+  /** Whether the table still exists under the same name. */
+  async hasTable({ oid, schema, name }: Relation): Promise<boolean> {
+    const sql = `SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+      WHERE c.oid = $1 AND n.nspname = $2 AND c.relname = $3`;
+    return (await this.#database.query(sql, [String(oid), schema, name])).length > 0;
+  }
+
   /** Returns the generated columns that the publication does not send, by the id of their table. */
   async unsentGeneratedColumns(publication: string): Promise<Map<number, AbsentColumn[]>> {
     const rows = await this.#database.query(UNSENT_GENERATED, [publication]);

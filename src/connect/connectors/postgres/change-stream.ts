@@ -75,7 +75,7 @@ export async function* streamChanges(
     }
     if (heartbeatIntervalMs > 0 && nowMs >= nextHeartbeatMs) {
       nextHeartbeatMs = nowMs + heartbeatIntervalMs;
-      if (settings.heartbeatQuery) await database.query(settings.heartbeatQuery);
+      await session.runHeartbeatQuery();
       records.push(events.heartbeat(reader.offset));
     }
     const isIdle = records.length === 0 && !snapshots.needsBatch;

@@ -62,10 +62,29 @@ export function confirmableLsn(offset: SourcePosition): bigint | null {
   return integer(offset, 'lsn_commit');
 }
 
-export function snapshotOffset(lsn: bigint, timeUs: bigint): SourcePosition {
-  return { last_snapshot_record: false, lsn, ts_usec: timeUs, snapshot: 'INITIAL', snapshot_completed: false };
+export function snapshotOffset(lsn: bigint, timeUs: bigint, txId: bigint | null = null): SourcePosition {
+  return {
+    last_snapshot_record: false,
+    lsn,
+    ...(txId !== null && { txId }),
+    ts_usec: timeUs,
+    snapshot: 'INITIAL',
+    snapshot_completed: false,
+  };
 }
 
-export function commitOffset(lsn: bigint, timeUs: bigint): SourcePosition {
-  return { lsn_proc: lsn, messageType: 'COMMIT', lsn_commit: lsn, lsn, ts_usec: timeUs };
+export function transactionIdOf(offset: SourcePosition): bigint | null {
+  return integer(offset, 'txId');
+}
+
+/** `txId` is the latest transaction before the LSN, if it is known. */
+export function commitOffset(lsn: bigint, timeUs: bigint, txId: bigint | null = null): SourcePosition {
+  return {
+    lsn_proc: lsn,
+    messageType: 'COMMIT',
+    lsn_commit: lsn,
+    lsn,
+    ...(txId !== null && { txId }),
+    ts_usec: timeUs,
+  };
 }

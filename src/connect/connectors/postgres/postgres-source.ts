@@ -17,16 +17,20 @@ import { Capture } from './capture.ts';
 import { SUPPORTED_KEYS } from './config/keys.ts';
 import { crossKeyProblems, OTHER_KEYS } from './config/other-keys.ts';
 import { readSettings } from './config/settings.ts';
+import { decodePage, LEDGER_KEY } from './coverage/ledger.ts';
+import { unpublishableWarnings } from './coverage/obstacles.ts';
 import { DEBEZIUM_VERSION } from './events/event-schemas.ts';
 import { SIGNAL_KEYS } from './incremental/config.ts';
 import { SNAPSHOT_SIGNALS } from './incremental/signals.ts';
 import { Snapshots } from './incremental/snapshots.ts';
 import { readState, withoutState } from './incremental/state.ts';
 import { confirmableLsn, resumePoint } from './offset.ts';
+import { History } from './replication/history.ts';
 import { readServerSettings } from './replication/slot.ts';
 import { Session } from './session.ts';
 
 const VALIDATION_TIMEOUT_MS = 10_000;
+const DISMISS_SIGNAL = 'dismiss-warnings';
 const EMPTY: SourceBatch = { records: [] };
 const KEYS_BY_STATE = new Map([
   ['28P01', 'database.password'],
@@ -43,7 +47,7 @@ function keyOfFailure(error: unknown, isConnected: boolean): string {
   return /SASL/.test(causeText(error)) ? 'database.password' : 'database.sslmode';
 }
 
-async function validate(config: Properties, { runtime }: PluginContext): Promise<readonly ConfigProblem[]> {
+async function validate(config: Properties, { runtime, logger }: PluginContext): Promise<readonly ConfigProblem[]> {
   const problems = crossKeyProblems(config);
   if (problems.length > 0) return problems;
   const settings = readSettings(config);
@@ -55,6 +59,8 @@ async function validate(config: Properties, { runtime }: PluginContext): Promise
       runtime,
     );
     if (isReplication) await readServerSettings(database);
+    // The other tables can be captured, so these are no reason to reject the config.
+    for (const [, warning] of await unpublishableWarnings(database, settings)) logger.warn(warning);
     return [];
   } catch (error) {
     if (!(error instanceof SqlError && error.code === INSUFFICIENT_PRIVILEGE)) {
@@ -95,7 +101,11 @@ async function start(config: Properties, context: SourceContext): Promise<Source
     committed(offsets) {
       for (const { offset } of offsets) capture.confirm(confirmableLsn(offset) ?? 0n);
     },
-    signal: (request) => snapshots.signal(request),
+    signal(request) {
+      if (request.type !== DISMISS_SIGNAL) return snapshots.signal(request);
+      context.setWarning?.('signal', null);
+      return session.coverage.dismiss();
+    },
     stop: () => capture.close(),
   };
 }
@@ -105,7 +115,7 @@ export const postgresSource: SourceConnector = {
   className: 'io.debezium.connector.postgresql.PostgresConnector',
   version: DEBEZIUM_VERSION,
   config: [...SUPPORTED_KEYS, ...SIGNAL_KEYS, ...OTHER_KEYS],
-  signalTypes: SNAPSHOT_SIGNALS,
+  signalTypes: [...SNAPSHOT_SIGNALS, DISMISS_SIGNAL],
   validate,
   // The names of slots are unique in a server, not in a database.
   exclusiveResource(config) {
@@ -116,9 +126,13 @@ export const postgresSource: SourceConnector = {
   supportsExactlyOnce: () => true,
   checkOffset(config, partition, offset) {
     if (offset === null) return;
-    if (Object.keys(partition).length !== 1 || partition['server'] !== config['topic.prefix']) {
+    const isShard = LEDGER_KEY in partition;
+    if (Object.keys(partition).length !== (isShard ? 2 : 1) || partition['server'] !== config['topic.prefix']) {
       throw new ConfigError(`invalid source partition; this connector uses {"server":"${config['topic.prefix']}"}`);
     }
+    decodePage(offset);
+    if (isShard) return;
+    new History().load(offset);
     resumePoint(offset);
     readState(offset);
   },

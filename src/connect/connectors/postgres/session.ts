@@ -1,11 +1,14 @@
 /** What the parts of one running task share. Closing the session closes every connection that it has opened. */
+
+import { causeText } from '../../../base/logger.ts';
 import type { SourceContext } from '../../plugin/plugin.ts';
 import { Database } from '../database/database.ts';
-import { setStatement } from '../database/sql-text.ts';
 import type { TableDefinition } from './catalog.ts';
 import type { Settings } from './config/settings.ts';
+import { Coverage } from './coverage/coverage.ts';
 import { EventBuilder } from './events/event-builder.ts';
 import { Table } from './events/table.ts';
+import { History, identifyServer, type ServerIdentity } from './replication/history.ts';
 
 /**
  * A snapshot may take hours, and must fail rather than silently miss the rows that a policy hides. The stream relies on a
@@ -13,29 +16,40 @@ import { Table } from './events/table.ts';
  */
 const SESSION_SETTINGS = {
   statement_timeout: '0',
+  lock_timeout: '0',
   idle_in_transaction_session_timeout: '0',
   row_security: 'off',
   client_min_messages: 'warning',
 };
+/** These settings exist since versions 14 and 17. */
+const DISABLE_NEWER_TIMEOUTS =
+  "SELECT set_config(name, '0', false) FROM unnest('{idle_session_timeout,transaction_timeout}'::text[]) name WHERE current_setting(name, true) <> '0'";
+/** The stream waits for the heartbeat query. */
+const HEARTBEAT_LOCK_TIMEOUT = "SET lock_timeout = '1s'";
 const MAX_WARNINGS = 10_000;
 
 export class Session {
   readonly settings: Settings;
   readonly context: SourceContext;
   readonly events: EventBuilder;
+  readonly coverage: Coverage;
+  readonly history: History = new History();
   readonly #databases = new Set<Database>();
   readonly #warnings = new Set<string>();
+  #heartbeatDatabase: Database | null = null;
 
   constructor(settings: Settings, context: SourceContext) {
     this.settings = settings;
     this.context = context;
     this.events = new EventBuilder(settings, context.runtime);
+    this.coverage = new Coverage(settings, context, this.events.partition);
   }
 
   /** Unless `survivesAbort` is set, the task's signal closes the connection, which interrupts its query. */
   async connect({ isReplication = false, survivesAbort = false } = {}): Promise<Database> {
     const { runtime, signal } = this.context;
-    const database = await Database.connect({ ...this.settings.database, isReplication }, runtime, signal);
+    const settings = { ...this.settings.database.settings, ...SESSION_SETTINGS };
+    const database = await Database.connect({ ...this.settings.database, settings, isReplication }, runtime, signal);
     const destroy = (): void => database.destroy();
     this.#databases.add(database);
     if (!survivesAbort) signal.addEventListener('abort', destroy);
@@ -44,12 +58,43 @@ export class Session {
       signal.removeEventListener('abort', destroy);
     });
     signal.throwIfAborted();
-    await database.query(setStatement(SESSION_SETTINGS));
+    await database.query(DISABLE_NEWER_TIMEOUTS);
     return database;
   }
 
   table(definition: TableDefinition): Table {
-    return new Table(definition, this.settings, (message) => this.warnOnce(message));
+    return new Table(definition, this.settings, (message) => this.reportLoss(message));
+  }
+
+  async identifyServer(): Promise<ServerIdentity> {
+    const connection = await this.connect({ isReplication: true });
+    return identifyServer(connection, this.settings).finally(() => connection.close());
+  }
+
+  /** A failure is only a warning. The query has its own connection, because it may leave a failed transaction behind. */
+  async runHeartbeatQuery(): Promise<void> {
+    if (!this.settings.heartbeatQuery) return;
+    try {
+      if (this.#heartbeatDatabase === null) {
+        this.#heartbeatDatabase = await this.connect();
+        await this.#heartbeatDatabase.query(HEARTBEAT_LOCK_TIMEOUT);
+      }
+      await this.#heartbeatDatabase.query(this.settings.heartbeatQuery);
+      this.context.setWarning?.('heartbeat', null);
+    } catch (error) {
+      this.context.signal.throwIfAborted();
+      this.context.setWarning?.(
+        'heartbeat',
+        `heartbeat.action.query has failed, but capture continues: ${causeText(error)}`,
+      );
+      await this.#heartbeatDatabase?.close();
+      this.#heartbeatDatabase = null;
+    }
+  }
+
+  /** Reports that records lack a value or a usable key. */
+  reportLoss(message: string): void {
+    if (!this.coverage.addNote(message)) this.warnOnce(message);
   }
 
   warnOnce(message: string): void {

@@ -4,7 +4,7 @@
  */
 import type { SourceRecord } from '../../data/record.ts';
 import { RetriableError, type SourceBatch } from '../../plugin/plugin.ts';
-import type { Database } from '../database/database.ts';
+import { type Database, SqlError } from '../database/database.ts';
 import { quoteLiteral, quoteName } from '../database/sql-text.ts';
 import { Catalog, type CatalogTable } from './catalog.ts';
 import { namePatterns } from './config/name-patterns.ts';
@@ -18,9 +18,16 @@ import type { Session } from './session.ts';
 import { copyRow } from './types/literals.ts';
 
 /** TRUNCATE and the forms of ALTER TABLE that rewrite a table make it look empty to an older snapshot. */
-const REWRITTEN = `
-  SELECT oid::regclass FROM pg_class WHERE relfilenode <> 0 AND relfilenode <> pg_relation_filenode(oid)
-    AND (oid = ANY ($1::oid[]) OR oid IN (SELECT relid FROM unnest($1::oid[]) root, pg_partition_tree(root)))`;
+const CHANGED = `
+  WITH RECURSIVE tree(oid) AS (
+    SELECT $1::oid UNION SELECT inhrelid FROM tree JOIN pg_inherits ON inhparent = tree.oid
+      JOIN pg_class c ON c.oid = inhrelid AND relispartition)
+  SELECT FROM tree JOIN pg_class USING (oid)
+  WHERE relfilenode <> 0 AND relfilenode IS DISTINCT FROM pg_relation_filenode(oid) OR to_regclass($2)::oid <> $1`;
+/** Releases the locks, but keeps the transaction's snapshot. */
+const UNLOCK = 'ROLLBACK TO unlocked';
+/** The table, its schema or a column no longer exists. */
+const UNDEFINED_STATES = ['42P01', '3F000', '42703'];
 const POSITION = `
   SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END,
     txid_snapshot_xmax(txid_current_snapshot())`;
@@ -38,39 +45,60 @@ export interface OpenSnapshot {
   readonly tables: readonly CatalogTable[];
 }
 
-/** Imports the snapshot, or takes one that no stream will follow, and locks its tables against schema changes. */
+function changedError(table: CatalogTable): Error {
+  return new RetriableError(
+    `table ${tableId(table)} was altered or rewritten during the snapshot; snapshot.locking.mode=shared prevents that`,
+  );
+}
+
+/** Locks the table against schema changes, and returns whether the snapshot can still read its rows and these columns. */
+async function lockUnchanged(database: Database, table: CatalogTable, columns: string): Promise<boolean> {
+  const name = quoteName(table.schema, table.name);
+  try {
+    // Unlike LOCK TABLE, a query takes this lock even if the user may read only some of the columns.
+    await database.query(`SELECT ${columns} FROM ${name} LIMIT 0`);
+  } catch (error) {
+    if (error instanceof SqlError && UNDEFINED_STATES.includes(error.code)) return false;
+    throw error;
+  }
+  return (await database.query(CHANGED, [String(table.oid), name])).length === 0;
+}
+
+/** Imports the snapshot, or takes one that no stream will follow. */
 export async function openSnapshot(session: Session, exported: ExportedSnapshot | null): Promise<OpenSnapshot> {
   const { settings } = session;
   const database = await session.connect();
-  await database.query('BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY');
-  if (exported !== null) {
-    await database.query(`SET TRANSACTION SNAPSHOT ${quoteLiteral(exported.name)}`);
-    await exported.connection.close();
-  }
+  const imported = exported === null ? '' : `; SET TRANSACTION SNAPSHOT ${quoteLiteral(exported.name)}`;
+  await database.begin(`BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY${imported}`);
+  await exported?.connection.close();
   const [currentLsn, transactionId] = (await database.query(POSITION))[0] ?? [];
   const patterns = namePatterns(settings.tableOrder);
   const rank = (table: CatalogTable): number => patterns.findIndex((pattern) => pattern.test(tableId(table)));
   const tables = (await new Catalog(database).tables())
     .filter((table) => settings.isCaptured(table) && settings.isInSnapshot(tableId(table)))
     .sort((a, b) => rank(a) - rank(b));
-  await database.query(`SET lock_timeout = ${settings.lockTimeoutMs}`);
-  // Unlike LOCK TABLE, a query takes this lock even if the user may read only some of the columns.
-  for (const { schema, name } of tables) await database.query(`SELECT FROM ${quoteName(schema, name)} LIMIT 0`);
-  const [rewritten] = await database.query(REWRITTEN, [`{${tables.map(({ oid }) => oid).join(',')}}`]);
-  if (rewritten !== undefined) throw new RetriableError(`table ${rewritten[0]} was rewritten as the snapshot began`);
+  await database.query(`SET LOCAL lock_timeout = ${settings.lockTimeoutMs}; SAVEPOINT unlocked`);
+  // A missing permission fails the snapshot before it has written anything.
+  for (const table of tables) {
+    if (!(await lockUnchanged(database, table, ''))) throw changedError(table);
+    if (!settings.locksAllTables) await database.query(UNLOCK);
+  }
+  // From here on, waiting for a migration is cheaper than starting again.
+  await database.query('SET LOCAL lock_timeout = 0; SAVEPOINT unlocked');
   const origin = new Origin(BigInt(transactionId ?? 0), session.nowUs(), null);
   return { database, lsn: exported?.lsn ?? parseLsn(currentLsn ?? ''), origin, tables };
 }
 
 /** Columns that no record needs are selected as NULL, so that they need no permission and keep their positions. */
+function selectList({ definition, usedIndexes }: Table): string {
+  return definition.columns.map(({ name }, i) => (usedIndexes.includes(i) ? quoteName(name) : 'NULL')).join(', ');
+}
+
 function copyStatement(table: Table, { isPartitioned }: CatalogTable, override: string | undefined): string {
-  const columns = table.definition.columns.map(({ name }, i) =>
-    table.usedIndexes.includes(i) ? quoteName(name) : 'NULL',
-  );
   // The rows of a table that inherits from this one are streamed under that table's name.
   const name = `${isPartitioned ? '' : 'ONLY '}${quoteName(table.schema, table.name)}`;
   const source = override ? `(${override.trim().replace(/;$/, '')}\n) AS query` : name;
-  return `COPY (SELECT ${columns.join(', ')} FROM ${source}) TO STDOUT`;
+  return `COPY (SELECT ${selectList(table)} FROM ${source}) TO STDOUT`;
 }
 
 function markerOf(isFirstTable: boolean, isFirstRow: boolean): string {
@@ -80,10 +108,10 @@ function markerOf(isFirstTable: boolean, isFirstRow: boolean): string {
 
 export async function* readSnapshot(session: Session, snapshot: OpenSnapshot): AsyncGenerator<SourceBatch> {
   const { database, lsn, origin } = snapshot;
-  const { events, context } = session;
+  const { events, context, coverage } = session;
   const catalog = new Catalog(database);
-  const unfinished = snapshotOffset(lsn, origin.timeUs);
-  const finished = commitOffset(lsn, origin.timeUs);
+  const unfinished = snapshotOffset(lsn, origin.timeUs, origin.transactionId);
+  const finished = commitOffset(lsn, origin.timeUs, origin.transactionId);
   // A row is held back until the next one shows whether it is the last of its table or of the snapshot.
   let held = null as HeldRow | null;
   const recordOf = ({ table, tuple }: HeldRow, marker: string): SourceRecord => {
@@ -95,13 +123,18 @@ export async function* readSnapshot(session: Session, snapshot: OpenSnapshot): A
   // An unsupported column fails the snapshot before it has written anything.
   const tables: Table[] = [];
   for (const entry of snapshot.tables) tables.push(session.table(await catalog.describeTable(entry)));
+  const readIds: string[] = [];
   for (const [i, table] of tables.entries()) {
     context.logger.info(`Taking the snapshot of ${table.id}`);
-    const sql = copyStatement(
-      table,
-      snapshot.tables[i] as CatalogTable,
-      session.settings.snapshotQueries.get(table.id),
-    );
+    const [entry, override] = [snapshot.tables[i] as CatalogTable, session.settings.snapshotQueries.get(table.id)];
+    await database.query(UNLOCK);
+    if (!(await lockUnchanged(database, entry, override ? '' : selectList(table)))) {
+      if (!coverage.mayRepair(table.id)) throw changedError(entry);
+      coverage.addGap(table.id, 'skipped');
+      continue;
+    }
+    readIds.push(table.id);
+    const sql = copyStatement(table, entry, override);
     const copy = new CopyStream(database, sql, (frame) => frame.toString('utf8', 0, frame.length - 1));
     for (let lines = await copy.take(); lines !== null; lines = await copy.take()) {
       const records: SourceRecord[] = [];
@@ -115,6 +148,7 @@ export async function* readSnapshot(session: Session, snapshot: OpenSnapshot): A
     }
   }
   await database.close();
+  for (const id of readIds) coverage.markRepaired(id);
   context.logger.info('The snapshot is complete');
   yield { records: held ? [recordOf(held, 'last')] : [], offsets: [{ partition: events.partition, offset: finished }] };
 }

@@ -89,6 +89,11 @@ export const SUPPORTED_KEYS: readonly ConfigKey[] = [
   ),
   text('snapshot.include.collection.list', null, 'Regexes for the tables in the snapshot.', parses(namePatterns)),
   text('snapshot.select.statement.overrides', null, 'The tables whose snapshot has a query of its own.'),
+  text(
+    'snapshot.locking.mode',
+    'none',
+    'With shared, a snapshot blocks schema changes of all its tables until it ends.',
+  ),
   int('snapshot.lock.timeout.ms', '10000', 'How long a snapshot waits for a table that is locked.', atLeast(0)),
   choiceKey(
     'offset.mismatch.strategy',

@@ -18,7 +18,7 @@ const IGNORED = `
   openlineage.integration.job.tags poll.interval.ms query.fetch.size retriable.restart.connector.wait.ms
   schema.refresh.mode signal.emit.failure.backoff.ms signal.emit.failure.max.retries
   slot.max.retries slot.retry.delay.ms snapshot.delay.ms snapshot.fetch.size snapshot.isolation.mode
-  snapshot.locking.mode snapshot.locking.mode.custom.name snapshot.max.threads snapshot.max.threads.multiplier
+  snapshot.locking.mode.custom.name snapshot.max.threads snapshot.max.threads.multiplier
   snapshot.mode.configuration.based.snapshot.data snapshot.mode.configuration.based.snapshot.on.data.error
   snapshot.mode.configuration.based.snapshot.on.schema.error snapshot.mode.configuration.based.snapshot.schema
   snapshot.mode.configuration.based.start.stream snapshot.mode.custom.name snapshot.query.mode.custom.name

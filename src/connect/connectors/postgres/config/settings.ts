@@ -80,6 +80,11 @@ export function readSettings(config: Properties) {
       getList(config, OVERRIDES).map((id) => [id.replaceAll('"', ''), config[`${OVERRIDES}.${id}`]]),
     ),
     lockTimeoutMs: getNumber(config, 'snapshot.lock.timeout.ms'),
+    locksAllTables: text('snapshot.locking.mode').toLowerCase() === 'shared',
+    /** Differs between two configs that may capture different tables. */
+    selection: ['schema.include', 'schema.exclude', 'table.include', 'table.exclude']
+      .map((key) => config[`${key}.list`])
+      .join('\n'),
     tableOrder: config['table.include.list'] ?? '',
     isCaptured: (table: TableName): boolean =>
       (hasSchema(table.schema) && hasTable(tableId(table))) || tableId(table) === signals.table,

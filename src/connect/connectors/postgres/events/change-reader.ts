@@ -9,7 +9,14 @@ import type { Header, SourcePosition, SourceRecord } from '../../../data/record.
 import { valuesEqual } from '../../../data/validation.ts';
 import type { Struct } from '../../../data/value.ts';
 import type { Catalog } from '../catalog.ts';
-import { commitOffset, confirmableLsn, type ResumePoint, resumePoint, WRITTEN_RECORDS } from '../offset.ts';
+import {
+  commitOffset,
+  confirmableLsn,
+  type ResumePoint,
+  resumePoint,
+  transactionIdOf,
+  WRITTEN_RECORDS,
+} from '../offset.ts';
 import type { Message, RowMessage } from '../replication/pgoutput.ts';
 import type { Session } from '../session.ts';
 import { type Event, Origin, type RowChange } from './event-builder.ts';
@@ -40,6 +47,7 @@ export class ChangeReader {
   /** Whether a reader with an end has reached it. */
   hasEnded = false;
   readonly #session: Session;
+  readonly #catalog: Catalog;
   readonly #relations: Relations;
   readonly #endLsn: bigint | null;
   readonly #wholeTables: ReadonlySet<string>;
@@ -57,6 +65,7 @@ export class ChangeReader {
     const point = resumePoint(offset);
     this.offset = offset;
     this.#session = session;
+    this.#catalog = catalog;
     this.#relations = new Relations(session, catalog);
     this.#endLsn = snapshot?.lsn ?? null;
     this.#wholeTables = snapshot?.wholeTables ?? new Set();
@@ -71,6 +80,7 @@ export class ChangeReader {
       if (this.hasEnded) break;
       if (message.type === 'RELATION') {
         await this.#relations.describe(message.relation, Number(this.#current().transactionId));
+        await this.#session.coverage.noteRelation(message.relation, this.#catalog);
       } else if ('relationOid' in message) {
         const [relations, { relationOid: oid, before, after }] = [this.#relations, message];
         relations.noteChange(oid);
@@ -91,6 +101,7 @@ export class ChangeReader {
         this.hasEnded = this.#endLsn !== null && message.commitLsn >= this.#endLsn;
         const origin = new Origin(BigInt(message.transactionId), message.timeUs, this.#commitLsn);
         this.#transaction = origin;
+        this.#session.history.noteTransaction(message.commitLsn, message.timeUs);
         this.#changeLsn = 0n;
         if (hasBoundaries) this.#emitChange([events.boundary('BEGIN', origin, message.lsn)], 'BEGIN', message.lsn, -1);
         return;
@@ -100,7 +111,7 @@ export class ChangeReader {
         this.#transaction = null;
         this.#partial = null;
         this.#writtenRecords = 0;
-        this.#advance(hasBoundaries ? [events.boundary('END', origin, message.lsn)] : [], message.lsn, origin.timeUs);
+        this.#advance(hasBoundaries ? [events.boundary('END', origin, message.lsn)] : [], message.lsn, origin);
         return;
       }
       case 'ORIGIN':
@@ -110,16 +121,20 @@ export class ChangeReader {
         this.#relations.noteChange(null);
         for (const table of message.relationOids.flatMap((oid) => this.#relations.table(oid) ?? [])) {
           const changes: RowChange[] = [{ op: 't', key: null, before: null, after: null }];
-          this.#emitRows(table, settings.skippedOperations.has('t') ? [] : changes, message);
+          const isSkipped = settings.skippedOperations.has('t');
+          // A config that skips deletes does not expect rows to leave the topic.
+          if (isSkipped && !settings.skippedOperations.has('d')) this.#session.coverage.addGap(table.id, 'truncated');
+          this.#emitRows(table, isSkipped ? [] : changes, message);
         }
         return;
       case 'MESSAGE': {
         const { prefix, content, lsn, isTransactional } = message;
         const origin = isTransactional ? this.#current() : new Origin(null, this.#session.nowUs(), lsn);
-        const isWanted = settings.hasMessagePrefix(prefix) && this.#endLsn === null;
+        const isWanted = settings.hasMessagePrefix(prefix);
         const records = isWanted ? [events.message(prefix, content, origin, lsn)] : [];
         if (isTransactional) this.#emitChange(records, 'MESSAGE', lsn, 0);
-        else if (lsn > this.#commitLsn) this.#advance(records, lsn, origin.timeUs);
+        else if (this.#endLsn !== null && lsn > this.#endLsn) this.hasEnded = true;
+        else if (lsn > this.#commitLsn) this.#advance(records, lsn, origin);
         return;
       }
       case 'KEEPALIVE':
@@ -137,7 +152,7 @@ export class ChangeReader {
     const isBetweenTransactions = this.#partial === null && this.#writtenRecords === 0;
     this.#commitLsn = lsn;
     this.offset = isBetweenTransactions
-      ? commitOffset(lsn, this.#session.nowUs())
+      ? commitOffset(lsn, this.#session.nowUs(), transactionIdOf(this.offset))
       : { ...this.offset, lsn_commit: lsn };
   }
 
@@ -200,9 +215,9 @@ export class ChangeReader {
     });
   }
 
-  #advance(events: readonly Event[], lsn: bigint, timeUs: bigint): void {
+  #advance(events: readonly Event[], lsn: bigint, { timeUs, transactionId }: Origin): void {
     this.#commitLsn = lsn;
-    this.#emit(events, commitOffset(lsn, timeUs));
+    this.#emit(events, commitOffset(lsn, timeUs, transactionId));
   }
 
   /** Adds the records of one change, after which the position is `offset`. */

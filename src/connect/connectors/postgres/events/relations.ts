@@ -118,7 +118,7 @@ export class Relations {
     const [owner, where] = partition
       ? [`the partition ${tableId(partition)}`, 'every partition, and restart the task']
       : ['the table', 'the table and on any partitions'];
-    this.#session.warnOnce(
+    this.#session.reportLoss(
       `the key column ${id}.${definition.columns[index]?.name} is outside the replica identity of ${owner}, so deletes have ` +
         `no key and a key change looks like an update; ${identityAdvice(definition.absentColumns, where)}`,
     );

@@ -9,14 +9,7 @@ import { tableId } from '../config/settings.ts';
 import type { Session } from '../session.ts';
 
 const MAX_NAMES = 5;
-/** A cast to regclass would need the permission to use each schema. */
-const PUBLISHED = `
-  SELECT c.oid FROM pg_publication_tables JOIN pg_namespace n ON n.nspname = schemaname
-    JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = tablename
-  WHERE pubname = $1`;
 const LISTED = 'SELECT prrelid FROM pg_publication_rel r JOIN pg_publication p ON p.oid = r.prpubid WHERE pubname = $1';
-/** Row filters and column lists exist since version 15. */
-const RESTRICTED = `${LISTED} AND coalesce(to_jsonb(r) ->> 'prqual', to_jsonb(r) ->> 'prattrs') IS NOT NULL`;
 const PARTITIONS = 'SELECT relid::oid FROM unnest($1::oid[]) root, pg_partition_tree(root)';
 /** Since version 18, every generated column of a replica identity must be published. A virtual one cannot be. */
 const GENERATED_IDENTITIES = `
@@ -80,32 +73,17 @@ export function lostPublication(name: string): Error {
   );
 }
 
-/** Warns about the captured tables whose changes arrive only in part or not at all. */
-async function checkCoverage(database: Database, session: Session, all: readonly CatalogTable[]): Promise<void> {
-  const { publication, snapshotMode, isCaptured, isInSnapshot, snapshotQueries } = session.settings;
-  const captured = all.filter(isCaptured);
-  if (captured.length === 0) session.warnOnce('no table matches the include and exclude lists yet');
-  const published = await oids(database, PUBLISHED, publication);
-  const roots = all.filter((table) => table.isPartitioned && published.has(table.oid));
-  const underRoots = await partitionsOf(database, roots);
-  const silent = captured.filter(({ oid }) => !published.has(oid));
-  const adviceOf = ({ oid, isPartitioned }: CatalogTable): string => {
-    if (underRoots.has(oid)) return "they arrive as their root table's changes, so capture only that table";
-    return isPartitioned
-      ? 'publish the table with publish_via_partition_root = true (since PostgreSQL 13), or capture only its partitions'
-      : 'use ALTER PUBLICATION … ADD TABLE, or leave the tables out';
-  };
-  for (const [advice, tables] of Map.groupBy(silent, adviceOf)) {
-    session.warnOnce(`publication '${publication}' sends no changes for the topics of ${names(tables)}; ${advice}`);
-  }
-  const restricted = await oids(database, RESTRICTED, publication);
-  const isReadWhole = (id: string): boolean => isInSnapshot(id) && !snapshotQueries.get(id);
-  const unfiltered = captured.filter((table) => restricted.has(table.oid) && isReadWhole(tableId(table)));
-  if (unfiltered.length === 0 || snapshotMode === 'no_data') return;
-  session.warnOnce(
-    `a snapshot ignores the row filter or column list of ${names(unfiltered)} in publication '${publication}'; ` +
-      'repeat them in snapshot.select.statement.overrides and column.exclude.list',
-  );
+/** Adds one of `all` tables to the publication. */
+export async function publishTable(
+  database: Database,
+  publication: string,
+  all: readonly CatalogTable[],
+  oid: number,
+): Promise<void> {
+  const added = all.filter((table) => table.oid === oid);
+  if (added.length === 0) return;
+  await checkIdentities(database, publication, all, added);
+  await database.query(`ALTER PUBLICATION ${quoteName(publication)} ADD TABLE ${tableList(added)}`);
 }
 
 /** Returns whether the publication is new. `mayCreate` is false once an offset is stored. */
@@ -149,6 +127,5 @@ export async function preparePublication(database: Database, session: Session, m
       );
     }
   }
-  await checkCoverage(database, session, all);
   return existing === undefined;
 }

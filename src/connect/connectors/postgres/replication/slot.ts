@@ -78,13 +78,13 @@ export async function findGap(
   const offset = `the stored offset ${lsnText(lsn)}`;
   if (slot === null) return `${subject} no longer exists, so the changes after ${offset} are lost`;
   if (slot.isInvalid) return `PostgreSQL has invalidated ${subject}, so the changes after ${offset} are lost`;
-  const walEnd = parseLsn((await database.query(WAL_END))[0]?.[0] ?? '0/0');
+  const [end, isStandby] = (await database.query(`${WAL_END}, pg_is_in_recovery()`))[0] ?? [];
+  const walEnd = parseLsn(end ?? '0/0');
+  if (lsn > walEnd && isStandby === 't')
+    throw new RetriableError(`the standby has not yet replayed the WAL up to ${offset}`);
   if (lsn > walEnd) return `${offset} is beyond the end of the WAL at ${lsnText(walEnd)}, so the database was replaced`;
   if (slot.confirmedLsn <= lsn) return null;
-  const gap = `${subject} is at ${lsnText(slot.confirmedLsn)}, beyond ${offset}, so changes may be missing`;
-  if (!session.settings.trustsSlot) return `${gap} (offset.mismatch.strategy=trust_slot accepts that)`;
-  session.warnOnce(gap);
-  return null;
+  return `${subject} is at ${lsnText(slot.confirmedLsn)}, beyond ${offset}, so changes may be missing (offset.mismatch.strategy=trust_slot accepts that)`;
 }
 
 /** A temporary slot serves only to export a snapshot, and ends with its connection. */
