@@ -65,9 +65,13 @@ export type {
   ConnectorOffset,
   ConnectorPlan,
   ConnectorPlugin,
+  ConnectorSignal,
   ConnectorSummary,
   ConnectorTarget,
   ConnectorUnknown,
+  ConnectorWaitOptions,
+  SignalRequest,
+  SnapshotProgress,
 } from '../admin/connectors/types.ts';
 export type { Diagnosis, Finding } from '../admin/diagnosis/finding.ts';
 export type { DiagnoseOptions } from '../admin/diagnosis/observe.ts';

@@ -3,6 +3,7 @@ import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { printable } from '../../base/printable.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import { pause } from '../../runtime/scheduling/deadline.ts';
 import { passwordKeys, planConnector } from './plan.ts';
 import {
   type ConnectorInfo,
@@ -13,24 +14,33 @@ import {
   parseNames,
   parseOffsets,
   parsePlugins,
+  parseSignal,
 } from './responses.ts';
 import { maskConfig, redactor } from './secrets.ts';
+import { areAccepted, areCompleted } from './signals.ts';
 import { ConnectTransport, segment, WorkerError } from './transport.ts';
 import type {
   ConnectorAdminOptions,
   ConnectorConfig,
   ConnectorDefinition,
   ConnectorDescription,
+  ConnectorInstance,
   ConnectorOffset,
   ConnectorPlan,
   ConnectorPlugin,
   ConnectorSummary,
   ConnectorTarget,
   ConnectorUnknown,
+  ConnectorWaitOptions,
+  SignalRequest,
 } from './types.ts';
 
 /** The route and the subcommand for each target state. */
 export const TARGET_VERBS = { running: 'resume', paused: 'pause', stopped: 'stop' } as const;
+
+const POLL_MS = 250;
+/** A wait outlasts a restart of the worker that takes up to this long. */
+const MAX_OUTAGE_MS = 60_000;
 
 const pathOf = (name: string): string => `/connectors/${segment(name)}`;
 
@@ -42,6 +52,11 @@ function asUnknown(error: unknown, redact = redactor({})): ConnectorUnknown {
 export function missingConnector(name: string): KtsError {
   const hint = 'kts connectors list shows the connectors';
   return new KtsError(`there is no connector '${printable(name)}'`, { hint, exitCode: EXIT.notFound });
+}
+
+function withoutTasks(name: string): KtsError {
+  const hint = 'resume it if it is stopped; kts connectors describe shows its state';
+  return new KtsError(`connector '${printable(name)}' has no tasks`, { hint, exitCode: EXIT.refused });
 }
 
 function summaryOf(
@@ -63,10 +78,12 @@ function summaryOf(
 /** Manages the connectors of a Kafka Connect cluster. It holds no connection, so it need not be closed. */
 export class ConnectorAdmin {
   readonly #transport: ConnectTransport;
+  readonly #runtime: Pick<Runtime, 'clock' | 'timers'>;
 
   /** @internal */
   constructor(options: ConnectorAdminOptions, runtime: Pick<Runtime, 'clock' | 'timers'>) {
     this.#transport = new ConnectTransport(options, runtime);
+    this.#runtime = runtime;
   }
 
   /** The URL of the REST API, without credentials. */
@@ -165,6 +182,57 @@ export class ConnectorAdmin {
     return this.#change('DELETE', name, '/offsets');
   }
 
+  /**
+   * Sends a signal to each task of a source connector on a kts worker, and restarts a task that has failed. Resolves to
+   * true when all tasks have accepted the signal, or to false at the timeout, after which the signal stays pending.
+   */
+  async signal(name: string, signal: SignalRequest, options: ConnectorWaitOptions = {}): Promise<boolean> {
+    const { tasks } = await this.#info(name);
+    if (tasks.length === 0) throw withoutTasks(name);
+    const ids = await mapConcurrently(tasks, (task) => this.#sendSignal(name, task, signal));
+    return this.#until(name, (instances) => areAccepted(name, instances, ids), options);
+  }
+
+  /** Resolves to true when the latest snapshot has completed, or to false at the timeout. Rejects if it ends otherwise. */
+  waitForSnapshot(name: string, options: ConnectorWaitOptions = {}): Promise<boolean> {
+    return this.#until(name, (tasks) => areCompleted(name, tasks), options);
+  }
+
+  async #sendSignal(name: string, task: number, body: SignalRequest): Promise<string> {
+    const json = await this.#transport
+      .send('POST', `${pathOf(name)}/tasks/${task}/signals`, { body })
+      .catch((error) => {
+        if (!(error instanceof WorkerError && /HTTP (?:status )?404/.test(error.message))) throw error;
+        const hint = "use a current kts worker, or the connector's own signal table";
+        throw new KtsError(`Kafka Connect at ${this.url} cannot send signals`, { hint, exitCode: EXIT.refused });
+      });
+    const signal = parseSignal(json);
+    if (signal === undefined) throw this.#transport.unexpected();
+    return signal.id;
+  }
+
+  async #until(
+    name: string,
+    isDone: (tasks: readonly ConnectorInstance[]) => boolean,
+    { timeoutMs = Number.POSITIVE_INFINITY, onStatus }: ConnectorWaitOptions,
+  ): Promise<boolean> {
+    const { clock } = this.#runtime;
+    const endMs = clock.monotonicMs() + timeoutMs;
+    for (let readMs = clock.monotonicMs(); ; await pause(this.#runtime, POLL_MS)) {
+      try {
+        const [, ...tasks] = await this.#instances(name, await this.#info(name));
+        readMs = clock.monotonicMs();
+        if (tasks.length === 0) throw withoutTasks(name);
+        onStatus?.(tasks);
+        if (isDone(tasks)) return true;
+        if (readMs >= endMs) return false;
+      } catch (error) {
+        const isOutage = error instanceof KtsError && error.exitCode === EXIT.unreachable;
+        if (!isOutage || clock.monotonicMs() >= Math.min(endMs, readMs + MAX_OUTAGE_MS)) throw error;
+      }
+    }
+  }
+
   async #read<T>(path: string, parse: (json: unknown) => T | undefined, isExact = false): Promise<T> {
     const result = parse(await this.#transport.send('GET', path, { isExact }));
     if (result === undefined) throw this.#transport.unexpected();
@@ -186,7 +254,7 @@ export class ConnectorAdmin {
     return info;
   }
 
-  #instances(name: string, { tasks }: ConnectorInfo): Promise<ConnectorSummary['instances']> {
+  #instances(name: string, { tasks }: ConnectorInfo): Promise<ConnectorInstance[]> {
     return this.#read(`${pathOf(name)}/status`, (json) => parseInstances(json, tasks));
   }
 

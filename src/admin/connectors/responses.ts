@@ -7,7 +7,9 @@ import type {
   ConnectorOffset,
   ConnectorPlan,
   ConnectorPlugin,
+  ConnectorSignal,
   ConnectorSummary,
+  SnapshotProgress,
 } from './types.ts';
 
 export interface ConnectorInfo {
@@ -28,7 +30,7 @@ function listOf<T>(json: unknown, parse: (item: unknown) => T | undefined): T[] 
   return items?.includes(undefined) ? undefined : (items as T[] | undefined);
 }
 
-const taskIdOf = (value: unknown): number | undefined => (Number.isInteger(value) ? (value as number) : undefined);
+const integerOf = (value: unknown): number | undefined => (Number.isInteger(value) ? (value as number) : undefined);
 
 export function parseNames(json: unknown): string[] | undefined {
   return listOf(json, (item) => textOf(item) ?? undefined)?.sort();
@@ -37,22 +39,64 @@ export function parseNames(json: unknown): string[] | undefined {
 export function parseInfo(json: unknown): ConnectorInfo | undefined {
   const config = field(json, 'config');
   if (!isObject(config) || Object.values(config).some((value) => value !== textOf(value))) return undefined;
-  const tasks = listOf(field(json, 'tasks') ?? [], (id) => taskIdOf(field(id, 'task')));
+  const tasks = listOf(field(json, 'tasks') ?? [], (id) => integerOf(field(id, 'task')));
   if (tasks === undefined) return undefined;
   const type = textOf(field(json, 'type'));
   return { config: config as ConnectorConfig, type: type === 'unknown' ? null : type, tasks };
 }
 
+export const SNAPSHOT_STATES: readonly SnapshotProgress['state'][] = [
+  'running',
+  'paused',
+  'completed',
+  'stopped',
+  'failed',
+];
+export const SIGNAL_STATES: readonly ConnectorSignal['state'][] = ['pending', 'accepted', 'rejected'];
+
+export function parseSnapshot(json: unknown, redact = (text: string): string => text): SnapshotProgress | undefined {
+  const state = SNAPSHOT_STATES.find((known) => known === field(json, 'state'));
+  if (state === undefined) return undefined;
+  const [table, message] = [textOf(field(json, 'table')), textOf(field(json, 'message'))];
+  const remainingTables = integerOf(field(json, 'remainingTables'));
+  return {
+    state,
+    rows: integerOf(field(json, 'rows')) ?? 0,
+    ...(table && { table: redact(table) }),
+    ...(remainingTables !== undefined && { remainingTables }),
+    ...(message && { message: redact(message) }),
+  };
+}
+
+export function parseSignal(json: unknown): ConnectorSignal | undefined {
+  const [id, type, error] = ['id', 'type', 'error'].map((name) => textOf(field(json, name)));
+  const state = SIGNAL_STATES.find((known) => known === field(json, 'state'));
+  return id && type && state ? { id, type, state, ...(error && { error }) } : undefined;
+}
+
+/** Reads the fields that a kts worker adds to a task's status, in a response or in the status topic. */
+export function parseNotices(json: unknown): Pick<ConnectorInstance, 'warnings' | 'snapshot'> {
+  const warnings = listOf(field(json, 'warnings'), (item) => textOf(item) ?? undefined) ?? [];
+  const snapshot = parseSnapshot(field(json, 'snapshot'));
+  return { ...(warnings.length > 0 && { warnings }), ...(snapshot && { snapshot }) };
+}
+
+export function warningsOf({ instances }: Pick<ConnectorSummary, 'instances'>): string[] {
+  return 'unknown' in instances ? [] : instances.flatMap(({ warnings = [] }) => warnings);
+}
+
 function parseInstance(json: unknown, task: number | null | undefined): ConnectorInstance | undefined {
   const state = textOf(field(json, 'state'));
   if (state === null || task === undefined) return undefined;
-  return { task, state, worker: textOf(field(json, 'worker_id')) || null, trace: textOf(field(json, 'trace')) };
+  const [worker, trace] = [textOf(field(json, 'worker_id')) || null, textOf(field(json, 'trace'))];
+  const signals = listOf(field(json, 'signals'), parseSignal);
+  return { task, state, worker, trace, ...parseNotices(json), ...(signals && { signals }) };
 }
 
 /** Java's worker omits a task that has not started yet, so the tasks of the config are added as unassigned. */
 export function parseInstances(json: unknown, configured: readonly number[]): ConnectorInstance[] | undefined {
   const connector = parseInstance(field(json, 'connector'), null);
-  const tasks = listOf(field(json, 'tasks'), (task) => parseInstance(task, taskIdOf(field(task, 'id'))));
+  const tasks = listOf(field(json, 'tasks'), (task) => parseInstance(task, integerOf(field(task, 'id'))));
   if (connector === undefined || tasks === undefined) return undefined;
   const reported = new Set(tasks.map(({ task }) => task));
   for (const task of configured) {

@@ -40,6 +40,43 @@ export interface ConnectorUnknown {
   readonly unknown: string;
 }
 
+/** How far a source task's latest snapshot has come. */
+export interface SnapshotProgress {
+  /** `completed` means that every requested table was read to its end. */
+  readonly state: 'running' | 'paused' | 'completed' | 'stopped' | 'failed';
+  readonly rows: number;
+  /** The table that is being read. */
+  readonly table?: string;
+  /** Includes the table that is being read. */
+  readonly remainingTables?: number;
+  /** Why the snapshot has failed or is waiting. */
+  readonly message?: string;
+}
+
+/** A request to the tasks of a source connector, in the form of Debezium's signals. */
+export interface SignalRequest {
+  /** For example `execute-snapshot`. */
+  readonly type: string;
+  readonly data?: Readonly<Record<string, unknown>>;
+}
+
+/** A signal that was sent to a task, with its outcome. */
+export interface ConnectorSignal {
+  readonly id: string;
+  readonly type: string;
+  readonly state: 'pending' | 'accepted' | 'rejected';
+  /** Why the signal was rejected. */
+  readonly error?: string;
+}
+
+/** How to wait for a connector's tasks. */
+export interface ConnectorWaitOptions {
+  /** By default there is no limit. */
+  readonly timeoutMs?: number | undefined;
+  /** Called with each status that is read. */
+  readonly onStatus?: (tasks: readonly ConnectorInstance[]) => void;
+}
+
 /** The state of a connector's instance or of a task. */
 export interface ConnectorInstance {
   /** Null for the connector's own instance. */
@@ -49,6 +86,11 @@ export interface ConnectorInstance {
   readonly worker: string | null;
   /** The cause of a failure, without secrets. Only a description has it. */
   readonly trace: string | null;
+  /** Problems that do not stop the task, such as a table whose changes are missing. Absent if there are none. */
+  readonly warnings?: readonly string[];
+  readonly snapshot?: SnapshotProgress;
+  /** The pending and the most recent signals, oldest first. */
+  readonly signals?: readonly ConnectorSignal[];
 }
 
 /** A connector in a list. */

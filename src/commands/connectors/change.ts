@@ -45,7 +45,7 @@ export async function save({ context, options, admin }: Invocation, action: 'cre
 }
 
 /** `what` follows "would", and `done` is its past tense. Both precede the connector's name. */
-async function perform(
+export async function perform(
   { options }: Invocation,
   name: string,
   { what, done = `Asked the workers to ${what}` }: { readonly what: string; readonly done?: string },
@@ -57,7 +57,7 @@ async function perform(
   return { data: { name, action: options.subcommand, dryRun }, sheets: [], lines: [line] };
 }
 
-async function confirmLoss({ context, options }: Invocation, question: string): Promise<void> {
+export async function confirmLoss({ context, options }: Invocation, question: string): Promise<void> {
   if (!options.has('force') && canPrompt(context)) await confirm(context, printable(question), 'nothing was changed');
 }
 

@@ -7,6 +7,7 @@ import { remove, resetOffsets, restart, save, setState } from './change.ts';
 import { config, describe, list, plugins } from './inspect.ts';
 import type { Invocation, Result } from './invocation.ts';
 import { connectorsTable } from './options.ts';
+import { dismiss, snapshot } from './signals.ts';
 
 const DEFAULT_URL = 'http://localhost:8083';
 const SUBCOMMANDS = {
@@ -20,6 +21,8 @@ const SUBCOMMANDS = {
   resume: (invocation) => setState(invocation, 'running'),
   stop: (invocation) => setState(invocation, 'stopped'),
   restart,
+  snapshot,
+  dismiss,
   delete: remove,
   'reset-offsets': resetOffsets,
 } satisfies Record<string, (invocation: Invocation) => Promise<Result>>;

@@ -1,6 +1,12 @@
 /** The subcommands of `kts connectors` that change nothing: list, describe, config and plugins. */
-import { briefOffset } from '../../admin/connectors/responses.ts';
-import type { ConnectorHealth, ConnectorSummary, ConnectorUnknown } from '../../admin/connectors/types.ts';
+import { briefOffset, warningsOf } from '../../admin/connectors/responses.ts';
+import { progressText } from '../../admin/connectors/signals.ts';
+import type {
+  ConnectorHealth,
+  ConnectorInstance,
+  ConnectorSummary,
+  ConnectorUnknown,
+} from '../../admin/connectors/types.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
 import type { Cell, Column, Mark, Sheet } from '../../console/show/shown.ts';
@@ -31,7 +37,34 @@ function judge(
   const gaps = parts.flatMap(([what, value]) => ('unknown' in value ? `cannot read ${what}: ${value.unknown}` : []));
   for (const gap of gaps) context.output.err(`kts: ${printable(gap)}\n`);
   if (connectors.some(({ health }) => health !== 'unknown' && !INTENDED.includes(health))) return EXIT.failed;
+  if (connectors.flatMap(warningsOf).length > 0) return EXIT.failed;
   return gaps.length > 0 ? EXIT.partial : EXIT.ok;
+}
+
+export function reportWarnings({ context }: Invocation, connectors: readonly ConnectorSummary[]): void {
+  const lines = connectors.flatMap((one) =>
+    warningsOf(one).map((warning) => `connector ${one.name} warns: ${warning}`),
+  );
+  for (const line of lines) context.output.err(`kts: ${printable(line)}\n`);
+}
+
+function noticeSheets(instances: readonly ConnectorInstance[]): Sheet[] {
+  const sheet = (title: string, textColumn: Column, read: (instance: ConnectorInstance) => readonly string[]) => ({
+    title,
+    columns: [column('instance'), textColumn],
+    rows: instances.flatMap((instance) => read(instance).map((text) => [instanceName(instance.task), text])),
+  });
+  return [
+    sheet(
+      'Warnings',
+      column('warning', () => 'warn'),
+      ({ warnings = [] }) => warnings,
+    ),
+    sheet('Snapshot', column('progress'), ({ snapshot }) => (snapshot ? [progressText(snapshot)] : [])),
+    sheet('Signals', column('signal'), ({ signals = [] }) =>
+      signals.map(({ type, state, error }) => `${type} ${state}${error ? `: ${error}` : ''}`),
+    ),
+  ];
 }
 
 function summarySheet(connectors: readonly ConnectorSummary[]): Sheet {
@@ -49,6 +82,7 @@ function summarySheet(connectors: readonly ConnectorSummary[]): Sheet {
 
 export async function list(invocation: Invocation): Promise<Result> {
   const data = await invocation.admin.list();
+  reportWarnings(invocation, data);
   const sheet = summarySheet(data);
   const parts = data.map(({ name, instances }) => [`the status of ${name}`, instances] as const);
   const empty = 'no connectors; add one with: kts connectors create FILE';
@@ -73,6 +107,7 @@ export async function describe(invocation: Invocation): Promise<Result> {
       columns: [column('instance'), column('state', stateMark), column('worker')],
       rows: known(instances).map(({ task, state, worker }) => [instanceName(task), state, worker]),
     },
+    ...noticeSheets(known(instances)),
     { title: 'Config', columns: [column('key'), column('value')], rows: Object.entries(config) },
     { title: 'Topics', columns: [column('topic')], rows: known(topics).map((topic) => [topic]) },
     {

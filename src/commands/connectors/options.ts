@@ -38,8 +38,11 @@ export const connectorsTable = tool({
   summary: 'manage the connectors of a Kafka Connect cluster',
   options: [SHORT_HELP],
   subcommands: [
-    subcommand('list', 'list the connectors; exit with 1 if one is unhealthy', undefined, [OUTPUT, WATCH]),
-    subcommand('describe', 'show the tasks, failures, config, topics and offsets', NAME, [OUTPUT, WATCH]),
+    subcommand('list', 'list the connectors; exit with 1 if one is unhealthy or has a warning', undefined, [
+      OUTPUT,
+      WATCH,
+    ]),
+    subcommand('describe', 'show the tasks, failures, warnings, config, topics and offsets', NAME, [OUTPUT, WATCH]),
     subcommand('config', 'print the config as a file for update, with its secrets hidden', NAME, [
       SUMMARY_OUTPUT,
       WATCH,
@@ -52,6 +55,22 @@ export const connectorsTable = tool({
     subcommand('restart', 'restart a connector and its tasks', NAME, [
       flag('--failed', 'restart only the connector or tasks that have failed', KTS_ONLY),
       ...CHANGE,
+    ]),
+    subcommand('snapshot', "read a source's tables again while its stream continues", NAME, [
+      value('--table', 'TABLE', 'a table to read, such as public.orders or sales.* (default: all captured tables)', {
+        ...KTS_ONLY,
+        many: true,
+      }),
+      flag('--wait', 'wait until the snapshot has completed', KTS_ONLY),
+      flag('--pause', 'pause the current snapshot', KTS_ONLY),
+      flag('--resume', 'resume a paused snapshot', KTS_ONLY),
+      flag('--stop', 'abandon the current snapshot', KTS_ONLY),
+      value('--timeout', 'DURATION', 'stop waiting after this long (default: 30s, or never with --wait)', KTS_ONLY),
+      ...CHANGE,
+    ]),
+    subcommand('dismiss', "remove a source's warnings about past gaps, without repairing them", NAME, [
+      value('--timeout', 'DURATION', 'stop waiting after this long (default: 30s)', KTS_ONLY),
+      ...DESTROY,
     ]),
     subcommand('delete', 'delete a connector; its offsets and topics stay', NAME, DESTROY),
     subcommand('reset-offsets', 'delete the offsets of a stopped connector', NAME, DESTROY),
@@ -67,5 +86,6 @@ export const connectorsTable = tool({
     { what: 'create its connector', line: 'kts connectors create orders.json' },
     { what: 'see why a task has failed', line: 'kts connectors describe orders' },
     { what: 'restart the failed tasks', line: 'kts connectors restart orders --failed' },
+    { what: 'read a table again', line: 'kts connectors snapshot orders --table public.orders --wait' },
   ],
 });

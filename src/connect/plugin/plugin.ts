@@ -1,4 +1,5 @@
 /** The interfaces of connectors, converters, transforms and predicates, both built in and from `plugin.path`. */
+import type { SnapshotProgress } from '../../admin/connectors/types.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { ConnectRecord, SinkRecord, SourcePosition, SourceRecord, TypedValue } from '../data/record.ts';
@@ -65,17 +66,7 @@ export interface Signal {
   readonly data: Readonly<Record<string, unknown>>;
 }
 
-export interface SnapshotProgress {
-  /** `completed` means that every requested table was read to its end. */
-  readonly state: 'running' | 'paused' | 'completed' | 'stopped' | 'failed';
-  readonly rows: number;
-  /** The table that is being read. */
-  readonly table?: string;
-  /** Includes the table that is being read. */
-  readonly remainingTables?: number;
-  /** Why the snapshot has failed or is waiting. */
-  readonly message?: string;
-}
+export type { SnapshotProgress };
 
 export interface SourceContext extends TaskContext {
   /** Returns the last committed offset of a source partition, or null if it has none. */

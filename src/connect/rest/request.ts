@@ -10,8 +10,10 @@ export const MAX_BODY_BYTES = 512 * 1024;
 export interface Reply {
   /** Defaults to 200. */
   readonly status?: number;
-  /** A string is sent as it is, and must be JSON. */
+  /** A string is sent as it is. */
   readonly body?: unknown;
+  /** Defaults to JSON. */
+  readonly contentType?: string;
   readonly location?: string;
 }
 

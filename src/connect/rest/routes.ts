@@ -1,5 +1,7 @@
 /** The routes of Connect's REST API, with the status codes and messages of Java's worker. */
 import { excerpt } from '../../base/excerpt.ts';
+import { isObject } from '../../base/is-object.ts';
+import { PROMETHEUS_TYPE } from '../../base/prometheus-text.ts';
 import { KAFKA_COMMIT, KAFKA_VERSION } from '../../base/versions.ts';
 import { waitAtMost } from '../../client/wait-at-most.ts';
 import { alterOffsets, readOffsets, resetOffsets } from '../tasks/offsets/connector-offsets.ts';
@@ -18,6 +20,7 @@ import type { Operations } from '../worker/operations.ts';
 import { connectorType, entryVersion } from '../worker/plugin-info.ts';
 import { RequestError } from '../worker/request-error.ts';
 import type { TargetState } from '../worker/state/config-state.ts';
+import { metricsText } from './metrics.ts';
 import type { Reply, RestRequest } from './request.ts';
 
 /** How long a read waits for the changes of other workers, before it responds with the state that it has. */
@@ -112,6 +115,17 @@ async function validate(request: RestRequest, { host, store }: RouteDeps): Promi
   return { body: await validateConnector(host, config, store.configs.connectors) };
 }
 
+async function sendSignal(request: RestRequest, { operations }: RouteDeps): Promise<Reply> {
+  const { type, data = {} } = await request.object();
+  if (typeof type !== 'string' || !isObject(data)) {
+    throw new RequestError(400, 'A signal needs a string in "type", and may have an object in "data"');
+  }
+  return {
+    status: 202,
+    body: await operations.signal({ connector: request.name, task: request.task }, { type, data }),
+  };
+}
+
 export const ROUTES: Readonly<Record<string, Readonly<Partial<Record<Method, Handler>>>>> = {
   '/': {
     GET: (_, { clusterId }) => ({
@@ -119,6 +133,7 @@ export const ROUTES: Readonly<Record<string, Readonly<Partial<Record<Method, Han
     }),
   },
   '/health': { GET: (_, deps) => health(deps) },
+  '/metrics': { GET: (_, deps) => ({ body: metricsText(deps), contentType: PROMETHEUS_TYPE }) },
   '/connectors': {
     GET: read(listConnectors),
     async POST(request, { operations }) {
@@ -164,6 +179,7 @@ export const ROUTES: Readonly<Record<string, Readonly<Partial<Record<Method, Han
       return { status: 204 };
     },
   },
+  '/connectors/:name/tasks/:task/signals': { POST: sendSignal },
   '/connectors/:name/topics': {
     GET: read(({ name }, deps) => {
       requireTracking(deps);

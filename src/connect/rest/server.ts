@@ -64,13 +64,13 @@ async function reply(request: RestRequest, response: HttpOutgoing, guards: Guard
   }
 }
 
-function send(response: HttpOutgoing, { status = 200, body, location }: Reply): void {
+function send(response: HttpOutgoing, { status = 200, body, contentType = 'application/json', location }: Reply): void {
   // Configs contain passwords.
   response.setHeader('cache-control', 'no-store');
   if (location !== undefined) response.setHeader('location', location);
   response.statusCode = status;
   if (body === undefined) return void response.end();
-  response.setHeader('content-type', 'application/json');
+  response.setHeader('content-type', contentType);
   response.end(typeof body === 'string' ? body : JSON.stringify(body));
 }
 

@@ -12,6 +12,7 @@ import type { Secrets } from './config/secrets.ts';
 import { errorLine } from './failures.ts';
 import type { Pipeline } from './pipeline.ts';
 import type { TaskHost, TaskOptions } from './task.ts';
+import { TaskNotices } from './task-notices.ts';
 
 /** Node's timers treat a longer delay as 1 ms. */
 export const MAX_DELAY_MS = 2 ** 31 - 1;
@@ -50,6 +51,7 @@ export interface TaskControl {
   onPauseChange: (() => void) | undefined;
   /** Reports that the connector has started. */
   started(): void;
+  noticesChanged(): void;
   noteTopic(topic: string): void;
 }
 
@@ -65,6 +67,7 @@ export class Attempt {
   readonly control: TaskControl;
   readonly host: TaskHost;
   readonly context: TaskContext;
+  readonly notices: TaskNotices;
   /** Aborts when the task is to stop or has failed. */
   readonly signal: AbortSignal;
   readonly flushIntervalMs: number;
@@ -80,12 +83,14 @@ export class Attempt {
     this.control = control;
     this.host = host;
     this.signal = this.#controller.signal;
+    this.notices = new TaskNotices(control.secrets, host.logger, () => control.noticesChanged());
     this.context = {
       runtime: host.runtime,
       logger: host.logger,
       connector: options.connector,
       task: options.task,
       signal: this.signal,
+      setWarning: (id, message) => this.notices.setWarning(id, message),
     };
     this.flushIntervalMs = workerMs(host.worker, 'offset.flush.interval.ms', 60_000);
     this.stopTimeoutMs = workerMs(host.worker, 'task.shutdown.graceful.timeout.ms', 5_000);

@@ -73,6 +73,10 @@ class Task implements RunningTask, TaskControl {
     this.#report({ state: 'RUNNING' });
   }
 
+  noticesChanged(): void {
+    this.#report();
+  }
+
   stop(): Promise<void> {
     this.#stopping.abort();
     this.#attempt?.stop();
@@ -81,7 +85,8 @@ class Task implements RunningTask, TaskControl {
 
   #report(status = this.#status): void {
     this.#status = status;
-    const current: TaskStatus | undefined = this.isPaused && status?.state !== 'FAILED' ? { state: 'PAUSED' } : status;
+    const shown: TaskStatus | undefined = this.isPaused && status?.state !== 'FAILED' ? { state: 'PAUSED' } : status;
+    const current = shown && { ...shown, ...this.#attempt?.notices.current };
     if (current === undefined || JSON.stringify(current) === this.#reported) return;
     this.#reported = JSON.stringify(current);
     microtask(() => {

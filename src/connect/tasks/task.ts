@@ -1,5 +1,5 @@
 /** The interface between the worker and the tasks that it runs. */
-import type { PluginContext, Properties } from '../plugin/plugin.ts';
+import type { PluginContext, Properties, Signal, SnapshotProgress } from '../plugin/plugin.ts';
 import type { PluginRegistry } from '../plugin/registry.ts';
 import type { OffsetStore } from './offsets/offset-store.ts';
 
@@ -20,6 +20,20 @@ export type TaskStatus =
   /** The trace gives the reason, and contains no secret of the config. */
   | { readonly state: 'RESTARTING' | 'FAILED'; readonly trace: string };
 
+export interface Notices {
+  readonly warnings?: readonly string[];
+  readonly snapshot?: SnapshotProgress;
+}
+
+export interface SignalQueue {
+  /** Oldest first. */
+  pending(): readonly Signal[];
+  /** Resolves when the pending signals or the task's pause may have changed. */
+  changed(): Promise<void>;
+  /** Records that the signal was accepted, or why it was rejected. */
+  settle(signal: Signal, error: string | undefined): Promise<void>;
+}
+
 export interface TaskOptions {
   readonly connector: string;
   readonly task: number;
@@ -28,7 +42,8 @@ export interface TaskOptions {
   readonly taskConfig: Properties;
   readonly isPaused: boolean;
   /** Called for each change, never synchronously, and not after `stop`. A failed task has released its resources. */
-  readonly onStatus: (status: TaskStatus) => void;
+  readonly onStatus: (status: TaskStatus & Notices) => void;
+  readonly signals?: SignalQueue;
   /** Called for the first record of each topic, and again after `resetTopics`. */
   readonly onTopic: (topic: string) => void;
   /**

@@ -1,6 +1,7 @@
 /** Describes connectors and tasks in the shapes of Connect's REST API. */
+import { parseNotices, parseSignal } from '../../admin/connectors/responses.ts';
 import type { Properties } from '../plugin/plugin.ts';
-import type { TaskHost } from '../tasks/task.ts';
+import type { Notices, TaskHost } from '../tasks/task.ts';
 import type { Herder } from './herder.ts';
 import { CONNECTOR, type Job, jobKey } from './job.ts';
 import { connectorType } from './plugin-info.ts';
@@ -12,6 +13,12 @@ export interface WorkerParts {
   readonly store: Store;
   readonly herder: Herder;
   readonly workerId: string;
+}
+
+export interface JobStatus extends Notices {
+  readonly state: string;
+  readonly worker_id: string;
+  readonly version: string | null;
 }
 
 export function configOf({ store }: WorkerParts, name: string, message = `Connector ${name} not found`): Properties {
@@ -30,16 +37,19 @@ export function taskInfos(parts: WorkerParts, connector: string): object[] {
   return parts.store.configs.taskConfigs(connector).map((config, task) => ({ id: { connector, task }, config }));
 }
 
-function jobStatus({ store, herder, workerId }: WorkerParts, job: Job, isRestarting = false): object {
-  const { state = 'UNASSIGNED', trace, worker_id = '', version = null } = store.statuses.status(job) ?? {};
+function jobStatus({ store, herder, workerId }: WorkerParts, job: Job, isRestarting = false): JobStatus {
+  const status = store.statuses.status(job);
+  const { state = 'UNASSIGNED', trace, worker_id = '', version = null } = status ?? {};
   const id = job.task === CONNECTOR ? {} : { id: job.task };
   if (isRestarting) return { ...id, state: 'RESTARTING', worker_id, version };
   // A worker that has lost its jobs, or was killed and is starting again, could not update their statuses.
   if (worker_id === workerId && !herder.isMember) return { ...id, state: 'UNASSIGNED', worker_id, version };
-  return { ...id, state, worker_id, ...(trace && { trace }), version };
+  const signals = store.configs.signals.of(job).map(parseSignal);
+  const additions = { ...parseNotices(status), ...(signals.length > 0 && { signals }) };
+  return { ...id, state, worker_id, ...(trace && { trace }), version, ...additions };
 }
 
-export function taskStatus(parts: WorkerParts, job: Job): object {
+export function taskStatus(parts: WorkerParts, job: Job): JobStatus {
   if (parts.store.exists(job)) return jobStatus(parts, job);
   throw new RequestError(404, `No status found for task ${job.connector}-${job.task}`);
 }

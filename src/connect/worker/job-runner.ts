@@ -1,8 +1,9 @@
 /** Keeps one assigned job in step with the config topic. The steps of a job never overlap, and never delay another job. */
+import { isDeepStrictEqual } from 'node:util';
 import { causeText } from '../../base/logger.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
-import type { TaskHost } from '../tasks/task.ts';
+import type { Notices, TaskHost } from '../tasks/task.ts';
 import { type Job, jobName } from './job.ts';
 import { pluginVersion } from './plugin-info.ts';
 import { type Status, statusRecords } from './state/status-state.ts';
@@ -34,6 +35,7 @@ export abstract class JobRunner {
   #needsRestart = false;
   #retry: TimerHandle | undefined;
   #status: Status | undefined;
+  #notices: Notices = {};
   #lastFailure: string | undefined;
 
   constructor(job: Job, context: JobContext) {
@@ -65,16 +67,18 @@ export abstract class JobRunner {
     await this.stop();
   }
 
-  report(state: string, trace?: string): void {
+  report(state: string, trace?: string, notices: Notices = {}): void {
     const { host, statusWriter, workerId } = this.context;
-    if (state === this.#status?.state && trace === undefined) {
+    const isSameState = state === this.#status?.state && trace === undefined;
+    if (isSameState && isDeepStrictEqual(notices, this.#notices)) {
       this.repairStatus();
       return;
     }
-    host.logger.info(`${jobName(this.job)} is ${state}`);
+    if (!isSameState) host.logger.info(`${jobName(this.job)} is ${state}`);
     const shortTrace = trace?.slice(0, MAX_TRACE_LENGTH) ?? null;
     const status = { state, trace: shortTrace, worker_id: workerId, generation: this.context.generation() };
-    this.#status = { ...status, version: this.version };
+    this.#status = { ...status, version: this.version, ...notices };
+    this.#notices = notices;
     statusWriter.write(statusRecords.job(this.job, this.#status));
   }
 

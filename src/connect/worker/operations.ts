@@ -3,12 +3,17 @@
  * worker runs the changes to a connector in order; between workers, the last write wins.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { Properties } from '../plugin/plugin.ts';
+import { excerpt } from '../../base/excerpt.ts';
+import { randomUuid } from '../../base/uuid.ts';
+import type { Properties, Signal } from '../plugin/plugin.ts';
+import { loadConnector } from '../tasks/config/check-connector.ts';
 import { validateConnector } from '../tasks/validate.ts';
 import { type NewConnector, namedConnector } from './connector-request.ts';
 import { configOf, connectorInfo, connectorStatus, type WorkerParts } from './connector-views.ts';
+import type { Job } from './job.ts';
 import { RequestError } from './request-error.ts';
 import { configRecords, type RestartRequest, type TargetState } from './state/config-state.ts';
+import { signalRecord, signalRemoval } from './state/signal-state.ts';
 import { STORE_TIMEOUT_MS } from './state/state-log.ts';
 import { statusRecords } from './state/status-state.ts';
 
@@ -16,6 +21,7 @@ import { statusRecords } from './state/status-state.ts';
 const MEMBERSHIP_TIMEOUT_MS = 15_000;
 /** How long stopping or deleting waits for the tasks. The change is stored by then, so the request succeeds anyway. */
 const TASK_STOP_WAIT_MS = 10_000;
+const MAX_PENDING_SIGNALS = 10;
 
 export class Operations {
   readonly #parts: WorkerParts;
@@ -46,7 +52,8 @@ export class Operations {
     const { store, herder } = this.#parts;
     return this.#change(name, async () => {
       configOf(this.#parts, name);
-      await store.configLog.append(configRecords.removal(name));
+      const signals = store.configs.signals.of({ connector: name });
+      await store.configLog.append([...configRecords.removal(name), ...signals.map(signalRemoval)]);
       await herder.untilStopped(name, TASK_STOP_WAIT_MS);
       await store.statusLog.catchUp();
       const jobs = store.statuses.jobs.filter((job) => job.connector === name && !store.exists(job));
@@ -77,6 +84,32 @@ export class Operations {
       const status = connectorStatus(this.#parts, connector, store.restartedJobs(request));
       await store.configLog.append([configRecords.restart(request)]);
       return status;
+    });
+  }
+
+  /** Stores a signal for the worker that runs the task, and returns the signal as the task's status shows it. */
+  signal(job: Job, { type, data }: Omit<Signal, 'id'>): Promise<object> {
+    const { host, store } = this.#parts;
+    const { connector: name, task } = job;
+    return this.#change(name, async () => {
+      const connector = await loadConnector(host, configOf(this.#parts, name));
+      const types = (connector.type === 'source' && connector.signalTypes) || [];
+      if (!types.includes(type)) {
+        const choices = types.length > 0 ? `; use one of ${types.join(', ')}` : '';
+        throw new RequestError(400, `Connector ${name} does not support the signal '${excerpt(type)}'${choices}`);
+      }
+      const target = store.configs.target(name);
+      if (target !== 'STARTED') throw new RequestError(400, `Connector ${name} is ${target}; resume it first`);
+      if (!store.exists(job)) throw new RequestError(404, `Unknown task: ${name}-${task}`);
+      if (store.configs.signals.pending(job).length >= MAX_PENDING_SIGNALS) {
+        throw new RequestError(
+          429,
+          `Task ${name}-${task} has ${MAX_PENDING_SIGNALS} pending signals; check its status`,
+        );
+      }
+      const signal = { id: randomUuid((size) => host.runtime.random.bytes(size)), type, state: 'pending' } as const;
+      await store.configLog.append([signalRecord({ ...job, ...signal, data })]);
+      return signal;
     });
   }
 

@@ -1,16 +1,35 @@
-/** Runs one task with the latest committed config, and follows the connector's target state. */
+/** Runs one task with the latest committed config, and follows the connector's target state and the task's signals. */
 import { isDeepStrictEqual } from 'node:util';
+import { parseNotices } from '../../admin/connectors/responses.ts';
+import { excerpt } from '../../base/excerpt.ts';
+import { causeText } from '../../base/logger.ts';
+import { RetriableError, type Signal } from '../plugin/plugin.ts';
 import { startTask } from '../tasks/run-task.ts';
 import { usesExactlyOnce } from '../tasks/source/fencing.ts';
-import type { RunningTask } from '../tasks/task.ts';
+import type { Notices, RunningTask, TaskStatus } from '../tasks/task.ts';
+import { MAX_TEXT_LENGTH } from '../tasks/task-notices.ts';
 import { jobName } from './job.ts';
 import { JobRunner } from './job-runner.ts';
 import { connectorType } from './plugin-info.ts';
 import type { TaskSet } from './state/config-state.ts';
+import { signalRecord, signalRemoval } from './state/signal-state.ts';
 import { statusRecords } from './state/status-state.ts';
 
+/** How many accepted or rejected signals a task's status keeps. */
+const SETTLED_SIGNALS = 10;
+
+interface Running {
+  readonly task: RunningTask;
+  readonly set: TaskSet;
+  /** The ids of the signals that were pending at the start. */
+  readonly initialSignals: readonly string[];
+  isPaused: boolean;
+  failure?: string;
+}
+
 export class TaskRunner extends JobRunner {
-  #running: { readonly task: RunningTask; readonly set: TaskSet; isPaused: boolean } | undefined;
+  #running: Running | undefined;
+  #change: PromiseWithResolvers<void> | undefined;
   #stopped = Promise.resolve();
 
   resetTopics(): void {
@@ -26,16 +45,59 @@ export class TaskRunner extends JobRunner {
   protected async reconcile(): Promise<void> {
     const { store } = this.context;
     if (this.#running !== undefined && this.#running.set !== this.#currentSet()) await this.stop();
+    if (this.#running?.failure !== undefined) await this.#signalFailedTask(this.#running);
     if (this.#running === undefined) {
       // The leader may have assigned the task just before the connector was stopped.
       await store.configLog.catchUp();
       return this.#start();
     }
     const isPaused = store.configs.target(this.job.connector) === 'PAUSED';
-    if (isPaused === this.#running.isPaused) return;
+    if (isPaused !== this.#running.isPaused) this.#running.task[isPaused ? 'pause' : 'resume']();
     this.#running.isPaused = isPaused;
-    if (isPaused) this.#running.task.pause();
-    else this.#running.task.resume();
+    this.#change?.resolve();
+    this.#change = undefined;
+  }
+
+  /** A signal may be the repair, so it restarts a failed task once. It is rejected if the task fails again. */
+  async #signalFailedTask({ set, initialSignals, failure }: Running): Promise<void> {
+    for (const signal of this.#pendingSignals(set)) {
+      if (!initialSignals.includes(signal.id)) {
+        this.report('RESTARTING');
+        return this.stop();
+      }
+      await this.#settle(signal, `the task has failed: ${excerpt(failure?.split('\n')[0] ?? '', MAX_TEXT_LENGTH)}`);
+    }
+  }
+
+  /** A signal that follows a config change waits for the task with the new config, which may have added its table. */
+  #pendingSignals(set: TaskSet): Signal[] {
+    const { connectors, signals } = this.context.store.configs;
+    const config = connectors.get(this.job.connector)?.config;
+    if (set !== this.#currentSet() || !isDeepStrictEqual(set.connectorConfig, config)) return [];
+    return signals.pending(this.job).map(({ id, type, data }) => ({ id, type, data }));
+  }
+
+  async #settle({ id, type }: Signal, error: string | undefined): Promise<void> {
+    const { host, store, statusWriter } = this.context;
+    // A client that sees the outcome must also see the signal's effect on the status.
+    await statusWriter.flush();
+    const signals = store.configs.signals.of(this.job);
+    if (!signals.some((signal) => signal.id === id)) return;
+    const outcome = error === undefined ? ({ state: 'accepted' } as const) : ({ state: 'rejected', error } as const);
+    const expired = signals.filter(({ state }) => state !== 'pending').slice(0, 1 - SETTLED_SIGNALS);
+    const records = [signalRecord({ ...this.job, id, type, data: {}, ...outcome }), ...expired.map(signalRemoval)];
+    await store.configLog.append(records).catch((cause: unknown) => {
+      throw new RetriableError(`cannot record the outcome of a signal: ${causeText(cause)}`);
+    });
+    if (error === undefined) host.logger.info(`${jobName(this.job)} has accepted the signal ${type}`);
+    else host.logger.warn(`${jobName(this.job)} has rejected the signal ${type}: ${error}`);
+  }
+
+  #onStatus(status: TaskStatus & Notices): void {
+    this.report(status.state, 'trace' in status ? status.trace : undefined, parseNotices(status));
+    if (status.state !== 'FAILED' || this.#running === undefined) return;
+    this.#running.failure = status.trace;
+    this.update();
   }
 
   /** Undefined if the task no longer exists. */
@@ -63,11 +125,19 @@ export class TaskRunner extends JobRunner {
       connectorConfig: set.connectorConfig,
       taskConfig,
       isPaused,
-      onStatus: (status) => this.report(status.state, 'trace' in status ? status.trace : undefined),
+      onStatus: (status) => this.#onStatus(status),
+      signals: {
+        pending: () => this.#pendingSignals(set),
+        changed: () => {
+          this.#change = Promise.withResolvers();
+          return this.#change.promise;
+        },
+        settle: (signal, error) => this.#settle(signal, error),
+      },
       onTopic: (topic) => this.#recordTopic(topic),
       checkOwnership: () => this.#checkOwnership(set),
     });
-    this.#running = { task: running, set, isPaused };
+    this.#running = { task: running, set, isPaused, initialSignals: this.#pendingSignals(set).map(({ id }) => id) };
   }
 
   #recordTopic(topic: string): void {

@@ -7,11 +7,14 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { quickWorker, startTestWorker, temporaryFolder, WAIT } from '../../support/connect-worker.ts';
 import { runTool } from '../../support/run-tool.ts';
+import { SIGNAL_SOURCE, signalSourcePath } from '../../support/signal-source.ts';
 import { FAILED_CONNECTOR, startStubWorker } from '../../support/stub-worker.ts';
 
 let broker: Broker;
 beforeAll(async () => {
-  broker = await startBroker({ properties: { 'offsets.topic.num.partitions': 1 } });
+  broker = await startBroker({
+    properties: { 'offsets.topic.num.partitions': 1, 'transaction.state.log.num.partitions': 1 },
+  });
 });
 afterAll(() => broker.stop());
 
@@ -207,4 +210,55 @@ it("warns before it prunes a worker's topics, and rejects that if the file has c
   expect(rejected).toMatchObject({ exitCode: 4, stdout: '', stderr: expect.stringContaining('pruned-configs') });
   const exported = await runTool(['apply', ...selection, '--export']);
   expect((await prune(exported.stdout)).stdout).toBe('Nothing to change.\n');
+});
+
+async function signalWorker(group: string, more: Record<string, string> = {}) {
+  const own = { 'plugin.path': signalSourcePath(), 'offset.flush.interval.ms': '600000', ...more };
+  const worker = await startTestWorker({ ...quickWorker(broker.bootstrapServers, group), ...own });
+  const kts = async (line: string): Promise<string> => {
+    const { exitCode, stdout, stderr } = await runTool(['connectors', ...line.split(' '), '--connect-url', worker.url]);
+    return `${exitCode} ${stdout}${stderr}`;
+  };
+  return { ...worker, kts };
+}
+
+it('reports warnings and the outcome of each signal through any worker', async () => {
+  const owner = await signalWorker('signals');
+  const { kts, get, url, untilStates, log } = await signalWorker('signals');
+  await owner.put('db', SIGNAL_SOURCE);
+  await untilStates('db', 'RUNNING', 'RUNNING');
+  const warning = 'public.orders may lack changes of the user with [hidden]';
+  expect(await get('/connectors/db/tasks/0/status')).toMatchObject({ warnings: [warning] });
+  expect([...owner.log, ...log].filter((line) => line.includes(warning))).toHaveLength(1);
+  expect(await (await fetch(`${url}/metrics`)).text()).toContain('task_warnings{connector="db",task="0"} 1\n');
+  expect(await kts('list')).toMatch(/^1 db\trunning.*db warns: public.orders/s);
+
+  expect(await kts('snapshot db --table a.b$ --table c* --wait')).toMatch(/^0 Completed/);
+  expect(await get('/connectors/db/offsets')).toMatchObject({ offsets: [{ offset: { tables: 'a\\.b\\$,.*\\.c.*' } }] });
+  expect(await owner.kts('snapshot db --table missing')).toMatch(/^4 .*no such table for \[hidden\]/);
+  expect(await kts('snapshot db --stop --table a')).toMatch(/^2 /);
+  const waiting = kts('snapshot db --table large --wait');
+  await expect.poll(() => kts('describe db'), WAIT).toContain('running, 1200 rows');
+  expect(await owner.kts('snapshot db --stop')).toMatch(/^0 Stopped/);
+  expect(await waiting).toMatch(/^1 .*is incomplete \(stopped/s);
+  expect(await kts('dismiss db')).toMatch(/^0 Dismissed/);
+  expect(await get('/connectors/db/tasks/0/status')).not.toHaveProperty('warnings');
+  expect(await owner.call('POST', '/connectors/db/tasks/0/signals', { type: 'other' })).toMatchObject({ status: 400 });
+  await kts('pause db');
+  expect(await kts('snapshot db')).toMatch(/^4 .*resume it first/);
+});
+
+it('restarts a failed task for a signal, and keeps a pending signal for the next worker', async () => {
+  const exactlyOnce = { 'exactly.once.source.support': 'enabled' };
+  const first = await signalWorker('failover', exactlyOnce);
+  await first.put('db', { ...SIGNAL_SOURCE, failover: true, hangs: true });
+  await first.untilStates('db', 'RUNNING', 'FAILED');
+  expect(await first.kts('dismiss db')).toMatch(/^4 .*has failed over/s);
+  expect(await first.kts('snapshot db --timeout 0')).toMatch(/^6 .*stays pending/);
+  await first.untilStates('db', 'RUNNING', 'RUNNING');
+  await first.close();
+  const second = await signalWorker('failover', exactlyOnce);
+  await second.put('db', { ...SIGNAL_SOURCE, failover: true });
+  await expect.poll(() => second.kts('describe db'), WAIT).toMatch(/completed, 1200 rows.*execute-snapshot accepted/s);
+  expect(await second.get('/connectors/db/offsets')).toMatchObject({ offsets: [{ offset: { tables: '.*' } }] });
 });

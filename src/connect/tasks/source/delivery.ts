@@ -17,8 +17,8 @@ import type { PendingBatches } from './pending-batches.ts';
 export interface Delivery {
   /** Runs `send`, which sends and seals one batch. */
   deliver(send: () => Promise<void>, recordCount: number): Promise<void>;
-  /** Commits the offsets that are ready. */
-  commit(): Promise<void>;
+  /** Commits the offsets that are ready, and resolves to whether it has succeeded. */
+  commit(): Promise<boolean>;
   /** Makes the final commit. */
   finish(): Promise<void>;
 }
@@ -37,15 +37,17 @@ export function atLeastOnce({ attempt, pending, offsets, onCommitted }: Delivery
   const commit = () =>
     inTurn(async () => {
       const ready = pending.take();
-      if (ready.size === 0 || attempt.isClosed) return;
+      if (ready.size === 0 || attempt.isClosed) return !attempt.isClosed;
       try {
         await offsets.write([...ready.values()]);
       } catch (error) {
         pending.putBack(ready);
         if (!isOutage(error)) throw error;
-        return logger.warn(`cannot commit offsets: ${errorLine(error)}`);
+        logger.warn(`cannot commit offsets: ${errorLine(error)}`);
+        return false;
       }
       await onCommitted(ready);
+      return true;
     });
   return {
     deliver: (send) => send(),
@@ -95,10 +97,11 @@ export function exactlyOnce(parts: DeliveryParts, topic: OffsetTopic, commitsEac
   let isBroken = false;
   const guarded = (operation: () => Promise<void>) =>
     inTurn(async () => {
-      if (isBroken) return;
+      if (isBroken) return false;
       isBroken = true;
       await operation();
       isBroken = false;
+      return true;
     });
   const commit = () =>
     guarded(async () => {
@@ -133,7 +136,10 @@ export function exactlyOnce(parts: DeliveryParts, topic: OffsetTopic, commitsEac
     commit,
     async finish() {
       linger?.cancel();
-      const error = await commit().catch((thrown: unknown) => thrown);
+      const error = await commit().then(
+        () => undefined,
+        (thrown: unknown) => thrown,
+      );
       if (isOpen) attempt.failure = await abortAfter(producer, attempt.failure);
       if (error !== undefined && attempt.failure === undefined) throw error;
     },

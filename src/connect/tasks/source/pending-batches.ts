@@ -88,8 +88,18 @@ export class PendingBatches {
   }
 
   /** Resolves when the pending batches have at most this size, or when a record has failed. */
-  async shrinkTo(maxBytes: number): Promise<void> {
-    while (!this.#hasFailed && this.#bytes > maxBytes) {
+  shrinkTo(maxBytes: number): Promise<void> {
+    return this.#until(() => this.#bytes <= maxBytes);
+  }
+
+  /** Resolves when the batches that are sealed by now have been acknowledged, or when a record has failed. */
+  acknowledged(): Promise<void> {
+    const last = this.#queue.at(-1);
+    return this.#until(() => last === undefined || !this.#queue.includes(last));
+  }
+
+  async #until(isReached: () => boolean): Promise<void> {
+    while (!this.#hasFailed && !isReached()) {
       this.#progress ??= Promise.withResolvers();
       await this.#progress.promise;
     }

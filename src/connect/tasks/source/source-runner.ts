@@ -12,9 +12,10 @@ import { partitionId } from '../offsets/offset-json.ts';
 import { SourceOffsets } from '../offsets/source-offsets.ts';
 import { checkBatch, checkTask } from '../plugin-checks.ts';
 import { BatchSender } from './batch-sender.ts';
-import { atLeastOnce, type Delivery, exactlyOnce } from './delivery.ts';
+import { atLeastOnce, type Delivery, type DeliveryParts, exactlyOnce } from './delivery.ts';
 import { isExactlyOnce, transactionalIdOf } from './fencing.ts';
 import { latestOffsets, PendingBatches } from './pending-batches.ts';
+import { SignalHandler } from './signal-handler.ts';
 
 /** The connector is not polled while this much is unacknowledged. */
 const MAX_PENDING_BYTES = 8 << 20;
@@ -72,6 +73,23 @@ async function commitRegularly({ attempt }: TaskPlan, delivery: Delivery, interv
   }
 }
 
+/** Returns a function that sends a polled batch, and resolves to false if the batch is empty. */
+function batchDelivery(plan: TaskPlan, { producer, pending }: DeliveryParts, delivery: Delivery) {
+  const { control, signal } = plan.attempt;
+  const sender = new BatchSender(plan, producer);
+  return async (polled: SourceBatch): Promise<boolean> => {
+    const batch = pending.open(latestOffsets(polled));
+    if (control.isPaused) await unlessAborted(control.resumed, signal);
+    if (batch.offsets.size === 0) return false;
+    const send = async () => {
+      await sender.send(polled.records, batch);
+      pending.seal(batch);
+    };
+    await delivery.deliver(send, polled.records.length);
+    return true;
+  };
+}
+
 export async function runSource(connector: SourceConnector, plan: TaskPlan): Promise<void> {
   const { attempt, config, taskConfig } = plan;
   const { host, control, signal } = attempt;
@@ -79,9 +97,12 @@ export async function runSource(connector: SourceConnector, plan: TaskPlan): Pro
   const offsets = new SourceOffsets(host, attempt.context.connector, config);
   attempt.defer(() => offsets.close());
   const committed = await unlessAborted(takeOver(plan, producer, offsets), signal);
+  const signals = new SignalHandler(attempt);
   const task: SourceTask = await connector.start(taskConfig, {
     ...attempt.context,
     offset: async (partition) => committed.get(partitionId(partition))?.offset ?? null,
+    pendingSignals: control.options.signals?.pending() ?? [],
+    setSnapshotProgress: signals.setProgress,
   });
   checkTask(connector.className, task, ['poll', 'stop']);
   const stopTask = attempt.own(task);
@@ -101,7 +122,13 @@ export async function runSource(connector: SourceConnector, plan: TaskPlan): Pro
       : atLeastOnce(parts);
   if (intervalMs !== undefined) commitRegularly(plan, delivery, intervalMs).catch(attempt.fail);
 
-  const sender = new BatchSender(plan, producer);
+  const sendBatch = batchDelivery(plan, parts, delivery);
+  let sending: Promise<boolean> | undefined;
+  signals.start(task, async () => {
+    await sending;
+    await unlessAborted(pending.acknowledged(), signal);
+    return delivery.commit();
+  });
   const slicer = new TimeSlicer(host.runtime, SLICE_MS);
   let polling: Promise<SourceBatch> | undefined;
   try {
@@ -112,17 +139,8 @@ export async function runSource(connector: SourceConnector, plan: TaskPlan): Pro
       polling = Promise.resolve(task.poll());
       const polled = await unlessAborted(polling, signal);
       checkBatch(connector.className, polled);
-      const batch = pending.open(latestOffsets(polled));
-      if (control.isPaused) await unlessAborted(control.resumed, signal);
-      const isEmpty = batch.offsets.size === 0;
-      if (!isEmpty) {
-        const send = async () => {
-          await sender.send(polled.records, batch);
-          pending.seal(batch);
-        };
-        await delivery.deliver(send, polled.records.length);
-      }
-      if (isEmpty || slicer.shouldYield) await slicer.next();
+      sending = sendBatch(polled);
+      if (!(await sending) || slicer.shouldYield) await slicer.next();
     }
   } catch (error) {
     attempt.fail(error);

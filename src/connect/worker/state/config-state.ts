@@ -4,6 +4,7 @@
  */
 import { isObject } from '../../../base/is-object.ts';
 import type { Properties } from '../../plugin/plugin.ts';
+import { SignalState } from './signal-state.ts';
 import type { StateRecord } from './state-log.ts';
 
 export const TARGET_STATES = ['STARTED', 'PAUSED', 'STOPPED'] as const;
@@ -73,6 +74,7 @@ function countOf(value: unknown, name: string): number {
 }
 
 export class ConfigState {
+  readonly signals: SignalState = new SignalState();
   readonly #connectors = new Map<string, StoredConnector>();
   readonly #targets = new Map<string, TargetState>();
   readonly #uncommitted = new Map<string, Map<number, Properties>>();
@@ -99,9 +101,10 @@ export class ConfigState {
   /** Returns the request if the record is a restart request. Session keys and log levels are ignored. */
   replay(key: string, value: unknown): RestartRequest | undefined {
     const [, kind, name = ''] =
-      /^(connector|target-state|task|commit|tasks-fencing|restart-connector)-(.*)$/s.exec(key) ?? [];
+      /^(connector|target-state|task|commit|tasks-fencing|restart-connector|kts-signal)-(.*)$/s.exec(key) ?? [];
     if (kind === 'connector') this.#replayConnector(name, value);
     else if (kind === 'target-state') this.#replayTarget(name, value);
+    else if (kind === 'kts-signal') this.signals.replay(name, value);
     else if (value === null) return undefined;
     else if (kind === 'task') this.#replayTask(name, value);
     else if (kind === 'commit') this.#replayCommit(name, countOf(value, 'tasks'));
@@ -124,6 +127,7 @@ export class ConfigState {
   #replayConnector(name: string, value: unknown): void {
     if (value === null) {
       this.#connectors.delete(name);
+      this.signals.forget(name);
       this.#uncommitted.delete(name);
       return;
     }

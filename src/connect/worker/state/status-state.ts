@@ -1,9 +1,12 @@
 /** The records of Connect's status topic: the states of connectors and tasks, and the topics that connectors have used. */
+import { parseNotices } from '../../../admin/connectors/responses.ts';
 import { isObject } from '../../../base/is-object.ts';
+import type { Notices } from '../../tasks/task.ts';
 import { CONNECTOR, type Job, jobKey } from '../job.ts';
 import type { StateRecord } from './state-log.ts';
 
-export interface Status {
+/** Java's workers ignore the notices. */
+export interface Status extends Notices {
   readonly state: string;
   readonly trace: string | null;
   readonly worker_id: string;
@@ -43,6 +46,7 @@ function parseStatus(value: unknown): Status {
     worker_id: text('worker_id') ?? '',
     generation: Number(value['generation'] ?? 0),
     version: text('version'),
+    ...parseNotices(value),
   };
 }
 

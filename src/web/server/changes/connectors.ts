@@ -6,14 +6,18 @@ import { z } from 'zod';
 import type { ConnectorAdmin } from '../../../admin/connectors/connector-admin.ts';
 import { parseDefinition } from '../../../admin/connectors/definition.ts';
 import { requireValid } from '../../../admin/connectors/plan.ts';
+import { DISMISS_WARNINGS, SignalRejectedError, snapshotSignal } from '../../../admin/connectors/signals.ts';
+import type { SignalRequest } from '../../../admin/connectors/types.ts';
 import type { Access } from '../access.ts';
 import type { Cluster } from '../cluster.ts';
 import { HttpError } from '../http-error.ts';
 import { EVERYTHING } from '../permissions.ts';
-import { connectorsOf, summarySchema } from '../routes/connectors.ts';
+import { connectorsOf, showsTraces, summarySchema, withoutTraces } from '../routes/connectors.ts';
 import { defineChange, option } from './change.ts';
 
 const TARGET_OF = { pause: 'paused', resume: 'running', stop: 'stopped' } as const;
+/** A signal that is still pending after this long is shown on the connector's page. */
+const SIGNAL_WAIT_MS = 10_000;
 
 const name = z.string().min(1).max(1_000);
 const config = z.string().describe('JSON or properties. A value with [hidden] keeps the stored secret');
@@ -49,6 +53,16 @@ async function planSave(
   };
 }
 
+async function planSignal(name: string, signal: SignalRequest, cluster: Cluster, access: Access) {
+  const admin = connectorsOf(cluster);
+  const apply = () =>
+    admin.signal(name, signal, { timeoutMs: SIGNAL_WAIT_MS }).catch((error: unknown) => {
+      if (!(error instanceof SignalRejectedError) || showsTraces(cluster, access)) throw error;
+      throw new HttpError(409, `connector '${name}' has rejected ${signal.type}`, 'your role does not show the cause');
+    });
+  return { details: withoutTraces(await admin.status(name)), apply };
+}
+
 export const connectorChanges = [
   defineChange({
     name: 'create-connector',
@@ -73,7 +87,7 @@ export const connectorChanges = [
     details: summarySchema,
     plan: async ({ name, kind }, cluster) => {
       const admin = connectorsOf(cluster);
-      const details = await admin.status(name);
+      const details = withoutTraces(await admin.status(name));
       if (kind !== 'restart' && kind !== 'restart-failed') {
         return {
           details,
@@ -87,13 +101,39 @@ export const connectorChanges = [
     },
   }),
   defineChange({
+    name: 'snapshot-connector',
+    summary: "Start, pause, resume or stop a snapshot of a source's tables",
+    body: z.strictObject({
+      name,
+      kind: z.enum(['execute', 'pause', 'resume', 'stop']),
+      tables: z.array(name).max(1_000).optional().describe('Only for execute. By default, all captured tables'),
+    }),
+    details: summarySchema,
+    plan: async ({ name, kind, tables = [] }, cluster, access) => {
+      if (kind !== 'execute' && tables.length > 0) throw new HttpError(400, `tables cannot be combined with ${kind}`);
+      const options = kind === 'execute' ? tables.flatMap((table) => option('--table', table)) : [`--${kind}`];
+      const commands = [commandsOf(connectorsOf(cluster), 'snapshot', name, options)];
+      return { ...(await planSignal(name, snapshotSignal(kind, tables), cluster, access)), commands };
+    },
+  }),
+  defineChange({
+    name: 'dismiss-connector-warnings',
+    summary: "Remove a source's warnings about past gaps, without repairing them",
+    body: z.strictObject({ name }),
+    details: summarySchema,
+    plan: async ({ name }, cluster, access) => {
+      const commands = [commandsOf(connectorsOf(cluster), 'dismiss', name)];
+      return { ...(await planSignal(name, DISMISS_WARNINGS, cluster, access)), commands, confirmation: name };
+    },
+  }),
+  defineChange({
     name: 'reset-connector-offsets',
     summary: 'Delete the offsets of a stopped connector',
     body: z.strictObject({ name }),
     details: summarySchema,
     plan: async ({ name }, cluster) => {
       const admin = connectorsOf(cluster);
-      const details = await admin.status(name);
+      const details = withoutTraces(await admin.status(name));
       if (details.health !== 'stopped') throw new HttpError(409, `connector '${name}' is not stopped`, 'stop it first');
       const commands = [commandsOf(admin, 'reset-offsets', name)];
       return { details, commands, confirmation: name, apply: () => admin.resetOffsets(name) };
@@ -108,7 +148,12 @@ export const connectorChanges = [
     plan: async ({ name }, cluster) => {
       const admin = connectorsOf(cluster);
       const commands = [commandsOf(admin, 'delete', name)];
-      return { details: await admin.status(name), commands, confirmation: name, apply: () => admin.delete(name) };
+      return {
+        details: withoutTraces(await admin.status(name)),
+        commands,
+        confirmation: name,
+        apply: () => admin.delete(name),
+      };
     },
   }),
 ] as const;

@@ -1,8 +1,9 @@
 /** The routes that show a cluster's connectors. A connector can use any topic, so they need a role for the whole cluster. */
 import { z } from 'zod';
 import type { ConnectorAdmin } from '../../../admin/connectors/connector-admin.ts';
-import { briefOffset } from '../../../admin/connectors/responses.ts';
-import type { ConnectorUnknown } from '../../../admin/connectors/types.ts';
+import { briefOffset, SIGNAL_STATES, SNAPSHOT_STATES, warningsOf } from '../../../admin/connectors/responses.ts';
+import type { ConnectorInstance, ConnectorSummary, ConnectorUnknown } from '../../../admin/connectors/types.ts';
+import type { Access } from '../access.ts';
 import type { Cluster } from '../cluster.ts';
 import { HttpError } from '../http-error.ts';
 import { listParameters, pageOf, pageSchema } from '../paging.ts';
@@ -24,6 +25,22 @@ export const summarySchema = z.object({
       state: z.string(),
       worker: z.string().nullable(),
       trace: z.string().nullable(),
+      warnings: z.array(z.string().nullable().describe('Null if the role may not see traces')).readonly().optional(),
+      snapshot: z
+        .object({
+          state: z.enum(SNAPSHOT_STATES),
+          rows: z.int(),
+          table: z.string().optional(),
+          remainingTables: z.int().optional(),
+          message: z.string().optional(),
+        })
+        .optional(),
+      signals: z
+        .array(
+          z.object({ id: z.string(), type: z.string(), state: z.enum(SIGNAL_STATES), error: z.string().optional() }),
+        )
+        .readonly()
+        .optional(),
     }),
   ),
 });
@@ -37,6 +54,22 @@ function mapKnown<T>(items: readonly T[] | ConnectorUnknown, map: (item: T) => T
   return 'unknown' in items ? items : items.flatMap(map);
 }
 
+export function showsTraces({ policy: { masks = [], hiddenTopics = [] } }: Cluster, access: Access): boolean {
+  return access.can(hiddenTopics.length > 0 || masks.length > 0 ? 'admin' : 'read-messages', WHOLE_CLUSTER);
+}
+
+/** Removes every text that a task has written, because it may quote records. */
+export function withoutTraces({ instances, ...rest }: ConnectorSummary): z.output<typeof summarySchema> {
+  const strip = ({ warnings, snapshot, signals, ...instance }: ConnectorInstance) => ({
+    ...instance,
+    trace: null,
+    warnings: warnings?.map(() => null),
+    snapshot: snapshot && { ...snapshot, table: undefined, message: undefined },
+    signals: signals?.map((signal) => ({ ...signal, error: undefined })),
+  });
+  return { ...rest, instances: 'unknown' in instances ? instances : instances.map(strip) };
+}
+
 export const connectorRoutes = [
   defineRoute({
     method: 'get',
@@ -47,11 +80,13 @@ export const connectorRoutes = [
     output: pageSchema(summarySchema).extend({
       connectUrl: z.string().nullable().describe('Null if the cluster has no Kafka Connect URL'),
       failed: z.int().describe('The number of failed connectors on all pages'),
+      warned: z.int().describe('The number of connectors with warnings on all pages'),
     }),
     async handle({ cluster: { connectors }, input }) {
       const all = (await connectors?.list()) ?? [];
       const failed = all.filter(({ health }) => health === 'failed').length;
-      return { ...pageOf(all, input), connectUrl: connectors?.url ?? null, failed };
+      const warned = all.filter((one) => warningsOf(one).length > 0).length;
+      return { ...pageOf(all.map(withoutTraces), input), connectUrl: connectors?.url ?? null, failed, warned };
     },
   }),
   defineRoute({
@@ -69,16 +104,15 @@ export const connectorRoutes = [
     }),
     async handle({ cluster, input, access }) {
       const admin = connectorsOf(cluster);
-      const { instances, topics, offsets, ...rest } = await admin.describe(input.name);
-      const { masks = [], hiddenTopics = [] } = cluster.policy;
-      const hidesRecords = hiddenTopics.length > 0 || masks.length > 0;
-      const showsTraces = access.can(hidesRecords ? 'admin' : 'read-messages', WHOLE_CLUSTER);
+      const { config, topics, offsets, ...summary } = await admin.describe(input.name);
+      const { hiddenTopics = [] } = cluster.policy;
+      const hasTraces = showsTraces(cluster, access);
       const isHidden = (partition: string) => hiddenTopics.some((topic) => partition.includes(`"${topic}"`));
       return {
-        ...rest,
+        ...(hasTraces ? summary : withoutTraces(summary)),
+        config,
         connectUrl: admin.url,
-        showsTraces,
-        instances: mapKnown(instances, (one) => [showsTraces ? one : { ...one, trace: null }]),
+        showsTraces: hasTraces,
         topics: mapKnown(topics, (topic) => (hiddenTopics.includes(topic) ? [] : [topic])),
         offsets: mapKnown(offsets, (one) =>
           isHidden(one.partition) ? [] : [{ ...one, offset: briefOffset(one.offset) }],

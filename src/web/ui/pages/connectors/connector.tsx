@@ -11,6 +11,7 @@ import { Table } from '../../components/table.tsx';
 import { href } from '../../router.ts';
 import { useAllowed } from '../../session.ts';
 import { ControlDialog, DeleteDialog, EditDialog, ResetDialog } from './dialogs.tsx';
+import { hasSnapshots, Signals, SnapshotButton, Snapshots, Warnings } from './snapshots.tsx';
 import { ConnectorsCommand, HealthTag, StateTag } from './status.tsx';
 import { text } from './strings.ts';
 
@@ -60,7 +61,8 @@ function Failures({ instances, showsTraces }: Connector) {
   });
 }
 
-function Actions({ name, config, health }: Connector) {
+function Actions(connector: Connector) {
+  const { name, config, health } = connector;
   const mayDelete = useAllowed('admin');
   const items = [
     ...(['pause', 'resume', 'stop', 'restart'] as const).map((kind) => ({
@@ -77,6 +79,7 @@ function Actions({ name, config, health }: Connector) {
           <ControlDialog name={name} kind="restart-failed" />
         </ChangeButton>
       )}
+      {hasSnapshots(connector) && <SnapshotButton name={name} kind="execute" />}
       <ChangeButton label={text.edit} permission="admin" resource={EVERYTHING}>
         <EditDialog name={name} config={config} />
       </ChangeButton>
@@ -152,7 +155,7 @@ export function ConnectorPage({ name }: { name: string }) {
       <PageHeader
         title={name}
         parent={{ label: text.connectors, href: href(['connectors']) }}
-        status={data && <HealthTag health={error === undefined ? data.health : 'unknown'} />}
+        status={data && <HealthTag {...data} health={error === undefined ? data.health : 'unknown'} />}
       >
         {data && error?.status !== 404 && <Actions {...data} />}
       </PageHeader>
@@ -160,6 +163,9 @@ export function ConnectorPage({ name }: { name: string }) {
         {(connector) => (
           <>
             <Failures {...connector} />
+            <Warnings {...connector} />
+            <Signals {...connector} />
+            <Snapshots {...connector} />
             <Details {...connector} />
           </>
         )}

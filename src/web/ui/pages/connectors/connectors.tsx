@@ -14,7 +14,7 @@ import { text } from './strings.ts';
 
 const COLUMNS: readonly Column<Summary>[] = [
   { label: text.connector, cell: ({ name }) => <a href={href(['connectors', name])}>{name}</a>, sort: 'name' },
-  { label: text.state, cell: ({ health }) => <HealthTag health={health} />, sort: 'health' },
+  { label: text.state, cell: (row) => <HealthTag {...row} />, sort: 'health' },
   { label: text.type, cell: ({ type }) => text.types[type ?? ''] ?? '–', isOptional: true },
   { label: text.className, cell: ({ className }) => className?.split('.').at(-1) ?? '–', isOptional: true },
   { label: text.runningTasks, cell: runningTasks, isNumeric: true },
@@ -44,12 +44,13 @@ export function ConnectorsPage() {
         )}
       </PageHeader>
       <Loaded resource={resource}>
-        {({ connectUrl, failed, ...list }) => {
+        {({ connectUrl, failed, warned, ...list }) => {
           if (connectUrl === null) return <NoUrl />;
           const isNew = list.total === 0 && !q;
           return (
             <>
               {failed > 0 && <Note tone="bad">{text.failedCount(failed)}</Note>}
+              {warned > 0 && <Note tone="warn">{text.warnedCount(warned)}</Note>}
               <Card>
                 {list.total === 0 ? (
                   <EmptyState title={q ? common.noMatches : text.noConnectors}>

@@ -128,7 +128,7 @@ function Effect({ of, children }: { of: Summary; children: ComponentChildren }) 
   return (
     <>
       <p>
-        <HealthTag health={of.health} /> {text.runningTasks}: {runningTasks(of)}
+        <HealthTag {...of} /> {text.runningTasks}: {runningTasks(of)}
       </p>
       <p>{children}</p>
     </>

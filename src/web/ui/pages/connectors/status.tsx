@@ -9,7 +9,15 @@ export type Summary = Output<'/clusters/:cluster/connectors'>['rows'][number];
 
 const TONES: Readonly<Record<string, Tone>> = { running: 'ok', failed: 'bad', paused: 'plain', stopped: 'plain' };
 
-export function HealthTag({ health }: Pick<Summary, 'health'>) {
+export function tasksOf({ instances }: Summary) {
+  return 'unknown' in instances ? [] : instances.slice(1);
+}
+
+export function HealthTag(summary: Summary) {
+  const { health } = summary;
+  const count = tasksOf(summary).flatMap(({ warnings = [] }) => warnings).length;
+  if (count > 0 && health !== 'failed')
+    return <Tag tone="warn">{`${text.healths[health]} · ${text.warningCount(count)}`}</Tag>;
   return <Tag tone={TONES[health] ?? 'warn'}>{text.healths[health]}</Tag>;
 }
 
