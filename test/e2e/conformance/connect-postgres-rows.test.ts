@@ -77,7 +77,7 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
         await database.run(statement);
         const source = await database.start(offset);
         expect(briefly(await source.take(3))).toBe('c {k=7} d null tombstone null');
-        expect(source.warnings).toEqual([expect.stringContaining('identity of the partition public.narrow')]);
+        expect(source.warnings).toContainEqual(expect.stringContaining('identity of the partition public.narrow'));
       },
     );
 
@@ -258,8 +258,9 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
     const source = await database.start(offset);
     await source.until(isLast);
     expect(source.warnings).toEqual([
-      expect.stringContaining('public.t has changes without a key'),
+      expect.stringContaining('public.t: the key has changed'),
       expect.stringContaining('public.u has a partial unique index'),
+      expect.stringContaining('public.t has changes without a key'),
     ]);
   });
 

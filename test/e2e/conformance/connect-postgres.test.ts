@@ -195,7 +195,7 @@ describe.skipIf(!HAS_POSTGRES)('the PostgreSQL source', () => {
     await expect(database.start(offset)).rejects.toThrow('no longer exists');
     const again = await database.start(offset, { 'snapshot.mode': 'when_needed' });
     expect(summaries(await again.take(2))).toEqual(['r Struct{id=1}', 'r Struct{id=2}']);
-    expect(again.warnings).toEqual([expect.stringContaining('taking a new snapshot')]);
+    expect([...again.status.values()]).toEqual([expect.stringContaining('cannot remove deleted rows')]);
     await again.stop();
     await expect(database.start(offset)).rejects.toThrow('beyond the stored offset');
   });
@@ -247,7 +247,7 @@ describe.skipIf(!HAS_POSTGRES)('the PostgreSQL source', () => {
     expect((await database.start()).warnings).toEqual([expect.stringContaining('ignores the row filter')]);
   });
 
-  it('keeps every change of a table that a later snapshot leaves out', async () => {
+  it('keeps every message, and every change of a table that a later snapshot leaves out', async () => {
     const database = await setUp(`${TABLE} CREATE TABLE u (id int PRIMARY KEY); INSERT INTO u VALUES (1)`);
     const first = await database.streaming();
     await database.run('INSERT INTO u VALUES (7)');
@@ -256,9 +256,10 @@ describe.skipIf(!HAS_POSTGRES)('the PostgreSQL source', () => {
     await first.stop();
     await database.untilActive(false);
     await database.run('DELETE FROM u WHERE id = 1; INSERT INTO u VALUES (1), (2); INSERT INTO t VALUES (99)');
+    await database.run("SELECT pg_logical_emit_message(true, 'paid', '')");
     const settings = { 'snapshot.mode': 'always', 'snapshot.include.collection.list': 'public.t' };
     expect(briefly(await (await database.start(offset, settings)).until(isLast))).toBe(
-      'd {1} tombstone {1} c {1} c {2} r {99}',
+      'd {1} tombstone {1} c {1} c {2} m {prefix=paid} r {99}',
     );
   });
 

@@ -133,6 +133,12 @@ export class Catalog {
     return (await this.#database.query(sql, [String(oid), schema, name])).length > 0;
   }
 
+  async isPartition(oid: number): Promise<boolean> {
+    return (
+      (await this.#database.query('SELECT FROM pg_class WHERE oid = $1 AND relispartition', [String(oid)])).length > 0
+    );
+  }
+
   /** Returns the generated columns that the publication does not send, by the id of their table. */
   async unsentGeneratedColumns(publication: string): Promise<Map<number, AbsentColumn[]>> {
     const rows = await this.#database.query(UNSENT_GENERATED, [publication]);

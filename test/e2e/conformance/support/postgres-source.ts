@@ -7,7 +7,7 @@ import type { SourcePosition, SourceRecord } from '../../../../src/connect/data/
 import { Struct, type Value } from '../../../../src/connect/data/value.ts';
 import { valueText } from '../../../../src/connect/data/value-text.ts';
 import { parseConfig } from '../../../../src/connect/plugin/config.ts';
-import type { Properties } from '../../../../src/connect/plugin/plugin.ts';
+import type { Properties, SourceContext } from '../../../../src/connect/plugin/plugin.ts';
 import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
 import type { Postgres } from '../../../support/postgres.ts';
 
@@ -42,9 +42,14 @@ export function summary(record: SourceRecord): string {
 }
 
 /** The task stops when the test ends. */
-export async function startSource(config: Properties, stored: SourcePosition | null = null) {
+export async function startSource(
+  config: Properties,
+  stored: SourcePosition | null = null,
+  context: Partial<SourceContext> = {},
+) {
   const controller = new AbortController();
   const warnings: string[] = [];
+  const status = new Map<string, string>();
   const task = await postgresSource.start(parseConfig(postgresSource.config, config), {
     runtime: nodeRuntime,
     logger: { ...SILENT_LOGGER, warn: (message) => warnings.push(message) },
@@ -52,10 +57,21 @@ export async function startSource(config: Properties, stored: SourcePosition | n
     task: 0,
     signal: controller.signal,
     offset: async () => stored,
+    setWarning(id, message) {
+      if (message === null) return void status.delete(id);
+      if (status.get(id) !== message) warnings.push(message);
+      status.set(id, message);
+    },
+    ...context,
   });
   const pending: SourceRecord[] = [];
   const source = {
+    /** Everything that was logged or shown as a warning. */
     warnings,
+    /** The warnings in the task's status, by their ids. */
+    status,
+    /** The offsets of all source partitions, by the partitions' JSON. */
+    offsets: new Map<string, SourcePosition>(),
     /** The position after the last batch. */
     offset: stored,
     async poll(): Promise<void> {
@@ -63,6 +79,7 @@ export async function startSource(config: Properties, stored: SourcePosition | n
       controller.signal.throwIfAborted();
       const { records, offsets } = await task.poll();
       pending.push(...records);
+      for (const { partition, offset } of offsets ?? []) source.offsets.set(JSON.stringify(partition), offset);
       source.offset = offsets?.at(-1)?.offset ?? records.at(-1)?.sourceOffset ?? source.offset;
     },
     /** Returns the records before the first one that matches, and that one. */
@@ -73,6 +90,19 @@ export async function startSource(config: Properties, stored: SourcePosition | n
     async take(count: number): Promise<SourceRecord[]> {
       while (pending.length < count) await source.poll();
       return pending.splice(0, count);
+    },
+    /** Returns the records up to the batch after which the condition holds. An idle source needs heartbeats for this. */
+    async pollUntil(holds: () => unknown): Promise<SourceRecord[]> {
+      do await source.poll();
+      while (!(await holds()));
+      return pending.splice(0).filter(({ topic }) => !topic.startsWith('__debezium-heartbeat'));
+    },
+    async signal(type: string, data: Readonly<Record<string, unknown>> = {}): Promise<void> {
+      let isSettled = false;
+      const polling = async () => {
+        while (!isSettled) await source.poll();
+      };
+      await Promise.all([task.signal?.({ id: 'test', type, data })?.finally(() => (isSettled = true)), polling()]);
     },
     acknowledge: (offset: SourcePosition | null) => task.committed?.([{ partition: {}, offset: offset ?? {} }]),
     async stop(): Promise<void> {

@@ -83,7 +83,8 @@ export class ChangeReader {
         await this.#session.coverage.noteRelation(message.relation, this.#catalog);
       } else if ('relationOid' in message) {
         const [relations, { relationOid: oid, before, after }] = [this.#relations, message];
-        relations.noteChange(oid);
+        const partition = relations.noteChange(oid);
+        if (partition) await this.#checkPartition(partition.oid, relations.table(oid));
         if (before && relations.sendsWholeRows(oid) && relations.contradicts(oid, before))
           await relations.adapt(oid, before);
         if (after && relations.contradicts(oid, after)) await relations.adapt(oid, after);
@@ -91,6 +92,11 @@ export class ChangeReader {
       } else this.#readOther(message);
     }
     return this.#records;
+  }
+
+  /** No survey sees a partition that was both created and removed since the previous one. */
+  async #checkPartition(oid: number, root: Table | null): Promise<void> {
+    if (root !== null && !(await this.#catalog.isPartition(oid))) this.#session.coverage.addGap(root.id, 'detached');
   }
 
   #readOther(message: Exclude<Message, RowMessage | { type: 'RELATION' }>): void {
@@ -174,6 +180,11 @@ export class ChangeReader {
     if (tuple === null) return [{ op: 'd', key: oldKey, before, after: null }];
     const [after, key] = [isReplaced ? null : table.row(tuple), table.key(tuple)];
     if (oldKey !== null && key !== null && !valuesEqual(oldKey, key)) {
+      if (!isReplaced && table.usedIndexes.some((index) => tuple[index] === undefined)) {
+        this.#session.reportLoss(
+          `a row of ${table.id} changed its key, and its new record lacks a large value; set REPLICA IDENTITY FULL, and take a snapshot`,
+        );
+      }
       return [
         { op: 'd', key: oldKey, before, after: null, header: keyHeader('newkey', key) },
         { op: 'c', key, before: null, after, header: keyHeader('oldkey', oldKey) },

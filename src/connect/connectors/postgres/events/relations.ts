@@ -42,8 +42,9 @@ export class Relations {
   /**
    * Must be called for every change, with null for a truncation. A change that is published under a root's name does not
    * name its partition, but pgoutput describes the partition just before the first one, with its identity at that time.
+   * Returns the partition if it has just been described.
    */
-  noteChange(oid: number | null): void {
+  noteChange(oid: number | null): Relation | undefined {
     if (this.#describedSinceChange.length === 0) return;
     const partitions = this.#describedSinceChange.filter((relation) => relation.oid !== oid);
     this.#describedSinceChange = [];
@@ -53,6 +54,7 @@ export class Relations {
       if (partition.identity === 'f') narrow.delete(partition.oid);
       else narrow.set(partition.oid, partition);
     }
+    return partitions.at(-1);
   }
 
   /** Whether old rows have all columns. Otherwise the columns outside the replica identity are null. */

@@ -1,0 +1,259 @@
+/** While the PostgreSQL source has no warning, replaying its topics gives the selected tables. */
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import type { SourcePosition } from '../../../src/connect/data/record.ts';
+import { type Properties, RetriableError } from '../../../src/connect/plugin/plugin.ts';
+import { HAS_POSTGRES, Postgres } from '../../support/postgres.ts';
+import { briefly, createDatabase, isLast, stopped, TABLE } from './support/captured-database.ts';
+import { startSource } from './support/postgres-source.ts';
+
+type Source = Awaited<ReturnType<typeof startSource>>;
+/** The table's definition, the migration and the expected warnings. `@` stands for the table's name. */
+type Case = readonly [definition: string, migration: string, expected: string];
+
+const PLAIN = "CREATE TABLE @ (id int PRIMARY KEY, v text); INSERT INTO @ VALUES (1, 'a')";
+const NARROW = 'CREATE TABLE @ (id int PRIMARY KEY, v int); INSERT INTO @ VALUES (1, 1)';
+const ROOT = `CREATE TABLE @ (id int PRIMARY KEY) PARTITION BY LIST (id);
+  CREATE TABLE @_1 PARTITION OF @ FOR VALUES IN (1); INSERT INTO @ VALUES (1)`;
+const ENUM = "CREATE TYPE @_e AS ENUM ('a'); CREATE TABLE @ (id int PRIMARY KEY, v @_e)";
+const CASES: readonly Case[] = [
+  ...[PLAIN, NARROW].flatMap((table): Case[] => [
+    [table, 'VACUUM FULL @; CLUSTER @ USING @_pkey; VACUUM FREEZE ANALYZE @; REINDEX TABLE CONCURRENTLY @', ''],
+    [table, 'ALTER TABLE @ SET UNLOGGED; INSERT INTO @ VALUES (2); ALTER TABLE @ SET LOGGED', 'rewritten'],
+    [table, 'ALTER TABLE @ ALTER v TYPE int USING 7', 'values'],
+    [table, 'ALTER TABLE @ ADD w float DEFAULT random()', 'values'],
+    [table, 'TRUNCATE @', 'truncated'],
+  ]),
+  [PLAIN, 'GRANT SELECT ON @ TO PUBLIC; CREATE INDEX ON @ (v); ALTER TABLE @ ADD w int, ALTER v SET NOT NULL', ''],
+  [PLAIN, 'ALTER TABLE @ ALTER v TYPE varchar, REPLICA IDENTITY FULL; ALTER TABLE @ DROP v', ''],
+  [PLAIN, 'ALTER TABLE @ ALTER v TYPE text USING upper(v)', 'values'],
+  [PLAIN, 'ALTER TABLE @ ADD w int DEFAULT 5; ALTER TABLE @ ALTER w DROP DEFAULT', 'values'],
+  [PLAIN, 'ALTER TABLE @ RENAME v TO w', 'values'],
+  [PLAIN, 'ALTER TABLE @ DROP v; ALTER TABLE @ ADD v text', 'values'],
+  [PLAIN, 'ALTER TABLE @ DROP CONSTRAINT @_pkey, ADD PRIMARY KEY (v)', 'key'],
+  [PLAIN, 'ALTER TABLE @ RENAME TO @_x; DELETE FROM @_x; ALTER TABLE @_x RENAME TO @', 'renamed'],
+  [PLAIN, 'ALTER TABLE @ SET UNLOGGED', 'unlogged'],
+  [PLAIN, 'DROP TABLE @', 'dropped'],
+  [PLAIN, `DROP TABLE @; ${PLAIN}`, 'replaced'],
+  [ENUM, "ALTER TYPE @_e ADD VALUE 'b'", ''],
+  [ENUM, "ALTER TYPE @_e RENAME VALUE 'a' TO 'b'", 'values'],
+  ['', PLAIN, ''],
+  ['', ROOT, ''],
+  ['', 'CREATE VIEW @ AS SELECT 1', ''],
+  ['', `${PLAIN}; DROP TABLE @`, 'dropped'],
+  ['', `${PLAIN.replaceAll('@', '@_x')}; ALTER TABLE @_x RENAME TO @`, 'selected'],
+  [ROOT, 'CREATE TABLE @_2 PARTITION OF @ DEFAULT; VACUUM FULL @', ''],
+  [ROOT, 'CREATE TABLE @_2 (LIKE @); ALTER TABLE @ ATTACH PARTITION @_2 DEFAULT', 'attached'],
+  [ROOT, 'ALTER TABLE @ DETACH PARTITION @_1; ALTER TABLE @ ATTACH PARTITION @_1 DEFAULT', 'attached detached'],
+  [ROOT, 'DROP TABLE @_1', 'detached'],
+  [ROOT, 'CREATE TABLE @_2 PARTITION OF @ DEFAULT; INSERT INTO @ VALUES (2); DROP TABLE @_2', 'detached'],
+  [
+    `${PLAIN}; ALTER TABLE @ ALTER v SET STORAGE EXTERNAL`,
+    "UPDATE @ SET v = repeat('x', 9000); UPDATE @ SET id = 2",
+    'records',
+  ],
+  [ROOT, 'TRUNCATE @_1', 'truncated'],
+  [ROOT, 'CREATE UNLOGGED TABLE @_2 PARTITION OF @ DEFAULT', 'partition'],
+];
+const FILTERED = { 'publication.autocreate.mode': 'filtered' };
+
+const shown = (source: Source): string => [...source.status.keys()].sort().join(' ');
+const untilShown = async (source: Source, ids: string): Promise<string> =>
+  briefly(await source.pollUntil(() => shown(source) === ids));
+
+describe.skipIf(!HAS_POSTGRES)('gaps in change capture', () => {
+  let postgres: Postgres;
+
+  beforeAll(async () => {
+    postgres = await Postgres.start({ shared_buffers: '16MB' });
+  });
+  afterAll(() => postgres.close());
+
+  const setUp = (tables = TABLE, settings: Properties = {}) =>
+    createDatabase(postgres, tables, { 'heartbeat.interval.ms': '20', 'database.sslmode': 'disable', ...settings });
+
+  describe('on another server', () => {
+    function closing(server: Postgres): Postgres {
+      onTestFinished(() => server.close());
+      return server;
+    }
+
+    it('continues after a failover only if the standby has everything that the topics have', async () => {
+      const database = await setUp();
+      const initial = await stopped(database);
+      const standby = closing(await postgres.startStandby());
+      const first = await database.start(initial);
+      await database.run('INSERT INTO t VALUES (99)');
+      await first.until(isLast);
+      await standby.catchUp(postgres);
+      await standby.promote();
+      // The offset passes the switch point without a record.
+      await postgres.query('CREATE TABLE noise AS SELECT generate_series(1, 1000)');
+      const end = BigInt((await postgres.query("SELECT pg_current_wal_flush_lsn() - '0/0'"))[0]?.[0] ?? 0);
+      await first.pollUntil(() => BigInt(first.offset?.['lsn'] ?? 0) >= end);
+      const killed = first.offset;
+      await database.run('SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots');
+      await expect(first.pollUntil(() => false)).rejects.toThrow(RetriableError);
+      const ahead = await database.start(first.offset);
+      await database.run("UPDATE t SET v = 'lost'");
+      await ahead.until(isLast);
+      await standby.query('INSERT INTO t VALUES (1); DELETE FROM t WHERE id = 99', database.name);
+      await standby.query('CREATE TABLE noise AS SELECT generate_series(1, 10000)');
+      const config = { ...database.config, 'database.port': String(standby.port) };
+      for (const [offset, warnings] of [
+        [first.offset, ''],
+        [killed, 'failover-incomplete'],
+      ] as const) {
+        const source = await startSource(config, offset);
+        const records = await source.until(({ topic }) => topic.endsWith('.t'));
+        expect([briefly(records.slice(-1)), shown(source)]).toEqual(['c {1}', warnings]);
+        await source.stop();
+      }
+      await expect(startSource(config, ahead.offset)).rejects.toThrow(/timeline 2 .* lacks .*kts connectors snapshot/);
+      const signal = { id: '1', type: 'execute-snapshot', data: { 'data-collections': ['.*'] } };
+      const repaired = await startSource(config, ahead.offset, { pendingSignals: [signal] });
+      expect(shown(repaired)).toBe('position-incomplete');
+      await repaired.signal(signal.type, signal.data);
+      expect(await untilShown(repaired, 'position-stale')).toContain('r {1}');
+    });
+
+    it('distinguishes a restored copy and another database from a server that has crashed', async () => {
+      const database = await setUp();
+      const initial = await stopped(database);
+      const copy = closing(await postgres.copy());
+      const source = await database.start(initial);
+      await database.run('INSERT INTO t VALUES (99)');
+      await source.until(isLast);
+      await source.stop();
+      await Promise.all([postgres.restart(), copy.restart()]);
+      expect((await database.start(source.offset)).warnings).toEqual([]);
+      await copy.query('INSERT INTO t SELECT generate_series(1, 10000)', database.name);
+      await expect(database.start(source.offset, { 'database.port': String(copy.port) })).rejects.toThrow(
+        'from a copy',
+      );
+      await expect(database.start(source.offset, { 'database.dbname': 'postgres', 'slot.name': 'x' })).rejects.toThrow(
+        'from a dump',
+      );
+    });
+  });
+
+  it('names every migration that changes rows without events, and no other', async () => {
+    const sqlOf = (column: 0 | 1): string => CASES.map((one, i) => one[column].replaceAll('@', `t${i}`)).join(';');
+    const settings = {
+      'table.include.list': 'public.t\\d*',
+      'publish.via.partition.root': 'true',
+      'snapshot.mode': 'no_data',
+    };
+    const database = await setUp(TABLE + sqlOf(0), settings);
+    const offset = await stopped(database);
+    const connection = await postgres.connect(database.name);
+    for (const statement of `${sqlOf(1)}; INSERT INTO t VALUES (99)`.split(';')) await connection.query(statement);
+    await connection.close();
+    const source = await database.start(offset);
+    await source.until(isLast);
+    await source.stop();
+    for (const { status } of [source, await database.start(source.offset)]) {
+      const causesOf = (i: number) =>
+        [...status].filter(([, text]) => new RegExp(`\\.t${i}\\b`).test(text)).map(([id]) => id.split('-')[0]);
+      expect(CASES.map(([, migration], i) => `${migration}: ${causesOf(i).sort().join(' ')}`)).toEqual(
+        CASES.map(([, migration, expected]) => `${migration}: ${expected}`),
+      );
+    }
+  });
+
+  it('publishes and reads a rebuilt table, and warns of its deleted rows until that is dismissed', async () => {
+    const database = await setUp(TABLE, FILTERED);
+    const source = await database.streaming();
+    await database.run(`DROP TABLE t; ${TABLE} INSERT INTO t VALUES (1)`);
+    expect(await untilShown(source, 'replaced-stale')).toBe('r {1}');
+    await database.run('INSERT INTO t VALUES (99)');
+    await source.until(isLast);
+    await source.signal('dismiss-warnings');
+    await source.stop();
+    expect([shown(source), shown(await database.start(source.offset))]).toEqual(['', '']);
+  });
+
+  it('reads a newly selected table once it may, and once its earlier writers have committed', async () => {
+    const database = await setUp(
+      `${TABLE} CREATE TABLE u (id int PRIMARY KEY); INSERT INTO u VALUES (1); CREATE PUBLICATION dbz_publication FOR TABLE t;
+      CREATE USER limited REPLICATION PASSWORD 'x'; GRANT SELECT ON t TO limited`,
+      { 'table.include.list': 'public.t', 'database.user': 'limited', 'database.password': 'x' },
+    );
+    const source = await database.start(await stopped(database), { 'table.include.list': 'public.t,public.u' });
+    expect(shown(source)).toBe('unpublished');
+    const writer = await postgres.connect(database.name);
+    await writer.query('BEGIN; INSERT INTO u VALUES (2)');
+    await database.run('ALTER PUBLICATION dbz_publication ADD TABLE u');
+    await untilShown(source, 'selected-unreadable');
+    await database.run('GRANT SELECT ON u TO limited');
+    await untilShown(source, 'selected-repairing');
+    await source.signal('dismiss-warnings');
+    await writer.query('COMMIT');
+    await writer.close();
+    expect(await untilShown(source, '')).toBe('r {1} r {2}');
+  });
+
+  it('reports changes of the publication, even those that have been undone', async () => {
+    const database = await setUp(`${TABLE} CREATE VIEW w AS TABLE t`, FILTERED);
+    const offset = await stopped(database);
+    const after = async (changes: string, more?: Properties): Promise<string> => {
+      await database.run(changes.replaceAll('@', 'ALTER PUBLICATION dbz_publication'));
+      const source = await database.start(offset, more);
+      await source.stop();
+      return shown(source);
+    };
+    expect(await after('@ SET TABLE t')).toBe('');
+    expect(await after('', { 'table.include.list': 'public.t,public.w' })).toBe('view');
+    expect(await after("@ SET (publish = 'insert')")).toBe('operations publication-incomplete');
+    expect(await after("@ SET (publish = 'insert,update,delete,truncate')")).toBe('publication-incomplete');
+    expect(await after('@ DROP TABLE t; @ ADD TABLE t')).toBe('unpublished-repairing');
+    expect(await after('@ SET TABLE t (id)')).toBe('columnList unpublished-incomplete');
+    expect(await after('@ SET TABLE t (id, v)')).toBe('unpublished-repairing');
+  });
+
+  it('remembers that a table was left out for a time', async () => {
+    const database = await setUp();
+    const without = await database.start(await stopped(database), { 'table.exclude.list': 'public.t' });
+    await untilShown(without, 'empty');
+    await without.stop();
+    expect(shown(await database.start(without.offset))).toBe('unpublished-repairing');
+  });
+
+  it('keeps the offset small for many tables', async () => {
+    const database = await setUp(
+      `${TABLE} DO $$ BEGIN FOR i IN 1..250 LOOP
+        EXECUTE format('CREATE TABLE %I (%I int)', md5(i::text), md5(i || 'c')); END LOOP; END $$;
+      CREATE PUBLICATION dbz_publication FOR ALL TABLES`,
+      { 'snapshot.mode': 'no_data' },
+    );
+    const source = await database.streaming();
+    await source.stop();
+    expect(String(source.offset?.['kts_tables']).length).toBeLessThan(200);
+    await database.run('DROP TABLE t');
+    const offset = async (partition: SourcePosition) => source.offsets.get(JSON.stringify(partition)) ?? null;
+    expect(shown(await startSource(database.config, null, { offset }))).toBe('dropped-stale');
+  });
+
+  it('lets migrations pass a snapshot unless the locking mode is shared, and reads their tables afterwards', async () => {
+    const database = await setUp(['a', 'b', 'c'].map((name) => PLAIN.replaceAll('@', name)).join(';'));
+    const migrate = () =>
+      database.run("SET lock_timeout = '20ms'; ALTER TABLE a ALTER v TYPE int USING 1; ALTER TABLE b DROP v");
+    const shared = await database.start(null, { 'snapshot.locking.mode': 'shared' });
+    await expect(migrate()).rejects.toThrow('lock timeout');
+    await shared.stop();
+    const source = await database.start();
+    await migrate();
+    const records = await source.pollUntil(() => source.warnings.length > 0 && shown(source) === '');
+    expect(records.map(({ topic }) => topic.at(-1))).toEqual(['c', 'a', 'b']);
+  });
+
+  it("continues while the heartbeat query fails, and turns off the server's timeouts", async () => {
+    const query = "BEGIN; INSERT INTO pulse SELECT current_setting('idle_session_timeout'); COMMIT";
+    const database = await setUp(TABLE, { 'heartbeat.action.query': query, 'table.include.list': 'public.t' });
+    await database.run(`ALTER DATABASE ${database.name} SET idle_session_timeout = '1h'`);
+    const source = await database.streaming();
+    await untilShown(source, 'heartbeat');
+    await database.run('CREATE TABLE pulse (timeout text)');
+    await untilShown(source, '');
+    expect(await database.run('SELECT DISTINCT timeout FROM pulse')).toEqual([['0']]);
+  });
+});
