@@ -1,7 +1,7 @@
 /**
  * Measures a Connect worker that captures changes from PostgreSQL, beside Java's Connect with Debezium. It needs Java,
  * Maven, PostgreSQL and a build of kts. The full size needs 12 GB of disk.
- * Run: node bench/connect.ts [--only start,capture,large] [--rows 1000000] [--engine kts|java] [--schemas]
+ * Run: node bench/connect.ts [--only start,capture,incremental,large] [--rows 1000000] [--engine kts|java] [--schemas]
  *   [--cpu-prof DIRECTORY] [--record FILE]
  */
 import { once } from 'node:events';
@@ -11,7 +11,7 @@ import path from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { HAS_POSTGRES, Postgres } from '../test/support/postgres.ts';
-import { measureCapture, measureLarge, measureStart } from './connect/loads.ts';
+import { measureCapture, measureIncremental, measureLarge, measureStart } from './connect/loads.ts';
 import { type Setup, WORKER_ENGINES, type WorkerEngine } from './connect/worker-process.ts';
 import { Broker, KTS_BIN } from './harness/broker.ts';
 import { checkRecordable, type Figures, recordFigures } from './harness/results.ts';
@@ -51,6 +51,7 @@ async function compare(measure: (engine: WorkerEngine) => Promise<Figures[string
 const LOADS: Readonly<Record<string, (setup: Setup) => Promise<Figures>>> = {
   start: (setup) => compare((engine) => measureStart(setup, engine)),
   capture: (setup) => compare((engine) => measureCapture(setup, engine, rows)),
+  incremental: (setup) => compare((engine) => measureIncremental(setup, engine, rows)),
   large: (setup) => compare(async (engine) => (engine === 'kts' ? measureLarge(setup, rows * LARGE_FACTOR) : {})),
 };
 const loads = (values.only?.split(',') ?? Object.keys(LOADS)).map((name) => {

@@ -71,7 +71,7 @@ export class CapturedTable {
     this.#rows = last;
   }
 
-  async startConnector(): Promise<void> {
+  async startConnector(settings: Readonly<Record<string, string>> = {}): Promise<void> {
     settleDisk();
     await this.#request('PUT', '/config', {
       'connector.class': 'io.debezium.connector.postgresql.PostgresConnector',
@@ -83,14 +83,23 @@ export class CapturedTable {
       'plugin.name': 'pgoutput',
       'slot.name': this.#name,
       'topic.prefix': this.#name,
+      ...settings,
     });
+  }
+
+  /** Starts a connector without an initial snapshot, and requests the rows through a signal table. */
+  async startIncrementalSnapshot(): Promise<void> {
+    const run = (sql: string) => this.#setup.postgres.query(sql, this.#database);
+    await run('CREATE TABLE signals (id text PRIMARY KEY, type text, data text); ANALYZE orders');
+    await this.#setup.broker.createTopic(`${this.#name}.public.signals`);
+    await this.startConnector({ 'snapshot.mode': 'no_data', 'signal.data.collection': 'public.signals' });
+    await this.#untilStreaming();
+    await run(`INSERT INTO signals VALUES ('1', 'execute-snapshot', '{"data-collections":["public.orders"]}')`);
   }
 
   /** Inserts while the connector is paused, so that the inserts neither limit its rate nor take CPU time from it. */
   async insertBacklog(rows: number, transactionRows = rows): Promise<void> {
-    const isStreaming = `SELECT FROM pg_replication_slots JOIN pg_stat_replication ON pid = active_pid
-      WHERE slot_name = '${this.#name}' AND state = 'streaming'`;
-    await this.#until('stream', async () => (await this.#setup.postgres.query(isStreaming)).length > 0);
+    await this.#untilStreaming();
     await this.#request('PUT', '/pause');
     await this.#until('pause', async () => (await this.#taskState()) === 'PAUSED');
     await this.insert(rows, transactionRows);
@@ -171,6 +180,12 @@ export class CapturedTable {
     const task = status?.tasks[0];
     if (task?.state === 'FAILED') throw new Error(`the task has failed: ${task.trace}`);
     return task?.state;
+  }
+
+  async #untilStreaming(): Promise<void> {
+    const isStreaming = `SELECT FROM pg_replication_slots JOIN pg_stat_replication ON pid = active_pid
+      WHERE slot_name = '${this.#name}' AND state = 'streaming'`;
+    await this.#until('stream', async () => (await this.#setup.postgres.query(isStreaming)).length > 0);
   }
 
   async #until(action: string, isDone: () => Promise<boolean>): Promise<void> {

@@ -60,6 +60,22 @@ export async function measureCapture(setup: Setup, engine: WorkerEngine, rows: n
   return { ...rates, memory, 'idle-median': median(latencies), 'idle-p99': percentile(latencies, 0.99) };
 }
 
+export async function measureIncremental(setup: Setup, engine: WorkerEngine, rows: number): Promise<Readings> {
+  await using worker = await WorkerProcess.make(setup, engine);
+  await worker.start();
+  const measure = async (count: number): Promise<Readings> => {
+    const table = await CapturedTable.create(setup, worker);
+    await table.insert(count);
+    await table.startIncrementalSnapshot();
+    const rates = await measurePhase(table, 'incremental', 0);
+    await table.verifyRecords();
+    await table.delete();
+    return rates;
+  };
+  await measure(Math.ceil(rows * WARM_UP_SHARE));
+  return { ...(await measure(rows)), 'incremental-memory': peakMegabytes(worker.pid) };
+}
+
 /** One kts worker streams the transaction that fills the table, while another one takes the table's snapshot. */
 export async function measureLarge(setup: Setup, rows: number): Promise<Readings> {
   await using streamWorker = await WorkerProcess.make(setup, 'kts');

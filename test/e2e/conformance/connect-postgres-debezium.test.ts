@@ -266,6 +266,44 @@ describe.skipIf(KAFKA_JARS === undefined || !HAS_POSTGRES)('beside Debezium', ()
     expect(found).toEqual([]);
   });
 
+  it("continues Debezium's incremental snapshot with the same records", async () => {
+    const database = await postgres.createDatabase();
+    const run = (sql: string) => postgres.query(sql, database);
+    await run(`CREATE TABLE t (id int PRIMARY KEY, v text, twice int GENERATED ALWAYS AS (id * 2) STORED);
+      INSERT INTO t SELECT generate_series(1, 9), 'v'; CREATE TABLE s (id text PRIMARY KEY, type text, data text)`);
+    const config = {
+      ...sourceConfig(postgres, database),
+      'poll.interval.ms': '20',
+      'snapshot.mode': 'no_data',
+      'table.include.list': 'public.t',
+      'signal.data.collection': 'public.s',
+      'incremental.snapshot.chunk.size': '3',
+    };
+    const debezium = restApi(java.url);
+    await debezium.put(database, config);
+    await untilStreaming(debezium, database, database);
+    const conditions = [{ 'data-collection': 'public.t', filter: 'id < 7' }];
+    const data = JSON.stringify({ 'data-collections': ['public.t'], 'additional-conditions': conditions });
+    // Debezium writes the first chunk, and then finds the pause.
+    await run(`INSERT INTO s VALUES ('1', 'execute-snapshot', '${data}'), ('2', 'pause-snapshot', '{}')`);
+    await until(debezium, database, (offset) => String(offset?.['incremental_snapshot_primary_key']).endsWith('03'));
+    const offset = await storedOffset(debezium, database);
+    await debezium.call('DELETE', `/connectors/${database}`);
+
+    const kts = await startTestWorker(quickWorker(ktsCluster.bootstrapServers, `connect-${database}`));
+    await kts.call('POST', '/connectors', { name: database, config, initial_state: 'STOPPED' });
+    await kts.untilStates(database, 'STOPPED');
+    const offsets = [{ partition: { server: database }, offset }];
+    expect(await kts.call('PATCH', `/connectors/${database}/offsets`, { offsets })).toMatchObject({ status: 200 });
+    await kts.call('PUT', `/connectors/${database}/resume`);
+    await until(kts, database, (now) => now && !now['incremental_snapshot_collections'] && !now['kts_snapshots']);
+    const topic = `${database}.public.t`;
+    const [expected, actual] = await Promise.all([javaCluster.read(topic), ktsCluster.read(topic)]);
+    console.log(offset, JSON.parse(expected[0].value).payload, await topicsOf(javaCluster, database));
+    expect(actual.map(({ key }) => JSON.parse(key ?? '').payload.id).sort()).toEqual([4, 5, 6]);
+    expect(differences(expected, actual).filter((line) => !/ (?:key|partition|\S+after\.id):/.test(line))).toEqual([]);
+  });
+
   it("continues from Debezium's offset, and Debezium from an offset in the middle of a COPY", async () => {
     const database = await postgres.createDatabase();
     const run = (sql: string) => postgres.query(sql, database);
