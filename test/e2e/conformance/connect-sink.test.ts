@@ -1,5 +1,6 @@
 /** The JDBC sink on a real PostgreSQL. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { Seeded } from '../../../src/base/seeded.ts';
 import type { Flavor } from '../../../src/connect/connectors/jdbc/sink-settings.ts';
 import type { Schema } from '../../../src/connect/data/schema.ts';
 import { decimalSchema, OPTIONAL, REQUIRED } from '../../../src/connect/data/schema-builders.ts';
@@ -18,6 +19,7 @@ import {
   tombstone,
   withOldKey,
 } from '../../connect/connectors/jdbc/support/records.ts';
+import { certificate } from '../../support/certificates/certificates.ts';
 import { quickWorker, startTestWorker, WAIT } from '../../support/connect-worker.ts';
 import { HAS_POSTGRES, Postgres } from '../../support/postgres.ts';
 import { startSink, type TestSink } from './support/jdbc-sink.ts';
@@ -59,7 +61,11 @@ async function sinkIsBlocked(): Promise<void> {
 
 describe.skipIf(!HAS_POSTGRES)('the JDBC sink', () => {
   beforeAll(async () => {
-    postgres = await Postgres.start({ timezone: 'Asia/Kathmandu', datestyle: 'German' });
+    const { cert, key } = certificate('node');
+    postgres = await Postgres.start(
+      { timezone: 'Asia/Kathmandu', datestyle: 'German', array_nulls: 'off', ssl: 'on' },
+      { 'server.crt': String(cert), 'server.key': String(key) },
+    );
     await postgres.query('CREATE EXTENSION hstore');
   });
   afterAll(() => postgres.close());
@@ -122,6 +128,9 @@ describe.skipIf(!HAS_POSTGRES)('the JDBC sink', () => {
       ['hstore', map, new Map([['a"\\', null]]), '"a\\"\\\\"=>NULL'],
       ['hstore', logical('string', 'data.Json'), '{"a":"b"}', '"a"=>"b"'],
       ['jsonb', map, new Map([['__proto__', 'b']]), '{"__proto__": "b"}'],
+      ['jsonb', array(OPTIONAL.int32), [], '[]'],
+      ['jsonb', { ...map, values: OPTIONAL.int64 }, new Map([['a', 2n ** 60n]]), '{"a": 1152921504606846976}'],
+      ['time', OPTIONAL.time, new Date(86_400_000), '24:00:00'],
       ['mood', OPTIONAL.string, 'ok', 'ok'],
       ['bytea[]', array(OPTIONAL.bytes), [Uint8Array.of(0, 92), null], '{"\\\\x005c",NULL}'],
       ['int[]', array(array(OPTIONAL.int32)), [[1], [2]], '{{1},{2}}'],
@@ -240,6 +249,94 @@ describe.skipIf(!HAS_POSTGRES)('the JDBC sink', () => {
     );
     expect(await items()).toEqual(['1|1|1.23']);
     expect(reports).toEqual([expect.stringMatching(/'a'.*scale of 0/), expect.stringMatching(/'b'.*scale of 2/)]);
+  });
+
+  it('rejects each value that its column would change, and accepts a similar one that fits', async () => {
+    const { string, float64, int32, int64 } = OPTIONAL;
+    const micros = logical('int64', 'time.MicroTimestamp');
+    const cases: [type: string, schema: Schema, good: Value, bad: Value][] = [
+      ['bytea', string, '\\x00ff', 'AP8='],
+      ['numeric(9,2)', float64, 0.25, 1e-7],
+      ['numeric(9,2)', string, '1.2340e1', '1.234'],
+      ['cents[]', { type: 'array', optional: true, items: float64 }, [1.25, null], [1, 1.255]],
+      ['money', string, '$1,000.25', '$1,000.255'],
+      ['real', float64, 0.1, Math.PI],
+      ['real', int32, 2 ** 30, 2 ** 24 + 1],
+      ['float8', int64, 2n ** 60n, 2n ** 53n + 1n],
+      ['float8', string, '0.10', '0.1234567890123456789'],
+      ['oid', int32, 1, -1],
+      ['varbit', int32, 1, 10],
+      ['varchar(2)', string, '😀 ', 'ab '],
+      ['varchar(2)[]', string, '{"a ",NULL}', '{a,"ab "}'],
+      ['name', string, 'é'.repeat(31), 'é'.repeat(32)],
+      ['"char"', string, 'a', 'ab'],
+      ['date', micros, 86_400_000_000n, 1n],
+      ['date', string, '2020-01-02', 'today'],
+      ['date', string, '2020-01-02T00:00:00Z', '2020-01-02T10:00:00Z'],
+      ['time', micros, 1n, 86_400_000_001n],
+      ['time', logical('string', 'time.ZonedTime'), '10:00:00Z', '10:00:00+02:00'],
+      ['timestamp', string, '2020-01-02 10:00+00', '2020-01-02 10:00 Europe/Paris'],
+      ['timestamp(0)', string, '1.2.2020 10:00:00.000', '2020-01-02 10:00:00.5'],
+      ['timestamptz(3)', micros, 1000n, 1001n],
+      ['timestamp', logical('int64', 'time.NanoTimestamp'), 1000n, 1001n],
+      ['interval(0)', string, '1.5 hours', '1.5 seconds'],
+      ['interval day', string, 'P1D', 'P1DT1H'],
+      ['hstore', logical('string', 'data.Json'), '{"a":null}', '["a"]'],
+    ];
+    await sql(`CREATE DOMAIN cents AS numeric(9,2);
+      CREATE TABLE items (id int PRIMARY KEY, type text, ${cases.map(([type], at) => `c${at} ${type}`)})`);
+    const { put, reports } = await sink(TOLERANT);
+    for (const [at, [type, schema, good, bad]] of cases.entries()) {
+      await put(row(at, { type, [`c${at}`]: [schema, good] }));
+      await put(row(at, { type: `changed ${type}`, [`c${at}`]: [schema, bad] }));
+    }
+    expect(await sql('SELECT type FROM items ORDER BY id')).toEqual(cases.map(([type]) => type));
+    expect(reports).toEqual(cases.map((_, at) => expect.stringContaining(`c${at}`)));
+    await (await sink({ 'kts.allow.rounding': 'true' })).put(row(-1, { c1: '1.239' }));
+    expect(await sql('SELECT c1 FROM items WHERE id = -1')).toEqual(['1.24']);
+  });
+
+  it.each(['DEFERRABLE INITIALLY DEFERRED', 'NOT DEFERRABLE'])(
+    'keeps exactly the rows with valid parents under a foreign key that is %s',
+    async (mode) => {
+      await sql(`CREATE TABLE items (id int PRIMARY KEY, a int REFERENCES items ${mode}, b int REFERENCES items ${mode},
+      weight int CHECK (weight > 0))`);
+      const { put, reports } = await sink(TOLERANT);
+      for (let seed = 0; seed < 8; seed++) {
+        const random = new Seeded(String(seed));
+        // The parents form chains and cycles, and parent 12 is missing.
+        const parent = (id: number): number => (random.chance(0.6) ? random.int(13) : id);
+        const rows = Array.from({ length: 12 }, (_, id) => ({
+          id,
+          a: parent(id),
+          b: parent(id),
+          weight: random.int(10),
+        }));
+        let good = rows.filter(({ weight }) => weight > 0);
+        for (const _ of rows)
+          good = good.filter(({ a, b }) => [a, b].every((one) => good.some(({ id }) => id === one)));
+        await put(...rows.map(({ id, a, b, weight }) => row(id, { a: `${a}`, b: `${b}`, weight: `${weight}` })));
+        const written = await sql('WITH gone AS (DELETE FROM items RETURNING id) TABLE gone ORDER BY id');
+        expect(written, `seed ${seed}`).toEqual(good.map(({ id }) => `${id}`));
+        expect(reports.splice(0)).toHaveLength(rows.length - good.length);
+      }
+    },
+  );
+
+  it('swaps deferred unique values although the batch has a duplicate', async () => {
+    await sql(`CREATE TABLE items (id int PRIMARY KEY, a text UNIQUE DEFERRABLE INITIALLY DEFERRED);
+      INSERT INTO items VALUES (1, 'x'), (2, 'y'), (3, 'z')`);
+    const { put, reports } = await sink(TOLERANT);
+    await put(row(1, { a: 'y' }), row(4, { a: 'z' }), row(2, { a: 'x' }));
+    expect([await items(), reports.length]).toEqual([['1|y', '2|x', '3|z'], 1]);
+  });
+
+  it('binds the channel, applies options, and rejects a server that skips authentication', async () => {
+    await sql("CREATE ROLE hosted LOGIN SUPERUSER PASSWORD 'right'");
+    const hosted = `${url().split('?')[0]}?channelBinding=require&options=-c%20search_path=s${schemas}&password=right`;
+    await (await sink({ 'connection.url': `${hosted}&user=hosted` })).put(row(1));
+    expect(await sql(`TABLE s${schemas}.items`)).toEqual(['1']);
+    await expect(sink({ 'connection.url': `${hosted}&user=postgres` })).rejects.toThrow('channelBinding=require');
   });
 
   it('fails instead of reporting records if the table, the permission or the password is missing', async () => {

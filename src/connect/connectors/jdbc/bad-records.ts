@@ -3,9 +3,11 @@
  * record also does so if it needs a later one, as under a deferred foreign key. Such a suspect is left out only if the
  * whole batch fails with the suspect's own error.
  */
+import { tryOr } from '../../../base/try-or.ts';
 import { DataError } from '../../data/data-error.ts';
 import type { SinkRecord } from '../../data/record.ts';
 import { type Database, SqlError } from '../database/database.ts';
+import type { Change, ChangePlanner } from './plan-changes.ts';
 
 /** Returns warnings. With `isOrdered`, each record has a statement of its own. */
 export type Write = (records: readonly SinkRecord[], isOrdered?: boolean) => Promise<string[]>;
@@ -38,14 +40,24 @@ function fingerprint(error: Error | undefined): string | undefined {
   return error instanceof SqlError ? `${error.message}\n${error.detail}` : error?.message;
 }
 
+/** Whether the error names the change's table and values. On its own, the change may violate another constraint first. */
+function holdsKey({ target, values }: Change, error: Error): boolean {
+  if (!(error instanceof SqlError) || /table "(.*?)" /.exec(error.message)?.[1] !== target.table.name) return false;
+  const [, names, key] = /\((.*?)\)=\((.*)\)/s.exec(error.detail) ?? [];
+  const positions = names?.split(', ').map((name) => target.layout.columns.findIndex((column) => column.name === name));
+  return key !== undefined && positions?.map((at) => String(values[at])).join(', ') === key;
+}
+
 /** Works in an open transaction. */
 export class BadRecordSearch {
   /** The warnings of the writes that have not been rolled back. */
   warnings: string[] = [];
   readonly #database: Database;
+  readonly #planner: ChangePlanner;
   readonly #write: Write;
 
-  constructor(database: Database, write: Write) {
+  constructor(database: Database, planner: ChangePlanner, write: Write) {
+    this.#planner = planner;
     this.#database = database;
     this.#write = write;
   }
@@ -67,9 +79,16 @@ export class BadRecordSearch {
     this.warnings = [];
     const blame = (error: Error): SinkRecord[] => {
       const wanted = fingerprint(error);
-      const matches = [...suspects].filter((record) =>
-        [failures, laterFailures].some((errors) => fingerprint(errors.get(record)) === wanted),
-      );
+      const tests = [
+        (record: SinkRecord) => fingerprint(laterFailures.get(record)) === wanted,
+        (record: SinkRecord) => fingerprint(failures.get(record)) === wanted,
+        (record: SinkRecord) => tryOr(() => this.#planner.plan(record), []).some((change) => holdsKey(change, error)),
+      ];
+      const matches =
+        tests
+          .values()
+          .map((test) => [...suspects].filter(test))
+          .find(({ length }) => length > 0) ?? [];
       // One of the rows that want the same key may have it.
       return hasState(error, CONFLICT_STATE) ? matches.slice(-1) : matches;
     };

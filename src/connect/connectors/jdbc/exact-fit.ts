@@ -106,7 +106,9 @@ function roundingRules(field: Schema, item: Schema, type: string, modifier: numb
       return rule(isMidnight, 'drop the time of day');
     }
   }
-  const hasSeconds = /^(?:time(?:stamp)? with|interval\b|ts(?:tz)?(?:multi)?range$)/.test(type);
+  // A statement checks the precision of an interval, whose fractions need not be seconds.
+  if (/^interval\b/.test(type)) return rule(fractionTest(item, MICROSECOND_DIGITS));
+  const hasSeconds = /^(?:time(?:stamp)? with|ts(?:tz)?(?:multi)?range$)/.test(type);
   return hasSeconds ? rule(fractionTest(item, modifier ?? MICROSECOND_DIGITS)) : [];
 }
 

@@ -63,7 +63,7 @@ export class JdbcSinkTask implements SinkTask {
       } catch (error) {
         if (!isRecordError(error)) throw error;
         await database.begin(`ROLLBACK; ${BEGIN}`);
-        const search = new BadRecordSearch(database, write);
+        const search = new BadRecordSearch(database, planner, write);
         for (const [record, cause] of await search.run(records)) {
           await this.#context.report(record, this.#rejection(record, cause));
           rejected.add(record);

@@ -43,7 +43,7 @@ function intermediateType({ field }: Column, type: string): string | null {
 
 /** A type such as `interval day` drops the smaller units. Intervals have many notations, so PostgreSQL has to compare. */
 function intervalChecks({ name, column, parameter }: Input): Statement[] {
-  if (!column.itemType.startsWith('interval ')) return [];
+  if (!/^interval[ (]/.test(column.itemType)) return [];
   const suffix = column.type.endsWith('[]') ? '[]' : '';
   const text = `SELECT FROM unnest($1::text[]) v WHERE v::interval${suffix} <> v::${column.itemType}${suffix} LIMIT 1`;
   const rejection = `column ${printable(name)} of type ${column.itemType} would round the value; ${WIDEN}`;

@@ -107,3 +107,39 @@ it('reports an error response to the request for TLS as retriable', async () => 
   const options = await serverOptions((socket) => socket.once('data', () => socket.end('Ecould not fork')));
   await expect(Database.connect({ ...options, sslMode: 'require' }, nodeRuntime)).rejects.toThrow(RetriableError);
 });
+
+it.for<[string, string, boolean]>([
+  ['08P01', 'server conn crashed?', true],
+  ['08P01', 'query_wait_timeout', true],
+  ['08P01', 'no more connections allowed (max_client_conn)', true],
+  ['XX000', 'Max client connections reached', true],
+  ['08P01', 'SASL authentication failed', false],
+  ['08P01', 'no such database: d', false],
+  ['08P01', 'invalid message format\0Rpq_getmsgend', false],
+])('retries only the outages of a pooler: %s %j', async ([code, text, isRetriable]) => {
+  const options = await serverOptions((socket) => socket.once('data', () => rejectStartup(socket, code, text)));
+  const error = await Database.connect(options, nodeRuntime).catch((failure) => failure);
+  expect(error instanceof RetriableError).toBe(isRetriable);
+});
+
+it.for([
+  ['a cleartext password', '\x03'],
+  ['MD5', '\x05salt'],
+  ['SCRAM without binding', '\x0aSCRAM-SHA-256\0\0'],
+] as const)('sends no credentials if channel binding is required and the server asks for %s', async ([, request]) => {
+  const closed = Promise.withResolvers<void>();
+  const responses: unknown[] = [];
+  const options = await serverOptions((socket) =>
+    socket
+      .on('close', () => closed.resolve())
+      .once('data', () => {
+        socket.on('data', (data) => responses.push(data));
+        socket.write(`R\0\0\0${String.fromCharCode(7 + request.length)}\0\0\0${request}`);
+      }),
+  );
+  await expect(Database.connect({ ...options, channelBinding: 'require' }, nodeRuntime)).rejects.toThrow(
+    'channelBinding',
+  );
+  await closed.promise;
+  expect(responses).toEqual([]);
+});

@@ -15,7 +15,9 @@ async function tolerantSink(columns: string[], states: string[] = []) {
     if (verb !== undefined) writes.push(verb);
     return text.includes('pg_attribute') ? columns.map((name) => ['public', name, 'integer', 'integer']) : [];
   }
-  const connect = vi.spyOn(Database, 'connect').mockResolvedValue({ query, destroy() {}, close() {} } as never);
+  const connect = vi
+    .spyOn(Database, 'connect')
+    .mockResolvedValue({ query, begin: query, destroy() {}, close() {} } as never);
   onTestFinished(() => connect.mockRestore());
   const config = { ...COPY.debezium, 'connection.url': 'jdbc:postgresql:shop?user=u', 'errors.tolerance': 'all' };
   return { ...(await startSink('debezium', config)), writes };

@@ -30,6 +30,8 @@ it.for<[string, string, Value]>([
   ['timestamptz', '0044-03-15 12:00:00+00 BC', '-0043-03-15T12:00:00.000000Z'],
   ['timetz', '01:00:00.25+05:30', '19:30:00.25Z'],
   ['interval', '-1 mons +1 day -00:00:00.000249', -2_543_400_000_249n],
+  ['vector', '[0.1,-2e-07]', [0.1, -2e-7]],
+  ['halfvec', '[0.099975586]', [0.0999755859375]],
   ['varbit', '0100000001', Buffer.of(1, 1)],
   ['text[]', '[0:3]={NULL,"NULL","a\\"\\\\,",b}', [null, 'NULL', 'a"\\,', 'b']],
   ['hstore', '"a"=>NULL, "b"=>"\u001f\\\\u001f"', '{"a":null,"b":"\\u001F\\\\u001f"}'],
@@ -44,6 +46,7 @@ it('converts a numeric with a negative scale', () => {
 it.for<[string, string, Partial<TypeSettings>, string]>([
   ['numeric', 'NaN', {}, 'decimal.handling.mode'],
   ['money', '$0.05', { moneyScale: 1 }, 'more than 1 fraction digits'],
+  ['sparsevec', '{1:1}/40000', {}, '32767 dimensions'],
   ['int4[]', '{{1},{2}}', {}, 'several dimensions'],
   ['timestamp', '2263-01-01 00:00:00', { time: 'nanoseconds' }, '64 bits'],
   ['timestamp', 'infinity', { time: 'connect' }, 'beyond the range'],
