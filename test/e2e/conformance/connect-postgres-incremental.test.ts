@@ -8,7 +8,9 @@ import process from 'node:process';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Seeded } from '../../../src/base/seeded.ts';
 import type { Properties } from '../../../src/connect/plugin/plugin.ts';
-import { temporaryFolder } from '../../support/connect-worker.ts';
+import { connect } from '../../../src/entry/client.ts';
+import { startCluster } from '../../../src/entry/testing.ts';
+import { quickWorker, startTestWorker, temporaryFolder } from '../../support/connect-worker.ts';
 import { HAS_POSTGRES, Postgres } from '../../support/postgres.ts';
 import { createDatabase, WAIT } from './support/captured-database.ts';
 import { valueAtPath } from './support/postgres-source.ts';
@@ -220,6 +222,34 @@ describe.skipIf(!HAS_POSTGRES)('a requested snapshot', () => {
     expect(copy.largestBatch).toBeLessThan(28);
   });
 
+  it('takes a signal from a topic, and writes each row exactly once across a restart', async () => {
+    const cluster = await startCluster({ timeoutMs: WAIT.timeout });
+    onTestFinished(() => cluster.stop());
+    const { name, config } = await createDatabase(postgres, TABLE, {
+      'snapshot.mode': 'no_data',
+      'incremental.snapshot.chunk.size': '4',
+      'signal.enabled.channels': 'kafka',
+      'signal.kafka.bootstrap.servers': cluster.bootstrapServers,
+      'signal.consumer.client.id': 'signals',
+      'signal.poll.interval.ms': '50',
+    });
+    const exactlyOnce = { 'exactly.once.source.support': 'enabled' };
+    const worker = await startTestWorker({ ...quickWorker(cluster.bootstrapServers, name), ...exactlyOnce });
+    await using client = connect({ bootstrapServers: cluster.bootstrapServers });
+    const producer = client.producer({});
+    const send = (key: string, signal: unknown) =>
+      producer.send({ topic: `${name}-signal`, key, value: JSON.stringify(signal) });
+    await worker.put(name, config);
+    await send(name, EXECUTE);
+    await send('another', { type: 'stop-snapshot' });
+    const offsets = async () => JSON.stringify(await worker.get(`/connectors/${name}/offsets`)).replaceAll('\\', '');
+    await expect.poll(offsets, WAIT).toMatch(/"rows":[1-9]/);
+    await worker.call('POST', `/connectors/${name}/tasks/0/restart`);
+    await send(name, { type: 'log' });
+    await expect.poll(offsets, WAIT).toMatch(/"jobs":\[\].*-signal-0":"3"/);
+    expect(await cluster.read(`${name}.public.t`)).toHaveLength(60);
+  });
+
   it('takes each signal of a table and a file once, and reports invalid ones', async () => {
     const file = path.join(temporaryFolder(), 'signals');
     const { run, copy, restart } = await setUp(`${TABLE} CREATE TABLE s (id text PRIMARY KEY, type text, data text)`, {
@@ -233,8 +263,10 @@ describe.skipIf(!HAS_POSTGRES)('a requested snapshot', () => {
     await run("INSERT INTO s VALUES ('bad', 'execute-snapshot', '{')");
     await copy.until(() => copy.warnings.has('signal'));
     expect(copy.warnings.get('signal')).toBe("the signal 'bad' was ignored: 'data' must be a JSON object");
-    await copy.request(filtered('true); COMMIT; DELETE FROM t; SELECT (1'));
-    await copy.untilState('failed');
+    for (const filter of ['true); COMMIT; DELETE FROM t; SELECT (1', 'true) OR (true']) {
+      await copy.request(filtered(filter));
+      await copy.untilState('failed');
+    }
     const data = { ...EXECUTE.data, ...filtered('id = 20 OR id = 30 -- comment') };
     await run(`INSERT INTO s VALUES ('good', 'execute-snapshot', '${JSON.stringify(data)}')`);
     await copy.untilState('completed');
@@ -242,7 +274,7 @@ describe.skipIf(!HAS_POSTGRES)('a requested snapshot', () => {
     await copy.until(() => copy.reads.length === 4);
     await restart(() => fs.appendFileSync(file, '{"type":"log","data":{"message":"hello"}}'));
     await copy.until(() => copy.log.includes('Signal: hello'));
-    expect(copy.log.filter((line) => line.startsWith('Taking'))).toHaveLength(3);
+    expect(copy.log.filter((line) => line.startsWith('Taking'))).toHaveLength(4);
     expect(ids(copy)).toEqual([20, 30, 20, 30]);
   });
 });

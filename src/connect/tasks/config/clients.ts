@@ -41,6 +41,17 @@ export function connectorClient(worker: Properties, config: Properties, kind: Cl
   return toValues(kind, { ...connectionKeys(worker, isSameCluster && own['security.protocol'] === undefined), ...own });
 }
 
+/** Returns the properties of a connector's consumer with further overrides, to which the worker's policy also applies. */
+export function overriddenConsumer(worker: Properties, config: Properties, overrides: Properties): ClientValues {
+  const entries = Object.entries(overrides).map(([property, value]) => {
+    const isOwnCluster = property === 'bootstrap.servers' && value === worker[property];
+    const problem = isOwnCluster ? undefined : policyProblem(worker, property);
+    if (problem !== undefined) throw new ConfigError(problem);
+    return [`consumer.override.${property}`, value];
+  });
+  return connectorClient(worker, { ...config, ...Object.fromEntries(entries) }, 'consumer');
+}
+
 export function sinkGroupOf(worker: Properties, config: Properties, connector: string): string {
   return connectorClient(worker, config, 'consumer').text('group.id') ?? `connect-${connector}`;
 }

@@ -4,9 +4,10 @@ import { producerSettings } from '../../../client/config/producer-config.ts';
 import { Producer } from '../../../client/producer/producer.ts';
 import type { ProducerSettings } from '../../../client/producer/settings.ts';
 import { TimeSlicer } from '../../../runtime/scheduling/time-slicer.ts';
+import type { ClusterAccess } from '../../plugin/cluster-access.ts';
 import type { SourceBatch, SourceConnector, SourceOffset, SourceTask } from '../../plugin/plugin.ts';
 import { MAX_DELAY_MS, sleep, type TaskPlan, unlessAborted } from '../attempt.ts';
-import { connectorClient } from '../config/clients.ts';
+import { connectorClient, overriddenConsumer } from '../config/clients.ts';
 import { errorLine } from '../failures.ts';
 import { partitionId } from '../offsets/offset-json.ts';
 import { SourceOffsets } from '../offsets/source-offsets.ts';
@@ -98,12 +99,14 @@ export async function runSource(connector: SourceConnector, plan: TaskPlan): Pro
   attempt.defer(() => offsets.close());
   const committed = await unlessAborted(takeOver(plan, producer, offsets), signal);
   const signals = new SignalHandler(attempt);
-  const task: SourceTask = await connector.start(taskConfig, {
+  const context: ClusterAccess = {
     ...attempt.context,
     offset: async (partition) => committed.get(partitionId(partition))?.offset ?? null,
     pendingSignals: control.options.signals?.pending() ?? [],
     setSnapshotProgress: signals.setProgress,
-  });
+    consumerCluster: (overrides) => attempt.cluster(overriddenConsumer(host.worker, config, overrides), 'consumer'),
+  };
+  const task: SourceTask = await connector.start(taskConfig, context);
   checkTask(connector.className, task, ['poll', 'stop']);
   const stopTask = attempt.own(task);
   if (signal.aborted) return stopTask();

@@ -1,5 +1,5 @@
 /** The keys of signals and incremental snapshots. */
-import { atLeast, getList, getNumber, getString } from '../../../plugin/config.ts';
+import { atLeast, getList, getNumber, getString, subConfig } from '../../../plugin/config.ts';
 import { choiceKey, defineKey, flagKey } from '../../../plugin/config-keys.ts';
 import type { ConfigKey, Properties } from '../../../plugin/plugin.ts';
 
@@ -8,12 +8,12 @@ export interface SignalSettings {
   readonly table: string | null;
   readonly file: string | null;
   readonly topic: string | null;
+  readonly group: string;
   readonly consumer: Properties;
   readonly pollIntervalMs: number;
   readonly chunkRows: number;
 }
 
-const CONSUMER_PREFIX = 'signal.consumer.';
 const NO_WATERMARKS = 'Has no effect, because kts writes no watermarks.';
 const POSITIVE = { check: atLeast(1) };
 
@@ -29,7 +29,7 @@ export const SIGNAL_KEYS: readonly ConfigKey[] = [
   ),
   defineKey('signal.data.collection', 'string', null, 'The signal table, as SCHEMA.TABLE.'),
   defineKey('signal.file', 'string', 'file-signals.txt', 'A file with one signal per line.'),
-  defineKey('signal.poll.interval.ms', 'int', '5000', 'How often the signal file is read.', POSITIVE),
+  defineKey('signal.poll.interval.ms', 'int', '5000', 'How often the signal file and topic are read.', POSITIVE),
   defineKey('signal.kafka.topic', 'string', null, 'The signal topic. The default is PREFIX-signal.'),
   defineKey('signal.kafka.bootstrap.servers', 'string', null, "The signal topic's cluster, if not the worker's."),
   defineKey('signal.kafka.groupId', 'string', 'kafka-signal', 'The group with which Debezium read the signal topic.'),
@@ -43,17 +43,13 @@ export function readSignalSettings(config: Properties): SignalSettings {
   const channels = getList(config, 'signal.enabled.channels');
   const ifEnabled = (channel: string, name?: string): string | null => (channels.includes(channel) && name) || null;
   const servers = config['signal.kafka.bootstrap.servers'];
-  const overrides = Object.entries(config).filter(([key]) => key.startsWith(CONSUMER_PREFIX));
   return {
     // Debezium also accepts DATABASE.SCHEMA.TABLE.
     table: ifEnabled('source', config['signal.data.collection']?.replace(/^[^."]+\.(?=[^."]+\.)|"/g, '')),
     file: ifEnabled('file', config['signal.file']),
     topic: ifEnabled('kafka', config['signal.kafka.topic'] || `${config['topic.prefix']}-signal`),
-    consumer: {
-      'group.id': getString(config, 'signal.kafka.groupId'),
-      ...(servers && { 'bootstrap.servers': servers }),
-      ...Object.fromEntries(overrides.map(([key, value]) => [key.slice(CONSUMER_PREFIX.length), value])),
-    },
+    group: getString(config, 'signal.kafka.groupId'),
+    consumer: { ...(servers && { 'bootstrap.servers': servers }), ...subConfig(config, 'signal.consumer.') },
     pollIntervalMs: getNumber(config, 'signal.poll.interval.ms'),
     chunkRows: getNumber(config, 'incremental.snapshot.chunk.size'),
   };

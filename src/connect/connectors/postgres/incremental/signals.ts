@@ -72,10 +72,11 @@ export function planJobs(data: Data, captured: readonly string[]): Job[] {
     if (!pattern) throw new KtsError("each of the 'additional-conditions' needs a 'data-collection'");
     return { tables: required(pattern, captured), filter };
   });
+  const commonFilter = textField(data, 'additional-condition');
   return [...tables].map((table) => ({
     table,
     isBlocking: type === 'blocking' || undefined,
-    filter: conditions.find((one) => one.tables.includes(table))?.filter ?? textField(data, 'additional-condition'),
+    filter: (conditions.find((one) => one.tables.includes(table))?.filter ?? commonFilter)?.replace(/;$/, ''),
     surrogateKey: textField(data, 'surrogate-key')?.replaceAll('"', ''),
   }));
 }

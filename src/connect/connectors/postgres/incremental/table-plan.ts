@@ -80,6 +80,9 @@ export async function planTable(
   const source = sourceOf(session, entry, job);
   // A query with a parameter is a single statement, so a filter that passes here cannot end the read-only transaction.
   await database.query(`SELECT FROM ${source} LIMIT $1`, ['0']);
+  // A filter such as `a) OR (b` would escape the bounds of each chunk.
+  if (job.filter && !job.isBlocking)
+    await database.query(`SELECT ARRAY[${job.filter}\n] FROM ${source} LIMIT $1`, ['0']);
   return {
     table,
     columns,

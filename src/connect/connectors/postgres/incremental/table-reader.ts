@@ -100,6 +100,8 @@ export class TableReader {
   /** Finds the table, and waits for the writers that the stream may have delivered before the snapshot observed it. */
   async #open(): Promise<CatalogTable> {
     await this.database.query(`SET lock_timeout = ${LOCK_TIMEOUT_MS}`);
+    // Without statistics, the planner would sort the rest of the table for every chunk.
+    if (!this.#job.filter && !this.#job.isBlocking) await this.database.query('SET enable_sort = off; SET jit = off');
     const entry = (await new Catalog(this.database).tables()).find((table) => tableId(table) === this.#job.table);
     if (entry === undefined) throw new Error('the table no longer exists');
     if (!this.#session.settings.isCaptured(entry)) throw new Error('the table is no longer captured');
