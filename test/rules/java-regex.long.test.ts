@@ -47,7 +47,11 @@ function sinkErrors(regex: string, topic: string): Promise<string[]> {
 
 /** The dashboard's masks run on RE2, and must reject a regex rather than hide less. */
 const NOT_IN_RE2 = ['\\p{Alpha}+', '[a-z&&[^a]]'];
-const COMPILERS = [topicMatcher, nameFilter, (regex: string) => matcher([regex])];
+const COMPILERS = [
+  (regex: string) => topicMatcher({ regex }, 'regex'),
+  nameFilter,
+  (regex: string) => matcher([regex]),
+];
 
 it.each([
   ['a|b', ['a', 'b']],

@@ -33,6 +33,7 @@ const FORMATS: readonly (Format & { readonly kind: InternalTopicKind })[] = [
   { kind: 'config', ...SESSION_KEY },
   { kind: 'config', key: /^target-state-/, hasValue: hasAll('state') },
   { kind: 'config', key: /^restart-connector-/, hasValue: hasAll('include-tasks') },
+  { kind: 'config', key: /^kts-signal-/, hasValue: hasAll('connector', 'task') },
   { kind: 'offset', key: /^\["(?:[^"\\]|\\.){0,999}",\{.*\}\]$/s, hasValue: isObject },
   { kind: 'status', key: STATUS_KEY, hasValue: hasAll('worker_id') },
 ];

@@ -9,14 +9,15 @@ import { ConfigError, ILLEGAL_ARGUMENT } from '../config-error.ts';
 const BLANKS = ' \t\f';
 const ESCAPES: Readonly<Record<string, string>> = { t: '\t', r: '\r', n: '\n', f: '\f' };
 
-/** Parses a string or the bytes of a file. Throws a ConfigError. */
-export function parseProperties(text: string | Uint8Array): Map<string, string> {
+/** Parses a string or the bytes of a file, and stops after the first key beyond `maxKeys`. Throws a ConfigError. */
+export function parseProperties(text: string | Uint8Array, maxKeys = Number.POSITIVE_INFINITY): Map<string, string> {
   const whole = typeof text === 'string' ? text.replace(/^\uFEFF/, '') : decodeText(text, 'latin1');
   const properties = new Map<string, string>();
   for (const line of logicalLines(whole)) {
     const [key, value] = splitLine(line);
     if (TRUNCATED_PEM.test(value)) throw truncatedPemError(unescaped(key));
     properties.set(unescaped(key), unescaped(value, key));
+    if (properties.size > maxKeys) break;
   }
   return properties;
 }

@@ -19,3 +19,7 @@ export function flagKey(name: string, defaultValue: boolean, documentation: stri
 export function choiceKey(name: string, choices: readonly string[], documentation: string): ConfigKey {
   return { name, type: 'string', defaultValue: choices[0] ?? null, choices, documentation };
 }
+
+export function formerly(name: string, key: ConfigKey): ConfigKey {
+  return { ...key, formerKeys: [{ name }] };
+}

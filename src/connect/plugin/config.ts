@@ -2,7 +2,7 @@
 import { excerpt } from '../../base/excerpt.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { HIDDEN } from '../../config/keys/secret-keys.ts';
-import type { ConfigKey, ConfigProblem, Properties } from './plugin.ts';
+import type { ConfigKey, ConfigProblem, FormerKey, Properties } from './plugin.ts';
 
 const INTEGER_BITS: Readonly<Partial<Record<ConfigKey['type'], number>>> = { short: 16, int: 32, long: 64 };
 const INTEGER = /^[+-]?\d{1,20}$/;
@@ -19,9 +19,20 @@ function typeProblem(type: ConfigKey['type'], value: string): string | undefined
   return isValid ? undefined : `Not a number of type ${type.toUpperCase()}`;
 }
 
+/** Returns the name under which the config sets a key, with the trimmed value. */
+export function givenEntry(key: ConfigKey, config: Properties): { name: string; value: string } | undefined {
+  const candidates: readonly FormerKey[] = [{ name: key.name }, ...(key.formerKeys ?? [])];
+  for (const { name, convert } of candidates) {
+    const text = Object.hasOwn(config, name) ? config[name]?.trim() : undefined;
+    const value = text !== undefined && convert !== undefined ? convert(text, config) : text;
+    if (value !== undefined) return { name, value };
+  }
+  return undefined;
+}
+
 /** Returns the trimmed value or the default, with a boolean or a choice in its declared spelling. */
 function normalized(key: ConfigKey, config: Properties): string | undefined {
-  const value = Object.hasOwn(config, key.name) ? config[key.name]?.trim() : undefined;
+  const value = givenEntry(key, config)?.value;
   if (value === undefined) return key.defaultValue ?? undefined;
   const choices = key.type === 'boolean' ? ['true', 'false'] : (key.choices ?? []);
   return choices.find((choice) => choice.toLowerCase() === value.toLowerCase()) ?? value;
@@ -38,8 +49,9 @@ function valueProblem({ type, choices, check }: ConfigKey, value: string): strin
 /** Returns the missing and invalid keys. `prefix` is the part of the names that `config` lacks, such as `transforms.a.`. */
 export function checkConfig(keys: readonly ConfigKey[], config: Properties, prefix = ''): ConfigProblem[] {
   return keys.flatMap((key) => {
-    const name = prefix + key.name;
-    if (!Object.hasOwn(config, key.name)) {
+    const given = givenEntry(key, config);
+    const name = prefix + (given?.name ?? key.name);
+    if (given === undefined) {
       if (key.defaultValue !== undefined) return [];
       return { key: name, message: `Missing required configuration "${name}" which has no default value.` };
     }

@@ -16,6 +16,15 @@ export interface ConfigKey {
   readonly choices?: readonly string[];
   /** Returns the reason why a value of the right type is invalid. */
   readonly check?: (value: string) => string | undefined;
+  /** If the config lacks this key, the first of these keys that has a value supplies it. */
+  readonly formerKeys?: readonly FormerKey[];
+}
+
+/** A key of an earlier version of a plugin. */
+export interface FormerKey {
+  readonly name: string;
+  /** Returns the value for the current key, or undefined to ignore the former key. */
+  readonly convert?: (value: string, config: Properties) => string | undefined;
 }
 
 /** An invalid config key. The message must not contain a secret. */

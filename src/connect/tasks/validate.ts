@@ -108,7 +108,7 @@ export async function validateConnector(
     ...unresolved,
     ...checked.problems.filter(({ key }) => !unresolved.some((one) => one.key === key)),
   ];
-  const isOwn = ({ key }: ConfigProblem) => connector.config.some(({ name }) => name === key);
+  const isOwn = ({ key }: ConfigProblem) => checked.groups[CONNECTOR_GROUP]?.some(({ name }) => name === key);
   if (problems.length === 0) problems.push(...sharedResourceProblems(host, connector, checked.config, connectors));
   if (typos.length === 0 && unresolved.length === 0 && !problems.some(isOwn))
     problems.push(...(await externalProblems(host, connector, checked.config)));

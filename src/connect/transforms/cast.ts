@@ -1,9 +1,9 @@
 /** The Cast transform. Numbers are narrowed as in Java: an integer wraps around, and a float saturates first. */
+
 import { excerpt } from '../../base/excerpt.ts';
 import { javaFloatText } from '../../base/java/double.ts';
 import { inMapOrder } from '../../base/java/order.ts';
 import { javaDouble, javaInteger } from '../../base/java/parse-number.ts';
-import { ConfigError } from '../../config/config-error.ts';
 import { DataError } from '../data/data-error.ts';
 import { decimalText, truncatedDecimal } from '../data/decimal.ts';
 import { toPrimitive } from '../data/logical-types.ts';
@@ -13,6 +13,7 @@ import { checkValue, describeValue } from '../data/validation.ts';
 import { Decimal, Struct, type Value } from '../data/value.ts';
 import { literalText } from '../data/value-text.ts';
 import { getBoolean, getList } from '../plugin/config.ts';
+import { KeyError } from '../plugin/key-error.ts';
 import type { Properties, TransformPlugin } from '../plugin/plugin.ts';
 import {
   filledStruct,
@@ -87,7 +88,7 @@ function castSchema(schema: Schema, type: Target): Schema {
 function parseTarget(name: string): Target {
   const target = TARGETS.find((type) => type === name.trim().toLowerCase());
   if (target === undefined)
-    throw new ConfigError(`invalid type '${excerpt(name)}' in spec; use one of ${TARGETS.join(', ')}`);
+    throw new KeyError('spec', `invalid type '${excerpt(name)}' in spec; use one of ${TARGETS.join(', ')}`);
   return target;
 }
 
@@ -146,7 +147,8 @@ function create(config: Properties): Operation {
   const specs = getList(config, 'spec').map((spec) => spec.split(':'));
   if (specs.length === 1 && specs[0]?.length === 1) return castWhole(parseTarget(specs[0][0] as string));
   if (specs.length === 0 || specs.some((parts) => parts.length !== 2)) {
-    throw new ConfigError(
+    throw new KeyError(
+      'spec',
       `invalid spec '${excerpt(config.spec ?? '')}'; give one type, or a list such as id:int64,price:string`,
     );
   }

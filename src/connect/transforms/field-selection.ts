@@ -1,4 +1,5 @@
 /** The transforms that add, drop, rename or copy fields: InsertField, ReplaceField and ValueToKey. */
+
 import { excerpt } from '../../base/excerpt.ts';
 import { inSizedMapOrder } from '../../base/java/order.ts';
 import { ConfigError } from '../../config/config-error.ts';
@@ -10,6 +11,8 @@ import type { StructSchema } from '../data/schema.ts';
 import { OPTIONAL, perSchema, REQUIRED, schemaBasics, structSchema } from '../data/schema-builders.ts';
 import { Struct, type Value } from '../data/value.ts';
 import { getBoolean, getList } from '../plugin/config.ts';
+import { formerly } from '../plugin/config-keys.ts';
+import { KeyError } from '../plugin/key-error.ts';
 import type { ConfigKey, Properties, Transform, TransformPlugin } from '../plugin/plugin.ts';
 import {
   filledStruct,
@@ -61,7 +64,7 @@ function insertField(config: Properties): Operation {
     throw new ConfigError(`InsertField needs one of ${INSERTIONS.map(({ key }) => key).join(', ')}`);
   }
   if (config['static.field'] !== undefined && config['static.value'] === undefined) {
-    throw new ConfigError('static.field needs static.value');
+    throw new KeyError('static.value', 'static.field needs static.value');
   }
   const replacesNull = getBoolean(config, REPLACE_NULL.name);
   const added = insertions.map(({ name, schema }) => ({ name, schema }));
@@ -108,20 +111,14 @@ export function fieldSelector(
   };
 }
 
-/** Kafka 4 ignores these keys, and would pass on the fields that they were meant to drop. */
-const REMOVED_KEYS = { blacklist: 'exclude', whitelist: 'include' };
-
 function replaceField(config: Properties): Operation {
-  for (const [removed, current] of Object.entries(REMOVED_KEYS)) {
-    if (config[removed] !== undefined)
-      throw new ConfigError(`Kafka 4 removed ReplaceField's ${removed}; rename it to ${current}`);
-  }
   const exclude = new Set(getList(config, 'exclude'));
   const include = new Set(getList(config, 'include'));
   const renames = new Map(
     getList(config, 'renames').map((mapping) => {
       const [, from, to] = /^([^:]+):([^:]+)$/.exec(mapping) ?? [];
-      if (to === undefined) throw new ConfigError(`invalid mapping '${excerpt(mapping)}' in renames; write old:new`);
+      if (to === undefined)
+        throw new KeyError('renames', `invalid mapping '${excerpt(mapping)}' in renames; write old:new`);
       return [from, to];
     }),
   );
@@ -197,8 +194,8 @@ export const plugins: readonly TransformPlugin[] = [
   ...keyAndValue(
     'ReplaceField',
     [
-      listKey('exclude', 'The fields to drop. This takes precedence over `include`.'),
-      listKey('include', 'The fields to keep. By default, all are kept.'),
+      formerly('blacklist', listKey('exclude', 'The fields to drop. This takes precedence over `include`.')),
+      formerly('whitelist', listKey('include', 'The fields to keep. By default, all are kept.')),
       listKey('renames', 'A list of old:new.'),
       REPLACE_NULL,
     ],

@@ -1,8 +1,9 @@
 /** The transforms that change headers: InsertHeader, DropHeaders and HeaderFrom. */
-import { ConfigError } from '../../config/config-error.ts';
+
 import { inferHeaderValue } from '../converters/header-converter.ts';
 import { fieldSchema, fieldValue } from '../data/fields.ts';
 import { getBoolean, getList, getString } from '../plugin/config.ts';
+import { KeyError } from '../plugin/key-error.ts';
 import type { Properties, TransformPlugin } from '../plugin/plugin.ts';
 import { fieldSelector } from './field-selection.ts';
 import {
@@ -21,7 +22,7 @@ function headerFrom(config: Properties): Operation {
   const names = getList(config, 'fields');
   const keys = getList(config, 'headers');
   if (names.length !== keys.length) {
-    throw new ConfigError(`HeaderFrom needs as many headers as fields, not ${keys.length} for ${names.length}`);
+    throw new KeyError('headers', `HeaderFrom needs as many headers as fields, not ${keys.length} for ${names.length}`);
   }
   const moves = config.operation === 'move';
   const replacesNull = getBoolean(config, REPLACE_NULL.name);

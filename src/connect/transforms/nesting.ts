@@ -1,6 +1,6 @@
 /** The transforms that change how fields are nested: ExtractField, HoistField and Flatten. */
+
 import { excerpt } from '../../base/excerpt.ts';
-import { ConfigError } from '../../config/config-error.ts';
 import { DataError } from '../data/data-error.ts';
 import { fieldSchema, fieldValue, valueAt } from '../data/fields.ts';
 import type { Field, Schema, StructSchema } from '../data/schema.ts';
@@ -8,6 +8,7 @@ import { perSchema, schemaBasics, structSchema } from '../data/schema-builders.t
 import { describeValue } from '../data/validation.ts';
 import { Decimal, Struct, type Value } from '../data/value.ts';
 import { getBoolean, getString } from '../plugin/config.ts';
+import { KeyError } from '../plugin/key-error.ts';
 import type { Properties, TransformPlugin } from '../plugin/plugin.ts';
 import {
   type FieldMap,
@@ -30,7 +31,7 @@ function parsePath(path: string): string[] {
   STEP.lastIndex = 0;
   for (;;) {
     const match = STEP.exec(path);
-    if (match === null) throw new ConfigError(`the field path '${excerpt(path)}' has an unclosed backtick`);
+    if (match === null) throw new KeyError('field', `the field path '${excerpt(path)}' has an unclosed backtick`);
     steps.push(match[2] ?? (match[1] as string).replaceAll('\\`.', '`.'));
     if (match[3] === '') return steps;
   }

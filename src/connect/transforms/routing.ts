@@ -4,6 +4,7 @@ import { dateFormatter } from '../../base/java/date-format.ts';
 import { DataError } from '../data/data-error.ts';
 import { dateAt } from '../data/logical-types.ts';
 import { getString } from '../plugin/config.ts';
+import { parseKey } from '../plugin/key-error.ts';
 import type { PredicatePlugin, TransformPlugin } from '../plugin/plugin.ts';
 import { KAFKA_TRANSFORMS, optionalKey, requiredKey } from './operands.ts';
 import { topicMatcher, topicRewriter } from './topic-regex.ts';
@@ -20,7 +21,7 @@ export const plugins: readonly (TransformPlugin | PredicatePlugin)[] = [
       requiredKey('replacement', 'The new name, in which $1 is the first group.'),
     ],
     create(config) {
-      const rewrite = topicRewriter(getString(config, 'regex'), getString(config, 'replacement'));
+      const rewrite = topicRewriter(config, 'regex', 'replacement');
       return (record) => ({ ...record, topic: rewrite(record.topic) });
     },
   },
@@ -37,7 +38,7 @@ export const plugins: readonly (TransformPlugin | PredicatePlugin)[] = [
     ],
     create(config) {
       const parts = getString(config, 'topic.format').split(TOPIC);
-      const format = dateFormatter(getString(config, 'timestamp.format'));
+      const format = parseKey(config, 'timestamp.format', dateFormatter);
       return (record) => {
         if (record.timestampMs === null) throw new DataError('TimestampRouter needs a record with a timestamp');
         const time = format(dateAt(record.timestampMs).getTime());
@@ -68,7 +69,7 @@ export const plugins: readonly (TransformPlugin | PredicatePlugin)[] = [
     className: `${KAFKA_TRANSFORMS}.predicates.TopicNameMatches`,
     config: [requiredKey('pattern', 'A Java regex that must match the whole topic name.')],
     create(config) {
-      const matches = topicMatcher(getString(config, 'pattern'));
+      const matches = topicMatcher(config, 'pattern');
       return (record) => matches(record.topic);
     },
   },

@@ -1,9 +1,10 @@
 /** The SetSchemaMetadata transform. */
-import { ConfigError } from '../../config/config-error.ts';
+
 import { DataError } from '../data/data-error.ts';
 import type { Schema } from '../data/schema.ts';
 import { perSchema } from '../data/schema-builders.ts';
 import { getBoolean } from '../plugin/config.ts';
+import { KeyError } from '../plugin/key-error.ts';
 import type { Properties, TransformPlugin } from '../plugin/plugin.ts';
 import {
   filledStruct,
@@ -18,7 +19,7 @@ import {
 function create(config: Properties): Operation {
   const { 'schema.name': name, 'schema.version': version } = config;
   if (name === undefined && version === undefined)
-    throw new ConfigError('SetSchemaMetadata needs schema.name or schema.version');
+    throw new KeyError('schema.name', 'SetSchemaMetadata needs schema.name or schema.version');
   const replacesNull = getBoolean(config, REPLACE_NULL.name);
   const schemaOf = perSchema(
     (schema: Schema): Schema => ({

@@ -3,7 +3,6 @@
 import { dateFormatter } from '../../base/java/date-format.ts';
 import { dateParser } from '../../base/java/date-parser.ts';
 import { DAY_MS } from '../../base/time-zone.ts';
-import { ConfigError } from '../../config/config-error.ts';
 import { DataError } from '../data/data-error.ts';
 import { fieldIndex } from '../data/fields.ts';
 import { dateAt, kindOf } from '../data/logical-types.ts';
@@ -12,6 +11,7 @@ import { OPTIONAL, perSchema, REQUIRED, schemaBasics, structSchema } from '../da
 import { describeValue } from '../data/validation.ts';
 import type { Struct, Value } from '../data/value.ts';
 import { getBoolean, getString } from '../plugin/config.ts';
+import { KeyError, parseKey } from '../plugin/key-error.ts';
 import type { Properties, TransformPlugin } from '../plugin/plugin.ts';
 import {
   filledStruct,
@@ -35,10 +35,11 @@ function converter(
   target: keyof typeof TARGET_TYPES,
 ): (schema: Schema | null, value: Value) => Value {
   const pattern = getString(config, 'format');
-  if (target === 'string' && pattern === '') throw new ConfigError('target.type=string needs a date pattern in format');
-  const format = dateFormatter(pattern);
+  if (target === 'string' && pattern === '')
+    throw new KeyError('format', 'target.type=string needs a date pattern in format');
+  const format = parseKey(config, 'format', dateFormatter);
   // With any other target, the pattern can only be meant for parsing, so an unsupported one is rejected at once.
-  let parse = target === 'string' ? undefined : dateParser(pattern, DataError);
+  let parse = target === 'string' ? undefined : parseKey(config, 'format', (text) => dateParser(text, DataError));
   const unit = NANOS_PER_UNIT[getString(config, 'unix.precision') as keyof typeof NANOS_PER_UNIT];
 
   function epochMs(value: Value): number {

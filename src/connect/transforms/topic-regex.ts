@@ -2,12 +2,15 @@
  * Matches and rewrites topic names with Java's regex and replacement syntax. Results are cached by name, so that each
  * match can run under a time limit and a backtracking regex cannot block the other connectors.
  */
+
 import { asError } from '../../base/as-error.ts';
 import { excerpt } from '../../base/excerpt.ts';
 import { javaRegex, wholeNameRegex } from '../../base/java/pattern.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { runWithTimeLimit } from '../../runtime/scheduling/time-limit.ts';
 import { DataError } from '../data/data-error.ts';
+import { parseKey } from '../plugin/key-error.ts';
+import type { Properties } from '../plugin/plugin.ts';
 
 const MAX_CACHED_TOPICS = 10_000;
 const MAX_TOPIC_LENGTH = 249;
@@ -22,6 +25,7 @@ interface Group {
 }
 
 interface TopicRegex {
+  readonly pattern: string;
   readonly whole: RegExp;
   readonly search: RegExp;
   /** By number. The first is the whole match. */
@@ -31,7 +35,7 @@ interface TopicRegex {
 function compile(pattern: string): TopicRegex {
   try {
     const search = javaRegex(pattern);
-    return { search, whole: wholeNameRegex(pattern), groups: groupsOf(search.source) };
+    return { pattern, search, whole: wholeNameRegex(pattern), groups: groupsOf(search.source) };
   } catch (error) {
     const reason = asError(error).message.replace(/^.*: /s, '');
     throw new ConfigError(
@@ -99,15 +103,15 @@ function cachedByTopic<T extends string | boolean>(
   };
 }
 
-export function topicMatcher(pattern: string): (topic: string) => boolean {
-  const { whole } = compile(pattern);
+export function topicMatcher(config: Properties, key: string): (topic: string) => boolean {
+  const { pattern, whole } = parseKey(config, key, compile);
   return cachedByTopic(pattern, (topic) => whole.test(topic));
 }
 
 /** If the whole name matches, replaces the first match. As in Java, that match may be shorter than the name. */
-export function topicRewriter(pattern: string, replacement: string): (topic: string) => string {
-  const { whole, search, groups } = compile(pattern);
-  const parts = parseReplacement(replacement, groups);
+export function topicRewriter(config: Properties, regexKey: string, replacementKey: string): (topic: string) => string {
+  const { pattern, whole, search, groups } = parseKey(config, regexKey, compile);
+  const parts = parseKey(config, replacementKey, (replacement) => parseReplacement(replacement, groups));
   return cachedByTopic(pattern, (topic) => {
     if (!whole.test(topic)) return topic;
     const match = search.exec(topic) as RegExpExecArray;

@@ -43,4 +43,8 @@ export const TRANSFORM_ENTRIES: readonly PluginEntry[] = [
     ['io.debezium.transforms.outbox.EventRouter'],
     async () => (await import('./debezium/event-router.ts')).plugins,
   ),
+  entries(
+    ['io.debezium.transforms.ByLogicalTableRouter'],
+    async () => (await import('./debezium/table-router.ts')).plugins,
+  ),
 ].flat();

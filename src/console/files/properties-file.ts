@@ -1,10 +1,13 @@
 /** Reads `key=value` properties from files and command-line arguments. */
+import { EXIT } from '../../base/kts-error.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { readFailure, readLimited } from './text-file.ts';
 
 /** Leaves room for a whole CA bundle in `ssl.truststore.certificates`. */
 export const MAX_PROPERTIES_BYTES = 16 * 1024 * 1024;
+/** Each unknown key costs a search for a similar name, and a warning. */
+const MAX_CONFIG_KEYS = 20_000;
 
 /** As in Kafka's tools, an argument without `=` is a key with an empty value. */
 export function parsePairs(words: readonly string[]): Map<string, string> {
@@ -19,7 +22,11 @@ export function parsePairs(words: readonly string[]): Map<string, string> {
 
 /** Reads a properties file, and warns about values that Java parses differently than the author probably intended. */
 export async function readPropertiesFile(context: CommandContext, path: string): Promise<Map<string, string>> {
-  const properties = await readProperties(context, path);
+  const properties = await readProperties(context, path, MAX_CONFIG_KEYS);
+  if (properties.size > MAX_CONFIG_KEYS) {
+    const details = { stage: 'start', hint: 'check that this is the right file', exitCode: EXIT.usage } as const;
+    throw new CommandError(`${path} has more than the limit of ${MAX_CONFIG_KEYS} keys`, details);
+  }
   await warnAboutLiterals(context, path, properties);
   return properties;
 }
@@ -35,7 +42,11 @@ export async function warnAboutLiterals(
 }
 
 /** Like readPropertiesFile, but without the warnings. */
-export async function readProperties(context: CommandContext, path: string): Promise<Map<string, string>> {
+export async function readProperties(
+  context: CommandContext,
+  path: string,
+  maxKeys?: number,
+): Promise<Map<string, string>> {
   const { parseProperties } = await import('../../config/sources/properties.ts');
   let content: Buffer;
   try {
@@ -52,5 +63,5 @@ export async function readProperties(context: CommandContext, path: string): Pro
       cause: error,
     });
   }
-  return parseProperties(content);
+  return parseProperties(content, maxKeys);
 }

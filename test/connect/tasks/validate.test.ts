@@ -259,3 +259,20 @@ it('plans a topic by its first matching group', () => {
   });
   expect(planTopic({ 'topic.creation.enable': 'false' }, config, 'xx')).toBeUndefined();
 });
+
+it.each<[string, string, Properties]>([
+  ['RegexRouter', 'regex', { regex: '(', replacement: 'a' }],
+  ['RegexRouter', 'replacement', { regex: 'a', replacement: '$1' }],
+  ['TimestampRouter', 'timestamp.format', { 'timestamp.format': 'qq' }],
+  ['TimestampConverter$Value', 'format', { 'target.type': 'Date', format: 'qq' }],
+  ['Cast$Value', 'spec', { spec: 'a:long' }],
+  ['ReplaceField$Value', 'renames', { renames: 'a' }],
+  ['EventRouter', 'route.topic.regex', { 'route.topic.regex': '(' }],
+  ['EventRouter', 'debezium.op.invalid.behavior', { 'debezium.op.invalid.behavior': 'x' }],
+  ['ExtractNewRecordState', 'delete.handling.mode', { 'delete.handling.mode': 'x' }],
+  ['ByLogicalTableRouter', 'topic.regex', { 'topic.regex': '(', 'topic.replacement': 'a' }],
+])('reports a mistake in %s at its key %s', async (type, key, own) => {
+  const entries = Object.entries({ type, ...own }).map(([name, value]) => [`transforms.t.${name}`, value]);
+  const errors = await errorsOf({ ...SOURCE, transforms: 't', ...Object.fromEntries(entries) });
+  expect(errors.map((error) => error.split(':')[0])).toEqual([`transforms.t.${key}`]);
+});

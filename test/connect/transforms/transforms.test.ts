@@ -72,7 +72,6 @@ describe('the transforms of a value', () => {
 
   it.each<[string, Properties, string]>([
     ['Cast$Key', { spec: 'id:long' }, "invalid type 'long'"],
-    ['ReplaceField$Value', { blacklist: 'password' }, 'rename it to exclude'],
     ['InsertField$Value', { 'static.field': 'a' }, 'static.field needs static.value'],
     ['TimestampConverter$Value', { 'target.type': 'Date', format: 'yy-ww' }, 'cannot parse dates with yy'],
   ])('%s rejects an invalid config', async (name, config, message) => {
@@ -117,4 +116,18 @@ describe('routing', () => {
     expect(record.headers).toMatchObject([{ key: 'h', value: '1.0' }]);
     expect([record, await apply('DropHeaders', { headers: 'h' }, record)].map(hasHeader)).toEqual([true, false]);
   });
+});
+
+it('drops the fields in the blacklist of an older ReplaceField config', async () => {
+  const transform = await createTransform('ReplaceField$Value', { blacklist: 'pin' });
+  expect(
+    transform(
+      recordWith(
+        new Map([
+          ['pin', '1'],
+          ['id', '2'],
+        ]),
+      ),
+    )?.value,
+  ).toEqual(new Map([['id', '2']]));
 });

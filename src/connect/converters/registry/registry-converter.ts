@@ -2,6 +2,7 @@
  * What Confluent's three converters share: subjects, schema ids and the wire format. A record waits for the registry
  * only if its schema is new. An outage or a missing permission is a RetriableError, never a bad record.
  */
+
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { ConfigError } from '../../../config/config-error.ts';
 import { schemaOfRecord } from '../../../schemas/contexts.ts';
@@ -20,6 +21,7 @@ import type { Schema } from '../../data/schema.ts';
 import { perSchema } from '../../data/schema-builders.ts';
 import type { Value } from '../../data/value.ts';
 import { getBoolean, getString } from '../../plugin/config.ts';
+import { KeyError } from '../../plugin/key-error.ts';
 import {
   type ConfigKey,
   type Converter,
@@ -236,7 +238,10 @@ export function registryConverter(format: RegistryFormat): ConverterPlugin {
         new RegistryClient({ url: getString(config, 'schema.registry.url') });
       } catch {
         // The value is not quoted, because it may contain a password.
-        throw new ConfigError('invalid schema.registry.url; use http://HOST:PORT or https://HOST:PORT');
+        throw new KeyError(
+          'schema.registry.url',
+          'invalid schema.registry.url; use http://HOST:PORT or https://HOST:PORT',
+        );
       }
       return new RegistryConverter(format, config, context, context.role);
     },

@@ -1,8 +1,9 @@
 /** Checks a connector's whole config without contacting any other system. Validation and every task start use it. */
 import { wholeNameRegex } from '../../../base/java/pattern.ts';
 import { ConfigError } from '../../../config/config-error.ts';
-import { checkConfig, getList, withDefaults } from '../../plugin/config.ts';
+import { checkConfig, getList, givenEntry, withDefaults } from '../../plugin/config.ts';
 import { defineKey } from '../../plugin/config-keys.ts';
+import { KeyError } from '../../plugin/key-error.ts';
 import type { ConfigKey, ConfigProblem, Connector, Properties } from '../../plugin/plugin.ts';
 import type { PluginKind } from '../../plugin/registry.ts';
 import { errorLine } from '../failures.ts';
@@ -62,6 +63,15 @@ function exactlyOnceProblems(host: TaskHost, connector: Connector, config: Prope
   return [{ key, message: 'The connector does not support exactly-once semantics with the provided configuration.' }];
 }
 
+/** Adds the former keys that take effect, so that validation lists them and does not report them as unknown. */
+function withGivenFormerKeys(keys: readonly ConfigKey[], config: Properties): ConfigKey[] {
+  const former = keys.flatMap((key) => {
+    const name = givenEntry(key, config)?.name ?? key.name;
+    return name === key.name ? [] : defineKey(name, key.type, null, `The former name of ${key.name}.`);
+  });
+  return [...keys, ...former];
+}
+
 /** Checks a plugin's keys, and creates the plugin once, because it may reject a combination of them. */
 async function checkUse(
   host: TaskHost,
@@ -74,7 +84,7 @@ async function checkUse(
     if (className === undefined)
       throw new ConfigError(`Missing required configuration "${key}" which has no default value.`);
     const plugin = await host.plugins.load(className, kind);
-    keys = plugin.config.map((own) => ({ ...own, name: prefix + own.name }));
+    keys = withGivenFormerKeys(plugin.config, config).map((own) => ({ ...own, name: prefix + own.name }));
     const problems = checkConfig(plugin.config, config, prefix);
     if (problems.length > 0) return { keys, problems };
     const context = { runtime: host.runtime, logger: host.logger, role };
@@ -82,7 +92,9 @@ async function checkUse(
     if (typeof instance === 'object') instance.close?.();
     return { keys, problems };
   } catch (error) {
-    return { keys, problems: [{ key, message: errorLine(error) }] };
+    if (!(error instanceof KeyError)) return { keys, problems: [{ key, message: errorLine(error) }] };
+    const message = `Invalid configuration ${prefix}${error.key}: ${errorLine(error)}`;
+    return { keys, problems: [{ key: prefix + error.key, message }] };
   }
 }
 
@@ -143,9 +155,10 @@ export async function checkConnector(
     problems.push(...sinkProblems(config));
   if (problems.length === 0) problems.push(...exactlyOnceProblems(host, connector, config));
   const plugins = await checkPlugins(host, given);
-  secrets.addPasswords(given, [...keys, ...Object.values(plugins.groups).flat()]);
+  const allGroups = { ...groups, [CONNECTOR_GROUP]: withGivenFormerKeys(connector.config, given), ...plugins.groups };
+  secrets.addPasswords(given, Object.values(allGroups).flat());
   problems.push(...plugins.problems, ...overrideProblems(host.worker, given));
-  return { groups: { ...groups, ...plugins.groups }, problems, config };
+  return { groups: allGroups, problems, config };
 }
 
 /** Returns the connector and its resolved config with defaults. Throws a ConfigError for the first problem. */

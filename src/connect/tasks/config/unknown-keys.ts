@@ -22,7 +22,6 @@ const UNDECLARED: readonly RegExp[] = [
   /^(?:producer|consumer|admin)\.override\./,
   /^(?:topic\.creation|hibernate)\./,
   /^(?:snapshot\.select\.statement\.overrides|column\.mask)\./,
-  /^transforms\..+\.(?:delete\.handling\.mode|drop\.tombstones)$/,
   /\.plugin\.version$|^task\.class$/,
 ];
 const CONVERTER_KEY = /^((?:key|value|header)\.converter)\.(.*)$/s;

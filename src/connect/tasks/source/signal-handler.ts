@@ -52,8 +52,10 @@ export class SignalHandler {
   }
 
   async #deliverAll(task: SourceTask): Promise<void> {
-    const { control, signal: stopping } = this.#attempt;
+    const { host, control, signal: stopping } = this.#attempt;
     const { signals } = control.options;
+    // The first poll starts before the first signal.
+    await sleep(host.runtime.timers, 1, stopping);
     while (signals !== undefined && !stopping.aborted) {
       const [signal] = signals.pending();
       if (signal === undefined || control.isPaused) await unlessAborted(signals.changed(), stopping);

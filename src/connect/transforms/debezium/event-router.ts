@@ -1,6 +1,6 @@
 /** Debezium's outbox EventRouter, which turns each row inserted into an outbox table into the event that it describes. */
+
 import { excerpt } from '../../../base/excerpt.ts';
-import { ConfigError } from '../../../config/config-error.ts';
 import { DataError } from '../../data/data-error.ts';
 import { fieldIndex, fieldSchema, fieldValue } from '../../data/fields.ts';
 import type { Header, TypedValue } from '../../data/record.ts';
@@ -8,7 +8,8 @@ import type { Schema, StructSchema } from '../../data/schema.ts';
 import { perSchema, structSchema } from '../../data/schema-builders.ts';
 import type { Struct, Value } from '../../data/value.ts';
 import { getBoolean, getList, getString } from '../../plugin/config.ts';
-import { choiceKey, flagKey } from '../../plugin/config-keys.ts';
+import { choiceKey, flagKey, formerly } from '../../plugin/config-keys.ts';
+import { KeyError } from '../../plugin/key-error.ts';
 import type { PluginContext, Properties, Transform, TransformPlugin } from '../../plugin/plugin.ts';
 import { filledStruct, optionalKey, requireStruct } from '../operands.ts';
 import { topicRewriter } from '../topic-regex.ts';
@@ -38,7 +39,8 @@ function parsePlacements(config: Properties): Placement[] {
     const [column = '', place = '', name = column, ...rest] = item.split(':').map((part) => part.trim());
     if (/^(?:header|envelope|partition)$/i.test(place) && rest.length === 0)
       return { column, place: place.toLowerCase(), name };
-    throw new ConfigError(
+    throw new KeyError(
+      PLACEMENT_KEY,
       `invalid item '${excerpt(item)}' in ${PLACEMENT_KEY}; write column:header|envelope|partition[:name]`,
     );
   });
@@ -122,7 +124,7 @@ function create(config: Properties, context: PluginContext): Transform {
   const hasEnvelope = configured.some(({ place }) => place === 'envelope');
   const ignoresMissing = config['table.field.additional.missing'] === 'ignore';
   const sendsTombstones = getBoolean(config, 'route.tombstone.on.empty.payload');
-  const rewrite = topicRewriter(getString(config, 'route.topic.regex'), getString(config, 'route.topic.replacement'));
+  const rewrite = topicRewriter(config, 'route.topic.regex', 'route.topic.replacement');
   const payloadOf = payloadReader(config, context);
   const wrap = payloadWrapper(config);
   const named = (row: Struct, key: string): Column => columnOf(row, getString(config, key), key);
@@ -183,7 +185,10 @@ export const plugins: readonly TransformPlugin[] = [
     className: 'io.debezium.transforms.outbox.EventRouter',
     config: [
       optionalKey('table.field.event.id', 'The column for the header `id`.', 'id'),
-      optionalKey('table.field.event.key', "The column for the record's key.", 'aggregateid'),
+      formerly(
+        'table.field.event.payload.id',
+        optionalKey('table.field.event.key', "The column for the record's key.", 'aggregateid'),
+      ),
       optionalKey('table.field.event.payload', "The column for the record's value.", 'payload'),
       optionalKey('table.field.event.timestamp', "The column for the record's timestamp."),
       optionalKey('table.field.event.schema.version', "The column for the version of the envelope's schema."),
@@ -192,8 +197,14 @@ export const plugins: readonly TransformPlugin[] = [
         type: 'list',
       },
       choiceKey('table.field.additional.missing', ['error', 'ignore'], 'What happens if a further column is missing.'),
-      choiceKey('table.op.invalid.behavior', ['warn', 'error', 'fatal'], 'What happens if a row is updated.'),
-      flagKey('table.expand.json.payload', false, 'Whether a payload of JSON text becomes a struct.'),
+      formerly(
+        'debezium.op.invalid.behavior',
+        choiceKey('table.op.invalid.behavior', ['warn', 'error', 'fatal'], 'What happens if a row is updated.'),
+      ),
+      formerly(
+        'debezium.expand.json.payload',
+        flagKey('table.expand.json.payload', false, 'Whether a payload of JSON text becomes a struct.'),
+      ),
       choiceKey(
         'table.json.payload.null.behavior',
         ['ignore', 'optional_bytes'],

@@ -1,6 +1,6 @@
 /** Debezium's ExtractNewRecordState, which replaces a change event by the row that it holds. */
+
 import { excerpt } from '../../../base/excerpt.ts';
-import { ConfigError } from '../../../config/config-error.ts';
 import { DataError } from '../../data/data-error.ts';
 import { fieldIndex, fieldSchema, fieldValue } from '../../data/fields.ts';
 import type { ConnectRecord, Header } from '../../data/record.ts';
@@ -8,6 +8,7 @@ import type { Field, Schema, StructSchema } from '../../data/schema.ts';
 import { OPTIONAL, perSchema, REQUIRED, schemaBasics, structSchema } from '../../data/schema-builders.ts';
 import type { Struct, Value } from '../../data/value.ts';
 import { getBoolean, getList, getString } from '../../plugin/config.ts';
+import { KeyError } from '../../plugin/key-error.ts';
 import type { Properties, Transform, TransformPlugin } from '../../plugin/plugin.ts';
 import { filledStruct, optionalKey, REPLACE_NULL, requireStruct, valuesOf } from '../operands.ts';
 import { envelopeOf, isBlank } from './envelope.ts';
@@ -31,9 +32,9 @@ function parseReferences(config: Properties, key: string): Reference[] {
   return getList(config, key).map((item) => {
     const [, named, field, alias] = /^(?:([^.:]+)\.)?([^.:]+)(?::([^:]+))?$/.exec(item) ?? [];
     if (field === undefined)
-      throw new ConfigError(`invalid item '${excerpt(item)}' in ${key}; write [struct.]field[:name]`);
+      throw new KeyError(key, `invalid item '${excerpt(item)}' in ${key}; write [struct.]field[:name]`);
     if (named !== undefined && !STRUCTS.includes(named)) {
-      throw new ConfigError(`unknown struct '${excerpt(named)}' in ${key}; use one of ${STRUCTS.join(', ')}`);
+      throw new KeyError(key, `unknown struct '${excerpt(named)}' in ${key}; use one of ${STRUCTS.join(', ')}`);
     }
     const implied = TRANSACTION_FIELDS.includes(field)
       ? 'transaction'
@@ -63,15 +64,15 @@ function referencedValue({ parent, field }: Reference, envelope: Struct): Value 
   return struct && fieldValue(fieldIndex(struct.schema, field) < 0 ? envelope : struct, field);
 }
 
-/** Debezium has removed two keys and now ignores them. They are rejected unless that leaves their meaning unchanged. */
+/** Debezium 1 and 2 have two keys in place of the mode. */
 function modeOf(config: Properties): Mode {
   if (config[MODE_KEY] !== undefined) return config[MODE_KEY] as Mode;
-  const removed = ['delete.handling.mode', 'drop.tombstones'].filter((key) => config[key] !== undefined);
-  const deletes = config['delete.handling.mode']?.trim().toLowerCase() ?? 'drop';
-  const keepsTombstones = config['drop.tombstones']?.trim().toLowerCase() === 'false';
-  if (removed.length === 0 || deletes === 'none' || (deletes === 'drop' && keepsTombstones)) return 'tombstone';
-  const mode = deletes !== 'rewrite' ? 'drop' : keepsTombstones ? 'rewrite-with-tombstone' : 'rewrite';
-  throw new ConfigError(`Debezium has removed ${removed.join(' and ')}; set ${MODE_KEY}=${mode} instead`);
+  const [deletes, drops] = ['delete.handling.mode', 'drop.tombstones'].map((key) => config[key]?.trim().toLowerCase());
+  if ((deletes ?? drops) === undefined || deletes === 'none') return 'tombstone';
+  if (!/^(?:true|false)$/.test(drops ?? 'true')) throw new KeyError('drop.tombstones', 'use true or false');
+  if (deletes === 'rewrite') return drops === 'false' ? 'rewrite-with-tombstone' : 'rewrite';
+  if ((deletes ?? 'drop') === 'drop') return drops === 'false' ? 'tombstone' : 'drop';
+  throw new KeyError('delete.handling.mode', 'use drop, rewrite or none');
 }
 
 function create(config: Properties): Transform {
@@ -150,10 +151,13 @@ export const plugins: readonly TransformPlugin[] = [
         ...optionalKey(MODE_KEY, 'What a delete event and its tombstone become. The default is tombstone.'),
         choices: MODES,
       },
+      optionalKey('delete.handling.mode', 'The older key for delete events: drop, rewrite or none.'),
+      optionalKey('drop.tombstones', 'The older key for whether tombstones are dropped.'),
       optionalKey('route.by.field', "The row's field that holds the record's topic.", ''),
       {
         ...optionalKey('add.fields', "The event's fields to add to the row, such as op or source.lsn.", ''),
         type: 'list',
+        formerKeys: [{ name: 'add.source.fields' }],
       },
       optionalKey('add.fields.prefix', 'The prefix of the added fields.', '__'),
       { ...optionalKey('add.headers', "The event's fields to add as headers.", ''), type: 'list' },

@@ -33,11 +33,17 @@ describe('ExtractNewRecordState', () => {
     expect([event('c'), event('d'), recordWith(null)].map(transform).map(textOf)).toEqual(expected);
   });
 
-  it('accepts the removed keys only if they mean what Debezium does without them', async () => {
-    await createTransform('ExtractNewRecordState', { 'drop.tombstones': 'false' });
-    await expect(createTransform('ExtractNewRecordState', { 'delete.handling.mode': 'rewrite' })).rejects.toThrow(
-      'set delete.tombstone.handling.mode=rewrite instead',
-    );
+  it.each<[Record<string, string>, (string | null)[]]>([
+    [{ 'drop.tombstones': 'true' }, [null, null]],
+    [{ 'delete.handling.mode': 'none' }, ['null', null]],
+    [{ 'delete.handling.mode': 'rewrite' }, ['Struct{id=1,__deleted=true}', null]],
+    [{ 'delete.handling.mode': 'rewrite', 'drop.tombstones': 'false' }, ['Struct{id=1,__deleted=true}', 'null']],
+  ])('handles a delete and its tombstone with the older keys %j', async (config, expected) => {
+    const transform = await createTransform('ExtractNewRecordState', config);
+    expect([event('d'), recordWith(null)].map(transform).map(textOf)).toEqual(expected);
+  });
+
+  it('rejects drop.fields.header.name', async () => {
     await expect(createTransform('ExtractNewRecordState', { 'drop.fields.header.name': 'h' })).rejects.toThrow(
       'use ReplaceField',
     );

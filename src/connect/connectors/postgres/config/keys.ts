@@ -1,9 +1,11 @@
 /** The keys of Debezium's PostgreSQL connector that kts supports. other-keys.ts classifies the rest. */
 import { causeText } from '../../../../base/logger.ts';
+import { NAME_ADJUSTMENTS } from '../../../data/avro-names.ts';
 import { atLeast } from '../../../plugin/config.ts';
 import { choiceKey } from '../../../plugin/config-keys.ts';
 import type { ConfigKey } from '../../../plugin/plugin.ts';
 import { SSL_MODES } from '../../database/tls-options.ts';
+import { withFormerKeys } from './former-keys.ts';
 import { keyColumnPatterns, namePatterns } from './name-patterns.ts';
 
 type Check = NonNullable<ConfigKey['check']>;
@@ -41,9 +43,8 @@ function filter(subject: string, names: string): ConfigKey[] {
 }
 
 const TOPIC_CHARACTERS = matches(/^[\w.-]*$/, 'use only letters, digits, hyphens, dots and underscores');
-const ADJUSTMENTS = ['none', 'avro', 'avro_unicode'];
 
-export const SUPPORTED_KEYS: readonly ConfigKey[] = [
+export const SUPPORTED_KEYS: readonly ConfigKey[] = withFormerKeys([
   required('database.hostname', "The server's host name or address.", matches(/^[^,/]+$/, 'name exactly one host')),
   int('database.port', '5432', "The server's port.", (port) =>
     Number(port) > 0 && Number(port) < 65_536 ? undefined : 'the port must be between 1 and 65535',
@@ -64,8 +65,11 @@ export const SUPPORTED_KEYS: readonly ConfigKey[] = [
   text(
     'plugin.name',
     'pgoutput',
-    'The logical decoding plugin.',
-    matches(/^pgoutput$/i, 'kts decodes only pgoutput; set plugin.name=pgoutput, with a new slot.name'),
+    "Any of Debezium's logical decoding plugins. kts always uses pgoutput.",
+    matches(
+      /^(?:pgoutput|decoderbufs|wal2json(?:_rds)?(?:_streaming)?)$/i,
+      'kts decodes only pgoutput; set plugin.name=pgoutput, with a new slot.name',
+    ),
   ),
   text(
     'slot.name',
@@ -84,7 +88,7 @@ export const SUPPORTED_KEYS: readonly ConfigKey[] = [
   flag('publish.via.partition.root', 'false', "Whether a new publication uses a partitioned table's own name."),
   choiceKey(
     'snapshot.mode',
-    ['initial', 'initial_only', 'no_data', 'never', 'always', 'when_needed'],
+    ['initial', 'initial_only', 'no_data', 'never', 'always', 'when_needed', 'exported'],
     'When to read the existing rows.',
   ),
   text('snapshot.include.collection.list', null, 'Regexes for the tables in the snapshot.', parses(namePatterns)),
@@ -125,6 +129,6 @@ export const SUPPORTED_KEYS: readonly ConfigKey[] = [
     ['warn', 'fail', 'skip'],
     'Handles values that do not fit a type.',
   ),
-  choiceKey('schema.name.adjustment.mode', ADJUSTMENTS, 'Makes schema names valid for Avro.'),
-  choiceKey('field.name.adjustment.mode', ADJUSTMENTS, 'Makes field names valid for Avro.'),
-];
+  choiceKey('schema.name.adjustment.mode', NAME_ADJUSTMENTS, 'Makes schema names valid for Avro.'),
+  choiceKey('field.name.adjustment.mode', NAME_ADJUSTMENTS, 'Makes field names valid for Avro.'),
+]);

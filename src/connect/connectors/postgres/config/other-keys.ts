@@ -1,11 +1,12 @@
 /** Debezium's keys that kts does not implement: those that cannot change the records are ignored, and the rest rejected. */
 import type { ConfigKey, ConfigProblem, Properties } from '../../../plugin/plugin.ts';
+import { driverKeyProblems } from '../../database/driver-parameters.ts';
 
 /** Tuning, monitoring, and the details of features whose main key is rejected. */
 const IGNORED = `
   connection.validation.timeout.ms custom.metric.tags custom.sanitize.pattern database.exclude.list
   database.include.list database.query.timeout.ms database.tcpKeepAlive errors.max.retries
-  executor.shutdown.timeout.ms guardrail.collections.limit.action guardrail.collections.max heartbeat.topics.prefix
+  executor.shutdown.timeout.ms guardrail.collections.limit.action guardrail.collections.max
   incremental.snapshot.allow.schema.changes incremental.snapshot.chunk.size incremental.snapshot.watermarking.strategy
   internal.advanced.metrics.enable internal.legacy.snapshot.max.threads internal.log.position.check.enable
   internal.offset.activity.monitor.interval.ms internal.signal.processor.semaphore.wait.ms
@@ -35,7 +36,6 @@ const OWN_FLUSH = 'kts always advances the slot to what Kafka has acknowledged; 
 const REJECTED: readonly (readonly [string, string, ...string[]])[] = [
   ['converters', JAVA_CLASS],
   ['post.processors', JAVA_CLASS],
-  ['database.sslfactory', 'kts cannot load Java classes; use database.sslmode and database.sslrootcert'],
   ['topic.naming.strategy', JAVA_CLASS, 'io.debezium.schema.SchemaTopicNamingStrategy'],
   ['sourceinfo.struct.maker', JAVA_CLASS, 'io.debezium.connector.postgresql.PostgresSourceInfoStructMaker'],
   ['transaction.metadata.factory', JAVA_CLASS, 'io.debezium.pipeline.txmetadata.DefaultTransactionMetadataFactory'],
@@ -57,12 +57,7 @@ const REJECTED: readonly (readonly [string, string, ...string[]])[] = [
 
 const REJECTED_PATTERNS: readonly (readonly [RegExp, string])[] = [
   [/^column\.(?:mask|truncate)\./, 'kts does not mask or truncate columns; use column.exclude.list or MaskField'],
-  [/^(?:schema|table|column)\.whitelist$/, "Debezium 2 renamed this key; replace 'whitelist' with 'include.list'"],
-  [/^(?:schema|table|column)\.blacklist$/, "Debezium 2 renamed this key; replace 'blacklist' with 'exclude.list'"],
-  [
-    /^driver\.|^database\.(?:ssl|sslhostnameverifier|options|currentSchema|gssEncMode|channelBinding|requireAuth|connection\.factory\.class)$/,
-    'kts has no JDBC driver to pass this to; use the database.ssl* keys, or ALTER ROLE ... SET',
-  ],
+  [/^database\.connection\.factory\.class$/, JAVA_CLASS],
 ];
 
 export const OTHER_KEYS: readonly ConfigKey[] = [
@@ -95,5 +90,5 @@ export function crossKeyProblems(config: Properties): ConfigProblem[] {
   for (const table of (config[key] ?? '').split(',').map((name) => name.trim())) {
     if (table && !config[`${key}.${table}`]) problems.push({ key, message: `missing query in ${key}.${table}` });
   }
-  return problems;
+  return [...problems, ...driverKeyProblems(config)];
 }

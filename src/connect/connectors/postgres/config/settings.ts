@@ -1,8 +1,10 @@
 /** A checked config in the form that the connector uses. */
+
+import { nameAdjuster } from '../../../data/avro-names.ts';
 import { getBoolean, getList, getNumber, getString } from '../../../plugin/config.ts';
 import type { Properties } from '../../../plugin/plugin.ts';
 import type { DatabaseOptions } from '../../database/database.ts';
-import type { SslMode } from '../../database/tls-options.ts';
+import { driverKeyOptions } from '../../database/driver-parameters.ts';
 import { keyColumnPatterns, nameFilter } from './name-patterns.ts';
 
 export interface TableName {
@@ -20,17 +22,6 @@ export function tableId({ schema, name }: TableName): string {
   return `${schema}.${name}`;
 }
 
-/** Replaces the characters that Avro does not allow. Dots are allowed in a schema's name, but not in a field's. */
-function nameAdjuster(mode: string, separator: '.' | ''): (name: string) => string {
-  if (mode === 'none') return (name) => name;
-  if (mode === 'avro') {
-    const invalid = new RegExp(`[^\\w${separator}]`, 'g');
-    return (name) => name.replace(invalid, '_').replace(/^(?=\d)|^\./, '_');
-  }
-  const invalid = new RegExp(`^[^A-Za-z]|[^A-Za-z\\d${separator}]`, 'g');
-  return (name) => name.replace(invalid, (character) => `_u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
-}
-
 function databaseOptions(config: Properties): DatabaseOptions {
   return {
     host: getString(config, 'database.hostname'),
@@ -38,12 +29,8 @@ function databaseOptions(config: Properties): DatabaseOptions {
     database: getString(config, 'database.dbname'),
     user: getString(config, 'database.user'),
     password: config['database.password'] ?? '',
-    sslMode: getString(config, 'database.sslmode') as SslMode,
-    sslRootCert: config['database.sslrootcert'],
-    sslCert: config['database.sslcert'],
-    sslKey: config['database.sslkey'],
-    sslPassword: config['database.sslpassword'],
     applicationName: 'kts connect',
+    ...driverKeyOptions(config),
   };
 }
 
@@ -71,7 +58,7 @@ export function readSettings(config: Properties) {
     publication: text('publication.name').toLowerCase(),
     publicationMode: text('publication.autocreate.mode'),
     publishesViaRoot: getBoolean(config, 'publish.via.partition.root'),
-    snapshotMode: text('snapshot.mode').replace('never', 'no_data'),
+    snapshotMode: text('snapshot.mode').replace('never', 'no_data').replace('exported', 'initial'),
     isInSnapshot: nameFilter(config['snapshot.include.collection.list']),
     snapshotQueries: new Map(
       getList(config, OVERRIDES).map((id) => [id.replaceAll('"', ''), config[`${OVERRIDES}.${id}`]]),

@@ -16,13 +16,13 @@ function problemsOf(more: Properties): string {
 }
 
 it.for<[string, string, string]>([
-  ['plugin.name', 'decoderbufs', 'set plugin.name=pgoutput'],
+  ['plugin.name', 'test_decoding', 'set plugin.name=pgoutput'],
   ['database.hostname', 'a,b', 'exactly one host'],
   ['topic.prefix', 'a b', 'only letters'],
   ['slot.name', 'Slot"', 'lower-case'],
   ['publication.name', "a', x '", 'letters, digits'],
   ['table.include.list', 'public.(a', 'Unterminated group'],
-  ['table.whitelist', 'a', "replace 'whitelist' with 'include.list'"],
+  ['table.whitelist', '(a', 'Unterminated group'],
   ['message.key.columns', 'public.a', 'TABLE:COLUMN'],
   ['time.precision.mode', 'structured', 'must be one of'],
   ['snapshot.mode', 'custom', 'must be one of'],
@@ -31,9 +31,8 @@ it.for<[string, string, string]>([
   ['signal.data.collection', 'public.signals', 'no signals'],
   ['converters', 'isbn', 'Java classes'],
   ['column.mask.with.3.chars', 'a', 'MaskField'],
-  ['database.requireAuth', 'scram-sha-256', 'no JDBC driver'],
-  ['database.sslhostnameverifier', 'a.B', 'no JDBC driver'],
-  ['driver.options', '-c a=b', 'no JDBC driver'],
+  ['database.requireAuth', 'scram-sha-256', 'is not supported'],
+  ['database.sslhostnameverifier', 'a.B', 'is not supported'],
 ])('rejects %s=%s with the way out', ([key, value, advice]) => {
   expect(problemsOf({ [key]: value })).toContain(key);
   expect(problemsOf({ [key]: value })).toContain(advice);
@@ -46,6 +45,22 @@ it('rejects an include list beside an exclude list, and does not repeat a salt',
 
 it('accepts tuning keys, and the defaults of unsupported keys', () => {
   expect(problemsOf({ 'max.batch.size': '1', 'slot.drop.on.stop': 'FALSE', 'database.server.name': 'a' })).toBe('');
+});
+
+it("reads Debezium 1's keys, but changes no records of a later config", () => {
+  const old = { 'database.server.name': 'old-1', 'table.blacklist': 'a.b', 'heartbeat.topics.prefix': 'beat' };
+  const { 'topic.prefix': _, ...connection } = BASE;
+  const seen = [readSettings(parseConfig(postgresSource.config, { ...connection, ...old })), settingsOf(old)].map(
+    (settings) => [
+      settings.heartbeatTopic,
+      settings.schemaName('a-b'),
+      settings.isCaptured({ schema: 'a', name: 'b' }),
+    ],
+  );
+  expect(seen).toEqual([
+    ['beat.old-1', 'a_b', false],
+    ['__debezium-heartbeat.shop', 'a-b', false],
+  ]);
 });
 
 it('matches whole names without regard to case', () => {
