@@ -212,6 +212,13 @@ describe.skipIf(!HAS_POSTGRES)('a requested snapshot', () => {
     expect(copy.warnings.has('snapshot:public.t')).toBe(false);
   });
 
+  it('reads only the rows and columns that are published', async () => {
+    const { copy } = await setUp(`${TABLE} CREATE PUBLICATION dbz_publication FOR TABLE t (id, n) WHERE (id < 30)`);
+    await copy.request();
+    await copy.untilState('completed');
+    expect(copy.rows()).toEqual(['10,0', '20,0']);
+  });
+
   it('reads fewer rows at a time when they become wide', async () => {
     const { copy } = await setUp(`${TABLE} UPDATE t SET large = repeat('x', 300000) WHERE id > 200`, {
       'incremental.snapshot.chunk.size': '1024',

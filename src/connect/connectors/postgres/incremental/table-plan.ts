@@ -16,6 +16,10 @@ const COLUMNS = `
   SELECT attname, concat_ws('/', attnum, atttypid, atttypmod, attcollation),
     CASE WHEN typcategory = 'C' THEN '::' || atttypid::regtype END
   FROM pg_attribute JOIN pg_type t ON t.oid = atttypid WHERE attrelid = $1 AND attnum > 0`;
+/** Column lists and row filters exist since version 15. */
+const PUBLISHED = `
+  SELECT to_jsonb(p) ->> 'attnames', to_jsonb(p) ->> 'rowfilter' FROM pg_publication_tables p
+  WHERE pubname = $1 AND schemaname = $2 AND tablename = $3`;
 
 export interface TablePlan {
   readonly table: Table;
@@ -43,12 +47,21 @@ function sourceOf({ settings }: Session, { schema, name, isPartitioned }: Catalo
   return `${isPartitioned ? '' : 'ONLY '}${quoteName(schema, name)} WHERE ${text}`;
 }
 
-/** The rows have the columns that the stream sends, because the stream could not keep other columns up to date. */
-async function streamedTable(session: Session, catalog: Catalog, entry: CatalogTable): Promise<Table> {
-  const unsent = (await catalog.unsentGeneratedColumns(session.settings.publication)).get(entry.oid) ?? [];
+/** An incremental snapshot has only the published columns and rows, because the stream cannot keep others up to date. */
+async function describe(session: Session, database: Database, entry: CatalogTable, { isBlocking }: Job) {
+  const catalog = new Catalog(database);
+  if (isBlocking) return { table: session.table(await catalog.describeTable(entry)), rowFilter: null };
+  const { publication } = session.settings;
+  const [names, rowFilter] = (await database.query(PUBLISHED, [publication, entry.schema, entry.name]))[0] ?? [];
+  const published: readonly string[] | null = names ? JSON.parse(names) : null;
+  const unsent = (await catalog.unsentGeneratedColumns(publication)).get(entry.oid) ?? [];
   const definition = await catalog.describeTable(entry, unsent);
-  const columns = definition.columns.filter((column) => !unsent.some(({ name }) => name === column.name));
-  return session.table({ ...definition, columns });
+  const columns = definition.columns.filter(
+    ({ name }) => (published?.includes(name) ?? true) && !unsent.some((column) => column.name === name),
+  );
+  // As in the stream, a part of a key is no key.
+  const key = definition.key.every((part) => columns.some(({ name }) => name === part)) ? definition.key : [];
+  return { table: session.table({ ...definition, columns, key }), rowFilter };
 }
 
 export async function planTable(
@@ -57,10 +70,7 @@ export async function planTable(
   entry: CatalogTable,
   job: Job,
 ): Promise<TablePlan> {
-  const catalog = new Catalog(database);
-  const table = job.isBlocking
-    ? session.table(await catalog.describeTable(entry))
-    : await streamedTable(session, catalog, entry);
+  const { table, rowFilter } = await describe(session, database, entry, job);
   const { definition } = table;
   const columns = definition.columns.map(({ name }) => name);
   const namesAt = (indexes: readonly number[]): string[] => indexes.map((index) => columns[index] as string);
@@ -91,7 +101,7 @@ export async function planTable(
     order: [entry.oid, ...key.map((name) => details.get(name)?.[1])].join(),
     hasDebeziumOrder: key.length === 1 && key[0] === chosen[0],
     selection: columns.map((name) => (used.includes(name) ? quoteName(name) : 'NULL')).join(', '),
-    source,
+    source: rowFilter ? `${source} AND (${rowFilter})` : source,
     literal: (column, text) => `${quoteLiteral(text)}${details.get(column)?.[2] ?? ''}`,
   };
 }

@@ -15,7 +15,9 @@ import type { Job } from './state.ts';
 import { planTable, type TablePlan } from './table-plan.ts';
 import { parseVisibility, type Visibility } from './window.ts';
 
-const LOCK_TIMEOUT_MS = 500;
+const LIMIT_LOCK_WAIT = "SET LOCAL lock_timeout = '500ms';";
+/** Without statistics, the planner would sort the rest of the table for every chunk. */
+const PREFER_INDEX = 'SET LOCAL enable_sort = off; SET LOCAL jit = off;';
 const MAX_PAUSE_MS = 200;
 /** Without a synchronous standby, a commit is visible right after it is flushed, so a writer that stays is still open. */
 const COMMIT_GRACE_MS = 1000;
@@ -72,7 +74,8 @@ export class TableReader {
     this.#entry ??= await this.#open();
     const entry = this.#entry;
     await this.#awaitVisible(unseen, Infinity);
-    const [row] = await this.database.query(`BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY;
+    await this.database.begin('BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY');
+    const [row] = await this.database.query(`${LIMIT_LOCK_WAIT} ${this.#job.filter ? '' : PREFER_INDEX}
       SELECT FROM ${quoteName(entry.schema, entry.name)} LIMIT 0; ${viewQuery(entry)}`);
     const [snapshot, end, version, isReplaced] = row as readonly [string, string, string, string];
     if (isReplaced === 't') throw new RetriableError('the table was rewritten');
@@ -99,13 +102,10 @@ export class TableReader {
 
   /** Finds the table, and waits for the writers that the stream may have delivered before the snapshot observed it. */
   async #open(): Promise<CatalogTable> {
-    await this.database.query(`SET lock_timeout = ${LOCK_TIMEOUT_MS}`);
-    // Without statistics, the planner would sort the rest of the table for every chunk.
-    if (!this.#job.filter && !this.#job.isBlocking) await this.database.query('SET enable_sort = off; SET jit = off');
     const entry = (await new Catalog(this.database).tables()).find((table) => tableId(table) === this.#job.table);
     if (entry === undefined) throw new Error('the table no longer exists');
     if (!this.#session.settings.isCaptured(entry)) throw new Error('the table is no longer captured');
-    const writers = await this.database.query(writersQuery(entry.oid));
+    const writers = await this.database.query(LIMIT_LOCK_WAIT + writersQuery(entry.oid));
     const ids = writers.map(([id]) => Number(id));
     await this.#awaitVisible(ids, writers[0]?.[1] === 't' ? Infinity : COMMIT_GRACE_MS);
     return entry;
