@@ -262,3 +262,9 @@ it('restarts a failed task for a signal, and keeps a pending signal for the next
   await expect.poll(() => second.kts('describe db'), WAIT).toMatch(/completed, 1200 rows.*execute-snapshot accepted/s);
   expect(await second.get('/connectors/db/offsets')).toMatchObject({ offsets: [{ offset: { tables: '.*' } }] });
 });
+
+it.each(['connect', 'mirror-maker'])('rejects a file with too many keys for kts %s', async (command) => {
+  const file = path.join(temporaryFolder(), 'large.properties');
+  fs.writeFileSync(file, Array.from({ length: 20_001 }, (_, index) => `key${index}=1\n`).join(''));
+  expect(await runTool([command, file])).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('20000 keys') });
+});

@@ -18,6 +18,7 @@ import {
   kafkaCase,
   outboxCase,
   type RecordCase,
+  routerCase,
   typedValue,
   unwrapCase,
   withValue,
@@ -184,6 +185,7 @@ async function allCases(): Promise<Case[]> {
     for (const round of 'abcd') cases.push(await recordCase("Kafka's transforms", seed, kafkaCase(random.fork(round))));
     cases.push(await recordCase('ExtractNewRecordState', seed, unwrapCase(random.fork('unwrap'))));
     cases.push(await recordCase('EventRouter', seed, outboxCase(random.fork('outbox'))));
+    cases.push(await recordCase('ByLogicalTableRouter', seed, routerCase(random.fork('router'))));
   }
   for (const config of [{}, { 'schemas.enable': 'false' }, { 'schema.content': POINT }] as Properties[]) {
     for (const text of ODD_JSON) cases.push(await decodeCase('JSON', 0, JSON_CONVERTER, config, Buffer.from(text)));
@@ -221,30 +223,34 @@ describe.skipIf(process.env['KTS_TEST_KAFKA_JARS'] === undefined)("Java's Connec
     for (const [index, each] of cases.entries()) compared.push({ ...each, java: outcomes[index] as Outcome });
   });
 
-  it.each(['JSON', 'other converters', "Kafka's transforms", 'ExtractNewRecordState', 'EventRouter'])(
-    'gives the same results as kts, and fails on the same cases: %s',
-    (group) => {
-      const cases = compared.filter((each) => each.group === group && !each.isExempt);
-      const textOf = ({ result, error }: Outcome) =>
-        error === undefined ? comparableText(result, hasSameMapOrder) : 'error';
-      const different = cases
-        .filter(
-          ({ kts, java }) => textOf(kts) !== textOf(java) && !STRICTER.some((reason) => reason.test(kts.error ?? '')),
-        )
-        .map(({ seed, request, kts, java }) => {
-          const [ours, theirs] = [kts, java].map((outcome) => outcome.error ?? textOf(outcome));
-          return `KTS_TEST_SEED=${seed} ${JSON.stringify(request)}\nkts:  ${ours}\nJava: ${theirs}`;
-        });
-      expect(
-        different
-          .sort((a, b) => a.length - b.length)
-          .slice(0, 8)
-          .join('\n\n'),
-        `${different.length} differences`,
-      ).toBe('');
-      expect(cases.filter(({ kts }) => kts.error === undefined).length).toBeGreaterThan(cases.length / 3);
-    },
-  );
+  it.each([
+    'JSON',
+    'other converters',
+    "Kafka's transforms",
+    'ExtractNewRecordState',
+    'EventRouter',
+    'ByLogicalTableRouter',
+  ])('gives the same results as kts, and fails on the same cases: %s', (group) => {
+    const cases = compared.filter((each) => each.group === group && !each.isExempt);
+    const textOf = ({ result, error }: Outcome) =>
+      error === undefined ? comparableText(result, hasSameMapOrder) : 'error';
+    const different = cases
+      .filter(
+        ({ kts, java }) => textOf(kts) !== textOf(java) && !STRICTER.some((reason) => reason.test(kts.error ?? '')),
+      )
+      .map(({ seed, request, kts, java }) => {
+        const [ours, theirs] = [kts, java].map((outcome) => outcome.error ?? textOf(outcome));
+        return `KTS_TEST_SEED=${seed} ${JSON.stringify(request)}\nkts:  ${ours}\nJava: ${theirs}`;
+      });
+    expect(
+      different
+        .sort((a, b) => a.length - b.length)
+        .slice(0, 8)
+        .join('\n\n'),
+      `${different.length} differences`,
+    ).toBe('');
+    expect(cases.filter(({ kts }) => kts.error === undefined).length).toBeGreaterThan(cases.length / 3);
+  });
 
   it('has no config key that kts lacks', async () => {
     const missing = [];

@@ -276,6 +276,21 @@ export function unwrapCase(random: Seeded): RecordCase {
   return { className: 'io.debezium.transforms.ExtractNewRecordState', config, record };
 }
 
+export function routerCase(random: Seeded): RecordCase {
+  const config = configOf(random, {
+    'topic.regex': ['(.*)', '(.).*', '(none)'],
+    'topic.replacement': ['$1', 'all-$1'],
+    'key.enforce.uniqueness': FLAG,
+    'key.field.name': [undefined, 'shard'],
+    'key.field.regex': [undefined, '.*(.)', '(none)'],
+    'key.field.replacement': ['shard-$1'],
+    'schema.name.adjustment.mode': [undefined, 'avro', 'avro_unicode'],
+  });
+  const { schema: keySchema, value: key } = withValue(random, random.pick([SOURCE, TRANSACTION]));
+  const record = { ...unwrapCase(random).record, keySchema, key };
+  return { className: 'io.debezium.transforms.ByLogicalTableRouter', config, record };
+}
+
 const PAYLOADS = [
   ...[null, '', ' ', 'text', '{}', '{"a":', '{"id":1,"big":5000000000,"price":1.50,"ok":true,"name":"é","none":null}'],
   ...[

@@ -8,7 +8,8 @@ import { startSite } from '../access/support.ts';
 const C = '/clusters/test';
 
 it('shows and changes a connector according to the role, and never reveals a secret', async () => {
-  const worker = await startStubWorker(FAILED_CONNECTOR);
+  const routes = { ...FAILED_CONNECTOR };
+  const worker = await startStubWorker(routes);
   await using absent = await startSite({});
   expect((await absent.caller().call(`GET ${C}/connectors`)).json).toMatchObject({ connectUrl: null });
   const settings = { bootstrapServers: absent.bootstrapServers };
@@ -52,6 +53,22 @@ it('shows and changes a connector according to the role, and never reveals a sec
   expect((await runTool(args, { stdin })).stderr).toContain('pin contains the placeholder [new secret]');
   expect((await runTool(args, { stdin: stdin.replace('[new secret]', 's3cr3t-3') })).exitCode).toBe(0);
   expect(JSON.parse(worker.requests.at(-1)?.body ?? '')).toEqual(stored);
+
+  const signal = { id: 's', type: 'execute-snapshot', state: 'accepted' };
+  const task = { id: 0, state: 'RUNNING', warnings: ['row 7 is missing'], signals: [signal] };
+  routes['GET /connectors/db'] = [200, { config: stored, tasks: [{ task: 0 }] }];
+  routes['GET /connectors/db/status'] = [200, { connector: { state: 'RUNNING' }, tasks: [task] }];
+  routes['POST /connectors/db/tasks/0/signals'] = [202, signal];
+  for (const path of ['', '/db'])
+    expect((await viewer.call(`GET ${C}/connectors${path}`)).text).toContain('"warnings":[null]');
+  expect((await operator.call(`GET ${C}/connectors/db`)).text).toContain('row 7 is missing');
+  const snapshot = { name: 'db', kind: 'execute', tables: ['a.b'] };
+  expect(await viewer.status(`POST ${C}/changes/snapshot-connector`, snapshot)).toBe(403);
+  expect(await operator.status(`POST ${C}/changes/snapshot-connector`, snapshot)).toBe(200);
+  expect((await admin.call('GET /audit-log')).json.rows[0]).toMatchObject({
+    action: 'snapshot-connector',
+    target: 'db',
+  });
 });
 
 it("masks Connect's secrets in any topic without a Connect URL, and lets only an administrator produce a config", async () => {
