@@ -105,6 +105,8 @@ export class Table implements TableName {
             'set event.converting.failure.handling.mode=skip',
         );
       }
+      const loss = type.loss?.(text);
+      if (loss !== undefined) this.#warn(`in column ${this.#nameOf(column)}, ${loss}`);
       try {
         return type.parse(text);
       } catch (error) {

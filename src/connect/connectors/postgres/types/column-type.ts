@@ -20,6 +20,8 @@ export interface ColumnType {
   readonly schema: Schema;
   /** Throws a RangeError if the schema cannot hold the value. */
   readonly parse: (text: string) => Value;
+  /** Returns what Debezium's format loses of this value, if anything, with the way out. */
+  readonly loss?: ((text: string) => string | undefined) | undefined;
   /** The text of the value that Debezium gives a required column which a delete does not carry. */
   readonly zero: string;
   /** That value, if it is not the one that `zero` parses to. */

@@ -175,7 +175,9 @@ function isoInterval(text: string): string {
 }
 
 export function intervalType({ interval }: TypeSettings): ColumnType {
+  const loss = (text: string): string | undefined =>
+    /year|mon/.test(text) ? 'a month is written as 30.4375 days; set interval.handling.mode=string' : undefined;
   return interval === 'string'
     ? { schema: debeziumSchema('string', 'time.Interval'), zero: '00:00:00', parse: isoInterval }
-    : { schema: debeziumSchema('int64', 'time.MicroDuration'), zero: '00:00:00', parse: intervalMicros };
+    : { schema: debeziumSchema('int64', 'time.MicroDuration'), zero: '00:00:00', parse: intervalMicros, loss };
 }

@@ -65,7 +65,17 @@ function bitsType(length: number, { placeholder }: TypeSettings): ColumnType {
     }
     return bytes;
   };
-  return { schema: debeziumSchema('bytes', 'data.Bits', { length: String(length) }), zero: '', parse, placeholder };
+  const loss = (text: string): string | undefined => {
+    const keepsLength = length === UNLIMITED_BITS ? !text.startsWith('0') : text.length === length;
+    return keepsLength ? undefined : 'a bit string is written without its length; use a bit(N) or text column';
+  };
+  return {
+    schema: debeziumSchema('bytes', 'data.Bits', { length: String(length) }),
+    zero: '',
+    parse,
+    loss,
+    placeholder,
+  };
 }
 
 /** Jackson writes the hexadecimal digits of an escape in upper case. */

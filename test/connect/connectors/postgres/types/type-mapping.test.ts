@@ -62,3 +62,10 @@ it("does not take a user's type for the built-in type of the same name", () => {
 it('splits a row of COPY', () => {
   expect(copyRow('\\N\t\\\\N\ta\\tb\\n\t')).toEqual([null, '\\N', 'a\tb\n', '']);
 });
+
+it.for([
+  ['interval', '40 days', '1 mon'],
+  ['varbit', '10', '010'],
+] as const)("knows which values of %s Debezium's format changes", ([name, kept, changed]) => {
+  expect([kept, changed].map((text) => mapped(name)?.loss?.(text))).toEqual([undefined, expect.any(String)]);
+});
