@@ -17,12 +17,20 @@ import { Capture } from './capture.ts';
 import { SUPPORTED_KEYS } from './config/keys.ts';
 import { crossKeyProblems, OTHER_KEYS } from './config/other-keys.ts';
 import { readSettings } from './config/settings.ts';
+import { decodePage, LEDGER_KEY } from './coverage/ledger.ts';
+import { unpublishableWarnings } from './coverage/obstacles.ts';
 import { DEBEZIUM_VERSION } from './events/event-schemas.ts';
+import { SIGNAL_KEYS } from './incremental/config.ts';
+import { SNAPSHOT_SIGNALS } from './incremental/signals.ts';
+import { Snapshots } from './incremental/snapshots.ts';
+import { readState, withoutState } from './incremental/state.ts';
 import { confirmableLsn, resumePoint } from './offset.ts';
+import { History } from './replication/history.ts';
 import { readServerSettings } from './replication/slot.ts';
 import { Session } from './session.ts';
 
 const VALIDATION_TIMEOUT_MS = 10_000;
+const DISMISS_SIGNAL = 'dismiss-warnings';
 const EMPTY: SourceBatch = { records: [] };
 const KEYS_BY_STATE = new Map([
   ['28P01', 'database.password'],
@@ -39,7 +47,7 @@ function keyOfFailure(error: unknown, isConnected: boolean): string {
   return /SASL/.test(causeText(error)) ? 'database.password' : 'database.sslmode';
 }
 
-async function validate(config: Properties, { runtime }: PluginContext): Promise<readonly ConfigProblem[]> {
+async function validate(config: Properties, { runtime, logger }: PluginContext): Promise<readonly ConfigProblem[]> {
   const problems = crossKeyProblems(config);
   if (problems.length > 0) return problems;
   const settings = readSettings(config);
@@ -51,6 +59,8 @@ async function validate(config: Properties, { runtime }: PluginContext): Promise
       runtime,
     );
     if (isReplication) await readServerSettings(database);
+    // The other tables can be captured, so these are no reason to reject the config.
+    for (const [, warning] of await unpublishableWarnings(database, settings)) logger.warn(warning);
     return [];
   } catch (error) {
     if (!(error instanceof SqlError && error.code === INSUFFICIENT_PRIVILEGE)) {
@@ -66,9 +76,10 @@ async function start(config: Properties, context: SourceContext): Promise<Source
   const [problem] = crossKeyProblems(config);
   if (problem !== undefined) throw new ConfigError(problem.message);
   const session = new Session(readSettings(config), context);
-  const capture = new Capture(session);
   const stored = await context.offset(session.events.partition);
-  const batches = await capture.start(stored).catch(async (error: unknown) => {
+  const snapshots = new Snapshots(session, stored);
+  const capture = new Capture(session, snapshots);
+  const batches = await capture.start(stored && withoutState(stored)).catch(async (error: unknown) => {
     await capture.close();
     throw error;
   });
@@ -90,6 +101,11 @@ async function start(config: Properties, context: SourceContext): Promise<Source
     committed(offsets) {
       for (const { offset } of offsets) capture.confirm(confirmableLsn(offset) ?? 0n);
     },
+    signal(request) {
+      if (request.type !== DISMISS_SIGNAL) return snapshots.signal(request);
+      context.setWarning?.('signal', null);
+      return session.coverage.dismiss();
+    },
     stop: () => capture.close(),
   };
 }
@@ -98,7 +114,8 @@ export const postgresSource: SourceConnector = {
   type: 'source',
   className: 'io.debezium.connector.postgresql.PostgresConnector',
   version: DEBEZIUM_VERSION,
-  config: [...SUPPORTED_KEYS, ...OTHER_KEYS],
+  config: [...SUPPORTED_KEYS, ...SIGNAL_KEYS, ...OTHER_KEYS],
+  signalTypes: [...SNAPSHOT_SIGNALS, DISMISS_SIGNAL],
   validate,
   // The names of slots are unique in a server, not in a database.
   exclusiveResource(config) {
@@ -109,10 +126,15 @@ export const postgresSource: SourceConnector = {
   supportsExactlyOnce: () => true,
   checkOffset(config, partition, offset) {
     if (offset === null) return;
-    if (Object.keys(partition).length !== 1 || partition['server'] !== config['topic.prefix']) {
+    const isShard = LEDGER_KEY in partition;
+    if (Object.keys(partition).length !== (isShard ? 2 : 1) || partition['server'] !== config['topic.prefix']) {
       throw new ConfigError(`invalid source partition; this connector uses {"server":"${config['topic.prefix']}"}`);
     }
+    decodePage(offset);
+    if (isShard) return;
+    new History().load(offset);
     resumePoint(offset);
+    readState(offset);
   },
   start,
 };

@@ -5,6 +5,7 @@ import { getBoolean, getList, getNumber, getString } from '../../../plugin/confi
 import type { Properties } from '../../../plugin/plugin.ts';
 import type { DatabaseOptions } from '../../database/database.ts';
 import { driverKeyOptions } from '../../database/driver-parameters.ts';
+import { readSignalSettings } from '../incremental/config.ts';
 import { keyColumnPatterns, nameFilter } from './name-patterns.ts';
 
 export interface TableName {
@@ -41,7 +42,9 @@ export function readSettings(config: Properties) {
   const prefix = text('topic.prefix');
   const joined = (...parts: readonly string[]): string => parts.join(text('topic.delimiter'));
   const placeholder = text('unavailable.value.placeholder');
+  const signals = readSignalSettings(config);
   return {
+    signals,
     database: databaseOptions(config),
     prefix,
     topicOf: ({ schema, name }: TableName): string =>
@@ -64,8 +67,14 @@ export function readSettings(config: Properties) {
       getList(config, OVERRIDES).map((id) => [id.replaceAll('"', ''), config[`${OVERRIDES}.${id}`]]),
     ),
     lockTimeoutMs: getNumber(config, 'snapshot.lock.timeout.ms'),
+    locksAllTables: text('snapshot.locking.mode').toLowerCase() === 'shared',
+    /** Differs between two configs that may capture different tables. */
+    selection: ['schema.include', 'schema.exclude', 'table.include', 'table.exclude']
+      .map((key) => config[`${key}.list`])
+      .join('\n'),
     tableOrder: config['table.include.list'] ?? '',
-    isCaptured: (table: TableName): boolean => hasSchema(table.schema) && hasTable(tableId(table)),
+    isCaptured: (table: TableName): boolean =>
+      (hasSchema(table.schema) && hasTable(tableId(table))) || tableId(table) === signals.table,
     hasColumn: filter('column'),
     hasMessagePrefix: filter('message.prefix'),
     keyColumns: keyColumnPatterns(config['message.key.columns'] ?? ''),
