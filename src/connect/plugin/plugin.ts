@@ -47,6 +47,8 @@ interface PluginBase {
 }
 
 interface ConnectorBase extends PluginBase {
+  /** Whether converters and transforms keep a null in a field with a default, unless their configs say otherwise. */
+  readonly keepsNulls?: boolean;
   /** Makes the checks that involve several keys or the external system. */
   validate?(config: Properties, context: PluginContext): Promise<readonly ConfigProblem[]>;
   /** Returns the id of a resource that two connectors must not share, with the key that selects it. */

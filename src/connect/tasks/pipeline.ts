@@ -27,6 +27,7 @@ export type EncodedRecord = ProducerRecord<Uint8Array, Uint8Array>;
 type Eventually<T> = T | Promise<T>;
 
 const NO_HEADERS: readonly never[] = [];
+const KEEP_NULLS = Object.entries({ 'replace.null.with.default': 'false', 'ignore.default.for.nullables': 'true' });
 
 function allOf<T>(items: Eventually<T>[]): Eventually<T[]> {
   return items.some((item) => item instanceof Promise) ? Promise.all(items) : (items as T[]);
@@ -160,12 +161,13 @@ function toEncoded(
 }
 
 /** `config` must have passed `checkConnector`. */
-export async function createPipeline(host: TaskHost, config: Properties): Promise<Pipeline> {
+export async function createPipeline(host: TaskHost, config: Properties, keepsNulls = false): Promise<Pipeline> {
   const { runtime, logger, plugins, worker } = host;
   const context = { runtime, logger };
   const load = async <Kind extends 'converter' | 'transformation' | 'predicate'>(use: PluginUse, kind: Kind) => {
     const plugin = await plugins.load(use.className ?? '', kind);
-    return { plugin, own: parseConfig(plugin.config, use.config, use.prefix) };
+    const defaults = KEEP_NULLS.filter(([key]) => keepsNulls && plugin.config.some(({ name }) => name === key));
+    return { plugin, own: parseConfig(plugin.config, { ...Object.fromEntries(defaults), ...use.config }, use.prefix) };
   };
   const transforms: TransformStep[] = [];
   for (const use of transformUses(config)) {

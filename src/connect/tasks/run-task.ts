@@ -140,7 +140,7 @@ class Task implements RunningTask, TaskControl {
       secrets,
     );
     const taskConfig = parseConfig(connector.config, secrets.resolve(options.taskConfig));
-    const pipeline = await createPipeline(host, config);
+    const pipeline = await createPipeline(host, config, connector.keepsNulls);
     attempt.defer(() => pipeline.close());
     attempt.signal.throwIfAborted();
     const plan = { attempt, config, taskConfig, pipeline };

@@ -235,7 +235,12 @@ describe.skipIf(KAFKA_JARS === undefined || !HAS_POSTGRES)('beside Debezium', ()
     if (settings['time.precision.mode'] === undefined) await run(EXTREMES);
     await run(Array.from({ length: CHANGES / 8 }, () => tables.map((table) => table.insert()).join('')).join(''));
 
-    const config = { ...sourceConfig(postgres, database), 'poll.interval.ms': '20', ...settings };
+    // Unlike Java's worker, kts keeps the nulls of this connector by default.
+    const converter = {
+      'value.converter': 'org.apache.kafka.connect.json.JsonConverter',
+      'value.converter.replace.null.with.default': 'true',
+    };
+    const config = { ...sourceConfig(postgres, database), 'poll.interval.ms': '20', ...converter, ...settings };
     const [debezium, kts] = [
       restApi(java.url),
       await startTestWorker(quickWorker(ktsCluster.bootstrapServers, `connect-${database}`)),

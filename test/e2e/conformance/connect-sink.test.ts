@@ -23,6 +23,7 @@ import { certificate } from '../../support/certificates/certificates.ts';
 import { quickWorker, startTestWorker, WAIT } from '../../support/connect-worker.ts';
 import { HAS_POSTGRES, Postgres } from '../../support/postgres.ts';
 import { startSink, type TestSink } from './support/jdbc-sink.ts';
+import { sourceConfig } from './support/postgres-source.ts';
 
 const TOLERANT = { 'errors.tolerance': 'all' };
 let postgres: Postgres;
@@ -398,6 +399,27 @@ describe.skipIf(!HAS_POSTGRES)('the JDBC sink', () => {
     consumer.subscribe(['rejected']);
     expect((await consumer.poll(WAIT.timeout)).map(({ value }) => String(value))).toEqual(['two']);
     expect(response + worker.log.join('')).not.toContain('hunter2');
+  });
+
+  it('copies NULL in a column with a default, with the default converter and a transform', async () => {
+    const broker = await startBroker();
+    onTestFinished(() => broker.stop());
+    const worker = await startTestWorker(quickWorker(broker.bootstrapServers, 'nulls'));
+    const database = await postgres.createDatabase();
+    const table = "CREATE TABLE t (id int PRIMARY KEY, a text DEFAULT 'a', b timestamptz DEFAULT now())";
+    await postgres.query(`${table}; INSERT INTO t VALUES (1, NULL, NULL)`, database);
+    await worker.put('source', sourceConfig(postgres, database));
+    await worker.put('sink', {
+      ...COPY.confluent,
+      'connector.class': 'io.confluent.connect.jdbc.JdbcSinkConnector',
+      'connection.url': `${url()}&user=postgres`,
+      topics: `${database}.public.t`,
+      'table.name.format': 'items',
+      transforms: 'unwrap',
+      'transforms.unwrap.type': 'io.debezium.transforms.ExtractNewRecordState',
+    });
+    await vi.waitFor(async () => expect(await items()).toHaveLength(1), WAIT);
+    expect(await items()).toEqual(['1|NULL|NULL']);
   });
 
   it('stops while it waits for a lock', async () => {

@@ -30,6 +30,7 @@ function jdbcSink(flavor: Flavor, className: string, keys: readonly ConfigKey[])
     type: 'sink',
     className,
     config: keys,
+    keepsNulls: true,
     async validate(config, { runtime }) {
       try {
         return await connectionProblems(parseSettings(flavor, config), runtime);
