@@ -311,7 +311,7 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
       "UPDATE t SET v = 'v'; ALTER TABLE t ALTER v SET NOT NULL, DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (v)",
     );
     await database.run("INSERT INTO t VALUES (3, 'w')");
-    const source = await database.start(offset);
+    const source = await database.start(offset, { 'snapshot.mode': 'no_data' });
     const records = await source.take(4);
     expect(summaries(records)).toEqual(['c Struct{id=1}', 'c Struct{id=2}', 'u Struct{id=1}', 'c Struct{v=w}']);
     expect(valueAtPath(records[0] as SourceRecord, 'after.v')).toBeNull();

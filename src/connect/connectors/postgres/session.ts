@@ -5,9 +5,9 @@ import type { SourceContext } from '../../plugin/plugin.ts';
 import { Database } from '../database/database.ts';
 import type { TableDefinition } from './catalog.ts';
 import type { Settings } from './config/settings.ts';
-import { Coverage } from './coverage/coverage.ts';
 import { EventBuilder } from './events/event-builder.ts';
 import { Table } from './events/table.ts';
+import { Coverage } from './gaps/coverage.ts';
 import { History, identifyServer, type ServerIdentity } from './replication/history.ts';
 
 /**

@@ -1,0 +1,80 @@
+/** A gap is a past event after which a topic may differ from its table. This file lists the causes and words the warnings. */
+import { tableNames } from './obstacles.ts';
+
+interface CauseRule {
+  readonly text: string;
+  /** Who starts the snapshot that adds the missing rows. The user decides if every table is affected. */
+  readonly repair?: 'connector' | 'user';
+  /** Whether the topic may have rows that the table lacks. No snapshot removes them. */
+  readonly leavesRows?: true;
+}
+
+/** Offsets store these names. */
+export type Cause =
+  | 'selected'
+  | 'skipped'
+  | 'values'
+  | 'attached'
+  | 'replaced'
+  | 'renamed'
+  | 'unpublished'
+  | 'rewritten'
+  | 'key'
+  | 'publication'
+  | 'position'
+  | 'failover'
+  | 'dropped'
+  | 'detached'
+  | 'truncated';
+
+export const CAUSES: Readonly<Record<Cause, CauseRule>> = {
+  selected: { text: 'the table may have had rows before it was captured', repair: 'connector' },
+  skipped: { text: 'a migration changed the table before the snapshot reached it', repair: 'connector' },
+  values: { text: 'a column was filled, renamed or converted without row changes', repair: 'connector' },
+  attached: { text: 'a partition was attached', repair: 'connector' },
+  replaced: { text: 'another table has taken its name', repair: 'connector', leavesRows: true },
+  renamed: { text: 'the table was changed under another name', repair: 'connector', leavesRows: true },
+  unpublished: {
+    text: 'the table was not captured or not fully published for a time',
+    repair: 'connector',
+    leavesRows: true,
+  },
+  rewritten: { text: 'the table was rewritten, and may have been unlogged', repair: 'connector', leavesRows: true },
+  key: { text: 'the key has changed', repair: 'connector', leavesRows: true },
+  publication: { text: "the publication's options were changed", repair: 'user', leavesRows: true },
+  position: { text: 'the stream could not continue from the stored offset', repair: 'user', leavesRows: true },
+  failover: {
+    text: 'a standby was promoted while the connector was not running, and may lack the last captured changes',
+    repair: 'user',
+    leavesRows: true,
+  },
+  dropped: { text: 'the table was dropped, renamed or moved', leavesRows: true },
+  detached: { text: 'a partition was detached or dropped', leavesRows: true },
+  truncated: { text: 'a TRUNCATE was skipped or not published', leavesRows: true },
+};
+
+/** A gap is `incomplete` until a snapshot has read the table, and then `stale` if its cause leaves rows behind. */
+export type GapState = 'incomplete' | 'stale';
+
+export interface Gap {
+  readonly id: string;
+  readonly cause: Cause;
+  readonly state: GapState | 'repairing' | 'unreadable';
+}
+
+/** Returns one warning for each cause and state. */
+export function gapWarnings(gaps: readonly Gap[], connector: string): Map<string, string> {
+  const advice = {
+    incomplete: `Rows may be missing or outdated; run 'kts connectors snapshot ${connector}'`,
+    repairing: 'Rows may be missing or outdated until the snapshot that the connector has requested is complete',
+    unreadable:
+      "Rows may be missing or outdated; for a snapshot, the connector's role needs SELECT without row security",
+    stale: `A snapshot cannot remove deleted rows; remove them from your copies, and run 'kts connectors dismiss ${connector}'`,
+  };
+  const warnings = new Map<string, string>();
+  for (const [key, group] of Map.groupBy(gaps, ({ cause, state }) => `${cause}-${state}`)) {
+    const { cause, state } = group[0] as Gap;
+    warnings.set(key, `${tableNames(group.map(({ id }) => id))}: ${CAUSES[cause].text}. ${advice[state]}`);
+  }
+  return warnings;
+}
