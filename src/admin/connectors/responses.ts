@@ -128,7 +128,7 @@ export function parseOffsets(json: unknown, redact: (text: string) => string): C
 
 /** Shortens the encoded state that a kts connector keeps beside Java's fields, which is not human-readable. */
 export function briefOffset(offset: string): string {
-  return offset.replace(/("kts_\w+":")[\w-]{65,}/g, '$1…');
+  return offset.replace(/("kts_\w+":")[\w+/=-]{65,}/g, '$1…');
 }
 
 export function parsePlugins(json: unknown): ConnectorPlugin[] | undefined {

@@ -35,6 +35,11 @@ function actionOf({ options }: Invocation): SnapshotAction {
   return action;
 }
 
+function mayHaveSnapshot({ state, snapshot, signals = [] }: ConnectorInstance): boolean {
+  if (state !== 'RUNNING' || signals.some((signal) => signal.state === 'pending')) return true;
+  return snapshot?.state === 'running' || snapshot?.state === 'paused';
+}
+
 function timedOut(message: string): KtsError {
   return new KtsError(printable(message), { hint: 'kts connectors describe shows its state', exitCode: EXIT.partial });
 }
@@ -64,7 +69,10 @@ export async function snapshot(invocation: Invocation): Promise<Result> {
   const { clock } = context.runtime;
   const [action, timeoutMs, startMs] = [actionOf(invocation), timeoutOf(invocation), clock.monotonicMs()];
   if (options.values('table').includes('')) throw usageError('--table is empty', 'name a table, such as public.orders');
-  const { name } = await admin.status(wordOf(options));
+  const { name, instances } = await admin.status(wordOf(options));
+  if (action !== 'execute' && !('unknown' in instances) && !instances.some(mayHaveSnapshot)) {
+    throw new KtsError(`connector '${printable(name)}' has no snapshot in progress`, { exitCode: EXIT.refused });
+  }
   const verbs = { ...VERBS[action], ...(options.has('wait') && { done: 'Completed the snapshot of' }) };
   return perform(invocation, name, verbs, async () => {
     await send(invocation, name, snapshotSignal(action, options.values('table')), timeoutMs);

@@ -237,6 +237,7 @@ it('reports warnings and the outcome of each signal through any worker', async (
   expect(await get('/connectors/db/offsets')).toMatchObject({ offsets: [{ offset: { tables: 'a\\.b\\$,.*\\.c.*' } }] });
   expect(await owner.kts('snapshot db --table missing')).toMatch(/^4 .*no such table for \[hidden\]/);
   expect(await kts('snapshot db --stop --table a')).toMatch(/^2 /);
+  expect(await kts('snapshot db --pause')).toMatch(/^4 .*no snapshot in progress/);
   const waiting = kts('snapshot db --table large --wait');
   await expect.poll(() => kts('describe db'), WAIT).toContain('running, 1200 rows');
   expect(await owner.kts('snapshot db --stop')).toMatch(/^0 Stopped/);
