@@ -19,6 +19,7 @@ const MAX_MOVED_BYTES = 32 * 1024;
 interface Failure {
   readonly sinceMs: number;
   readonly retryAtMs: number;
+  readonly isRetriable: boolean;
   readonly isPermanent: boolean;
 }
 
@@ -147,11 +148,12 @@ export class JobQueue {
     this.interrupt();
     const nowMs = this.#session.context.runtime.clock.monotonicMs();
     const sinceMs = this.#failures.get(job)?.sinceMs ?? nowMs;
+    const isRetriable = error instanceof RetriableError;
     // A migration can cause any error once.
-    const isPermanent = !(error instanceof RetriableError) && (job.isBlocking || this.#failures.has(job));
+    const isPermanent = !isRetriable && (job.isBlocking || this.#failures.get(job)?.isRetriable === false);
     // Each attempt at a blocking snapshot would stop the stream and write the same rows.
     const delayMs = isPermanent && job.isBlocking ? Infinity : Math.min(MAX_RETRY_MS, MIN_RETRY_MS + nowMs - sinceMs);
-    this.#failures.set(job, { sinceMs, retryAtMs: nowMs + delayMs, isPermanent });
+    this.#failures.set(job, { sinceMs, retryAtMs: nowMs + delayMs, isRetriable, isPermanent });
     const cancel = `to cancel it, run: kts connectors snapshot ${this.#session.context.connector} --stop`;
     if (isPermanent) this.#warn(job, `has failed: ${causeText(error)}; ${cancel}`);
     else if (nowMs - sinceMs >= QUIET_WAIT_MS) this.#warn(job, `is waiting: ${causeText(error)}`);
