@@ -3,13 +3,14 @@ import path from 'node:path';
 import { expect, it } from 'vitest';
 import { startBroker } from '../../../src/entry/broker.ts';
 import { restApi, temporaryFolder } from '../../support/connect-worker.ts';
+import { SIGNAL_SOURCE, signalSourcePath } from '../../support/signal-source.ts';
 import { expectAccessible, openDashboard } from './support.ts';
 
-it('creates, edits, pauses and deletes a connector, and keeps its password', async () => {
+it('creates, edits, pauses and deletes a connector, keeps its password, and handles warnings and snapshots', async () => {
   const connect = { 'offset.storage.partitions': 1, 'status.storage.partitions': 1, 'heartbeat.interval.ms': 100 };
   await using broker = await startBroker({
     ui: true,
-    connect,
+    connect: { ...connect, 'plugin.path': signalSourcePath() },
     properties: { 'offsets.topic.num.partitions': 1, 'group.initial.rebalance.delay.ms': 0 },
   });
   await using dashboard = await openDashboard(`${broker.uiUrl}/clusters/local/connectors`);
@@ -48,5 +49,26 @@ it('creates, edits, pauses and deletes a connector, and keeps its password', asy
   await field(/to confirm/).fill('shop/lines');
   await click('Delete connector');
   await page.getByText('No connectors yet').waitFor();
+
+  await worker.put('shop', SIGNAL_SOURCE);
+  await worker.untilStates('shop', 'RUNNING', 'RUNNING');
+  await page.reload();
+  await page.getByText('1 connector has warnings.').waitFor();
+  await page.getByRole('link', { name: 'shop', exact: true }).click();
+  const submit = (name: string) => page.getByRole('dialog').getByRole('button', { name }).click();
+  await click('Take snapshot');
+  await field(/^Tables/).fill('missing');
+  await submit('Take snapshot');
+  await page.getByRole('dialog').getByText('no such table').waitFor();
+  await field(/^Tables/).fill('public.large');
+  await submit('Take snapshot');
+  await click('Pause snapshot');
+  await submit('Pause snapshot');
+  await page.getByText('Snapshot paused').waitFor();
+  await expectAccessible(page);
+  await click('Dismiss past gaps');
+  await field(/to confirm/).fill('shop');
+  await submit('Dismiss past gaps');
+  await page.getByText('may lack changes').waitFor({ state: 'hidden' });
   expect(dashboard.errors).toEqual([]);
 });

@@ -20,6 +20,7 @@ import {
   writeProperties,
 } from '../../support/connect-worker.ts';
 import { KTS_SOURCE } from '../../support/kts-source.ts';
+import { SIGNAL_SOURCE, signalSourcePath } from '../../support/signal-source.ts';
 import { startJavaConnect } from './support/java-connect.ts';
 import { KAFKA_JARS } from './support/tools.ts';
 
@@ -135,7 +136,12 @@ it.skipIf(KAFKA_JARS === undefined)(
       string,
       string,
     ];
-    const properties = { ...quickWorker(broker.bootstrapServers, 'connect'), ...SLOW_MACHINE, ...EXTRA };
+    const properties = {
+      ...quickWorker(broker.bootstrapServers, 'connect'),
+      ...SLOW_MACHINE,
+      ...EXTRA,
+      'plugin.path': signalSourcePath(),
+    };
     const file = path.join(folder, 'worker.properties');
     writeProperties(file, Object.fromEntries(withWorkerDefaults(new Map(Object.entries(properties)))));
     execFileSync(process.execPath, [KTS, 'shims', folder], { env: { KTS_SOURCE } });
@@ -154,6 +160,12 @@ it.skipIf(KAFKA_JARS === undefined)(
     await first.put('out', { 'connector.class': 'FileStreamSink', file: output, topics: 'lines' });
     await first.call('POST', '/connectors', { name: 'stopped', config: idle, initial_state: 'STOPPED' });
     await copy('from kts, with ü');
+    // This leaves warnings and signals in the internal topics, which Java's worker then reads.
+    await first.put('db', SIGNAL_SOURCE);
+    await first.untilStates('db', 'RUNNING', 'RUNNING');
+    await first.call('POST', '/connectors/db/tasks/0/signals', { type: 'execute-snapshot' });
+    await expect.poll(() => first.get('/connectors/db/tasks/0/status'), WAIT).toHaveProperty('snapshot');
+    await first.call('DELETE', '/connectors/db');
     await first.stop();
 
     const worker = await startJavaConnect(broker.bootstrapServers, [], {
@@ -166,6 +178,7 @@ it.skipIf(KAFKA_JARS === undefined)(
     onTestFailed(() => console.log(worker.output().slice(-5000)));
     const java = restApi(worker.url);
     await copy('from Java');
+    expect(worker.output()).not.toMatch(/Failed to deserialize|Invalid task status/);
     await java.untilStates('stopped', 'STOPPED');
     await expect(startTestWorker(properties)).rejects.toThrow("such as Java's Connect workers");
     expect.soft(ktsResponses).toEqual(await tour(java, other));
