@@ -29,24 +29,25 @@ export class Inspector {
   /** Finds the gaps since the previous check. With `isBaseline`, the stored fingerprints are replaced unseen. */
   async check(isBaseline = false): Promise<void> {
     const { settings, coverage, context } = this.#session;
-    const version = await catalogVersion(this.#database, this.#serverVersion);
-    if (version === this.#catalogVersion) return;
-    let delay: string | null = null;
-    await this.#database.query(LOCK_TIMEOUT);
+    let failure: string | null = null;
     try {
+      const version = await catalogVersion(this.#database, this.#serverVersion);
+      if (version === this.#catalogVersion) return;
+      await this.#database.query(LOCK_TIMEOUT);
       const survey = await takeSurvey(this.#database, settings, this.#serverVersion);
       await coverage.update(survey, isBaseline ? null : (relation) => this.#probe(relation));
       if (settings.publicationMode === 'filtered') await this.#publishMissing(survey);
       this.#catalogVersion = version;
     } catch (error) {
-      if (!(error instanceof RetriableError)) throw error;
+      if (!(error instanceof RetriableError || error instanceof SqlError)) throw error;
       // This throws unless the connection is intact.
       await this.#database.query('ROLLBACK');
-      delay = `the check for missed changes is delayed, probably by a migration: ${error.message}`;
+      this.#catalogVersion = '';
+      failure = `the check for missed changes has failed, and will be repeated: ${error.message}`;
     }
     await this.#database.query('SET lock_timeout = 0');
     coverage.show();
-    context.setWarning?.('check', delay);
+    context.setWarning?.('check', failure);
   }
 
   async #publishMissing({ tables, publication }: Survey): Promise<void> {
