@@ -304,7 +304,6 @@ describe.skipIf(KAFKA_JARS === undefined || !HAS_POSTGRES)('beside Debezium', ()
     await until(kts, database, (now) => now && !now['incremental_snapshot_collections'] && !now['kts_snapshots']);
     const topic = `${database}.public.t`;
     const [expected, actual] = await Promise.all([javaCluster.read(topic), ktsCluster.read(topic)]);
-    console.log(offset, JSON.parse(expected[0].value).payload, await topicsOf(javaCluster, database));
     expect(actual.map(({ key }) => JSON.parse(key ?? '').payload.id).sort()).toEqual([4, 5, 6]);
     expect(differences(expected, actual).filter((line) => !/ (?:key|partition|\S+after\.id):/.test(line))).toEqual([]);
   });
