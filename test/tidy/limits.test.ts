@@ -33,7 +33,7 @@ import { MAX_HEAP_MB as CONNECT_MAX_HEAP_MB } from '../../src/connect/worker/con
 import { MAX_NAME_LENGTH as MAX_CONNECTOR_NAME_LENGTH } from '../../src/connect/worker/connector-request.ts';
 import { STORE_TIMEOUT_MS as CONNECT_STORE_TIMEOUT_MS } from '../../src/connect/worker/state/state-log.ts';
 import { MAX_JSON_DEPTH } from '../../src/console/files/json-scanner.ts';
-import { MAX_PROPERTIES_BYTES } from '../../src/console/files/properties-file.ts';
+import { MAX_CONFIG_KEYS, MAX_PROPERTIES_BYTES } from '../../src/console/files/properties-file.ts';
 import { MAX_TEXT_FILE_BYTES } from '../../src/console/files/text-file.ts';
 import { MAX_SHELL_LINE_BYTES } from '../../src/console/input-lines.ts';
 import { MAX_PRETTY_DEPTH, MAX_PRETTY_LENGTH } from '../../src/console/records/pretty-json.ts';
@@ -166,6 +166,7 @@ This page is generated from the constants in \`src\` by \`npx vitest run test/ti
 | JSON plan or offsets file | ${size(MAX_TEXT_FILE_BYTES)} | The command exits with code 2. |
 | Nesting of a JSON plan | ${count(MAX_JSON_DEPTH)} levels | The command exits with code 2 and names the line and column. |
 | Properties file | ${size(MAX_PROPERTIES_BYTES)} | The command exits with code 2. |
+| Keys in the properties file of a client, a worker, a registry or MirrorMaker | ${count(MAX_CONFIG_KEYS)} | The command exits with code 2. |
 | Cluster file of \`apply\` | ${size(clusterFile.MAX_FILE_BYTES)} | The command exits with code 2. |
 | Cluster file with its aliases expanded | ${size(yamlTree.MAX_EXPANDED_LENGTH)} | The command exits with code 2 and names the line. |
 | List items and keys of a cluster file | ${count(clusterFile.MAX_INDICATORS)} | The command exits with code 2. Commas, colons and brackets in comments and strings count too. |

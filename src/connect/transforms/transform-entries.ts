@@ -44,7 +44,7 @@ export const TRANSFORM_ENTRIES: readonly PluginEntry[] = [
     async () => (await import('./debezium/event-router.ts')).plugins,
   ),
   entries(
-    ['io.debezium.transforms.ByLogicalTableRouter'],
+    ['io.debezium.transforms.ByLogicalTableRouter', 'io.debezium.transforms.ToLogicalTopicRouter'],
     async () => (await import('./debezium/table-router.ts')).plugins,
   ),
 ].flat();

@@ -7,7 +7,7 @@ import { readFailure, readLimited } from './text-file.ts';
 /** Leaves room for a whole CA bundle in `ssl.truststore.certificates`. */
 export const MAX_PROPERTIES_BYTES = 16 * 1024 * 1024;
 /** Each unknown key costs a search for a similar name, and a warning. */
-const MAX_CONFIG_KEYS = 20_000;
+export const MAX_CONFIG_KEYS = 20_000;
 
 /** As in Kafka's tools, an argument without `=` is a key with an empty value. */
 export function parsePairs(words: readonly string[]): Map<string, string> {

@@ -78,20 +78,26 @@ function create(config: Properties): Transform {
   };
 }
 
-export const plugins: readonly TransformPlugin[] = [
-  {
+function router(name: string, keyField: string): TransformPlugin {
+  return {
     type: 'transformation',
-    className: 'io.debezium.transforms.ByLogicalTableRouter',
+    className: `io.debezium.transforms.${name}`,
     config: [
       requiredKey('topic.regex', 'A Java regex that must match the whole topic name.'),
       requiredKey('topic.replacement', 'The new name, in which $1 is the first group.'),
       flagKey('key.enforce.uniqueness', true, 'Whether the key gets a field that identifies the original table.'),
-      optionalKey('key.field.name', 'The name of that field.', '__dbz__physicalTableIdentifier'),
+      optionalKey('key.field.name', 'The name of that field.', keyField),
       optionalKey('key.field.regex', 'A Java regex for the original topic name.'),
       optionalKey('key.field.replacement', "The field's value if that regex matches. By default, the original topic."),
       choiceKey('schema.name.adjustment.mode', NAME_ADJUSTMENTS, 'Makes schema names valid for Avro.'),
       optionalKey('logical.table.cache.size', 'Accepted and ignored.'),
+      optionalKey('logical.destination.cache.size', 'Accepted and ignored.'),
     ],
     create,
-  },
+  };
+}
+
+export const plugins: readonly TransformPlugin[] = [
+  router('ByLogicalTableRouter', '__dbz__physicalTableIdentifier'),
+  router('ToLogicalTopicRouter', '__dbz__sourceIdentifier'),
 ];

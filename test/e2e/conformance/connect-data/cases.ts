@@ -288,7 +288,8 @@ export function routerCase(random: Seeded): RecordCase {
   });
   const { schema: keySchema, value: key } = withValue(random, random.pick([SOURCE, TRANSACTION]));
   const record = { ...unwrapCase(random).record, keySchema, key };
-  return { className: 'io.debezium.transforms.ByLogicalTableRouter', config, record };
+  const name = random.pick(['ByLogicalTableRouter', 'ToLogicalTopicRouter']);
+  return { className: `io.debezium.transforms.${name}`, config, record };
 }
 
 const PAYLOADS = [

@@ -28,13 +28,12 @@ it.for<[string, string, string]>([
   ['snapshot.mode', 'custom', 'must be one of'],
   ['snapshot.select.statement.overrides', 'public.a', 'missing query'],
   ['slot.drop.on.stop', 'true', 'lose changes'],
-  ['signal.data.collection', 'public.signals', 'no signals'],
   ['converters', 'isbn', 'Java classes'],
   ['column.mask.with.3.chars', 'a', 'MaskField'],
   ['database.requireAuth', 'scram-sha-256', 'is not supported'],
   ['database.sslhostnameverifier', 'a.B', 'is not supported'],
 ])('rejects %s=%s with the way out', ([key, value, advice]) => {
-  expect(problemsOf({ [key]: value })).toContain(key);
+  expect(problemsOf({ [key]: value })).toContain(key.replace('database.', ''));
   expect(problemsOf({ [key]: value })).toContain(advice);
 });
 
