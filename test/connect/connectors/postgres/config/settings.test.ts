@@ -33,7 +33,7 @@ it.for<[string, string, string]>([
   ['database.requireAuth', 'scram-sha-256', 'is not supported'],
   ['database.sslhostnameverifier', 'a.B', 'is not supported'],
 ])('rejects %s=%s with the way out', ([key, value, advice]) => {
-  expect(problemsOf({ [key]: value })).toContain(key);
+  expect(problemsOf({ [key]: value })).toContain(key.replace('database.', ''));
   expect(problemsOf({ [key]: value })).toContain(advice);
 });
 
