@@ -190,6 +190,8 @@ describe.skipIf(!HAS_POSTGRES)('gaps in change capture', () => {
     await writer.query('COMMIT');
     await writer.close();
     expect(await untilShown(source, '')).toBe('r {1} r {2}');
+    await database.run('REVOKE SELECT ON pg_auth_members FROM PUBLIC');
+    await untilShown(source, 'check');
   });
 
   it('reports changes of the publication, even those that have been undone', async () => {

@@ -73,8 +73,10 @@ const GENERATION = `
 /** Since version 18, a NOT NULL constraint that is NOT VALID leaves the existing nulls in place. */
 const IS_NOT_NULL = `t.typnotnull OR a.attnotnull AND NOT EXISTS (
   SELECT FROM pg_constraint WHERE conrelid = a.attrelid AND contype = 'n' AND NOT convalidated AND a.attnum = ANY (conkey))`;
+/** With a table's id, pg_get_expr would wait for a migration's lock. Only a generated column's expression needs the id. */
+const DEFAULT = "CASE WHEN a.attgenerated = '' THEN pg_get_expr(d.adbin, 0) END";
 const COLUMNS = `
-  SELECT a.attname, a.atttypid, a.atttypmod, NOT (${IS_NOT_NULL}), pg_get_expr(d.adbin, d.adrelid),
+  SELECT a.attname, a.atttypid, a.atttypmod, NOT (${IS_NOT_NULL}), ${DEFAULT},
     ${GENERATION}
   FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
     LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
@@ -195,7 +197,7 @@ export class Catalog {
       typeOid: Number(typeOid),
       modifier: Number(modifier),
       isOptional: isOptional === 't',
-      defaultExpression: generation === null ? expression : null,
+      defaultExpression: expression,
       generation: generation as Generation | null,
     }));
   }

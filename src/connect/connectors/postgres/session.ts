@@ -92,7 +92,7 @@ export class Session {
     }
   }
 
-  /** Reports that records lack a value or a usable key. */
+  /** Warns, until the user dismisses it, that records may be missing or may lack a value or a usable key. */
   reportLoss(message: string): void {
     if (!this.coverage.addNote(message)) this.warnOnce(message);
   }

@@ -34,9 +34,8 @@ export class Inspector {
       const version = await catalogVersion(this.#database, this.#serverVersion);
       if (version === this.#catalogVersion) return;
       await this.#database.query(LOCK_TIMEOUT);
-      const survey = await takeSurvey(this.#database, settings, this.#serverVersion);
-      await coverage.update(survey, isBaseline ? null : (relation) => this.#probe(relation));
-      if (settings.publicationMode === 'filtered') await this.#publishMissing(survey);
+      const survey = await this.#update(isBaseline);
+      if (settings.publicationMode === 'filtered' && (await this.#publishMissing(survey))) await this.#update(false);
       this.#catalogVersion = version;
     } catch (error) {
       if (!(error instanceof RetriableError || error instanceof SqlError)) throw error;
@@ -50,10 +49,17 @@ export class Inspector {
     context.setWarning?.('check', failure);
   }
 
-  async #publishMissing({ tables, publication }: Survey): Promise<void> {
+  async #update(isBaseline: boolean): Promise<Survey> {
+    const survey = await takeSurvey(this.#database, this.#session.settings, this.#serverVersion);
+    await this.#session.coverage.update(survey, isBaseline ? null : (relation) => this.#probe(relation));
+    return survey;
+  }
+
+  /** Returns whether the publication may have changed. */
+  async #publishMissing({ tables, publication }: Survey): Promise<boolean> {
     const { settings } = this.#session;
     const missing = tables.filter((table) => obstacleOf(table, publication, settings) === 'unpublished');
-    if (publication === null || missing.length === 0) return;
+    if (publication === null || missing.length === 0) return false;
     const all = await new Catalog(this.#database).tables();
     for (const { id, oid } of missing) {
       await publishTable(this.#database, settings.publication, all, oid).catch((error: unknown) => {
@@ -61,6 +67,7 @@ export class Inspector {
         this.#session.warnOnce(`cannot add ${id} to publication '${settings.publication}': ${causeText(error)}`);
       });
     }
+    return true;
   }
 
   /** A rewrite also rebuilds the indexes, whose catalog rows change less often than the table's. */

@@ -1,6 +1,6 @@
 /** Finds what keeps a selected table's changes from the stream right now. An obstacle's warning ends with the obstacle. */
 import { listExcerpt } from '../../../../base/excerpt.ts';
-import type { Database } from '../../database/database.ts';
+import { type Database, SqlError } from '../../database/database.ts';
 import { namePatterns } from '../config/name-patterns.ts';
 import type { Settings } from '../config/settings.ts';
 import { type Publication, type Survey, type SurveyedTable, takeSurvey } from './survey.ts';
@@ -56,12 +56,17 @@ export function obstacleOf(table: SurveyedTable, publication: Publication | null
 
 /** Returns the warnings about the selected relations that no publication can have. */
 export async function unpublishableWarnings(database: Database, settings: Settings): Promise<[string, string][]> {
-  const survey = await takeSurvey(
-    database,
-    settings,
-    Number((await database.query('SHOW server_version_num'))[0]?.[0]),
-  );
-  return [...obstacleWarnings(survey, settings)].filter(([id]) => ['view', 'foreign', 'unlogged'].includes(id));
+  try {
+    const survey = await takeSurvey(
+      database,
+      settings,
+      Number((await database.query('SHOW server_version_num'))[0]?.[0]),
+    );
+    return [...obstacleWarnings(survey, settings)].filter(([id]) => ['view', 'foreign', 'unlogged'].includes(id));
+  } catch (error) {
+    if (error instanceof SqlError) return [['check', `cannot check the selected tables: ${error.message}`]];
+    throw error;
+  }
 }
 
 /** Returns one warning for each kind of obstacle. */

@@ -1,6 +1,6 @@
 /** Decides whether the stream can continue from an offset on the server that it has just connected to. */
 import type { SourcePosition } from '../../../data/record.ts';
-import type { Database } from '../../database/database.ts';
+import { type Database, INSUFFICIENT_PRIVILEGE, SqlError } from '../../database/database.ts';
 import { commitOffset, resumePoint } from '../offset.ts';
 import type { Session } from '../session.ts';
 import type { ServerIdentity } from './history.ts';
@@ -29,7 +29,11 @@ export async function planResumption(
   const lsn = verdict.rewindLsn ?? point.lsn;
   let gap = verdict.gap ?? (await findGap(database, session, slot, lsn));
   if (gap === null && slot !== null && !point.isInSnapshot) {
-    gap = await history.findRestore(database, settings, server, slot.confirmedLsn, lsn);
+    gap = await history.findRestore(database, settings, server, slot.confirmedLsn, lsn).catch((error: unknown) => {
+      if (!(error instanceof SqlError && error.code === INSUFFICIENT_PRIVILEGE)) throw error;
+      session.reportLoss(`cannot check whether the restarted database was restored from a copy: ${error.message}`);
+      return null;
+    });
   }
   const isRequested = context.pendingSignals?.some(({ type }) => type === 'execute-snapshot');
   if (isRequested && server.publicationOid === '0') gap ??= `publication '${settings.publication}' no longer exists`;
