@@ -220,6 +220,21 @@ describe.skipIf(!HAS_POSTGRES)('gaps in change capture', () => {
     expect(shown(await database.start(without.offset))).toBe('unpublished-repairing');
   });
 
+  it('continues from an offset without fingerprints, and reads a table that the publication had lost', async () => {
+    const database = await setUp(TABLE + PLAIN.replaceAll('@', 'u'), FILTERED);
+    const { kts_history: _history, kts_tables: _tables, ...offset } = (await stopped(database)) ?? {};
+    expect(offset).toHaveProperty('txId');
+    await database.run(`DROP TABLE t; ${TABLE} INSERT INTO t VALUES (2)`);
+    expect(await untilShown(await database.start(offset), '')).toBe('r {2}');
+  });
+
+  it('starts a snapshot again if a rewritten table cannot be read afterwards', async () => {
+    const database = await setUp(TABLE, { 'snapshot.mode': 'initial_only' });
+    const source = await database.start();
+    await database.run('TRUNCATE t');
+    await expect(source.poll()).rejects.toThrow(RetriableError);
+  });
+
   it('keeps the offset small for many tables', async () => {
     const database = await setUp(
       `${TABLE} DO $$ BEGIN FOR i IN 1..250 LOOP

@@ -93,6 +93,9 @@ export class Capture {
     const continued = plan?.offset ?? null;
     const wantsSnapshot = plan === null || plan.needsSnapshot || isInSnapshot || settings.snapshotMode === 'always';
     const needsSnapshot = wantsSnapshot && settings.snapshotMode !== 'no_data';
+    const inspector = new Inspector(session, database, server.version);
+    // Without fingerprints, only the unchanged publication shows which tables the stream has missed.
+    if (continued !== null && !coverage.hasBaseline) await inspector.check();
     const isNewPublication = await preparePublication(database, session, continued === null);
     if (isNewPublication) server = { ...server, ...(await session.identifyServer()) };
     // pgoutput cannot decode the changes from before its publication existed.
@@ -103,7 +106,7 @@ export class Capture {
     // A new slot would retain changes that no later setting of the publication can repair.
     if (continued === null || needsSnapshot) await this.#checkGeneratedKeys(new Catalog(database));
     // The fingerprints must be older than the snapshot, so that no migration falls between the two.
-    await new Inspector(session, database, server.version).check(continued === null);
+    await inspector.check(continued === null);
     if (plan?.cause) coverage.addGapEverywhere(plan.cause);
     const backlog = continued !== null && !isInSnapshot ? continued : slot && this.#at(slot.confirmedLsn);
     if (backlog !== null) history.adopt(server, resumePoint(continued ?? backlog).lsn, continued !== null);

@@ -3,25 +3,22 @@ import { expect, it } from 'vitest';
 import { Catalog } from '../../../../src/connect/connectors/postgres/catalog.ts';
 import { ChangeReader } from '../../../../src/connect/connectors/postgres/events/change-reader.ts';
 import { commitOffset } from '../../../../src/connect/connectors/postgres/offset.ts';
+import { History } from '../../../../src/connect/connectors/postgres/replication/history.ts';
 import type { Message } from '../../../../src/connect/connectors/postgres/replication/pgoutput.ts';
 import { readSlot } from '../../../../src/connect/connectors/postgres/replication/slot.ts';
 import type { Session } from '../../../../src/connect/connectors/postgres/session.ts';
-import { openSnapshot } from '../../../../src/connect/connectors/postgres/snapshot.ts';
 import { RetriableError } from '../../../../src/connect/plugin/plugin.ts';
 
 /** Only a query that contains `word` returns a row. Pauses end at once. */
 function sessionWith(word: string, row: (string | null)[]): Session {
   const timers = { after: (_ms: number, run: () => void) => queueMicrotask(run) };
   return {
-    settings: { slot: 'slot', tableOrder: '' },
+    settings: { slot: 'slot' },
+    history: new History(),
     context: { runtime: { timers } },
     connect: async () => ({ query: async (text: string) => (text.includes(word) ? [row] : []) }),
   } as unknown as Session;
 }
-
-it('starts over instead of reading a rewritten table, which looks empty to the snapshot', async () => {
-  await expect(openSnapshot(sessionWith('pg_relation_filenode', ['t']), null)).rejects.toThrow(RetriableError);
-});
 
 it.each([
   ['another database', ['pgoutput', 'f', null]],

@@ -46,6 +46,10 @@ export class Coverage {
     this.#ledger = new Ledger(partition);
   }
 
+  get hasBaseline(): boolean {
+    return this.#ledger.selection !== null;
+  }
+
   load(stored: SourcePosition | null): Promise<void> {
     return this.#ledger.load(stored, this.#context);
   }
@@ -185,7 +189,7 @@ export class Coverage {
   }
 
   #lacksEarlierRows(table: SurveyedTable, selection: number): boolean {
-    if (this.#ledger.selection === null) return false;
+    if (!this.hasBaseline) return false;
     if (this.#ledger.selection !== selection) return wantsExistingRows(table.id, this.#settings);
     return this.#entry(table.id).wasSilent === true || !isPublishedSinceCreation(table);
   }
