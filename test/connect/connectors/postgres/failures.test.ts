@@ -7,7 +7,6 @@ import { History } from '../../../../src/connect/connectors/postgres/replication
 import type { Message } from '../../../../src/connect/connectors/postgres/replication/pgoutput.ts';
 import { readSlot } from '../../../../src/connect/connectors/postgres/replication/slot.ts';
 import type { Session } from '../../../../src/connect/connectors/postgres/session.ts';
-import { RetriableError } from '../../../../src/connect/plugin/plugin.ts';
 
 /** Only a query that contains `word` returns a row. Pauses end at once. */
 function sessionWith(word: string, row: (string | null)[]): Session {
