@@ -50,7 +50,7 @@ const VARIANTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'skip.messages.without.change': 'true',
     'publication.autocreate.mode': 'filtered',
     'publish.via.partition.root': 'true',
-    'table.exclude.list': 'public.parts_.*',
+    'table.exclude.list': 'public.parts_.*,public.later',
     'column.exclude.list': '.*\\.c_text0,public.pairs.c',
     'message.key.columns': 'public.keyless:b,a',
     'unavailable.value.placeholder': 'hex:4142',
@@ -265,7 +265,9 @@ describe.skipIf(KAFKA_JARS === undefined || !HAS_POSTGRES)('beside Debezium', ()
     const found: string[] = [];
     for (const topic of topics) {
       const [expected, actual] = await Promise.all([javaCluster.read(topic), ktsCluster.read(topic)]);
-      found.push(...differences(ordered(expected), ordered(actual)).map((difference) => `${topic}: ${difference}`));
+      // Only kts reads a table again after a migration.
+      const streamed = actual.filter(({ value }) => !value?.includes('"snapshot":"incremental"'));
+      found.push(...differences(ordered(expected), ordered(streamed)).map((difference) => `${topic}: ${difference}`));
     }
     await debezium.call('DELETE', `/connectors/${database}`);
     expect(found).toEqual([]);
