@@ -7,7 +7,7 @@ import { getBoolean, getString } from '../../plugin/config.ts';
 import { choiceKey, flagKey } from '../../plugin/config-keys.ts';
 import { KeyError } from '../../plugin/key-error.ts';
 import type { Properties, Transform, TransformPlugin } from '../../plugin/plugin.ts';
-import { optionalKey, requiredKey, requireStruct, valuesOf } from '../operands.ts';
+import { optionalKey, requiredKey, requireStruct } from '../operands.ts';
 import { topicMatcher, topicRewriter } from '../topic-regex.ts';
 import { envelopeOf } from './envelope.ts';
 
@@ -54,7 +54,7 @@ function create(config: Properties): Transform {
 
   function routedEnvelope(envelope: Struct, topic: string): Struct {
     const schema = envelopeSchemaOf(envelope.schema, topic);
-    const values = valuesOf(envelope, true).map((value, index) =>
+    const values = envelope.values.map((value, index) =>
       value instanceof Struct ? new Struct(schema.fields[index]?.schema as StructSchema, value.values) : value,
     );
     return new Struct(schema, values);
@@ -65,7 +65,7 @@ function create(config: Properties): Transform {
     if (topic === '') return record;
     const given = record.key === null ? null : requireStruct(record.key, 'ByLogicalTableRouter');
     const identifiers = added.map(() => identify(record.topic));
-    const key = given && new Struct(keySchemaOf(given.schema, topic), [...valuesOf(given, true), ...identifiers]);
+    const key = given && new Struct(keySchemaOf(given.schema, topic), [...given.values, ...identifiers]);
     const envelope = envelopeOf(record);
     const value = envelope && routedEnvelope(envelope, topic);
     return {
