@@ -1,5 +1,4 @@
 /** The transforms that change how fields are nested: ExtractField, HoistField and Flatten. */
-
 import { excerpt } from '../../base/excerpt.ts';
 import { DataError } from '../data/data-error.ts';
 import { fieldSchema, fieldValue, valueAt } from '../data/fields.ts';
@@ -72,6 +71,7 @@ function hoistField(config: Properties): Operation {
 
 function flatten(config: Properties): Operation {
   const delimiter = getString(config, 'delimiter');
+  const replacesNull = getBoolean(config, REPLACE_NULL.name);
   const joined = (prefix: string, name: string): string => (prefix === '' ? name : prefix + delimiter + name);
 
   function flatFields(parent: StructSchema, prefix: string, isOptional: boolean, parentDefault: Value): Field[] {
@@ -88,7 +88,7 @@ function flatten(config: Properties): Operation {
 
   function addValues(parent: StructSchema, struct: Struct | null, values: Value[]): Value[] {
     parent.fields.forEach(({ schema }, index) => {
-      const value = struct && valueAt(struct, index, schema.type !== 'struct');
+      const value = struct && valueAt(struct, index, schema.type !== 'struct' && (replacesNull || !schema.optional));
       if (schema.type === 'struct') addValues(schema, value as Struct | null, values);
       else values.push(value);
     });
@@ -138,5 +138,9 @@ export const plugins: readonly TransformPlugin[] = [
     [requiredKey('field', 'The name of the only field of the new struct or map.')],
     hoistField,
   ),
-  ...keyAndValue('Flatten', [optionalKey('delimiter', 'The text between the names of nested fields.', '.')], flatten),
+  ...keyAndValue(
+    'Flatten',
+    [optionalKey('delimiter', 'The text between the names of nested fields.', '.'), REPLACE_NULL],
+    flatten,
+  ),
 ];

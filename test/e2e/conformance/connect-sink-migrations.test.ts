@@ -15,7 +15,7 @@ const CASES: readonly Case[] = [
   ['ALTER TABLE @ ADD c text'],
   ["ALTER TABLE @ ADD c text NOT NULL DEFAULT 'it''s', ADD d numeric(5,1) DEFAULT -3, ADD e interval DEFAULT '1 hour'"],
   ['ALTER TABLE @ ADD c serial, ADD d timestamptz DEFAULT now(); UPDATE @ SET n = 2'],
-  ['ALTER TABLE @ ADD c int NOT NULL DEFAULT 1 + 1', 'has no default'],
+  ['ALTER TABLE @ ADD c int NOT NULL DEFAULT 1 + 1, ADD d text NOT NULL DEFAULT CURRENT_USER; UPDATE @ SET n = 2'],
   ['ALTER TABLE @ DROP r; UPDATE @ SET n = 2'],
   ['ALTER TABLE @ RENAME r TO s; UPDATE @ SET n = 2'],
   ['ALTER TABLE @ RENAME big TO large; UPDATE @ SET large = lower(large)'],
@@ -71,6 +71,7 @@ describe.skipIf(!HAS_POSTGRES)('a copy of a PostgreSQL table', () => {
 
   it('gets no invented value from a computed default', async () => {
     const columns = [
+      'timestamptz NOT NULL DEFAULT now()',
       "text DEFAULT 'a' || 'b'",
       'text DEFAULT CURRENT_USER',
       "text DEFAULT 'abc'::varchar(2)",

@@ -215,7 +215,6 @@ describe.skipIf(!HAS_POSTGRES)('the JDBC sink', () => {
     await expect(put(row(1, { a: '1' }), row(2, { a: 'secret' }))).rejects.toThrow(
       /items-0: PostgreSQL returned SQLSTATE 22P02$/,
     );
-    await expect(put(row(1, { b: [REQUIRED.int32, 1] }))).rejects.toThrow('required but has no default');
     expect(await items()).toEqual([]);
   });
 
@@ -324,6 +323,48 @@ describe.skipIf(!HAS_POSTGRES)('the JDBC sink', () => {
     },
   );
 
+  it.each(['INITIALLY DEFERRED', 'NOT DEFERRABLE'])('waits for a later parent under a key that is %s', async (mode) => {
+    await sql(
+      `CREATE TABLE parents (id int PRIMARY KEY); CREATE TABLE items (id int PRIMARY KEY, a int REFERENCES parents ${mode})`,
+    );
+    const { put, retry } = await sink({ 'kts.constraint.wait.ms': '600000' });
+    const parent = (id: number) => row(id, {}, 'parents');
+    await put(row(1, { a: '7' }), row(2, { a: '7' }), row(3, { a: '8' }), parent(8), row(4, { a: '7' }), tombstone(4));
+    await put(row(2, { a: '8' }));
+    await put(parent(7));
+    expect([await retry(), await items()]).toEqual([0, ['1|7', '2|8', '3|8']]);
+  });
+
+  it('swaps deferred unique values across batches', async () => {
+    await sql(
+      `CREATE TABLE items (id int PRIMARY KEY, a text UNIQUE INITIALLY DEFERRED); INSERT INTO items VALUES (1, 'x'), (2, 'y')`,
+    );
+    const { put, retry } = await sink({ 'kts.constraint.wait.ms': '600000' });
+    await put(row(1, { a: 'y' }));
+    await put(row(2, { a: 'x' }));
+    expect([await retry(), await items()]).toEqual([0, ['1|y', '2|x']]);
+  });
+
+  it('does not write the batch again for each orphan', async () => {
+    await sql('CREATE TABLE items (id int PRIMARY KEY, a int REFERENCES items INITIALLY DEFERRED, writes serial)');
+    const { put, reports } = await sink(TOLERANT);
+    await put(...Array.from({ length: 100 }, (_, id) => row(id, { a: `${id + 1000}` })));
+    expect(reports).toHaveLength(100);
+    expect(Number(await sql('SELECT last_value FROM items_writes_seq'))).toBeLessThan(2500);
+  });
+
+  it('finds the orphan although row security hides its key', async () => {
+    await sql(`CREATE TABLE items (id int PRIMARY KEY, a int REFERENCES items INITIALLY DEFERRED);
+      ALTER TABLE items ENABLE ROW LEVEL SECURITY; CREATE POLICY everyone ON items USING (true);
+      CREATE ROLE tenant; GRANT USAGE ON SCHEMA s${schemas} TO tenant; GRANT ALL ON items TO tenant`);
+    const { put, reports } = await sink({
+      ...TOLERANT,
+      'connection.url': `${url()}&user=postgres&options=--role=tenant`,
+    });
+    await put(row(1, { a: '3' }), row(2, { a: '9' }), row(3, { a: '1' }));
+    expect([await items(), reports.length]).toEqual([['1|3', '3|1'], 1]);
+  });
+
   it('swaps deferred unique values although the batch has a duplicate', async () => {
     await sql(`CREATE TABLE items (id int PRIMARY KEY, a text UNIQUE DEFERRABLE INITIALLY DEFERRED);
       INSERT INTO items VALUES (1, 'x'), (2, 'y'), (3, 'z')`);
@@ -415,7 +456,8 @@ describe.skipIf(!HAS_POSTGRES)('the JDBC sink', () => {
       'connection.url': `${url()}&user=postgres`,
       topics: `${database}.public.t`,
       'table.name.format': 'items',
-      transforms: 'unwrap',
+      transforms: 'unwrap,flat',
+      'transforms.flat.type': 'org.apache.kafka.connect.transforms.Flatten$Value',
       'transforms.unwrap.type': 'io.debezium.transforms.ExtractNewRecordState',
     });
     await vi.waitFor(async () => expect(await items()).toHaveLength(1), WAIT);

@@ -37,11 +37,14 @@ export class SqlError extends Error {
   readonly code: string;
   /** May quote the values of a row. */
   readonly detail: string;
+  /** The schema, the table and the name of the violated constraint. */
+  readonly constraint: readonly (string | null)[];
 
-  constructor(message: string, code: string, detail = '') {
+  constructor(message: string, code: string, fields: Partial<pg.DatabaseError> = {}) {
     super(message);
     this.code = code;
-    this.detail = detail;
+    this.detail = fields.detail ?? '';
+    this.constraint = [fields.schema ?? null, fields.table ?? null, fields.constraint ?? null];
   }
 }
 
@@ -160,7 +163,7 @@ export class Database {
       const code = error.code ?? '';
       if (RETRIABLE_STATE.test(code) || isPoolerOutage(error)) return new RetriableError(message);
       const advice = error.message.startsWith('unsupported startup parameter') ? '; connect without the pooler' : '';
-      return new SqlError(message + advice, code, error.detail);
+      return new SqlError(message + advice, code, error);
     }
     const isSystemError = cause instanceof Error && 'syscall' in cause;
     return !isSystemError && PERMANENT_FAILURE.test(causeText(cause))

@@ -1,12 +1,12 @@
 /**
  * Writes a failed batch without its bad records. Splitting the batch finds the records that fail on their own, but a good
- * record also does so if it needs a later one, as under a deferred foreign key. Such a suspect is left out only if the
- * whole batch fails with the suspect's own error.
+ * record also does so if it needs a later one, as under a deferred foreign key. Such a suspect is left out only if no
+ * record has the row that it needs, or if the whole batch fails with the suspect's own error.
  */
-import { tryOr } from '../../../base/try-or.ts';
 import { DataError } from '../../data/data-error.ts';
 import type { SinkRecord } from '../../data/record.ts';
 import { type Database, SqlError } from '../database/database.ts';
+import { findOrphans } from './orphans.ts';
 import type { Change, ChangePlanner } from './plan-changes.ts';
 
 /** Returns warnings. With `isOrdered`, each record has a statement of its own. */
@@ -41,7 +41,9 @@ function fingerprint(error: Error | undefined): string | undefined {
 }
 
 /** Whether the error names the change's table and values. On its own, the change may violate another constraint first. */
-function holdsKey({ target, values }: Change, error: Error): boolean {
+function holdsKey(change: Change | undefined, error: Error): boolean {
+  if (change === undefined) return false;
+  const { target, values } = change;
   if (!(error instanceof SqlError) || /table "(.*?)" /.exec(error.message)?.[1] !== target.table.name) return false;
   const [, names, key] = /\((.*?)\)=\((.*)\)/s.exec(error.detail) ?? [];
   const positions = names?.split(', ').map((name) => target.layout.columns.findIndex((column) => column.name === name));
@@ -55,6 +57,7 @@ export class BadRecordSearch {
   readonly #database: Database;
   readonly #planner: ChangePlanner;
   readonly #write: Write;
+  readonly #deferredErrors = new WeakSet<Error>();
 
   constructor(database: Database, planner: ChangePlanner, write: Write) {
     this.#planner = planner;
@@ -73,8 +76,18 @@ export class BadRecordSearch {
         error instanceof DataError || involvesOtherRows(error) ? record : [],
       ),
     );
+    const candidates = (): SinkRecord[] => records.filter((record) => suspects.has(record) || !failures.has(record));
+    const excludeOrphans = async (errors: Failures): Promise<void> => {
+      for (const record of await findOrphans(this.#database, this.#changes(candidates()), errors)) {
+        suspects.delete(record);
+        failures.set(record, errors.get(record) as Error);
+      }
+    };
+    await excludeOrphans(failures);
+    if (suspects.size === 0) return failures;
     // Once the later rows exist, a suspect may fail on another constraint.
     const laterFailures = await this.#split([...suspects]);
+    await excludeOrphans(laterFailures);
     await this.#database.query('ROLLBACK TO batch');
     this.warnings = [];
     const blame = (error: Error): SinkRecord[] => {
@@ -82,7 +95,7 @@ export class BadRecordSearch {
       const tests = [
         (record: SinkRecord) => fingerprint(laterFailures.get(record)) === wanted,
         (record: SinkRecord) => fingerprint(failures.get(record)) === wanted,
-        (record: SinkRecord) => tryOr(() => this.#planner.plan(record), []).some((change) => holdsKey(change, error)),
+        (record: SinkRecord) => holdsKey(this.#planner.tryPlan(record), error),
       ];
       const matches =
         tests
@@ -93,7 +106,7 @@ export class BadRecordSearch {
       return hasState(error, CONFLICT_STATE) ? matches.slice(-1) : matches;
     };
     while (suspects.size > 0) {
-      const remaining = records.filter((record) => suspects.has(record) || !failures.has(record));
+      const remaining = candidates();
       let error = await this.#attempt(remaining);
       if (error !== null && blame(error).length === 0) error = await this.#attempt(remaining, true);
       if (error === null) return new Map([...failures].filter(([record]) => !suspects.has(record)));
@@ -105,6 +118,25 @@ export class BadRecordSearch {
       }
     }
     return this.#split(records);
+  }
+
+  /** Whether a later record may repair the error. A waiting record may be about to release a unique value. */
+  mayPass(error: Error | undefined, othersWait: boolean): boolean {
+    if (error === undefined) return false;
+    return (
+      this.#deferredErrors.has(error) ||
+      hasState(error, FOREIGN_KEY_STATE) ||
+      (othersWait && hasState(error, CONFLICT_STATE))
+    );
+  }
+
+  #changes(records: readonly SinkRecord[]): Map<SinkRecord, Change> {
+    const changes = new Map<SinkRecord, Change>();
+    for (const record of records) {
+      const change = this.#planner.tryPlan(record);
+      if (change !== undefined) changes.set(record, change);
+    }
+    return changes;
   }
 
   async #mayNeedNeighbours(errors: readonly Error[]): Promise<boolean> {
@@ -128,13 +160,15 @@ export class BadRecordSearch {
   /** Writes all of the records and checks the deferred constraints, or writes nothing and returns the error. */
   async #attempt(records: readonly SinkRecord[], isOrdered = false): Promise<Error | null> {
     await this.#database.query('SAVEPOINT part; SET CONSTRAINTS ALL DEFERRED');
+    let warnings: string[] | undefined;
     try {
-      const warnings = await this.#write(records, isOrdered);
+      warnings = await this.#write(records, isOrdered);
       await this.#database.query('SET CONSTRAINTS ALL IMMEDIATE; RELEASE part');
       this.warnings.push(...warnings);
       return null;
     } catch (error) {
       if (!isRecordError(error)) throw error;
+      if (warnings !== undefined) this.#deferredErrors.add(error);
       await this.#database.query('ROLLBACK TO part; RELEASE part');
       return error;
     }
@@ -146,6 +180,6 @@ function unattributed(error: Error): Error {
   const reason = error instanceof SqlError ? `SQLSTATE ${error.code}; see PostgreSQL's log` : error.message;
   return new Error(
     `cannot tell which record is bad in a batch with foreign keys or deferred constraints (${reason}); ` +
-      'drop the constraint, or set consumer.override.max.poll.records=1 to check each record alone',
+      'drop the constraint, or check each record alone with consumer.override.max.poll.records=1 and kts.constraint.wait.ms=0',
   );
 }

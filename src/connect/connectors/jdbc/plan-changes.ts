@@ -1,4 +1,5 @@
 /** Turns records into changes of rows, without access to the database. */
+import { tryOr } from '../../../base/try-or.ts';
 import { DataError } from '../../data/data-error.ts';
 import type { SinkRecord } from '../../data/record.ts';
 import type { Field } from '../../data/schema.ts';
@@ -102,6 +103,11 @@ export class ChangePlanner {
     this.#settings = settings;
     this.#isPlaceholder = placeholderTest(settings.placeholder);
     this.#sourceFields = Array.from(settings.tableFormat.matchAll(/\$\{source\.(\w+)\}/g), (match) => match[1] ?? '');
+  }
+
+  /** Returns undefined for a record that changes nothing or cannot be written. */
+  tryPlan(record: SinkRecord): Change | undefined {
+    return tryOr(() => this.plan(record)[0], undefined);
   }
 
   /** Throws a DataError for a record that cannot be written. */

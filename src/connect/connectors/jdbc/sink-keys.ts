@@ -36,6 +36,13 @@ const COMMON_KEYS: readonly ConfigKey[] = [
   key('connection.password', 'password', null, 'The password of the database user.'),
   choiceKey('insert.mode', ['insert', 'upsert', 'update'], 'The statement that writes a record.'),
   key('delete.enabled', 'boolean', 'false', 'Whether a delete event or a tombstone deletes the row.'),
+  key(
+    'kts.constraint.wait.ms',
+    'int',
+    '30000',
+    'How long a record that violates a foreign key or a deferred constraint waits for other rows.',
+    atLeast(0),
+  ),
   key('kts.allow.rounding', 'boolean', 'false', 'Whether a value may be rounded to the precision of its column.'),
   key(
     'unavailable.value.placeholder',

@@ -27,6 +27,7 @@ export interface SinkSettings {
   /** The column for a value that is a plain string. Null if such a value is an error. */
   readonly stringColumn: string | null;
   readonly replacesNull: boolean;
+  readonly constraintWaitMs: number;
   readonly allowsRounding: boolean;
   readonly timeZone: TimeZone;
   readonly dateZone: TimeZone;
@@ -69,7 +70,15 @@ export class SettingError extends ConfigError {
 
 type CommonSettings = Pick<
   SinkSettings,
-  'flavor' | 'insertMode' | 'keyMode' | 'keyFields' | 'deletes' | 'placeholder' | 'maxStatementRows' | 'allowsRounding'
+  | 'flavor'
+  | 'insertMode'
+  | 'keyMode'
+  | 'keyFields'
+  | 'deletes'
+  | 'placeholder'
+  | 'maxStatementRows'
+  | 'allowsRounding'
+  | 'constraintWaitMs'
 >;
 
 function commonSettings(flavor: Flavor, config: Properties): CommonSettings {
@@ -89,6 +98,7 @@ function commonSettings(flavor: Flavor, config: Properties): CommonSettings {
     keyMode,
     keyFields: [...new Set(getList(config, names.keyFields).filter(Boolean))],
     deletes,
+    constraintWaitMs: getNumber(config, 'kts.constraint.wait.ms'),
     allowsRounding: getBoolean(config, 'kts.allow.rounding'),
     placeholder: getString(config, 'unavailable.value.placeholder'),
     maxStatementRows: Math.max(1, getNumber(config, 'batch.size')),

@@ -42,10 +42,10 @@ function columnDefinition(column: Column, settings: SinkSettings): string {
   return `${quoteName(column.name)} ${column.type}${withDefault}${isNullable && !column.isKey ? '' : ' NOT NULL'}`;
 }
 
-/** The existing rows receive the default of an added column, so they stay NULL if the default may be made up. */
+/** The existing rows receive the default of an added column, so they stay NULL if it is unknown or may be made up. */
 function addedColumnDefinition(column: Column, settings: SinkSettings): string {
-  const isUnknown = mayBePlaceholder(column.field.schema.defaultValue ?? null);
-  if (!isUnknown) return columnDefinition(column, settings);
+  const value = column.field.schema.defaultValue ?? null;
+  if (value !== null && !mayBePlaceholder(value)) return columnDefinition(column, settings);
   // A serial column would number the existing rows.
   return `${quoteName(column.name)} ${SERIAL_TYPES.get(column.type) ?? column.type}`;
 }
@@ -60,13 +60,10 @@ export function createTableSql(schema: string, name: string, { declared }: RowLa
 /** Returns null if the table has all columns. Throws a DataError if a missing column cannot be added. */
 export function alterTableSql(table: Table, { declared }: RowLayout, settings: SinkSettings): string | null {
   const missing = declared.filter(({ name }) => !table.columns.has(name));
-  for (const { name, field, isKey } of missing) {
+  for (const { name, isKey } of missing) {
     const problem = `table ${shownTable(table)} has no column ${shownName(name)}`;
     if (isKey) throw new DataError(`${problem}, which is part of the primary key; add it`);
     if (!settings.addsColumns) throw new DataError(`${problem}; add it, or set ${KEY_NAMES[settings.flavor].evolve}`);
-    if (!field.schema.optional && (field.schema.defaultValue ?? null) === null) {
-      throw new DataError(`${problem}, and its field is required but has no default for the existing rows; add it`);
-    }
   }
   if (missing.length === 0) return null;
   const additions = missing.map((column) => `ADD COLUMN ${addedColumnDefinition(column, settings)}`);

@@ -109,7 +109,7 @@ export function compileReader(schema: Schema, replacesNullWithDefault: boolean):
 
 function nullableReader(schema: Schema, reading: Reading): Reader {
   const read = typedReader(schema, reading);
-  const fallback = reading.replacesNull ? (schema.defaultValue ?? null) : null;
+  const fallback = reading.replacesNull || !schema.optional ? (schema.defaultValue ?? null) : null;
   return (json) => {
     if (json !== null) return read(json);
     if (fallback === null && !schema.optional) throw mismatch(schema, null);

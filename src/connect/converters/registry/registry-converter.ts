@@ -2,7 +2,6 @@
  * What Confluent's three converters share: subjects, schema ids and the wire format. A record waits for the registry
  * only if its schema is new. An outage or a missing permission is a RetriableError, never a bad record.
  */
-
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { ConfigError } from '../../../config/config-error.ts';
 import { schemaOfRecord } from '../../../schemas/contexts.ts';

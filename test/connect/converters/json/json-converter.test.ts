@@ -47,6 +47,12 @@ describe('JsonConverter', () => {
     }
   });
 
+  it('gives an omitted required field its default, even if nulls are kept', async () => {
+    const converter = await createConverter('Json', { 'replace.null.with.default': 'false' });
+    const json = '{"schema":{"type":"struct","fields":[{"field":"n","type":"int32","default":7}]},"payload":{}}';
+    expect(await converter.decode('t', Buffer.from(json))).toMatchObject({ value: { values: [7] } });
+  });
+
   it('reads what it writes, and rejects truncated or mutated records as bad data', async () => {
     const converter = await createConverter('Json', {
       'replace.null.with.default': 'false',

@@ -190,7 +190,9 @@ export function kafkaCase(random: Seeded): RecordCase {
     ['predicates.TopicNameMatches', { pattern: REGEXES }],
   ]);
   const timestamp = className.startsWith('TimestampConverter') ? timestampCase(random) : undefined;
-  const config = timestamp?.config ?? configOf(random, { ...choices, 'replace.null.with.default': FLAG });
+  // Java's Flatten ignores this key.
+  const replacesNull = className.startsWith('Flatten') ? FLAG.map(() => undefined) : FLAG;
+  const config = timestamp?.config ?? configOf(random, { ...choices, 'replace.null.with.default': replacesNull });
   const isWhole = className.startsWith('Cast') && !config.spec?.includes(':');
   const value = timestamp?.value ?? (isWhole ? typedValue(random) : operand(random));
   const other = withValue(random, OPTIONAL.int32);

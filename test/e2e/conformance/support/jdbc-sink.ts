@@ -5,12 +5,15 @@ import { confluentJdbcSink, debeziumJdbcSink } from '../../../../src/connect/con
 import type { Flavor } from '../../../../src/connect/connectors/jdbc/sink-settings.ts';
 import type { SinkRecord } from '../../../../src/connect/data/record.ts';
 import { parseConfig } from '../../../../src/connect/plugin/config.ts';
+import type { HeldRecords, HoldingContext } from '../../../../src/connect/plugin/held-records.ts';
 import type { Properties } from '../../../../src/connect/plugin/plugin.ts';
 import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
 
 export interface TestSink {
   put(...records: readonly SinkRecord[]): Promise<void>;
   abort(): void;
+  /** Retries the held records, and returns how many remain. Records are held only with `kts.constraint.wait.ms`. */
+  retry(): Promise<number>;
   /** The messages of the reported records. Without `errors.tolerance=all`, a report fails the batch instead. */
   readonly reports: string[];
   readonly warnings: string[];
@@ -20,7 +23,11 @@ export async function startSink(flavor: Flavor, config: Properties): Promise<Tes
   const connector = flavor === 'debezium' ? debeziumJdbcSink : confluentJdbcSink;
   const controller = new AbortController();
   const [reports, warnings]: [string[], string[]] = [[], []];
-  const task = await connector.start(parseConfig(connector.config, config), {
+  let held: HeldRecords | undefined;
+  const context: HoldingContext = {
+    hold(records) {
+      held = records;
+    },
     runtime: nodeRuntime,
     logger: { ...SILENT_LOGGER, warn: (message) => warnings.push(message) },
     connector: 'sink',
@@ -30,11 +37,19 @@ export async function startSink(flavor: Flavor, config: Properties): Promise<Tes
       if (config['errors.tolerance'] !== 'all') throw error;
       reports.push(error.message);
     },
-  });
+  };
+  const task = await connector.start(
+    parseConfig(connector.config, { 'kts.constraint.wait.ms': '0', ...config }),
+    context,
+  );
   onTestFinished(() => task.stop());
   return {
     put: (...records) => task.put(records),
     abort: () => controller.abort(),
+    async retry() {
+      await held?.retry();
+      return held?.records().length ?? 0;
+    },
     reports,
     warnings,
   };
