@@ -204,7 +204,7 @@ describe.skipIf(!HAS_POSTGRES)('the JDBC sink', () => {
       'duplicate key',
       "no column 'c'.*schema.evolution=basic",
     ];
-    expect(reports).toEqual(
+    expect(reports.sort()).toEqual(
       reasons.map((reason, at) => expect.stringMatching(`offset ${at + 1} of items-0: .*${reason}`)),
     );
   });

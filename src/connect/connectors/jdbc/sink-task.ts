@@ -42,6 +42,8 @@ export class JdbcSinkTask implements SinkTask {
   readonly #context: HoldingContext;
   /** The time until which each held record may wait. */
   readonly #held = new Map<SinkRecord, number>();
+  /** The records that wait on their own account. Duplicates alone must not keep each other waiting. */
+  readonly #violators = new WeakSet<SinkRecord>();
   readonly #waitMs: number;
   #retryAtMs = 0;
   #database: Database | null = null;
@@ -116,8 +118,8 @@ export class JdbcSinkTask implements SinkTask {
       await database.begin(`ROLLBACK; ${BEGIN}`);
       const search = new BadRecordSearch(database, planner, write);
       const failures = await search.run(remaining);
-      const othersWait =
-        this.#held.size + held.size > 0 || failures.values().some((error) => search.mayPass(error, false));
+      for (const [record, error] of failures) if (search.mayPass(error, false)) this.#violators.add(record);
+      const othersWait = [...this.#held.keys(), ...records].some((record) => this.#violators.has(record));
       const mayPass = (record: SinkRecord): boolean => search.mayPass(failures.get(record), othersWait);
       if (held.size === 0) violations = new Map([...failures].filter(([record]) => mayPass(record)));
       held = withFollowers(records, (record) => held.has(record) || mayPass(record), planner);
