@@ -185,15 +185,16 @@ function structReader(schema: StructSchema, reading: Reading): Reader {
   const fields = schema.fields.map(({ name, schema }) => ({
     name,
     read: nullableReader(schema, reading),
+    fallback: schema.defaultValue,
   }));
   return (json) => {
     if (!(json instanceof Map)) throw unexpectedJson('an object', json);
     const values: Value[] = [];
-    for (const { name, read } of fields) {
+    for (const { name, read, fallback } of fields) {
       try {
         const member = json.get(name);
         if (member === undefined) reading.countAbsentField();
-        values.push(read(member ?? null));
+        values.push(member === undefined ? (fallback ?? read(null)) : read(member));
       } catch (error) {
         throw DataError.inField(error, name);
       }

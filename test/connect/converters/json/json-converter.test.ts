@@ -47,10 +47,16 @@ describe('JsonConverter', () => {
     }
   });
 
-  it('gives an omitted required field its default, even if nulls are kept', async () => {
+  it('gives an omitted or required field its default, even if nulls are kept', async () => {
     const converter = await createConverter('Json', { 'replace.null.with.default': 'false' });
-    const json = '{"schema":{"type":"struct","fields":[{"field":"n","type":"int32","default":7}]},"payload":{}}';
-    expect(await converter.decode('t', Buffer.from(json))).toMatchObject({ value: { values: [7] } });
+    const fields = ['omitted', 'required', 'kept'].map((field) => ({
+      field,
+      type: 'int32',
+      optional: field !== 'required',
+      default: 7,
+    }));
+    const json = JSON.stringify({ schema: { type: 'struct', fields }, payload: { required: null, kept: null } });
+    expect(await converter.decode('t', Buffer.from(json))).toMatchObject({ value: { values: [7, 7, null] } });
   });
 
   it('reads what it writes, and rejects truncated or mutated records as bad data', async () => {
