@@ -134,7 +134,8 @@ export class EventBuilder {
       'postgresql',
       this.#settings.prefix,
       origin.timeMs,
-      marker,
+      // Debezium leaves this default to the converter, but this connector's converters keep nulls.
+      marker ?? 'false',
       this.#settings.database.database,
       lsn === null ? '[null,null]' : `${origin.sequencePrefix}${lsn}"]`,
       origin.timeUs,
