@@ -1,7 +1,11 @@
 /** While the PostgreSQL source has no warning, replaying its topics gives the selected tables. */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { SILENT_LOGGER } from '../../../src/base/logger.ts';
+import { postgresSource } from '../../../src/connect/connectors/postgres/postgres-source.ts';
 import type { SourcePosition } from '../../../src/connect/data/record.ts';
+import { parseConfig } from '../../../src/connect/plugin/config.ts';
 import { type Properties, RetriableError } from '../../../src/connect/plugin/plugin.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { HAS_POSTGRES, Postgres } from '../../support/postgres.ts';
 import { briefly, createDatabase, isLast, stopped, TABLE } from './support/captured-database.ts';
 import { startSource } from './support/postgres-source.ts';
@@ -15,17 +19,23 @@ const NARROW = 'CREATE TABLE @ (id int PRIMARY KEY, v int); INSERT INTO @ VALUES
 const ROOT = `CREATE TABLE @ (id int PRIMARY KEY) PARTITION BY LIST (id);
   CREATE TABLE @_1 PARTITION OF @ FOR VALUES IN (1); INSERT INTO @ VALUES (1)`;
 const ENUM = "CREATE TYPE @_e AS ENUM ('a'); CREATE TABLE @ (id int PRIMARY KEY, v @_e)";
+const UNLOGGED = 'ALTER TABLE @ SET UNLOGGED; UPDATE @ SET id = 2; ALTER TABLE @ SET LOGGED';
 const CASES: readonly Case[] = [
   ...[PLAIN, NARROW].flatMap((table): Case[] => [
     [table, 'VACUUM FULL @; CLUSTER @ USING @_pkey; VACUUM FREEZE ANALYZE @; REINDEX TABLE CONCURRENTLY @', ''],
-    [table, 'ALTER TABLE @ SET UNLOGGED; INSERT INTO @ VALUES (2); ALTER TABLE @ SET LOGGED', 'rewritten'],
-    [table, 'ALTER TABLE @ ALTER v TYPE int USING 7', 'values'],
-    [table, 'ALTER TABLE @ ADD w float DEFAULT random()', 'values'],
+    [table, UNLOGGED, 'rewritten'],
+    [table, 'ALTER TABLE @ ALTER v TYPE int USING 7', 'rewritten values'],
+    [table, `${UNLOGGED}; VACUUM FULL @`, 'rewritten'],
+    [table, `${UNLOGGED}; ALTER TABLE @ ALTER v TYPE int USING 7`, 'rewritten values'],
+    [table, 'ALTER TABLE @ ALTER v SET NOT NULL; VACUUM FULL @', ''],
+    [table, 'ALTER TABLE @ ADD w varchar(9) DEFAULT NULL', ''],
+    [table, 'BEGIN; TRUNCATE @; INSERT INTO @ VALUES (2); COMMIT', 'truncated'],
+    [table, 'ALTER TABLE @ ADD w float DEFAULT random()', 'rewritten values'],
     [table, 'TRUNCATE @', 'truncated'],
   ]),
   [PLAIN, 'GRANT SELECT ON @ TO PUBLIC; CREATE INDEX ON @ (v); ALTER TABLE @ ADD w int, ALTER v SET NOT NULL', ''],
   [PLAIN, 'ALTER TABLE @ ALTER v TYPE varchar, REPLICA IDENTITY FULL; ALTER TABLE @ DROP v', ''],
-  [PLAIN, 'ALTER TABLE @ ALTER v TYPE text USING upper(v)', 'values'],
+  [PLAIN, 'ALTER TABLE @ ALTER v TYPE text USING upper(v)', 'rewritten values'],
   [PLAIN, 'ALTER TABLE @ ADD w int DEFAULT 5; ALTER TABLE @ ALTER w DROP DEFAULT', 'values'],
   [PLAIN, 'ALTER TABLE @ RENAME v TO w', 'values'],
   [PLAIN, 'ALTER TABLE @ DROP v; ALTER TABLE @ ADD v text', 'values'],
@@ -93,15 +103,28 @@ describe.skipIf(!HAS_POSTGRES)('gaps in change capture', () => {
       const killed = first.offset;
       await database.run('SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots');
       await expect(first.pollUntil(() => false)).rejects.toThrow(RetriableError);
-      const ahead = await database.start(first.offset);
+      let committed = first.offset;
+      const ahead: Source = await startSource(database.config, first.offset, {
+        commitPolled: async () => {
+          committed = ahead.offset;
+        },
+      });
       await database.run("UPDATE t SET v = 'lost'");
       await ahead.until(isLast);
+      await ahead.stop();
+      // This run loses its connections before it has repeated the records of the killed run.
+      const brief = await database.start(killed);
+      await brief.poll();
+      await postgres.query(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '${database.name}'`);
+      await expect(brief.pollUntil(() => false)).rejects.toThrow(RetriableError);
       await standby.query('INSERT INTO t VALUES (1); DELETE FROM t WHERE id = 99', database.name);
       await standby.query('CREATE TABLE noise AS SELECT generate_series(1, 10000)');
       const config = { ...database.config, 'database.port': String(standby.port) };
       for (const [offset, warnings] of [
         [first.offset, ''],
         [killed, 'failover-incomplete'],
+        [committed, 'failover-incomplete'],
+        [brief.offset, 'failover-incomplete'],
       ] as const) {
         const source = await startSource(config, offset);
         const records = await source.until(({ topic }) => topic.endsWith('.t'));
@@ -158,6 +181,60 @@ describe.skipIf(!HAS_POSTGRES)('gaps in change capture', () => {
         CASES.map(([, migration, expected]) => `${migration}: ${expected}`),
       );
     }
+  });
+
+  it('commits an offset before the first record of a snapshot', async () => {
+    const database = await setUp(`${TABLE} INSERT INTO t VALUES (99)`);
+    const commits: unknown[] = [];
+    const source: Source = await startSource(database.config, null, {
+      commitPolled: async () => void commits.push(source.offset),
+    });
+    await source.until(isLast);
+    expect(commits).toMatchObject([{ snapshot_completed: false, kts_history: expect.stringMatching(/open$/) }]);
+  });
+
+  it('distinguishes a converted column from an unlogged period while it is running', async () => {
+    const database = await setUp(`${TABLE} INSERT INTO t VALUES (1)`, { 'snapshot.mode': 'no_data' });
+    const source = await database.streaming();
+    await database.run('ALTER TABLE t ALTER v TYPE int USING 1');
+    await source.pollUntil(() => shown(source));
+    expect(shown(source)).toBe('values-incomplete');
+    await source.signal('dismiss-warnings');
+    await database.run('ALTER TABLE t ALTER v TYPE bigint');
+    await database.run(UNLOGGED.replaceAll('@', 't'));
+    await source.pollUntil(() => source.status.has('rewritten-incomplete'));
+  });
+
+  it('does not read an outbox again, and warns only of missed events', async () => {
+    const router = { transforms: 'a', 'transforms.a.type': 'io.debezium.transforms.outbox.EventRouter' };
+    const database = await setUp(TABLE, { ...FILTERED, ...router });
+    const offset = await stopped(database);
+    await database.run('TRUNCATE t; ALTER TABLE t ADD w int DEFAULT 1; INSERT INTO t VALUES (99)');
+    for (const [more, warnings] of [
+      [{}, ''],
+      [{ 'transforms.a.predicate': 'p' }, 'truncated-stale values-outbox'],
+    ] as const) {
+      const source = await database.start(offset, more);
+      await source.until(isLast);
+      await source.stop();
+      expect(shown(source)).toBe(warnings);
+    }
+    await database.run('ALTER PUBLICATION dbz_publication DROP TABLE t');
+    expect(shown(await database.start(offset))).toBe('unpublished-outbox');
+  });
+
+  it('warns at validation of the obstacles that the task will not remove', async () => {
+    const database = await setUp(`${TABLE} CREATE UNLOGGED TABLE u (); CREATE PUBLICATION dbz_publication`);
+    const warnedTables = async (more: Properties) => {
+      const warnings: string[] = [];
+      const logger = { ...SILENT_LOGGER, warn: (message: string) => warnings.push(message) };
+      const config = parseConfig(postgresSource.config, { ...database.config, ...more });
+      expect(await postgresSource.validate?.(config, { runtime: nodeRuntime, logger })).toEqual([]);
+      return warnings.join().match(/public\.\w/g);
+    };
+    expect(await warnedTables({})).toEqual(['public.t', 'public.u']);
+    expect(await warnedTables(FILTERED)).toEqual(['public.u']);
+    expect(await warnedTables({ 'publication.name': 'new' })).toEqual(['public.u']);
   });
 
   it('publishes and reads a rebuilt table, and warns of its deleted rows until that is dismissed', async () => {

@@ -11,18 +11,18 @@ import { tableId } from './config/settings.ts';
 import type { NextSnapshot } from './events/change-reader.ts';
 import { chooseKey } from './events/table-key.ts';
 import { Inspector } from './gaps/inspector.ts';
-import { unpublishableWarnings } from './gaps/obstacles.ts';
+import { expectedWarnings } from './gaps/obstacles.ts';
 import { Repairs } from './gaps/repairs.ts';
 import { watch } from './gaps/watch.ts';
 import type { Snapshots } from './incremental/snapshots.ts';
-import { commitOffset, resumePoint, snapshotOffset } from './offset.ts';
+import { commitOffset, resumePoint } from './offset.ts';
 import { identifyServer, type ServerIdentity } from './replication/history.ts';
 import { preparePublication } from './replication/publication.ts';
 import { ReplicationStream, type ServerSettings } from './replication/replication-stream.ts';
 import { gapError, planResumption } from './replication/resumption.ts';
 import { createSlot, findGap, readServerSettings, readSlot, type Slot } from './replication/slot.ts';
 import type { Session } from './session.ts';
-import { type OpenSnapshot, openSnapshot, readSnapshot } from './snapshot.ts';
+import { type OpenSnapshot, openSnapshot, readSnapshot, unfinishedOffset } from './snapshot.ts';
 import { stampBatches } from './stamped-batches.ts';
 
 type Server = ServerSettings & ServerIdentity;
@@ -57,7 +57,7 @@ export class Capture {
     const batches = await this.#startStream(database, stored, isInSnapshot);
     await database.close();
     session.coverage.show();
-    return stampBatches(session, this.#snapshots, batches);
+    return batches;
   }
 
   confirm(lsn: bigint): void {
@@ -74,8 +74,7 @@ export class Capture {
     const session = this.#session;
     if (!needsSnapshot) return this.#run(null, null, null, null);
     const database = await session.connect();
-    for (const [id, text] of await unpublishableWarnings(database, session.settings))
-      session.context.setWarning?.(id, text);
+    for (const [id, text] of await expectedWarnings(database, session.settings)) session.context.setWarning?.(id, text);
     await database.close();
     return this.#run(null, await openSnapshot(session, null), null, null);
   }
@@ -110,13 +109,15 @@ export class Capture {
     if (plan?.cause) coverage.addGapEverywhere(plan.cause);
     const backlog = continued !== null && !isInSnapshot ? continued : slot && this.#at(slot.confirmedLsn);
     if (backlog !== null) history.adopt(server, resumePoint(continued ?? backlog).lsn, continued !== null);
-    if (backlog !== null && !needsSnapshot) return this.#run(server, null, null, backlog);
+    if (backlog !== null && !needsSnapshot)
+      return stampBatches(session, this.#snapshots, backlog, this.#run(server, null, null, backlog));
     const exported = await createSlot(session, server, slot !== null);
     if (backlog === null) history.adopt(server, exported.lsn, false);
     const snapshot = needsSnapshot ? await openSnapshot(session, exported) : null;
     await exported.connection.close();
     const start = commitOffset(exported.lsn, session.nowUs(), snapshot?.origin.transactionId);
-    return this.#run(server, snapshot, backlog, start);
+    const opening = snapshot === null ? start : unfinishedOffset(snapshot);
+    return stampBatches(session, this.#snapshots, opening, this.#run(server, snapshot, backlog, start));
   }
 
   #at(lsn: bigint): SourcePosition {
@@ -155,7 +156,7 @@ export class Capture {
   ): AsyncGenerator<SourceBatch> {
     if (server !== null && snapshot !== null && backlog !== null) {
       // An earlier snapshot may have written rows that are gone by now. Only the slot knows about their deletion.
-      const sourceOffset = snapshotOffset(snapshot.lsn, snapshot.origin.timeUs, snapshot.origin.transactionId);
+      const sourceOffset = unfinishedOffset(snapshot);
       const { snapshotQueries } = this.#session.settings;
       const wholeTables = new Set(snapshot.tables.map(tableId).filter((id) => !snapshotQueries.get(id)));
       for await (const { records } of this.#changes(server, backlog, { lsn: snapshot.lsn, wholeTables })) {

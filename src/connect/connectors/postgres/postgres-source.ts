@@ -19,7 +19,8 @@ import { crossKeyProblems, OTHER_KEYS } from './config/other-keys.ts';
 import { readSettings } from './config/settings.ts';
 import { DEBEZIUM_VERSION } from './events/event-schemas.ts';
 import { decodePage, LEDGER_KEY } from './gaps/ledger.ts';
-import { unpublishableWarnings } from './gaps/obstacles.ts';
+import { expectedWarnings } from './gaps/obstacles.ts';
+import { outboxScope } from './gaps/outbox.ts';
 import { SIGNAL_KEYS } from './incremental/config.ts';
 import { SNAPSHOT_SIGNALS } from './incremental/signals.ts';
 import { Snapshots } from './incremental/snapshots.ts';
@@ -60,7 +61,7 @@ async function validate(config: Properties, { runtime, logger }: PluginContext):
     );
     if (isReplication) await readServerSettings(database);
     // The other tables can be captured, so these are no reason to reject the config.
-    for (const [, warning] of await unpublishableWarnings(database, settings)) logger.warn(warning);
+    for (const [, warning] of await expectedWarnings(database, settings)) logger.warn(warning);
     return [];
   } catch (error) {
     if (!(error instanceof SqlError && error.code === INSUFFICIENT_PRIVILEGE)) {
@@ -75,7 +76,7 @@ async function validate(config: Properties, { runtime, logger }: PluginContext):
 async function start(config: Properties, context: SourceContext): Promise<SourceTask> {
   const [problem] = crossKeyProblems(config);
   if (problem !== undefined) throw new ConfigError(problem.message);
-  const session = new Session(readSettings(config), context);
+  const session = new Session(readSettings(config), context, outboxScope(config));
   const stored = await context.offset(session.events.partition);
   const snapshots = new Snapshots(session, stored);
   const capture = new Capture(session, snapshots);

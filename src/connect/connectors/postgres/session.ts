@@ -1,13 +1,14 @@
 /** What the parts of one running task share. Closing the session closes every connection that it has opened. */
 
 import { causeText } from '../../../base/logger.ts';
-import type { SourceContext } from '../../plugin/plugin.ts';
+import type { ClusterAccess } from '../../plugin/cluster-access.ts';
 import { Database } from '../database/database.ts';
 import type { TableDefinition } from './catalog.ts';
 import type { Settings } from './config/settings.ts';
 import { EventBuilder } from './events/event-builder.ts';
 import { Table } from './events/table.ts';
 import { Coverage } from './gaps/coverage.ts';
+import type { OutboxScope } from './gaps/outbox.ts';
 import { History, identifyServer, type ServerIdentity } from './replication/history.ts';
 
 /**
@@ -30,7 +31,7 @@ const MAX_WARNINGS = 10_000;
 
 export class Session {
   readonly settings: Settings;
-  readonly context: SourceContext;
+  readonly context: ClusterAccess;
   readonly events: EventBuilder;
   readonly coverage: Coverage;
   readonly history: History = new History();
@@ -38,11 +39,11 @@ export class Session {
   readonly #warnings = new Set<string>();
   #heartbeatDatabase: Database | null = null;
 
-  constructor(settings: Settings, context: SourceContext) {
+  constructor(settings: Settings, context: ClusterAccess, outbox: OutboxScope) {
     this.settings = settings;
     this.context = context;
     this.events = new EventBuilder(settings, context.runtime);
-    this.coverage = new Coverage(settings, context, this.events.partition);
+    this.coverage = new Coverage(settings, context, this.events.partition, outbox);
   }
 
   /** Unless `survivesAbort` is set, the task's signal closes the connection, which interrupts its query. */

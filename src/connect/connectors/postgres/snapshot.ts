@@ -2,7 +2,7 @@
  * Reads the captured tables as they were at one LSN. Every record but the last has an offset that says that the snapshot
  * is unfinished, so an interrupted snapshot starts again.
  */
-import type { SourceRecord } from '../../data/record.ts';
+import type { SourcePosition, SourceRecord } from '../../data/record.ts';
 import { RetriableError, type SourceBatch } from '../../plugin/plugin.ts';
 import { type Database, SqlError } from '../database/database.ts';
 import { quoteLiteral, quoteName } from '../database/sql-text.ts';
@@ -43,6 +43,10 @@ export interface OpenSnapshot {
   readonly lsn: bigint;
   readonly origin: Origin;
   readonly tables: readonly CatalogTable[];
+}
+
+export function unfinishedOffset({ lsn, origin }: OpenSnapshot): SourcePosition {
+  return snapshotOffset(lsn, origin.timeUs, origin.transactionId);
 }
 
 function changedError(table: CatalogTable): Error {
@@ -110,7 +114,7 @@ export async function* readSnapshot(session: Session, snapshot: OpenSnapshot): A
   const { database, lsn, origin } = snapshot;
   const { events, context, coverage } = session;
   const catalog = new Catalog(database);
-  const unfinished = snapshotOffset(lsn, origin.timeUs, origin.transactionId);
+  const unfinished = unfinishedOffset(snapshot);
   const finished = commitOffset(lsn, origin.timeUs, origin.transactionId);
   // A row is held back until the next one shows whether it is the last of its table or of the snapshot.
   let held = null as HeldRow | null;

@@ -5,22 +5,34 @@ import type { Snapshots } from './incremental/snapshots.ts';
 import { resumePoint } from './offset.ts';
 import type { Session } from './session.ts';
 
+/**
+ * Commits an offset before the first record. If the worker is killed, the stored offset then shows that the topics may have
+ * later records, and from which history.
+ */
 export async function* stampBatches(
-  { coverage, history, settings }: Session,
+  { coverage, history, settings, context }: Session,
   snapshots: Snapshots,
+  start: SourcePosition,
   batches: AsyncGenerator<SourceBatch>,
 ): AsyncGenerator<SourceBatch> {
   let position: SourcePosition | undefined;
+  const opening = { ...start, ...snapshots.fields };
   try {
     for await (const { records, offsets } of batches) {
+      const hasRecords = records.some(({ topic }) => topic !== settings.heartbeatTopic);
+      const isFirst = position === undefined;
+      if (isFirst && hasRecords) {
+        yield { records: [], offsets: coverage.offsets(history.stamp(opening, false)) };
+        await context.commitPolled?.();
+      }
       const reached = offsets?.at(-1)?.offset ?? records.at(-1)?.sourceOffset;
       if (reached !== undefined) position = { ...reached, ...snapshots.fields };
       if (position === undefined) continue;
-      if (records.some(({ topic }) => topic !== settings.heartbeatTopic))
-        history.noteRecords(resumePoint(position).lsn);
+      if (hasRecords) history.noteRecords(resumePoint(position).lsn);
       const waiters = coverage.waiters.splice(0);
       yield { records, offsets: coverage.offsets(history.stamp(position, false)) };
       for (const resolve of waiters) resolve();
+      if (isFirst && !hasRecords) await context.commitPolled?.();
     }
   } catch (error) {
     // If a failover follows, this offset proves how far the topics go.

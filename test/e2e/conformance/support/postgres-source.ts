@@ -6,8 +6,9 @@ import { fieldIndex } from '../../../../src/connect/data/fields.ts';
 import type { SourcePosition, SourceRecord } from '../../../../src/connect/data/record.ts';
 import { Struct, type Value } from '../../../../src/connect/data/value.ts';
 import { valueText } from '../../../../src/connect/data/value-text.ts';
+import type { ClusterAccess } from '../../../../src/connect/plugin/cluster-access.ts';
 import { parseConfig } from '../../../../src/connect/plugin/config.ts';
-import type { Properties, SourceContext } from '../../../../src/connect/plugin/plugin.ts';
+import type { Properties } from '../../../../src/connect/plugin/plugin.ts';
 import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
 import type { Postgres } from '../../../support/postgres.ts';
 
@@ -45,7 +46,7 @@ export function summary(record: SourceRecord): string {
 export async function startSource(
   config: Properties,
   stored: SourcePosition | null = null,
-  context: Partial<SourceContext> = {},
+  context: Partial<ClusterAccess> = {},
 ) {
   const controller = new AbortController();
   const warnings: string[] = [];

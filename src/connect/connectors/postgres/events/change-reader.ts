@@ -128,8 +128,7 @@ export class ChangeReader {
         for (const table of message.relationOids.flatMap((oid) => this.#relations.table(oid) ?? [])) {
           const changes: RowChange[] = [{ op: 't', key: null, before: null, after: null }];
           const isSkipped = settings.skippedOperations.has('t');
-          // A config that skips deletes does not expect rows to leave the topic.
-          if (isSkipped && !settings.skippedOperations.has('d')) this.#session.coverage.addGap(table.id, 'truncated');
+          if (isSkipped) this.#session.coverage.addGap(table.id, 'truncated');
           this.#emitRows(table, isSkipped ? [] : changes, message);
         }
         return;

@@ -33,7 +33,7 @@ export const CAUSES: Readonly<Record<Cause, CauseRule>> = {
   values: { text: 'a column was filled, renamed or converted without row changes', repair: 'connector' },
   attached: { text: 'a partition was attached', repair: 'connector' },
   replaced: { text: 'another table has taken its name', repair: 'connector', leavesRows: true },
-  renamed: { text: 'the table was changed under another name', repair: 'connector', leavesRows: true },
+  renamed: { text: 'rows were changed while the table had another name', repair: 'connector', leavesRows: true },
   unpublished: {
     text: 'the table was not captured or not fully published for a time',
     repair: 'connector',
@@ -59,7 +59,7 @@ export type GapState = 'incomplete' | 'stale';
 export interface Gap {
   readonly id: string;
   readonly cause: Cause;
-  readonly state: GapState | 'repairing' | 'unreadable';
+  readonly state: GapState | 'repairing' | 'unreadable' | 'outbox';
 }
 
 /** Returns one warning for each cause and state. */
@@ -69,6 +69,7 @@ export function gapWarnings(gaps: readonly Gap[], connector: string): Map<string
     repairing: 'Rows may be missing or outdated until the snapshot that the connector has requested is complete',
     unreadable:
       "Rows may be missing or outdated; for a snapshot, the connector's role needs SELECT without row security",
+    outbox: `Records may be missing or outdated, but a snapshot of an outbox repeats its events; run 'kts connectors snapshot ${connector} --table NAME' or 'kts connectors dismiss ${connector}'`,
     stale: `A snapshot cannot remove deleted rows; remove them from your copies, and run 'kts connectors dismiss ${connector}'`,
   };
   const warnings = new Map<string, string>();

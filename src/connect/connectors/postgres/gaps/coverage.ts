@@ -11,9 +11,12 @@ import { CAUSES, type Cause, type Gap, type GapState, gapWarnings } from './caus
 import { findCauses, fingerprintOf, hashText, isPublishedSinceCreation, type RowProbe } from './fingerprint.ts';
 import { type Entry, LEDGER_KEY, Ledger } from './ledger.ts';
 import { isSilent, obstacleOf, obstacleWarnings, wantsExistingRows } from './obstacles.ts';
+import type { OutboxScope } from './outbox.ts';
 import type { Survey, SurveyedTable } from './survey.ts';
 
 const MAX_NOTES = 20;
+/** A later check, for example after a pause, no longer counts as continuous. */
+const MAX_CHECK_DISTANCE_MS = 60_000;
 
 function gapsOf(entry: Entry | undefined): [Cause, GapState][] {
   return Object.entries(entry?.gaps ?? {}) as [Cause, GapState][];
@@ -32,6 +35,8 @@ export class Coverage {
   readonly #context: SourceContext;
   readonly #partition: SourcePosition;
   readonly #ledger: Ledger;
+  readonly #outbox: OutboxScope;
+  #checkedAtMs = -Infinity;
   /** The tables without an obstacle. */
   #streamed = new Map<string, SurveyedTable>();
   #idsByOid = new Map<number, string>();
@@ -39,7 +44,8 @@ export class Coverage {
   #shown = new Map<string, string>();
   #text = '';
 
-  constructor(settings: Settings, context: SourceContext, partition: SourcePosition) {
+  constructor(settings: Settings, context: SourceContext, partition: SourcePosition, outbox: OutboxScope) {
+    this.#outbox = outbox;
     this.#settings = settings;
     this.#context = context;
     this.#partition = partition;
@@ -48,6 +54,20 @@ export class Coverage {
 
   get hasBaseline(): boolean {
     return this.#ledger.selection !== null;
+  }
+
+  get horizon(): number {
+    return this.#ledger.horizon;
+  }
+
+  /** Whether the previous check is so recent that a check would have seen a table that was left unlogged. */
+  get isWatched(): boolean {
+    return this.#context.runtime.clock.monotonicMs() - this.#checkedAtMs < MAX_CHECK_DISTANCE_MS;
+  }
+
+  noteCheck(horizon: number): void {
+    this.#ledger.horizon = horizon;
+    this.#checkedAtMs = this.#context.runtime.clock.monotonicMs();
   }
 
   load(stored: SourcePosition | null): Promise<void> {
@@ -84,7 +104,7 @@ export class Coverage {
   }
 
   addGap(id: string, cause: Cause): void {
-    if (id === this.#settings.signals.table) return;
+    if (id === this.#settings.signals.table || this.#isHarmless(cause)) return;
     const { gaps } = this.#entry(id);
     const state = CAUSES[cause].repair ? 'incomplete' : 'stale';
     this.isDirty ||= gaps[cause] !== state;
@@ -143,7 +163,7 @@ export class Coverage {
   /** Whether the config and the table allow an incremental snapshot that the user has not asked for. */
   mayRepair(id: string): boolean {
     const table = this.#streamed.get(id);
-    if (!table?.isReadable || !table.columns.some((column) => column.isKey)) return false;
+    if (this.#outbox !== 'none' || !table?.isReadable || !table.columns.some((column) => column.isKey)) return false;
     return wantsExistingRows(id, this.#settings) && !this.#settings.snapshotQueries.get(id);
   }
 
@@ -162,7 +182,10 @@ export class Coverage {
     if (this.isDirty) this.show();
     this.isDirty = false;
     this.#text = text;
-    return [...shards, { partition: this.#partition, offset: { ...position, [LEDGER_KEY]: text } }];
+    return [
+      ...shards,
+      { partition: this.#partition, offset: { ...position, [LEDGER_KEY]: `${text} ${this.horizon}` } },
+    ];
   }
 
   /** Brings the task's warnings up to date. */
@@ -177,7 +200,15 @@ export class Coverage {
     this.#shown = warnings;
   }
 
+  /** Neither an outbox nor a config that skips deletes expects rows to leave the topic. */
+  #isHarmless(cause: Cause): boolean {
+    const isRemoval = cause === 'truncated' || cause === 'detached';
+    if (this.#outbox === 'all') return isRemoval || cause === 'values' || cause === 'key';
+    return isRemoval && this.#settings.skippedOperations.has('d');
+  }
+
   #outlook(id: string): Gap['state'] {
+    if (this.#outbox !== 'none') return 'outbox';
     if (this.#needsRepair(id)) return 'repairing';
     return this.#streamed.get(id)?.isReadable === false ? 'unreadable' : 'incomplete';
   }

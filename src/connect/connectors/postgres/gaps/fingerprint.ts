@@ -21,10 +21,10 @@ export interface Fingerprint {
 }
 
 /**
- * Who wrote the rows of a table that has a new file. VACUUM FULL and CLUSTER keep `older` rows, ALTER TABLE leaves
- * `rewritten` rows, and TRUNCATE leaves `newer` rows or none.
+ * The origin of the rows of a table that has a new file. VACUUM FULL and CLUSTER keep rows that are `older` than the previous
+ * check, and TRUNCATE leaves `newer` rows or none. Other rows were `converted` with a column, or `rewritten` for any reason.
  */
-export type RowAge = 'older' | 'rewritten' | 'newer';
+export type RowAge = 'older' | 'converted' | 'rewritten' | 'newer';
 export type RowProbe = (relation: SurveyedRelation) => Promise<RowAge>;
 
 export function hashText(text: string): number {
@@ -89,17 +89,19 @@ async function causesOfNewFile(
 ): Promise<Cause[]> {
   const toast = before.parts[part.oid]?.[2];
   const hasToast = toast !== 0 && part.toast !== 0;
-  const isRewritten = hasToast ? toast !== part.toast : (await probe(part)) === 'rewritten';
+  const rows = await probe(part);
+  const isRewritten = hasToast ? toast !== part.toast : rows === 'rewritten' || rows === 'converted';
   const versions = new Map(before.columns.map(([, number, version]) => [number, version]));
   // Any rewrite hides that a new column was filled, and later statements can mislead the probe.
   const altered = table.columns.filter(({ number, version }) =>
-    isRewritten || !hasToast ? versions.get(number) !== version : number > before.lastColumn,
+    isRewritten || (!hasToast && rows === 'newer') ? versions.get(number) !== version : number > before.lastColumn,
   );
   const causes = causesOfColumns(altered);
-  if (isRewritten && altered.length === 0 && !part.routes.some((route) => route.isByName)) causes.push('rewritten');
+  const isUnexplained = isRewritten && (altered.length === 0 || rows === 'rewritten');
+  if (isUnexplained && !part.routes.some((route) => route.isByName)) causes.push('rewritten');
   // PostgreSQL never publishes the truncation of a partition under the root's name.
   const hidesTruncation = part.oid !== table.oid || before.publication[2].includes('t');
-  if (hidesTruncation && causes.length === 0 && (await probe(part)) !== 'older') causes.push('truncated');
+  if (hidesTruncation && causes.length === 0 && rows !== 'older') causes.push('truncated');
   return causes;
 }
 

@@ -10,8 +10,8 @@ import type { RowAge } from './fingerprint.ts';
 import { obstacleOf } from './obstacles.ts';
 import { catalogVersion, type Survey, type SurveyedRelation, takeSurvey } from './survey.ts';
 
-/** A check delays the stream, so it does not wait for a migration. */
-const LOCK_TIMEOUT = "SET lock_timeout = '100ms'";
+/** The id of the oldest open transaction, without its epoch. */
+const HORIZON = 'SELECT txid_snapshot_xmin(txid_current_snapshot()) % 4294967296';
 const PROBED_ROWS = 1000;
 
 export class Inspector {
@@ -26,17 +26,18 @@ export class Inspector {
     this.#serverVersion = serverVersion;
   }
 
-  /** Finds the gaps since the previous check. With `isBaseline`, the stored fingerprints are replaced unseen. */
+  /** Finds the gaps since the previous check. With `isBaseline`, the stored fingerprints are replaced without a comparison. */
   async check(isBaseline = false): Promise<void> {
     const { settings, coverage, context } = this.#session;
     let failure: string | null = null;
     try {
+      const horizon = Number((await this.#database.query(HORIZON))[0]?.[0]);
       const version = await catalogVersion(this.#database, this.#serverVersion);
-      if (version === this.#catalogVersion) return;
-      await this.#database.query(LOCK_TIMEOUT);
+      if (version === this.#catalogVersion) return coverage.noteCheck(horizon);
       const survey = await this.#update(isBaseline);
       if (settings.publicationMode === 'filtered' && (await this.#publishMissing(survey))) await this.#update(false);
       this.#catalogVersion = version;
+      coverage.noteCheck(horizon);
     } catch (error) {
       if (!(error instanceof RetriableError || error instanceof SqlError)) throw error;
       // This throws unless the connection is intact.
@@ -44,7 +45,6 @@ export class Inspector {
       this.#catalogVersion = '';
       failure = `the check for missed changes has failed, and will be repeated: ${error.message}`;
     }
-    await this.#database.query('SET lock_timeout = 0');
     coverage.show();
     context.setWarning?.('check', failure);
   }
@@ -62,23 +62,37 @@ export class Inspector {
     if (publication === null || missing.length === 0) return false;
     const all = await new Catalog(this.#database).tables();
     for (const { id, oid } of missing) {
-      await publishTable(this.#database, settings.publication, all, oid).catch((error: unknown) => {
-        if (error instanceof RetriableError) throw error;
-        this.#session.warnOnce(`cannot add ${id} to publication '${settings.publication}': ${causeText(error)}`);
-      });
+      await this.#withoutWaiting(() => publishTable(this.#database, settings.publication, all, oid)).catch(
+        (error: unknown) => {
+          if (error instanceof RetriableError) throw error;
+          this.#session.warnOnce(`cannot add ${id} to publication '${settings.publication}': ${causeText(error)}`);
+        },
+      );
     }
     return true;
   }
 
-  /** A rewrite also rebuilds the indexes, whose catalog rows change less often than the table's. */
+  /** A check delays the stream, so it does not wait for a migration. A pooler would pass a session's timeout on to others. */
+  async #withoutWaiting<T>(queries: () => Promise<T>): Promise<T> {
+    await this.#database.query("BEGIN; SET LOCAL lock_timeout = '100ms'");
+    // COMMIT rolls a failed transaction back.
+    return queries().finally(() => this.#database.query('COMMIT'));
+  }
+
+  /** A rewrite writes the rows before it updates the catalog rows of the table and its indexes. After TRUNCATE, the rows come last. */
   async #probe({ oid, schema, name }: SurveyedRelation): Promise<RowAge> {
+    const { horizon, isWatched } = this.#session.coverage;
     const sql = `
-      SELECT CASE WHEN bool_or(r.age > ALL (c.ages)) THEN 'older' WHEN bool_or(r.age = ANY (c.ages)) THEN 'rewritten' END
-      FROM (SELECT age(xmin) FROM ONLY ${quoteName(schema, name)} LIMIT ${PROBED_ROWS}) r, (
-        SELECT array_agg(age(xmin)) AS ages FROM pg_class
-        WHERE oid = ${oid} OR oid IN (SELECT indexrelid FROM pg_index WHERE indrelid = ${oid})) c`;
+      WITH r AS (SELECT age(xmin), cmin::text::int8 FROM ONLY ${quoteName(schema, name)} LIMIT ${PROBED_ROWS}),
+        c AS (SELECT age(xmin), cmin::text::int8 FROM pg_class
+          WHERE oid = ${oid} OR oid IN (SELECT indexrelid FROM pg_index WHERE indrelid = ${oid}))
+      SELECT CASE WHEN bool_or(age NOT BETWEEN 0 AND age('${horizon}'::xid)) THEN 'older'
+        WHEN bool_or(age > ALL (SELECT age FROM c) OR cmin <= ANY (SELECT cmin FROM c WHERE c.age = r.age)) IS NOT TRUE THEN 'newer'
+        WHEN ${isWatched} AND max(age) >= ANY (SELECT age(xmin) FROM pg_attribute WHERE attrelid = ${oid} AND age(xmin) >= 0)
+          THEN 'converted'
+        ELSE 'rewritten' END FROM r`;
     try {
-      return ((await this.#database.query(sql))[0]?.[0] ?? 'newer') as RowAge;
+      return (await this.#withoutWaiting(() => this.#database.query(sql)))[0]?.[0] as RowAge;
     } catch (error) {
       // Nothing shows that the rewrite of a table that cannot be read was harmless.
       if (error instanceof SqlError) return 'rewritten';

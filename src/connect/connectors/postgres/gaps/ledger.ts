@@ -32,6 +32,8 @@ const VERSION = 1;
 const MAX_INLINE_LENGTH = 8192;
 const MAX_PAGE_BYTES = 64 << 20;
 const SHARDS = 16;
+/** The horizon follows the page, because it changes with every check. */
+const HORIZON = / \d{1,10}$/;
 
 function encodePage(page: Omit<Page, 'version'>): string {
   return deflateSync(JSON.stringify({ version: VERSION, ...page })).toString('base64');
@@ -40,7 +42,7 @@ function encodePage(page: Omit<Page, 'version'>): string {
 /** Returns null if the offset has no ledger, and throws a ConfigError if the ledger is invalid. */
 export function decodePage(offset: SourcePosition | null): Page | null {
   if (offset?.[LEDGER_KEY] === undefined) return null;
-  const bytes = Buffer.from(String(offset[LEDGER_KEY]), 'base64');
+  const bytes = Buffer.from(String(offset[LEDGER_KEY]).replace(HORIZON, ''), 'base64');
   const page = tryOr((): Page => JSON.parse(String(inflateSync(bytes, { maxOutputLength: MAX_PAGE_BYTES }))), null);
   if (page?.version === VERSION) return page;
   throw new ConfigError(`invalid offset: '${LEDGER_KEY}' is corrupt or from a newer kts; remove that key`);
@@ -52,6 +54,8 @@ export class Ledger {
   readonly notes: Set<string> = new Set();
   /** The hash of the include and exclude lists. Null until there are fingerprints to compare with. */
   selection: number | null = null;
+  /** The fingerprints reflect every transaction before this id. */
+  horizon = 0;
   readonly #partition: SourcePosition;
   readonly #writtenShards: string[] = [];
 
@@ -63,6 +67,7 @@ export class Ledger {
     const main = decodePage(stored);
     if (main === null) return;
     this.selection = main.selection ?? null;
+    this.horizon = Number(HORIZON.exec(String(stored?.[LEDGER_KEY]))?.[0] ?? 0);
     for (const note of main.notes ?? []) this.notes.add(note);
     const pages = [main];
     for (let shard = 0; main.entries === undefined && shard < SHARDS; shard++) {

@@ -6,6 +6,7 @@ import type { Settings } from '../config/settings.ts';
 import { type Publication, type Survey, type SurveyedTable, takeSurvey } from './survey.ts';
 
 const MAX_NAMES = 20;
+const UNPUBLISHABLE = ['view', 'foreign', 'unlogged'];
 const SILENT = {
   view: 'PostgreSQL cannot publish a view, so capture its tables instead',
   foreign: 'PostgreSQL cannot publish a foreign table, so leave it out',
@@ -54,15 +55,18 @@ export function obstacleOf(table: SurveyedTable, publication: Publication | null
   return listed && table.columns.some(({ number }) => !listed.includes(String(number))) ? 'columnList' : null;
 }
 
-/** Returns the warnings about the selected relations that no publication can have. */
-export async function unpublishableWarnings(database: Database, settings: Settings): Promise<[string, string][]> {
+/** Returns the warnings about the obstacles that will remain after a task has prepared the publication. */
+export async function expectedWarnings(database: Database, settings: Settings): Promise<[string, string][]> {
   try {
     const survey = await takeSurvey(
       database,
       settings,
       Number((await database.query('SHOW server_version_num'))[0]?.[0]),
     );
-    return [...obstacleWarnings(survey, settings)].filter(([id]) => ['view', 'foreign', 'unlogged'].includes(id));
+    const hasPublication = survey.publication !== null && settings.snapshotMode !== 'initial_only';
+    const remains = (id: string): boolean =>
+      hasPublication ? id !== 'unpublished' || settings.publicationMode !== 'filtered' : UNPUBLISHABLE.includes(id);
+    return [...obstacleWarnings(survey, settings)].filter(([id]) => id === 'empty' || remains(id));
   } catch (error) {
     if (error instanceof SqlError) return [['check', `cannot check the selected tables: ${error.message}`]];
     throw error;

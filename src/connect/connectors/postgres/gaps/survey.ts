@@ -76,7 +76,9 @@ const PUBLICATION = `
       CASE WHEN NOT pubupdate THEN 'u' END, CASE WHEN NOT pubdelete THEN 'd' END, CASE WHEN NOT pubtruncate THEN 't' END))
   FROM pg_publication p WHERE pubname =`;
 const COLUMNS = `
-  SELECT json_agg(json_build_object('name', attname, 'number', attnum, 'version', a.xmin::text, 'isFilled', atthasmissing OR atthasdef,
+  SELECT json_agg(json_build_object('name', attname, 'number', attnum, 'version', a.xmin::text,
+    'isFilled', CASE WHEN atthasmissing OR attgenerated <> '' THEN true WHEN NOT atthasdef THEN false ELSE (
+      SELECT pg_get_expr(adbin, 0) NOT LIKE 'NULL::%' FROM pg_attrdef WHERE adrelid = attrelid AND adnum = attnum) END,
     'isKey', coalesce(attnum = ANY (key.columns), false), 'labels', CASE WHEN atttypid >= 16384 THEN (
       SELECT json_object_agg(e.oid, enumlabel) FROM pg_type y JOIN pg_enum e ON enumtypid IN (y.oid, typelem, typbasetype)
       WHERE y.oid = atttypid) END) ORDER BY attnum)

@@ -7,7 +7,7 @@ import type { SourcePosition } from '../../../data/record.ts';
 import { type Database, SqlError } from '../../database/database.ts';
 import { quoteLiteral, quoteName } from '../../database/sql-text.ts';
 import type { Settings } from '../config/settings.ts';
-import { lsnText, parseLsn } from '../offset.ts';
+import { lsnText, parseLsn, resumePoint } from '../offset.ts';
 import { POSTGRES_EPOCH_US } from './pgoutput.ts';
 
 /** Two promoted standbys can choose the same id, so the start is part of a timeline's identity. */
@@ -27,6 +27,7 @@ interface Lineage {
 }
 
 export interface ServerIdentity extends Lineage {
+  readonly flushedLsn: bigint;
   readonly isStandby: boolean;
   readonly sendsMessages: boolean;
 }
@@ -53,7 +54,7 @@ const STANDBY_INTERVAL_MS = 10_000;
 
 /** `connection` must be a replication connection. Its commands need no permission beyond REPLICATION. */
 export async function identifyServer(connection: Database, { publication }: Settings): Promise<ServerIdentity> {
-  const [cluster, current] = (await connection.query('IDENTIFY_SYSTEM'))[0] ?? [];
+  const [cluster, current, flushed] = (await connection.query('IDENTIFY_SYSTEM'))[0] ?? [];
   const [[oid, run, isStandby, sendsMessages, publicationOid] = []] = await connection.query(`
     SELECT oid, extract(epoch FROM pg_postmaster_start_time()), pg_is_in_recovery(),
       current_setting('server_version_num')::int >= 140000,
@@ -72,6 +73,7 @@ export async function identifyServer(connection: Database, { publication }: Sett
     run: run ?? '',
     publicationOid: publicationOid ?? '0',
     timelines: [...timelines, { id: current ?? '', startLsn }],
+    flushedLsn: parseLsn(flushed ?? '0/0'),
     isStandby: isStandby === 't',
     sendsMessages: sendsMessages === 't',
   };
@@ -110,6 +112,8 @@ export class History {
   #writtenLsn = 0n;
   /** Whether the topics are known to have no record after the offset. A killed worker leaves some. */
   #isExact = false;
+  /** An earlier run may have written records up to this LSN without storing their offset. */
+  #uncertainLsn = 0n;
   #nextStandbyCheckMs = Infinity;
 
   /** Throws a ConfigError if the offset's history is invalid. */
@@ -131,7 +135,8 @@ export class History {
     if (this.#lineage === null) return offset;
     const { system, run, publicationOid, timelines } = this.#lineage;
     const list = timelines.slice(-STORED_TIMELINES).map(({ id, startLsn }) => `${id}@${startLsn}`);
-    const progress = `${this.#commit.lsn}@${this.#commit.timeUs} ${this.#writtenLsn} ${hasEnded ? 'ended' : 'open'}`;
+    const isExact = hasEnded && resumePoint(offset).lsn >= this.#uncertainLsn;
+    const progress = `${this.#commit.lsn}@${this.#commit.timeUs} ${this.#writtenLsn} ${isExact ? 'ended' : 'open'}`;
     return { ...offset, [HISTORY_KEY]: `1 ${system} ${run} ${publicationOid} ${list.join()} ${progress}` };
   }
 
@@ -149,7 +154,7 @@ export class History {
     if (!isContinued || this.#lineage === null) this.#writtenLsn = lsn;
     if (!isContinued || this.#lineage?.publicationOid !== server.publicationOid) this.#commit = { lsn, timeUs: 0n };
     this.#lineage = server;
-    this.#isExact = true;
+    if (isContinued && !this.#isExact) this.#uncertainLsn = server.flushedLsn;
     this.#nextStandbyCheckMs = server.isStandby ? 0 : Infinity;
   }
 

@@ -1,0 +1,14 @@
+/** The rows of an outbox table are events. A snapshot sends them again, and no consumer keeps a copy of the table. */
+import { getList } from '../../../plugin/config.ts';
+import type { Properties } from '../../../plugin/plugin.ts';
+
+/** Which of the captured tables are outboxes. */
+export type OutboxScope = 'none' | 'some' | 'all';
+
+export function outboxScope(config: Properties): OutboxScope {
+  const routers = getList(config, 'transforms').filter((name) =>
+    /EventRouter/.test(config[`transforms.${name}.type`] ?? ''),
+  );
+  if (routers.length === 0) return 'none';
+  return routers.every((name) => config[`transforms.${name}.predicate`]) ? 'some' : 'all';
+}
