@@ -62,6 +62,8 @@ const CASES: readonly Case[] = [
     'records',
   ],
   [ROOT, 'TRUNCATE @_1', 'truncated'],
+  [ROOT, 'ALTER TABLE @ ADD w int DEFAULT 1; TRUNCATE @_1', 'truncated values'],
+  [PLAIN, 'ALTER TABLE @ SET UNLOGGED; DELETE FROM @; ALTER TABLE @ SET LOGGED, ADD w int', 'rewritten values'],
   [ROOT, 'CREATE UNLOGGED TABLE @_2 PARTITION OF @ DEFAULT', 'partition'],
 ];
 const FILTERED = { 'publication.autocreate.mode': 'filtered' };
@@ -200,8 +202,8 @@ describe.skipIf(!HAS_POSTGRES)('gaps in change capture', () => {
     await source.pollUntil(() => shown(source));
     expect(shown(source)).toBe('values-incomplete');
     await source.signal('dismiss-warnings');
-    await database.run('ALTER TABLE t ALTER v TYPE bigint');
     await database.run(UNLOGGED.replaceAll('@', 't'));
+    await database.run('ALTER TABLE t ALTER v SET DEFAULT 1');
     await source.pollUntil(() => source.status.has('rewritten-incomplete'));
   });
 

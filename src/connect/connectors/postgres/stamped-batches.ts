@@ -19,20 +19,21 @@ export async function* stampBatches(
   const opening = { ...start, ...snapshots.fields };
   try {
     for await (const { records, offsets } of batches) {
-      const hasRecords = records.some(({ topic }) => topic !== settings.heartbeatTopic);
+      const last = records.findLast(({ topic }) => topic !== settings.heartbeatTopic);
       const isFirst = position === undefined;
-      if (isFirst && hasRecords) {
+      if (isFirst && last !== undefined) {
         yield { records: [], offsets: coverage.offsets(history.stamp(opening, false)) };
         await context.commitPolled?.();
       }
       const reached = offsets?.at(-1)?.offset ?? records.at(-1)?.sourceOffset;
       if (reached !== undefined) position = { ...reached, ...snapshots.fields };
       if (position === undefined) continue;
-      if (hasRecords) history.noteRecords(resumePoint(position).lsn);
+      // A keepalive may have moved the position beyond the last record.
+      if (last !== undefined) history.noteRecords(resumePoint(last.sourceOffset).lsn);
       const waiters = coverage.waiters.splice(0);
       yield { records, offsets: coverage.offsets(history.stamp(position, false)) };
       for (const resolve of waiters) resolve();
-      if (isFirst && !hasRecords) await context.commitPolled?.();
+      if (isFirst && last === undefined) await context.commitPolled?.();
     }
   } catch (error) {
     // If a failover follows, this offset proves how far the topics go.

@@ -101,7 +101,8 @@ async function causesOfNewFile(
   if (isUnexplained && !part.routes.some((route) => route.isByName)) causes.push('rewritten');
   // PostgreSQL never publishes the truncation of a partition under the root's name.
   const hidesTruncation = part.oid !== table.oid || before.publication[2].includes('t');
-  if (hidesTruncation && causes.length === 0 && rows !== 'older') causes.push('truncated');
+  const hasKeptRows = rows === 'older' || (isRewritten && rows === 'converted');
+  if (hidesTruncation && !hasKeptRows && !causes.includes('rewritten')) causes.push('truncated');
   return causes;
 }
 

@@ -80,16 +80,18 @@ export class Inspector {
   }
 
   /** A rewrite writes the rows before it updates the catalog rows of the table and its indexes. After TRUNCATE, the rows come last. */
-  async #probe({ oid, schema, name }: SurveyedRelation): Promise<RowAge> {
+  async #probe({ oid, schema, name, toast }: SurveyedRelation): Promise<RowAge> {
     const { horizon, isWatched } = this.#session.coverage;
+    const recent = `BETWEEN 0 AND age('${horizon}'::xid)`;
+    // A new TOAST table counts as a row, because it also dates the rewrite of an empty table.
     const sql = `
-      WITH r AS (SELECT age(xmin), cmin::text::int8 FROM ONLY ${quoteName(schema, name)} LIMIT ${PROBED_ROWS}),
+      WITH r AS ((SELECT age(xmin), cmin::text::int8 FROM ONLY ${quoteName(schema, name)} LIMIT ${PROBED_ROWS})
+          UNION ALL SELECT age(xmin), 0 FROM pg_attribute WHERE attrelid = ${toast} AND attnum = -1 AND age(xmin) ${recent}),
         c AS (SELECT age(xmin), cmin::text::int8 FROM pg_class
           WHERE oid = ${oid} OR oid IN (SELECT indexrelid FROM pg_index WHERE indrelid = ${oid}))
-      SELECT CASE WHEN bool_or(age NOT BETWEEN 0 AND age('${horizon}'::xid)) THEN 'older'
+      SELECT CASE WHEN bool_or(age NOT ${recent}) THEN 'older'
         WHEN bool_or(age > ALL (SELECT age FROM c) OR cmin <= ANY (SELECT cmin FROM c WHERE c.age = r.age)) IS NOT TRUE THEN 'newer'
-        WHEN ${isWatched} AND max(age) >= ANY (SELECT age(xmin) FROM pg_attribute WHERE attrelid = ${oid} AND age(xmin) >= 0)
-          THEN 'converted'
+        WHEN ${isWatched} AND max(age) IN (SELECT age(xmin) FROM pg_attribute WHERE attrelid = ${oid}) THEN 'converted'
         ELSE 'rewritten' END FROM r`;
     try {
       return (await this.#withoutWaiting(() => this.#database.query(sql)))[0]?.[0] as RowAge;
