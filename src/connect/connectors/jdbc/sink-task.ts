@@ -46,6 +46,8 @@ export class JdbcSinkTask implements SinkTask {
   readonly #violators = new WeakSet<SinkRecord>();
   readonly #waitMs: number;
   #retryAtMs = 0;
+  /** No row can arrive during a search for bad records, so that time does not count as waiting. */
+  #searchMs = 0;
   #database: Database | null = null;
   /** Interrupts a statement that waits for a lock. */
   readonly #disconnect = (): void => {
@@ -79,7 +81,7 @@ export class JdbcSinkTask implements SinkTask {
     );
     const { held } = await this.#write(records.filter((record) => !blocked.has(record)));
     if (held.size + blocked.size === 0) return;
-    const untilMs = this.#context.runtime.clock.monotonicMs() + this.#waitMs;
+    const untilMs = this.#context.runtime.clock.monotonicMs() - this.#searchMs + this.#waitMs;
     for (const record of records) if (held.has(record) || blocked.has(record)) this.#held.set(record, untilMs);
     while (this.#waitMs === 0 && this.#held.size > 0) await this.#writeHeld(untilMs);
   }
@@ -89,7 +91,7 @@ export class JdbcSinkTask implements SinkTask {
     const { clock } = this.#context.runtime;
     const startMs = clock.monotonicMs();
     if (this.#held.size > 0 && startMs >= this.#retryAtMs) {
-      await this.#writeHeld(startMs);
+      await this.#writeHeld(startMs - this.#searchMs);
       const endMs = clock.monotonicMs();
       this.#retryAtMs = endMs + Math.max(MIN_RETRY_PAUSE_MS, 2 * (endMs - startMs));
     }
@@ -110,14 +112,16 @@ export class JdbcSinkTask implements SinkTask {
   }
 
   async #write(records: readonly SinkRecord[]): Promise<Outcome> {
-    const [settings, { logger }] = [this.#settings, this.#context];
+    const [settings, { logger, runtime }] = [this.#settings, this.#context];
     const planner = new ChangePlanner(settings);
     let [remaining, held, violations] = [records, new Set<SinkRecord>(), new Map<SinkRecord, Error>()];
     const rejected = new Set<SinkRecord>();
     const writeGoodRecords = async (database: Database, write: Write): Promise<string[]> => {
       await database.begin(`ROLLBACK; ${BEGIN}`);
       const search = new BadRecordSearch(database, planner, write);
+      const startMs = runtime.clock.monotonicMs();
       const failures = await search.run(remaining);
+      this.#searchMs += runtime.clock.monotonicMs() - startMs;
       for (const [record, error] of failures) if (search.mayPass(error, false)) this.#violators.add(record);
       const othersWait = [...this.#held.keys(), ...records].some((record) => this.#violators.has(record));
       const mayPass = (record: SinkRecord): boolean => search.mayPass(failures.get(record), othersWait);
