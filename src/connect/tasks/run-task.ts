@@ -73,6 +73,10 @@ class Task implements RunningTask, TaskControl {
     this.#report({ state: 'RUNNING' });
   }
 
+  noticesChanged(): void {
+    this.#report();
+  }
+
   stop(): Promise<void> {
     this.#stopping.abort();
     this.#attempt?.stop();
@@ -81,7 +85,8 @@ class Task implements RunningTask, TaskControl {
 
   #report(status = this.#status): void {
     this.#status = status;
-    const current: TaskStatus | undefined = this.isPaused && status?.state !== 'FAILED' ? { state: 'PAUSED' } : status;
+    const shown: TaskStatus | undefined = this.isPaused && status?.state !== 'FAILED' ? { state: 'PAUSED' } : status;
+    const current = shown && { ...shown, ...this.#attempt?.notices.current };
     if (current === undefined || JSON.stringify(current) === this.#reported) return;
     this.#reported = JSON.stringify(current);
     microtask(() => {
@@ -135,7 +140,7 @@ class Task implements RunningTask, TaskControl {
       secrets,
     );
     const taskConfig = parseConfig(connector.config, secrets.resolve(options.taskConfig));
-    const pipeline = await createPipeline(host, config);
+    const pipeline = await createPipeline(host, config, connector.keepsNulls);
     attempt.defer(() => pipeline.close());
     attempt.signal.throwIfAborted();
     const plan = { attempt, config, taskConfig, pipeline };

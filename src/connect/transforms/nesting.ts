@@ -1,6 +1,5 @@
 /** The transforms that change how fields are nested: ExtractField, HoistField and Flatten. */
 import { excerpt } from '../../base/excerpt.ts';
-import { ConfigError } from '../../config/config-error.ts';
 import { DataError } from '../data/data-error.ts';
 import { fieldSchema, fieldValue, valueAt } from '../data/fields.ts';
 import type { Field, Schema, StructSchema } from '../data/schema.ts';
@@ -8,6 +7,7 @@ import { perSchema, schemaBasics, structSchema } from '../data/schema-builders.t
 import { describeValue } from '../data/validation.ts';
 import { Decimal, Struct, type Value } from '../data/value.ts';
 import { getBoolean, getString } from '../plugin/config.ts';
+import { KeyError } from '../plugin/key-error.ts';
 import type { Properties, TransformPlugin } from '../plugin/plugin.ts';
 import {
   type FieldMap,
@@ -30,7 +30,7 @@ function parsePath(path: string): string[] {
   STEP.lastIndex = 0;
   for (;;) {
     const match = STEP.exec(path);
-    if (match === null) throw new ConfigError(`the field path '${excerpt(path)}' has an unclosed backtick`);
+    if (match === null) throw new KeyError('field', `the field path '${excerpt(path)}' has an unclosed backtick`);
     steps.push(match[2] ?? (match[1] as string).replaceAll('\\`.', '`.'));
     if (match[3] === '') return steps;
   }
@@ -71,6 +71,7 @@ function hoistField(config: Properties): Operation {
 
 function flatten(config: Properties): Operation {
   const delimiter = getString(config, 'delimiter');
+  const replacesNull = getBoolean(config, REPLACE_NULL.name);
   const joined = (prefix: string, name: string): string => (prefix === '' ? name : prefix + delimiter + name);
 
   function flatFields(parent: StructSchema, prefix: string, isOptional: boolean, parentDefault: Value): Field[] {
@@ -87,7 +88,7 @@ function flatten(config: Properties): Operation {
 
   function addValues(parent: StructSchema, struct: Struct | null, values: Value[]): Value[] {
     parent.fields.forEach(({ schema }, index) => {
-      const value = struct && valueAt(struct, index, schema.type !== 'struct');
+      const value = struct && valueAt(struct, index, schema.type !== 'struct' && (replacesNull || !schema.optional));
       if (schema.type === 'struct') addValues(schema, value as Struct | null, values);
       else values.push(value);
     });
@@ -137,5 +138,9 @@ export const plugins: readonly TransformPlugin[] = [
     [requiredKey('field', 'The name of the only field of the new struct or map.')],
     hoistField,
   ),
-  ...keyAndValue('Flatten', [optionalKey('delimiter', 'The text between the names of nested fields.', '.')], flatten),
+  ...keyAndValue(
+    'Flatten',
+    [optionalKey('delimiter', 'The text between the names of nested fields.', '.'), REPLACE_NULL],
+    flatten,
+  ),
 ];

@@ -50,7 +50,7 @@ const VARIANTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'skip.messages.without.change': 'true',
     'publication.autocreate.mode': 'filtered',
     'publish.via.partition.root': 'true',
-    'table.exclude.list': 'public.parts_.*',
+    'table.exclude.list': 'public.parts_.*,public.later',
     'column.exclude.list': '.*\\.c_text0,public.pairs.c',
     'message.key.columns': 'public.keyless:b,a',
     'unavailable.value.placeholder': 'hex:4142',
@@ -150,6 +150,10 @@ function differences(expected: readonly ReadRecord[], actual: readonly ReadRecor
   for (const [index, record] of expected.entries()) {
     const [java, kts] = [propertiesOf(record), propertiesOf(actual[index] as ReadRecord)];
     const op = java.get('value.payload.op');
+    // kts writes this default even if the converter keeps nulls.
+    for (const path of ['value.payload.source.snapshot', 'value.source.snapshot']) {
+      if (java.get(path) === 'null') java.set(path, '"false"');
+    }
     for (const path of new Set([...java.keys(), ...kts.keys()])) {
       const isVolatile = VOLATILE.test(path) || (op === '"r"' && VOLATILE_IN_SNAPSHOT.test(path));
       if (isVolatile || java.get(path) === kts.get(path) || found.has(op + path)) continue;
@@ -235,7 +239,12 @@ describe.skipIf(KAFKA_JARS === undefined || !HAS_POSTGRES)('beside Debezium', ()
     if (settings['time.precision.mode'] === undefined) await run(EXTREMES);
     await run(Array.from({ length: CHANGES / 8 }, () => tables.map((table) => table.insert()).join('')).join(''));
 
-    const config = { ...sourceConfig(postgres, database), 'poll.interval.ms': '20', ...settings };
+    // Unlike Java's worker, kts keeps the nulls of this connector by default.
+    const converter = {
+      'value.converter': 'org.apache.kafka.connect.json.JsonConverter',
+      'value.converter.replace.null.with.default': 'true',
+    };
+    const config = { ...sourceConfig(postgres, database), 'poll.interval.ms': '20', ...converter, ...settings };
     const [debezium, kts] = [
       restApi(java.url),
       await startTestWorker(quickWorker(ktsCluster.bootstrapServers, `connect-${database}`)),
@@ -260,10 +269,49 @@ describe.skipIf(KAFKA_JARS === undefined || !HAS_POSTGRES)('beside Debezium', ()
     const found: string[] = [];
     for (const topic of topics) {
       const [expected, actual] = await Promise.all([javaCluster.read(topic), ktsCluster.read(topic)]);
-      found.push(...differences(ordered(expected), ordered(actual)).map((difference) => `${topic}: ${difference}`));
+      // Only kts reads a table again after a migration.
+      const streamed = actual.filter(({ value }) => !value?.includes('"snapshot":"incremental"'));
+      found.push(...differences(ordered(expected), ordered(streamed)).map((difference) => `${topic}: ${difference}`));
     }
     await debezium.call('DELETE', `/connectors/${database}`);
     expect(found).toEqual([]);
+  });
+
+  it("continues Debezium's incremental snapshot with the same records", async () => {
+    const database = await postgres.createDatabase();
+    const run = (sql: string) => postgres.query(sql, database);
+    await run(`CREATE TABLE t (id int PRIMARY KEY, v text, twice int GENERATED ALWAYS AS (id * 2) STORED);
+      INSERT INTO t SELECT generate_series(1, 9), 'v'; CREATE TABLE s (id text PRIMARY KEY, type text, data text)`);
+    const config = {
+      ...sourceConfig(postgres, database),
+      'poll.interval.ms': '20',
+      'snapshot.mode': 'no_data',
+      'table.include.list': 'public.t',
+      'signal.data.collection': 'public.s',
+      'incremental.snapshot.chunk.size': '3',
+    };
+    const debezium = restApi(java.url);
+    await debezium.put(database, config);
+    await untilStreaming(debezium, database, database);
+    const conditions = [{ 'data-collection': 'public.t', filter: 'id < 7' }];
+    const data = JSON.stringify({ 'data-collections': ['public.t'], 'additional-conditions': conditions });
+    // Debezium writes the first chunk, and then finds the pause.
+    await run(`INSERT INTO s VALUES ('1', 'execute-snapshot', '${data}'), ('2', 'pause-snapshot', '{}')`);
+    await until(debezium, database, (offset) => String(offset?.['incremental_snapshot_primary_key']).endsWith('03'));
+    const offset = await storedOffset(debezium, database);
+    await debezium.call('DELETE', `/connectors/${database}`);
+
+    const kts = await startTestWorker(quickWorker(ktsCluster.bootstrapServers, `connect-${database}`));
+    await kts.call('POST', '/connectors', { name: database, config, initial_state: 'STOPPED' });
+    await kts.untilStates(database, 'STOPPED');
+    const offsets = [{ partition: { server: database }, offset }];
+    expect(await kts.call('PATCH', `/connectors/${database}/offsets`, { offsets })).toMatchObject({ status: 200 });
+    await kts.call('PUT', `/connectors/${database}/resume`);
+    await until(kts, database, (now) => now && !now['incremental_snapshot_collections'] && !now['kts_snapshots']);
+    const topic = `${database}.public.t`;
+    const [expected, actual] = await Promise.all([javaCluster.read(topic), ktsCluster.read(topic)]);
+    expect(actual.map(({ key }) => JSON.parse(key ?? '').payload.id).sort()).toEqual([4, 5, 6]);
+    expect(differences(expected, actual).filter((line) => !/ (?:key|partition|\S+after\.id):/.test(line))).toEqual([]);
   });
 
   it("continues from Debezium's offset, and Debezium from an offset in the middle of a COPY", async () => {

@@ -77,7 +77,7 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
         await database.run(statement);
         const source = await database.start(offset);
         expect(briefly(await source.take(3))).toBe('c {k=7} d null tombstone null');
-        expect(source.warnings).toEqual([expect.stringContaining('identity of the partition public.narrow')]);
+        expect(source.warnings).toContainEqual(expect.stringContaining('identity of the partition public.narrow'));
       },
     );
 
@@ -258,8 +258,9 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
     const source = await database.start(offset);
     await source.until(isLast);
     expect(source.warnings).toEqual([
-      expect.stringContaining('public.t has changes without a key'),
+      expect.stringContaining('public.t: the key has changed'),
       expect.stringContaining('public.u has a partial unique index'),
+      expect.stringContaining('public.t has changes without a key'),
     ]);
   });
 
@@ -310,7 +311,7 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
       "UPDATE t SET v = 'v'; ALTER TABLE t ALTER v SET NOT NULL, DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (v)",
     );
     await database.run("INSERT INTO t VALUES (3, 'w')");
-    const source = await database.start(offset);
+    const source = await database.start(offset, { 'snapshot.mode': 'no_data' });
     const records = await source.take(4);
     expect(summaries(records)).toEqual(['c Struct{id=1}', 'c Struct{id=2}', 'u Struct{id=1}', 'c Struct{v=w}']);
     expect(valueAtPath(records[0] as SourceRecord, 'after.v')).toBeNull();

@@ -1,31 +1,36 @@
 /**
- * Writes each batch in one transaction, so the records are durable when `put` returns. If a record is rejected, the batch
- * is split until the bad records are alone, and those are reported.
+ * Writes each batch in one transaction. If a record is rejected, the batch is written again without the bad records, and
+ * those are reported. A record that may only lack another row is held and retried first.
  */
 import { excerpt } from '../../../base/excerpt.ts';
 import { pause } from '../../../runtime/scheduling/deadline.ts';
 import { DataError } from '../../data/data-error.ts';
 import type { SinkRecord } from '../../data/record.ts';
-import { RetriableError, type SinkContext, type SinkTask } from '../../plugin/plugin.ts';
+import type { HoldingContext } from '../../plugin/held-records.ts';
+import { RetriableError, type SinkTask } from '../../plugin/plugin.ts';
 import { Database, SqlError } from '../database/database.ts';
 import { applySteps } from './apply-steps.ts';
+import { BadRecordSearch, isRecordError, type Write } from './bad-records.ts';
+import { withFollowers } from './followers.ts';
 import { ChangePlanner } from './plan-changes.ts';
 import { planSteps } from './plan-steps.ts';
 import type { SinkSettings } from './sink-settings.ts';
 
-/**
- * The SQLSTATEs that a single record can cause: cardinality, data and constraint errors, a view's check, a syntax error in
- * a value such as a tsvector, a size limit, and an exception in a trigger. Any other error affects every record, such as
- * a missing permission, and must not send the whole topic to the dead-letter queue.
- */
-const RECORD_STATE = /^(?:2[123]|44|42601|54|P0)/;
 /** A statement timeout, and a server that has become a standby. */
 const PASSING_STATE = /^(?:57014|25006)$/;
 const BEGIN = 'BEGIN ISOLATION LEVEL READ COMMITTED';
+const ROW_BY_ROW = { maxStatementRows: 1, reduces: false };
 const MAX_MESSAGE_LENGTH = 400;
+const MIN_RETRY_PAUSE_MS = 200;
+const WAITING =
+  'Some records violate a foreign key or a deferred constraint, and wait for other rows; ' +
+  'they become bad records after kts.constraint.wait.ms';
 
-function isRecordError(error: unknown): error is Error {
-  return error instanceof DataError || (error instanceof SqlError && RECORD_STATE.test(error.code));
+interface Outcome {
+  /** The records that were neither written nor reported. */
+  readonly held: ReadonlySet<SinkRecord>;
+  /** The errors of the held records that fail even together with all of the others. */
+  readonly violations: ReadonlyMap<SinkRecord, Error>;
 }
 
 function isPassing(error: unknown): error is Error {
@@ -34,7 +39,15 @@ function isPassing(error: unknown): error is Error {
 
 export class JdbcSinkTask implements SinkTask {
   readonly #settings: SinkSettings;
-  readonly #context: SinkContext;
+  readonly #context: HoldingContext;
+  /** The time until which each held record may wait. */
+  readonly #held = new Map<SinkRecord, number>();
+  /** The records that wait on their own account. Duplicates alone must not keep each other waiting. */
+  readonly #violators = new WeakSet<SinkRecord>();
+  readonly #waitMs: number;
+  #retryAtMs = 0;
+  /** No row can arrive during a search for bad records, so that time does not count as waiting. */
+  #searchMs = 0;
   #database: Database | null = null;
   /** Interrupts a statement that waits for a lock. */
   readonly #disconnect = (): void => {
@@ -42,9 +55,15 @@ export class JdbcSinkTask implements SinkTask {
     this.#database = null;
   };
 
-  constructor(settings: SinkSettings, context: SinkContext) {
+  constructor(settings: SinkSettings, context: HoldingContext) {
     this.#settings = settings;
     this.#context = context;
+    this.#waitMs = context.hold === undefined ? 0 : settings.constraintWaitMs;
+    context.hold?.({
+      records: () => [...this.#held.keys()],
+      retry: () => this.#retryHeld(),
+      forget: (record) => this.#held.delete(record),
+    });
     context.signal.addEventListener('abort', this.#disconnect);
   }
 
@@ -54,59 +73,95 @@ export class JdbcSinkTask implements SinkTask {
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
-    if (records.length === 0) return;
-    const planner = new ChangePlanner(this.#settings);
+    const isHeld = (record: SinkRecord): boolean => this.#held.has(record);
+    const blocked = withFollowers(
+      this.#held.size > 0 ? [...this.#held.keys(), ...records] : [],
+      isHeld,
+      new ChangePlanner(this.#settings),
+    );
+    const { held } = await this.#write(records.filter((record) => !blocked.has(record)));
+    if (held.size + blocked.size === 0) return;
+    const untilMs = this.#context.runtime.clock.monotonicMs() - this.#searchMs + this.#waitMs;
+    for (const record of records) if (held.has(record) || blocked.has(record)) this.#held.set(record, untilMs);
+    while (this.#waitMs === 0 && this.#held.size > 0) await this.#writeHeld(untilMs);
+  }
+
+  /** Retries take at most a third of the time, so that the missing rows can arrive. */
+  async #retryHeld(): Promise<void> {
+    const { clock } = this.#context.runtime;
+    const startMs = clock.monotonicMs();
+    if (this.#held.size > 0 && startMs >= this.#retryAtMs) {
+      await this.#writeHeld(startMs - this.#searchMs);
+      const endMs = clock.monotonicMs();
+      this.#retryAtMs = endMs + Math.max(MIN_RETRY_PAUSE_MS, 2 * (endMs - startMs));
+    }
+    this.#context.setWarning?.('held', this.#held.size === 0 ? null : WAITING);
+  }
+
+  async #writeHeld(nowMs: number): Promise<void> {
+    const records = [...this.#held.keys()];
+    const { held, violations } = await this.#write(records);
+    for (const record of records) if (!held.has(record)) this.#held.delete(record);
+    const expired = [...violations].filter(([record]) => (this.#held.get(record) ?? 0) <= nowMs);
+    // The rows that have just been written may be the missing ones.
+    if (expired.length > 0 && held.size < records.length) return this.#writeHeld(nowMs);
+    for (const [record, cause] of expired) {
+      await this.#context.report(record, this.#rejection(record, cause));
+      this.#held.delete(record);
+    }
+  }
+
+  async #write(records: readonly SinkRecord[]): Promise<Outcome> {
+    const [settings, { logger, runtime }] = [this.#settings, this.#context];
+    const planner = new ChangePlanner(settings);
+    let [remaining, held, violations] = [records, new Set<SinkRecord>(), new Map<SinkRecord, Error>()];
     const rejected = new Set<SinkRecord>();
+    const writeGoodRecords = async (database: Database, write: Write): Promise<string[]> => {
+      await database.begin(`ROLLBACK; ${BEGIN}`);
+      const search = new BadRecordSearch(database, planner, write);
+      const startMs = runtime.clock.monotonicMs();
+      const failures = await search.run(remaining);
+      this.#searchMs += runtime.clock.monotonicMs() - startMs;
+      for (const [record, error] of failures) if (search.mayPass(error, false)) this.#violators.add(record);
+      const othersWait = [...this.#held.keys(), ...records].some((record) => this.#violators.has(record));
+      const mayPass = (record: SinkRecord): boolean => search.mayPass(failures.get(record), othersWait);
+      if (held.size === 0) violations = new Map([...failures].filter(([record]) => mayPass(record)));
+      held = withFollowers(records, (record) => held.has(record) || mayPass(record), planner);
+      const wroteFollower = remaining.some((record) => held.has(record) && !failures.has(record));
+      remaining = remaining.filter((record) => !held.has(record));
+      if (wroteFollower) return writeGoodRecords(database, write);
+      for (const [record, cause] of failures) {
+        if (held.has(record)) continue;
+        await this.#context.report(record, this.#rejection(record, cause));
+        rejected.add(record);
+      }
+      return search.warnings;
+    };
+    if (records.length === 0) return { held, violations };
     await this.#withRetries(async (database) => {
-      const write = (part: readonly SinkRecord[]): Promise<void> => {
+      const write: Write = (part, isOrdered) => {
         const changes = part.flatMap((record) => (rejected.has(record) ? [] : planner.plan(record)));
-        const session = { database, settings: this.#settings, logger: this.#context.logger };
-        return applySteps(session, planSteps(changes, this.#settings));
+        return applySteps({ database, settings, logger }, planSteps(changes, isOrdered ? ROW_BY_ROW : settings));
       };
+      let warnings: readonly string[];
+      await database.begin(BEGIN);
       try {
-        await database.query(BEGIN);
-        await write(records);
+        warnings = await write(remaining);
         await database.query('COMMIT');
       } catch (error) {
         if (!isRecordError(error)) throw error;
-        // A deferred constraint would fail only at the commit, when the record is no longer known.
-        await database.query(`ROLLBACK; ${BEGIN}; SET CONSTRAINTS ALL IMMEDIATE`);
-        await this.#isolate(database, records, write, rejected);
+        warnings = await writeGoodRecords(database, write);
         await database.query('COMMIT');
       }
+      for (const warning of warnings) logger.warn(warning);
     });
+    return { held, violations };
   }
 
   async stop(): Promise<void> {
     this.#context.signal.removeEventListener('abort', this.#disconnect);
     await this.#database?.close();
     this.#database = null;
-  }
-
-  /** The halves run in order. That also resolves a constraint violation that only the grouping of statements caused. */
-  async #isolate(
-    database: Database,
-    records: readonly SinkRecord[],
-    write: (part: readonly SinkRecord[]) => Promise<void>,
-    rejected: Set<SinkRecord>,
-  ): Promise<void> {
-    await database.query('SAVEPOINT part');
-    try {
-      await write(records);
-      await database.query('RELEASE part');
-    } catch (error) {
-      if (!isRecordError(error)) throw error;
-      await database.query('ROLLBACK TO part; RELEASE part');
-      const [record] = records;
-      if (record !== undefined && records.length === 1) {
-        await this.#context.report(record, this.#rejection(record, error));
-        rejected.add(record);
-        return;
-      }
-      const middle = records.length >> 1;
-      await this.#isolate(database, records.slice(0, middle), write, rejected);
-      await this.#isolate(database, records.slice(middle), write, rejected);
-    }
   }
 
   #rejection({ origin }: SinkRecord, error: Error): DataError {
@@ -135,12 +190,7 @@ export class JdbcSinkTask implements SinkTask {
   }
 
   async #connect(): Promise<Database> {
-    const { connection } = this.#settings;
-    const database = await Database.connect(connection, this.#context.runtime, this.#context.signal);
-    this.#database = database;
-    if (connection.searchPath !== undefined) {
-      await database.query("SELECT set_config('search_path', $1, false)", [connection.searchPath]);
-    }
-    return database;
+    this.#database = await Database.connect(this.#settings.connection, this.#context.runtime, this.#context.signal);
+    return this.#database;
   }
 }

@@ -10,10 +10,15 @@ import { createFormatter } from './value-text.ts';
 /** A table in the database. */
 export interface Table extends TableName {
   readonly schema: string;
-  /** The type of each column, without its length and with a domain replaced by its base type. */
-  readonly types: ReadonlyMap<string, string>;
-  /** The scale of each `numeric` column that has one. */
-  readonly scales: ReadonlyMap<string, number>;
+  readonly columns: ReadonlyMap<string, TableColumn>;
+}
+
+/** In both types, a domain is replaced by its base type. */
+export interface TableColumn {
+  /** The type without its length or precision. */
+  readonly type: string;
+  /** The type of the column, or of an array's items, with its length or precision. `money` has its scale. */
+  readonly itemType: string;
 }
 
 const NUMBER_TYPE = /^(?:smallint|integer|bigint|real|double precision|numeric(?:\([\d,]+\))?)$/;
@@ -37,10 +42,10 @@ function columnDefinition(column: Column, settings: SinkSettings): string {
   return `${quoteName(column.name)} ${column.type}${withDefault}${isNullable && !column.isKey ? '' : ' NOT NULL'}`;
 }
 
-/** The existing rows receive the default of an added column, so they stay NULL if the default may be made up. */
+/** The existing rows receive the default of an added column, so they stay NULL if it is unknown or may be made up. */
 function addedColumnDefinition(column: Column, settings: SinkSettings): string {
-  const isUnknown = mayBePlaceholder(column.field.schema.defaultValue ?? null);
-  if (!isUnknown) return columnDefinition(column, settings);
+  const value = column.field.schema.defaultValue ?? null;
+  if (value !== null && !mayBePlaceholder(value)) return columnDefinition(column, settings);
   // A serial column would number the existing rows.
   return `${quoteName(column.name)} ${SERIAL_TYPES.get(column.type) ?? column.type}`;
 }
@@ -54,14 +59,11 @@ export function createTableSql(schema: string, name: string, { declared }: RowLa
 
 /** Returns null if the table has all columns. Throws a DataError if a missing column cannot be added. */
 export function alterTableSql(table: Table, { declared }: RowLayout, settings: SinkSettings): string | null {
-  const missing = declared.filter(({ name }) => !table.types.has(name));
-  for (const { name, field, isKey } of missing) {
+  const missing = declared.filter(({ name }) => !table.columns.has(name));
+  for (const { name, isKey } of missing) {
     const problem = `table ${shownTable(table)} has no column ${shownName(name)}`;
     if (isKey) throw new DataError(`${problem}, which is part of the primary key; add it`);
     if (!settings.addsColumns) throw new DataError(`${problem}; add it, or set ${KEY_NAMES[settings.flavor].evolve}`);
-    if (!field.schema.optional && (field.schema.defaultValue ?? null) === null) {
-      throw new DataError(`${problem}, and its field is required but has no default for the existing rows; add it`);
-    }
   }
   if (missing.length === 0) return null;
   const additions = missing.map((column) => `ADD COLUMN ${addedColumnDefinition(column, settings)}`);

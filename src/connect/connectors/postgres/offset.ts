@@ -46,11 +46,6 @@ export function resumePoint(offset: SourcePosition): ResumePoint {
   const [lsn = null, processed = null, commit = null] = LSN_KEYS.map((key) => integer(offset, key));
   const last = lsn ?? processed;
   if (last === null) throw new ConfigError("invalid offset: 'lsn' is missing");
-  if (Object.keys(offset).some((key) => key.startsWith('incremental_snapshot_'))) {
-    throw new ConfigError(
-      'the offset is inside an incremental snapshot, which kts cannot continue; let Debezium finish it',
-    );
-  }
   const isFinished = offset['snapshot_completed'] === true || offset['last_snapshot_record'] === true;
   const isInSnapshot = Boolean(offset['snapshot']) && offset['snapshot'] !== 'false' && !isFinished;
   const transactionId = integer(offset, 'txId');
@@ -67,10 +62,29 @@ export function confirmableLsn(offset: SourcePosition): bigint | null {
   return integer(offset, 'lsn_commit');
 }
 
-export function snapshotOffset(lsn: bigint, timeUs: bigint): SourcePosition {
-  return { last_snapshot_record: false, lsn, ts_usec: timeUs, snapshot: 'INITIAL', snapshot_completed: false };
+export function snapshotOffset(lsn: bigint, timeUs: bigint, txId: bigint | null = null): SourcePosition {
+  return {
+    last_snapshot_record: false,
+    lsn,
+    ...(txId !== null && { txId }),
+    ts_usec: timeUs,
+    snapshot: 'INITIAL',
+    snapshot_completed: false,
+  };
 }
 
-export function commitOffset(lsn: bigint, timeUs: bigint): SourcePosition {
-  return { lsn_proc: lsn, messageType: 'COMMIT', lsn_commit: lsn, lsn, ts_usec: timeUs };
+export function transactionIdOf(offset: SourcePosition): bigint | null {
+  return integer(offset, 'txId');
+}
+
+/** `txId` is the latest transaction before the LSN, if it is known. */
+export function commitOffset(lsn: bigint, timeUs: bigint, txId: bigint | null = null): SourcePosition {
+  return {
+    lsn_proc: lsn,
+    messageType: 'COMMIT',
+    lsn_commit: lsn,
+    lsn,
+    ...(txId !== null && { txId }),
+    ts_usec: timeUs,
+  };
 }

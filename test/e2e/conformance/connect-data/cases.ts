@@ -190,7 +190,9 @@ export function kafkaCase(random: Seeded): RecordCase {
     ['predicates.TopicNameMatches', { pattern: REGEXES }],
   ]);
   const timestamp = className.startsWith('TimestampConverter') ? timestampCase(random) : undefined;
-  const config = timestamp?.config ?? configOf(random, { ...choices, 'replace.null.with.default': FLAG });
+  // Java's Flatten ignores this key.
+  const replacesNull = className.startsWith('Flatten') ? FLAG.map(() => undefined) : FLAG;
+  const config = timestamp?.config ?? configOf(random, { ...choices, 'replace.null.with.default': replacesNull });
   const isWhole = className.startsWith('Cast') && !config.spec?.includes(':');
   const value = timestamp?.value ?? (isWhole ? typedValue(random) : operand(random));
   const other = withValue(random, OPTIONAL.int32);
@@ -274,6 +276,22 @@ export function unwrapCase(random: Seeded): RecordCase {
     }
   });
   return { className: 'io.debezium.transforms.ExtractNewRecordState', config, record };
+}
+
+export function routerCase(random: Seeded): RecordCase {
+  const config = configOf(random, {
+    'topic.regex': ['(.*)', '(.).*', '(none)'],
+    'topic.replacement': ['$1', 'all-$1'],
+    'key.enforce.uniqueness': FLAG,
+    'key.field.name': [undefined, 'shard'],
+    'key.field.regex': [undefined, '.*(.)', '(none)'],
+    'key.field.replacement': ['shard-$1'],
+    'schema.name.adjustment.mode': [undefined, 'avro', 'avro_unicode'],
+  });
+  const { schema: keySchema, value: key } = withValue(random, random.pick([SOURCE, TRANSACTION]));
+  const record = { ...unwrapCase(random).record, keySchema, key };
+  const name = random.pick(['ByLogicalTableRouter', 'ToLogicalTopicRouter']);
+  return { className: `io.debezium.transforms.${name}`, config, record };
 }
 
 const PAYLOADS = [

@@ -1,12 +1,13 @@
 /** Debezium's keys that kts does not implement: those that cannot change the records are ignored, and the rest rejected. */
 import type { ConfigKey, ConfigProblem, Properties } from '../../../plugin/plugin.ts';
+import { driverKeyProblems } from '../../database/driver-parameters.ts';
 
 /** Tuning, monitoring, and the details of features whose main key is rejected. */
 const IGNORED = `
   connection.validation.timeout.ms custom.metric.tags custom.sanitize.pattern database.exclude.list
   database.include.list database.query.timeout.ms database.tcpKeepAlive errors.max.retries
-  executor.shutdown.timeout.ms guardrail.collections.limit.action guardrail.collections.max heartbeat.topics.prefix
-  incremental.snapshot.allow.schema.changes incremental.snapshot.chunk.size incremental.snapshot.watermarking.strategy
+  executor.shutdown.timeout.ms guardrail.collections.limit.action guardrail.collections.max
+  incremental.snapshot.allow.schema.changes
   internal.advanced.metrics.enable internal.legacy.snapshot.max.threads internal.log.position.check.enable
   internal.offset.activity.monitor.interval.ms internal.signal.processor.semaphore.wait.ms
   internal.signal.synchronous.batch.size internal.snapshot.scan.all.columns.force legacy.snapshot.max.threads
@@ -16,9 +17,9 @@ const IGNORED = `
   openlineage.integration.config.file.path openlineage.integration.dataset.kafka.bootstrap.servers
   openlineage.integration.job.description openlineage.integration.job.namespace openlineage.integration.job.owners
   openlineage.integration.job.tags poll.interval.ms query.fetch.size retriable.restart.connector.wait.ms
-  schema.refresh.mode signal.emit.failure.backoff.ms signal.emit.failure.max.retries signal.poll.interval.ms
+  schema.refresh.mode signal.emit.failure.backoff.ms signal.emit.failure.max.retries
   slot.max.retries slot.retry.delay.ms snapshot.delay.ms snapshot.fetch.size snapshot.isolation.mode
-  snapshot.locking.mode snapshot.locking.mode.custom.name snapshot.max.threads snapshot.max.threads.multiplier
+  snapshot.locking.mode.custom.name snapshot.max.threads snapshot.max.threads.multiplier
   snapshot.mode.configuration.based.snapshot.data snapshot.mode.configuration.based.snapshot.on.data.error
   snapshot.mode.configuration.based.snapshot.on.schema.error snapshot.mode.configuration.based.snapshot.schema
   snapshot.mode.configuration.based.start.stream snapshot.mode.custom.name snapshot.query.mode.custom.name
@@ -27,7 +28,6 @@ const IGNORED = `
 
 const USE_JAVA = "remove the key, or run Debezium in Java's Connect against this cluster";
 const JAVA_CLASS = `kts cannot load Java classes; ${USE_JAVA}`;
-const SIGNALS = `kts has no signals or incremental snapshots; ${USE_JAVA}`;
 const SOURCE_TYPES = `kts does not add source types to schemas; ${USE_JAVA}`;
 const OWN_FLUSH = 'kts always advances the slot to what Kafka has acknowledged; remove the key';
 
@@ -35,13 +35,10 @@ const OWN_FLUSH = 'kts always advances the slot to what Kafka has acknowledged; 
 const REJECTED: readonly (readonly [string, string, ...string[]])[] = [
   ['converters', JAVA_CLASS],
   ['post.processors', JAVA_CLASS],
-  ['database.sslfactory', 'kts cannot load Java classes; use database.sslmode and database.sslrootcert'],
   ['topic.naming.strategy', JAVA_CLASS, 'io.debezium.schema.SchemaTopicNamingStrategy'],
   ['sourceinfo.struct.maker', JAVA_CLASS, 'io.debezium.connector.postgresql.PostgresSourceInfoStructMaker'],
   ['transaction.metadata.factory', JAVA_CLASS, 'io.debezium.pipeline.txmetadata.DefaultTransactionMetadataFactory'],
   ['snapshot.query.mode', 'kts cannot load Java classes; use snapshot.select.statement.overrides', 'select_all'],
-  ['signal.data.collection', SIGNALS],
-  ['signal.enabled.channels', SIGNALS, 'source'],
   ['notification.enabled.channels', `kts sends no notifications; ${USE_JAVA}`, 'log'],
   ['openlineage.integration.enabled', `kts does not report to OpenLineage; ${USE_JAVA}`, 'false'],
   ['column.propagate.source.type', SOURCE_TYPES],
@@ -57,12 +54,7 @@ const REJECTED: readonly (readonly [string, string, ...string[]])[] = [
 
 const REJECTED_PATTERNS: readonly (readonly [RegExp, string])[] = [
   [/^column\.(?:mask|truncate)\./, 'kts does not mask or truncate columns; use column.exclude.list or MaskField'],
-  [/^(?:schema|table|column)\.whitelist$/, "Debezium 2 renamed this key; replace 'whitelist' with 'include.list'"],
-  [/^(?:schema|table|column)\.blacklist$/, "Debezium 2 renamed this key; replace 'blacklist' with 'exclude.list'"],
-  [
-    /^driver\.|^database\.(?:ssl|sslhostnameverifier|options|currentSchema|gssEncMode|channelBinding|requireAuth|connection\.factory\.class)$/,
-    'kts has no JDBC driver to pass this to; use the database.ssl* keys, or ALTER ROLE ... SET',
-  ],
+  [/^database\.connection\.factory\.class$/, JAVA_CLASS],
 ];
 
 export const OTHER_KEYS: readonly ConfigKey[] = [
@@ -95,5 +87,5 @@ export function crossKeyProblems(config: Properties): ConfigProblem[] {
   for (const table of (config[key] ?? '').split(',').map((name) => name.trim())) {
     if (table && !config[`${key}.${table}`]) problems.push({ key, message: `missing query in ${key}.${table}` });
   }
-  return problems;
+  return [...problems, ...driverKeyProblems(config)];
 }

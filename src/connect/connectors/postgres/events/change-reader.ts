@@ -9,7 +9,14 @@ import type { Header, SourcePosition, SourceRecord } from '../../../data/record.
 import { valuesEqual } from '../../../data/validation.ts';
 import type { Struct } from '../../../data/value.ts';
 import type { Catalog } from '../catalog.ts';
-import { commitOffset, confirmableLsn, type ResumePoint, resumePoint, WRITTEN_RECORDS } from '../offset.ts';
+import {
+  commitOffset,
+  confirmableLsn,
+  type ResumePoint,
+  resumePoint,
+  transactionIdOf,
+  WRITTEN_RECORDS,
+} from '../offset.ts';
 import type { Message, RowMessage } from '../replication/pgoutput.ts';
 import type { Session } from '../session.ts';
 import { type Event, Origin, type RowChange } from './event-builder.ts';
@@ -40,6 +47,7 @@ export class ChangeReader {
   /** Whether a reader with an end has reached it. */
   hasEnded = false;
   readonly #session: Session;
+  readonly #catalog: Catalog;
   readonly #relations: Relations;
   readonly #endLsn: bigint | null;
   readonly #wholeTables: ReadonlySet<string>;
@@ -57,6 +65,7 @@ export class ChangeReader {
     const point = resumePoint(offset);
     this.offset = offset;
     this.#session = session;
+    this.#catalog = catalog;
     this.#relations = new Relations(session, catalog);
     this.#endLsn = snapshot?.lsn ?? null;
     this.#wholeTables = snapshot?.wholeTables ?? new Set();
@@ -71,9 +80,11 @@ export class ChangeReader {
       if (this.hasEnded) break;
       if (message.type === 'RELATION') {
         await this.#relations.describe(message.relation, Number(this.#current().transactionId));
+        await this.#session.coverage.noteRelation(message.relation, this.#catalog);
       } else if ('relationOid' in message) {
         const [relations, { relationOid: oid, before, after }] = [this.#relations, message];
-        relations.noteChange(oid);
+        const partition = relations.noteChange(oid);
+        if (partition) await this.#checkPartition(partition.oid, relations.table(oid));
         if (before && relations.sendsWholeRows(oid) && relations.contradicts(oid, before))
           await relations.adapt(oid, before);
         if (after && relations.contradicts(oid, after)) await relations.adapt(oid, after);
@@ -81,6 +92,11 @@ export class ChangeReader {
       } else this.#readOther(message);
     }
     return this.#records;
+  }
+
+  /** No survey sees a partition that was both created and removed since the previous one. */
+  async #checkPartition(oid: number, root: Table | null): Promise<void> {
+    if (root !== null && !(await this.#catalog.isPartition(oid))) this.#session.coverage.addGap(root.id, 'detached');
   }
 
   #readOther(message: Exclude<Message, RowMessage | { type: 'RELATION' }>): void {
@@ -91,6 +107,7 @@ export class ChangeReader {
         this.hasEnded = this.#endLsn !== null && message.commitLsn >= this.#endLsn;
         const origin = new Origin(BigInt(message.transactionId), message.timeUs, this.#commitLsn);
         this.#transaction = origin;
+        this.#session.history.noteTransaction(message.commitLsn, message.timeUs);
         this.#changeLsn = 0n;
         if (hasBoundaries) this.#emitChange([events.boundary('BEGIN', origin, message.lsn)], 'BEGIN', message.lsn, -1);
         return;
@@ -100,7 +117,7 @@ export class ChangeReader {
         this.#transaction = null;
         this.#partial = null;
         this.#writtenRecords = 0;
-        this.#advance(hasBoundaries ? [events.boundary('END', origin, message.lsn)] : [], message.lsn, origin.timeUs);
+        this.#advance(hasBoundaries ? [events.boundary('END', origin, message.lsn)] : [], message.lsn, origin);
         return;
       }
       case 'ORIGIN':
@@ -110,16 +127,19 @@ export class ChangeReader {
         this.#relations.noteChange(null);
         for (const table of message.relationOids.flatMap((oid) => this.#relations.table(oid) ?? [])) {
           const changes: RowChange[] = [{ op: 't', key: null, before: null, after: null }];
-          this.#emitRows(table, settings.skippedOperations.has('t') ? [] : changes, message);
+          const isSkipped = settings.skippedOperations.has('t');
+          if (isSkipped) this.#session.coverage.addGap(table.id, 'truncated');
+          this.#emitRows(table, isSkipped ? [] : changes, message);
         }
         return;
       case 'MESSAGE': {
         const { prefix, content, lsn, isTransactional } = message;
         const origin = isTransactional ? this.#current() : new Origin(null, this.#session.nowUs(), lsn);
-        const isWanted = settings.hasMessagePrefix(prefix) && this.#endLsn === null;
+        const isWanted = settings.hasMessagePrefix(prefix);
         const records = isWanted ? [events.message(prefix, content, origin, lsn)] : [];
         if (isTransactional) this.#emitChange(records, 'MESSAGE', lsn, 0);
-        else if (lsn > this.#commitLsn) this.#advance(records, lsn, origin.timeUs);
+        else if (this.#endLsn !== null && lsn > this.#endLsn) this.hasEnded = true;
+        else if (lsn > this.#commitLsn) this.#advance(records, lsn, origin);
         return;
       }
       case 'KEEPALIVE':
@@ -137,7 +157,7 @@ export class ChangeReader {
     const isBetweenTransactions = this.#partial === null && this.#writtenRecords === 0;
     this.#commitLsn = lsn;
     this.offset = isBetweenTransactions
-      ? commitOffset(lsn, this.#session.nowUs())
+      ? commitOffset(lsn, this.#session.nowUs(), transactionIdOf(this.offset))
       : { ...this.offset, lsn_commit: lsn };
   }
 
@@ -159,6 +179,11 @@ export class ChangeReader {
     if (tuple === null) return [{ op: 'd', key: oldKey, before, after: null }];
     const [after, key] = [isReplaced ? null : table.row(tuple), table.key(tuple)];
     if (oldKey !== null && key !== null && !valuesEqual(oldKey, key)) {
+      if (!isReplaced && table.usedIndexes.some((index) => tuple[index] === undefined)) {
+        this.#session.reportLoss(
+          `a row of ${table.id} changed its key, and its new record lacks a large value; set REPLICA IDENTITY FULL, and take a snapshot`,
+        );
+      }
       return [
         { op: 'd', key: oldKey, before, after: null, header: keyHeader('newkey', key) },
         { op: 'c', key, before: null, after, header: keyHeader('oldkey', oldKey) },
@@ -200,9 +225,9 @@ export class ChangeReader {
     });
   }
 
-  #advance(events: readonly Event[], lsn: bigint, timeUs: bigint): void {
+  #advance(events: readonly Event[], lsn: bigint, { timeUs, transactionId }: Origin): void {
     this.#commitLsn = lsn;
-    this.#emit(events, commitOffset(lsn, timeUs));
+    this.#emit(events, commitOffset(lsn, timeUs, transactionId));
   }
 
   /** Adds the records of one change, after which the position is `offset`. */
