@@ -442,6 +442,37 @@ describe.skipIf(!HAS_POSTGRES)('the JDBC sink', () => {
     expect(response + worker.log.join('')).not.toContain('hunter2');
   });
 
+  it('commits no offset past a record that waits, and rejects the record when its time is up', async () => {
+    const broker = await startBroker();
+    onTestFinished(() => broker.stop());
+    const worker = await startTestWorker(quickWorker(broker.bootstrapServers, 'held'));
+    await sql(`CREATE TABLE parents (record_value int PRIMARY KEY); INSERT INTO parents VALUES (1);
+      CREATE TABLE items (record_value int REFERENCES parents)`);
+    const start = (waitMs: string) =>
+      worker.put('sink', {
+        ...TOLERANT,
+        'connector.class': 'io.confluent.connect.jdbc.JdbcSinkConnector',
+        'connection.url': `${url()}&user=postgres`,
+        'value.converter': 'org.apache.kafka.connect.storage.StringConverter',
+        'kts.constraint.wait.ms': waitMs,
+        topics: 'items',
+      });
+    const untilOffset = (offset: number) =>
+      expect
+        .poll(() => worker.get('/connectors/sink/offsets'), WAIT)
+        .toMatchObject({ offsets: [{ offset: { kafka_offset: offset } }] });
+    await using client = connect({ bootstrapServers: broker.bootstrapServers });
+    const producer = client.producer();
+    for (const value of ['1', '2', '3']) await producer.send({ topic: 'items', value });
+    await start('600000');
+    await untilOffset(1);
+    await sql('INSERT INTO parents VALUES (2)');
+    await untilOffset(2);
+    await start('1');
+    await untilOffset(3);
+    expect(await items()).toEqual(['1', '2']);
+  });
+
   it('copies NULL in a column with a default, with the default converter and a transform', async () => {
     const broker = await startBroker();
     onTestFinished(() => broker.stop());

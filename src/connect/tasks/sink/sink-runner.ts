@@ -9,6 +9,7 @@ import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { SinkRecord } from '../../data/record.ts';
 import { getList } from '../../plugin/config.ts';
+import type { HeldRecords, HoldingContext } from '../../plugin/held-records.ts';
 import type { SinkConnector, SinkTask } from '../../plugin/plugin.ts';
 import { type TaskPlan, unlessAborted } from '../attempt.ts';
 import { connectorClient, sinkGroupOf } from '../config/clients.ts';
@@ -24,10 +25,17 @@ const FETCH_MAX_BYTES = 8 << 20;
 /** How soon `topics.regex` finds a new topic. The client's default is five minutes. */
 const REGEX_METADATA_AGE_MS = 10_000;
 const MIN_POLL_MS = 10;
+const HELD_POLL_MS = 250;
+/** With this many held records, their partitions are paused. */
+const MAX_HELD_RECORDS = 2000;
 const DENIED_CODES: readonly number[] = [ErrorCode.GROUP_AUTHORIZATION_FAILED, ErrorCode.TOPIC_AUTHORIZATION_FAILED];
 
 function describe({ topic, partition, offset }: SinkRecord['origin']): string {
   return `offset ${offset} of ${topic}-${partition}`;
+}
+
+function keyOf({ topic, partition }: TopicPartition): string {
+  return partitionKey(topic, partition);
 }
 
 /** `prepareGroup` never rejects, because its failure only delays the first rebalance. */
@@ -57,6 +65,7 @@ class SinkRunner {
   readonly #originals = new WeakMap<SinkRecord['origin'], ConsumerRecord>();
   /** The offsets after the records that the connector has accepted since the last commit. */
   readonly #uncommitted = new Map<string, OffsetToCommit>();
+  #held: HeldRecords | undefined;
 
   constructor(connector: SinkConnector, plan: TaskPlan) {
     const topic = plan.config['errors.deadletterqueue.topic.name'];
@@ -72,7 +81,11 @@ class SinkRunner {
     if (this.#deadLetters !== undefined) await unlessAborted(this.#deadLetters.create(), signal);
     const { consumer, prepareGroup } = createConsumer(this.#plan);
     const report = (record: SinkRecord, error: Error) => this.#report(record, error);
-    const task = await this.#connector.start(taskConfig, { ...attempt.context, report });
+    const hold = (held: HeldRecords): void => {
+      this.#held = held;
+    };
+    const context: HoldingContext = { ...attempt.context, report, hold };
+    const task = await this.#connector.start(taskConfig, context);
     checkTask(this.#connector.className, task, ['put', 'stop']);
     const stopTask = attempt.own(task);
     if (signal.aborted) return stopTask();
@@ -90,13 +103,26 @@ class SinkRunner {
       .catch((error) => error instanceof WakeupError || warn(error));
   }
 
+  #heldRecords(): SinkRecord[] {
+    return this.#held?.records() ?? [];
+  }
+
+  #applyPause(consumer: Consumer): void {
+    const held = this.#heldRecords();
+    const full = new Set(held.length < MAX_HELD_RECORDS ? [] : held.map(({ origin }) => keyOf(origin)));
+    const isPaused = (partition: TopicPartition) => this.#plan.attempt.control.isPaused || full.has(keyOf(partition));
+    consumer.pause(consumer.assignment.filter(isPaused));
+    consumer.resume(consumer.assignment.filter((partition) => !isPaused(partition)));
+  }
+
   #subscribe(consumer: Consumer, task: SinkTask): void {
     const { attempt, config } = this.#plan;
     const { control } = attempt;
-    const applyPause = () =>
-      control.isPaused ? consumer.pause(consumer.assignment) : consumer.resume(consumer.assignment);
+    const applyPause = () => this.#applyPause(consumer);
     const forget = (partitions: readonly TopicPartition[]) => {
-      for (const { topic, partition } of partitions) this.#uncommitted.delete(partitionKey(topic, partition));
+      const keys = new Set(partitions.map(keyOf));
+      for (const key of keys) this.#uncommitted.delete(key);
+      for (const record of this.#heldRecords()) if (keys.has(keyOf(record.origin))) this.#held?.forget(record);
     };
     const regex = config['topics.regex'];
     control.onPauseChange = applyPause;
@@ -117,8 +143,14 @@ class SinkRunner {
     this.#subscribe(consumer, task);
     let commitAtMs = clock.monotonicMs() + attempt.flushIntervalMs;
     while (!attempt.signal.aborted) {
-      const records = await consumer.poll(Math.max(MIN_POLL_MS, commitAtMs - clock.monotonicMs()));
+      const wasHolding = this.#heldRecords().length > 0;
+      const timeoutMs = wasHolding ? HELD_POLL_MS : Math.max(MIN_POLL_MS, commitAtMs - clock.monotonicMs());
+      const records = await consumer.poll(timeoutMs);
       if (records.length > 0 && !attempt.signal.aborted) await this.#put(task, records);
+      if (wasHolding && !attempt.signal.aborted) {
+        if (!attempt.control.isPaused) await this.#held?.retry();
+        this.#applyPause(consumer);
+      }
       if (clock.monotonicMs() < commitAtMs) continue;
       await this.#commit(consumer, task);
       commitAtMs = clock.monotonicMs() + attempt.flushIntervalMs;
@@ -199,9 +231,17 @@ class SinkRunner {
     if (this.#uncommitted.size === 0 || attempt.isClosed) return;
     await this.#callTask(task, () => task.flush?.());
     await this.#deadLetters?.flush();
+    // The first held record of each partition takes the place of its offset.
+    const origins = this.#heldRecords().map(({ origin }) => origin);
+    const firstHeld = new Map(origins.reverse().map((origin) => [keyOf(origin), origin]));
     try {
-      await consumer.commit([...this.#uncommitted.values()]);
-      this.#uncommitted.clear();
+      await consumer.commit(
+        [...this.#uncommitted].map(([key, next]) => {
+          const held = firstHeld.get(key);
+          return held !== undefined && held.offset < next.offset ? held : next;
+        }),
+      );
+      for (const key of this.#uncommitted.keys()) if (!firstHeld.has(key)) this.#uncommitted.delete(key);
     } catch (error) {
       if (error instanceof KafkaError && DENIED_CODES.includes(error.code)) throw error;
       attempt.host.logger.warn(`cannot commit offsets: ${errorLine(error)}`);
