@@ -5,4 +5,6 @@ import type { Properties, SourceContext } from './plugin.ts';
 export interface ClusterAccess extends SourceContext {
   /** Returns a client with the connector's consumer settings and these overrides. It is closed with the task. */
   consumerCluster?(overrides: Properties): ClusterClient;
+  /** Resolves once the offsets of the batches that `poll` has returned so far are committed. Call it only within `poll`. */
+  commitPolled?(): Promise<void>;
 }

@@ -34,12 +34,13 @@ export class SignalHandler {
     else if (!this.#isScheduled) {
       this.#isScheduled = true;
       sleep(host.runtime.timers, PROGRESS_INTERVAL_MS, signal)
-        .then(() => this.#publish())
+        .then(() => this.publish())
         .catch(fail);
     }
   };
 
-  #publish(): Promise<void> {
+  /** Commits the polled batches, and then shows the progress. */
+  publish(): Promise<void> {
     const { host, notices, signal } = this.#attempt;
     return this.#inTurn(async () => {
       const progress = this.#progress;
@@ -75,7 +76,7 @@ export class SignalHandler {
       if (isOutage(error)) throw error;
       return notices.safeText(errorLine(error));
     }
-    await this.#publish();
+    await this.publish();
     return undefined;
   }
 }

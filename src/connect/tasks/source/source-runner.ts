@@ -104,6 +104,7 @@ export async function runSource(connector: SourceConnector, plan: TaskPlan): Pro
     offset: async (partition) => committed.get(partitionId(partition))?.offset ?? null,
     pendingSignals: control.options.signals?.pending() ?? [],
     setSnapshotProgress: signals.setProgress,
+    commitPolled: () => signals.publish(),
     consumerCluster: (overrides) => attempt.cluster(overriddenConsumer(host.worker, config, overrides), 'consumer'),
   };
   const task: SourceTask = await connector.start(taskConfig, context);

@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Admin } from '../../../../src/client/admin/admin.ts';
 import { Producer } from '../../../../src/client/producer/producer.ts';
+import type { ClusterAccess } from '../../../../src/connect/plugin/cluster-access.ts';
 import {
   type ConverterPlugin,
   type Properties,
@@ -61,6 +62,17 @@ describe('at least once', () => {
       headers: [{ key: 'h', value: Buffer.from('5') }],
     });
     expect(topics).toEqual(['keys']);
+  });
+
+  it("commits the polled batches at a built-in connector's request", async () => {
+    const { source, host, config } = setUp('request', {}, NEVER);
+    const start = vi.spyOn(source, 'start');
+    testTask(host, config);
+    source.push(batchOf('request', 1));
+    await expect.poll(() => source.queue, WAIT).toEqual([]);
+    const context: ClusterAccess | undefined = start.mock.calls[0]?.[1];
+    await context?.commitPolled?.();
+    expect(source.events).toEqual(['start new', 'committed 1']);
   });
 
   it('commits the offsets of dropped records, and offsets without a record', async () => {
