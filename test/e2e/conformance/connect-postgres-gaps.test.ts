@@ -291,6 +291,16 @@ describe.skipIf(!HAS_POSTGRES)('gaps in change capture', () => {
     expect(await after('@ SET TABLE t (id, v)')).toBe('unpublished-repairing');
   });
 
+  it('recovers from a dropped publication as its error advises', async () => {
+    const database = await setUp();
+    const offset = await stopped(database);
+    await database.run('DROP PUBLICATION dbz_publication');
+    await expect(database.start(offset)).rejects.toThrow(/drop .* slot, and run 'kts connectors snapshot/);
+    await database.run('SELECT pg_drop_replication_slot(current_database())');
+    const pendingSignals = [{ id: '1', type: 'execute-snapshot', data: {} }];
+    expect(shown(await startSource(database.config, offset, { pendingSignals }))).toBe('position-incomplete');
+  });
+
   it('remembers that a table was left out for a time', async () => {
     const database = await setUp();
     const without = await database.start(await stopped(database), { 'table.exclude.list': 'public.t' });

@@ -174,9 +174,10 @@ function selectedTables(all: readonly SurveyedRelation[], isViaRoot: boolean, se
   });
 }
 
-/** Uses no query parameters, so that it also works on a replication connection. */
+/** Each query is one statement without parameters, as the replication connections of older servers require. */
 export async function takeSurvey(database: Database, settings: Settings, serverVersion: number): Promise<Survey> {
-  await database.query('BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL jit = off');
+  await database.query('BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY');
+  await database.query('SET LOCAL jit = off');
   const [oid, json] = (await database.query(`${PUBLICATION} ${quoteLiteral(settings.publication)}`))[0] ?? [];
   const publication: Publication | null = JSON.parse(json ?? 'null');
   const oids = (await database.query(NAMES))

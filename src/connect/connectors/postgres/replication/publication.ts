@@ -69,7 +69,7 @@ async function checkIdentities(
 
 export function lostPublication(name: string): Error {
   return new Error(
-    `publication '${name}' no longer exists or was created again, so changes are lost; reset the connector's offsets, and drop its replication slot`,
+    `publication '${name}' no longer exists or was created again, so changes are lost; drop the connector's replication slot, and run 'kts connectors snapshot NAME'`,
   );
 }
 
