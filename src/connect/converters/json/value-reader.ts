@@ -109,7 +109,7 @@ export function compileReader(schema: Schema, replacesNullWithDefault: boolean):
 
 function nullableReader(schema: Schema, reading: Reading): Reader {
   const read = typedReader(schema, reading);
-  const fallback = reading.replacesNull ? (schema.defaultValue ?? null) : null;
+  const fallback = reading.replacesNull || !schema.optional ? (schema.defaultValue ?? null) : null;
   return (json) => {
     if (json !== null) return read(json);
     if (fallback === null && !schema.optional) throw mismatch(schema, null);
@@ -185,15 +185,16 @@ function structReader(schema: StructSchema, reading: Reading): Reader {
   const fields = schema.fields.map(({ name, schema }) => ({
     name,
     read: nullableReader(schema, reading),
+    fallback: schema.defaultValue,
   }));
   return (json) => {
     if (!(json instanceof Map)) throw unexpectedJson('an object', json);
     const values: Value[] = [];
-    for (const { name, read } of fields) {
+    for (const { name, read, fallback } of fields) {
       try {
         const member = json.get(name);
         if (member === undefined) reading.countAbsentField();
-        values.push(read(member ?? null));
+        values.push(member === undefined ? (fallback ?? read(null)) : read(member));
       } catch (error) {
         throw DataError.inField(error, name);
       }

@@ -47,6 +47,18 @@ describe('JsonConverter', () => {
     }
   });
 
+  it('gives an omitted or required field its default, even if nulls are kept', async () => {
+    const converter = await createConverter('Json', { 'replace.null.with.default': 'false' });
+    const fields = ['omitted', 'required', 'kept'].map((field) => ({
+      field,
+      type: 'int32',
+      optional: field !== 'required',
+      default: 7,
+    }));
+    const json = JSON.stringify({ schema: { type: 'struct', fields }, payload: { required: null, kept: null } });
+    expect(await converter.decode('t', Buffer.from(json))).toMatchObject({ value: { values: [7, 7, null] } });
+  });
+
   it('reads what it writes, and rejects truncated or mutated records as bad data', async () => {
     const converter = await createConverter('Json', {
       'replace.null.with.default': 'false',
