@@ -48,6 +48,7 @@ const CASES: readonly Case[] = [
   [ENUM, "ALTER TYPE @_e RENAME VALUE 'a' TO 'b'", 'values'],
   ['', PLAIN, ''],
   ['', ROOT, ''],
+  ['', 'CREATE TABLE @ AS SELECT 1 AS id; ALTER TABLE @ ADD PRIMARY KEY (id)', ''],
   ['', 'CREATE VIEW @ AS SELECT 1', ''],
   ['', `${PLAIN}; DROP TABLE @`, 'dropped'],
   ['', `${PLAIN.replaceAll('@', '@_x')}; ALTER TABLE @_x RENAME TO @`, 'selected'],

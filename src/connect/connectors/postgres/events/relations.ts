@@ -112,6 +112,8 @@ export class Relations {
     });
     const requiredIndexes = columns.flatMap((column, index) => (column.isOptional ? [] : index));
     this.#entries.set(relation.oid, { relation, table, requiredIndexes, enums });
+    // A table without an identity, as before ADD PRIMARY KEY, has no updates or deletes to publish.
+    if (!relation.columns.some((column) => column.isIdentity)) return;
     const missing = table.keyIndexes.find((index) => !relation.columns[index]?.isIdentity);
     if (missing !== undefined) this.#warnOfIdentity(table, missing);
   }
