@@ -48,6 +48,7 @@ const CASES: readonly Case[] = [
   [ENUM, "ALTER TYPE @_e RENAME VALUE 'a' TO 'b'", 'values'],
   ['', PLAIN, ''],
   ['', ROOT, ''],
+  ['', 'CREATE TABLE @ AS SELECT 1 AS id; ALTER TABLE @ ADD PRIMARY KEY (id)', ''],
   ['', 'CREATE VIEW @ AS SELECT 1', ''],
   ['', `${PLAIN}; DROP TABLE @`, 'dropped'],
   ['', `${PLAIN.replaceAll('@', '@_x')}; ALTER TABLE @_x RENAME TO @`, 'selected'],
@@ -289,6 +290,16 @@ describe.skipIf(!HAS_POSTGRES)('gaps in change capture', () => {
     expect(await after('@ DROP TABLE t; @ ADD TABLE t')).toBe('unpublished-repairing');
     expect(await after('@ SET TABLE t (id)')).toBe('columnList unpublished-incomplete');
     expect(await after('@ SET TABLE t (id, v)')).toBe('unpublished-repairing');
+  });
+
+  it('recovers from a dropped publication as its error advises', async () => {
+    const database = await setUp();
+    const offset = await stopped(database);
+    await database.run('DROP PUBLICATION dbz_publication');
+    await expect(database.start(offset)).rejects.toThrow(/drop .* slot, and run 'kts connectors snapshot/);
+    await database.run('SELECT pg_drop_replication_slot(current_database())');
+    const pendingSignals = [{ id: '1', type: 'execute-snapshot', data: {} }];
+    expect(shown(await startSource(database.config, offset, { pendingSignals }))).toBe('position-incomplete');
   });
 
   it('remembers that a table was left out for a time', async () => {
