@@ -63,9 +63,9 @@ export class Postgres {
   }
 
   /** Starts a streaming standby with a copy of the slots, as Patroni keeps one. This server is briefly stopped. */
-  async startStandby(): Promise<Postgres> {
-    const primary_conninfo = `host=127.0.0.1 port=${this.port} user=postgres`;
-    const standby = await this.copy({ primary_conninfo, hot_standby_feedback: 'on' });
+  async startStandby(settings: Readonly<Record<string, string>> = {}): Promise<Postgres> {
+    const primary_conninfo = `host=127.0.0.1 port=${this.port} user=postgres dbname=postgres`;
+    const standby = await this.copy({ primary_conninfo, hot_standby_feedback: 'on', ...settings });
     standby.#write('standby.signal', '');
     await standby.restart();
     return standby;
