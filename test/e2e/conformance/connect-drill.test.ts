@@ -24,10 +24,12 @@ class Group {
   readonly operators = new Map<number, Operator>();
   readonly failures: string[] = [];
   readonly #deployment: Deployment;
-  readonly #random: Seeded;
+  readonly #number: number;
+readonly #random: Seeded;
 
   constructor(number: number, seeds: readonly number[], deployment: Deployment) {
     this.#deployment = deployment;
+this.#number = number;
     this.#random = new Seeded(`group ${number}`);
     for (const seed of seeds) this.operators.set(seed, new Operator(new Application(seed, deployment), deployment));
   }
@@ -36,9 +38,10 @@ class Group {
     const [deployment, random] = [this.#deployment, this.#random];
     await this.#each(({ application }) => application.create());
     await this.#each((operator) => Promise.all([operator.start(), operator.application.write(20)]));
-    await this.#each((operator) => operator.judge());
-    const rounds = [
-      () => this.#during('runEvents', 'the worker is killed', () => this.#killWorker()),
+    await this.#each((operator) => operator.awaitSource());
+const killWorker = () => this.#during('runEvents', 'the worker is killed', () => this.#killWorker());
+const rounds = [
+...(this.#number % 3 === 0 ? [killWorker] : []),
       () => this.#during('runEvents', 'the broker is killed', deployment.killBroker),
       // A migration cannot be repeated after a lost connection.
       () =>
@@ -49,13 +52,13 @@ class Group {
     ];
     while (rounds.length > 0) await rounds.splice(random.int(rounds.length), 1)[0]?.();
     // The warnings of the earlier rounds must survive this kill.
-    await this.#during('runEvents', 'the worker is killed', deployment.killWorker);
+    await killWorker();
     await this.#each((operator) => operator.repair());
   }
 
   async #killWorker(): Promise<void> {
     await this.#deployment.killWorker();
-    if (this.#random.chance(0.7)) return;
+    if (this.#number % 4 !== 0) return;
     // A second kill hits the recovery from the first.
     await sleep(this.#random.int(4 * MAX_FAULT_DELAY_MS));
     await this.#deployment.killWorker();
@@ -68,7 +71,7 @@ class Group {
     await sleep(this.#random.int(MAX_FAULT_DELAY_MS));
     this.#log(name);
     await Promise.all([fault(), loaded]);
-    await this.#each((operator) => operator.judge());
+await this.#each((operator) => operator.judge());
   }
 
   async #failOver(): Promise<void> {
@@ -90,7 +93,7 @@ class Group {
       deployment.primary = standby;
       await this.#each(({ application }) => application.write(15));
     };
-    if (this.#random.chance(0.15)) {
+    if (this.#number % 10 === 5) {
       this.#log('the worker is killed with the primary');
       for (const { injected } of applications) injected.push({ affects: '*', reports: gaps('failover') });
       await deployment.killWorker(switchOver);

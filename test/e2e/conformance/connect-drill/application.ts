@@ -8,7 +8,7 @@ import { type DrillEvent, gaps, HARMFUL, HARMLESS, type Publication, REPAIRABLE,
 import { randomChanges, randomEnd, SCHEMA, TABLES } from './workload.ts';
 
 const MAX_PAUSE_MS = 120;
-const EVENTS_PER_ROUND = 3;
+const EVENTS_PER_ROUND = 4;
 /** Any five consecutive seeds have every kind. */
 const KINDS = ['harmless', 'harmless', 'repairable', 'harmful', 'failover'] as const;
 

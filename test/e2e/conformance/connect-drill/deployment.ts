@@ -55,10 +55,10 @@ export async function startStandby(primary: Postgres, slots: readonly string[]):
     `SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE ${canSync} OR NOT ${isWanted}`,
   );
   if (!canSync) return standby;
-  // A synchronized slot is temporary until the primary's slot has advanced.
+  // A slot can be synchronized only once it has advanced past a list of running transactions that is as new as the standby.
   const session = await standby.connect();
   await until('the standby has the failover slots', async () => {
-    await primary.query('SELECT pg_log_standby_snapshot(), pg_current_xact_id()');
+    await primary.query('SELECT pg_log_standby_snapshot()');
     await standby.catchUp(primary);
     await session.query('SELECT pg_sync_replication_slots()');
     const ready = await session.query(`SELECT FROM pg_replication_slots WHERE ${isWanted} AND NOT temporary`);

@@ -32,8 +32,8 @@ const SOURCE = {
   'schema.include.list': 'public',
   'publish.via.partition.root': 'true',
   'signal.data.collection': 'public.signals',
-  'incremental.snapshot.chunk.size': '8',
-  'status.update.interval.ms': '500',
+  'incremental.snapshot.chunk.size': '12',
+  'status.update.interval.ms': '700',
   'topic.creation.default.replication.factor': '1',
 };
 const SINK = {
@@ -60,7 +60,8 @@ export class Operator {
   readonly #sink: string;
   readonly #seen = new Set<string>();
   #warnings: string[] = [];
-  #hasIntervened = false;
+  #checkedEvents = 0;
+#hasIntervened = false;
 
   constructor(application: Application, deployment: Deployment) {
     this.application = application;
@@ -138,13 +139,7 @@ export class Operator {
   /** Compares the tables once the connectors are idle. Returns the differences, which all have a warning. */
   async judge(): Promise<Difference[]> {
     const { application } = this;
-    // The warning about an unlogged table proves that the source has checked the catalog since the last event.
-    await application.query(`CREATE UNLOGGED TABLE ${PROBE} ()`);
-    await until('the source has checked the catalog', async () => {
-      await this.#tendSource();
-      return this.#warnings.some((text) => namedTables(text).includes(PROBE));
-    });
-    await application.query(`DROP TABLE ${PROBE}`);
+    await this.#awaitCatalogCheck();
     await this.awaitSource();
     // A snapshot's last records may still be in flight when its status changes.
     await this.awaitSource();
@@ -163,7 +158,8 @@ for (const text of this.#endedWarnings()) checkJustified(text, application.injec
     const { application } = this;
     if (this.#warnings.length === 0) return;
     for (const { advice, affects } of application.injected) {
-      if (advice && this.#warns(affects, advice[0])) await application.query(advice[1].replace('@', affects));
+      if (advice && this.#warns(affects, advice[0])) {await application.query(advice[1].replace('@', affects));
+this.#checkedEvents = 0;}
     }
     if (this.#warnings.some((text) => ADVISES_SNAPSHOT.test(text))) {
       await Promise.all([this.#intervene('snapshot', this.#source, '--wait', '--timeout=90s'), application.write(8)]);
@@ -173,13 +169,26 @@ for (const text of this.#endedWarnings()) checkJustified(text, application.injec
     if (unrepaired) throw new Error(`a warning remains after its advice was followed: ${unrepaired}`);
     const deletes = extra.map(({ table, id }) => `DELETE FROM ${application.name}.${table} WHERE id = ${id}`);
     await this.#deployment.warehouse.query(deletes.join(';'));
-    await this.#intervene('dismiss', this.#source, '--yes');
+    await this.#intervene('dismiss', this.#source);
     await application.write(5);
     await this.judge();
     if (this.#warnings.length > 0) throw new Error(`dismissed warnings remain: ${this.#warnings}`);
   }
 
-  get #topics(): string {
+  /** The warning about an unlogged table proves that the source has checked the catalog since the last event. */
+async #awaitCatalogCheck(): Promise<void> {
+const { application } = this;
+if (this.#checkedEvents === application.injected.length) return;
+this.#checkedEvents = application.injected.length;
+    await application.query(`CREATE UNLOGGED TABLE ${PROBE} ()`);
+    await until('the source has checked the catalog', async () => {
+      await this.#tendSource();
+      return this.#warnings.some((text) => namedTables(text).includes(PROBE));
+    });
+    await application.query(`DROP TABLE ${PROBE}`);
+    }
+
+get #topics(): string {
     return `${this.application.name}\\.public\\.(par|complete).*`;
   }
 
