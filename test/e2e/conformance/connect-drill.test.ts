@@ -25,11 +25,11 @@ class Group {
   readonly failures: string[] = [];
   readonly #deployment: Deployment;
   readonly #number: number;
-readonly #random: Seeded;
+  readonly #random: Seeded;
 
   constructor(number: number, seeds: readonly number[], deployment: Deployment) {
     this.#deployment = deployment;
-this.#number = number;
+    this.#number = number;
     this.#random = new Seeded(`group ${number}`);
     for (const seed of seeds) this.operators.set(seed, new Operator(new Application(seed, deployment), deployment));
   }
@@ -39,9 +39,9 @@ this.#number = number;
     await this.#each(({ application }) => application.create());
     await this.#each((operator) => Promise.all([operator.start(), operator.application.write(20)]));
     await this.#each((operator) => operator.awaitSource());
-const killWorker = () => this.#during('runEvents', 'the worker is killed', () => this.#killWorker());
-const rounds = [
-...(this.#number % 3 === 0 ? [killWorker] : []),
+    const killWorker = () => this.#during('runEvents', 'the worker is killed', () => this.#killWorker());
+    const rounds = [
+      ...(this.#number % 3 === 0 ? [killWorker] : []),
       () => this.#during('runEvents', 'the broker is killed', deployment.killBroker),
       // A migration cannot be repeated after a lost connection.
       () =>
@@ -71,7 +71,7 @@ const rounds = [
     await sleep(this.#random.int(MAX_FAULT_DELAY_MS));
     this.#log(name);
     await Promise.all([fault(), loaded]);
-await this.#each((operator) => operator.judge());
+    await this.#each((operator) => operator.judge());
   }
 
   async #failOver(): Promise<void> {

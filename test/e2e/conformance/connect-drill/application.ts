@@ -9,6 +9,8 @@ import { randomChanges, randomEnd, SCHEMA, TABLES } from './workload.ts';
 
 const MAX_PAUSE_MS = 120;
 const EVENTS_PER_ROUND = 4;
+const REWRITE = /VACUUM FULL|SET LOGGED|ALTER id TYPE|TRUNCATE @(?!;)/;
+const COLUMN_CHANGE = /@ (ADD|ALTER) (?!id)/;
 /** Any five consecutive seeds have every kind. */
 const KINDS = ['harmless', 'harmless', 'repairable', 'harmful', 'failover'] as const;
 
@@ -124,6 +126,10 @@ export class Application {
   async #run(event: DrillEvent, table: string, writable: readonly string[]): Promise<void> {
     this.#used.add(table + event.steps);
     this.injected.push({ ...event, affects: (event.affects ?? '@').replace('@', table) });
+    const history = [...this.#used].filter((used) => used.startsWith(table)).join();
+    // Afterwards, the catalog does not show whether a rewrite has filled or converted a changed column.
+    if (REWRITE.test(history) && COLUMN_CHANGE.test(history))
+      this.injected.push({ affects: table, reports: gaps('values') });
     for (const step of event.steps) {
       const sql = step.replaceAll('@', table).replaceAll('$role', this.name);
       this.log(sql);

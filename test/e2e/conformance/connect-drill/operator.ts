@@ -50,7 +50,7 @@ const DELAYED = 'lock timeout';
 const PROBE = 'probe';
 
 function isPassing(warning: string): boolean {
- return warning.includes(DELAYED) || namedTables(warning).includes(PROBE);
+  return warning.includes(DELAYED) || namedTables(warning).includes(PROBE);
 }
 
 export class Operator {
@@ -61,7 +61,7 @@ export class Operator {
   readonly #seen = new Set<string>();
   #warnings: string[] = [];
   #checkedEvents = 0;
-#hasIntervened = false;
+  #hasIntervened = false;
 
   constructor(application: Application, deployment: Deployment) {
     this.application = application;
@@ -149,7 +149,7 @@ export class Operator {
     const differences = compare(await readTables((sql) => application.query(sql), 'public'), copy);
     application.log(`${differences.length} rows differ, with the warnings ${JSON.stringify(this.#warnings)}`);
     checkReported(differences, this.#warnings);
-for (const text of this.#endedWarnings()) checkJustified(text, application.injected);
+    for (const text of this.#endedWarnings()) checkJustified(text, application.injected);
     return differences;
   }
 
@@ -158,8 +158,10 @@ for (const text of this.#endedWarnings()) checkJustified(text, application.injec
     const { application } = this;
     if (this.#warnings.length === 0) return;
     for (const { advice, affects } of application.injected) {
-      if (advice && this.#warns(affects, advice[0])) {await application.query(advice[1].replace('@', affects));
-this.#checkedEvents = 0;}
+      if (advice && this.#warns(affects, advice[0])) {
+        await application.query(advice[1].replace('@', affects));
+        this.#checkedEvents = 0;
+      }
     }
     if (this.#warnings.some((text) => ADVISES_SNAPSHOT.test(text))) {
       await Promise.all([this.#intervene('snapshot', this.#source, '--wait', '--timeout=90s'), application.write(8)]);
@@ -176,29 +178,29 @@ this.#checkedEvents = 0;}
   }
 
   /** The warning about an unlogged table proves that the source has checked the catalog since the last event. */
-async #awaitCatalogCheck(): Promise<void> {
-const { application } = this;
-if (this.#checkedEvents === application.injected.length) return;
-this.#checkedEvents = application.injected.length;
+  async #awaitCatalogCheck(): Promise<void> {
+    const { application } = this;
+    if (this.#checkedEvents === application.injected.length) return;
+    this.#checkedEvents = application.injected.length;
     await application.query(`CREATE UNLOGGED TABLE ${PROBE} ()`);
     await until('the source has checked the catalog', async () => {
       await this.#tendSource();
       return this.#warnings.some((text) => namedTables(text).includes(PROBE));
     });
     await application.query(`DROP TABLE ${PROBE}`);
-    }
+  }
 
-get #topics(): string {
+  get #topics(): string {
     return `${this.application.name}\\.public\\.(par|complete).*`;
   }
 
   /** The log also has the warnings that began and ended between two requests for the status. */
-#endedWarnings(): string[] {
-const lines = this.#deployment.workerLog().matchAll(/\[(\S+)\|task-0\] this warning no longer applies: (.*)\n/g);
-return [...lines].flatMap(([, name, text = '']) => (name === this.#source && !isPassing(text) ? [text] : []));
-}
+  #endedWarnings(): string[] {
+    const lines = this.#deployment.workerLog().matchAll(/\[(\S+)\|task-0\] this warning no longer applies: (.*)\n/g);
+    return [...lines].flatMap(([, name, text = '']) => (name === this.#source && !isPassing(text) ? [text] : []));
+  }
 
-#warns(table: string, text: string): boolean {
+  #warns(table: string, text: string): boolean {
     return this.#warnings.some((warning) => warning.includes(text) && namedTables(warning).includes(table));
   }
 
@@ -229,7 +231,8 @@ return [...lines].flatMap(([, name, text = '']) => (name === this.#source && !is
       else await this.#intervene('restart', this.#source, '--failed');
     }
     const isBusy =
-      (snapshot && snapshot.state !== 'completed') || warnings.some((text) => isPassing(text) || text.includes(REPAIRING));
+      (snapshot && snapshot.state !== 'completed') ||
+      warnings.some((text) => isPassing(text) || text.includes(REPAIRING));
     return state === 'RUNNING' && !isBusy;
   }
 
