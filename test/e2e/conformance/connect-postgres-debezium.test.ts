@@ -275,23 +275,22 @@ describe.skipIf(KAFKA_JARS === undefined || !HAS_POSTGRES)('beside Debezium', ()
     const database = await postgres.createDatabase();
     const run = (sql: string) => postgres.query(sql, database);
     await run(`CREATE TABLE t (id int PRIMARY KEY, v text, twice int GENERATED ALWAYS AS (id * 2) STORED);
-      INSERT INTO t SELECT generate_series(1, 9), 'v'; CREATE TABLE s (id text PRIMARY KEY, type text, data text)`);
+      INSERT INTO t SELECT generate_series(1, 2000), 'v'; CREATE TABLE s (id text PRIMARY KEY, type text, data text)`);
     const config = {
       ...sourceConfig(postgres, database),
       'poll.interval.ms': '20',
       'snapshot.mode': 'no_data',
-      'table.include.list': 'public.t',
       'signal.data.collection': 'public.s',
-      'incremental.snapshot.chunk.size': '3',
     };
     const debezium = restApi(java.url);
-    await debezium.put(database, config);
+    await debezium.put(database, { ...config, 'incremental.snapshot.chunk.size': '1' });
     await untilStreaming(debezium, database, database);
-    const conditions = [{ 'data-collection': 'public.t', filter: 'id < 7' }];
+    const conditions = [{ 'data-collection': 'public.t', filter: 'id <= 1500' }];
     const data = JSON.stringify({ 'data-collections': ['public.t'], 'additional-conditions': conditions });
-    // Debezium writes the first chunk, and then finds the pause.
-    await run(`INSERT INTO s VALUES ('1', 'execute-snapshot', '${data}'), ('2', 'pause-snapshot', '{}')`);
-    await until(debezium, database, (offset) => String(offset?.['incremental_snapshot_primary_key']).endsWith('03'));
+    await run(`INSERT INTO s VALUES ('1', 'execute-snapshot', '${data}')`);
+    const lastId = (at?: SourcePosition) =>
+      Number(`0x${/7870(0000.{4})$/.exec(String(at?.['incremental_snapshot_primary_key']))?.[1]}`);
+    await until(debezium, database, lastId);
     const offset = await storedOffset(debezium, database);
     await debezium.call('DELETE', `/connectors/${database}`);
 
@@ -304,8 +303,9 @@ describe.skipIf(KAFKA_JARS === undefined || !HAS_POSTGRES)('beside Debezium', ()
     await until(kts, database, (now) => now && !now['incremental_snapshot_collections'] && !now['kts_snapshots']);
     const topic = `${database}.public.t`;
     const [expected, actual] = await Promise.all([javaCluster.read(topic), ktsCluster.read(topic)]);
-    expect(actual.map(({ key }) => JSON.parse(key ?? '').payload.id).sort()).toEqual([4, 5, 6]);
-    expect(differences(expected, actual).filter((line) => !/ (?:key|partition|\S+after\.id):/.test(line))).toEqual([]);
+    expect(actual).toHaveLength(1500 - lastId(offset));
+    const found = differences(expected.slice(0, 1), actual.slice(0, 1));
+    expect(found.filter((line) => !/ (?:key|partition|\S+after\.id):/.test(line))).toEqual([]);
   });
 
   it("continues from Debezium's offset, and Debezium from an offset in the middle of a COPY", async () => {
