@@ -190,6 +190,8 @@ describe.skipIf(!HAS_POSTGRES)('gaps in change capture', () => {
     await writer.query('COMMIT');
     await writer.close();
     expect(await untilShown(source, '')).toBe('r {1} r {2}');
+    await database.run('REVOKE SELECT ON pg_auth_members FROM PUBLIC');
+    await untilShown(source, 'check');
   });
 
   it('reports changes of the publication, even those that have been undone', async () => {
@@ -216,6 +218,21 @@ describe.skipIf(!HAS_POSTGRES)('gaps in change capture', () => {
     await untilShown(without, 'empty');
     await without.stop();
     expect(shown(await database.start(without.offset))).toBe('unpublished-repairing');
+  });
+
+  it('continues from an offset without fingerprints, and reads a table that the publication had lost', async () => {
+    const database = await setUp(TABLE + PLAIN.replaceAll('@', 'u'), FILTERED);
+    const { kts_history: _history, kts_tables: _tables, ...offset } = (await stopped(database)) ?? {};
+    expect(offset).toHaveProperty('txId');
+    await database.run(`DROP TABLE t; ${TABLE} INSERT INTO t VALUES (2)`);
+    expect(await untilShown(await database.start(offset), '')).toBe('r {2}');
+  });
+
+  it('starts a snapshot again if a rewritten table cannot be read afterwards', async () => {
+    const database = await setUp(TABLE, { 'snapshot.mode': 'initial_only' });
+    const source = await database.start();
+    await database.run('TRUNCATE t');
+    await expect(source.poll()).rejects.toThrow(RetriableError);
   });
 
   it('keeps the offset small for many tables', async () => {
