@@ -276,7 +276,7 @@ describe.skipIf(KAFKA_JARS === undefined || !HAS_POSTGRES)('beside Debezium', ()
   it("continues Debezium's incremental snapshot with the same records", async () => {
     const database = await postgres.createDatabase();
     const run = (sql: string) => postgres.query(sql, database);
-    await run(`CREATE TABLE t (id int PRIMARY KEY, v text, twice int GENERATED ALWAYS AS (id * 2) STORED);
+    await run(`CREATE TABLE t (id int PRIMARY KEY, v text);
       INSERT INTO t SELECT generate_series(1, 2000), 'v'; CREATE TABLE s (id text PRIMARY KEY, type text, data text)`);
     const config = {
       ...sourceConfig(postgres, database),
