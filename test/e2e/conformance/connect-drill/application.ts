@@ -5,7 +5,7 @@ import type { Database, Row } from '../../../../src/connect/connectors/database/
 import { RetriableError } from '../../../../src/connect/plugin/plugin.ts';
 import { type Deployment, until } from './deployment.ts';
 import { type DrillEvent, gaps, HARMFUL, HARMLESS, type Publication, REPAIRABLE, SNAPSHOT } from './events.ts';
-import { randomChanges, randomEnd, SCHEMA, TABLES } from './workload.ts';
+import { insert, randomChanges, randomEnd, SCHEMA, TABLES } from './workload.ts';
 
 const MAX_PAUSE_MS = 120;
 const EVENTS_PER_ROUND = 4;
@@ -108,7 +108,9 @@ export class Application {
     if (this.failover === 'safe') return;
     const failure = this.failover === 'lagging' ? 'lacks the changes' : 'no longer exists';
     this.injected.push({ affects: '*', reports: [failure, ...gaps('position')] });
-    if (this.failover === 'lagging') await this.write(8);
+    if (this.failover !== 'lagging') return;
+    await this.query(`${insert('partial', -7)}; DELETE FROM complete WHERE id = -2`);
+    await this.write(8);
   }
 
   #drawEvent(table: string): DrillEvent | undefined {

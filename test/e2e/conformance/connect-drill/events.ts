@@ -34,6 +34,8 @@ const PLAIN = ['partial', 'complete'];
 const PARTED = ['parted'];
 const SILENT = 'sends no changes';
 const VALUES = gaps('values');
+/** A rewrite can hide that the table was unlogged for a time. */
+const REWRITTEN = gaps('values', 'rewritten');
 const WITHOUT_SUPERUSER: readonly Publication[] = ['all_tables', 'disabled'];
 
 /** These events justify no report. */
@@ -65,10 +67,10 @@ export const HARMLESS: readonly DrillEvent[] = [
 export const REPAIRABLE: readonly DrillEvent[] = [
   { steps: ["ALTER TABLE @ ADD constant text NOT NULL DEFAULT 'it''s'"], reports: VALUES },
   { steps: ["ALTER TABLE @ ADD computed text DEFAULT 'a' || 'b'"], reports: VALUES },
-  { steps: ['ALTER TABLE @ ADD token uuid DEFAULT gen_random_uuid()'], reports: VALUES },
+  { steps: ['ALTER TABLE @ ADD token uuid DEFAULT gen_random_uuid()'], reports: REWRITTEN },
   { steps: ['ALTER TABLE @ ADD late int; ALTER TABLE @ ALTER late SET DEFAULT 7'], reports: VALUES },
   { steps: ['ALTER TABLE @ RENAME renamed TO new_name'], reports: VALUES },
-  { steps: ['ALTER TABLE @ ALTER converted TYPE int USING converted * 100'], reports: VALUES },
+  { steps: ['ALTER TABLE @ ALTER converted TYPE int USING converted * 100'], reports: REWRITTEN },
   { steps: ['ALTER TABLE @ DROP readded', 'ALTER TABLE @ ADD readded int'], reports: VALUES },
   { steps: ["ALTER TYPE @_mood RENAME VALUE 'calm' TO 'quiet'"], reports: VALUES },
   { steps: [CREATE], publications: ['filtered'], affects: '@_new', reports: [SILENT, ...gaps('selected')] },
@@ -161,7 +163,7 @@ export const HARMFUL: readonly DrillEvent[] = [
   },
   {
     steps: ['ALTER TABLE @ ALTER widened TYPE bigint', 'UPDATE @ SET widened = 1e10 WHERE id % 4 = 0'],
-    reports: VALUES,
+    reports: REWRITTEN,
     sinkAdvice: ['out of range', 'ALTER TABLE @ ALTER widened TYPE bigint'],
   },
   {
@@ -171,7 +173,7 @@ export const HARMFUL: readonly DrillEvent[] = [
   {
     steps: ['ALTER TABLE @ ALTER id TYPE bigint USING CASE id WHEN -5 THEN -8 ELSE id END'],
     tables: PLAIN,
-    reports: gaps('key'),
+    reports: gaps('key', 'rewritten'),
   },
   {
     steps: ['UPDATE @ SET id = -9 WHERE id = -4'],
