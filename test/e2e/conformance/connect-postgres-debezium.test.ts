@@ -274,6 +274,7 @@ describe.skipIf(KAFKA_JARS === undefined || !HAS_POSTGRES)('beside Debezium', ()
   });
 
   it("continues Debezium's incremental snapshot with the same records", async () => {
+    onTestFailed(() => console.log(java.output().slice(-4000)));
     const database = await postgres.createDatabase();
     const run = (sql: string) => postgres.query(sql, database);
     await run(`CREATE TABLE t (id int PRIMARY KEY, v text);

@@ -47,7 +47,8 @@ export function resumePoint(offset: SourcePosition): ResumePoint {
   const last = lsn ?? processed;
   if (last === null) throw new ConfigError("invalid offset: 'lsn' is missing");
   const isFinished = offset['snapshot_completed'] === true || offset['last_snapshot_record'] === true;
-  const isInSnapshot = Boolean(offset['snapshot']) && offset['snapshot'] !== 'false' && !isFinished;
+  // The stream continues during an incremental snapshot, so such an offset is a position in the stream.
+  const isInSnapshot = !['false', 'INCREMENTAL'].includes(String(offset['snapshot'] || false)) && !isFinished;
   const transactionId = integer(offset, 'txId');
   const type = String(offset['messageType']);
   const ordinal = CHANGE_TYPES.includes(type) ? Number(integer(offset, 'lsn_events_processed') ?? 1) : ORDINALS[type];

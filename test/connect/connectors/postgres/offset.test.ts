@@ -17,6 +17,7 @@ it.for([
   [{ snapshot: true, last_snapshot_record: false }, true],
   [{ snapshot: 'INITIAL', snapshot_completed: true }, false],
   [{ snapshot: true, last_snapshot_record: true }, false],
+  [{ snapshot: 'INCREMENTAL', snapshot_completed: false }, false],
   [{}, false],
 ] as const)("reads from Debezium's offset %j whether its snapshot is unfinished", ([offset, isInSnapshot]) => {
   expect(resumePoint({ lsn: 5n, ...offset })).toMatchObject({ lsn: 5n, isInSnapshot, partial: null });
