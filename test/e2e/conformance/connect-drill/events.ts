@@ -34,8 +34,8 @@ const PLAIN = ['partial', 'complete'];
 const PARTED = ['parted'];
 const SILENT = 'sends no changes';
 const VALUES = gaps('values');
-/** A rewrite can hide that the table was unlogged for a time. */
-const REWRITTEN = gaps('values', 'rewritten');
+/** A rewrite can hide that the table was unlogged for a time, unless the publication names the table. */
+const PUBLISHED_BY_NAME = { tables: PLAIN, publications: ['filtered', 'disabled'] } as const;
 const WITHOUT_SUPERUSER: readonly Publication[] = ['all_tables', 'disabled'];
 
 /** These events justify no report. */
@@ -67,10 +67,10 @@ export const HARMLESS: readonly DrillEvent[] = [
 export const REPAIRABLE: readonly DrillEvent[] = [
   { steps: ["ALTER TABLE @ ADD constant text NOT NULL DEFAULT 'it''s'"], reports: VALUES },
   { steps: ["ALTER TABLE @ ADD computed text DEFAULT 'a' || 'b'"], reports: VALUES },
-  { steps: ['ALTER TABLE @ ADD token uuid DEFAULT gen_random_uuid()'], reports: REWRITTEN },
+  { steps: ['ALTER TABLE @ ADD token uuid DEFAULT gen_random_uuid()'], ...PUBLISHED_BY_NAME, reports: VALUES },
   { steps: ['ALTER TABLE @ ADD late int; ALTER TABLE @ ALTER late SET DEFAULT 7'], reports: VALUES },
   { steps: ['ALTER TABLE @ RENAME renamed TO new_name'], reports: VALUES },
-  { steps: ['ALTER TABLE @ ALTER converted TYPE int USING converted * 100'], reports: REWRITTEN },
+  { steps: ['ALTER TABLE @ ALTER converted TYPE int USING converted * 100'], ...PUBLISHED_BY_NAME, reports: VALUES },
   { steps: ['ALTER TABLE @ DROP readded', 'ALTER TABLE @ ADD readded int'], reports: VALUES },
   { steps: ["ALTER TYPE @_mood RENAME VALUE 'calm' TO 'quiet'"], reports: VALUES },
   { steps: [CREATE], publications: ['filtered'], affects: '@_new', reports: [SILENT, ...gaps('selected')] },
@@ -130,7 +130,7 @@ export const HARMFUL: readonly DrillEvent[] = [
     reports: gaps('renamed'),
   },
   {
-    steps: [`${CREATE.replaceAll('@_new', '@_old')}`, 'DROP TABLE @_old'],
+    steps: [CREATE.replaceAll('@_new', '@_old'), 'DROP TABLE @_old'],
     publications: ['all_tables'],
     affects: '@_old',
     reports: gaps('dropped'),
@@ -163,7 +163,7 @@ export const HARMFUL: readonly DrillEvent[] = [
   },
   {
     steps: ['ALTER TABLE @ ALTER widened TYPE bigint', 'UPDATE @ SET widened = 1e10 WHERE id % 4 = 0'],
-    reports: REWRITTEN,
+    reports: gaps('values', 'rewritten'),
     sinkAdvice: ['out of range', 'ALTER TABLE @ ALTER widened TYPE bigint'],
   },
   {
