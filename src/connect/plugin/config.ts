@@ -21,7 +21,12 @@ function typeProblem(type: ConfigKey['type'], value: string): string | undefined
 
 /** Returns the name under which the config sets a key, with the trimmed value. */
 export function givenEntry(key: ConfigKey, config: Properties): { name: string; value: string } | undefined {
-  const candidates: readonly FormerKey[] = [{ name: key.name }, ...(key.formerKeys ?? [])];
+  const former = key.formerKeys ?? [];
+  const candidates: readonly FormerKey[] = [
+    ...former.filter(({ name }) => name === key.name),
+    { name: key.name },
+    ...former,
+  ];
   for (const { name, convert } of candidates) {
     const text = Object.hasOwn(config, name) ? config[name]?.trim() : undefined;
     const value = text !== undefined && convert !== undefined ? convert(text, config) : text;

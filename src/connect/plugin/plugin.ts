@@ -16,7 +16,10 @@ export interface ConfigKey {
   readonly choices?: readonly string[];
   /** Returns the reason why a value of the right type is invalid. */
   readonly check?: (value: string) => string | undefined;
-  /** If the config lacks this key, the first of these keys that has a value supplies it. */
+  /**
+   * If the config lacks this key, the first of these keys that has a value supplies it. An entry with this key's own name
+   * converts a value whose meaning has changed.
+   */
   readonly formerKeys?: readonly FormerKey[];
 }
 

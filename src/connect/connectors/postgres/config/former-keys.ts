@@ -14,6 +14,12 @@ function fieldAdjustment(_: string, config: Properties): string | undefined {
   return ['key', 'value'].some((role) => config[`${role}.converter`]?.includes('AvroConverter')) ? 'avro' : undefined;
 }
 
+/** Debezium 1 skips truncations by default, whichever other operations it skips. */
+function skippedOperations(_: string, config: Properties): string {
+  const listed = config['skipped.operations']?.trim() || 'none';
+  return /^\s*include\s*$/i.test(config['truncate.handling.mode'] ?? '') ? listed : `${listed},t`;
+}
+
 const FORMER_KEYS: Readonly<Record<string, readonly FormerKey[]>> = {
   'topic.prefix': [{ name: SERVER_NAME }],
   'schema.include.list': [{ name: 'schema.whitelist' }],
@@ -24,7 +30,15 @@ const FORMER_KEYS: Readonly<Record<string, readonly FormerKey[]>> = {
   'column.exclude.list': [{ name: 'column.blacklist' }],
   'topic.heartbeat.prefix': [inVersion1('heartbeat.topics.prefix')],
   'unavailable.value.placeholder': [inVersion1('toasted.value.placeholder')],
-  'skipped.operations': [inVersion1('truncate.handling.mode', (mode) => (/^include$/i.test(mode) ? 'none' : 't'))],
+  'skipped.operations': [
+    inVersion1('skipped.operations', skippedOperations),
+    inVersion1('truncate.handling.mode', skippedOperations),
+  ],
+  'topic.transaction.name': [
+    inVersion1('transaction.topic', (topic, config) =>
+      topic.replaceAll(`\${${SERVER_NAME}}`, config[SERVER_NAME] ?? ''),
+    ),
+  ],
   'schema.name.adjustment.mode': [inVersion1(SERVER_NAME, () => 'avro')],
   'field.name.adjustment.mode': [
     inVersion1('sanitize.field.names', (flag) => (/^true$/i.test(flag) ? 'avro' : undefined)),

@@ -62,6 +62,7 @@ export const SUPPORTED_KEYS: readonly ConfigKey[] = withFormerKeys([
   text('topic.heartbeat.prefix', '__debezium-heartbeat', 'The first part of the heartbeat topic.', TOPIC_CHARACTERS),
   text('topic.heartbeat.name', null, 'The whole name of the heartbeat topic.', TOPIC_CHARACTERS),
   text('topic.transaction', 'transaction', 'The last part of the transaction topic.', TOPIC_CHARACTERS),
+  text('topic.transaction.name', null, 'The whole name of the transaction topic.', TOPIC_CHARACTERS),
   text(
     'plugin.name',
     'pgoutput',

@@ -53,7 +53,7 @@ export function readSettings(config: Properties) {
         .slice(0, MAX_TOPIC_LENGTH),
 
     heartbeatTopic: config['topic.heartbeat.name'] || joined(text('topic.heartbeat.prefix'), prefix),
-    transactionTopic: joined(prefix, text('topic.transaction')),
+    transactionTopic: config['topic.transaction.name'] || joined(prefix, text('topic.transaction')),
     slot: text('slot.name'),
     isFailoverSlot: getBoolean(config, 'slot.failover'),
     trustsSlot: ['trust_slot', 'trust_greater_lsn'].includes(text('offset.mismatch.strategy')),

@@ -62,6 +62,20 @@ it("reads Debezium 1's keys, but changes no records of a later config", () => {
   ]);
 });
 
+it("follows Debezium 1's transaction.topic, and skips truncations unless they are included", () => {
+  const old = {
+    'database.server.name': 'old',
+    'transaction.topic': `tx.\${database.server.name}`,
+    'skipped.operations': 'u',
+  };
+  const { 'topic.prefix': _, ...connection } = BASE;
+  const seen = [connection, { ...connection, 'truncate.handling.mode': 'include' }, BASE].map((config) => {
+    const settings = readSettings(parseConfig(postgresSource.config, { ...config, ...old }));
+    return `${settings.transactionTopic} ${[...settings.skippedOperations]}`;
+  });
+  expect(seen).toEqual(['tx.old u,t', 'tx.old u', 'shop.transaction u']);
+});
+
 it('matches whole names without regard to case', () => {
   const { isCaptured } = settingsOf({
     'table.include.list': 'public.a{1,2}, PUBLIC\\.b\\,c',
