@@ -126,9 +126,9 @@ export function parseOffsets(json: unknown, redact: (text: string) => string): C
   return offsets?.sort((a, b) => compare(a.partition, b.partition));
 }
 
-/** Shortens the encoded state that a kts connector keeps beside Java's fields, which is not human-readable. */
+/** Leaves out a kts connector's encoded state, which is unreadable, and its snapshots, which have the keys of rows. */
 export function briefOffset(offset: string): string {
-  return offset.replace(/("kts_\w+":")[\w+/=-]{65,}/g, '$1…');
+  return offset.replace(/("kts_\w+":")[\w+/=-]{65,}/g, '$1…').replace(/("kts_snapshots":")(?:[^"\\]|\\.)*/, '$1…');
 }
 
 export function parsePlugins(json: unknown): ConnectorPlugin[] | undefined {

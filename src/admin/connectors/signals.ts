@@ -16,10 +16,16 @@ function tableRegex(table: string): string {
   return table.includes('.') ? regex : `.*\\.${regex}`;
 }
 
-/** Without tables, the snapshot reads all tables that the connector captures. */
-export function snapshotSignal(action: SnapshotAction, tables: readonly string[] = []): SignalRequest {
-  const selection = action === 'execute' && { 'data-collections': tables.length > 0 ? tables.map(tableRegex) : ['.*'] };
-  return { type: `${action}-snapshot`, data: { type: 'incremental', ...selection } };
+/** Without tables, the signal applies to all tables. */
+export function snapshotSignal(
+  action: SnapshotAction,
+  tables: readonly string[] = [],
+  isBlocking = false,
+): SignalRequest {
+  const selection = (action === 'execute' || tables.length > 0) && {
+    'data-collections': tables.length > 0 ? tables.map(tableRegex) : ['.*'],
+  };
+  return { type: `${action}-snapshot`, data: { type: isBlocking ? 'blocking' : 'incremental', ...selection } };
 }
 
 export function progressText({ state, rows, table, remainingTables, message }: SnapshotProgress): string {

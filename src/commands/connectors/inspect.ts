@@ -37,8 +37,7 @@ function judge(
   const gaps = parts.flatMap(([what, value]) => ('unknown' in value ? `cannot read ${what}: ${value.unknown}` : []));
   for (const gap of gaps) context.output.err(`kts: ${printable(gap)}\n`);
   if (connectors.some(({ health }) => health !== 'unknown' && !INTENDED.includes(health))) return EXIT.failed;
-  if (connectors.flatMap(warningsOf).length > 0) return EXIT.failed;
-  return gaps.length > 0 ? EXIT.partial : EXIT.ok;
+  return gaps.length > 0 || connectors.flatMap(warningsOf).length > 0 ? EXIT.partial : EXIT.ok;
 }
 
 export function reportWarnings({ context }: Invocation, connectors: readonly ConnectorSummary[]): void {

@@ -38,7 +38,7 @@ export const connectorsTable = tool({
   summary: 'manage the connectors of a Kafka Connect cluster',
   options: [SHORT_HELP],
   subcommands: [
-    subcommand('list', 'list the connectors; exit with 1 if one is unhealthy or has a warning', undefined, [
+    subcommand('list', 'list the connectors; exit with 1 if one is unhealthy, or 6 for a warning', undefined, [
       OUTPUT,
       WATCH,
     ]),
@@ -57,13 +57,14 @@ export const connectorsTable = tool({
       ...CHANGE,
     ]),
     subcommand('snapshot', "read a source's tables again while its stream continues", NAME, [
-      value('--table', 'TABLE', 'a table to read, such as public.orders or sales.* (default: all captured tables)', {
+      value('--table', 'TABLE', 'a table to read or stop, such as public.orders or sales.* (default: all)', {
         ...KTS_ONLY,
         many: true,
       }),
+      flag('--blocking', 'suspend the stream while reading; needed for a table without a key', KTS_ONLY),
       flag('--wait', 'wait until the snapshot has completed', KTS_ONLY),
       flag('--pause', 'pause the current snapshot', KTS_ONLY),
-      flag('--resume', 'resume a paused snapshot', KTS_ONLY),
+      flag('--resume', 'resume a paused snapshot, or retry a failed one', KTS_ONLY),
       flag('--stop', 'abandon the current snapshot', KTS_ONLY),
       value('--timeout', 'DURATION', 'stop waiting after this long (default: 30s, or never with --wait)', KTS_ONLY),
       ...CHANGE,

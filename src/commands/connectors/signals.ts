@@ -18,6 +18,7 @@ const VERBS = {
   pause: { what: 'pause the snapshot of', done: 'Paused the snapshot of' },
   resume: { what: 'resume the snapshot of', done: 'Resumed the snapshot of' },
 };
+const CONFLICTS = { stop: ['blocking', 'wait'], pause: ['blocking', 'table', 'wait'], resume: ['blocking', 'table'] };
 
 function timeoutOf({ options }: Invocation): number {
   const text = options.value('timeout');
@@ -30,14 +31,25 @@ function timeoutOf({ options }: Invocation): number {
 function actionOf({ options }: Invocation): SnapshotAction {
   const [action, other] = (['stop', 'pause', 'resume'] as const).filter((name) => options.has(name));
   if (action === undefined) return 'execute';
-  const conflict = other ?? (action === 'resume' ? ['table'] : ['table', 'wait']).find((name) => options.has(name));
+  const conflict = other ?? CONFLICTS[action].find((name) => options.has(name));
   if (conflict !== undefined) throw optionConflict(action, conflict);
   return action;
 }
 
 function mayHaveSnapshot({ state, snapshot, signals = [] }: ConnectorInstance): boolean {
   if (state !== 'RUNNING' || signals.some((signal) => signal.state === 'pending')) return true;
-  return snapshot?.state === 'running' || snapshot?.state === 'paused';
+  return snapshot !== undefined && snapshot.state !== 'completed' && snapshot.state !== 'stopped';
+}
+
+function checkAction(name: string, action: SnapshotAction, instances: readonly ConnectorInstance[]): void {
+  const exitCode = EXIT.refused;
+  if (action !== 'execute' && !instances.some(mayHaveSnapshot)) {
+    throw new KtsError(`connector '${printable(name)}' has no snapshot in progress`, { exitCode });
+  }
+  if (action === 'execute' && instances.some((task) => task.state === 'RUNNING' && task.snapshot?.state === 'paused')) {
+    const hint = 'use --resume or --stop first';
+    throw new KtsError(`the snapshot of connector '${printable(name)}' is paused`, { hint, exitCode });
+  }
 }
 
 function timedOut(message: string): KtsError {
@@ -70,12 +82,10 @@ export async function snapshot(invocation: Invocation): Promise<Result> {
   const [action, timeoutMs, startMs] = [actionOf(invocation), timeoutOf(invocation), clock.monotonicMs()];
   if (options.values('table').includes('')) throw usageError('--table is empty', 'name a table, such as public.orders');
   const { name, instances } = await admin.status(wordOf(options));
-  if (action !== 'execute' && !('unknown' in instances) && !instances.some(mayHaveSnapshot)) {
-    throw new KtsError(`connector '${printable(name)}' has no snapshot in progress`, { exitCode: EXIT.refused });
-  }
+  if (!('unknown' in instances)) checkAction(name, action, instances);
   const verbs = { ...VERBS[action], ...(options.has('wait') && { done: 'Completed the snapshot of' }) };
   return perform(invocation, name, verbs, async () => {
-    await send(invocation, name, snapshotSignal(action, options.values('table')), timeoutMs);
+    await send(invocation, name, snapshotSignal(action, options.values('table'), options.has('blocking')), timeoutMs);
     if (!options.has('wait')) return;
     const waiting = { timeoutMs: startMs + timeoutMs - clock.monotonicMs(), onStatus: progressReporter(invocation) };
     if (!(await admin.waitForSnapshot(name, waiting))) {

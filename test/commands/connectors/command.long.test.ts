@@ -231,12 +231,12 @@ it('reports warnings and the outcome of each signal through any worker', async (
   expect(await get('/connectors/db/tasks/0/status')).toMatchObject({ warnings: [warning] });
   expect([...owner.log, ...log].filter((line) => line.includes(warning))).toHaveLength(1);
   expect(await (await fetch(`${url}/metrics`)).text()).toContain('task_warnings{connector="db",task="0"} 1\n');
-  expect(await kts('list')).toMatch(/^1 db\trunning.*db warns: public.orders/s);
+  expect(await kts('list')).toMatch(/^6 db\trunning.*db warns: public.orders/s);
 
   expect(await kts('snapshot db --table a.b$ --table c* --wait')).toMatch(/^0 Completed/);
   expect(await get('/connectors/db/offsets')).toMatchObject({ offsets: [{ offset: { tables: 'a\\.b\\$,.*\\.c.*' } }] });
   expect(await owner.kts('snapshot db --table missing')).toMatch(/^4 .*no such table for \[hidden\]/);
-  expect(await kts('snapshot db --stop --table a')).toMatch(/^2 /);
+  expect(await kts('snapshot db --pause --table a')).toMatch(/^2 /);
   expect(await kts('snapshot db --pause')).toMatch(/^4 .*no snapshot in progress/);
   const waiting = kts('snapshot db --table large --wait');
   await expect.poll(() => kts('describe db'), WAIT).toContain('running, 1200 rows');

@@ -12,6 +12,7 @@ import { connect } from '../../../src/entry/client.ts';
 import { startCluster } from '../../../src/entry/testing.ts';
 import { quickWorker, startTestWorker, temporaryFolder } from '../../support/connect-worker.ts';
 import { HAS_POSTGRES, Postgres } from '../../support/postgres.ts';
+import { runTool } from '../../support/run-tool.ts';
 import { createDatabase, WAIT } from './support/captured-database.ts';
 import { valueAtPath } from './support/postgres-source.ts';
 import { ReplayedTable } from './support/replayed-table.ts';
@@ -126,6 +127,92 @@ describe.skipIf(!HAS_POSTGRES)('a requested snapshot', () => {
     await copy.signal('stop-snapshot', { 'data-collections': ['public\\..*'] });
     expect(copy.progress?.state).toBe('stopped');
     expect(copy.offset).not.toHaveProperty('kts_snapshots');
+  });
+
+  it('stays paused when its table starts again', async () => {
+    const { copy } = await setUp();
+    await copy.request();
+    await copy.signal('pause-snapshot');
+    await copy.request();
+    expect(copy.progress?.state).toBe('paused');
+  });
+
+  it('is not complete if one table was stopped before a restart', async () => {
+    const { copy, restart } = await setUp();
+    await copy.request({ 'data-collections': ['public.t', 'public.marks'] });
+    await copy.signal('pause-snapshot');
+    await copy.signal('stop-snapshot', EXECUTE.data);
+    await restart();
+    await copy.signal('resume-snapshot');
+    await copy.until(() => copy.progress?.state !== 'running');
+    expect(copy.progress?.state).toBe('stopped');
+  });
+
+  it('rejects requests that would not fit into the offset', async () => {
+    const { copy } = await setUp();
+    const request = (id: number) => copy.request(filtered(`id > ${id} /* ${'é'.repeat(150_000)} */`));
+    await request(1);
+    await copy.signal('pause-snapshot');
+    await request(1);
+    await expect(request(2)).rejects.toThrow('would exceed 512');
+  });
+
+  it('does not let a filter become several statements', async () => {
+    const { run, copy } = await setUp();
+    const filter = `set_config('standard_conforming_strings', 'off', false) <> '\\' || '); COMMIT; DELETE FROM t; COMMIT; SELECT 1 AS id FROM t WHERE (true --'`;
+    await copy.request(filtered(filter));
+    await copy.until(() => copy.progress?.state !== 'running');
+    expect(await run('SELECT FROM t')).toHaveLength(60);
+    expect(copy.reads).toHaveLength(60);
+  });
+
+  it('reads an empty table, a name with a dot, and no excluded column', async () => {
+    const { copy } = await setUp(`${TABLE} ALTER TABLE t RENAME TO "My.t"`, {
+      'table.include.list': 'public.*',
+      'column.exclude.list': '.*\\.(id|large)',
+    });
+    await copy.request({ 'data-collections': ['public.marks', '"public"."My.t"'] });
+    await copy.untilState('completed');
+    expect(copy.rows()).toEqual(Array(60).fill('0'));
+  });
+
+  it('is controlled by the command, also while a table is denied or the database is closed', async () => {
+    const cluster = await startCluster({ timeoutMs: WAIT.timeout });
+    onTestFinished(() => cluster.stop());
+    const { name, config, run } = await createDatabase(
+      postgres,
+      `${TABLE} CREATE TABLE keyless AS SELECT 1 AS n; ALTER TABLE keyless REPLICA IDENTITY FULL;
+      CREATE USER operator REPLICATION PASSWORD 'secret'; CREATE PUBLICATION dbz_publication FOR ALL TABLES`,
+      { 'snapshot.mode': 'no_data', 'database.user': 'operator', 'database.password': 'secret' },
+    );
+    const worker = await startTestWorker(quickWorker(cluster.bootstrapServers, name));
+    const snapshot = async (options: string): Promise<string> => {
+      const result = await runTool([
+        'connectors',
+        'snapshot',
+        name,
+        ...options.split(' '),
+        '--connect-url',
+        worker.url,
+      ]);
+      return `${result.exitCode} ${result.stdout}${result.stderr}`;
+    };
+    await worker.put(name, config);
+    await worker.untilStates(name, 'RUNNING', 'RUNNING');
+    expect(await snapshot('--wait')).toMatch(/^1 .*permission denied.*--stop/s);
+    expect(await snapshot('--pause')).toMatch(/^0 Paused/);
+    expect(await snapshot('--table t')).toMatch(/^4 .*is paused/);
+    await run('GRANT SELECT ON t, keyless TO operator');
+    expect(await snapshot('--stop --table typo')).toMatch(/^4 .*matches no table/s);
+    expect(await snapshot('--stop --table keyless')).toMatch(/^0 Stopped/);
+    expect(await snapshot('--resume --wait')).toMatch(/^1 .*stopped, 60 rows/s);
+    expect(await snapshot('--table keyless --blocking --wait')).toMatch(/^0 Completed/);
+
+    await postgres.query(`ALTER DATABASE ${name} CONNECTION LIMIT 0`);
+    await postgres.query("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'operator'");
+    expect(await snapshot('--table t --timeout 500ms')).toMatch(/^6 .*stays pending/s);
+    await postgres.query(`ALTER DATABASE ${name} CONNECTION LIMIT -1`);
+    await expect.poll(() => cluster.read(`${name}.public.t`), { ...WAIT, interval: 250 }).toHaveLength(120);
   });
 
   it('waits for a commit that was streamed but is not visible', async () => {
@@ -267,7 +354,7 @@ describe.skipIf(!HAS_POSTGRES)('a requested snapshot', () => {
       'signal.poll.interval.ms': '20',
     });
     await expect(copy.request({ 'data-collections': ['t'] })).rejects.toThrow("'t' matches no captured table");
-    await run("INSERT INTO s VALUES ('bad', 'execute-snapshot', '{')");
+    await run("INSERT INTO s VALUES ('bad', 'execute-snapshot', '{'), ('valid', 'resume-snapshot', NULL)");
     await copy.until(() => copy.warnings.has('signal'));
     expect(copy.warnings.get('signal')).toBe("the signal 'bad' was ignored: 'data' must be a JSON object");
     for (const filter of ['true); COMMIT; DELETE FROM t; SELECT (1', 'true) OR (true']) {
@@ -283,5 +370,8 @@ describe.skipIf(!HAS_POSTGRES)('a requested snapshot', () => {
     await copy.until(() => copy.log.includes('Signal: hello'));
     expect(copy.log.filter((line) => line.startsWith('Taking'))).toHaveLength(4);
     expect(ids(copy)).toEqual([20, 30, 20, 30]);
+    await run('INSERT INTO s SELECT generate_series(0, 10000)');
+    await copy.until(() => copy.warnings.has('signal'));
+    expect(copy.warnings.get('signal')).toContain('more than 10000 signals');
   });
 });

@@ -62,6 +62,9 @@ it('shows and changes a connector according to the role, and never reveals a sec
   for (const path of ['', '/db'])
     expect((await viewer.call(`GET ${C}/connectors${path}`)).text).toContain('"warnings":[null]');
   expect((await operator.call(`GET ${C}/connectors/db`)).text).toContain('row 7 is missing');
+  const offset = { kts_snapshots: JSON.stringify({ after: ['ann@example.com'] }), lsn: 7 };
+  routes['GET /connectors/db/offsets'] = [200, { offsets: [{ partition: {}, offset }] }];
+  expect((await viewer.call(`GET ${C}/connectors/db`)).json.offsets[0].offset).toBe('{"kts_snapshots":"…","lsn":7}');
   const snapshot = { name: 'db', kind: 'execute', tables: ['a.b'] };
   expect(await viewer.status(`POST ${C}/changes/snapshot-connector`, snapshot)).toBe(403);
   expect(await operator.status(`POST ${C}/changes/snapshot-connector`, snapshot)).toBe(200);

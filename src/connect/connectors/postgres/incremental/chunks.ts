@@ -26,16 +26,16 @@ interface Selection extends Pick<Chunk, 'advance'> {
 }
 
 /** Continues the job's range if its keys still have their meaning, and otherwise starts at the first row. */
-async function rangeOf({ database }: TableReader, plan: TablePlan, { range }: Job): Promise<KeyRange> {
+async function rangeOf(reader: TableReader, plan: TablePlan, { range }: Job): Promise<KeyRange> {
   if (range?.order === plan.order) return range;
   const [key, { source }] = [keyList(plan), plan];
   const isNullable = plan.table.definition.columns.some(
     ({ name, isOptional }) => isOptional && plan.key.includes(name),
   );
-  if (isNullable && (await database.query(`SELECT FROM ${source} AND num_nulls(${key}) > 0 LIMIT 1`)).length > 0) {
+  if (isNullable && (await reader.select(`SELECT FROM ${source} AND num_nulls(${key}) > 0 LIMIT 1`)).length > 0) {
     throw new Error(`the key (${key}) has nulls; name a surrogate-key without nulls, or request a blocking snapshot`);
   }
-  const [last = null] = await database.query(`SELECT ${key} FROM ${source} ${orderBy(plan, '>')} LIMIT 1`);
+  const [last = null] = await reader.select(`SELECT ${key} FROM ${source} ${orderBy(plan, '>')} LIMIT 1`);
   return { order: plan.order, after: range?.order === null && plan.hasDebeziumOrder ? range.after : null, last };
 }
 
@@ -51,7 +51,7 @@ async function selectRange(reader: TableReader, plan: TablePlan, job: Job, rows:
   const range = await rangeOf(reader, plan, job);
   const upTo = (key: Row | null): string =>
     key === null ? 'false' : `${keyCondition(plan, '>', range.after)} AND ${keyCondition(plan, '<=', key)}`;
-  const [end] = await reader.database.query(
+  const [end] = await reader.select(
     `SELECT ${keyList(plan)} FROM ${plan.source} AND ${upTo(range.last)} AND num_nulls(${keyList(plan)}) = 0
       ${orderBy(plan)} OFFSET ${rows - 1} LIMIT 1`,
   );
@@ -79,7 +79,7 @@ function selectMoved(plan: TablePlan, job: Job, moved: readonly RowIdentity[]): 
 
 /** Returns null in place of several rows that exceed the size of a chunk. */
 async function readRows(reader: TableReader, plan: TablePlan, condition: string) {
-  const copy = reader.copy(plan, `${condition} ${orderBy(plan)}`);
+  const copy = await reader.copy(plan, `${condition} ${orderBy(plan)}`);
   const rows: Row[] = [];
   let [count, bytes] = [0, 0];
   for (let lines = await copy.take(); lines !== null; lines = await copy.take()) {
@@ -120,7 +120,7 @@ export function incrementalChunks(reader: TableReader, job: Job, maxRows: number
 /** Reads the whole table in one transaction, which needs no key. The stream must wait meanwhile. */
 export async function blockingChunks(reader: TableReader): Promise<NextChunk> {
   const view = await reader.begin([]);
-  const copy = reader.copy(view.plan, 'true');
+  const copy = await reader.copy(view.plan, 'true');
   let next = await copy.take();
   let chunks = 0;
   return async () => {

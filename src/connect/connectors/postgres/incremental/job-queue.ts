@@ -2,7 +2,9 @@
  * Runs the requested snapshots one table at a time. A job leaves the queue only when it is complete or stopped. One that
  * fails has a warning, lets the other jobs pass, and is tried again.
  */
+import { KtsError } from '../../../../base/kts-error.ts';
 import { causeText } from '../../../../base/logger.ts';
+import { sizeText } from '../../../../base/size-text.ts';
 import { RetriableError, type SnapshotProgress } from '../../../plugin/plugin.ts';
 import type { Event } from '../events/event-builder.ts';
 import type { Session } from '../session.ts';
@@ -23,6 +25,16 @@ interface Failure {
   readonly isPermanent: boolean;
 }
 
+/** The offset has the jobs as JSON inside a JSON string. */
+function exceeds(jobs: readonly Job[], maxBytes: number): boolean {
+  let bytes = 0;
+  for (const job of jobs) {
+    bytes += Buffer.byteLength(JSON.stringify(JSON.stringify(job)));
+    if (bytes > maxBytes) return true;
+  }
+  return false;
+}
+
 export class JobQueue {
   /** Set when the state changes. The owner clears it. */
   hasChanged = false;
@@ -35,7 +47,7 @@ export class JobQueue {
   #scan: Scan | null = null;
   /** The jobs that may have read a part of their table. */
   readonly #started: Set<Job>;
-  #outcome: 'completed' | 'stopped' | null = null;
+  #hasEndedJobs = false;
 
   constructor(session: Session, state: SnapshotState, wake: () => void, onComplete: (job: Job) => void) {
     this.#session = session;
@@ -49,24 +61,36 @@ export class JobQueue {
     return this.#scan;
   }
 
-  /** A new job replaces the jobs of its table that have the same filter, or a filter that has failed. */
-  add(jobs: readonly Job[]): void {
+  /**
+   * A new job replaces the jobs of its table that have the same filter, or a filter that has failed. Throws a KtsError if
+   * the jobs would take more than `maxBytes` of the offset.
+   */
+  add(jobs: readonly Job[], maxBytes?: number): void {
     const added = new Map(jobs.map((job) => [job.table, job]));
     const isReplaced = (old: Job): boolean =>
       added.has(old.table) && (added.get(old.table)?.filter === old.filter || (!!old.filter && this.#hasFailed(old)));
-    this.#remove(this.#state.jobs.filter(isReplaced));
-    if (this.#state.jobs.length === 0) [this.#state.rows, this.#outcome] = [0, null];
-    this.#state.jobs = [...this.#state.jobs, ...jobs];
+    const kept = this.#state.jobs.filter((job) => !isReplaced(job));
+    if (maxBytes !== undefined && exceeds([...kept, ...jobs], maxBytes)) {
+      throw new KtsError(
+        `the pending snapshots would exceed ${sizeText(maxBytes)}; request fewer tables or shorter filters at a time`,
+      );
+    }
+    const replaced = this.#state.jobs.filter(isReplaced);
+    if (kept.length === 0) [this.#state.rows, this.#state.isPartial] = [0, false];
+    this.#state.jobs = [...kept, ...jobs];
+    this.#remove(replaced);
   }
 
   stop(jobs: readonly Job[]): void {
-    if (jobs.length > 0) this.#outcome = 'stopped';
+    if (jobs.length > 0) this.#state.isPartial = true;
     this.#remove(jobs);
   }
 
+  /** Resuming also retries the failed jobs at once. */
   setPaused(isPaused: boolean): void {
     this.#state.isPaused = isPaused && this.#state.jobs.length > 0;
     if (isPaused) this.interrupt();
+    else this.#failures.clear();
   }
 
   /** Discards the chunk that is being read. */
@@ -99,10 +123,10 @@ export class JobQueue {
   }
 
   progress(): SnapshotProgress | null {
-    const { jobs, rows, isPaused } = this.#state;
-    if (jobs[0] === undefined) return this.#outcome && { state: this.#outcome, rows };
+    const { jobs, rows, isPaused, isPartial } = this.#state;
+    if (jobs[0] === undefined) return this.#hasEndedJobs ? { state: isPartial ? 'stopped' : 'completed', rows } : null;
     const [message] = this.#warnings.values();
-    const state = jobs.every((job) => this.#hasFailed(job)) ? 'failed' : isPaused ? 'paused' : 'running';
+    const state = isPaused ? 'paused' : jobs.every((job) => this.#hasFailed(job)) ? 'failed' : 'running';
     const { table } = this.#scan?.job ?? jobs[0];
     return { state, rows, table, remainingTables: jobs.length, ...(message && { message }) };
   }
@@ -132,7 +156,6 @@ export class JobQueue {
       this.#clearFailure(job);
       if (taken.isComplete) {
         this.#session.context.logger.info(`The snapshot of ${job.table} is complete`);
-        this.#outcome ??= 'completed';
         this.#remove([job]);
         this.#onComplete(job);
       }
@@ -154,7 +177,7 @@ export class JobQueue {
     // Each attempt at a blocking snapshot would stop the stream and write the same rows.
     const delayMs = isPermanent && job.isBlocking ? Infinity : Math.min(MAX_RETRY_MS, MIN_RETRY_MS + nowMs - sinceMs);
     this.#failures.set(job, { sinceMs, retryAtMs: nowMs + delayMs, isRetriable, isPermanent });
-    const cancel = `to cancel it, run: kts connectors snapshot ${this.#session.context.connector} --stop`;
+    const cancel = `to cancel it, run: kts connectors snapshot ${this.#session.context.connector} --stop --table TABLE`;
     if (isPermanent) this.#warn(job, `has failed: ${causeText(error)}; ${cancel}`);
     else if (nowMs - sinceMs >= QUIET_WAIT_MS) this.#warn(job, `is waiting: ${causeText(error)}`);
   }
@@ -184,6 +207,7 @@ export class JobQueue {
   #remove(jobs: readonly Job[]): void {
     for (const job of jobs) {
       if (this.#scan?.job === job) this.interrupt();
+      this.#hasEndedJobs = true;
       this.#started.delete(job);
       this.#clearFailure(job);
     }

@@ -86,5 +86,8 @@ export function jobsToStop(data: Data, jobs: readonly Job[]): Job[] {
   const patterns = list(data, 'data-collections');
   const tables = jobs.map(({ table }) => table);
   const stopped = new Set(patterns.length === 0 ? tables : patterns.flatMap((pattern) => matching(pattern, tables)));
+  if (stopped.size === 0 && jobs.length > 0) {
+    throw new KtsError(`'${excerpt(patterns.join())}' matches no table with a pending snapshot`);
+  }
   return jobs.filter(({ table }) => stopped.has(table));
 }

@@ -19,6 +19,9 @@ import { readState, type SnapshotState, stateFields } from './state.ts';
 /** Debezium's watermarks, which may still be in the slot. */
 const WATERMARK = /^snapshot-window-/;
 const MAX_LOG_LENGTH = 1000;
+const MAX_TRANSACTION_SIGNALS = 10_000;
+/** The jobs are part of the offset, which must fit into one record. */
+const MAX_REQUESTED_BYTES = 512 * 1024;
 
 interface Delivery {
   readonly signals: readonly RawSignal[];
@@ -163,7 +166,10 @@ export class Snapshots {
       case 'COMMIT':
         this.#transactionId = null;
         this.#streamLsn = message.lsn;
-        if (this.#uncommitted.length > 0) this.#inbox.push({ signals: this.#uncommitted });
+        if (this.#uncommitted.length > MAX_TRANSACTION_SIGNALS) {
+          const warning = `a transaction with more than ${MAX_TRANSACTION_SIGNALS} signals was ignored; check signal.data.collection`;
+          this.#session.context.setWarning?.('signal', warning);
+        } else if (this.#uncommitted.length > 0) this.#inbox.push({ signals: this.#uncommitted });
         return;
       case 'KEEPALIVE':
         if (this.#transactionId === null && message.lsn > this.#streamLsn) this.#streamLsn = message.lsn;
@@ -183,18 +189,21 @@ export class Snapshots {
     const { table, relation } = known;
     if (this.isActive) this.#queue.observe(table, { transactionId: this.#transactionId, relation, row });
     if (table !== this.#session.settings.signals.table || row?.type !== 'INSERT') return;
+    if (this.#uncommitted.length > MAX_TRANSACTION_SIGNALS) return;
     const [id, type, data] = row.after ?? [];
     if (!WATERMARK.test(type ?? '')) this.#uncommitted.push({ id, type, data });
   }
 
   async #deliver(delivery: Delivery, catalog: Catalog): Promise<void> {
     const { context } = this.#session;
+    let areValid = true;
     for (const signal of delivery.signals) {
       try {
         await this.#apply(signal, catalog);
-        context.setWarning?.('signal', null);
+        if (areValid) context.setWarning?.('signal', null);
       } catch (error) {
         if (!(error instanceof KtsError)) throw error;
+        areValid = false;
         const subject = typeof signal.id === 'string' ? `the signal '${excerpt(signal.id)}'` : 'a signal';
         if (delivery.reject) delivery.reject(error);
         else context.setWarning?.('signal', `${subject} was ignored: ${error.message}`);
@@ -211,7 +220,7 @@ export class Snapshots {
       case 'execute-snapshot': {
         const captured = (await catalog.tables()).filter(settings.isCaptured).map(tableId);
         const tables = captured.filter((table) => table !== settings.signals.table);
-        return this.#queue.add(planJobs(data, tables));
+        return this.#queue.add(planJobs(data, tables), MAX_REQUESTED_BYTES);
       }
       case 'stop-snapshot':
         return this.#queue.stop(jobsToStop(data, this.#state.jobs));

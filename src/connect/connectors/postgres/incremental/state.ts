@@ -33,6 +33,8 @@ export interface Job {
 export interface SnapshotState {
   jobs: Job[];
   isPaused: boolean;
+  /** Whether a table was stopped, so that the snapshot cannot end as complete. */
+  isPartial: boolean;
   rows: number;
   /** How far the signal file and the partitions of the signal topic have been read. */
   readonly channels: Record<string, string>;
@@ -72,13 +74,20 @@ function debeziumJobs(offset: SourcePosition): Job[] {
 
 /** Throws a ConfigError for a state that neither kts nor Debezium has written. */
 export function readState(offset: SourcePosition): SnapshotState {
-  if (!offset[STATE_KEY]) return { jobs: debeziumJobs(offset), isPaused: false, rows: 0, channels: {} };
-  const { version, jobs, isPaused, rows, channels } = jsonFields(String(offset[STATE_KEY]));
+  if (!offset[STATE_KEY])
+    return { jobs: debeziumJobs(offset), isPaused: false, isPartial: false, rows: 0, channels: {} };
+  const { version, jobs, isPaused, isPartial, rows, channels } = jsonFields(String(offset[STATE_KEY]));
   const hasJobs = Array.isArray(jobs) && jobs.every((job) => typeof job?.table === 'string');
   if (version !== VERSION || !hasJobs || !isObject(channels)) {
     throw new ConfigError(`invalid offset: '${STATE_KEY}' is corrupt or from a newer kts; remove that field`);
   }
-  return { jobs, isPaused: isPaused === true, rows: Number(rows), channels: channels as Record<string, string> };
+  return {
+    jobs,
+    isPaused: isPaused === true,
+    isPartial: isPartial === true,
+    rows: Number(rows),
+    channels: channels as Record<string, string>,
+  };
 }
 
 /** Returns the fields that the state adds to an offset. */

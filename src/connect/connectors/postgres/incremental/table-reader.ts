@@ -4,7 +4,7 @@
  */
 import { pause } from '../../../../runtime/scheduling/deadline.ts';
 import { RetriableError } from '../../../plugin/plugin.ts';
-import type { Database } from '../../database/database.ts';
+import type { Database, Row } from '../../database/database.ts';
 import { quoteLiteral, quoteName } from '../../database/sql-text.ts';
 import { Catalog, type CatalogTable } from '../catalog.ts';
 import { tableId } from '../config/settings.ts';
@@ -55,7 +55,7 @@ export interface View {
 type OnWait = (transactionId: number, waitedMs: number) => void;
 
 export class TableReader {
-  readonly database: Database;
+  readonly #database: Database;
   readonly #session: Session;
   readonly #job: Job;
   readonly #onWait: OnWait;
@@ -63,7 +63,7 @@ export class TableReader {
   #previous: (View & { readonly snapshot: string; readonly version: string }) | undefined;
 
   constructor(session: Session, database: Database, job: Job, onWait: OnWait) {
-    this.database = database;
+    this.#database = database;
     this.#session = session;
     this.#job = job;
     this.#onWait = onWait;
@@ -74,38 +74,52 @@ export class TableReader {
     this.#entry ??= await this.#open();
     const entry = this.#entry;
     await this.#awaitVisible(unseen, Infinity);
-    await this.database.begin('BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY');
-    const [row] = await this.database.query(`${LIMIT_LOCK_WAIT} ${this.#job.filter ? '' : PREFER_INDEX}
+    await this.#database.begin('BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY');
+    const [row] = await this.#database.query(`${LIMIT_LOCK_WAIT} ${this.#job.filter ? '' : PREFER_INDEX}
       SELECT FROM ${quoteName(entry.schema, entry.name)} LIMIT 0; ${viewQuery(entry)}`);
     const [snapshot, end, version, isReplaced] = row as readonly [string, string, string, string];
     if (isReplaced === 't') throw new RetriableError('the table was rewritten');
+    await this.#restoreSyntax();
     const previous = this.#previous;
     const plan =
-      previous?.version === version ? previous.plan : await planTable(this.#session, this.database, entry, this.#job);
+      previous?.version === version ? previous.plan : await planTable(this.#session, this.#database, entry, this.#job);
     // Reading can write WAL too, for which the next chunk need not wait.
     const lsn = previous?.snapshot === snapshot ? previous.lsn : parseLsn(end);
     this.#previous = { plan, lsn, isVisible: parseVisibility(snapshot), snapshot, version };
     return this.#previous;
   }
 
+  /** Runs a query that contains the job's filter. */
+  async select(sql: string): Promise<Row[]> {
+    await this.#restoreSyntax();
+    return this.#database.query(sql);
+  }
+
   /** `clauses` continues the WHERE clause. */
-  copy({ selection, source }: TablePlan, clauses: string): CopyStream<string> {
+  async copy({ selection, source }: TablePlan, clauses: string): Promise<CopyStream<string>> {
+    await this.#restoreSyntax();
     const sql = `COPY (SELECT ${selection} FROM ${source} AND ${clauses}) TO STDOUT`;
-    return new CopyStream(this.database, sql, (frame) => frame.toString('utf8', 0, frame.length - 1));
+    return new CopyStream(this.#database, sql, (frame) => frame.toString('utf8', 0, frame.length - 1));
   }
 
   /** The stream has only flushed WAL. Committing a transaction id makes the server flush, and needs no permission. */
   async end({ lsn }: View): Promise<void> {
-    await this.database.query(`ROLLBACK; SELECT CASE WHEN pg_is_in_recovery() THEN NULL
+    await this.#database.query(`ROLLBACK; SELECT CASE WHEN pg_is_in_recovery() THEN NULL
       WHEN pg_current_wal_flush_lsn() < '${lsnText(lsn)}' THEN txid_current() END`);
+  }
+
+  /** A filter can change how the next query is parsed, and so turn a part of its own text into further statements. */
+  async #restoreSyntax(): Promise<void> {
+    if (!this.#job.filter) return;
+    await this.#database.query("SET LOCAL standard_conforming_strings = on; SET LOCAL client_encoding = 'UTF8'");
   }
 
   /** Finds the table, and waits for the writers that the stream may have delivered before the snapshot observed it. */
   async #open(): Promise<CatalogTable> {
-    const entry = (await new Catalog(this.database).tables()).find((table) => tableId(table) === this.#job.table);
+    const entry = (await new Catalog(this.#database).tables()).find((table) => tableId(table) === this.#job.table);
     if (entry === undefined) throw new Error('the table no longer exists');
     if (!this.#session.settings.isCaptured(entry)) throw new Error('the table is no longer captured');
-    const writers = await this.database.query(LIMIT_LOCK_WAIT + writersQuery(entry.oid));
+    const writers = await this.#database.query(LIMIT_LOCK_WAIT + writersQuery(entry.oid));
     const ids = writers.map(([id]) => Number(id));
     await this.#awaitVisible(ids, writers[0]?.[1] === 't' ? Infinity : COMMIT_GRACE_MS);
     return entry;
@@ -113,7 +127,7 @@ export class TableReader {
 
   async #awaitVisible(transactionIds: readonly number[], timeoutMs: number): Promise<void> {
     for (let waitedMs = 0; transactionIds.length > 0 && waitedMs < timeoutMs; ) {
-      const isVisible = parseVisibility((await this.database.query('SELECT txid_current_snapshot()'))[0]?.[0] ?? '');
+      const isVisible = parseVisibility((await this.#database.query('SELECT txid_current_snapshot()'))[0]?.[0] ?? '');
       const running = transactionIds.find((id) => !isVisible(id));
       if (running === undefined) return;
       this.#onWait(running, waitedMs);

@@ -85,7 +85,7 @@ export function Snapshots(summary: Summary) {
   return tasksOf(summary).map(({ task, state: taskState, snapshot }) => {
     if (snapshot === undefined) return null;
     const { state, rows, table, remainingTables, message } = snapshot;
-    const isActive = taskState === 'RUNNING' && (state === 'running' || state === 'paused');
+    const isActive = taskState === 'RUNNING' && state !== 'completed' && state !== 'stopped';
     const shown = state === 'running' && !isActive ? 'paused' : state;
     const facts = [text.rows(rows), table, remainingTables && text.tablesLeft(remainingTables), message];
     return (
@@ -94,7 +94,7 @@ export function Snapshots(summary: Summary) {
         <p class="connector-text">{facts.filter(Boolean).join(' · ')}</p>
         {isActive && (
           <div class="connector-buttons">
-            <SnapshotButton key={state} name={summary.name} kind={state === 'paused' ? 'resume' : 'pause'} />
+            <SnapshotButton key={state} name={summary.name} kind={state === 'running' ? 'pause' : 'resume'} />
             <SnapshotButton name={summary.name} kind="stop" />
           </div>
         )}
