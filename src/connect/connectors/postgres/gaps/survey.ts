@@ -76,7 +76,9 @@ const PUBLICATION = `
       CASE WHEN NOT pubupdate THEN 'u' END, CASE WHEN NOT pubdelete THEN 'd' END, CASE WHEN NOT pubtruncate THEN 't' END))
   FROM pg_publication p WHERE pubname =`;
 const COLUMNS = `
-  SELECT json_agg(json_build_object('name', attname, 'number', attnum, 'version', a.xmin::text, 'isFilled', atthasmissing OR atthasdef,
+  SELECT json_agg(json_build_object('name', attname, 'number', attnum, 'version', a.xmin::text,
+    'isFilled', CASE WHEN atthasmissing OR attgenerated <> '' THEN true WHEN NOT atthasdef THEN false ELSE (
+      SELECT pg_get_expr(adbin, 0) NOT LIKE 'NULL::%' FROM pg_attrdef WHERE adrelid = attrelid AND adnum = attnum) END,
     'isKey', coalesce(attnum = ANY (key.columns), false), 'labels', CASE WHEN atttypid >= 16384 THEN (
       SELECT json_object_agg(e.oid, enumlabel) FROM pg_type y JOIN pg_enum e ON enumtypid IN (y.oid, typelem, typbasetype)
       WHERE y.oid = atttypid) END) ORDER BY attnum)
@@ -172,9 +174,10 @@ function selectedTables(all: readonly SurveyedRelation[], isViaRoot: boolean, se
   });
 }
 
-/** Uses no query parameters, so that it also works on a replication connection. */
+/** Each query is one statement without parameters, as the replication connections of older servers require. */
 export async function takeSurvey(database: Database, settings: Settings, serverVersion: number): Promise<Survey> {
-  await database.query('BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL jit = off');
+  await database.query('BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY');
+  await database.query('SET LOCAL jit = off');
   const [oid, json] = (await database.query(`${PUBLICATION} ${quoteLiteral(settings.publication)}`))[0] ?? [];
   const publication: Publication | null = JSON.parse(json ?? 'null');
   const oids = (await database.query(NAMES))
