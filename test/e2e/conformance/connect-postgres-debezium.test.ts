@@ -223,6 +223,16 @@ describe.skipIf(KAFKA_JARS === undefined || !HAS_POSTGRES)('beside Debezium', ()
     return until(api, name, async () => (await postgres.query(sql)).length > 0);
   }
 
+  /** Returns the final offset. The slot may have advanced beyond an earlier one. */
+  async function stopDebezium(database: string): Promise<SourcePosition | null> {
+    const debezium = restApi(java.url);
+    await debezium.call('PUT', `/connectors/${database}/stop`);
+    await debezium.untilStates(database, 'STOPPED');
+    const active = `SELECT FROM pg_replication_slots WHERE slot_name = '${database}' AND active`;
+    await until(debezium, database, async () => (await postgres.query(active)).length === 0);
+    return (await storedOffset(debezium, database)) ?? null;
+  }
+
   it.for(SELECTED)('writes the same records with %s', async ([variant, settings]) => {
     onTestFailed(() => console.log(`seed ${SEED}`));
     const random = new Seeded(`${SEED}/${variant}`);
@@ -295,11 +305,11 @@ describe.skipIf(KAFKA_JARS === undefined || !HAS_POSTGRES)('beside Debezium', ()
     const conditions = [{ 'data-collection': 'public.t', filter: 'id <= 1500' }];
     const data = JSON.stringify({ 'data-collections': ['public.t'], 'additional-conditions': conditions });
     await run(`INSERT INTO s VALUES ('1', 'execute-snapshot', '${data}')`);
-    const lastId = (at?: SourcePosition) =>
+    const lastId = (at?: SourcePosition | null) =>
       Number(`0x${/7870(0000.{4})$/.exec(String(at?.['incremental_snapshot_primary_key']))?.[1]}`);
     await until(debezium, database, lastId);
-    const offset = await storedOffset(debezium, database);
-    await debezium.call('DELETE', `/connectors/${database}`);
+    const offset = await stopDebezium(database);
+    onTestFailed(() => console.log(offset));
 
     const kts = await startTestWorker(quickWorker(ktsCluster.bootstrapServers, `connect-${database}`));
     await kts.call('POST', '/connectors', { name: database, config, initial_state: 'STOPPED' });
@@ -310,7 +320,7 @@ describe.skipIf(KAFKA_JARS === undefined || !HAS_POSTGRES)('beside Debezium', ()
     await until(kts, database, (now) => now && !now['incremental_snapshot_collections'] && !now['kts_snapshots']);
     const topic = `${database}.public.t`;
     const [expected, actual] = await Promise.all([javaCluster.read(topic), ktsCluster.read(topic)]);
-    expect(actual).toHaveLength(1500 - lastId(offset));
+    expect.soft(actual).toHaveLength(1500 - lastId(offset));
     const found = differences(expected.slice(0, 1), actual.slice(0, 1));
     expect(found.filter((line) => !/ (?:key|partition|\S+after\.id):/.test(line))).toEqual([]);
   });
@@ -321,16 +331,9 @@ describe.skipIf(KAFKA_JARS === undefined || !HAS_POSTGRES)('beside Debezium', ()
     const config = { ...sourceConfig(postgres, database), 'poll.interval.ms': '20' };
     const debezium = restApi(java.url);
     const route = `/connectors/${database}`;
-    const stopDebezium = async (): Promise<SourcePosition | null> => {
-      await debezium.call('PUT', `${route}/stop`);
-      await debezium.untilStates(database, 'STOPPED');
-      const active = `SELECT FROM pg_replication_slots WHERE slot_name = '${database}' AND active`;
-      await until(debezium, database, async () => (await run(active)).length === 0);
-      return (await storedOffset(debezium, database)) ?? null;
-    };
     /** Lets kts write `count` records, and hands the offset of the last, or the idle offset after it, to Debezium. */
     const runKts = async (count: number, isIdle: boolean, sql: string): Promise<string[]> => {
-      const stored = await stopDebezium();
+      const stored = await stopDebezium(database);
       await run(sql);
       const source = await startSource(config, stored);
       const records = await source.take(count);
