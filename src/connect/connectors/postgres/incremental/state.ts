@@ -45,7 +45,7 @@ const VERSION = 1;
 const DEBEZIUM_PREFIX = 'incremental_snapshot_';
 /** Java's serialization of an array with one Short, Integer or Long, in hex. The value follows the class Number. */
 const SERIALIZED_INTEGER =
-  /^aced0005.{70}00000001737200..6a6176612e6c616e672e(?:53686f7274|496e7465676572|4c6f6e67).*0200007870((?:[\da-f]{4}){1,4})$/;
+  /^aced0005.{72}00000001737200..6a6176612e6c616e672e(?:53686f7274|496e7465676572|4c6f6e67).*0200007870((?:[\da-f]{4}){1,4})$/;
 
 /** With a key of another type, the current table is read again from its start. */
 function debeziumRange(serializedKey: unknown): KeyRange | undefined {
