@@ -33,6 +33,8 @@ export interface Job {
 export interface SnapshotState {
   jobs: Job[];
   isPaused: boolean;
+  /** Whether a table was stopped, so that the snapshot cannot end as complete. */
+  isPartial: boolean;
   rows: number;
   /** How far the signal file and the partitions of the signal topic have been read. */
   readonly channels: Record<string, string>;
@@ -43,7 +45,7 @@ const VERSION = 1;
 const DEBEZIUM_PREFIX = 'incremental_snapshot_';
 /** Java's serialization of an array with one Short, Integer or Long, in hex. The value follows the class Number. */
 const SERIALIZED_INTEGER =
-  /^aced0005.{70}00000001737200..6a6176612e6c616e672e(?:53686f7274|496e7465676572|4c6f6e67).*0200007870((?:[\da-f]{4}){1,4})$/;
+  /^aced0005.{72}00000001737200..6a6176612e6c616e672e(?:53686f7274|496e7465676572|4c6f6e67).*0200007870((?:[\da-f]{4}){1,4})$/;
 
 /** With a key of another type, the current table is read again from its start. */
 function debeziumRange(serializedKey: unknown): KeyRange | undefined {
@@ -72,13 +74,20 @@ function debeziumJobs(offset: SourcePosition): Job[] {
 
 /** Throws a ConfigError for a state that neither kts nor Debezium has written. */
 export function readState(offset: SourcePosition): SnapshotState {
-  if (!offset[STATE_KEY]) return { jobs: debeziumJobs(offset), isPaused: false, rows: 0, channels: {} };
-  const { version, jobs, isPaused, rows, channels } = jsonFields(String(offset[STATE_KEY]));
+  if (!offset[STATE_KEY])
+    return { jobs: debeziumJobs(offset), isPaused: false, isPartial: false, rows: 0, channels: {} };
+  const { version, jobs, isPaused, isPartial, rows, channels } = jsonFields(String(offset[STATE_KEY]));
   const hasJobs = Array.isArray(jobs) && jobs.every((job) => typeof job?.table === 'string');
   if (version !== VERSION || !hasJobs || !isObject(channels)) {
     throw new ConfigError(`invalid offset: '${STATE_KEY}' is corrupt or from a newer kts; remove that field`);
   }
-  return { jobs, isPaused: isPaused === true, rows: Number(rows), channels: channels as Record<string, string> };
+  return {
+    jobs,
+    isPaused: isPaused === true,
+    isPartial: isPartial === true,
+    rows: Number(rows),
+    channels: channels as Record<string, string>,
+  };
 }
 
 /** Returns the fields that the state adds to an offset. */
