@@ -42,6 +42,7 @@ const CASES: readonly Case[] = [
   [PLAIN, 'ALTER TABLE @ DROP CONSTRAINT @_pkey, ADD PRIMARY KEY (v)', 'key'],
   [PLAIN, 'ALTER TABLE @ RENAME TO @_x; DELETE FROM @_x; ALTER TABLE @_x RENAME TO @', 'renamed'],
   [PLAIN, 'ALTER TABLE @ SET UNLOGGED', 'unlogged'],
+  [NARROW, 'ALTER TABLE @ SET UNLOGGED; DELETE FROM @; ALTER TABLE @ SET LOGGED', 'emptied'],
   [PLAIN, 'DROP TABLE @', 'dropped'],
   [PLAIN, `DROP TABLE @; ${PLAIN}`, 'replaced'],
   [ENUM, "ALTER TYPE @_e ADD VALUE 'b'", ''],
@@ -196,16 +197,18 @@ describe.skipIf(!HAS_POSTGRES)('gaps in change capture', () => {
     expect(commits).toMatchObject([{ snapshot_completed: false, kts_history: expect.stringMatching(/open$/) }]);
   });
 
-  it('distinguishes a converted column from an unlogged period while it is running', async () => {
+  it('notices an unlogged period within one migration while it is running', async () => {
     const database = await setUp(`${TABLE} INSERT INTO t VALUES (1)`, { 'snapshot.mode': 'no_data' });
     const source = await database.streaming();
-    await database.run('ALTER TABLE t ALTER v TYPE int USING 1');
+    await database.run(`${UNLOGGED}; ALTER TABLE @ ALTER v TYPE int USING 1`.replaceAll('@', 't'));
     await source.pollUntil(() => shown(source));
-    expect(shown(source)).toBe('values-incomplete');
-    await source.signal('dismiss-warnings');
-    await database.run(UNLOGGED.replaceAll('@', 't'));
-    await database.run('ALTER TABLE t ALTER v SET DEFAULT 1');
-    await source.pollUntil(() => source.status.has('rewritten-incomplete'));
+    expect([...source.status.keys()].sort()).toEqual(['rewritten-incomplete', 'values-incomplete']);
+  });
+
+  it('warns when the config stops skipping an operation', async () => {
+    const database = await setUp(TABLE, { 'skipped.operations': 'd,t' });
+    const offset = await stopped(database);
+    expect(shown(await database.start(offset, { 'skipped.operations': 'none' }))).toBe('operations-incomplete');
   });
 
   it('does not read an outbox again, and warns only of missed events', async () => {
@@ -341,7 +344,7 @@ describe.skipIf(!HAS_POSTGRES)('gaps in change capture', () => {
   });
 
   it('lets migrations pass a snapshot unless the locking mode is shared, and reads their tables afterwards', async () => {
-    const database = await setUp(['a', 'b', 'c'].map((name) => PLAIN.replaceAll('@', name)).join(';'));
+    const database = await setUp(['a', 'b', 'c'].map((name) => PLAIN.replaceAll('@', name)).join(';'), FILTERED);
     const migrate = () =>
       database.run("SET lock_timeout = '20ms'; ALTER TABLE a ALTER v TYPE int USING 1; ALTER TABLE b DROP v");
     const shared = await database.start(null, { 'snapshot.locking.mode': 'shared' });

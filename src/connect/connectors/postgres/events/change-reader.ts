@@ -126,6 +126,7 @@ export class ChangeReader {
       case 'TRUNCATE':
         this.#relations.noteChange(null);
         for (const table of message.relationOids.flatMap((oid) => this.#relations.table(oid) ?? [])) {
+          this.#session.coverage.noteTruncation(table.id);
           const changes: RowChange[] = [{ op: 't', key: null, before: null, after: null }];
           const isSkipped = settings.skippedOperations.has('t');
           if (isSkipped) this.#session.coverage.addGap(table.id, 'truncated');

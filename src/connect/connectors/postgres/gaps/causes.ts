@@ -20,6 +20,8 @@ export type Cause =
   | 'unpublished'
   | 'rewritten'
   | 'key'
+  | 'emptied'
+  | 'operations'
   | 'publication'
   | 'position'
   | 'failover'
@@ -41,6 +43,12 @@ export const CAUSES: Readonly<Record<Cause, CauseRule>> = {
   },
   rewritten: { text: 'the table was rewritten, and may have been unlogged', repair: 'connector', leavesRows: true },
   key: { text: 'the key has changed', repair: 'connector', leavesRows: true },
+  emptied: {
+    text: 'the table was rewritten and has none of its earlier rows, but no TRUNCATE has arrived',
+    repair: 'user',
+    leavesRows: true,
+  },
+  operations: { text: 'an earlier value of skipped.operations has left changes out', repair: 'user', leavesRows: true },
   publication: { text: "the publication's options were changed", repair: 'user', leavesRows: true },
   position: { text: 'the stream could not continue from the stored offset', repair: 'user', leavesRows: true },
   failover: {

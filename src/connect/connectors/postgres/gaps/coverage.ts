@@ -60,7 +60,7 @@ export class Coverage {
     return this.#ledger.horizon;
   }
 
-  /** Whether the previous check is so recent that a check would have seen a table that was left unlogged. */
+  /** Whether the previous check is so recent that one migration is likely to explain a rewrite. */
   get isWatched(): boolean {
     return this.#context.runtime.clock.monotonicMs() - this.#checkedAtMs < MAX_CHECK_DISTANCE_MS;
   }
@@ -91,11 +91,18 @@ export class Coverage {
       }
       const now = fingerprintOf(table, publication, before);
       if (probe !== null && before !== undefined) {
-        for (const cause of await findCauses(before, now, table, probe)) this.addGap(table.id, cause);
+        for (const cause of await findCauses(before, now, table, probe)) {
+          if (cause !== 'emptied' || !entry.isTruncated) this.addGap(table.id, cause);
+        }
+        if (before.parts[table.oid]?.[1] !== table.file) entry.isTruncated = undefined;
       } else if (probe !== null && this.#lacksEarlierRows(table, selection)) this.addGap(table.id, 'selected');
       this.#entry(table.id).fingerprint = now;
     }
     this.#forgetOthers(new Set(tables.map(({ id }) => id)));
+    // Each skipped TRUNCATE has its own warning.
+    if (ledger.skipped.some((op) => op !== 't' && !settings.skippedOperations.has(op)))
+      this.addGapEverywhere('operations');
+    ledger.skipped = [...settings.skippedOperations];
     ledger.selection = selection;
     this.#streamed = streamed;
     this.#idsByOid = new Map(tables.map(({ oid, id }) => [oid, id]));
@@ -116,6 +123,15 @@ export class Coverage {
 
   addGapEverywhere(cause: Cause): void {
     for (const [id, { fingerprint }] of this.#ledger.entries) if (fingerprint?.routes.length) this.addGap(id, cause);
+  }
+
+  /** A TRUNCATE explains the table's new file, whether the stream or the survey finds it first. */
+  noteTruncation(id: string): void {
+    const entry = this.#entry(id);
+    if (entry.gaps.emptied === undefined && entry.isTruncated) return;
+    if (entry.gaps.emptied === undefined) entry.isTruncated = true;
+    delete entry.gaps.emptied;
+    this.isDirty = true;
   }
 
   /** The stream reveals the names that a table had between two surveys. */

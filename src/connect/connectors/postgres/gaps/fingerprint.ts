@@ -97,12 +97,13 @@ async function causesOfNewFile(
     isRewritten || (!hasToast && rows === 'newer') ? versions.get(number) !== version : number > before.lastColumn,
   );
   const causes = causesOfColumns(altered);
-  const isUnexplained = isRewritten && (altered.length === 0 || rows === 'rewritten');
-  if (isUnexplained && !part.routes.some((route) => route.isByName)) causes.push('rewritten');
+  const mayBeUnlogged = !part.routes.some((route) => route.isByName);
+  if (isRewritten && mayBeUnlogged) causes.push('rewritten');
   // PostgreSQL never publishes the truncation of a partition under the root's name.
   const hidesTruncation = part.oid !== table.oid || before.publication[2].includes('t');
   const hasKeptRows = rows === 'older' || (isRewritten && rows === 'converted');
   if (hidesTruncation && !hasKeptRows && !causes.includes('rewritten')) causes.push('truncated');
+  else if (mayBeUnlogged && !hasToast && rows === 'newer') causes.push('emptied');
   return causes;
 }
 

@@ -15,12 +15,15 @@ export interface Entry {
   fingerprint?: Fingerprint | undefined;
   /** Whether the table has been seen in a state in which none of its changes arrive. */
   wasSilent?: true;
+  /** Whether the stream has delivered a TRUNCATE that the fingerprint does not reflect yet. */
+  isTruncated?: true | undefined;
   gaps: Partial<Record<Cause, GapState>>;
 }
 
 interface Page {
   readonly version: number;
   readonly selection?: number | null;
+  readonly skipped?: readonly string[];
   readonly notes?: readonly string[];
   /** Absent if the entries are in shards. */
   readonly entries?: readonly [string, Entry][];
@@ -54,6 +57,8 @@ export class Ledger {
   readonly notes: Set<string> = new Set();
   /** The hash of the include and exclude lists. Null until there are fingerprints to compare with. */
   selection: number | null = null;
+  /** The value of `skipped.operations`. */
+  skipped: readonly string[] = [];
   /** The fingerprints reflect every transaction before this id. */
   horizon = 0;
   readonly #partition: SourcePosition;
@@ -67,6 +72,7 @@ export class Ledger {
     const main = decodePage(stored);
     if (main === null) return;
     this.selection = main.selection ?? null;
+    this.skipped = main.skipped ?? [];
     this.horizon = Number(HORIZON.exec(String(stored?.[LEDGER_KEY]))?.[0] ?? 0);
     for (const note of main.notes ?? []) this.notes.add(note);
     const pages = [main];
@@ -81,7 +87,7 @@ export class Ledger {
 
   /** Returns the value for the offset, and the shards that have changed since the previous call. */
   encode(): { readonly text: string; readonly shards: readonly SourceOffset[] } {
-    const header = { selection: this.selection, notes: [...this.notes] };
+    const header = { selection: this.selection, skipped: this.skipped, notes: [...this.notes] };
     if (this.#writtenShards.length === 0) {
       const text = encodePage({ ...header, entries: [...this.entries] });
       if (text.length <= MAX_INLINE_LENGTH) return { text, shards: [] };
