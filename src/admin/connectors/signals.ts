@@ -10,9 +10,12 @@ export class SignalRejectedError extends KtsError {}
 
 export const DISMISS_WARNINGS: SignalRequest = { type: 'dismiss-warnings' };
 
-/** A table is `SCHEMA.TABLE`, or `TABLE` in any schema, and may contain the wildcard `*`. */
+/** A table is `SCHEMA.TABLE`, or `TABLE` in any schema, and may contain the wildcard `*`. Each part may be quoted. */
 function tableRegex(table: string): string {
-  const regex = table.replace(/[\\^$.+?()[\]{}|]/g, '\\$&').replaceAll('*', '.*');
+  const regex = table
+    .replace(/(?<=^|\.)"([^"]+)"(?=\.|$)/g, '$1')
+    .replace(/[\\^$.+?()[\]{}|]/g, '\\$&')
+    .replaceAll('*', '.*');
   return table.includes('.') ? regex : `.*\\.${regex}`;
 }
 

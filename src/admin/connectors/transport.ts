@@ -126,7 +126,8 @@ export class ConnectTransport {
     if (/certificate/.test(cause.message)) {
       hint = 'name its CA with connect.ssl.truststore.location in the client properties';
     } else if (isChange && /no response|ECONNRESET|hang up/.test(cause.message)) {
-      hint = 'the change may have been made; check the connector before you repeat it';
+      hint =
+        'the change may have been made; check the connector before you repeat it, and that the worker reaches its brokers';
     }
     const message = `cannot reach Kafka Connect at ${this.url}: ${cause.message}`;
     return new KtsError(message, { hint, exitCode: EXIT.unreachable, cause });

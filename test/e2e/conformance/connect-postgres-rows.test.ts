@@ -273,6 +273,13 @@ describe.skipIf(!HAS_POSTGRES)('the rows of the PostgreSQL source', () => {
     expect(briefly(await (await database.start(offset)).take(2))).toBe('c {1} d {1}');
   });
 
+  it('gives the earlier changes of a rebuilt table the key of its successor', async () => {
+    const database = await setUp(`${TABLE} ALTER TABLE t REPLICA IDENTITY FULL`);
+    const offset = await stopped(database);
+    await database.run(`INSERT INTO t VALUES (1); DELETE FROM t; DROP TABLE t; ${TABLE}`);
+    expect(briefly(await (await database.start(offset)).take(2))).toBe('c {1} d {1}');
+  });
+
   it('keeps NULL in a column with a default, and marks an unchanged TOAST value', async () => {
     const database = await setUp(
       "CREATE TABLE t (id int PRIMARY KEY, v text DEFAULT 'd', big text); ALTER TABLE t ALTER big SET STORAGE EXTERNAL",

@@ -167,7 +167,10 @@ export class Catalog {
    * only adds what pgoutput does not send.
    */
   async describeRelation(relation: Relation): Promise<TableDefinition> {
-    const current = new Map((await this.#columns(relation.oid)).map((column) => [column.name, column]));
+    const own = await this.#columns(relation.oid);
+    const table =
+      own.length > 0 ? { columns: own, key: await this.#key(relation.oid) } : await this.#successor(relation);
+    const current = new Map(table?.columns.map((column) => [column.name, column]));
     const columns: Column[] = [];
     for (const { name, typeOid, modifier, isIdentity } of relation.columns) {
       const known = current.get(name);
@@ -180,7 +183,7 @@ export class Catalog {
       });
     }
     const absentColumns = [...current.values()].filter(({ name }) => !columns.some((column) => column.name === name));
-    const key = keyOfRelation(relation, current.size === 0 ? null : await this.#key(relation.oid), absentColumns);
+    const key = keyOfRelation(relation, table?.key ?? null, absentColumns);
     return { schema: relation.schema, name: relation.name, columns, absentColumns, ...key };
   }
 
@@ -188,6 +191,17 @@ export class Catalog {
   async isRunning(transactionId: number): Promise<boolean> {
     const sql = "SELECT FROM pg_locks WHERE locktype = 'transactionid' AND transactionid::text = $1 AND granted";
     return (await this.#database.query(sql, [String(transactionId)])).length > 0;
+  }
+
+  /** A dropped table's changes get the key of the table that has taken its name, provided that they have its columns. */
+  async #successor({ schema, name, columns }: Relation) {
+    const sql = `SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+      WHERE n.nspname = $1 AND c.relname = $2`;
+    const oid = Number((await this.#database.query(sql, [schema, name]))[0]?.[0] ?? 0);
+    const key = await this.#key(oid);
+    const isSent = (part: string): boolean => columns.some((column) => column.isIdentity && column.name === part);
+    if (key.names.length === 0 || !key.names.every(isSent)) return null;
+    return { key, columns: (await this.#columns(oid)).filter((column) => key.names.includes(column.name)) };
   }
 
   async #columns(oid: number) {

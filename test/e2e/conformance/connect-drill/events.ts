@@ -47,7 +47,7 @@ export const HARMLESS: readonly DrillEvent[] = [
   { steps: ['ALTER TABLE @ ALTER at SET NOT NULL, ADD CHECK (n >= 0)'] },
   { steps: ["ALTER TYPE @_mood ADD VALUE 'glad'", "UPDATE @ SET mood = 'glad' WHERE id % 6 = 0"] },
   { steps: ['CREATE INDEX ON @ (at)', 'REINDEX TABLE @', 'VACUUM FREEZE ANALYZE @'] },
-  { steps: ['VACUUM FULL @'] },
+  { steps: ['VACUUM FULL @'], tables: PLAIN },
   { steps: ['ALTER TABLE @ REPLICA IDENTITY FULL', 'ALTER TABLE @ REPLICA IDENTITY DEFAULT'], tables: ['partial'] },
   { steps: ['BEGIN; TRUNCATE @; ALTER TABLE @ DROP note; ROLLBACK'] },
   {
@@ -106,6 +106,8 @@ export const REPAIRABLE: readonly DrillEvent[] = [
 /** These need an operator. */
 export const HARMFUL: readonly DrillEvent[] = [
   { steps: ['TRUNCATE @'], reports: gaps('truncated') },
+  // A partition without older rows looks truncated.
+  { steps: ['VACUUM FULL @'], tables: PARTED, reports: gaps('truncated') },
   { steps: ['ALTER TABLE @ DETACH PARTITION hidden.archive'], tables: PARTED, reports: gaps('detached') },
   {
     steps: ['ALTER TABLE @ SET UNLOGGED', LOSE, 'ALTER TABLE @ SET LOGGED'],

@@ -67,7 +67,7 @@ export type GapState = 'incomplete' | 'stale';
 export interface Gap {
   readonly id: string;
   readonly cause: Cause;
-  readonly state: GapState | 'repairing' | 'unreadable' | 'outbox';
+  readonly state: GapState | 'repairing' | 'unreadable' | 'keyless' | 'outbox';
 }
 
 /** Returns one warning for each cause and state. */
@@ -77,6 +77,7 @@ export function gapWarnings(gaps: readonly Gap[], connector: string): Map<string
     repairing: 'Rows may be missing or outdated until the snapshot that the connector has requested is complete',
     unreadable:
       "Rows may be missing or outdated; for a snapshot, the connector's role needs SELECT without row security",
+    keyless: `Rows may be missing or outdated; without a key, run 'kts connectors snapshot ${connector} --blocking --table NAME'`,
     outbox: `Records may be missing or outdated, but a snapshot of an outbox repeats its events; run 'kts connectors snapshot ${connector} --table NAME' or 'kts connectors dismiss ${connector}'`,
     stale: `A snapshot cannot remove deleted rows; remove them from your copies, and run 'kts connectors dismiss ${connector}'`,
   };

@@ -226,7 +226,9 @@ export class Coverage {
   #outlook(id: string): Gap['state'] {
     if (this.#outbox !== 'none') return 'outbox';
     if (this.#needsRepair(id)) return 'repairing';
-    return this.#streamed.get(id)?.isReadable === false ? 'unreadable' : 'incomplete';
+    const table = this.#streamed.get(id);
+    if (table?.isReadable === false) return 'unreadable';
+    return table?.columns.every(({ isKey }) => !isKey) ? 'keyless' : 'incomplete';
   }
 
   #needsRepair(id: string): boolean {

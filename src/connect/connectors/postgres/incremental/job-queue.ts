@@ -177,7 +177,7 @@ export class JobQueue {
     // Each attempt at a blocking snapshot would stop the stream and write the same rows.
     const delayMs = isPermanent && job.isBlocking ? Infinity : Math.min(MAX_RETRY_MS, MIN_RETRY_MS + nowMs - sinceMs);
     this.#failures.set(job, { sinceMs, retryAtMs: nowMs + delayMs, isRetriable, isPermanent });
-    const cancel = `to cancel it, run: kts connectors snapshot ${this.#session.context.connector} --stop --table TABLE`;
+    const cancel = `correct the cause, or cancel it with: kts connectors snapshot ${this.#session.context.connector} --stop --table TABLE`;
     if (isPermanent) this.#warn(job, `has failed: ${causeText(error)}; ${cancel}`);
     else if (nowMs - sinceMs >= QUIET_WAIT_MS) this.#warn(job, `is waiting: ${causeText(error)}`);
   }

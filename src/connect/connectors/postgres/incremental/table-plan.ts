@@ -83,7 +83,7 @@ export async function planTable(
   const chosen = surrogateKey ? [surrogateKey] : namesAt(table.keyIndexes);
   const key = job.isBlocking ? [] : (unique ?? chosen);
   if (key.length === 0 && !job.isBlocking) {
-    throw new Error('the table has no key; add one, name a surrogate-key, or request a blocking snapshot');
+    throw new Error('the table has no key; add one, name a surrogate-key, or request a blocking snapshot (--blocking)');
   }
   const used = [...namesAt(table.usedIndexes), ...key];
   const details = new Map((await database.query(COLUMNS, [String(entry.oid)])).map((row) => [row[0], row]));
