@@ -205,6 +205,24 @@ describe.skipIf(!HAS_POSTGRES)('gaps in change capture', () => {
     expect([...source.status.keys()].sort()).toEqual(['rewritten-incomplete', 'values-incomplete']);
   });
 
+  it.each([
+    ['u (id int PRIMARY KEY)', 'dropped-stale'],
+    ['u PARTITION OF t DEFAULT', 'detached-stale'],
+  ])('warns of the table %s that was streamed and dropped between two checks', async (table, warning) => {
+    const database = await setUp(ROOT.replaceAll('@', 't'), {
+      'publish.via.partition.root': 'true',
+      'table.include.list': table.includes('PARTITION') ? 'public.t' : 'public.t,public.u',
+      'snapshot.mode': 'no_data',
+      'status.update.interval.ms': '2000',
+    });
+    const source = await database.streaming();
+    await database.run(`CREATE TABLE ${table}; INSERT INTO u VALUES (99)`);
+    await source.until(isLast);
+    await source.stop();
+    await database.run('DROP TABLE u');
+    expect(shown(await database.start(source.offset))).toBe(warning);
+  });
+
   it('warns when the config stops skipping an operation', async () => {
     const database = await setUp(TABLE, { 'skipped.operations': 'd,t' });
     const offset = await stopped(database);

@@ -84,7 +84,8 @@ export class ChangeReader {
       } else if ('relationOid' in message) {
         const [relations, { relationOid: oid, before, after }] = [this.#relations, message];
         const partition = relations.noteChange(oid);
-        if (partition) await this.#checkPartition(partition.oid, relations.table(oid));
+        const root = partition && relations.table(oid);
+        if (root) await this.#session.coverage.notePartition(partition.oid, root.id, this.#catalog);
         if (before && relations.sendsWholeRows(oid) && relations.contradicts(oid, before))
           await relations.adapt(oid, before);
         if (after && relations.contradicts(oid, after)) await relations.adapt(oid, after);
@@ -92,11 +93,6 @@ export class ChangeReader {
       } else this.#readOther(message);
     }
     return this.#records;
-  }
-
-  /** No survey sees a partition that was both created and removed since the previous one. */
-  async #checkPartition(oid: number, root: Table | null): Promise<void> {
-    if (root !== null && !(await this.#catalog.isPartition(oid))) this.#session.coverage.addGap(root.id, 'detached');
   }
 
   #readOther(message: Exclude<Message, RowMessage | { type: 'RELATION' }>): void {

@@ -9,7 +9,7 @@ import type { Catalog, Relation } from '../catalog.ts';
 import { type Settings, tableId } from '../config/settings.ts';
 import { CAUSES, type Cause, type Gap, type GapState, gapWarnings } from './causes.ts';
 import { findCauses, fingerprintOf, hashText, isPublishedSinceCreation, type RowProbe } from './fingerprint.ts';
-import { type Entry, LEDGER_KEY, Ledger } from './ledger.ts';
+import { type Entry, LEDGER_KEY, Ledger, type Sighting } from './ledger.ts';
 import { isSilent, obstacleOf, obstacleWarnings, wantsExistingRows } from './obstacles.ts';
 import type { OutboxScope } from './outbox.ts';
 import type { Survey, SurveyedTable } from './survey.ts';
@@ -141,8 +141,38 @@ export class Coverage {
     if (id === name) return;
     // A table that has just been built under another name has its gap already.
     if (id && entry?.fingerprint && !entry.gaps.selected && !entry.gaps.replaced) this.addGap(id, 'renamed');
-    if (!this.#settings.isCaptured(relation) || (await catalog.hasTable(relation))) return;
-    if (!this.#entry(name).gaps.replaced) this.addGap(name, 'dropped');
+    if (!this.#settings.isCaptured(relation)) return;
+    if (await catalog.hasTable(relation)) this.#noteSighting([relation.oid, name, 'dropped']);
+    else if (!this.#entry(name).gaps.replaced) this.addGap(name, 'dropped');
+  }
+
+  /** No survey sees a partition that was both created and removed since the previous one. */
+  async notePartition(oid: number, root: string, catalog: Catalog): Promise<void> {
+    if (await catalog.isPartition(oid)) this.#noteSighting([oid, root, 'detached']);
+    else this.addGap(root, 'detached');
+  }
+
+  get sightings(): readonly Sighting[] {
+    return this.#ledger.sightings;
+  }
+
+  /** Checks the oldest `count` sightings against a survey that began after them. */
+  resolveSightings(count: number, { tables }: Survey): void {
+    const trees = new Map(tables.map(({ id, tree }) => [id, tree]));
+    for (const [oid, id, cause] of this.sightings.slice(0, count)) {
+      if (trees.get(id)?.some((part) => part.oid === oid)) continue;
+      this.addGap(id, cause === 'dropped' && trees.has(id) ? 'replaced' : cause);
+    }
+    this.#ledger.sightings = this.sightings.slice(count);
+    this.isDirty = true;
+  }
+
+  #noteSighting(sighting: Sighting): void {
+    const [oid, id] = sighting;
+    if (this.#ledger.entries.get(id)?.fingerprint?.parts[oid] !== undefined) return;
+    if (this.sightings.some((other) => other[0] === oid && other[1] === id)) return;
+    this.#ledger.sightings = [...this.sightings, sighting];
+    this.isDirty = true;
   }
 
   /** Keeps a warning until the user dismisses it. Returns false if there are too many. */

@@ -33,8 +33,10 @@ export class Inspector {
     try {
       const horizon = Number((await this.#database.query(HORIZON))[0]?.[0]);
       const version = await catalogVersion(this.#database, this.#serverVersion);
-      if (version === this.#catalogVersion) return coverage.noteCheck(horizon);
+      const sightings = coverage.sightings.length;
+      if (version === this.#catalogVersion && sightings === 0) return coverage.noteCheck(horizon);
       const survey = await this.#update(isBaseline);
+      coverage.resolveSightings(sightings, survey);
       if (settings.publicationMode === 'filtered' && (await this.#publishMissing(survey))) await this.#update(false);
       this.#catalogVersion = version;
       coverage.noteCheck(horizon);

@@ -20,10 +20,14 @@ export interface Entry {
   gaps: Partial<Record<Cause, GapState>>;
 }
 
+/** A table or a partition whose changes the stream has delivered before any survey has found it. */
+export type Sighting = readonly [oid: number, id: string, causeIfGone: Cause];
+
 interface Page {
   readonly version: number;
   readonly selection?: number | null;
   readonly skipped?: readonly string[];
+  readonly sightings?: readonly Sighting[];
   readonly notes?: readonly string[];
   /** Absent if the entries are in shards. */
   readonly entries?: readonly [string, Entry][];
@@ -57,6 +61,7 @@ export class Ledger {
   readonly notes: Set<string> = new Set();
   /** The hash of the include and exclude lists. Null until there are fingerprints to compare with. */
   selection: number | null = null;
+  sightings: readonly Sighting[] = [];
   /** The value of `skipped.operations`. */
   skipped: readonly string[] = [];
   /** The fingerprints reflect every transaction before this id. */
@@ -72,6 +77,7 @@ export class Ledger {
     const main = decodePage(stored);
     if (main === null) return;
     this.selection = main.selection ?? null;
+    this.sightings = main.sightings ?? [];
     this.skipped = main.skipped ?? [];
     this.horizon = Number(HORIZON.exec(String(stored?.[LEDGER_KEY]))?.[0] ?? 0);
     for (const note of main.notes ?? []) this.notes.add(note);
@@ -87,7 +93,12 @@ export class Ledger {
 
   /** Returns the value for the offset, and the shards that have changed since the previous call. */
   encode(): { readonly text: string; readonly shards: readonly SourceOffset[] } {
-    const header = { selection: this.selection, skipped: this.skipped, notes: [...this.notes] };
+    const header = {
+      selection: this.selection,
+      skipped: this.skipped,
+      sightings: this.sightings,
+      notes: [...this.notes],
+    };
     if (this.#writtenShards.length === 0) {
       const text = encodePage({ ...header, entries: [...this.entries] });
       if (text.length <= MAX_INLINE_LENGTH) return { text, shards: [] };
