@@ -88,6 +88,9 @@ export const HTTP_ERRORS = {
   'the messages could not be read within {} s': '未能在 {1} 秒内读取消息',
   'check that every partition has a leader': '请检查每个分区是否都有 Leader',
   // Connectors
+  "connector '{}' has rejected {}": '连接器“{1}”拒绝了 {2}',
+  'your role does not show the cause': '你的角色无权查看原因',
+  'tables cannot be combined with {}': 'tables 不能与 {1} 同时使用',
   "cluster '{}' has no Kafka Connect URL": '集群“{1}”没有配置 Kafka Connect 地址',
   "connector '{}' is not stopped": '连接器“{1}”尚未停止',
   'stop it first': '请先停止它',

@@ -160,7 +160,8 @@ export const OTHER_ERRORS = {
   // Connectors
   'cannot reach Kafka Connect at {}: {}': '无法连接 {1} 上的 Kafka Connect：{2t}',
   'check the URL, or start a worker with kts connect': '请检查地址，或用 kts connect 启动 Worker',
-  'the change may have been made; check the connector before you repeat it': '更改可能已生效；重试前请先检查连接器',
+  'the change may have been made; check the connector before you repeat it, and that the worker reaches its brokers':
+    '更改可能已生效；重试前请先检查连接器，并确认 Worker 能连接到 Broker',
   'Kafka Connect at {} requires a valid user and password': '{1} 上的 Kafka Connect 需要有效的用户名和密码',
   'set connect.basic.auth.user.info=USER:PASSWORD in the client properties':
     '请在客户端属性中设置 connect.basic.auth.user.info=USER:PASSWORD',
