@@ -209,6 +209,8 @@ const HTTP_PREVIEWS = [
     'update ~/connector.json',
     'pause c',
     'resume c',
+    'snapshot c',
+    'dismiss c',
     'stop c',
     'restart c',
     'delete c',
