@@ -35,6 +35,21 @@ export function readVarint(bytes: Uint8Array, at: number, end: number): number {
   return (raw >>> 1) ^ -(raw & 1);
 }
 
+/**
+ * Reads a zigzag value of up to three bytes without a store to `varintEnd`, and without checking for an end. Returns four
+ * times the value plus its size, or 0 if the varint is longer.
+ */
+export function peekShortVarint(bytes: Uint8Array, at: number): number {
+  let raw = bytes[at] as number;
+  let size = 1;
+  if (raw > 0x7f) {
+    raw = (raw & 0x7f) | ((bytes[at + size++] as number) << 7);
+    if (raw > 0x3fff) raw = (raw & 0x3fff) | ((bytes[at + size++] as number) << 14);
+    if (raw > 0x1f_ffff) return 0;
+  }
+  return (((raw >> 1) ^ -(raw & 1)) << 2) | size;
+}
+
 /** Reads a 64-bit zigzag value from at most ten bytes. The value must be a safe integer. */
 export function readVarlong(bytes: Uint8Array, at: number, end: number): number {
   let low = 0;

@@ -31,10 +31,8 @@ function buildTables(): Int32Array {
 /** Returns the checksum of bytes[start, end) as an unsigned number. `previous` is that of any preceding bytes. */
 export function crc32c(bytes: Uint8Array, start = 0, end = bytes.length, previous = 0): number {
   if (end - start < NATIVE_FROM_BYTES) return crc32cWithTables(bytes, start, end, previous);
-  if (bytesForTables > 0) {
-    bytesForTables -= end - start;
-    return crc32cWithTables(bytes, start, end, previous);
-  }
+  if (bytesForTables > 0) bytesForTables -= end - start;
+  if (bytesForTables > 0) return crc32cWithTables(bytes, start, end, previous);
   const native = nativeCrc();
   if (native === null) return crc32cWithTables(bytes, start, end, previous);
   return native.crc32c(bytes.subarray(start, end), previous);

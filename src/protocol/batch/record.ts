@@ -2,7 +2,7 @@
  * Reads the records of a batch. A cursor iterates over them and exposes positions. Keys, values and headers are created
  * on demand, as views of the batch or of its decompressed records. A malformed record throws a ProtocolError.
  */
-import { readVarint, readVarlong, varintEnd } from '../../base/varint.ts';
+import { peekShortVarint, readVarint, readVarlong, varintEnd } from '../../base/varint.ts';
 import { CODEC, decompress } from '../compression/compression.ts';
 import { ProtocolError } from '../kafka-error.ts';
 import {
@@ -100,6 +100,37 @@ export class RecordCursor {
       return false;
     }
     this.#remaining--;
+    if (!this.#readShortRecord()) this.#readRecord();
+    return true;
+  }
+
+  /** A faster `#readRecord` for the usual record, whose varints are all short. Returns false for any other bytes. */
+  #readShortRecord(): boolean {
+    const { bytes } = this;
+    const length = peekShortVarint(bytes, this.#at);
+    let at = this.#at + (length & 3);
+    const end = at + (length >> 2);
+    const timestampDelta = peekShortVarint(bytes, ++at);
+    at += timestampDelta & 3;
+    const offsetDelta = peekShortVarint(bytes, at);
+    at += offsetDelta & 3;
+    const keyLength = peekShortVarint(bytes, at);
+    const keyStart = at + (keyLength & 3);
+    at = keyStart + Math.max(0, keyLength >> 2);
+    const valueLength = peekShortVarint(bytes, at);
+    const valueStart = at + (valueLength & 3);
+    at = valueStart + Math.max(0, valueLength >> 2);
+    // A long varint does not move the position, so every later field reads as 0 too.
+    if (valueLength === 0 || at >= end || end > this.#limit) return false;
+    this.keyStart = keyStart;
+    this.keyLength = keyLength >> 2;
+    this.valueStart = valueStart;
+    this.valueLength = valueLength >> 2;
+    this.#finishRecord(offsetDelta >> 2, timestampDelta >> 2, at, end);
+    return true;
+  }
+
+  #readRecord(): void {
     const { bytes } = this;
     const length = readVarint(bytes, this.#at, this.#limit);
     let at = varintEnd;
@@ -111,8 +142,6 @@ export class RecordCursor {
     const offsetDelta = readVarint(bytes, at, end);
     at = varintEnd;
     if (at < 0) throw malformed();
-    this.offset = this.#baseOffset + offsetDelta;
-    this.timestamp = Number.isNaN(this.#appendTime) ? this.#baseTimestamp + timestampDelta : this.#appendTime;
     this.keyLength = readVarint(bytes, at, end);
     this.keyStart = varintEnd;
     if (this.keyStart < 0 || this.keyLength > end - this.keyStart) throw malformed();
@@ -122,10 +151,15 @@ export class RecordCursor {
     if (this.valueStart < 0 || this.valueLength > end - this.valueStart) throw malformed();
     at = this.valueStart + (this.valueLength > 0 ? this.valueLength : 0);
     if (at >= end) throw malformed();
-    this.#headersStart = at;
+    this.#finishRecord(offsetDelta, timestampDelta, at, end);
+  }
+
+  #finishRecord(offsetDelta: number, timestampDelta: number, headersStart: number, end: number): void {
+    this.offset = this.#baseOffset + offsetDelta;
+    this.timestamp = Number.isNaN(this.#appendTime) ? this.#baseTimestamp + timestampDelta : this.#appendTime;
+    this.#headersStart = headersStart;
     this.#end = end;
     this.#at = end;
-    return true;
   }
 
   /** A view of the key, or null. */
