@@ -1,6 +1,12 @@
 /** Limits the memory that V8 leaves to garbage, for a long-running command whose live data is small. */
 import process from 'node:process';
-import v8 from 'node:v8';
+import { nodeTimers } from '../node/node-timers.ts';
+
+/**
+ * Once a flag has changed, V8 rejects all cached code, including that of Node's own modules. Node then overwrites the
+ * compile cache, which also slows the next command. The flags therefore wait until the process has loaded its code.
+ */
+const FLAG_DELAY_MS = 300;
 
 /**
  * By default the old generation grows to four times its live data before it is collected. The young generation is left
@@ -17,5 +23,6 @@ export function keepHeapMinimal(): void {
 }
 
 function setFlag(flag: string): void {
-  if (process.versions['bun'] === undefined && process.versions['deno'] === undefined) v8.setFlagsFromString(flag);
+  if (process.versions['bun'] !== undefined || process.versions['deno'] !== undefined) return;
+  nodeTimers.after(FLAG_DELAY_MS, () => process.getBuiltinModule('node:v8').setFlagsFromString(flag), { unref: true });
 }
