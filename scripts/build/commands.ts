@@ -22,6 +22,7 @@ const SERVICE_WORKERS = ['web/server/dashboard-worker', 'registry/registry-worke
 
 const TABLE = path.join(SOURCE, 'commands', 'table.ts');
 const PAGES = path.join(SOURCE, 'console', 'oclif', 'pages.ts');
+const FILTER = path.join(SOURCE, 'admin', 'records', 'filter', 'filter.ts');
 const NOT_BUNDLED = "Promise.reject(new Error('$1 is not in this bundle'))";
 
 const commandFile = (name: string): string => path.join(SOURCE, 'commands', name, 'command.ts');
@@ -47,7 +48,13 @@ function buildAllCommands(pages: Pages): Promise<string[]> {
       ...Object.fromEntries(SERVICE_WORKERS.map((name) => [name, workerFile(name)])),
     },
     chunkPrefix: 'chunks/',
-    frequent: [[commandFile('server-start'), ...NODE_PARTS], [commandFile('schema-registry')]],
+    frequent: [
+      [entryFile('start')],
+      [commandFile('server-start'), ...NODE_PARTS],
+      [commandFile('schema-registry')],
+      [commandFile('sql')],
+      [commandFile('grep'), FILTER],
+    ],
     rewrite: (text, file) => rewrite(text, file, pages),
   });
 }

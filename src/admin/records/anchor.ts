@@ -1,9 +1,10 @@
 /** Recognizes a topic without an id, as before Kafka 2.8, by a record that was read from it. */
-import { crc32 } from 'node:zlib';
+
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { ConsumerRecord } from '../../client/consumer/record.ts';
 import { OffsetSpec, requireOffsets, type TopicPartition } from '../../client/offsets.ts';
 import { RecordCursor } from '../../protocol/batch/record.ts';
+import { zlibModule } from '../../runtime/modules/builtin-modules.ts';
 import { readCommitted } from '../state-topic/read.ts';
 
 export interface Anchor {
@@ -12,6 +13,7 @@ export interface Anchor {
 }
 
 function checksumOf({ timestamp, key, value }: Pick<ConsumerRecord, 'timestamp' | 'key' | 'value'>): number {
+  const { crc32 } = zlibModule();
   return crc32(`${timestamp} ${crc32(key ?? '')} ${crc32(value ?? '')}`);
 }
 

@@ -3,13 +3,13 @@
  * end of the range, so a read that stops there can lack keys that the topic has always had. The cleaner never passes the
  * last stable offset, so it is enough to read on to the current one, until a pass finds no offset missing.
  */
-import { hash } from 'node:crypto';
 import type { ConfigEntry } from '../../client/admin/configs.ts';
 import type { FetchedPartition } from '../../client/consumer/fetch/fetched-partition.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import { baseOffsetAt, crcMatches, forEachBatch, nextOffsetAt } from '../../protocol/batch/batch.ts';
 import { holesAt, removedOffsets } from '../../protocol/batch/holes.ts';
 import { RecordCursor } from '../../protocol/batch/record.ts';
+import { cryptoModule } from '../../runtime/modules/builtin-modules.ts';
 import type { Gap } from '../completeness/gap.ts';
 import { partitionText } from '../topics/partition-list.ts';
 import type { RecordBrowser } from './browser.ts';
@@ -111,7 +111,7 @@ export class CompactionWatch {
     await this.#browser.readStored(rangeOf([{ partition, start: end, end: logEnd }], topic), {
       progress,
       visit: ({ key }) => {
-        if (key !== null) keys.add(hash('sha256', key, 'base64'));
+        if (key !== null) keys.add(cryptoModule().hash('sha256', key, 'base64'));
         progress.stopped ||= keys.size > MAX_LATER_KEYS;
       },
       onFetched: (fetched) => {
@@ -125,7 +125,7 @@ export class CompactionWatch {
     await this.#browser.readStored(rangeOf([{ partition, start, end }], topic), {
       progress,
       visit: ({ key }) => {
-        if (key !== null) keys.delete(hash('sha256', key, 'base64'));
+        if (key !== null) keys.delete(cryptoModule().hash('sha256', key, 'base64'));
         progress.stopped = keys.size === 0;
       },
       onDeleted: () => {},
