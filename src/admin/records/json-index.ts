@@ -32,6 +32,7 @@ import {
   ZERO,
 } from './json-scan.ts';
 import { LayoutLearner } from './layout-learner.ts';
+import type { Span } from './layout-source.ts';
 import { exactNumber, SAFE_DIGITS } from './values/number.ts';
 
 /** Dividing two integers that are exact gives the same double as parsing the decimal. */
@@ -181,38 +182,77 @@ export class JsonIndex {
   #end = 0;
   #scanId = -1;
   #rereadBytes = 0;
+  #kept: unknown;
 
   /**
    * Returns false unless the bytes are a JSON object or array in UTF-8, within `MAX_VALUES` and `MAX_DEPTH`, and
    * without escapes in its keys. The bytes must not change while the index is in use.
    */
   read(bytes: Buffer, from: number, end: number): boolean {
-    const start = skipSpace(bytes, from, end);
+    const start = bytes[from] === OBJECT ? from : skipSpace(bytes, from, end);
     if (!startsDocument(bytes, start, end)) return false;
-    this.#bytes = bytes;
+    // Each store of an object costs a write barrier, and the buffer and the layout seldom change.
+    if (this.#bytes !== bytes) this.#bytes = bytes;
     this.#start = start;
     this.#end = end;
     this.#rereadBytes = 0;
     const layout = this.#learner.next();
-    if (layout !== undefined && this.#scan(layout)) return true;
+    return (layout !== undefined && this.#scan(layout)) || this.#readWithoutLayout();
+  }
+
+  #readWithoutLayout(): boolean {
     if (!this.#scan(undefined)) return false;
-    this.#learner.noteDocument(bytes, start, end);
+    this.#learner.noteDocument(this.#bytes, this.#start, this.#end);
     return true;
   }
 
   /** Tests the values at a path in order, until one passes. `read` must have succeeded, and `test` must not use an index. */
   some(path: FieldPath, test: Test): boolean {
     const span = this.#layout?.spanOf(path.steps);
-    const layout = span === undefined ? undefined : this.#layout;
-    if (this.#scanId !== lastScan.id || layout !== this.#layout) {
-      this.#scan(layout);
-      this.#rereadBytes += this.#end - this.#start;
-    }
-    if (span !== undefined) {
-      if (span.end === 0) return false;
-      this.#rereadBytes += span.end - span.start;
-      return test(valueAt(this.#bytes, span.start, span.end));
-    }
+    return span === undefined ? this.#search(path, test) : span.end !== 0 && test(this.#valueOf(span));
+  }
+
+  /** Returns the first value at a path, or undefined if there is none. */
+  first(path: FieldPath): unknown {
+    const span = this.#layout?.spanOf(path.steps);
+    if (span === undefined) return this.#search(path, this.#keep) ? this.#kept : undefined;
+    return span.end === 0 ? undefined : this.#valueOf(span);
+  }
+
+  /** Returns whether the recent documents fit a layout that looks for the path. */
+  hasLayoutFor(path: FieldPath): boolean {
+    return this.#learner.layout?.spanOf(path.steps) !== undefined;
+  }
+
+  get mayHaveEscapes(): boolean {
+    return lastScan.escapes > 0 || this.#scanId !== lastScan.id;
+  }
+
+  readonly #keep: Test = (value) => {
+    this.#kept = value;
+    return true;
+  };
+
+  #valueOf(span: Readonly<Span>): unknown {
+    if (span.textIndex >= 0) return span.usualTexts[span.textIndex];
+    return Number.isNaN(span.number) ? this.#decode(span) : span.number;
+  }
+
+  #decode({ start, end }: Readonly<Span>): unknown {
+    this.#ensureScan(this.#layout);
+    this.#rereadBytes += end - start;
+    return valueAt(this.#bytes, start, end);
+  }
+
+  /** Scans again if another index has overwritten the shared state, or if the other kind of scan is needed. */
+  #ensureScan(layout: JsonLayout | undefined): void {
+    if (this.#scanId === lastScan.id && layout === this.#layout) return;
+    this.#scan(layout);
+    this.#rereadBytes += this.#end - this.#start;
+  }
+
+  #search(path: FieldPath, test: Test): boolean {
+    this.#ensureScan(undefined);
     this.#learner.notePath(path.steps);
     lastScan.decodedBytes = 0;
     lastScan.parsedContainers = 0;
@@ -231,12 +271,15 @@ export class JsonIndex {
     const bytes = this.#bytes;
     const start = this.#start;
     const end = this.#end;
-    this.#layout = layout;
+    if (this.#layout !== layout) this.#layout = layout;
     this.#scanId = ++lastScan.id;
     lastScan.escapes = 0;
     lastScan.needsUtf8Check = false;
     if (layout === undefined) this.#learner.noteMiss();
     const after = layout === undefined ? scan(bytes, start, end, MAX_DEPTH) : layout.scan(bytes, start, end);
-    return skipSpace(bytes, after, end) === end && (!lastScan.needsUtf8Check || isUtf8(bytes.subarray(start, end)));
+    return (
+      (after === end || skipSpace(bytes, after, end) === end) &&
+      (!lastScan.needsUtf8Check || isUtf8(bytes.subarray(start, end)))
+    );
   }
 }

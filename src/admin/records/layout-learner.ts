@@ -1,5 +1,6 @@
 /** Decides when a scan compiles a `JsonLayout`, and when it gives one up. Results never depend on these decisions. */
-import { compileLayout, type JsonLayout, MAX_LAYOUT_BYTES, type Steps } from './json-layout.ts';
+import { compileLayout, type JsonLayout, MAX_LAYOUT_BYTES } from './json-layout.ts';
+import type { Steps } from './layout-source.ts';
 
 const SAMPLES = 32;
 const MAX_PATHS = 32;
@@ -19,6 +20,10 @@ export class LayoutLearner {
   #credit = 0;
   #pause = FIRST_PAUSE;
   #untilSamples = FIRST_PAUSE;
+
+  get layout(): JsonLayout | undefined {
+    return this.#layout;
+  }
 
   /** Returns the layout to try on the next document. */
   next(): JsonLayout | undefined {

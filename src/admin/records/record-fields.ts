@@ -12,7 +12,8 @@ export class RecordFields {
   readonly #index = new JsonIndex();
   /** Set if the index could not read the current record, or has become slower than parsing it. */
   #document: JsonDocument | undefined;
-  #kept: unknown;
+  /** The last batch whose values could be read from its own buffer. */
+  #cursor: RecordCursor | undefined;
 
   constructor(part: 'key' | 'value') {
     this.#part = part;
@@ -21,16 +22,27 @@ export class RecordFields {
   /** Moves on to a record. Its fields are available for as long as its buffers are valid. */
   read(record: RecordView, topic: string): void {
     this.#document = undefined;
-    if (!hasInternalFormat(topic) && this.#readInPlace(record)) return;
+    if (!this.#readInPlace(record, topic)) this.#parse(record, topic);
+  }
+
+  #parse(record: RecordView, topic: string): void {
     const part = this.#part;
     const bytes = record[part];
     this.#document = new JsonDocument(bytes === null ? '' : decodedText(bytes, { topic, part, key: record.key }));
   }
 
-  #readInPlace(record: RecordView): boolean {
-    if (this.#part === 'value' && record instanceof RecordCursor && record.bytes instanceof Buffer) {
-      return this.#index.read(record.bytes, record.valueStart, record.valueStart + record.valueLength);
+  #readInPlace(record: RecordView, topic: string): boolean {
+    if (record !== this.#cursor) {
+      if (hasInternalFormat(topic)) return false;
+      if (this.#part === 'key' || !(record instanceof RecordCursor && record.bytes instanceof Buffer))
+        return this.#readPart(record);
+      this.#cursor = record;
     }
+    const { bytes, valueStart, valueLength } = record as RecordCursor;
+    return this.#index.read(bytes as Buffer, valueStart, valueStart + valueLength);
+  }
+
+  #readPart(record: RecordView): boolean {
     const bytes = record[this.#part];
     return bytes !== null && this.#index.read(bytes, 0, bytes.length);
   }
@@ -43,13 +55,19 @@ export class RecordFields {
 
   /** Returns the first value at a path, or undefined if there is none. */
   first(path: FieldPath): unknown {
-    return this.some(path, this.#keep) ? this.#kept : undefined;
+    this.#document ??= this.#index.parseIfCheaper();
+    return this.#document === undefined ? this.#index.first(path) : select(this.#document, path)[0];
   }
 
-  readonly #keep: ValueTest = (value) => {
-    this.#kept = value;
-    return true;
-  };
+  /** Without escapes, no string has a control character or a lone surrogate. */
+  get mayHaveEscapes(): boolean {
+    return this.#document !== undefined || this.#index.mayHaveEscapes;
+  }
+
+  /** Returns whether reading the field is currently faster than searching for its name. */
+  isFast(path: FieldPath): boolean {
+    return this.#index.hasLayoutFor(path);
+  }
 
   all(path: FieldPath): unknown[] {
     const values: unknown[] = [];

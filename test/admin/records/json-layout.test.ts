@@ -67,6 +67,14 @@ it.each([ORDER, JSON.stringify(JSON.parse(ORDER), null, 1)])(
   },
 );
 
+it.each(['-10.25', '0', '1234567890.1234', '900719925474099', '"é"', '""', 'false', 'null'])(
+  'reads mutations of %s as the general scan does, in a wanted field and in another one',
+  (value) => {
+    const text = `{"status":${value},"other":[${value}]}`;
+    expect(compare(text, PATHS, mutationsOf(text, Buffer.from('-+./039eE",}\\')))).toBe(true);
+  },
+);
+
 it('agrees with the general scan on generated documents', () => {
   const random = new Seeded('layouts');
   let layouts = 0;

@@ -2,6 +2,7 @@
  * Rules out most records of a selective filter without validating their JSON. A field can pass a test only if its name
  * occurs somewhere as a key with a value that passes, so the probe searches for the name and tests just those values.
  */
+import { Buffer } from 'node:buffer';
 import { escapePattern } from '../../../base/json-escapes.ts';
 import { RecordCursor } from '../../../protocol/batch/record.ts';
 import { mayPassAt, startsDocument } from '../json-index.ts';
@@ -14,6 +15,8 @@ const LITERAL = /^[\w @-]+$/;
 /** Arrays have these fields without a key. */
 const ARRAY_FIELD = /^(?:length|\d+)$/;
 const WINDOW_BYTES = 1 << 16;
+/** One in this many records passes without a search, so that a layout can be learned, which is faster still. */
+const SAMPLE_INTERVAL = 64;
 const COLON = 0x3a;
 
 export class FieldProbe {
@@ -27,6 +30,7 @@ export class FieldProbe {
   #cursor: RecordCursor | undefined;
   /** The position after the next match, or after the window if there is none. */
   #matchEnd = 0;
+  #searches = 0;
 
   private constructor(name: string, test: ValueTest, text: string) {
     const value = text === '' ? '' : `(?=\\s*"${text}")`;
@@ -52,6 +56,7 @@ export class FieldProbe {
 
   #search(bytes: Buffer, start: number, end: number, cursor: RecordCursor | undefined): boolean | undefined {
     if (!startsDocument(bytes, start, end) || end - start > WINDOW_BYTES) return undefined;
+    if (++this.#searches % SAMPLE_INTERVAL === 0) return true;
     const isSameBatch = cursor !== undefined && cursor === this.#cursor;
     if (!isSameBatch || end > this.#windowStart + this.#window.length) {
       // The window starts small, because a batch may have only one record.

@@ -11,7 +11,7 @@ import { headerText } from '../../../client/worker/spring-headers.ts';
 import { expandedLength } from '../../../runtime/linear-regex.ts';
 import { decodedText } from '../decode.ts';
 import { hasInternalFormat } from '../internal-topics.ts';
-import { fieldPath } from '../json-index.ts';
+import { type FieldPath, fieldPath } from '../json-index.ts';
 import { RecordFields } from '../record-fields.ts';
 import type { RecordView } from '../record-view.ts';
 import type { RecordFilter } from '../scan.ts';
@@ -63,14 +63,13 @@ interface Context extends TimeContext {
   readonly values: RecordFields;
 }
 
-function payloadTest(part: 'key' | 'value', steps: Field['path'], test: ValueTest, { keys, values }: Context): Test {
-  if (steps.length === 0) {
+function payloadTest(part: 'key' | 'value', path: FieldPath, test: ValueTest, { keys, values }: Context): Test {
+  if (path.steps.length === 0) {
     return ({ record, topic }) => {
       const bytes = record[part];
       return test(bytes && decodedText(bytes, { topic, part, key: record.key }));
     };
   }
-  const path = fieldPath(steps);
   if (part === 'key') {
     return (subject) => {
       if (!subject.isKeyRead) keys.read(subject.record, subject.topic);
@@ -90,7 +89,7 @@ function fieldTest({ name, path }: Field, test: ValueTest, context: Context): Te
   switch (name) {
     case 'key':
     case 'value':
-      return payloadTest(name, path, test, context);
+      return payloadTest(name, fieldPath(path), test, context);
     case 'header': {
       const wanted = path.join('.');
       return ({ record }) =>
@@ -157,15 +156,18 @@ function requiredBytes(expression: Expression, context: TimeContext): BytesTest 
 function comparison(expression: Extract<Expression, { kind: 'compare' }>, context: Context): Test {
   const { field, operator, literal } = expression;
   const test = valueTest({ field, operator, literal: checkedLiteral(field, literal, context) }, context);
-  const matches = fieldTest(field, test, context);
   const { name: part, path } = field;
-  if (part !== 'key' && part !== 'value') return matches;
+  if (part !== 'key' && part !== 'value') return fieldTest(field, test, context);
+  const prepared = fieldPath(path);
+  const matches = payloadTest(part, prepared, test, context);
+  const fields = part === 'key' ? context.keys : context.values;
   const required = requiredBytes(expression, context);
   const probe = FieldProbe.of(path, test, required && literal.text);
   return (subject) => {
     const { record, topic } = subject;
     const isRead = part === 'key' ? subject.isKeyRead : subject.isValueRead;
-    if (isRead || hasInternalFormat(topic) || (path.length > 0 && subject.probesLeft-- <= 0)) return matches(subject);
+    if (isRead || fields.isFast(prepared) || hasInternalFormat(topic)) return matches(subject);
+    if (path.length > 0 && subject.probesLeft-- <= 0) return matches(subject);
     return (probe?.mayPass(record, part) ?? required?.(record[part] ?? NO_BYTES) ?? true) && matches(subject);
   };
 }

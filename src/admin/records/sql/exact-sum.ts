@@ -12,9 +12,14 @@ export const MAX_SMALL = 1e9;
 export const SMALL_UNIT = 10_000;
 const UNITS_BY_SCALE = [SMALL_UNIT, 1_000, 100, 10, 1];
 
+/** `Math.round` has a branch, which the processor mispredicts for many amounts. */
+export function nearestUnits(number: number, unit: number): number {
+  return Math.floor(number * unit + 0.5);
+}
+
 /** Returns NaN unless the number is such an amount. */
 export function smallUnits(number: number): number {
-  const units = Math.round(number * SMALL_UNIT);
+  const units = nearestUnits(number, SMALL_UNIT);
   return Math.abs(number) < MAX_SMALL && units / SMALL_UNIT === number ? units : Number.NaN;
 }
 

@@ -21,9 +21,9 @@ function packed(values: readonly unknown[]): Cell {
   return [JSON.stringify(values.map((one) => (typeof one === 'object' && one !== null ? [JSON.stringify(one)] : one)))];
 }
 
-function cellOfValue(value: unknown = null): Cell {
-  const isPlain = value === null || typeof value === 'number' || (typeof value === 'string' && !FRAGILE.test(value));
-  return isPlain ? value : packed([value]);
+function cellOfValue(fields: RecordFields, value: unknown = null): Cell {
+  if (value === null || typeof value === 'number') return value;
+  return typeof value === 'string' && !(fields.mayHaveEscapes && FRAGILE.test(value)) ? value : packed([value]);
 }
 
 /** Returns a function that reads `JSON(msg, path)` from the current record. */
@@ -32,8 +32,8 @@ export function cellReader(path: string): (fields: RecordFields) => Cell {
   const hasWildcard = nested.steps.includes(null);
   return (fields) => {
     const direct = fields.first(name);
-    if (direct !== undefined) return cellOfValue(direct);
-    return hasWildcard ? packed(fields.all(nested)) : cellOfValue(fields.first(nested));
+    if (direct !== undefined) return cellOfValue(fields, direct);
+    return hasWildcard ? packed(fields.all(nested)) : cellOfValue(fields, fields.first(nested));
   };
 }
 

@@ -55,7 +55,7 @@ export class RowChunks {
       return () => passes(this.#fields);
     });
     const measures = fields.flatMap(({ measure }) => measure ?? []);
-    this.#merger = isMerged ? new RowMerger(measures, (cell) => this.#push(cell)) : undefined;
+    this.#merger = isMerged ? new RowMerger(measures, this.#push) : undefined;
   }
 
   get isFull(): boolean {
@@ -68,19 +68,32 @@ export class RowChunks {
 
   /** Adds a row, unless the pushdown excludes the record. */
   add(record: RecordView, partition: number): void {
-    const { timespan, patterns } = this.#pushdown;
+    const { timespan } = this.#pushdown;
     if (record.timestamp < timespan.min || record.timestamp > timespan.max) return;
     if (this.#readsFields) this.#fields.read(record, this.#topic);
-    for (const test of this.#tests) if (!test(record)) return;
-    const msg = this.#hasMsg ? this.#text(record, 'value') : null;
-    for (const test of patterns) if (msg === null || !test(msg)) return;
+    if (this.#tests.length > 0 && !this.#passes(record)) return;
     const row = this.#row;
-    let at = 0;
-    for (const column of this.#columns) row[at++] = column === 'msg' ? msg : this.#cell(column, record, partition);
-    for (const read of this.#readers) row[at++] = read(this.#fields);
+    const first = this.#columns.length;
+    if (first > 0 && !this.#readColumns(record, partition)) return;
+    const readers = this.#readers;
+    for (let i = 0; i < readers.length; i++) row[first + i] = readers[i]!(this.#fields);
     if (this.#merger !== undefined) this.#merger.add(row);
-    else for (const cell of row) this.#push(cell);
+    else row.forEach(this.#push);
     this.rows++;
+  }
+
+  #passes(record: RecordView): boolean {
+    return this.#tests.every((test) => test(record));
+  }
+
+  /** Returns false if a pattern excludes the record. A query with a pattern always has the column `msg`. */
+  #readColumns(record: RecordView, partition: number): boolean {
+    const msg = this.#hasMsg ? this.#text(record, 'value') : null;
+    for (const test of this.#pushdown.patterns) if (msg === null || !test(msg)) return false;
+    let at = 0;
+    for (const column of this.#columns)
+      this.#row[at++] = column === 'msg' ? msg : this.#cell(column, record, partition);
+    return true;
   }
 
   /** Call this before the last chunk is taken. */
@@ -109,8 +122,8 @@ export class RowChunks {
     return bytes === null ? null : decodedText(bytes, { topic: this.#topic, part, key: record.key });
   }
 
-  #push(cell: Cell): void {
+  readonly #push = (cell: Cell): void => {
     this.#cells.push(cell);
     if (cell !== null && typeof cell !== 'number') this.bytes += (typeof cell === 'string' ? cell : cell[0]).length;
-  }
+  };
 }

@@ -2,7 +2,7 @@
  * Merges rows that differ only in their measures, so that SQLite gets a few rows for each group. A row ends with its
  * weight: the number of records that it stands for. Any row may also stay as it is, so odd values need no rules here.
  */
-import { MAX_SMALL, SMALL_UNIT, scaleOfUnits, smallUnits } from './exact-sum.ts';
+import { MAX_SMALL, nearestUnits, SMALL_UNIT, scaleOfUnits, smallUnits } from './exact-sum.ts';
 import type { Cell } from './field-cell.ts';
 import type { Measure } from './simple-select.ts';
 
@@ -15,7 +15,8 @@ class Accumulator {
   #value = 0;
   /** What rounding has taken from a `total`. SQLite compensates for it in the same way. */
   #error = 0;
-  #scale = 0;
+  /** The power of ten that turns each amount so far into a whole number. */
+  #unit = 1;
   #isEmpty = true;
 
   constructor(measure: Measure) {
@@ -25,17 +26,17 @@ class Accumulator {
   /** The number with the most decimals must reach `ExactSum` unmerged, because it decides the form of the result. */
   accepts(number: number): boolean {
     if (this.#measure !== 'sum') return this.#measure !== 'total' || Math.abs(number) < MAX_SMALL;
+    const unit = this.#unit;
+    if (Math.abs(number) < MAX_SMALL && nearestUnits(number, unit) / unit === number) return true;
     const units = smallUnits(number);
-    if (Number.isNaN(units)) return false;
-    const scale = this.#scale;
-    this.#scale = scaleOfUnits(units, scale);
-    return this.#scale === scale;
+    if (!Number.isNaN(units)) this.#unit = 10 ** scaleOfUnits(units, 0);
+    return false;
   }
 
   /** Returns false if the next number might not be added exactly. */
   add(number: number): boolean {
     const value = this.#value;
-    if (this.#measure === 'sum') this.#value += Math.round(number * SMALL_UNIT);
+    if (this.#measure === 'sum') this.#value += nearestUnits(number, SMALL_UNIT);
     else if (this.#measure === 'total') {
       this.#value += number;
       this.#error += Math.abs(value) > Math.abs(number) ? value - this.#value + number : number - this.#value + value;
@@ -59,13 +60,21 @@ interface Group {
   weight: number;
 }
 
-/** Has a level for each key, and a last one for the set of measures that are null. */
-type GroupTree = Map<Cell, GroupTree | Group>;
+/** Has a level for each key. Rows in which some measures are null have one more, for the set of those measures. */
+class GroupTree {
+  group: Group | undefined;
+  #children: Map<Cell, GroupTree> | undefined;
+
+  child(key: Cell): GroupTree {
+    this.#children ??= new Map();
+    return this.#children.get(key) ?? (this.#children.set(key, new GroupTree()).get(key) as GroupTree);
+  }
+}
 
 export class RowMerger {
   readonly #measures: readonly Measure[];
   readonly #emit: (cell: Cell) => void;
-  readonly #tree: GroupTree = new Map();
+  #tree = new GroupTree();
   #groups: Group[] = [];
   #rows = 0;
   #keyBytes = 0;
@@ -87,7 +96,7 @@ export class RowMerger {
   /** Emits the rows that are held back. */
   flush(): void {
     for (const group of this.#groups) this.#emitGroup(group);
-    this.#tree.clear();
+    this.#tree = new GroupTree();
     [this.#groups, this.#rows, this.#keyBytes] = [[], 0, 0];
   }
 
@@ -118,16 +127,17 @@ export class RowMerger {
       const cell = row[i] as Cell;
       // A field's string that contains a NUL is itself packed, so the prefix is unambiguous.
       const key = typeof cell === 'object' && cell !== null ? `\0${cell[0]}` : cell;
-      tree = (tree.get(key) ?? tree.set(key, new Map()).get(key)) as GroupTree;
+      tree = tree.child(key);
     }
-    let group = tree.get(nulls) as Group | undefined;
-    if (group === undefined) {
-      const accumulators = this.#measures.map((measure) => new Accumulator(measure));
-      group = { keys: row.slice(0, keyCount), accumulators, weight: 0 };
-      tree.set(nulls, group);
-      this.#groups.push(group);
-      this.#keyBytes += String(group.keys).length;
-    }
+    if (nulls !== 0) tree = tree.child(nulls);
+    tree.group ??= this.#newGroup(row.slice(0, keyCount));
+    return tree.group;
+  }
+
+  #newGroup(keys: readonly Cell[]): Group {
+    const group = { keys, accumulators: this.#measures.map((measure) => new Accumulator(measure)), weight: 0 };
+    this.#groups.push(group);
+    this.#keyBytes += String(keys).length;
     return group;
   }
 
