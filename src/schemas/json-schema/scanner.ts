@@ -65,7 +65,7 @@ export class Scanner {
     return this.#searchedString();
   }
 
-  /** Finds the closing quote in both the text and the bytes with native searches. */
+  /** Finds the closing quote with a regex, which is faster for a long string. */
   #searchedString(): string | undefined {
     const text = this.#text;
     const start = this.at - this.#shift;
@@ -75,14 +75,23 @@ export class Scanner {
       const end = UNESCAPED.lastIndex;
       const stop = text.charCodeAt(end);
       if (stop === QUOTE) {
-        this.at = this.bytes.indexOf(QUOTE, this.at + 1) + 1;
-        this.#shift = this.at - end - 1;
+        this.at = this.#alignAtQuote(end) + 1;
         return from === start + 1 ? text.slice(from, end) : (tryJson(text.slice(start, end + 1)) as string | undefined);
       }
       if (stop !== BACKSLASH) return undefined;
-      if (text.charCodeAt(end + 1) === QUOTE) this.at = this.bytes.indexOf(QUOTE, this.at + 1);
+      if (text.charCodeAt(end + 1) === QUOTE) this.#alignAtQuote(end + 1);
       from = end + 2;
     }
+  }
+
+  /** Returns the position in the bytes of the next quote, given its index in the text. It is usually a few bytes later. */
+  #alignAtQuote(index: number): number {
+    const { bytes } = this;
+    let at = index + this.#shift;
+    for (const limit = at + MAX_SHORT_STRING; at < limit && bytes[at] !== QUOTE; ) at++;
+    if (bytes[at] !== QUOTE) at = bytes.indexOf(QUOTE, at);
+    this.#shift = at - index;
+    return at;
   }
 
   /** Reads a long array of numbers. Returns null, and reads nothing, if the array is short. */
