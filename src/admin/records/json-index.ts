@@ -219,9 +219,10 @@ export class JsonIndex {
     return span.end === 0 ? undefined : this.#valueOf(span);
   }
 
-  /** Returns whether the recent documents fit a layout that looks for the path. */
-  hasLayoutFor(path: FieldPath): boolean {
-    return this.#learner.layout?.spanOf(path.steps) !== undefined;
+  /** Returns whether the recent documents fit a layout that finds the path faster than a `FieldProbe`. */
+  isFasterThanProbe(path: FieldPath): boolean {
+    const { layout } = this.#learner;
+    return layout?.isFasterThanProbe === true && layout.spanOf(path.steps) !== undefined;
   }
 
   get mayHaveEscapes(): boolean {

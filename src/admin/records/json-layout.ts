@@ -13,16 +13,23 @@ export const MAX_LAYOUT_BYTES: number = 2 * MAX_VALUES;
 const MIN_BUFFER_BYTES = 256;
 /** Looking for spaces takes a tenth of the time, so a layout accepts them only if a sample has some. */
 const SEEMS_SPACED = /":\s|,\s["\d[{]/;
+/** Beyond these limits, a `FieldProbe` rules out a record up to three times as fast as a layout reads it. */
+const MAX_SLOW_BYTES = 128;
+const MAX_DISTINCT_KEYS = 32;
+const STRING_OR_KEY = /"(?:[^"\\]|\\.)*":?/g;
+const ESCAPE_OR_NON_ASCII = /\\|[^ -~]/;
 
 type Skip = (view: DataView, bytes: Buffer, at: number, end: number) => number;
 
 export class JsonLayout {
+  readonly isFasterThanProbe: boolean;
   readonly #skip: Skip;
   readonly #spans: readonly Span[];
   #bytes: Buffer | undefined;
   #view: DataView = new DataView(new ArrayBuffer(0));
 
-  constructor(skip: Skip, spans: readonly Span[]) {
+  constructor(skip: Skip, spans: readonly Span[], isFasterThanProbe: boolean) {
+    this.isFasterThanProbe = isFasterThanProbe;
     this.#skip = skip;
     this.#spans = spans;
   }
@@ -45,6 +52,15 @@ export class JsonLayout {
   }
 }
 
+/** A layout reads ASCII strings without escapes several bytes at a time. All other bytes are slow, as are unknown keys. */
+function areQuickToScan(texts: readonly string[]): boolean {
+  const all = texts.join('');
+  const strings = all.match(STRING_OR_KEY) ?? [];
+  const slowBytes = Buffer.byteLength(all) - strings.filter((text) => !ESCAPE_OR_NON_ASCII.test(text)).join('').length;
+  const keys = new Set(strings.filter((text) => text.endsWith(':')));
+  return slowBytes <= MAX_SLOW_BYTES * texts.length && keys.size <= MAX_DISTINCT_KEYS;
+}
+
 /** The texts must be valid JSON. Returns undefined if Node does not allow generated code. */
 export function compileLayout(texts: readonly string[], paths: readonly Steps[]): JsonLayout | undefined {
   const spans = paths
@@ -55,5 +71,5 @@ export function compileLayout(texts: readonly string[], paths: readonly Steps[])
   const scope = { spans, lastScan, scan, skipLiteral, skipRestOfString, skipSpace };
   const source = `const { ${Object.keys(scope)} } = scope; ${layoutSource(samples, spans, allowsSpace)}`;
   const link = functionFromSource(['scope'], source);
-  return link === null ? undefined : new JsonLayout(link(scope as never) as Skip, spans);
+  return link === null ? undefined : new JsonLayout(link(scope as never) as Skip, spans, areQuickToScan(texts));
 }

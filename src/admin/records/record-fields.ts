@@ -12,7 +12,7 @@ export class RecordFields {
   readonly #index = new JsonIndex();
   /** Set if the index could not read the current record, or has become slower than parsing it. */
   #document: JsonDocument | undefined;
-  /** The last batch whose values could be read from its own buffer. */
+  /** The cursor of the last batch whose values are read in place, so that each batch is checked only once. */
   #cursor: RecordCursor | undefined;
 
   constructor(part: 'key' | 'value') {
@@ -64,9 +64,9 @@ export class RecordFields {
     return this.#document !== undefined || this.#index.mayHaveEscapes;
   }
 
-  /** Returns whether reading the field is currently faster than searching for its name. */
-  isFast(path: FieldPath): boolean {
-    return this.#index.hasLayoutFor(path);
+  /** Returns whether reading the field is faster than searching for its name, judging by the records read so far. */
+  isFasterThanProbe(path: FieldPath): boolean {
+    return this.#document === undefined && this.#index.isFasterThanProbe(path);
   }
 
   all(path: FieldPath): unknown[] {

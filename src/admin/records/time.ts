@@ -96,7 +96,7 @@ function readIso(text: string): WrittenTime | undefined {
 /** Reads a date with an optional time and zone. Returns undefined for an ambiguous form or a date that does not exist. */
 export function readDateTime(text: string): WrittenTime | undefined {
   if (ISO.test(text)) return readIso(text);
-  // Every form has a year and more. Compiling the forms for other text would delay each filter by several milliseconds.
+  // Compiling the forms takes several milliseconds, so skip text without a year next to a separator.
   if (!/\d{4}\D|\D\d{4}/.test(text)) return undefined;
   for (const form of DATE_FORMS) {
     const fields = form.exec(text)?.groups;

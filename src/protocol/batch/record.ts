@@ -120,7 +120,7 @@ export class RecordCursor {
     const valueLength = peekShortVarint(bytes, at);
     const valueStart = at + (valueLength & 3);
     at = valueStart + Math.max(0, valueLength >> 2);
-    // A long varint does not move the position, so every later field reads as 0 too.
+    // A long `length` leaves `end` before `at`. Any other long varint does not move `at`, so `valueLength` is 0 too.
     if (valueLength === 0 || at >= end || end > this.#limit) return false;
     this.keyStart = keyStart;
     this.keyLength = keyLength >> 2;

@@ -18,6 +18,7 @@ function resultOf(index: JsonIndex, bytes: Buffer, paths: readonly FieldPath[], 
   return paths.map((path) => {
     const values: unknown[] = [];
     index.some(path, (value) => values.push(value) < 0);
+    deepStrictEqual(index.first(path), values[0]);
     return values;
   });
 }

@@ -5,6 +5,7 @@ import { decode, decodedText } from '../../../src/admin/records/decode.ts';
 import { fieldPath, JsonIndex } from '../../../src/admin/records/json-index.ts';
 import { JsonDocument, valuesAt } from '../../../src/admin/records/json-path.ts';
 import { RecordFields } from '../../../src/admin/records/record-fields.ts';
+import { cellReader } from '../../../src/admin/records/sql/field-cell.ts';
 import { Seeded } from '../../../src/base/seeded.ts';
 import { generatedBytes } from './generated-json.ts';
 
@@ -93,3 +94,11 @@ it('returns the right text after a time limit has interrupted another reader', (
   expect(() => fieldsOf(interrupted).first(fieldPath(['a']))).toThrow('time limit');
   expect(fieldsOf(Buffer.from(text)).first(fieldPath(['a']))).toBe('interrupted');
 });
+
+it.each([Buffer.from('{"a":"\\u0000"}'), Buffer.from(encode({ a: '\0' }))])(
+  'packs a string with a NUL for SQLite, even after another record was read (%#)',
+  (value) => {
+    const both = [fieldsOf(value), fieldsOf(Buffer.from('{"a":"plain"}'))];
+    expect(both.map(cellReader('a'))).toEqual([['["\\u0000"]'], 'plain']);
+  },
+);

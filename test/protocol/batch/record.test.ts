@@ -78,6 +78,18 @@ describe('reading records', () => {
     expect(new RecordBatch(thinned).nextOffset).toBe(90_011);
   });
 
+  it.each([63, 64, 8_191, 8_192, 2 ** 20 - 1, 2 ** 20, 2 ** 20 + 1])('reads %d in each varint of a record', (size) => {
+    const [short, long] = [Buffer.alloc(1), Buffer.alloc(size)];
+    const first = { key: short, value: short, timestamp: 2 ** 30, offsetDelta: 0 };
+    const times = [size, -size].map((delta) => ({ timestamp: first.timestamp + delta }));
+    for (const change of [{ key: long }, { value: long }, { offsetDelta: size }, ...times]) {
+      const sent = { ...first, offsetDelta: 1, ...change };
+      const { offset, timestamp, key, value } = readRecords(buildBatch([first, sent]))[1]!;
+      expect([offset, timestamp]).toEqual([sent.offsetDelta, sent.timestamp]);
+      expect([key?.length, value?.length]).toEqual([sent.key.length, sent.value.length]);
+    }
+  });
+
   it('finds nothing in an emptied batch', () => {
     expect(readRecords(buildBatch([], { compression: CODEC.gzip }))).toEqual([]);
   });

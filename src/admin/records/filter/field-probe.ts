@@ -15,8 +15,9 @@ const LITERAL = /^[\w @-]+$/;
 /** Arrays have these fields without a key. */
 const ARRAY_FIELD = /^(?:length|\d+)$/;
 const WINDOW_BYTES = 1 << 16;
-/** One in this many records passes without a search, so that a layout can be learned, which is faster still. */
+/** At first, one in this many records passes without a search, so that `LayoutLearner` gets enough samples. */
 const SAMPLE_INTERVAL = 64;
+const SAMPLED_SEARCHES = 512 * SAMPLE_INTERVAL;
 const COLON = 0x3a;
 
 export class FieldProbe {
@@ -56,7 +57,7 @@ export class FieldProbe {
 
   #search(bytes: Buffer, start: number, end: number, cursor: RecordCursor | undefined): boolean | undefined {
     if (!startsDocument(bytes, start, end) || end - start > WINDOW_BYTES) return undefined;
-    if (++this.#searches % SAMPLE_INTERVAL === 0) return true;
+    if (this.#searches < SAMPLED_SEARCHES && ++this.#searches % SAMPLE_INTERVAL === 0) return true;
     const isSameBatch = cursor !== undefined && cursor === this.#cursor;
     if (!isSameBatch || end > this.#windowStart + this.#window.length) {
       // The window starts small, because a batch may have only one record.

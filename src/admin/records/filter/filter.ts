@@ -166,7 +166,7 @@ function comparison(expression: Extract<Expression, { kind: 'compare' }>, contex
   return (subject) => {
     const { record, topic } = subject;
     const isRead = part === 'key' ? subject.isKeyRead : subject.isValueRead;
-    if (isRead || fields.isFast(prepared) || hasInternalFormat(topic)) return matches(subject);
+    if (isRead || fields.isFasterThanProbe(prepared) || hasInternalFormat(topic)) return matches(subject);
     if (path.length > 0 && subject.probesLeft-- <= 0) return matches(subject);
     return (probe?.mayPass(record, part) ?? required?.(record[part] ?? NO_BYTES) ?? true) && matches(subject);
   };

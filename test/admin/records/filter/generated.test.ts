@@ -1,5 +1,6 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { decodedText } from '../../../../src/admin/records/decode.ts';
+import { FieldProbe } from '../../../../src/admin/records/filter/field-probe.ts';
 import { compileFilter } from '../../../../src/admin/records/filter/filter.ts';
 import { type Comparison, parseFilter } from '../../../../src/admin/records/filter/parse.ts';
 import { valueTest } from '../../../../src/admin/records/filter/value-test.ts';
@@ -50,4 +51,33 @@ it.each([
   expect([first.includes(true), second.includes(true)]).toEqual([true, true]);
   expect(filtered(`${one} or ${other}`)).toEqual(first.map((passes, at) => passes || second[at]));
   expect(filtered(`${other} and not ${one}`)).toEqual(first.map((passes, at) => !passes && second[at]));
+});
+
+/** Returns whether a filter that rejects every record still uses its probe at the end of a long scan. */
+function keepsProbe(membersAt: (index: number) => object, lastValue = '{}'): boolean {
+  const { matches } = compileFilter('value.status = lost', 0);
+  const batchOf = (texts: string[]) => buildBatch(texts.map((text) => ({ value: Buffer.from(text) })));
+  const count = (batch: Buffer) => {
+    let found = 0;
+    forEachRecord(batch, 0, (record) => (found += Number(matches(record, 0, 't'))));
+    return found;
+  };
+  const usual = batchOf(Array.from({ length: 999 }, (_, i) => JSON.stringify({ status: 'paid', ...membersAt(i) })));
+  for (let round = 0; round < 20; round++) expect(count(usual)).toBe(0);
+  using mayPass = vi.spyOn(FieldProbe.prototype, 'mayPass');
+  expect(count(batchOf([lastValue, JSON.stringify({ status: 'lost', note: 'x'.repeat(300) })]))).toBe(1);
+  return mayPass.mock.calls.length > 0;
+}
+
+it('replaces the probe with a layout for small, regular records, until a record is not JSON', () => {
+  expect([keepsProbe((id) => ({ id })), keepsProbe((id) => ({ id }), 'text')]).toEqual([false, true]);
+});
+
+it.each<[string, (index: number) => object]>([
+  ['non-ASCII text', () => ({ note: '杭州'.repeat(30) })],
+  ['escapes', () => ({ note: 'line\n'.repeat(30) })],
+  ['many numbers', (index) => ({ points: new Array(100).fill(index) })],
+  ['varying keys', (index) => ({ [`a${index}`]: 1, [`b${index}`]: 2 })],
+])('keeps the probe for records with %s', (_, membersAt) => {
+  expect(keepsProbe(membersAt)).toBe(true);
 });
