@@ -18,8 +18,8 @@ import {
 import type { TimeContext } from '../values/moment.ts';
 import { nearestDouble } from '../values/number.ts';
 import type { DateColumn } from './date-column.ts';
-import { valuesOfCell } from './field-cell.ts';
 import { fieldReader, fromSql, type SqlFunction, type SqlValue, toSql } from './json-functions.ts';
+import type { StoredValues } from './stored-values.ts';
 import { type SqlNode, withoutParentheses } from './syntax-tree.ts';
 import { holdsFields, type ValueKind, type ValueKinds } from './value-kinds.ts';
 
@@ -29,8 +29,7 @@ export interface Translation {
   readonly dates: DateColumn;
   /** Returns the translated text of a node. */
   readonly render: (node: SqlNode) => string;
-  /** Returns the column that stores the field of `JSON(msg, 'path')`, if the node is such a call and there is one. */
-  readonly cellOf: (node: SqlNode) => string | undefined;
+  readonly stored: StoredValues;
   /** Registers a function with SQLite, and returns its name. */
   readonly define: (run: SqlFunction) => string;
 }
@@ -168,8 +167,8 @@ export class Comparisons {
   /** Replaces `JSON(text, 'path')` with one call that sees the values of the field with their own types. */
   #onField(node: SqlNode, run: (values: unknown[]) => SqlValue): string | undefined {
     const call = withoutParentheses(node);
-    const cell = this.#translation.cellOf(call);
-    if (cell !== undefined) return `${this.#translation.define((value) => run(valuesOfCell(value)))}(${cell})`;
+    const ofTopic = this.#translation.stored.withValues(call, run);
+    if (ofTopic !== undefined) return ofTopic;
     const [text, path] = call.children;
     if (call.type !== 'call' || call.name !== 'json' || text === undefined || path?.type !== 'string') return undefined;
     const read = fieldReader(path.text);
@@ -191,7 +190,8 @@ export class Comparisons {
     };
     if (operands.every(isNative)) return undefined;
     const testOfKind = this.#testOfKind(kind, operands, build);
-    return this.#call((value) => (value === null ? null : truthOf(testOfKind(value))), subject);
+    const run = (value: SqlValue) => (value === null ? null : truthOf(testOfKind(value)));
+    return this.#translation.stored.withValue(subject, run) ?? this.#call(run, subject);
   }
 
   #testOfKind(kind: ValueKind, operands: readonly Operand[], build: TestBuilder): (value: SqlValue) => boolean {
@@ -229,6 +229,7 @@ export class Comparisons {
       kinds[side] === 'date' ? this.#withOffset(value) : fromSql(value);
     const relate: SqlFunction = (a, b) =>
       a === null || b === null ? null : truthOf(valuesRelate(relation, convert(a, 0), convert(b, 1)));
-    return this.#call(relate, left, right);
+    const indexed = relation === '=' ? this.#translation.stored.equality(left, right) : undefined;
+    return indexed ?? this.#call(relate, left, right);
   }
 }

@@ -3,15 +3,17 @@ import { getOrCreate } from '../../../base/maps.ts';
 import { LOCAL_ZONE } from '../../../base/time-zone.ts';
 import { tryOr } from '../../../base/try-or.ts';
 import { isDiskError, openTemporarySqlite, type Sqlite } from '../../../runtime/files/sqlite.ts';
+import { ComputedColumns, isComputedColumn } from './computed-columns.ts';
 import { DateColumn } from './date-column.ts';
-import { ExactSum } from './exact-sum.ts';
+import { ExactSum, isPartialSum } from './exact-sum.ts';
 import { valuesOfCell } from './field-cell.ts';
 import { JSON_FUNCTIONS, type SqlFunction, type SqlValue, toSql } from './json-functions.ts';
 import type { Chunk } from './row-chunks.ts';
 import type { Sieve } from './simple-select.ts';
+import { FIRST_VALUE } from './stored-values.ts';
 import type { TableLayout } from './table-layout.ts';
 import { type TableSieve, TopicTable } from './topic-table.ts';
-import { EXACT_SUM, FIRST_VALUE, translate } from './translate.ts';
+import { EXACT_SUM, translate } from './translate.ts';
 
 export interface QueryPlan {
   readonly sql: string;
@@ -58,7 +60,9 @@ const FUNCTION_OPTIONS = { deterministic: true, useBigIntArguments: true };
 
 function defineFunctions(database: Sqlite): void {
   for (const [name, run] of Object.entries(JSON_FUNCTIONS)) database.function(name, { deterministic: true }, run);
-  database.function(FIRST_VALUE, FUNCTION_OPTIONS, (cell) => toSql(valuesOfCell(cell)[0]));
+  database.function(FIRST_VALUE, FUNCTION_OPTIONS, (cell) =>
+    isPartialSum(cell) ? cell : toSql(valuesOfCell(cell)[0]),
+  );
   // Node's types allow only SQL values as the state of an aggregate, but any value works.
   database.aggregate(EXACT_SUM, {
     ...FUNCTION_OPTIONS,
@@ -78,10 +82,13 @@ function readRows(database: Sqlite, sql: string, { maxRows, maxResultBytes }: Qu
   const statement = database.prepare(sql);
   statement.setReadBigInts(true);
   statement.setReturnArrays(true);
+  const isShown = statement.columns().map(({ column }) => !isComputedColumn(column ?? ''));
   const rows: ResultCell[][] = [];
   let bytes = 0;
   for (const values of statement.iterate()) {
-    const row = Object.values(values).map(cellOf);
+    const row = Object.values(values)
+      .filter((_, i) => isShown[i])
+      .map(cellOf);
     for (const cell of row) bytes += typeof cell === 'string' ? cell.length : 8;
     if (rows.length === maxRows || bytes > maxResultBytes) return { rows, isTruncated: true };
     rows.push(row);
@@ -103,7 +110,7 @@ class Evaluation {
   readonly #plan: QueryPlan;
   readonly #database: Sqlite;
   readonly #dates = new DateColumn();
-  #functionCount = 0;
+  readonly #functionNames = new Map<SqlFunction, string>();
 
   /** Throws if the statement is invalid, so that no topic is read in vain. */
   constructor(plan: QueryPlan) {
@@ -121,8 +128,10 @@ class Evaluation {
   result(): ResultRows {
     using database = this.#database;
     for (const table of this.tables.values()) table.finish();
+    const computed = new ComputedColumns([...this.tables.values()]);
+    const { sql, kinds, columns } = this.#translate(this.#plan.sql, computed);
+    computed.fillFor(sql);
     database.exec('commit; pragma query_only = true');
-    const { sql, kinds, columns } = this.#translate(this.#plan.sql);
     const { rows, isTruncated } = readRows(database, sql, this.#plan);
     const offsets = kinds.flatMap((kind, i) =>
       kind === 'date' ? [[i, takeOffsets(rows, i, this.#dates)] as const] : [],
@@ -130,20 +139,22 @@ class Evaluation {
     return { columns, rows, isTruncated, ...(offsets.length > 0 && { dateOffsets: Object.fromEntries(offsets) }) };
   }
 
-  #translate(sql: string) {
+  #translate(sql: string, computed?: ComputedColumns) {
     const columns = this.#database
       .prepare(sql)
       .columns()
       .map(({ name }) => name);
     // `query_only` does not keep ATTACH and VACUUM INTO from creating files. Neither has result columns.
     if (columns.length === 0) throw new Error('only SELECT statements are supported');
-    const define = (run: SqlFunction) => {
-      this.#database.function(`kts_${++this.#functionCount}`, FUNCTION_OPTIONS, run);
-      return `kts_${this.#functionCount}`;
-    };
+    const define = (run: SqlFunction) =>
+      getOrCreate(this.#functionNames, run, () => {
+        const name = `kts_${this.#functionNames.size + 1}`;
+        this.#database.function(name, FUNCTION_OPTIONS, run);
+        return name;
+      });
     const { nowMs, layout } = this.#plan;
     const time = { nowMs, zone: LOCAL_ZONE };
-    return { columns, ...translate(sql, { columns, layout, dates: this.#dates, define, time }) };
+    return { columns, ...translate(sql, { columns, layout, dates: this.#dates, define, time, computed }) };
   }
 
   #chooseSieve(): TableSieve | undefined {

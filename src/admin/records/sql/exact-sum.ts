@@ -37,6 +37,13 @@ function powerOfTen(exponent: number): bigint {
   return powers[exponent];
 }
 
+const PARTIAL_SUM = Buffer.from('kts sum');
+
+/** Returns whether the value is a blob with the text of `ExactSum.partial`. */
+export function isPartialSum(value: SqlValue): value is Uint8Array {
+  return value instanceof Uint8Array && PARTIAL_SUM.equals(value.subarray(0, PARTIAL_SUM.length));
+}
+
 export class ExactSum {
   /** The sum is `#unscaled` × 10^-`#scale` + `#small` / `SMALL_UNIT` + `#rest`. */
   #unscaled = 0n;
@@ -53,6 +60,7 @@ export class ExactSum {
   add(value: SqlValue, sign: 1 | -1): this {
     if (value === null) return this;
     this.#count += sign;
+    if (isPartialSum(value)) return this.#addPartial(Buffer.from(value).toString());
     if (typeof value === 'bigint') return this.#addDecimal(value, 0, sign);
     if (typeof value !== 'string' || !/^\s*[+-]?\d+\s*$/.test(value)) this.#fractions += sign;
     if (typeof value === 'number' && this.#addSmall(value * sign)) return this;
@@ -67,6 +75,20 @@ export class ExactSum {
       return this.#addDecimal(BigInt(digits), scale, isNegative ? -sign : sign);
     this.#rest += sign * Number(String(number));
     return this;
+  }
+
+  /** The state as text. Adding it as a blob to another sum has the same effect as adding each value. */
+  get partial(): string {
+    this.#carrySmall();
+    return [PARTIAL_SUM, this.#unscaled, this.#scale, this.#rest, this.#fractions, this.#computed].join();
+  }
+
+  #addPartial(text: string): this {
+    const [, unscaled = '', scale, rest, fractions, computed] = text.split(',');
+    this.#rest += Number(rest);
+    this.#fractions += Number(fractions);
+    this.#computed += Number(computed);
+    return this.#addDecimal(BigInt(unscaled), Number(scale), 1);
   }
 
   #addSmall(value: number): boolean {

@@ -1,9 +1,10 @@
 /**
  * Merges rows that differ only in their measures, so that SQLite gets a few rows for each group. A row ends with its
- * weight: the number of records that it stands for. Any row may also stay as it is, so odd values need no rules here.
+ * weight: the number of records that it stands for. Any row may also stay as it is, which most rows with odd values do.
  */
-import { MAX_SMALL, nearestUnits, SMALL_UNIT, scaleOfUnits, smallUnits } from './exact-sum.ts';
+import { ExactSum, MAX_SMALL, nearestUnits, SMALL_UNIT, scaleOfUnits, smallUnits } from './exact-sum.ts';
 import type { Cell } from './field-cell.ts';
+import { toSql } from './json-functions.ts';
 import type { Measure } from './simple-select.ts';
 
 const MAX_GROUPS = 4_096;
@@ -18,23 +19,38 @@ class Accumulator {
   /** The power of ten that turns each amount so far into a whole number. */
   #unit = 1;
   #isEmpty = true;
+  /** The values of a `sum` that are not small amounts, such as long decimals and numbers in strings. */
+  #others: ExactSum | undefined;
 
   constructor(measure: Measure) {
     this.#measure = measure;
   }
 
-  /** The number with the most decimals must reach `ExactSum` unmerged, because it decides the form of the result. */
-  accepts(number: number): boolean {
-    if (this.#measure !== 'sum') return this.#measure !== 'total' || Math.abs(number) < MAX_SMALL;
-    const unit = this.#unit;
-    if (Math.abs(number) < MAX_SMALL && nearestUnits(number, unit) / unit === number) return true;
-    const units = smallUnits(number);
-    if (!Number.isNaN(units)) this.#unit = 10 ** scaleOfUnits(units, 0);
+  accepts(cell: NonNullable<Cell>): boolean {
+    if (typeof cell !== 'number') return typeof cell === 'string' && this.#measure === 'sum';
+    if (this.#measure !== 'sum') return this.#measure !== 'total' || Math.abs(cell) < MAX_SMALL;
+    if (this.#isUsualAmount(cell)) return true;
+    const units = smallUnits(cell);
+    if (Number.isNaN(units)) return true;
+    // The amount with the most decimals must reach the query unmerged, because it decides the form of the result.
+    this.#unit = 10 ** scaleOfUnits(units, 0);
     return false;
   }
 
+  #isUsualAmount(number: number): boolean {
+    return Math.abs(number) < MAX_SMALL && nearestUnits(number, this.#unit) / this.#unit === number;
+  }
+
   /** Returns false if the next number might not be added exactly. */
-  add(number: number): boolean {
+  add(cell: number | string): boolean {
+    if (typeof cell === 'number' && (this.#measure !== 'sum' || this.#isUsualAmount(cell)))
+      return this.#addNumber(cell);
+    this.#others ??= new ExactSum();
+    this.#others.add(toSql(cell), 1);
+    return true;
+  }
+
+  #addNumber(number: number): boolean {
     const value = this.#value;
     if (this.#measure === 'sum') this.#value += nearestUnits(number, SMALL_UNIT);
     else if (this.#measure === 'total') {
@@ -48,8 +64,9 @@ class Accumulator {
   /** Returns the result and its correction, and starts again. */
   take(): readonly [Cell, Cell] {
     const value = this.#measure === 'sum' ? this.#value / SMALL_UNIT : this.#value;
-    const cells = [this.#isEmpty ? null : value, this.#error || null] as const;
-    [this.#value, this.#error, this.#isEmpty] = [0, 0, true];
+    const correction: Cell = this.#others === undefined ? this.#error || null : [this.#others.partial];
+    const cells = [this.#isEmpty ? null : value, correction] as const;
+    [this.#value, this.#error, this.#isEmpty, this.#others] = [0, 0, true, undefined];
     return cells;
   }
 }
@@ -105,15 +122,14 @@ export class RowMerger {
     let nulls = 0;
     for (let i = first; i < row.length; i++) {
       if (row[i] === null) nulls |= 1 << (i - first);
-      else if (typeof row[i] !== 'number') return false;
     }
     const group = this.#groupOf(row, first, nulls);
     for (let i = first; i < row.length; i++) {
-      if (row[i] !== null && !group.accumulators[i - first]?.accepts(row[i] as number)) return false;
+      if (row[i] !== null && !group.accumulators[i - first]?.accepts(row[i] as NonNullable<Cell>)) return false;
     }
     let hasRoom = true;
     for (let i = first; i < row.length; i++) {
-      if (row[i] !== null && !group.accumulators[i - first]?.add(row[i] as number)) hasRoom = false;
+      if (row[i] !== null && !group.accumulators[i - first]?.add(row[i] as number | string)) hasRoom = false;
     }
     group.weight++;
     this.#rows++;

@@ -17,6 +17,8 @@ export interface TableLayout {
   readonly columns: readonly Column[];
   /** The paths in `JSON(msg, 'path')`, if the statement uses `msg` in no other way. They are stored in its place. */
   readonly fields: readonly StoredField[];
+  /** The stored columns whose names always refer to a topic's own row, so that computed columns are available beside them. */
+  readonly directColumns: readonly Column[];
   /** Whether rows pass through a `RowMerger`, and have a weight. */
   readonly isMerged: boolean;
   /** Whether the result may depend on the order of the rows, which is newest first. */
@@ -38,16 +40,37 @@ function readsEveryColumn(tokens: readonly Token[]): boolean {
   );
 }
 
+/** Returns whether the statement may have a source of rows that is no topic. */
+export function generatesRows(tokens: readonly Token[]): boolean {
+  return tokens.some((token) => is(token, 'values', 'union') || /^jsonb?_(?:each|tree)$|^pragma_/i.test(token.text));
+}
+
+/** Without subqueries and merged columns, no other column has the name of a topic's column. */
+function hasOnlyTopicColumns(tokens: readonly Token[]): boolean {
+  return !generatesRows(tokens) && !tokens.some((token, i) => i > 0 && is(token, 'select', 'natural', 'using'));
+}
+
+/** A `*` includes the computed columns. They are removed from the result, but would shift the numbers of other columns. */
+function mayNumberColumns(tokens: readonly Token[]): boolean {
+  const by = tokens.findIndex((token) => is(token, 'by'));
+  return (
+    by >= 0 && tokens.some((token, i) => i > by && token.kind === 'number' && !is(tokens[i - 1], 'limit', 'offset'))
+  );
+}
+
 export function planLayout(statement: Statement): TableLayout {
   const { sql, tokens } = statement;
   // SQLite reports a syntax error better than the parser does.
   const root = tryOr(() => parseSyntax(sql).root, undefined);
-  if (root === undefined || readsEveryColumn(tokens))
-    return { columns: COLUMNS, fields: [], isMerged: false, isOrdered: true };
+  if (root === undefined || readsEveryColumn(tokens)) {
+    const directColumns = hasOnlyTopicColumns(tokens) && !mayNumberColumns(tokens) ? COLUMNS : [];
+    return { columns: COLUMNS, fields: [], directColumns, isMerged: false, isOrdered: true };
+  }
   const calls = callsIn(root).filter((call) => fieldCall(call) !== undefined);
   const others = tokens.filter((token) => !calls.some(({ start, end }) => token.start >= start && token.end <= end));
   // A name that occurs nowhere else is no alias, so each `msg` in the calls is then the column of a topic.
   const names = new Set(others.map(({ text }) => text.toLowerCase()));
+  const isMsgDirect = !names.has('msg');
   // Values of `date` that are equal can differ in their offset from UTC.
   const isOrdered = names.has('date') || !ignoresRowOrder(statement, root);
   const measures = isOrdered ? undefined : measuresOf(tokens, root);
@@ -61,5 +84,12 @@ export function planLayout(statement: Statement): TableLayout {
     : distinct.sort((a, b) => Number(Boolean(a.measure)) - Number(Boolean(b.measure)));
   const isMerged = measures !== undefined && !names.has('msg');
   const columns = COLUMNS.filter((column) => names.has(column) || (isOrdered && SORT_COLUMNS.includes(column)));
-  return { columns: columns.length + fields.length > 0 ? columns : ['partition'], fields, isMerged, isOrdered };
+  const directColumns = hasOnlyTopicColumns(tokens) ? columns : columns.filter((name) => name === 'msg' && isMsgDirect);
+  return {
+    columns: columns.length + fields.length > 0 ? columns : ['partition'],
+    fields,
+    directColumns,
+    isMerged,
+    isOrdered,
+  };
 }

@@ -14,6 +14,16 @@ const DEFINITIONS =
   '"partition" integer, "offset" integer, "key" text, msg text, timespan integer, date text collate rtrim, headers text';
 const ROWS_PER_INSERT = 64;
 const SQLITE_ERROR = 1;
+/** The size of the rows that one statement passes to JavaScript functions. */
+const STEP_BYTES = 64 << 10;
+const MIN_STEP_ROWS = 8;
+const IN_STEP = 'where rowid >= ? and rowid < ?';
+
+interface NewColumn {
+  readonly name: string;
+  readonly expression: string;
+  readonly isIndexed: boolean;
+}
 
 export interface TableSieve extends Omit<Sieve, 'sql'> {
   /** Returns the translated query of a `Sieve`. */
@@ -38,6 +48,8 @@ export class TopicTable {
   readonly #inserts = new Map<number, ReturnType<Sqlite['prepare']>>();
   #unsifted = { rows: 0, bytes: 0 };
   #rankedRows = 0;
+  /** The highest average size of the rows of a chunk. */
+  #rowBytes = 1;
 
   constructor(database: Sqlite, topic: string, layout: TableLayout, dates: DateColumn) {
     this.#database = database;
@@ -62,6 +74,7 @@ export class TopicTable {
       for (let i = 0; i < values.length; i++) values[i] = sqlValueOf(cells[at++] as Cell);
       this.#insertOf(rows).run(...values);
     }
+    if (cells.length > 0) this.#rowBytes = Math.max(this.#rowBytes, (bytes * width) / cells.length);
     if (this.sieve === undefined) return;
     this.#unsifted.rows += cells.length / width;
     this.#unsifted.bytes += bytes;
@@ -84,6 +97,33 @@ export class TopicTable {
     if (this.#layout.isOrdered)
       this.#move(this.#kept, this.#table, 'order by timespan desc, "offset" desc, "partition"');
     else this.#database.exec(`drop table ${this.#table}; alter table ${this.#kept} rename to ${this.#table}`);
+  }
+
+  /** Call `finish` first. */
+  totalOf(expression: string): number {
+    const select = this.#database.prepare(`select total(${expression}) as total from ${this.#table} ${IN_STEP}`);
+    return this.#steps().reduce((sum, step) => sum + (select.get(...step) as { total: number }).total, 0);
+  }
+
+  /** Call `finish` first. */
+  addColumns(columns: readonly NewColumn[]): void {
+    const [database, table] = [this.#database, this.#table];
+    for (const { name } of columns) database.exec(`alter table ${table} add column ${name}`);
+    const assignments = columns.map(({ name, expression }) => `${name} = ${expression}`);
+    const update = database.prepare(`update ${table} set ${assignments} ${IN_STEP}`);
+    for (const step of this.#steps()) update.run(...step);
+    // Two adjacent quoted names form one name.
+    for (const { name, isIndexed } of columns)
+      if (isIndexed) database.exec(`create index ${table}${name} on ${table} (${name})`);
+  }
+
+  /** Yields the parameters of `IN_STEP`. */
+  *#steps(): Generator<readonly [number, number]> {
+    const { last } = this.#database.prepare(`select max(rowid) as last from ${this.#table}`).get() as {
+      last: number | null;
+    };
+    const size = Math.max(MIN_STEP_ROWS, Math.floor(STEP_BYTES / this.#rowBytes));
+    for (let first = 1; first <= (last ?? 0); first += size) yield [first, first + size];
   }
 
   #insertOf(rows: number): ReturnType<Sqlite['prepare']> {

@@ -6,22 +6,20 @@ import { SORT_CLASS, sortKey } from '../values/compare.ts';
 import { Comparisons, type Translation } from './comparisons.ts';
 import { fromSql, type SqlValue } from './json-functions.ts';
 import { parseSyntax } from './parser.ts';
-import { type Measure, measuresOf } from './simple-select.ts';
-import { fieldCall, type QueryNode, type SqlNode, type SyntaxTree, withoutParentheses } from './syntax-tree.ts';
-import { fieldColumn, type TableLayout, WEIGHT_COLUMN } from './table-layout.ts';
+import { StoredValues, type StoredValuesOptions } from './stored-values.ts';
+import { type QueryNode, type SqlNode, type SyntaxTree, withoutParentheses } from './syntax-tree.ts';
+import { WEIGHT_COLUMN } from './table-layout.ts';
 import { is, tokenize } from './tokens.ts';
 import { columnValue, holdsFields, type ValueKind, ValueKinds } from './value-kinds.ts';
 
 /** The name under which the caller must register `ExactSum`. */
 export const EXACT_SUM = 'kts_sum';
-/** The name under which the caller must register a function that returns the first value of a packed cell. */
-export const FIRST_VALUE = 'kts_first';
 
-export type TranslateOptions = Pick<Translation, 'time' | 'dates' | 'define'> & {
-  /** The names of the statement's result columns. */
-  readonly columns: readonly string[];
-  readonly layout: TableLayout;
-};
+export type TranslateOptions = StoredValuesOptions &
+  Pick<Translation, 'time' | 'dates'> & {
+    /** The names of the statement's result columns. */
+    readonly columns: readonly string[];
+  };
 
 function quotedName(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
@@ -52,26 +50,17 @@ class Translator {
   readonly #options: TranslateOptions;
   readonly #comparisons: Comparisons;
   readonly #rendered = new Map<SqlNode, string>();
-  readonly #measures: ReadonlyMap<SqlNode, Measure> | undefined;
+  readonly #stored: StoredValues;
   #hasBorrowedFrame: boolean | undefined;
 
   constructor(sql: string, tree: SyntaxTree, options: TranslateOptions) {
     this.#sql = sql;
     this.#tree = tree;
     this.#options = options;
-    this.#measures = options.layout.isMerged ? measuresOf(tokenize(sql), tree.root) : undefined;
+    this.#stored = new StoredValues(sql, tree.root, options);
     this.kinds = new ValueKinds(tree);
-    this.#comparisons = new Comparisons({ ...options, kinds: this.kinds, render: this.render, cellOf: this.#cellOf });
+    this.#comparisons = new Comparisons({ ...options, kinds: this.kinds, render: this.render, stored: this.#stored });
   }
-
-  readonly #cellOf = (node: SqlNode): string | undefined => {
-    const call = fieldCall(node);
-    const { fields } = this.#options.layout;
-    if (call === undefined || fields.length === 0) return undefined;
-    const index = fields.findIndex(({ path, measure }) => path === call.path && measure === this.#measures?.get(node));
-    const column = this.#source(call.column);
-    return column.slice(0, tokenize(column).at(-1)?.start) + fieldColumn(index);
-  };
 
   readonly render = (node: SqlNode): string => {
     let text = this.#rendered.get(node);
@@ -104,9 +93,8 @@ class Translator {
   }
 
   #translated(node: SqlNode): string | undefined {
-    const cell = this.#cellOf(node);
-    // Only blobs sort this late. Like the call and unlike a column, the expression has no affinity or collation.
-    if (cell !== undefined) return `iif(${cell} >= x'', ${FIRST_VALUE}(${cell}), ${cell})`;
+    const field = this.#stored.field(node);
+    if (field !== undefined) return field;
     if ('isNegated' in node) {
       const test = this.#test(node);
       return test && (node.isNegated ? `(not ${test})` : test);
@@ -117,13 +105,32 @@ class Translator {
     if (node.type === 'call' && (node.name === 'count' || node.name === 'avg')) return this.#weighted(node);
     if (node.type !== 'call' || !holdsFields(this.kinds.of(node))) return undefined;
     if (node.name === 'sum') {
-      return EXACT_SUM + this.#splice(node, this.render, node.start + (tokenize(this.#source(node))[0]?.end ?? 0));
+      return this.#nativeSum(node) ?? this.#aggregate(node, EXACT_SUM, this.render(node.children[0] as SqlNode));
     }
-    if (node.name !== 'min' && node.name !== 'max') return undefined;
+    if ((node.name !== 'min' && node.name !== 'max') || this.#isAlwaysNumber(node)) return undefined;
     const args = node.children.slice(0, node.arity);
     const pack = (child: SqlNode) =>
       args.includes(child) ? ` ${this.#comparisons.mapped(child, packed)}` : this.render(child);
     return `${this.#options.define(unpacked)}(${this.#splice(node, pack)})`;
+  }
+
+  /** Replaces the name and the argument of an aggregate, and keeps its DISTINCT, FILTER and OVER. */
+  #aggregate(call: SqlNode, name: string, argument: string): string {
+    const start = call.start + (tokenize(this.#source(call))[0]?.end ?? 0);
+    return (
+      name + this.#splice(call, (child) => (child === call.children[0] ? ` ${argument} ` : this.render(child)), start)
+    );
+  }
+
+  #nativeSum(call: SqlNode): string | undefined {
+    return this.#stored.sum(call.children[0] as SqlNode, (name, argument) => this.#aggregate(call, name, argument));
+  }
+
+  /** Returns whether the stored rows show that a field, or an aggregate of one, is always a number or null. */
+  #isAlwaysNumber(node: SqlNode): boolean {
+    if (node.type !== 'call' || !['sum', 'min', 'max'].includes(node.name)) return this.#stored.hasOnlyNumbers(node);
+    if (node.name === 'sum') return this.#nativeSum(node) !== undefined;
+    return node.children.slice(0, node.arity).every((argument) => this.#stored.hasOnlyNumbers(argument));
   }
 
   /** A merged row counts as often as its weight says. */
@@ -241,7 +248,7 @@ class Translator {
     const count = query === this.#tree.root ? this.#options.columns.length : Number.POSITIVE_INFINITY;
     const value = column === undefined ? term.children[0] : (column.value ?? columnValue(items, column.index, count));
     if (value === undefined || !holdsFields(this.kinds.of(value))) return this.render(term);
-    return ` ${this.#comparisons.mapped(value, orderKey)} `;
+    return ` ${this.#isAlwaysNumber(value) ? this.render(value) : this.#comparisons.mapped(value, orderKey)} `;
   }
 
   /** Only an enclosing query can apply a function to a column of a compound query, or to a numbered column of a `*`. */

@@ -31,7 +31,9 @@ interface TestOptions {
 export function query(text: string, records: readonly TestRecord[], options: TestOptions = {}): ResultRows {
   const { isNewestFirst = false, isNaive = false, maxRows = 5_000 } = options;
   const statement = parseStatement(text);
-  const planned = isNaive ? { columns: COLUMNS, fields: [], isMerged: false, isOrdered: true } : planLayout(statement);
+  const planned = isNaive
+    ? { columns: COLUMNS, fields: [], directColumns: [], isMerged: false, isOrdered: true }
+    : planLayout(statement);
   const layout = { ...planned, isOrdered: planned.isOrdered && isNewestFirst };
   const sieves = isNewestFirst && !isNaive ? planSieves(statement, maxRows) : [];
   const serve = queryServer();

@@ -1,0 +1,79 @@
+/** The statement itself calls no JavaScript for each row, because Node keeps the arguments of those calls in memory. */
+import { DatabaseSync, StatementSync } from 'node:sqlite';
+import { expect, it, vi } from 'vitest';
+import { ExactSum } from '../../../../src/admin/records/sql/exact-sum.ts';
+import { query, type TestRecord } from './support.ts';
+
+const recordsOf = (count: number, valueAt: (index: number) => object): TestRecord[] =>
+  Array.from({ length: count }, (_, i) => ({ key: String(i), value: JSON.stringify(valueAt(i)) }));
+
+const ORDERS = recordsOf(1_200, (i) => ({
+  id: i,
+  ref: String(i >> 1),
+  amount: i / 100,
+  price: `${i}.50`,
+  ratio: i / 7,
+  isNew: i % 3 === 0,
+}));
+
+/** Returns the number of calls from SQLite to JavaScript while the result is read. */
+function callsOf(sql: string): number {
+  const define: (...args: unknown[]) => void = DatabaseSync.prototype.function as never;
+  const { add } = ExactSum.prototype;
+  using iterate = vi.spyOn(StatementSync.prototype, 'iterate');
+  let calls = 0;
+  const counted = <Run extends (...args: never[]) => unknown>(run: Run) =>
+    new Proxy(run, {
+      apply(target, self, args) {
+        calls += iterate.mock.calls.length;
+        return Reflect.apply(target, self, args);
+      },
+    });
+  using _add = vi.spyOn(ExactSum.prototype, 'add').mockImplementation(counted(add));
+  using _define = vi.spyOn(DatabaseSync.prototype, 'function').mockImplementation(function (
+    this: unknown,
+    ...args: unknown[]
+  ) {
+    define.call(this, args[0], args[1], counted(args[2] as () => unknown));
+  });
+  expect(query(sql, ORDERS).rows.length).toBeGreaterThan(0);
+  return calls;
+}
+
+it.each([
+  "select key, sum(JSON(msg, 'amount')) s, max(JSON(msg, 'id')) from t group by key order by s",
+  "select sum(JSON(msg, 'price')), sum(JSON(msg, 'ratio')) from t",
+  "select max(JSON(msg, 'price')) from t where JSON(msg, 'amount') > 1 or JSON(msg, 'isNew') or key < 5",
+  "select JSON(msg, 'isNew'), sum(JSON(msg, 'id')) over (order by JSON(msg, 'price')) from t",
+  "select * from t a join t b on JSON(a.msg, 'id') = JSON(b.msg, 'ref')",
+  "select count(*) from t where offset in (select JSON(msg, 'id') from t where JSON(msg, 'ref') > 3)",
+])('makes few calls for: %s', (sql) => {
+  expect(callsOf(sql)).toBeLessThan(20);
+});
+
+it('makes a call for each row that it compares with another field of the row', () => {
+  expect(callsOf("select key from t where JSON(msg, 'id') > JSON(msg, 'ref')")).toBe(ORDERS.length);
+});
+
+it.each([
+  [[7, '7', 7.5, 'a', 'true', true, null, 1e21, '1000000000000000000000', 0]],
+  [['007', '7', '7.0', '-0', '0']],
+  [['007', '7', 7]],
+  [['2026-01-31T12:00:00Z', '2026-01-31T13:00:00+01:00', Date.parse('2026-01-31T12:00:00Z')]],
+])('joins the values %j as a comparison of every pair does', (values) => {
+  const records = recordsOf(1_000, (i) => ({ v: values[i] }));
+  const sql = "select * from t a left join t b on JSON(a.msg, 'v') = JSON(b.msg, 'v') where a.offset < 12";
+  expect(query(sql, records)).toEqual(query(sql, records, { isNaive: true }));
+});
+
+it.each([
+  [['0.1', '0.2'], 0.3],
+  [['"0.10"', '0.00002', '1'], 1.10002],
+  [['99999999999.5', '9999999999999.25', '0.0001'], '10099999999998.7501'],
+  [new Array(1_100).fill('9000000000000000'), '9900000000000000000'],
+])('adds exactly, with and without merging (%#)', (amounts, sum) => {
+  const records = amounts.map((amount) => ({ value: `{"n":${amount}}` }));
+  for (const filter of ['', 'filter (where 1)']) {
+    expect(query(`select sum(JSON(msg, 'n')) ${filter} from t`, records).rows).toEqual([[sum]]);
+  }
+});
