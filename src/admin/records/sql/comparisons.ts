@@ -18,6 +18,7 @@ import {
 import type { TimeContext } from '../values/moment.ts';
 import { nearestDouble } from '../values/number.ts';
 import type { DateColumn } from './date-column.ts';
+import { SMALL_UNIT, smallUnits } from './exact-sum.ts';
 import { fieldReader, fromSql, type SqlFunction, type SqlValue, toSql } from './json-functions.ts';
 import type { StoredValues } from './stored-values.ts';
 import { type SqlNode, withoutParentheses } from './syntax-tree.ts';
@@ -57,6 +58,13 @@ function asComputed(operand: Operand): Operand {
   return number === undefined ? operand : { ...operand, number: nearestDouble(number) };
 }
 
+/** Returns SQL for exactly the operand's number, if it is an integer or an amount. */
+function numberText({ type, number }: Operand): string | undefined {
+  if (type !== 'number' || typeof number !== 'number') return undefined;
+  if (Number.isSafeInteger(number)) return String(number);
+  return Number.isNaN(smallUnits(number)) ? undefined : `${smallUnits(number)} / ${SMALL_UNIT}.0`;
+}
+
 export class Comparisons {
   readonly #translation: Translation;
 
@@ -69,7 +77,7 @@ export class Comparisons {
     if (first !== undefined) return second === undefined ? this.relation(MIRRORED[relation], right, left) : undefined;
     if (second === undefined) return this.#betweenValues(relation, left, right);
     if (this.#translation.kinds.of(left) !== 'timespan') {
-      return this.#withLiterals(left, [second], relation === '=', ([one]) => relationTest(relation, one as Operand));
+      return this.#withLiterals(left, [second], relation, ([one]) => relationTest(relation, one as Operand));
     }
     if (second.type !== 'text') return undefined;
     const { nowMs, zone } = this.#translation.time;
@@ -100,7 +108,7 @@ export class Comparisons {
   between(subject: SqlNode, low: SqlNode, high: SqlNode): string | undefined {
     const bounds = [low, high].flatMap((bound) => this.#operand(bound) ?? []);
     if (bounds.length === 2 && this.#translation.kinds.of(subject) !== 'timespan') {
-      return this.#withLiterals(subject, bounds, false, ([from, to]) => {
+      return this.#withLiterals(subject, bounds, 'between', ([from, to]) => {
         const [isAbove, isBelow] = [relationTest('>=', from as Operand), relationTest('<=', to as Operand)];
         return (value) => isAbove(value) && isBelow(value);
       });
@@ -112,7 +120,7 @@ export class Comparisons {
   list(subject: SqlNode, items: readonly SqlNode[]): string | undefined {
     const hasTest = this.#translation.kinds.of(subject) !== 'timespan';
     const operands = hasTest ? items.flatMap((item) => this.#operand(item) ?? []) : [];
-    const ofLiterals = operands.length > 0 ? this.#withLiterals(subject, operands, true, listTest) : undefined;
+    const ofLiterals = operands.length > 0 ? this.#withLiterals(subject, operands, 'in', listTest) : undefined;
     const others = ofLiterals === undefined ? items : items.filter((item) => this.#operand(item) === undefined);
     if (operands.length === items.length) return ofLiterals;
     if (ofLiterals === undefined && items.every((item) => this.relation('=', subject, item) === undefined)) {
@@ -175,7 +183,12 @@ export class Comparisons {
     return this.#call((value) => run(read(value)), text);
   }
 
-  #withLiterals(subject: SqlNode, operands: readonly Operand[], isEquality: boolean, build: TestBuilder) {
+  #withLiterals(
+    subject: SqlNode,
+    operands: readonly Operand[],
+    operator: Relation | 'between' | 'in',
+    build: TestBuilder,
+  ) {
     const kind = this.#translation.kinds.of(subject);
     if (kind === 'explicit' || this.#operand(subject) !== undefined) return undefined;
     const test = build(operands);
@@ -186,12 +199,17 @@ export class Comparisons {
     const isNative = (operand: Operand) => {
       if (kind === 'date') return operand.moments.length === 0 || DATE_PREFIX.test(operand.text);
       if (kind === 'number') return operand.type !== 'text';
-      return kind !== 'stored' && isEquality && isPlainText(operand);
+      return kind !== 'stored' && (operator === '=' || operator === 'in') && isPlainText(operand);
     };
     if (operands.every(isNative)) return undefined;
     const testOfKind = this.#testOfKind(kind, operands, build);
     const run = (value: SqlValue) => (value === null ? null : truthOf(testOfKind(value)));
-    return this.#translation.stored.withValue(subject, run) ?? this.#call(run, subject);
+    const { stored } = this.#translation;
+    const call = stored.withValue(subject, run) ?? this.#call(run, subject);
+    const [text, numbers] = [this.#text(subject), operands.map(numberText)];
+    if (!holdsFields(kind) || numbers.includes(undefined)) return call;
+    const right = operator === 'between' ? numbers.join(' and ') : `(${numbers.join()})`;
+    return stored.unlessNumbers([subject], [text], call, `+${text} ${operator} ${right}`);
   }
 
   #testOfKind(kind: ValueKind, operands: readonly Operand[], build: TestBuilder): (value: SqlValue) => boolean {
@@ -229,7 +247,16 @@ export class Comparisons {
       kinds[side] === 'date' ? this.#withOffset(value) : fromSql(value);
     const relate: SqlFunction = (a, b) =>
       a === null || b === null ? null : truthOf(valuesRelate(relation, convert(a, 0), convert(b, 1)));
-    const indexed = relation === '=' ? this.#translation.stored.equality(left, right) : undefined;
-    return indexed ?? this.#call(relate, left, right);
+    const { stored } = this.#translation;
+    const texts = [this.#text(left), this.#text(right)];
+    return (
+      (relation === '=' ? stored.equality(left, right) : undefined) ??
+      stored.unlessNumbers(
+        [left, right],
+        texts,
+        this.#call(relate, left, right),
+        `+${texts[0]} ${relation} +${texts[1]}`,
+      )
+    );
   }
 }

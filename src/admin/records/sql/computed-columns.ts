@@ -14,9 +14,12 @@ export const isComputedColumn = (name: string): boolean => name.startsWith(PREFI
 
 /** Expressions refer to the columns of one row, without a table name. They apply to the tables of all topics. */
 export class ComputedColumns {
+  /** The equalities of indexed columns. See `IndexedForms`. */
+  readonly equalities: Map<string, readonly string[]> = new Map();
   readonly #tables: readonly TopicTable[];
   readonly #names = new Map<string, string>();
   readonly #indexed = new Set<string>();
+  readonly #filled = new Set<string>();
   readonly #totals = new Map<string, number>();
 
   constructor(tables: readonly TopicTable[]) {
@@ -35,16 +38,18 @@ export class ComputedColumns {
 
   /** Returns the sum of an expression over all rows. For a condition, that is the number of rows that meet it. */
   totalOf(expression: string): number {
+    this.fillFor(expression);
     return getOrCreate(this.#totals, expression, () =>
       this.#tables.reduce((sum, table) => sum + table.totalOf(expression), 0),
     );
   }
 
-  /** Creates and fills the columns that a translated statement uses. */
+  /** Creates and fills the columns that a statement or an expression uses. */
   fillFor(sql: string): void {
     const columns = [...this.#names]
-      .filter(([, name]) => sql.includes(name))
+      .filter(([, name]) => sql.includes(name) && !this.#filled.has(name))
       .map(([expression, name]) => ({ name, expression, isIndexed: this.#indexed.has(name) }));
+    for (const { name } of columns) this.#filled.add(name);
     if (columns.length > 0) for (const table of this.#tables) table.addColumns(columns);
   }
 }

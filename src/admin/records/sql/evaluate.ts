@@ -7,6 +7,7 @@ import { ComputedColumns, isComputedColumn } from './computed-columns.ts';
 import { DateColumn } from './date-column.ts';
 import { ExactSum, isPartialSum } from './exact-sum.ts';
 import { valuesOfCell } from './field-cell.ts';
+import { withJoinIndexes } from './join-indexes.ts';
 import { JSON_FUNCTIONS, type SqlFunction, type SqlValue, toSql } from './json-functions.ts';
 import type { Chunk } from './row-chunks.ts';
 import type { Sieve } from './simple-select.ts';
@@ -129,14 +130,25 @@ class Evaluation {
     using database = this.#database;
     for (const table of this.tables.values()) table.finish();
     const computed = new ComputedColumns([...this.tables.values()]);
-    const { sql, kinds, columns } = this.#translate(this.#plan.sql, computed);
+    const { sql: plain, kinds, columns } = this.#translate(this.#plan.sql);
+    const sql = this.tables.size === 0 ? plain : this.#translate(this.#plan.sql, computed).sql;
     computed.fillFor(sql);
     database.exec('commit; pragma query_only = true');
-    const { rows, isTruncated } = readRows(database, sql, this.#plan);
+    const { rows, isTruncated } = this.#read(withJoinIndexes(database, sql, computed.equalities), plain);
     const offsets = kinds.flatMap((kind, i) =>
       kind === 'date' ? [[i, takeOffsets(rows, i, this.#dates)] as const] : [],
     );
     return { columns, rows, isTruncated, ...(offsets.length > 0 && { dateOffsets: Object.fromEntries(offsets) }) };
+  }
+
+  /** A join repeats rows, so a sum can exceed the total of a topic, and overflow. `plain` adds numbers of any size. */
+  #read(sql: string, plain: string) {
+    try {
+      return readRows(this.#database, sql, this.#plan);
+    } catch (error) {
+      if ((error as Error).message !== 'integer overflow') throw error;
+      return readRows(this.#database, plain, this.#plan);
+    }
   }
 
   #translate(sql: string, computed?: ComputedColumns) {

@@ -7,11 +7,12 @@ import { numberKey, numberOf } from '../values/number.ts';
 import type { ComputedColumns } from './computed-columns.ts';
 import { MAX_SMALL, SMALL_UNIT } from './exact-sum.ts';
 import { valuesOfCell } from './field-cell.ts';
-import { fieldReader, fromSql, type SqlFunction, type SqlValue } from './json-functions.ts';
+import { fieldReader, fromSql, JSON_FUNCTIONS, type SqlFunction, type SqlValue } from './json-functions.ts';
 import { type Measure, measuresOf } from './simple-select.ts';
-import { fieldCall, type QueryNode, type SqlNode, withoutParentheses } from './syntax-tree.ts';
+import { callsIn, fieldCall, type QueryNode, type SqlNode, withoutParentheses } from './syntax-tree.ts';
 import { fieldColumn, generatesRows, type TableLayout } from './table-layout.ts';
-import { tokenize } from './tokens.ts';
+import { is, type Token, tokenize } from './tokens.ts';
+import { choicesOf, type ValueKinds } from './value-kinds.ts';
 
 /** The name under which the caller must register a function that returns the first value of a packed cell. */
 export const FIRST_VALUE = 'kts_first';
@@ -20,8 +21,17 @@ export const FIRST_VALUE = 'kts_first';
 const MAX_AMOUNT_TOTAL = 100 * MAX_SMALL;
 /** SQLite's sum of integers fails beyond 2^63. */
 const MAX_INTEGER_TOTAL = 2 ** 62;
-/** An index can change the order of a join's rows, so small tables get none. */
-const MIN_INDEXED_ROWS = 1_000;
+/** Fails with the same error as a sum of integers beyond 2^63. */
+const OVERFLOW = 'abs(-9223372036854775808)';
+/** The number of expressions that are visited to analyze a value. It also ends a cycle of aliases. */
+const MAX_VISITS = 100;
+/** With these, SQLite may evaluate the result columns of many rows before it returns one. */
+const BUFFERING = ['distinct', 'by', 'over', 'union', 'except', 'intersect'];
+
+/** The condition is null for null. SQLite compares all other values as filters do. */
+const isNoSafeNumber = (value: string): string =>
+  `+${value} not between ${Number.MIN_SAFE_INTEGER} and ${Number.MAX_SAFE_INTEGER}`;
+const unitsOf = (value: string): string => `cast(round(${value} * ${SMALL_UNIT}) as integer)`;
 
 export interface StoredValuesOptions {
   readonly layout: TableLayout;
@@ -51,26 +61,53 @@ function equalityKey(value: SqlValue): SqlValue {
   return number === undefined ? null : numberKey(number);
 }
 
+/** Returns the result columns that are evaluated only for the returned rows, which may be a small part of a topic. */
+function lazyColumns(tokens: readonly Token[], { selects: [items = []] }: QueryNode): (SqlNode | undefined)[] {
+  if (tokens.some((token) => token.depth === 0 && is(token, ...BUFFERING))) return [];
+  const uses = (alias?: string) => tokens.filter(({ kind, text }) => kind !== 'string' && text.toLowerCase() === alias);
+  return items.filter(({ alias }) => uses(alias).length <= 1).map(({ value }) => value);
+}
+
+/** Subqueries are costly to repeat, and repeated comparisons grow exponentially when they are nested. */
+function isCheap(values: readonly SqlNode[], kinds: ValueKinds): boolean {
+  const nodes = [...values];
+  for (const node of nodes) {
+    if (nodes.length > MAX_VISITS || (node.type === 'query' && node.selects.length > 0)) return false;
+    nodes.push(...(node.type === 'column' ? (kinds.definitionsOf(node.name) ?? []) : node.children));
+  }
+  return nodes.filter((node) => 'isNegated' in node || node.type === 'case').length <= 2;
+}
+
 export class StoredValues {
   readonly #sql: string;
   readonly #options: StoredValuesOptions;
   readonly #measures: ReadonlyMap<SqlNode, Measure> | undefined;
   readonly #generatesRows: boolean;
+  readonly #kinds: ValueKinds;
+  readonly #lazyColumns: readonly (SqlNode | undefined)[];
+  /** Whether evaluating an expression again gives the same value, and reads no field with JavaScript. */
+  readonly #isRepeatable: boolean;
 
-  constructor(sql: string, root: QueryNode, options: StoredValuesOptions) {
+  constructor(sql: string, root: QueryNode, kinds: ValueKinds, options: StoredValuesOptions) {
     const tokens = tokenize(sql);
     this.#sql = sql;
     this.#options = options;
     this.#measures = options.layout.isMerged ? measuresOf(tokens, root) : undefined;
     this.#generatesRows = generatesRows(tokens);
+    this.#kinds = kinds;
+    this.#lazyColumns = lazyColumns(tokens, root);
+    this.#isRepeatable = callsIn(root).every((call) =>
+      call.name in JSON_FUNCTIONS ? (this.#cellOf(call) ?? this.#fieldOfColumn(call)) : !call.name.startsWith('random'),
+    );
   }
 
-  /** Translates `JSON(msg, 'path')`. Like the other methods, it returns undefined if it does not apply to the node. */
+  /** Translates `JSON` or `JSONS`. Like the other methods, it returns undefined if it does not apply to the node. */
   field(node: SqlNode): string | undefined {
     const cell = this.#cellOf(node);
     if (cell === undefined) {
-      const field = this.#fieldOfMsg(node);
-      return field && this.#options.computed && this.#apply(field.column, field.read);
+      if (this.#options.computed === undefined || this.#lazyColumns.includes(node)) return undefined;
+      const field = this.#fieldOfColumn(node);
+      return field && this.#apply(field.column, field.read);
     }
     // Only blobs sort this late. Like the call and unlike a column, the expression has no affinity or collation.
     const read = (column: string) => `iif(${column} >= x'', ${FIRST_VALUE}(${column}), ${column})`;
@@ -83,10 +120,10 @@ export class StoredValues {
   withValues(node: SqlNode, run: (values: unknown[]) => SqlValue): string | undefined {
     const cell = this.#cellOf(node);
     if (cell !== undefined) return this.#call(cell, (value) => run(valuesOfCell(value)));
-    const call = fieldCall(node);
-    if (call === undefined) return undefined;
-    const read = fieldReader(call.path);
-    return this.withValue(call.column, (text) => run(read(text)));
+    const [column, path] = node.children;
+    if (node.type !== 'call' || node.name !== 'json' || path?.type !== 'string') return undefined;
+    const read = fieldReader(path.text);
+    return this.withValue(column as SqlNode, (text) => run(read(text)));
   }
 
   /** Passes a column of a topic to `run`, which must return null for null. */
@@ -95,41 +132,90 @@ export class StoredValues {
     return column && this.#call(column, run);
   }
 
-  /** Returns whether the node is a field that is a number or null in all rows, so that SQLite orders it correctly. */
-  hasOnlyNumbers(node: SqlNode): boolean {
-    const cell = this.#cellOf(withoutParentheses(node));
-    return cell !== undefined && this.#options.computed?.totalOf(`${cell.name} >= ''`) === 0;
+  /** Returns an expression that evaluates `native` in rows where the values are numbers or null, and `call` in others. */
+  unlessNumbers(values: readonly SqlNode[], texts: readonly string[], call: string, native: string): string {
+    if (this.#options.computed === undefined || !this.#isRepeatable || !isCheap(values, this.#kinds)) return call;
+    return `iif(${texts.map(isNoSafeNumber).join(' or ')}, ${call}, ${native})`;
   }
 
-  /** Translates the sum of a field to SQLite's own aggregates, if they give the result of `ExactSum` for these rows. */
-  sum(node: SqlNode, aggregate: AggregateCall): string | undefined {
+  /** Returns whether the node is a number or null in all rows, so that SQLite orders it correctly. */
+  hasOnlyNumbers(node: SqlNode): boolean {
+    const isNumber = (source: SqlNode) =>
+      source.type === 'call' && source.name === 'sum'
+        ? this.#sumType(source.children[0] as SqlNode) !== undefined
+        : this.#numericColumn(source) !== undefined;
+    return this.#sourcesOf(node)?.every(isNumber) ?? false;
+  }
+
+  /**
+   * Translates a sum to SQLite's own aggregates, which either give the result of `ExactSum` or fail with an integer
+   * overflow. `value` is the translated argument.
+   */
+  sum(argument: SqlNode, value: string, aggregate: AggregateCall): string | undefined {
+    const type = this.#sumType(argument);
+    if (type !== 'amount') return type && aggregate('sum', value);
+    const units = aggregate('sum', unitsOf(value));
+    const divisor = `iif(${aggregate('total', `typeof(${value}) = 'real'`)}, ${SMALL_UNIT}.0, ${SMALL_UNIT})`;
+    return `iif(abs(${units}) >= ${MAX_AMOUNT_TOTAL * SMALL_UNIT}, ${OVERFLOW}, ${units} / ${divisor})`;
+  }
+
+  #sumType(argument: SqlNode): 'integer' | 'amount' | undefined {
     const { computed } = this.#options;
-    const cell = this.#cellOf(withoutParentheses(node));
-    if (cell === undefined || computed === undefined || this.#generatesRows || !this.hasOnlyNumbers(node))
-      return undefined;
-    const [{ name }, value] = [cell, cell.qualifier + cell.name];
-    const total = computed.totalOf(`abs(${name})`);
-    if (computed.totalOf(`typeof(${name}) = 'real'`) === 0)
-      return total < MAX_INTEGER_TOTAL ? aggregate('sum', value) : undefined;
-    const units = (column: string) => `cast(round(${column} * ${SMALL_UNIT}) as integer)`;
-    if (total >= MAX_AMOUNT_TOTAL || computed.totalOf(`${units(name)} / ${SMALL_UNIT}.0 != ${name}`) > 0)
-      return undefined;
-    const hasFraction = aggregate('total', `typeof(${value}) = 'real'`);
-    return `(${aggregate('sum', units(value))} / iif(${hasFraction}, ${SMALL_UNIT}.0, ${SMALL_UNIT}))`;
+    const columns = this.#sourcesOf(argument)?.map((source) => this.#numericColumn(source));
+    if (computed === undefined || !columns?.every((column) => column !== undefined)) return undefined;
+    const totalOf = (expression: (column: string) => string) =>
+      columns.reduce((sum, column) => sum + computed.totalOf(expression(column)), 0);
+    const size = totalOf((column) => `abs(${column})`);
+    if (totalOf((column) => `typeof(${column}) = 'real'`) === 0)
+      return size < MAX_INTEGER_TOTAL ? 'integer' : undefined;
+    if (size >= MAX_AMOUNT_TOTAL || !this.#isRepeatable) return undefined;
+    return totalOf((column) => `${unitsOf(column)} / ${SMALL_UNIT}.0 != ${column}`) === 0 ? 'amount' : undefined;
+  }
+
+  /** Follows aliases and choices such as `coalesce` to the expressions that can supply the node's value. */
+  #sourcesOf(node: SqlNode): SqlNode[] | undefined {
+    const [queue, sources] = [[node], [] as SqlNode[]];
+    for (const next of queue) {
+      if (queue.length > MAX_VISITS) return undefined;
+      const value = withoutParentheses(next);
+      const isAlias = value.type === 'column' && !this.#generatesRows;
+      const inner = isAlias ? this.#kinds.definitionsOf(value.name) : choicesOf(value);
+      if (inner === undefined) sources.push(value);
+      else queue.push(...inner);
+    }
+    return sources;
+  }
+
+  /** Returns the column that holds a field, or the text of a small integer, if it is always a number or null. */
+  #numericColumn(node: SqlNode): string | undefined {
+    const { computed } = this.#options;
+    const field = this.#fieldOfColumn(node);
+    const text = this.#sql.slice(node.start, node.end);
+    const column = /^(?:-?\d{1,9}|null)$/i.test(text)
+      ? text
+      : (this.#cellOf(node)?.name ?? (field && computed?.nameOf(field.read(field.column.name))));
+    return column !== undefined && computed?.totalOf(isNoSafeNumber(column)) === 0 ? column : undefined;
   }
 
   /** Translates the equality of two tables' fields, so that a join need not compare every pair of rows. */
   equality(left: SqlNode, right: SqlNode): string | undefined {
     const { computed, define } = this.#options;
-    const [a, b] = [left, right].map((node) => this.#fieldOfMsg(withoutParentheses(node)));
+    const [a, b] = [left, right].map((node) => this.#fieldOfColumn(withoutParentheses(node)));
     if (computed === undefined || a === undefined || b === undefined || a.column.qualifier === b.column.qualifier)
       return undefined;
-    if (computed.totalOf('1') < MIN_INDEXED_ROWS || !this.#haveEqualityKeys([a.read('msg'), b.read('msg')]))
-      return undefined;
-    const [first, second] = [a, b].map(({ read }) => computed.nameOf(`${define(equalityKey)}(${read('msg')})`));
+    const values = [a, b].map(({ column, read }) => read(column.name));
+    if (!this.#haveEqualityKeys(values)) return undefined;
+    const [first, second] = values.map((value) => computed.nameOf(`${define(equalityKey)}(${value})`));
     if (first === undefined || second === undefined) return undefined;
     for (const name of [first, second]) computed.addIndex(name);
-    return `(${a.column.qualifier}${first} = ${b.column.qualifier}${second})`;
+    const keys = [a.column.qualifier + first, b.column.qualifier + second];
+    // As in `#apply`. The call also hides the column from SQLite's planner.
+    const hidden = [a, b].map(({ column }, side) => `iif(1, ${keys[side]}, ${column.qualifier}${column.name})`);
+    const equality = `iif(1, ${hidden[0]} = ${hidden[1]}, 1)`;
+    // Repeating the equality keeps both original columns in the statement.
+    const forms = [`(${hidden[0]} = ${keys[1]} and ${equality})`, `(${keys[0]} = ${hidden[1]} and ${equality})`];
+    computed.equalities.set(equality, forms);
+    return equality;
   }
 
   #haveEqualityKeys(expressions: readonly string[]): boolean {
@@ -166,11 +252,12 @@ export class StoredValues {
     return { qualifier: this.#qualifierOf(call.column), name: fieldColumn(index) };
   }
 
-  /** Handles `JSON(msg, 'path')` in a table that stores whole values. */
-  #fieldOfMsg(node: SqlNode): { readonly column: TopicColumn; read(column: string): string } | undefined {
-    const call = fieldCall(node);
-    const column = call && this.#columnOf(call.column);
-    return call && column && { column, read: (text) => `json(${text}, '${call.path.replaceAll("'", "''")}')` };
+  /** Handles a call such as `JSON(msg, 'path')` or `JSONS(key, 'path')` on a column that is stored whole. */
+  #fieldOfColumn(node: SqlNode): { readonly column: TopicColumn; read(column: string): string } | undefined {
+    const [text, path] = node.children;
+    if (node.type !== 'call' || !(node.name in JSON_FUNCTIONS) || path?.type !== 'string') return undefined;
+    const column = this.#columnOf(text as SqlNode);
+    return column && { column, read: (name) => `${node.name}(${name}, ${this.#sql.slice(path.start, path.end)})` };
   }
 
   #columnOf(node: SqlNode): TopicColumn | undefined {

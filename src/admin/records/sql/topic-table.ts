@@ -112,9 +112,9 @@ export class TopicTable {
     const assignments = columns.map(({ name, expression }) => `${name} = ${expression}`);
     const update = database.prepare(`update ${table} set ${assignments} ${IN_STEP}`);
     for (const step of this.#steps()) update.run(...step);
-    // Two adjacent quoted names form one name.
+    // Two adjacent quoted names form one name. SQLite cannot scan a partial index in place of the table, in another order.
     for (const { name, isIndexed } of columns)
-      if (isIndexed) database.exec(`create index ${table}${name} on ${table} (${name})`);
+      if (isIndexed) database.exec(`create index ${table}${name} on ${table} (${name}) where ${name} is not null`);
   }
 
   /** Yields the parameters of `IN_STEP`. */

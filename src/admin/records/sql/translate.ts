@@ -57,8 +57,8 @@ class Translator {
     this.#sql = sql;
     this.#tree = tree;
     this.#options = options;
-    this.#stored = new StoredValues(sql, tree.root, options);
     this.kinds = new ValueKinds(tree);
+    this.#stored = new StoredValues(sql, tree.root, this.kinds, options);
     this.#comparisons = new Comparisons({ ...options, kinds: this.kinds, render: this.render, stored: this.#stored });
   }
 
@@ -105,9 +105,12 @@ class Translator {
     if (node.type === 'call' && (node.name === 'count' || node.name === 'avg')) return this.#weighted(node);
     if (node.type !== 'call' || !holdsFields(this.kinds.of(node))) return undefined;
     if (node.name === 'sum') {
-      return this.#nativeSum(node) ?? this.#aggregate(node, EXACT_SUM, this.render(node.children[0] as SqlNode));
+      const [argument] = node.children as [SqlNode];
+      const aggregate = (name: string, value: string) => this.#aggregate(node, name, value);
+      const text = this.render(argument);
+      return this.#stored.sum(argument, `(${text})`, aggregate) ?? aggregate(EXACT_SUM, text);
     }
-    if ((node.name !== 'min' && node.name !== 'max') || this.#isAlwaysNumber(node)) return undefined;
+    if ((node.name !== 'min' && node.name !== 'max') || this.#stored.hasOnlyNumbers(node)) return undefined;
     const args = node.children.slice(0, node.arity);
     const pack = (child: SqlNode) =>
       args.includes(child) ? ` ${this.#comparisons.mapped(child, packed)}` : this.render(child);
@@ -120,17 +123,6 @@ class Translator {
     return (
       name + this.#splice(call, (child) => (child === call.children[0] ? ` ${argument} ` : this.render(child)), start)
     );
-  }
-
-  #nativeSum(call: SqlNode): string | undefined {
-    return this.#stored.sum(call.children[0] as SqlNode, (name, argument) => this.#aggregate(call, name, argument));
-  }
-
-  /** Returns whether the stored rows show that a field, or an aggregate of one, is always a number or null. */
-  #isAlwaysNumber(node: SqlNode): boolean {
-    if (node.type !== 'call' || !['sum', 'min', 'max'].includes(node.name)) return this.#stored.hasOnlyNumbers(node);
-    if (node.name === 'sum') return this.#nativeSum(node) !== undefined;
-    return node.children.slice(0, node.arity).every((argument) => this.#stored.hasOnlyNumbers(argument));
   }
 
   /** A merged row counts as often as its weight says. */
@@ -248,7 +240,8 @@ class Translator {
     const count = query === this.#tree.root ? this.#options.columns.length : Number.POSITIVE_INFINITY;
     const value = column === undefined ? term.children[0] : (column.value ?? columnValue(items, column.index, count));
     if (value === undefined || !holdsFields(this.kinds.of(value))) return this.render(term);
-    return ` ${this.#isAlwaysNumber(value) ? this.render(value) : this.#comparisons.mapped(value, orderKey)} `;
+    // Without the plus sign, a name would refer to an alias rather than to a column.
+    return ` ${this.#stored.hasOnlyNumbers(value) ? `+(${this.render(value)})` : this.#comparisons.mapped(value, orderKey)} `;
   }
 
   /** Only an enclosing query can apply a function to a column of a compound query, or to a numbered column of a `*`. */

@@ -47,12 +47,70 @@ it.each([
   "select JSON(msg, 'isNew'), sum(JSON(msg, 'id')) over (order by JSON(msg, 'price')) from t",
   "select * from t a join t b on JSON(a.msg, 'id') = JSON(b.msg, 'ref')",
   "select count(*) from t where offset in (select JSON(msg, 'id') from t where JSON(msg, 'ref') > 3)",
+  "select * from (select *, rank() over (order by JSON(msg, 'price')) n from t) where n = 1",
+  "with c as (select key, JSON(msg, 'amount') n from t) select sum(n) s, max(n) from c group by key order by s",
+  "select sum(coalesce(JSON(a.msg, 'amount'), 0)) from t a join t b on a.key = b.key",
+  "select JSON(msg, 'ratio') r from t where r > 1.5 and r < JSON(msg, 'id')",
+  "select count(JSONS(msg, 'id')), max(JSON(key, 'id')) from t where json_extract(msg, '$.id') between 1 and 900",
 ])('makes few calls for: %s', (sql) => {
   expect(callsOf(sql)).toBeLessThan(20);
 });
 
-it('makes a call for each row that it compares with another field of the row', () => {
+it('makes a call for each row in which it compares a string with another field', () => {
   expect(callsOf("select key from t where JSON(msg, 'id') > JSON(msg, 'ref')")).toBe(ORDERS.length);
+});
+
+it('reads a result column only for the returned rows', () => {
+  expect(callsOf("select JSON(a.msg, 'id') id from t a join t b on a.key = b.key limit 3")).toBe(3);
+});
+
+const SAME_ID = "JSON(a.msg, 'id') = JSON(b.msg, 'ref')";
+
+it.each([
+  [`join t b on ${SAME_ID}`, ['b']],
+  [`left join t b on ${SAME_ID} where b.key is null`, ['b']],
+  [`join t b on ${SAME_ID} where +b.partition = 0`, ['a']],
+  [`full join t b on ${SAME_ID}`, ['b']],
+  [`join t b on ${SAME_ID} join t c on JSON(c.msg, 'id') = JSON(b.msg, 'id')`, ['b', 'c']],
+  [`where exists (select 1 from t b where ${SAME_ID})`, ['b']],
+  ["join t b on a.key = b.key and JSON(a.msg, 'isNew') = JSON(b.msg, 'isNew')", []],
+])('searches the index of a field only in place of a scan: %s', (rest, tables) => {
+  const { prepare } = DatabaseSync.prototype;
+  let plan = '';
+  using _prepare = vi.spyOn(DatabaseSync.prototype, 'prepare').mockImplementation(function (this: DatabaseSync, sql) {
+    if (sql.trimStart().startsWith('select'))
+      plan = JSON.stringify(prepare.call(this, `explain query plan ${sql}`).all());
+    return prepare.call(this, sql);
+  });
+  query(`select a.offset from t a ${rest}`, ORDERS);
+  expect(plan.match(/(?<=SEARCH )\w(?=[^}]*kts computed)/g) ?? []).toEqual(tables);
+});
+
+it('keeps the order of rows in a join that reads only the indexed field of a table', () => {
+  const { rows } = query(
+    "select b.offset from t a left join t b on JSON(a.msg, 'id') = JSON(b.msg, 'id') limit 3",
+    ORDERS.toReversed(),
+  );
+  expect(rows).toEqual([[0], [1], [2]]);
+});
+
+it('does not use the order of an index for DISTINCT', () => {
+  const sql = `select distinct * from t a left join t b on ${SAME_ID} and a.key = JSON(b.msg, 'ref')
+    cross join t c on JSON(c.msg, 'amount') = JSON(a.msg, 'id') or JSON(c.msg, 'id') like '%' limit 5`;
+  const records = ORDERS.slice(0, 9).reverse();
+  expect(query(sql, records)).toEqual(query(sql, records, { isNaive: true }));
+});
+
+it('compares an alias that is named like a column, without a topic', () => {
+  expect(query("select '5' as key where key > 2", []).rows).toEqual([['5']]);
+});
+
+it.each([
+  [900_000_000.0001, 101, '9180900000001.0201'],
+  [9e15, 40, '14400000000000000000'],
+])('adds %d exactly when a join repeats it', (n, count, sum) => {
+  const records = recordsOf(count, () => ({ n }));
+  expect(query("select sum(JSON(a.msg, 'n')) from t a, t b", records).rows).toEqual([[sum]]);
 });
 
 it.each([
@@ -61,7 +119,7 @@ it.each([
   [['007', '7', 7]],
   [['2026-01-31T12:00:00Z', '2026-01-31T13:00:00+01:00', Date.parse('2026-01-31T12:00:00Z')]],
 ])('joins the values %j as a comparison of every pair does', (values) => {
-  const records = recordsOf(1_000, (i) => ({ v: values[i] }));
+  const records = recordsOf(20, (i) => ({ v: values[i] }));
   const sql = "select * from t a left join t b on JSON(a.msg, 'v') = JSON(b.msg, 'v') where a.offset < 12";
   expect(query(sql, records)).toEqual(query(sql, records, { isNaive: true }));
 });

@@ -36,11 +36,12 @@ export function query(text: string, records: readonly TestRecord[], options: Tes
     : planLayout(statement);
   const layout = { ...planned, isOrdered: planned.isOrdered && isNewestFirst };
   const sieves = isNewestFirst && !isNaive ? planSieves(statement, maxRows) : [];
+  const topics = [...new Set(statement.tables)];
   const serve = queryServer();
   const sizes = { sieveBytes: 1, maxRows, maxResultBytes: 1 << 20 };
   serve({
     kind: 'plan',
-    plan: { sql: statement.sql, topics: ['t'], layout, sieves, directory: undefined, nowMs: NOW_MS, ...sizes },
+    plan: { sql: statement.sql, topics, layout, sieves, directory: undefined, nowMs: NOW_MS, ...sizes },
   });
   const chunks = new RowChunks('t', layout, planPushdown(isNaive ? parseStatement('select 1') : statement, NOW_MS));
   const flush = () => serve({ kind: 'rows', topic: 't', chunk: chunks.take() });
