@@ -5,6 +5,7 @@
  * A delayed fetch holds no record bytes, since each attempt reads only positions. It always unregisters from all of its
  * partitions when it ends.
  */
+import { type ChargedRequest, runCharged } from '../../network/quotas/charged-work.ts';
 import type { TimerHandle, Timers } from '../../runtime/runtime.ts';
 
 /** A fetch waits at least this long for the disk, because a short `maxWaitMs` is meant for records that do not exist yet. */
@@ -17,6 +18,8 @@ export interface Wakeable {
 
 export interface DelayedFetchOptions {
   readonly timers: Timers;
+  /** The request that is charged for the attempts. */
+  readonly context: ChargedRequest;
   readonly maxWaitMs: number;
   readonly sources: readonly Wakeable[];
   /** Tries to complete the fetch and returns true on success. With `final`, it completes with whatever is available. */
@@ -61,7 +64,8 @@ export class DelayedFetch {
 
   #attempt(final: boolean): void {
     if (this.#ended) return;
-    if (this.#options.attempt(final) || final) this.drop();
+    const { context, attempt } = this.#options;
+    if (runCharged(context, () => attempt(final)) || final) this.drop();
   }
 }
 

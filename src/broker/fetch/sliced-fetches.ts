@@ -4,6 +4,7 @@
  * Invariant: a plan is interrupted only once it has enough for a response. A fetch that goes on to wait has therefore
  * checked all of its partitions in one turn, and cannot miss an append.
  */
+import type { Steps } from '../../base/steps.ts';
 import type { RequestContext } from '../../network/server/handler.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { nextTurn } from '../../runtime/scheduling/deadline.ts';
@@ -39,21 +40,21 @@ export class SlicedFetches {
    * Runs the other slices, and returns false if the connection has closed. Small records are copied on the way, because
    * the encoder would read all of their files in one turn.
    */
-  async complete(plan: FetchPlan, context: Pick<RequestContext, 'onConnectionClosed'>): Promise<boolean> {
+  *complete(plan: FetchPlan, context: Pick<RequestContext, 'onConnectionClosed'>): Steps<boolean> {
     let isOpen = true;
     const removeCloseListener = context.onConnectionClosed(() => {
       isOpen = false;
     });
     let copiedBytes = 0;
     try {
-      let slicer = await this.#nextSlice();
+      let slicer = yield* this.#nextSlice();
       for (let next = 0; isOpen && (next < plan.reads.length || !plan.isComplete); ) {
         if (next === plan.reads.length) plan.advance();
         const read = plan.reads[next];
         if (read === undefined) continue;
         next++;
         if (!plan.awaitsPrefetches) copiedBytes += this.#copy(read);
-        if (slicer.shouldYield) slicer = await this.#nextSlice();
+        if (slicer.shouldYield) slicer = yield* this.#nextSlice();
       }
       return isOpen;
     } finally {
@@ -62,9 +63,9 @@ export class SlicedFetches {
     }
   }
 
-  async #nextSlice(): Promise<TimeSlicer> {
+  *#nextSlice(): Steps<TimeSlicer> {
     const pause = new TimeSlicer(this.#runtime);
-    await nextTurn(this.#runtime.timers);
+    yield nextTurn(this.#runtime.timers);
     return new TimeSlicer(this.#runtime, fairSliceMs(pause.elapsedMs));
   }
 

@@ -4,6 +4,7 @@
  */
 
 import { isInternalTopic } from '../../coordinator/internal-topics.ts';
+import { runCharged } from '../../network/quotas/charged-work.ts';
 import { type ApiRow, apiRow, type RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -80,7 +81,9 @@ async function deleteAll(
       return result;
     }),
   }));
-  const deleting = inSlices(services.runtime, deletions, (deletion) => deleteBefore(services, deletion, pending));
+  const deleting = inSlices(services.runtime, deletions, (deletion) =>
+    runCharged(context, () => deleteBefore(services, deletion, pending)),
+  );
   if (deleting !== undefined) await deleting;
   if (pending.length > 0) await awaitReplicas(services, pending, request.timeoutMs);
   return { throttleTimeMs: 0, topics };

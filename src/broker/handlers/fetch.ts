@@ -3,7 +3,10 @@
  * page cache, the response is sent in the same event-loop turn, or after several slices if it is wide. If there is not
  * enough, a DelayedFetch tries again when its partitions change.
  */
+
+import type { Steps } from '../../base/steps.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
+import { runChargedSteps } from '../../network/quotas/charged-work.ts';
 import { type ApiRow, apiRow, type HandlerResult, type RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { extendedFetchResponse } from '../../protocol/extensions/replica-fields.ts';
@@ -115,18 +118,21 @@ function handleFetch(
   };
   const result = planNow(operation, nowMs);
   if (!result.isComplete || !result.awaitsPrefetches) return replyOrWait(operation, result);
-  return replyOncePrefetched(operation, result.prefetches);
+  return runChargedSteps(context, replyOncePrefetched(operation, result.prefetches));
 }
 
 /** If the disk takes longer than the fetch may wait, the response omits the records that have not been loaded. */
-async function replyOncePrefetched(operation: FetchOperation, prefetches: FetchPlan['prefetches']): Promise<Response> {
+function* replyOncePrefetched(
+  operation: FetchOperation,
+  prefetches: FetchPlan['prefetches'],
+): Steps<Response | Promise<Response>> {
   const { services, request, arrivedMs } = operation;
   const { clock, timers } = services.runtime;
   const loaded = new Set<CachedPartition>();
-  const { promise, resolve } = Promise.withResolvers<unknown>();
-  const timer = timers.after(Math.max(request.maxWaitMs, MIN_PREFETCH_WAIT_MS), () => resolve(null), { unref: true });
-  void Promise.all(prefetches.map(({ entry, done }) => done.then(() => loaded.add(entry)))).then(resolve);
-  await promise;
+  const { promise, resolve } = Promise.withResolvers<void>();
+  const timer = timers.after(Math.max(request.maxWaitMs, MIN_PREFETCH_WAIT_MS), resolve, { unref: true });
+  void Promise.all(prefetches.map(({ entry, done }) => done.then(() => loaded.add(entry)))).then(() => resolve());
+  yield promise;
   timer.cancel();
   if (loaded.size < prefetches.length) return reply(operation, planNow(operation, null, loaded));
   const maxWaitMs = request.maxWaitMs - (clock.monotonicMs() - arrivedMs);
@@ -224,21 +230,21 @@ function waitForMore(ready: FetchOperation): Promise<Response> {
       resolve(reply(operation, result));
       return true;
     };
-    const waiter = new DelayedFetch({ timers: services.runtime.timers, maxWaitMs, sources, attempt });
+    const waiter = new DelayedFetch({ timers: services.runtime.timers, context, maxWaitMs, sources, attempt });
     const removeCloseListener = context.onConnectionClosed(() => waiter.drop());
   });
 }
 
 function reply(operation: FetchOperation, result: FetchPlan): Response | Promise<Response> {
-  if (!result.isComplete) return replyInSlices(operation, result);
+  if (!result.isComplete) return runChargedSteps(operation.context, replyInSlices(operation, result));
   const throttled = operation.access.requester.replicaId >= 0 ? null : throttledResponse(operation, result.bytes);
   return throttled ?? paced(operation, buildResponse(operation, result), result.bytes);
 }
 
-async function replyInSlices(operation: FetchOperation, plan: FetchPlan): Promise<Response> {
-  const isOpen = await operation.slices.complete(plan, operation.context);
+function* replyInSlices(operation: FetchOperation, plan: FetchPlan): Steps<Response | Promise<Response>> {
+  const isOpen = yield* operation.slices.complete(plan, operation.context);
   if (!isOpen) return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, responses: [] };
-  if (plan.awaitsPrefetches) return replyOncePrefetched(operation, plan.prefetches);
+  if (plan.awaitsPrefetches) return yield* replyOncePrefetched(operation, plan.prefetches);
   plan.refresh(maxBytesNow(operation));
   return reply(operation, plan);
 }

@@ -2,6 +2,7 @@
  * A member's share fetch: acquires records from the session's partitions once enough are available, and otherwise waits
  * like any other fetch. Partitions are rotated, so that a busy one does not starve the others.
  */
+import type { RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { RecordsSource } from '../../protocol/schema.ts';
@@ -63,13 +64,13 @@ interface Prefetches {
 
 export interface ShareFetchDeps {
   readonly timers: Timers;
-  onConnectionClosed(run: () => void): () => void;
+  readonly context: RequestContext;
 }
 
 /** Resolves with the records that the member acquired, or with none on timeout. */
 export function fetchShared(
   params: ShareFetchParams,
-  { timers, onConnectionClosed }: ShareFetchDeps,
+  { timers, context }: ShareFetchDeps,
 ): readonly SharedRecords[] | Promise<readonly SharedRecords[]> {
   const prefetches: Prefetches = { states: new Map(), onLoaded: () => {} };
   const now = attempt(params, prefetches, params.maxWaitMs <= 0);
@@ -86,9 +87,9 @@ export function fetchShared(
       return true;
     };
     const maxWaitMs = awaitsDisk ? Math.max(params.maxWaitMs, MIN_PREFETCH_WAIT_MS) : params.maxWaitMs;
-    const waiter = new DelayedFetch({ timers, maxWaitMs, sources, attempt: read });
+    const waiter = new DelayedFetch({ timers, context, maxWaitMs, sources, attempt: read });
     prefetches.onLoaded = () => waiter.wake();
-    const removeCloseListener = onConnectionClosed(() => waiter.drop());
+    const removeCloseListener = context.onConnectionClosed(() => waiter.drop());
     if (now === 'again') waiter.wake();
   });
 }

@@ -63,8 +63,8 @@ export class RequestThrottle {
   /**
    * Starts timing the event loop's work for one connection, until the returned function is called. Framing input and
    * writing responses can take as long as the requests themselves, so that time is charged too and shows in the
-   * client's next response. `request` is the request being completed, if any. Returns null if a turn is already being
-   * timed.
+   * client's next response. `request` is the request being continued or completed, if any. Returns null if a turn is
+   * already being timed.
    */
   beginTurn(request: ServerRequest | null = null): (() => void) | null {
     if (this.#isInTurn) return null;
@@ -116,10 +116,10 @@ export class RequestThrottle {
   }
 
   /** Charges the time spent reading the response's records, which shows in the client's next response. */
-  sent(request: ServerRequest, tookMs?: number): void {
+  sent(request: ServerRequest): void {
     const work = this.#work.get(request);
     if (work === undefined || isExempt(request)) return;
-    const busyMs = tookMs ?? this.#quotas.nowMs() - work.sinceMs;
+    const busyMs = this.#quotas.nowMs() - work.sinceMs;
     this.#countedMs += busyMs;
     this.#quotas.busy(request, busyMs);
   }

@@ -170,8 +170,8 @@ export class Dispatcher {
         () => job,
         (outcome) => finish(outcome),
       ),
+      context: request,
       slices: 0,
-      busyMs: 0,
       isCancelled: false,
     };
     const { slices } = this.#options;
@@ -197,17 +197,12 @@ export class Dispatcher {
     try {
       let response: unknown = yield* steps;
       times?.handled();
-      const buildMs = job().busyMs;
       // No slice has ended yet, so the response is small, and the ordinary encoder is faster.
       if (job().slices === 0) outcome = this.#outcome(request, response);
       else {
-        if (throttle?.isSet) {
-          throttle.add(request, buildMs);
-          response = throttle.throttleResponse(request, response);
-        }
+        if (throttle?.isSet) response = throttle.throttleResponse(request, response);
         outcome = yield* encodeResponseInSteps(row.response, apiVersion, correlationId, response, this.#allocate);
         times?.encoded(request, response);
-        if (throttle?.isSet) throttle.sent(request, job().busyMs - buildMs);
       }
     } catch (error) {
       outcome = this.#failure(request, error);

@@ -47,6 +47,8 @@ export interface RequestContext {
    * the connection's previous callback. Absent if the request did not come over a connection.
    */
   onConnectionBlocked?(run: () => void): void;
+  /** For `runCharged`. See `RequestThrottle.beginTurn`. Absent if the request did not come over a connection. */
+  beginTurn?(): (() => void) | null;
 }
 
 /**

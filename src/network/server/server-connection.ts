@@ -168,6 +168,10 @@ export class ServerConnection implements DispatchOrigin {
     return () => this.#whenClosed.delete(run);
   }
 
+  beginTurn(request: ServerRequest): (() => void) | null {
+    return this.#dispatcher.beginTurn(request);
+  }
+
   /** Starts no request until the returned function is called, as if a serial request were running. */
   hold(): () => void {
     this.#pipeline.setHeld(true);

@@ -19,6 +19,7 @@ export interface RequestOrigin {
   readonly frameTarget: FrameTarget;
   whenClosed(run: () => void): () => void;
   whenBlocked: (() => void) | null;
+  beginTurn(request: ServerRequest): (() => void) | null;
   hold(): () => void;
   mute(isThrottled?: boolean): () => void;
 }
@@ -92,6 +93,10 @@ export class ServerRequest implements RequestContext {
 
   onConnectionBlocked(run: () => void): void {
     this.#origin.whenBlocked = run;
+  }
+
+  beginTurn(): (() => void) | null {
+    return this.#origin.beginTurn(this);
   }
 
   holdConnection(): () => void {

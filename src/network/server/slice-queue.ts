@@ -5,6 +5,7 @@
 import type { Steps } from '../../base/steps.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
+import { type ChargedRequest, runCharged } from '../quotas/charged-work.ts';
 
 /** Also bounds a slice in a simulation, where computing takes no time. */
 const MAX_SLICE_STEPS = 2048;
@@ -13,9 +14,9 @@ const MAX_ACTIVE_JOBS = 4;
 export interface SlicedJob {
   /** Must not throw. */
   readonly steps: Steps<void>;
-  /** The number and duration of the slices that have ended. */
+  readonly context: ChargedRequest;
+  /** The number of the slices that have ended. */
   slices: number;
-  busyMs: number;
   isCancelled: boolean;
 }
 
@@ -34,14 +35,8 @@ export class SliceQueue {
    * leaves the queue, and gets such a slice again when the promise has resolved.
    */
   run(job: SlicedJob): void {
-    const slicer = new TimeSlicer(this.#runtime);
-    let step = job.steps.next();
-    for (let count = 1; !step.done && step.value === undefined; count++) {
-      if (count === MAX_SLICE_STEPS || slicer.shouldYield) break;
-      step = job.steps.next();
-    }
+    const step = runCharged(job.context, () => this.#runSlice(job.steps));
     job.slices++;
-    job.busyMs += slicer.elapsedMs;
     if (step.done || step.value !== undefined) this.#jobs.delete(job);
     else this.#add(job);
     void step.value?.then(() => this.#resume(job));
@@ -50,6 +45,17 @@ export class SliceQueue {
   cancel(job: SlicedJob): void {
     job.isCancelled = true;
     this.#jobs.delete(job);
+  }
+
+  /** Returns the slice's last step. */
+  #runSlice(steps: Steps<void>): ReturnType<Steps<void>['next']> {
+    const slicer = new TimeSlicer(this.#runtime);
+    let step = steps.next();
+    for (let count = 1; !step.done && step.value === undefined; count++) {
+      if (count === MAX_SLICE_STEPS || slicer.shouldYield) break;
+      step = steps.next();
+    }
+    return step;
   }
 
   /** Waits for the next turn, because a series of resolved promises would otherwise hold the event loop. */

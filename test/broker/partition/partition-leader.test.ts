@@ -568,6 +568,7 @@ describe('waiters', () => {
     const woken: string[] = [];
     const wait = (name: string, source: Partition | Partition['appended']) =>
       new DelayedFetch({
+        context: {},
         timers: time,
         maxWaitMs: 500,
         sources: [source],

@@ -2,6 +2,9 @@
  * ShareFetch: a share group member acquires records and holds them until it acknowledges them, in a later ShareFetch or
  * in ShareAcknowledge (KIP-932).
  */
+
+import { awaitInSteps, type Steps } from '../../../base/steps.ts';
+import { runChargedSteps } from '../../../network/quotas/charged-work.ts';
 import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
@@ -51,7 +54,7 @@ export function shareFetchRow(services: BrokerServices): ApiRow {
   return apiRow({
     request: shareFetchRequest,
     response: shareFetchResponse,
-    handle: (request, context) => handleShareFetch(services, request, context),
+    handle: (request, context) => runChargedSteps(context, handleShareFetch(services, request, context)),
     errorResponse: (_request, errorCode) => ({
       throttleTimeMs: 0,
       errorCode,
@@ -63,15 +66,15 @@ export function shareFetchRow(services: BrokerServices): ApiRow {
   });
 }
 
-async function handleShareFetch(
+function* handleShareFetch(
   services: BrokerServices,
   request: ShareFetchRequest,
   context: RequestContext,
-): Promise<Response> {
+): Steps<Response> {
   const requester = requesterOf(services, context, request);
   if (request.isRenewAck) checkRenewal(request);
   const named = [...namedPartitions(request.topics, ({ partitionIndex }) => partitionIndex)];
-  const session = await openSession({ services, context, request, requester }, named);
+  const session = yield* openSession({ services, context, request, requester }, named);
   const led = new LedPartitions(services, context, [...session.partitions.values(), ...named]);
   const acknowledged = named.filter((one) => one.named.acknowledgementBatches.length > 0);
   const partitions = acknowledged.map(({ named: { acknowledgementBatches: batches }, ...one }) => ({
@@ -83,7 +86,8 @@ async function handleShareFetch(
   // A renewal does not fetch, because the renewed lock could expire while the member waits for more records.
   const isFetch = shareSessionEpoch !== FINAL_EPOCH && !isRenewAck;
   const operation = { services, context, request, requester, session, led };
-  const [outcomes, fetched] = await Promise.all([acknowledging, isFetch ? fetchRecords(operation) : NOTHING]);
+  const fetching = isFetch ? runChargedSteps(context, fetchRecords(operation)) : NOTHING;
+  const [outcomes, fetched] = yield* awaitInSteps(Promise.all([acknowledging, fetching]));
   if (shareSessionEpoch === FINAL_EPOCH) void services.shares.leave(session);
   return buildResponse(operation, outcomes, fetched);
 }
@@ -98,10 +102,10 @@ function checkRenewal({ maxBytes, minBytes, maxRecords, maxWaitMs }: ShareFetchR
 
 type NamedPartition = TopicIdPartition & { readonly named: { readonly acknowledgementBatches: readonly unknown[] } };
 
-async function openSession(
+function* openSession(
   { services, context, request, requester }: Omit<ShareFetchOperation, 'session' | 'led'>,
   named: readonly NamedPartition[],
-): Promise<ShareSession> {
+): Steps<ShareSession> {
   const { shares, runtime } = services;
   const { shareSessionEpoch: epoch, forgottenTopicsData: forgotten } = request;
   const partitions = named.map(({ topicId, partition }) => ({ topicId, partition }));
@@ -116,7 +120,7 @@ async function openSession(
   const session = shares.join(requester, partitions, context);
   if (session !== null) return session;
   // Delay the error, or the member would retry immediately.
-  await pause(runtime, request.maxWaitMs, { unref: true });
+  yield pause(runtime, request.maxWaitMs, { unref: true });
   throw new KafkaError(ErrorCode.SHARE_SESSION_LIMIT_REACHED, 'This broker has reached its limit of share sessions.');
 }
 
@@ -131,7 +135,7 @@ interface Fetched {
 
 const NOTHING: Fetched = { throttleTimeMs: 0, shared: [], polled: [], rejected: [] };
 
-async function fetchRecords(operation: ShareFetchOperation): Promise<Fetched> {
+function* fetchRecords(operation: ShareFetchOperation): Steps<Fetched> {
   const { services, context, request, requester, session, led } = operation;
   const open: SharePartition[] = [];
   const rejected: Fetched['rejected'][number][] = [];
@@ -143,7 +147,7 @@ async function fetchRecords(operation: ShareFetchOperation): Promise<Fetched> {
     found: led.find(one),
   }));
   const isWide = wanted.length >= MIN_WIDE_PARTITIONS;
-  if (isWide && !(await isOpenNextTurn(operation))) return NOTHING;
+  if (isWide && !(yield* isOpenNextTurn(operation))) return NOTHING;
   for (const { one, found } of wanted) {
     const errorCode = typeof found === 'number' ? found : found.checkLeader(-1);
     if (typeof found === 'number' || errorCode !== ErrorCode.NONE) {
@@ -153,9 +157,9 @@ async function fetchRecords(operation: ShareFetchOperation): Promise<Fetched> {
     const opened = shares.open(requester.groupId, one, found);
     open.push(opened);
     if (opened.inFlight !== null || ++loads % LOADS_PER_TURN !== 0) continue;
-    if (!(await isOpenNextTurn(operation))) return NOTHING;
+    if (!(yield* isOpenNextTurn(operation))) return NOTHING;
   }
-  if (isWide && !(await isOpenNextTurn(operation))) return NOTHING;
+  if (isWide && !(yield* isOpenNextTurn(operation))) return NOTHING;
   const { maxRecords, batchSize, maxWaitMs, minBytes } = request;
   const allowed = Math.min(services.config.fetchMaxBytes, maxBytesWithinQuota(services, context));
   const limitBytes = Math.min(request.maxBytes, allowed);
@@ -169,13 +173,13 @@ async function fetchRecords(operation: ShareFetchOperation): Promise<Fetched> {
     },
   };
   const { timers } = services.runtime;
-  const shared = await fetchShared(params, { timers, onConnectionClosed: (run) => context.onConnectionClosed(run) });
+  const shared = yield* awaitInSteps(Promise.resolve(fetchShared(params, { timers, context })));
   return { ...withinQuota(services, context, shared), polled: open, rejected };
 }
 
 /** Yields to the event loop. A session that has ended meanwhile must not acquire records. */
-async function isOpenNextTurn({ services, session }: ShareFetchOperation): Promise<boolean> {
-  await nextTurn(services.runtime.timers);
+function* isOpenNextTurn({ services, session }: ShareFetchOperation): Steps<boolean> {
+  yield nextTurn(services.runtime.timers);
   return services.shares.sessions.isOpen(session);
 }
 
