@@ -91,7 +91,7 @@ export function xxhash32(bytes: Uint8Array, start = 0, end = bytes.length): numb
 }
 
 /** Below this a native call costs more than it saves. */
-const NATIVE_FROM_BYTES = 1024;
+const NATIVE_FROM_BYTES = 2048;
 const SIZE_BYTES = 4;
 /** Joins the size prefix and a block of the usual size for the native call. Allocated on first use. */
 let nativeInput: Buffer | null = null;
@@ -112,8 +112,22 @@ const decompressBlock: Lz4BlockDecoder = (bytes, from, end, out, start, limit) =
   }
 };
 
-/** The pure TypeScript implementation. */
+/** Longer runs are faster with the methods of typed arrays, whose calls are expensive. */
+const MAX_WORD_COPY_BYTES = 128;
+const COPY_STEP_BYTES = 8;
+
+/** Copies forwards in words of four bytes. Rounds `size` up to COPY_STEP_BYTES, for which both sides must have room. */
+function copyWords(source: DataView, from: number, target: DataView, to: number, size: number): void {
+  for (let i = 0; i < size; i += COPY_STEP_BYTES) {
+    target.setInt32(to + i, source.getInt32(from + i, true), true);
+    target.setInt32(to + i + 4, source.getInt32(from + i + 4, true), true);
+  }
+}
+
+/** The pure TypeScript implementation. It may overwrite bytes between the end of its output and `limit`. */
 export const decompressLz4Block: Lz4BlockDecoder = (bytes, from, end, out, start, limit) => {
+  const input = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  const output = new DataView(out.buffer, out.byteOffset, out.length);
   let at = from;
   let to = start;
   while (at < end) {
@@ -129,7 +143,8 @@ export const decompressLz4Block: Lz4BlockDecoder = (bytes, from, end, out, start
     }
     if (size > 0) {
       if (size > end - at || size > limit - to) return -1;
-      if (size > 24) out.set(bytes.subarray(at, at + size), to);
+      if (size > MAX_WORD_COPY_BYTES) out.set(bytes.subarray(at, at + size), to);
+      else if (size + COPY_STEP_BYTES <= Math.min(end - at, limit - to)) copyWords(input, at, output, to, size);
       else for (let i = 0; i < size; i++) out[to + i] = bytes[at + i]!;
       at += size;
       to += size;
@@ -149,7 +164,8 @@ export const decompressLz4Block: Lz4BlockDecoder = (bytes, from, end, out, start
     }
     size += 4;
     if (offset === 0 || offset > to - start || size > limit - to) return -1;
-    if (size > 48 && offset >= size) out.copyWithin(to, to - offset, to - offset + size);
+    if (size > MAX_WORD_COPY_BYTES && offset >= size) out.copyWithin(to, to - offset, to - offset + size);
+    else if (offset >= 4 && size + COPY_STEP_BYTES <= limit - to) copyWords(output, to - offset, output, to, size);
     else for (let i = 0; i < size; i++) out[to + i] = out[to - offset + i]!;
     to += size;
   }

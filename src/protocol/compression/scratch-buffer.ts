@@ -19,7 +19,7 @@ export class ScratchBuffer {
    */
   reserve(minBytes: number, maxBytes: number, filled: Uint8Array = EMPTY): Buffer {
     const bytes = Math.min(minBytes, maxBytes);
-    if (bytes <= this.#kept.length) return this.#kept.subarray(0, maxBytes);
+    if (bytes <= this.#kept.length) return maxBytes < this.#kept.length ? this.#kept.subarray(0, maxBytes) : this.#kept;
     const large = bytes > KEPT_SCRATCH_BYTES ? this.#large?.deref() : undefined;
     if (large !== undefined && bytes <= large.length) {
       if (filled.buffer !== large.buffer) large.set(filled);

@@ -118,6 +118,20 @@ describe('the block codecs in TypeScript', () => {
     );
   });
 
+  it.each([0, 7, 8, 20])('copy overlapping lz4 matches within a limit that leaves %i spare bytes', (spareBytes) => {
+    for (let offset = 1; offset < 15; offset++) {
+      for (let size = 4; size < 19; size++) {
+        const literals = noise(offset);
+        const block = Buffer.from([(offset << 4) | (size - 4), ...literals, offset, 0, 0]);
+        const end = offset + size;
+        const out = Buffer.alloc(100).subarray(3);
+        expect(decompressLz4Block(block, 0, block.length, out, 0, end + spareBytes)).toBe(end);
+        expect(out.toString('hex', 0, end)).toBe(Buffer.alloc(end, literals).toString('hex'));
+        expect(out.subarray(end + spareBytes).some(Boolean)).toBe(false);
+      }
+    }
+  });
+
   it('reject the same corruption as the native ones', () => {
     if (nativeLz4() === null || nativeSnappy() === null) return;
     const bytes = Buffer.from(
