@@ -5,6 +5,7 @@
  * An instance lives for one leader epoch. Once closed it changes nothing, and the next leader starts from the share
  * coordinator's state.
  */
+
 import type { SharePartitionKey, SharePersister, ShareStateBatch } from '../../coordinator/share/persister.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -17,6 +18,7 @@ import { type AcknowledgementBatch, InFlight, runsOf } from './in-flight.ts';
 import { type OffsetRange, outside } from './offset-range.ts';
 import { AcknowledgeType, RecordState } from './record-state.ts';
 import type { ShareGroupSettings } from './share-group-settings.ts';
+import { keyOf } from './share-sessions.ts';
 import type { Change, Lock } from './span-list.ts';
 import { StateWriter } from './state-writer.ts';
 
@@ -41,6 +43,8 @@ export interface SharePartitionOptions {
 export class SharePartition implements Wakeable {
   readonly key: SharePartitionKey;
   readonly partition: Partition;
+  /** The partition's key in the maps of a session. */
+  readonly sessionKey: string;
   readonly leaderEpoch: number;
   readonly waiters = new Set<DelayedFetch>();
   readonly #options: SharePartitionOptions;
@@ -53,6 +57,7 @@ export class SharePartition implements Wakeable {
   constructor(options: SharePartitionOptions) {
     this.#options = options;
     this.key = options.key;
+    this.sessionKey = keyOf(options.key);
     this.partition = options.partition;
     this.leaderEpoch = options.partition.leaderEpoch;
     void this.#load();
@@ -84,7 +89,9 @@ export class SharePartition implements Wakeable {
   get canAcquire(): boolean {
     const inFlight = this.#inFlight;
     if (inFlight === null) return false;
-    return inFlight.fetchOffset < inFlight.nextOffset || inFlight.size < this.#options.settings().maxRecordLocks;
+    // Most partitions of a wide session have nothing in flight, and computing the settings for each would be slow.
+    if (inFlight.size === 0 || inFlight.fetchOffset < inFlight.nextOffset) return true;
+    return inFlight.size < this.#options.settings().maxRecordLocks;
   }
 
   /** Creates a lock for records that a member acquires now. */

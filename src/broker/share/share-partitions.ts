@@ -64,7 +64,7 @@ export class SharePartitions {
       onClosed: (closed) => this.#forget(closed),
     });
     const ofGroup = this.#byGroup.get(groupId) ?? new Map<string, SharePartition>();
-    this.#byGroup.set(groupId, ofGroup.set(keyOf(one), opened));
+    this.#byGroup.set(groupId, ofGroup.set(opened.sessionKey, opened));
     return opened;
   }
 
@@ -97,7 +97,7 @@ export class SharePartitions {
   #forget(closed: SharePartition): void {
     const { groupId } = closed.key;
     const ofGroup = this.#byGroup.get(groupId);
-    if (ofGroup?.get(keyOf(closed.key)) === closed) ofGroup.delete(keyOf(closed.key));
+    if (ofGroup?.get(closed.sessionKey) === closed) ofGroup.delete(closed.sessionKey);
     if (ofGroup?.size === 0) this.#byGroup.delete(groupId);
   }
 

@@ -226,11 +226,12 @@ function buildResponse(
     from.partition.metrics.bytesOut += records?.sizeInBytes ?? 0;
     add(from.key, { errorCode, acquiredRecords: [...acquired], records: records ?? EMPTY_BYTES });
   }
-  for (const { key, canAcquire } of session.unconfirmed.size > 0 ? polled : []) {
-    if (!canAcquire) continue;
-    if (session.unconfirmed.delete(keyOf(key)) && !responses.has(keyOf(key))) add(key, { errorCode: ErrorCode.NONE });
+  const failed = [...responses].filter(([, [, { errorCode }]]) => errorCode !== ErrorCode.NONE);
+  for (const { key, sessionKey, canAcquire } of session.unconfirmed.size > 0 ? polled : []) {
+    if (canAcquire && session.unconfirmed.delete(sessionKey) && !responses.has(sessionKey))
+      responses.set(sessionKey, [key.topicId, { ...EMPTY_PARTITION, partitionIndex: key.partition }]);
   }
-  for (const [key, [, { errorCode }]] of responses) if (errorCode !== ErrorCode.NONE) session.unconfirmed.add(key);
+  for (const [key] of failed) session.unconfirmed.add(key);
   for (const { errorCode: acknowledgeErrorCode, errorMessage: acknowledgeErrorMessage, ...one } of outcomes) {
     const [, partitionData] = responses.get(keyOf(one)) ?? [];
     add(one, { errorCode: ErrorCode.NONE, ...partitionData, acknowledgeErrorCode, acknowledgeErrorMessage });
@@ -245,6 +246,8 @@ function buildResponse(
 }
 
 const EMPTY_PARTITION = {
+  partitionIndex: 0,
+  errorCode: ErrorCode.NONE,
   errorMessage: null,
   acknowledgeErrorCode: ErrorCode.NONE,
   acknowledgeErrorMessage: null,
