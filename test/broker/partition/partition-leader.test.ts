@@ -566,17 +566,13 @@ describe('waiters', () => {
   it('followers wake on appends, and consumers on commits', async () => {
     metadata();
     const woken: string[] = [];
-    const wait = (name: string, source: Partition | Partition['appended']) =>
-      new DelayedFetch({
-        context: {},
-        timers: time,
-        maxWaitMs: 500,
-        sources: [source],
-        attempt: () => {
-          woken.push(name);
-          return false;
-        },
-      });
+    const wait = (name: string, source: Partition | Partition['appended']) => {
+      const attempt = () => {
+        woken.push(name);
+        return false;
+      };
+      return new DelayedFetch({ context: {}, timers: time, maxWaitMs: 500, sources: [source], attempt });
+    };
     const waiters = [wait('follower', partition.appended), wait('consumer', partition)];
     append();
     await Promise.resolve();
