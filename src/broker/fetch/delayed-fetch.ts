@@ -5,7 +5,7 @@
  * A delayed fetch holds no record bytes, since each attempt reads only positions. It always unregisters from all of its
  * partitions when it ends.
  */
-import { type ChargedRequest, runCharged } from '../../network/quotas/charged-work.ts';
+import type { ChargedRequest } from '../../network/quotas/charged-work.ts';
 import type { TimerHandle, Timers } from '../../runtime/runtime.ts';
 
 /** A fetch waits at least this long for the disk, because a short `maxWaitMs` is meant for records that do not exist yet. */
@@ -18,7 +18,7 @@ export interface Wakeable {
 
 export interface DelayedFetchOptions {
   readonly timers: Timers;
-  /** The request that is charged for the attempts. */
+  /** Charged only for the attempt that ends the fetch, because other clients' appends cause the earlier attempts. */
   readonly context: ChargedRequest;
   readonly maxWaitMs: number;
   readonly sources: readonly Wakeable[];
@@ -64,8 +64,12 @@ export class DelayedFetch {
 
   #attempt(final: boolean): void {
     if (this.#ended) return;
-    const { context, attempt } = this.#options;
-    if (runCharged(context, () => attempt(final)) || final) this.drop();
+    const endTurn = this.#options.context.beginTurn?.();
+    try {
+      if (this.#options.attempt(final) || final) this.drop();
+    } finally {
+      endTurn?.(this.#ended);
+    }
   }
 }
 

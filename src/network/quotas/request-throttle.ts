@@ -7,7 +7,7 @@
 import { APIS, ApiKey } from '../../protocol/apis.ts';
 import type { FetchRequest } from '../../protocol/messages/fetch.ts';
 import type { Timers } from '../../runtime/runtime.ts';
-import { CLOSE_CONNECTION, type HandlerResult, NO_RESPONSE } from '../server/handler.ts';
+import { CLOSE_CONNECTION, type EndTurn, type HandlerResult, NO_RESPONSE } from '../server/handler.ts';
 import type { RejectionLog } from '../server/rejection-log.ts';
 import type { ServerRequest } from '../server/server-request.ts';
 import type { ClientQuotas } from './client-quotas.ts';
@@ -66,15 +66,15 @@ export class RequestThrottle {
    * client's next response. `request` is the request being continued or completed, if any. Returns null if a turn is
    * already being timed.
    */
-  beginTurn(request: ServerRequest | null = null): (() => void) | null {
+  beginTurn(request: ServerRequest | null = null): EndTurn | null {
     if (this.#isInTurn) return null;
     const startMs = this.#quotas.nowMs();
     const countedMs = this.#countedMs;
     this.#last = request;
     this.#isInTurn = true;
-    return () => {
+    return (isCharged = true) => {
       this.#isInTurn = false;
-      if (this.#last === null || isExempt(this.#last)) return;
+      if (!isCharged || this.#last === null || isExempt(this.#last)) return;
       const otherMs = this.#quotas.nowMs() - startMs - (this.#countedMs - countedMs);
       if (otherMs > 0) this.#quotas.busy(this.#last, otherMs);
     };

@@ -28,6 +28,7 @@ import {
   apiRow,
   CLOSE_CONNECTION,
   DeferredResponse,
+  type EndTurn,
   type HandlerResult,
   type Interceptor,
   NO_RESPONSE,
@@ -89,7 +90,7 @@ export class Dispatcher {
   }
 
   /** See `RequestThrottle.beginTurn`. Returns null if no client has a quota. */
-  beginTurn(request?: ServerRequest): (() => void) | null {
+  beginTurn(request?: ServerRequest): EndTurn | null {
     const { throttle } = this.#options;
     return throttle?.isSet ? throttle.beginTurn(request) : null;
   }

@@ -48,8 +48,11 @@ export interface RequestContext {
    */
   onConnectionBlocked?(run: () => void): void;
   /** For `runCharged`. See `RequestThrottle.beginTurn`. Absent if the request did not come over a connection. */
-  beginTurn?(): (() => void) | null;
+  beginTurn?(): EndTurn | null;
 }
+
+/** Ends a timed turn. Its time is charged to the client unless `isCharged` is false. */
+export type EndTurn = (isCharged?: boolean) => void;
 
 /**
  * NO_RESPONSE sends nothing (acks=0). CLOSE_CONNECTION closes the connection instead (a failed Produce with acks=0).

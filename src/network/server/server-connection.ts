@@ -20,6 +20,7 @@ import { ConnectionLogin } from './connection-login.ts';
 import type { ConnectionShared } from './connection-shared.ts';
 import type { Dispatcher, DispatchOrigin } from './dispatcher.ts';
 import { FrameIntake } from './frame-intake.ts';
+import type { EndTurn } from './handler.ts';
 import { RequestPipeline } from './request-pipeline.ts';
 import type { Outcome, ServerRequest } from './server-request.ts';
 
@@ -168,7 +169,7 @@ export class ServerConnection implements DispatchOrigin {
     return () => this.#whenClosed.delete(run);
   }
 
-  beginTurn(request: ServerRequest): (() => void) | null {
+  beginTurn(request: ServerRequest): EndTurn | null {
     return this.#dispatcher.beginTurn(request);
   }
 

@@ -4,7 +4,7 @@
  */
 import type { DecodedRequestHeader, FrameTarget, SplitFrame } from '../../protocol/frames.ts';
 import type { Principal } from '../../security/principal.ts';
-import type { ApiRow, RequestContext } from './handler.ts';
+import type { ApiRow, EndTurn, RequestContext } from './handler.ts';
 import type { RequestTimes } from './request-metrics.ts';
 
 /** The connection properties that a request handler can read. */
@@ -19,7 +19,7 @@ export interface RequestOrigin {
   readonly frameTarget: FrameTarget;
   whenClosed(run: () => void): () => void;
   whenBlocked: (() => void) | null;
-  beginTurn(request: ServerRequest): (() => void) | null;
+  beginTurn(request: ServerRequest): EndTurn | null;
   hold(): () => void;
   mute(isThrottled?: boolean): () => void;
 }
@@ -95,7 +95,7 @@ export class ServerRequest implements RequestContext {
     this.#origin.whenBlocked = run;
   }
 
-  beginTurn(): (() => void) | null {
+  beginTurn(): EndTurn | null {
     return this.#origin.beginTurn(this);
   }
 

@@ -15,7 +15,7 @@ export interface SlicedJob {
   /** Must not throw. */
   readonly steps: Steps<void>;
   readonly context: ChargedRequest;
-  /** The number of the slices that have ended. */
+  /** The number of slices that have ended. */
   slices: number;
   isCancelled: boolean;
 }

@@ -137,3 +137,16 @@ it.each(['Fetch', 'ListOffsets'] as const)('charges the later slices of %s befor
   expect(chargedMs - firstChargedMs).toBe(workMs - firstWorkMs);
   while (client.frames().length === 0) await turn();
 });
+
+it('does not charge a waiting Fetch for appends that leave it below minBytes', async () => {
+  send(ApiKey.Fetch, 13, { ...FETCH, minBytes: 100_000 });
+  slowDown(logs(), 'read');
+  appendToAll();
+  while (workMs === 0) await turn();
+  expect([client.frames(), chargedMs]).toEqual([[], 0]);
+  workMs = 0;
+  broker.time.advance(LIMITS.maxWaitMs);
+  while (client.frames().length === 0) await turn();
+  expect(workMs).toBeGreaterThan(0);
+  expect(chargedMs).toBe(workMs);
+});
