@@ -11,15 +11,24 @@ import { ROOT, writeFile } from './files.ts';
 
 const RELATIVE_IMPORT = /(['"])(\.{1,2}\/[^'"]+)\.[jt]s\1/g;
 
+const SCHEMA_IMPORT = /import\(("[^"]*\/schema\.[jt]s")\)(?=\.)/g;
+
+/** The types of the protocol's messages consist mostly of deep indentation and of one repeated `import()`. */
+function shortened(text: string): string {
+  const indented = text.replace(/^(?: {4})+/gm, (spaces) => '\t'.repeat(spaces.length / 4));
+  const [first] = indented.matchAll(SCHEMA_IMPORT);
+  return first === undefined
+    ? indented
+    : `${indented.replaceAll(`${first[0]}.`, '_schema.')}import type * as _schema from ${first[1]};\n`;
+}
+
 /** Copies the declarations that are reachable from the entry points. The compiler emits one for every source file. */
 function copyReachable(from: string, to: string, entries: readonly string[]): void {
   const names = new Set(entries.map((name) => path.join('entry', name)));
   for (const name of names) {
     const text = fs.readFileSync(path.join(from, `${name}.d.ts`), 'utf8');
     for (const [, , imported] of text.matchAll(RELATIVE_IMPORT)) names.add(path.join(path.dirname(name), imported!));
-    // The types of the protocol's messages nest so deeply that indentation is most of their size.
-    const indented = text.replace(/^(?: {4})+/gm, (spaces) => '\t'.repeat(spaces.length / 4));
-    writeFile(path.join(to, `${name}.d.cts`), indented.replace(RELATIVE_IMPORT, '$1$2.cjs$1'));
+    writeFile(path.join(to, `${name}.d.cts`), shortened(text).replace(RELATIVE_IMPORT, '$1$2.cjs$1'));
   }
 }
 
