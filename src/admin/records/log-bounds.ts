@@ -71,6 +71,10 @@ export class LogBoundsLookup {
     for (const { topic, partition, offset: fromOffset, end: toOffset } of [...stuck, ...(await holdingBack(moved))]) {
       this.gaps.push({ what: 'records', reason: 'open-transaction', topic, partition, fromOffset, toOffset });
     }
-    return stable;
+    if (hasMoved.size === 0) return stable;
+    // A transaction that has ended during the wait may also have records in the other partitions.
+    const stillOpen = new Set(open.map(partitionText));
+    const partitions = this.available.filter((one) => !stillOpen.has(partitionText(one)));
+    return new Map([...stable, ...(await this.offsetsAt(OffsetSpec.latest, { readCommitted: true, partitions }))]);
   }
 }

@@ -73,3 +73,15 @@ it('waits for a transaction that ends soon', async () => {
   expect(stable.get('short-0')).toBeGreaterThanOrEqual(2);
   expect(lookup.gaps).toEqual([]);
 });
+
+it('includes the other partitions of a transaction that it has waited for', async () => {
+  const { producer, unstable } = await prepare('awaited', 'a plain record', 2, 0);
+  await client.createTopics([{ name: 'other', partitions: 1 }]);
+  await producer.send({ topic: 'other', value: 'v' });
+  const ranges = [...unstable, { topic: 'other', partition: 0, offset: 0, end: 1 }];
+  const lookup = new LogBoundsLookup(client.admin.cluster, ranges, { failoverMs: 60_000, electionMs: 60_000 });
+  await producer.commitTransaction();
+  const stableOfOther = async () => (await lookup.offsetsAt(OffsetSpec.latest, { readCommitted: true })).get('other-0');
+  await expect.poll(stableOfOther, { timeout: 60_000, interval: 10 }).toBe(2);
+  expect(Object.fromEntries(await lookup.awaitTransactions(ranges))).toEqual({ 'awaited-0': 3, 'other-0': 2 });
+});
