@@ -165,7 +165,8 @@ export async function planRange(
     const limit = offsetIn(readable, one);
     // A high watermark can lie within a transaction, so `latest` is the last stable offset even if that is higher.
     const endOffset = to?.kind === 'latest' ? limit : Math.min(limit, offsetIn(wantedEnds, one));
-    const start = offsetIn(wantedStarts, one);
+    // The wanted start was limited to the end of the log, which may have grown since.
+    const start = Math.max(offsetIn(wantedStarts, one), from.kind === 'offset' ? Math.min(from.offset, endOffset) : 0);
     return { one, start: from.kind === 'latest' ? Math.min(limit, start) : start, endOffset, limit };
   });
   const nonEmpty = spans.filter(({ start, endOffset }) => to === undefined || start < endOffset);

@@ -1,6 +1,7 @@
 /** Whether an open transaction makes a `read_committed` read incomplete. */
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { LogBoundsLookup } from '../../../src/admin/records/log-bounds.ts';
+import { planRange } from '../../../src/admin/records/range.ts';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { type Client, connect, OffsetSpec } from '../../../src/entry/client.ts';
 
@@ -84,4 +85,20 @@ it('includes the other partitions of a transaction that it has waited for', asyn
   const stableOfOther = async () => (await lookup.offsetsAt(OffsetSpec.latest, { readCommitted: true })).get('other-0');
   await expect.poll(stableOfOther, { timeout: 60_000, interval: 10 }).toBe(2);
   expect(Object.fromEntries(await lookup.awaitTransactions(ranges))).toEqual({ 'awaited-0': 3, 'other-0': 2 });
+});
+
+it('reads nothing before the start offset in a partition that grows during the wait', async () => {
+  const { producer } = await prepare('long', 'a plain record', 2, 0);
+  await client.createTopics([{ name: 'growing', partitions: 1 }]);
+  const consumer = client.consumer({ readCommitted: true });
+  using wait = vi.spyOn(LogBoundsLookup.prototype, 'awaitTransactions');
+  wait.mockImplementationOnce(async function (this: LogBoundsLookup, unstable) {
+    for (const value of ['a', 'b']) await client.producer().send({ topic: 'growing', value });
+    await producer.commitTransaction();
+    return this.awaitTransactions(unstable);
+  });
+  const partitions = ['long', 'growing'].map((topic) => ({ topic, partition: 0 }));
+  const range = { from: { kind: 'offset', offset: 1 }, to: { kind: 'latest' } } as const;
+  const { starts } = await planRange(consumer, partitions, range, { failoverMs: 60_000, electionMs: 60_000 });
+  expect(starts).toEqual(partitions.map((one) => ({ ...one, offset: 1 })));
 });
