@@ -40,6 +40,13 @@ function readsEveryColumn(tokens: readonly Token[]): boolean {
   );
 }
 
+/** `(a, b) in name` reads every column of the table, and depends on their count. */
+function comparesRowWithTable(tokens: readonly Token[]): boolean {
+  return tokens
+    .filter((token) => !is(token, 'not'))
+    .some((token, i, all) => is(token, 'in') && is(all[i - 1], ')') && !is(all[i + 1], '('));
+}
+
 /** Returns whether the statement may have a source of rows that is no topic. */
 export function generatesRows(tokens: readonly Token[]): boolean {
   return tokens.some((token) => is(token, 'values', 'union') || /^jsonb?_(?:each|tree)$|^pragma_/i.test(token.text));
@@ -56,6 +63,7 @@ function allowsExtraColumns(tokens: readonly Token[], { root, queries }: SyntaxT
   return [...queries].every(([query, names]) => {
     if (query.selects.flat().every(({ value }) => value !== undefined)) return true;
     const first = tokens.findIndex(({ start }) => start === query.start);
+    if (is(tokens[first - 3], 'distinct') && is(tokens[first - 2], 'from')) return false;
     const isTable = query === root || is(tokens[first - 2], 'from', 'join', 'as', 'materialized', 'exists');
     return isTable && names === undefined && query.selects.length === 1 && !query.children.some(mayNumberColumn);
   });
@@ -70,7 +78,7 @@ export function planLayout(statement: Statement): TableLayout {
   const whole: TableLayout = { columns: COLUMNS, fields: [], directColumns: [], isMerged: false, isOrdered: true };
   // SQLite reports a syntax error better than the parser does.
   const tree = tryOr(() => parseSyntax(sql), undefined);
-  if (tree === undefined) return whole;
+  if (tree === undefined || comparesRowWithTable(tokens)) return whole;
   const { root } = tree;
   const calls = callsIn(root).filter((call) => fieldCall(call) !== undefined);
   const others = tokens.filter((token) => !calls.some(({ start, end }) => token.start >= start && token.end <= end));

@@ -135,3 +135,12 @@ it.each([
     expect(query(`select sum(JSON(msg, 'n')) ${filter} from t`, records).rows).toEqual([[sum]]);
   }
 });
+
+it.each(['not in c', 'not in t', 'is distinct from (select * from t)'])(
+  'compares a row with the columns of a *: %s',
+  (test) => {
+    const sql = `with c as (select * from t) select count(*) from t where JSON(msg, 'n') > 0 and (1, 2, 3, 4, 5, 6, 7) ${test}`;
+    const records = recordsOf(3, (n) => ({ n }));
+    expect(query(sql, records).rows).toEqual([[2]]);
+  },
+);
