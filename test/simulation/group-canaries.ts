@@ -36,7 +36,7 @@ export const GROUP_CANARIES: readonly Canary[] = [
   },
   {
     name: 'a coordinator that now and then keeps the offset behind the one that was committed',
-    firstSeed: 5,
+    firstSeed: 7,
     shape: 'one',
     says: /no member of the group was given/,
     plant: () => {
