@@ -19,6 +19,8 @@ const QUICK: Readonly<Record<string, readonly string[]>> = {
 };
 /** These workers run the same code as `kts ui`, `kts schema-registry` and `kts connect`, so they share its chunks. */
 const SERVICE_WORKERS = ['web/server/dashboard-worker', 'registry/registry-worker', 'connect/worker/connect-worker'];
+/** A node's start counts as much as the other frequent scenarios together, which would otherwise split its chunks. */
+const NODE_START_WEIGHT = 4;
 
 const TABLE = path.join(SOURCE, 'commands', 'table.ts');
 const PAGES = path.join(SOURCE, 'console', 'oclif', 'pages.ts');
@@ -50,7 +52,7 @@ function buildAllCommands(pages: Pages): Promise<string[]> {
     chunkPrefix: 'chunks/',
     frequent: [
       [entryFile('start')],
-      [commandFile('server-start'), ...NODE_PARTS],
+      ...Array.from({ length: NODE_START_WEIGHT }, () => [commandFile('server-start'), ...NODE_PARTS]),
       [commandFile('schema-registry')],
       [commandFile('sql')],
       [commandFile('grep'), FILTER],
