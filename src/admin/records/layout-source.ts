@@ -111,9 +111,9 @@ function skipNumber(store?: string): string {
   }`;
 }
 
-function skipExactly(json: string, store = ''): string {
+function skipExactly(json: string, next = ''): string {
   const bytes = Buffer.from(json);
-  return `if (${testFor(bytes)}) { ${advance(bytes.length)} ${store} }`;
+  return `if (${testFor(bytes)}) { ${advance(bytes.length)} ${next} }`;
 }
 
 /** Returns the strings of the samples, the most frequent first, unless there are too many. */
@@ -208,9 +208,8 @@ class SourceWriter {
     );
     if (keys.length === 0) return SKIP_VALUE;
     const members = keys.map((key) => {
-      const text = Buffer.from(`"${key}":`);
       const value = this.value(valuesOf.get(key) ?? [], spansOf.get(key) ?? [], depth + 1);
-      return `if (${testFor(text)}) { ${advance(text.length)} ${this.#space} ${value} ${COMMA_OR_BREAK} ${this.#space} }`;
+      return skipExactly(`"${key}":`, `${this.#space} ${value} ${COMMA_OR_BREAK} ${this.#space}`);
     });
     const round = `const before = at;
       ${members.join('\n')}
