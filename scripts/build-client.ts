@@ -16,6 +16,7 @@ import { buildSharedFile, COMMONJS, rewriteForCommonJs } from './build/commonjs.
 import { filesBelow, ROOT, readJson, SOURCE, writeFile } from './build/files.ts';
 import { writeNotices } from './build/notices.ts';
 import { buildSingleFiles } from './build/single-files.ts';
+import { copySqlite } from './build/sqlite.ts';
 import { buildTypes } from './build/types.ts';
 
 const ENTRIES = ['client', 'kafkajs', 'schemas'];
@@ -35,11 +36,11 @@ async function buildCode(directory: string): Promise<void> {
   const outdir = path.join(directory, 'dist');
   const workers = { ...COMMONJS, outdir, outbase: SOURCE, entryPoints: WORKERS.map((name) => path.join(SOURCE, name)) };
   const results = await Promise.all([
-    buildSharedFile('client-library', ['client', 'kafkajs'], { outdir }),
-    buildSharedFile('schemas-library', ['schemas'], { outdir }),
+    buildSharedFile('client-library', ENTRIES, { outdir }),
     buildAwsProviders(outdir),
     buildSingleFiles(workers, rewriteForCommonJs),
   ]);
+  await copySqlite(outdir);
   writeNotices(
     directory,
     results.flatMap(({ inputs }) => inputs),

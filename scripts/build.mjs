@@ -12,6 +12,7 @@ import { buildCommands } from './build/commands.ts';
 import { buildCommonJs } from './build/commonjs.ts';
 import { DIST, filesBelow, ROOT, readJson } from './build/files.ts';
 import { buildLibrary } from './build/library.ts';
+import { copySqlite } from './build/sqlite.ts';
 import { buildTypes } from './build/types.ts';
 
 const flags = new Set(process.argv.slice(2));
@@ -55,6 +56,7 @@ const written = await Promise.all([
   buildCommands(),
   buildLibrary(),
   buildCommonJs(),
+  copySqlite(DIST),
   ...['web', 'lab'].map(buildBrowserCode),
 ]);
 if (!flags.has('--clean')) removeOlder(written.flat());

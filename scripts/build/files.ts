@@ -16,9 +16,9 @@ export function filesBelow(directory: string): string[] {
 }
 
 /** Creates the folder if necessary, and returns `file`. */
-export function writeFile(file: string, text: string): string {
+export function writeFile(file: string, data: string | Uint8Array): string {
   fs.mkdirSync(path.dirname(file), { recursive: true });
-  fs.writeFileSync(file, text);
+  fs.writeFileSync(file, data);
   return file;
 }
 

@@ -33,8 +33,8 @@ export default class Sql extends Command<QueryResult> {
     const progress = { count: 0, total: 0, stopped: false, isEvaluating: false };
     const spinner = startProgress(context, () => progressText(progress));
     try {
-      const result = await runQuery(cluster, statement, { ...limits, progress, decoder }).finally(() =>
-        spinner?.stop(),
+      const result = await runQuery(cluster, statement, { ...limits, progress, decoder, ownsProcess: true }).finally(
+        () => spinner?.stop(),
       );
       this.#warn(result, limits);
       return result;

@@ -3,6 +3,7 @@
  * if SQLite's own comparison gives the same result. As always in SQL, a comparison with null is null.
  */
 import { unescapeJson } from '../../../base/json-escapes.ts';
+import type { SqlFunction, SqlValue } from '../../../runtime/sqlite/values.ts';
 import { DATE_TIME_FORMS, parseTime } from '../time.ts';
 import {
   isPlainText,
@@ -18,9 +19,8 @@ import {
 import type { TimeContext } from '../values/moment.ts';
 import { nearestDouble } from '../values/number.ts';
 import type { DateColumn } from './date-column.ts';
-import { SMALL_UNIT, smallUnits } from './exact-sum.ts';
-import { fieldReader, fromSql, type SqlFunction, type SqlValue, toSql } from './json-functions.ts';
-import type { StoredValues } from './stored-values.ts';
+import { valuesOfCell } from './field-cell.ts';
+import { fieldReader, fromSql, toSql } from './json-functions.ts';
 import { type SqlNode, withoutParentheses } from './syntax-tree.ts';
 import { holdsFields, type ValueKind, type ValueKinds } from './value-kinds.ts';
 
@@ -28,9 +28,12 @@ export interface Translation {
   readonly kinds: ValueKinds;
   readonly time: TimeContext;
   readonly dates: DateColumn;
+  /** Whether a key may be a string in quotes, as a schema decodes it. */
+  readonly hasQuotedKeys: boolean;
   /** Returns the translated text of a node. */
   readonly render: (node: SqlNode) => string;
-  readonly stored: StoredValues;
+  /** Returns the column that stores the field of `JSON(msg, 'path')`, if the node is such a call and there is one. */
+  readonly cellOf: (node: SqlNode) => string | undefined;
   /** Registers a function with SQLite, and returns its name. */
   readonly define: (run: SqlFunction) => string;
 }
@@ -58,11 +61,10 @@ function asComputed(operand: Operand): Operand {
   return number === undefined ? operand : { ...operand, number: nearestDouble(number) };
 }
 
-/** Returns SQL for exactly the operand's number, if it is an integer or an amount. */
-function numberText({ type, number }: Operand): string | undefined {
-  if (type !== 'number' || typeof number !== 'number') return undefined;
-  if (Number.isSafeInteger(number)) return String(number);
-  return Number.isNaN(smallUnits(number)) ? undefined : `${smallUnits(number)} / ${SMALL_UNIT}.0`;
+/** Returns whether an equality follows the rules for two fields. With a column, it keeps SQLite's rules and index. */
+export function equalsAsFields(kinds: ValueKinds, operands: readonly SqlNode[]): boolean {
+  const isSqlites = (node: SqlNode) => withoutParentheses(node).type === 'column' || kinds.of(node) === 'explicit';
+  return operands.some((node) => kinds.of(node) === 'field') && !operands.some(isSqlites);
 }
 
 export class Comparisons {
@@ -77,7 +79,7 @@ export class Comparisons {
     if (first !== undefined) return second === undefined ? this.relation(MIRRORED[relation], right, left) : undefined;
     if (second === undefined) return this.#betweenValues(relation, left, right);
     if (this.#translation.kinds.of(left) !== 'timespan') {
-      return this.#withLiterals(left, [second], relation, ([one]) => relationTest(relation, one as Operand));
+      return this.#withLiterals(left, [second], relation === '=', ([one]) => relationTest(relation, one as Operand));
     }
     if (second.type !== 'text') return undefined;
     const { nowMs, zone } = this.#translation.time;
@@ -108,7 +110,7 @@ export class Comparisons {
   between(subject: SqlNode, low: SqlNode, high: SqlNode): string | undefined {
     const bounds = [low, high].flatMap((bound) => this.#operand(bound) ?? []);
     if (bounds.length === 2 && this.#translation.kinds.of(subject) !== 'timespan') {
-      return this.#withLiterals(subject, bounds, 'between', ([from, to]) => {
+      return this.#withLiterals(subject, bounds, false, ([from, to]) => {
         const [isAbove, isBelow] = [relationTest('>=', from as Operand), relationTest('<=', to as Operand)];
         return (value) => isAbove(value) && isBelow(value);
       });
@@ -120,7 +122,7 @@ export class Comparisons {
   list(subject: SqlNode, items: readonly SqlNode[]): string | undefined {
     const hasTest = this.#translation.kinds.of(subject) !== 'timespan';
     const operands = hasTest ? items.flatMap((item) => this.#operand(item) ?? []) : [];
-    const ofLiterals = operands.length > 0 ? this.#withLiterals(subject, operands, 'in', listTest) : undefined;
+    const ofLiterals = operands.length > 0 ? this.#withLiterals(subject, operands, true, listTest) : undefined;
     const others = ofLiterals === undefined ? items : items.filter((item) => this.#operand(item) === undefined);
     if (operands.length === items.length) return ofLiterals;
     if (ofLiterals === undefined && items.every((item) => this.relation('=', subject, item) === undefined)) {
@@ -175,20 +177,15 @@ export class Comparisons {
   /** Replaces `JSON(text, 'path')` with one call that sees the values of the field with their own types. */
   #onField(node: SqlNode, run: (values: unknown[]) => SqlValue): string | undefined {
     const call = withoutParentheses(node);
-    const ofTopic = this.#translation.stored.withValues(call, run);
-    if (ofTopic !== undefined) return ofTopic;
+    const cell = this.#translation.cellOf(call);
+    if (cell !== undefined) return `${this.#translation.define((value) => run(valuesOfCell(value)))}(${cell})`;
     const [text, path] = call.children;
     if (call.type !== 'call' || call.name !== 'json' || text === undefined || path?.type !== 'string') return undefined;
     const read = fieldReader(path.text);
     return this.#call((value) => run(read(value)), text);
   }
 
-  #withLiterals(
-    subject: SqlNode,
-    operands: readonly Operand[],
-    operator: Relation | 'between' | 'in',
-    build: TestBuilder,
-  ) {
+  #withLiterals(subject: SqlNode, operands: readonly Operand[], isEquality: boolean, build: TestBuilder) {
     const kind = this.#translation.kinds.of(subject);
     if (kind === 'explicit' || this.#operand(subject) !== undefined) return undefined;
     const test = build(operands);
@@ -199,17 +196,11 @@ export class Comparisons {
     const isNative = (operand: Operand) => {
       if (kind === 'date') return operand.moments.length === 0 || DATE_PREFIX.test(operand.text);
       if (kind === 'number') return operand.type !== 'text';
-      return kind !== 'stored' && (operator === '=' || operator === 'in') && isPlainText(operand);
+      return kind !== 'stored' && isEquality && isPlainText(operand);
     };
     if (operands.every(isNative)) return undefined;
     const testOfKind = this.#testOfKind(kind, operands, build);
-    const run = (value: SqlValue) => (value === null ? null : truthOf(testOfKind(value)));
-    const { stored } = this.#translation;
-    const call = stored.withValue(subject, run) ?? this.#call(run, subject);
-    const [text, numbers] = [this.#text(subject), operands.map(numberText)];
-    if (!holdsFields(kind) || numbers.includes(undefined)) return call;
-    const right = operator === 'between' ? numbers.join(' and ') : `(${numbers.join()})`;
-    return stored.unlessNumbers([subject], [text], call, `+${text} ${operator} ${right}`);
+    return this.#call((value) => (value === null ? null : truthOf(testOfKind(value))), subject);
   }
 
   #testOfKind(kind: ValueKind, operands: readonly Operand[], build: TestBuilder): (value: SqlValue) => boolean {
@@ -235,28 +226,24 @@ export class Comparisons {
     return plain && anyOf([plain, `(${this.#text(left)} = ${this.#text(right)})`]);
   }
 
+  /** As with a literal, a key that is a string in quotes equals a field without them. */
+  #keyEquality(key: SqlNode, field: SqlNode): string | undefined {
+    const { hasQuotedKeys, kinds } = this.#translation;
+    if (!hasQuotedKeys || kinds.of(key) !== 'stored' || !holdsFields(kinds.of(field))) return undefined;
+    return `(${this.#text(key)} in (${this.#text(field)}, '"' || ${this.#text(field)} || '"'))`;
+  }
+
   #betweenValues(relation: Relation, left: SqlNode, right: SqlNode): string | undefined {
     const kinds = [left, right].map((node) => this.#translation.kinds.of(node));
     if (kinds.includes('explicit')) return relation === '=' ? this.#collatedEquality(left, right) : undefined;
     const isNumberWithText = kinds.includes('stored') && kinds.includes('number');
     if (relation !== '=' && !kinds.some(holdsFields) && !isNumberWithText) return undefined;
-    // SQLite joins on a column through an index. With a function it would compare every pair of rows.
-    const hasColumn = [left, right].some((node) => withoutParentheses(node).type === 'column');
-    if (relation === '=' && (hasColumn || !kinds.includes('field'))) return undefined;
+    if (relation === '=' && !equalsAsFields(this.#translation.kinds, [left, right]))
+      return this.#keyEquality(left, right) ?? this.#keyEquality(right, left);
     const convert = (value: SqlValue, side: number) =>
       kinds[side] === 'date' ? this.#withOffset(value) : fromSql(value);
     const relate: SqlFunction = (a, b) =>
       a === null || b === null ? null : truthOf(valuesRelate(relation, convert(a, 0), convert(b, 1)));
-    const { stored } = this.#translation;
-    const texts = [this.#text(left), this.#text(right)];
-    return (
-      (relation === '=' ? stored.equality(left, right) : undefined) ??
-      stored.unlessNumbers(
-        [left, right],
-        texts,
-        this.#call(relate, left, right),
-        `+${texts[0]} ${relation} +${texts[1]}`,
-      )
-    );
+    return this.#call(relate, left, right);
   }
 }

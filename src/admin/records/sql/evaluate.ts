@@ -1,20 +1,22 @@
-/** Receives the rows of one query, and evaluates it with SQLite. That blocks, so it runs in a child process. */
+/** Receives the rows of one query, and evaluates it with SQLite. That blocks, so it runs in a worker. */
 import { getOrCreate } from '../../../base/maps.ts';
 import { LOCAL_ZONE } from '../../../base/time-zone.ts';
 import { tryOr } from '../../../base/try-or.ts';
-import { isDiskError, openTemporarySqlite, type Sqlite } from '../../../runtime/files/sqlite.ts';
-import { ComputedColumns, isComputedColumn } from './computed-columns.ts';
+import { isStatementError, type SqliteError } from '../../../runtime/sqlite/exports.ts';
+import { TemporaryDatabase } from '../../../runtime/sqlite/temporary-database.ts';
+import type { SqlFunction, SqlValue } from '../../../runtime/sqlite/values.ts';
 import { DateColumn } from './date-column.ts';
 import { ExactSum, isPartialSum } from './exact-sum.ts';
 import { valuesOfCell } from './field-cell.ts';
-import { withJoinIndexes } from './join-indexes.ts';
-import { JSON_FUNCTIONS, type SqlFunction, type SqlValue, toSql } from './json-functions.ts';
+import { defineGeopoly } from './geopoly.ts';
+import { chooseIndexes, createIndexes, type IndexedStatement } from './join-indexes.ts';
+import type { JoinRewrites } from './join-rewrites.ts';
+import { JSON_FUNCTIONS, toSql } from './json-functions.ts';
 import type { Chunk } from './row-chunks.ts';
 import type { Sieve } from './simple-select.ts';
-import { FIRST_VALUE } from './stored-values.ts';
 import type { TableLayout } from './table-layout.ts';
 import { type TableSieve, TopicTable } from './topic-table.ts';
-import { EXACT_SUM, translate } from './translate.ts';
+import { EXACT_SUM, FIRST_VALUE, translate } from './translate.ts';
 
 export interface QueryPlan {
   readonly sql: string;
@@ -54,24 +56,18 @@ export interface QueryResponse {
   readonly result?: ResultRows | undefined;
   readonly cutoffMs?: number | undefined;
   readonly error?: string;
-  readonly isDiskError?: boolean;
+  /** SQLite's result code for the error. */
+  readonly errorCode?: number | undefined;
 }
 
-const FUNCTION_OPTIONS = { deterministic: true, useBigIntArguments: true };
+/** Up to this number of rows per topic, comparing every pair of rows is fast enough. */
+const SMALL_TABLE_ROWS = 1_000;
 
-function defineFunctions(database: Sqlite): void {
-  for (const [name, run] of Object.entries(JSON_FUNCTIONS)) database.function(name, { deterministic: true }, run);
-  database.function(FIRST_VALUE, FUNCTION_OPTIONS, (cell) =>
-    isPartialSum(cell) ? cell : toSql(valuesOfCell(cell)[0]),
-  );
-  // Node's types allow only SQL values as the state of an aggregate, but any value works.
-  database.aggregate(EXACT_SUM, {
-    ...FUNCTION_OPTIONS,
-    start: () => new ExactSum(),
-    step: (sum: ExactSum, value: SqlValue) => sum.add(value, 1),
-    inverse: (sum: ExactSum, value: SqlValue) => sum.add(value, -1),
-    result: (sum: ExactSum) => sum.result,
-  } as unknown as Parameters<Sqlite['aggregate']>[1]);
+function defineFunctions(database: TemporaryDatabase, sql: string): void {
+  for (const [name, run] of Object.entries(JSON_FUNCTIONS)) database.defineFunction(name, run);
+  database.defineFunction(FIRST_VALUE, (cell) => (isPartialSum(cell) ? cell : toSql(valuesOfCell(cell)[0])));
+  database.defineAggregate(EXACT_SUM, () => new ExactSum());
+  if (/geopoly_/i.test(sql)) defineGeopoly(database);
 }
 
 function cellOf(value: SqlValue): ResultCell {
@@ -79,17 +75,12 @@ function cellOf(value: SqlValue): ResultCell {
   return value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value;
 }
 
-function readRows(database: Sqlite, sql: string, { maxRows, maxResultBytes }: QueryPlan) {
-  const statement = database.prepare(sql);
-  statement.setReadBigInts(true);
-  statement.setReturnArrays(true);
-  const isShown = statement.columns().map(({ column }) => !isComputedColumn(column ?? ''));
+function readRows(database: TemporaryDatabase, sql: string, { maxRows, maxResultBytes }: QueryPlan) {
+  database.exec('pragma query_only = true');
   const rows: ResultCell[][] = [];
   let bytes = 0;
-  for (const values of statement.iterate()) {
-    const row = Object.values(values)
-      .filter((_, i) => isShown[i])
-      .map(cellOf);
+  for (const values of database.rowsOf(sql)) {
+    const row = values.map(cellOf);
     for (const cell of row) bytes += typeof cell === 'string' ? cell.length : 8;
     if (rows.length === maxRows || bytes > maxResultBytes) return { rows, isTruncated: true };
     rows.push(row);
@@ -109,75 +100,84 @@ function takeOffsets(rows: readonly ResultCell[][], column: number, dates: DateC
 class Evaluation {
   readonly tables: ReadonlyMap<string, TopicTable>;
   readonly #plan: QueryPlan;
-  readonly #database: Sqlite;
+  readonly #database: TemporaryDatabase;
   readonly #dates = new DateColumn();
   readonly #functionNames = new Map<SqlFunction, string>();
 
   /** Throws if the statement is invalid, so that no topic is read in vain. */
   constructor(plan: QueryPlan) {
     this.#plan = plan;
-    this.#database = openTemporarySqlite(plan.directory);
-    defineFunctions(this.#database);
+    this.#database = new TemporaryDatabase(plan.directory);
+    defineFunctions(this.#database, plan.sql);
     this.tables = new Map(
       plan.topics.map((topic) => [topic, new TopicTable(this.#database, topic, plan.layout, this.#dates)]),
     );
     this.#translate(plan.sql);
     for (const table of this.tables.values()) table.sieve = this.#chooseSieve();
-    this.#database.exec('begin');
   }
 
   result(): ResultRows {
     using database = this.#database;
-    for (const table of this.tables.values()) table.finish();
-    const computed = new ComputedColumns([...this.tables.values()]);
-    const { sql: plain, kinds, columns } = this.#translate(this.#plan.sql);
-    const sql = this.tables.size === 0 ? plain : this.#translate(this.#plan.sql, computed).sql;
-    computed.fillFor(sql);
-    database.exec('commit; pragma query_only = true');
-    const { rows, isTruncated } = this.#read(withJoinIndexes(database, sql, computed.equalities), plain);
+    const tables = [...this.tables.values()];
+    for (const table of tables) table.end();
+    const { sql, kinds, columns, joins } = this.#translate(this.#plan.sql);
+    const mayReorder = tables.some(({ rowCount }) => rowCount > SMALL_TABLE_ROWS);
+    const indexed = chooseIndexes(database, sql, { topics: this.#plan.topics, rewrites: joins.list(), mayReorder });
+    for (const table of tables) table.fill();
+    const { rows, isTruncated } =
+      (indexed.sql === sql ? undefined : this.#readWithIndexes(indexed, joins)) ?? readRows(database, sql, this.#plan);
     const offsets = kinds.flatMap((kind, i) =>
       kind === 'date' ? [[i, takeOffsets(rows, i, this.#dates)] as const] : [],
     );
     return { columns, rows, isTruncated, ...(offsets.length > 0 && { dateOffsets: Object.fromEntries(offsets) }) };
   }
 
-  /** A join repeats rows, so a sum can exceed the total of a topic, and overflow. `plain` adds numbers of any size. */
-  #read(sql: string, plain: string) {
+  /** Returns undefined if the statement must run without indexes. */
+  #readWithIndexes({ sql, indexes }: IndexedStatement, joins: JoinRewrites) {
     try {
-      return readRows(this.#database, sql, this.#plan);
+      createIndexes(this.#database, indexes);
+      const result = readRows(this.#database, sql, this.#plan);
+      return joins.mayMissMatches ? undefined : result;
     } catch (error) {
-      if ((error as Error).message !== 'integer overflow') throw error;
-      return readRows(this.#database, plain, this.#plan);
+      // An expression has failed, as on malformed JSON. The statement itself may never reach that row.
+      if (isStatementError(error)) return undefined;
+      throw error;
     }
   }
 
-  #translate(sql: string, computed?: ComputedColumns) {
-    const columns = this.#database
-      .prepare(sql)
-      .columns()
-      .map(({ name }) => name);
-    // `query_only` does not keep ATTACH and VACUUM INTO from creating files. Neither has result columns.
+  get #hasQuotedKeys(): boolean {
+    return this.tables.values().some((table) => table.hasQuotedKeys);
+  }
+
+  #translate(sql: string) {
+    const columns = this.#database.columnsOf(sql);
     if (columns.length === 0) throw new Error('only SELECT statements are supported');
     const define = (run: SqlFunction) =>
       getOrCreate(this.#functionNames, run, () => {
         const name = `kts_${this.#functionNames.size + 1}`;
-        this.#database.function(name, FUNCTION_OPTIONS, run);
+        this.#database.defineFunction(name, run);
         return name;
       });
     const { nowMs, layout } = this.#plan;
     const time = { nowMs, zone: LOCAL_ZONE };
-    return { columns, ...translate(sql, { columns, layout, dates: this.#dates, define, time, computed }) };
+    return {
+      columns,
+      ...translate(sql, { columns, layout, dates: this.#dates, define, time, hasQuotedKeys: this.#hasQuotedKeys }),
+    };
   }
 
   #chooseSieve(): TableSieve | undefined {
     // The table is still empty, so only an aggregate returns a row.
-    const sieve = this.#plan.sieves.find(({ sql }) =>
-      tryOr(() => this.#database.prepare(sql).get() === undefined, false),
-    );
+    const sieve = this.#plan.sieves.find(({ sql }) => tryOr(() => [...this.#database.rowsOf(sql)].length === 0, false));
     if (sieve === undefined) return undefined;
-    // The first repeated time changes the translation.
-    const translations = new Map<boolean, string>();
-    const sql = () => getOrCreate(translations, this.#dates.hasRepeatedTimes, () => this.#translate(sieve.sql).sql);
+    // The first repeated time and the first quoted key change the translation.
+    const translations = new Map<string, string>();
+    const sql = () =>
+      getOrCreate(
+        translations,
+        `${this.#dates.hasRepeatedTimes} ${this.#hasQuotedKeys}`,
+        () => this.#translate(sieve.sql).sql,
+      );
     return { ...sieve, sql, everyBytes: this.#plan.sieveBytes };
   }
 }
@@ -195,7 +195,7 @@ export function queryServer(): (request: QueryRequest) => QueryResponse {
       else evaluation?.tables.get(request.topic)?.add(request.chunk);
       return {};
     } catch (error) {
-      failure = { error: (error as Error).message, isDiskError: isDiskError(error) };
+      failure = { error: (error as Error).message, errorCode: (error as SqliteError).result };
       return failure;
     }
   };

@@ -1,6 +1,7 @@
 /** `sum()` over fields. SQLite adds decimals as doubles, so that 0.1 and 0.2 give 0.30000000000000004. */
+
+import type { SqlValue } from '../../../runtime/sqlite/values.ts';
 import { digitsOf, exactNumber, LongNumber, numberOf } from '../values/number.ts';
-import type { SqlValue } from './json-functions.ts';
 
 /** Numbers with more digits before or after the point are added as doubles. Schemas have the same limit. */
 const MAX_DIGITS = 1_000;

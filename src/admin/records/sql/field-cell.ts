@@ -3,14 +3,15 @@
  * blob, because comparisons distinguish `true` from "true", and test every value of a path with `[*]`.
  */
 
+import type { SqlValue } from '../../../runtime/sqlite/values.ts';
 import { fieldPath } from '../json-index.ts';
 import { JsonDocument } from '../json-path.ts';
 import type { RecordFields } from '../record-fields.ts';
 import type { ValueTest } from '../values/compare.ts';
 import { LongNumber } from '../values/number.ts';
-import { fromSql, type SqlValue, stepsOf } from './json-functions.ts';
+import { fromSql, stepsOf } from './json-functions.ts';
 
-/** A value on its way to the child process. A safe integer becomes an INTEGER, and text in an array a blob. */
+/** A value on its way to the worker. A safe integer becomes an INTEGER, and text in an array a blob. */
 export type Cell = null | number | string | readonly [packed: string];
 
 /** Such characters do not survive the way through SQLite. */

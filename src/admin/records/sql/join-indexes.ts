@@ -1,40 +1,87 @@
 /**
- * Decides which equalities of fields use an index. Given the choice, SQLite would swap the tables of a join, which changes
- * the order of its rows, or prefer the index of a field with few values to that of a unique key.
+ * Chooses the indexes for a statement's joins, by trying each candidate on SQLite's planner while the tables are empty.
+ * SQLite itself indexes only columns, and would compare every pair of rows to join on a field or another expression.
  */
-import type { Sqlite } from '../../../runtime/files/sqlite.ts';
+import { tryOr } from '../../../base/try-or.ts';
+import type { TemporaryDatabase } from '../../../runtime/sqlite/temporary-database.ts';
+import { type PlanSummary, summarizePlan } from './plan-summary.ts';
 
-/** Maps the text of an equality to its forms that can use the index of one side. */
-export type IndexedForms = ReadonlyMap<string, readonly string[]>;
+/** A change that leaves a statement's meaning alone, and may let a join use an index. */
+export interface JoinRewrite {
+  /** The index is on one of these expressions, which have no table names. If there are none, SQLite creates it. */
+  readonly expressions: readonly string[];
+  readonly apply: (sql: string) => string;
+}
 
-/** Every combination of their forms is planned. */
-const MAX_EQUALITIES = 5;
-const INDEX_SEARCH = /^SEARCH (.*) USING INDEX .*=\?\)/;
+interface JoinIndex {
+  readonly topic: string;
+  readonly expressions: readonly string[];
+}
 
-/** Returns the form of the statement in which the most scans become searches, while the rest of its plan stays the same. */
-export function withJoinIndexes(database: Sqlite, sql: string, equalities: IndexedForms): string {
-  let candidates = [{ text: sql, searches: 0 }];
-  for (const [equality, forms] of [...equalities].slice(0, MAX_EQUALITIES)) {
-    candidates = candidates.flatMap(({ text, searches }) => [
-      ...forms.map((form) => ({ text: text.split(equality).join(form), searches: searches + 1 })),
-      { text, searches },
-    ]);
+export interface IndexedStatement {
+  readonly sql: string;
+  readonly indexes: readonly JoinIndex[];
+}
+
+interface Plan extends IndexedStatement, PlanSummary {
+  readonly rewrites: readonly JoinRewrite[];
+}
+
+/** Bounds the time for planning, at about a millisecond each. */
+const MAX_TRIALS = 1_000;
+
+const indexName = (position: number): string => `"kts index ${position}"`;
+
+export function createIndexes(database: TemporaryDatabase, indexes: readonly JoinIndex[]): void {
+  for (const [position, { topic, expressions }] of indexes.entries())
+    database.exec(`create index ${indexName(position)} on "${topic}" (${expressions})`);
+}
+
+function planOf(database: TemporaryDatabase, trial: Pick<Plan, 'sql' | 'indexes' | 'rewrites'>): Plan {
+  try {
+    createIndexes(database, trial.indexes);
+    return { ...trial, ...summarizePlan(database, trial.sql) };
+  } finally {
+    for (const position of trial.indexes.keys()) database.exec(`drop index if exists ${indexName(position)}`);
   }
-  if (candidates.length === 1) return sql;
-  const planOf = (text: string) => {
-    const steps = database
-      .prepare(`explain query plan ${text}`)
-      .all()
-      .map(({ detail }) => String(detail));
-    const outline = steps.map((step) => step.replace(INDEX_SEARCH, 'SCAN $1')).join();
-    return { outline, searches: steps.filter((step) => INDEX_SEARCH.test(step)).length };
+}
+
+/** Yields the plan with one more rewrite, whose expression extends an index or has a new one. */
+function* extensionsOf(plan: Plan, rewrite: JoinRewrite, topics: readonly string[]) {
+  const extended = { sql: rewrite.apply(plan.sql), rewrites: [...plan.rewrites, rewrite] };
+  if (rewrite.expressions.length === 0) yield { ...extended, indexes: plan.indexes };
+  for (const expression of rewrite.expressions) {
+    for (const [position, { topic, expressions }] of plan.indexes.entries())
+      yield { ...extended, indexes: plan.indexes.with(position, { topic, expressions: [...expressions, expression] }) };
+    for (const topic of topics) yield { ...extended, indexes: [...plan.indexes, { topic, expressions: [expression] }] };
+  }
+}
+
+export interface JoinOptions {
+  readonly topics: readonly string[];
+  readonly rewrites: readonly JoinRewrite[];
+  /** Whether the order of the rows may change, if there is no other way to avoid comparing every pair. */
+  readonly mayReorder: boolean;
+}
+
+export function chooseIndexes(database: TemporaryDatabase, sql: string, options: JoinOptions): IndexedStatement {
+  const { topics, rewrites, mayReorder } = options;
+  if (rewrites.length === 0) return { sql, indexes: [] };
+  let best = planOf(database, { sql, indexes: [], rewrites: [] });
+  let trials = best.scans === 0 ? 0 : MAX_TRIALS;
+  const improved = () => {
+    let reordered: Plan | undefined;
+    for (const rewrite of rewrites.filter((one) => !best.rewrites.includes(one))) {
+      for (const trial of extensionsOf(best, rewrite, topics)) {
+        if (trials-- <= 0) return reordered;
+        // SQLite rejects an expression that is not computed from one row of a topic.
+        const plan = tryOr(() => planOf(database, trial), best);
+        if (plan.outline === best.outline && plan.lookups > best.lookups) return plan;
+        if (mayReorder && plan.scans < best.scans) reordered ??= plan;
+      }
+    }
+    return reordered;
   };
-  const { outline } = planOf(sql);
-  const best = candidates
-    .sort((a, b) => b.searches - a.searches)
-    .find(({ text, searches }) => {
-      const plan = planOf(text);
-      return plan.outline === outline && plan.searches >= searches;
-    });
-  return best?.text ?? sql;
+  for (let plan = improved(); plan !== undefined; plan = improved()) best = plan;
+  return best;
 }

@@ -1,19 +1,20 @@
 /** `JSON()` and `JSONS()`, and the conversion between the values of documents and those of SQLite. */
+
+import type { SqlFunction, SqlValue } from '../../../runtime/sqlite/values.ts';
 import { JsonDocument, type PathStep, parsePath, valuesAt } from '../json-path.ts';
 import { textOf } from '../values/compare.ts';
 import { exactNumber, LongNumber } from '../values/number.ts';
 
-/** A bigint is an INTEGER, and a number a REAL. */
-export type SqlValue = null | bigint | number | string | Uint8Array;
-export type SqlFunction = (...values: SqlValue[]) => SqlValue;
-
-/** A query often reads several fields of the same message in a row. */
-let lastDocument = new JsonDocument('');
+/** A query often reads several fields of the same message in a row, and a join alternates between messages. */
+let recentDocuments: readonly JsonDocument[] = [];
 
 function documentOf(value: SqlValue | undefined): JsonDocument {
   const text = typeof value === 'string' ? value : '';
-  if (lastDocument.text !== text) lastDocument = new JsonDocument(text);
-  return lastDocument;
+  const [last, previous] = recentDocuments;
+  if (last?.text === text) return last;
+  const document = previous?.text === text ? previous : new JsonDocument(text);
+  recentDocuments = [document, last ?? document];
+  return document;
 }
 
 type FieldFinder = (root: unknown) => unknown[];

@@ -1,5 +1,5 @@
 /**
- * Streams the rows of one topic to the child process. It reads backwards if a limit may drop the oldest records, or if
+ * Streams the rows of one topic to the worker. It reads backwards if a limit may drop the oldest records, or if
  * the newest may be enough. Otherwise it reads forwards, ahead of retention.
  */
 
@@ -35,7 +35,7 @@ export interface LoadOptions {
   /** The time for reading, which starts when the offsets are known. */
   readonly timeoutMs: number;
   readonly progress: QueryProgress;
-  /** Resolves when the child process has stored the chunk. */
+  /** Resolves when the worker has stored the chunk. */
   readonly send: (chunk: Chunk, readMs: number) => Promise<unknown>;
   /** For a query that lists the newest rows: returns the timestamp below which records no longer matter, if any. */
   readonly findCutoff?: ((readMs: number) => Promise<number | undefined>) | undefined;
@@ -59,7 +59,7 @@ export interface TopicCoverage {
 
 const FIRST_WINDOW = 1_000;
 const MAX_WINDOW = 64_000;
-/** Reading pauses while the child process is this far behind. */
+/** Reading pauses while the worker is this far behind. */
 const MAX_BYTES_IN_FLIGHT = 1 << 20;
 
 function planRange(browser: RecordBrowser, { partitions, timespan }: Pushdown): Promise<ResolvedRange> {

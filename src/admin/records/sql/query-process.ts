@@ -1,11 +1,13 @@
-/** The parent's side of the child process that evaluates a query. Every failure becomes an error for the user. */
+/** The parent's side of the worker that evaluates a query. Every failure becomes an error for the user. */
 import { KtsError } from '../../../base/kts-error.ts';
 import { ChildTask, type ChildTaskEnd, type ChildTaskOptions } from '../../../runtime/process/child-task.ts';
+import { RESULT } from '../../../runtime/sqlite/exports.ts';
 import type { QueryRequest, QueryResponse } from './evaluate.ts';
 import { sqlError } from './statement.ts';
 
 const MALFORMED_HINT = "if some records are not JSON, use JSON(msg, 'name'), which is null for them";
 const COLUMNS_HINT = "use partition, offset, key, msg, timespan, date or headers, or JSON(msg, 'name') for a field";
+const START_HINT = 'run Node without --jitless; under ulimit -v, set NODE_OPTIONS=--disable-wasm-trap-handler';
 const FEWER_RECORDS = 'select fewer records by partition, offset or timespan';
 
 export class QueryProcess implements Disposable {
@@ -22,9 +24,11 @@ export class QueryProcess implements Disposable {
     // An async function would keep the request in memory until the response arrives.
     return this.#task.call(request, Math.max(1, limitMs - spentMs)).then((outcome) => {
       if (outcome.kind !== 'done') throw this.#errorOf(outcome.kind, limitMs);
-      const { error, isDiskError } = outcome.response;
+      const { error, errorCode } = outcome.response;
       if (error === undefined) return outcome.response;
-      if (isDiskError) throw this.#diskError(error);
+      if (errorCode === RESULT.io) throw this.#diskError(error);
+      if (errorCode === RESULT.cannotOpen) throw new KtsError(`cannot start SQLite: ${error}`, { hint: START_HINT });
+      if (errorCode === RESULT.noMemory) throw this.#errorOf('memory', limitMs);
       if (error === 'malformed JSON') throw sqlError(error, MALFORMED_HINT);
       throw sqlError(error, error.startsWith('no such column') ? COLUMNS_HINT : undefined);
     });

@@ -1,6 +1,6 @@
 /**
- * Runs read-only SQL over topics. The needed parts of the records are streamed to a temporary SQLite database in a child
- * process, which can be killed when it exceeds its limits. SQLite cannot be interrupted within a thread.
+ * Runs read-only SQL over topics. The needed parts of the records are streamed to a temporary SQLite database in a
+ * worker, which is killed when it exceeds its limits.
  */
 
 import { listTopics } from '../../../client/admin/topics.ts';
@@ -51,6 +51,8 @@ const CONSUMER_SETTINGS = { readCommitted: true, fetchMaxWaitMs: 0, fetchMaxByte
 export interface QueryOptions extends QueryLimits {
   /** The length of the text that is loaded. With this limit, the query stays in memory and writes no file. */
   readonly maxBytes?: number;
+  /** Whether this process has no other work, so that a thread can evaluate the query. */
+  readonly ownsProcess?: boolean;
   readonly progress?: QueryProgress;
   readonly signal?: AbortSignal;
   readonly decoder?: RecordDecoder | undefined;
@@ -76,19 +78,18 @@ export async function runQuery(
   statement: Statement,
   options: QueryOptions,
 ): Promise<QueryResult> {
-  const { maxRows, maxRecords, maxBytes = UNLIMITED, timeoutMs, signal } = options;
+  const { maxRows, maxRecords, maxBytes = UNLIMITED, timeoutMs, signal, ownsProcess } = options;
   const { progress = { count: 0, total: 0, stopped: false, isEvaluating: false } } = options;
   const stop = () => Object.assign(progress, { stopped: true });
   signal?.addEventListener('abort', stop, { once: true });
   const nowMs = cluster.runtime.clock.nowMs();
   const topics = [...new Set(statement.tables)];
-  await requireTopics(cluster, topics);
   const layout = planLayout(statement);
   const readsContent = layout.columns.includes('key') || readsValues(layout);
   const requested = Math.max(maxBytes === UNLIMITED ? maxRows : 0, maxRecords === UNLIMITED ? 0 : maxRecords);
   const scale = Math.max(1, requested / SHARED_QUERY_LIMITS.maxRecords);
   const directory = maxBytes === UNLIMITED ? scratchDirectory() : undefined;
-  using child = new QueryProcess({ maxMemoryBytes: MAX_MEMORY_BYTES * scale, directory, signal });
+  using child = new QueryProcess({ maxMemoryBytes: MAX_MEMORY_BYTES * scale, directory, signal, ownsProcess });
   let spentMs = 0;
   const send = (request: QueryRequest, readMs = 0) =>
     timeoutMs === UNLIMITED
@@ -96,8 +97,9 @@ export async function runQuery(
       : child.send(request, timeoutMs, spentMs + readMs);
   const sieves = planSieves(statement, maxRows);
   const sizes = { sieveBytes: SIEVE_BYTES, maxRows, maxResultBytes: MAX_RESULT_BYTES * scale };
-  // Reading starts while the child process does. A failure recurs with the next request.
+  // Reading starts while the worker does. A failure recurs with the next request.
   send({ kind: 'plan', plan: { sql: statement.sql, topics, layout, sieves, directory, nowMs, ...sizes } }).catch(stop);
+  await requireTopics(cluster, topics);
   const wantsNewest = sieves.some(({ newestCount }) => newestCount !== undefined);
   const coverage: TopicCoverage[] = [];
   for (const topic of topics) {

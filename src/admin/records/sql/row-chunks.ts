@@ -1,4 +1,4 @@
-/** Converts records to the rows of a layout, and collects them in chunks for the child process. */
+/** Converts records to the rows of a layout, and collects them in chunks for the worker. */
 import { headerText } from '../../../client/worker/spring-headers.ts';
 import { decodedText } from '../decode.ts';
 import { RecordFields } from '../record-fields.ts';
@@ -109,7 +109,7 @@ export class RowChunks {
     return chunk;
   }
 
-  /** The child process derives `date` from the timestamp. */
+  /** The worker derives `date` from the timestamp. */
   #cell(column: Column, record: RecordView, partition: number): Cell {
     if (column === 'partition') return partition;
     if (column === 'offset') return record.offset;

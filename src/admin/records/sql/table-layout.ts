@@ -3,7 +3,7 @@ import { tryOr } from '../../../base/try-or.ts';
 import { parseSyntax } from './parser.ts';
 import { ignoresRowOrder, type Measure, measuresOf } from './simple-select.ts';
 import type { Statement } from './statement.ts';
-import { COLUMNS, type Column, callsIn, fieldCall, type SqlNode, type SyntaxTree } from './syntax-tree.ts';
+import { COLUMNS, type Column, callsIn, fieldCall } from './syntax-tree.ts';
 import { is, type Token } from './tokens.ts';
 
 export interface StoredField {
@@ -17,8 +17,6 @@ export interface TableLayout {
   readonly columns: readonly Column[];
   /** The paths in `JSON(msg, 'path')`, if the statement uses `msg` in no other way. They are stored in its place. */
   readonly fields: readonly StoredField[];
-  /** The stored columns whose names always refer to a topic's own row, so that computed columns are available beside them. */
-  readonly directColumns: readonly Column[];
   /** Whether rows pass through a `RowMerger`, and have a weight. */
   readonly isMerged: boolean;
   /** Whether the result may depend on the order of the rows, which is newest first. */
@@ -47,48 +45,16 @@ function comparesRowWithTable(tokens: readonly Token[]): boolean {
     .some((token, i, all) => is(token, 'in') && is(all[i - 1], ')') && !is(all[i + 1], '('));
 }
 
-/** Returns whether the statement may have a source of rows that is no topic. */
-export function generatesRows(tokens: readonly Token[]): boolean {
-  return tokens.some((token) => is(token, 'values', 'union') || /^jsonb?_(?:each|tree)$|^pragma_/i.test(token.text));
-}
-
-/** Without subqueries and merged columns, no other column has the name of a topic's column. */
-function hasOnlyTopicColumns(tokens: readonly Token[]): boolean {
-  return !generatesRows(tokens) && !tokens.some((token, i) => i > 0 && is(token, 'select', 'natural', 'using'));
-}
-
-/** A `*` includes the computed columns. They are removed from the result, but change the count and numbers of columns. */
-function allowsExtraColumns(tokens: readonly Token[], { root, queries }: SyntaxTree): boolean {
-  if (tokens.some((token) => is(token, 'natural'))) return false;
-  return [...queries].every(([query, names]) => {
-    if (query.selects.flat().every(({ value }) => value !== undefined)) return true;
-    const first = tokens.findIndex(({ start }) => start === query.start);
-    if (is(tokens[first - 3], 'distinct') && is(tokens[first - 2], 'from')) return false;
-    const isTable = query === root || is(tokens[first - 2], 'from', 'join', 'as', 'materialized', 'exists');
-    return isTable && names === undefined && query.selects.length === 1 && !query.children.some(mayNumberColumn);
-  });
-}
-
-function mayNumberColumn({ type, children }: SqlNode): boolean {
-  return type === 'number' || (['sort', 'group', 'collate'].includes(type) && children.some(mayNumberColumn));
-}
-
 export function planLayout(statement: Statement): TableLayout {
   const { sql, tokens } = statement;
-  const whole: TableLayout = { columns: COLUMNS, fields: [], directColumns: [], isMerged: false, isOrdered: true };
   // SQLite reports a syntax error better than the parser does.
-  const tree = tryOr(() => parseSyntax(sql), undefined);
-  if (tree === undefined || comparesRowWithTable(tokens)) return whole;
-  const { root } = tree;
+  const root = tryOr(() => parseSyntax(sql).root, undefined);
+  if (root === undefined || readsEveryColumn(tokens) || comparesRowWithTable(tokens))
+    return { columns: COLUMNS, fields: [], isMerged: false, isOrdered: true };
   const calls = callsIn(root).filter((call) => fieldCall(call) !== undefined);
   const others = tokens.filter((token) => !calls.some(({ start, end }) => token.start >= start && token.end <= end));
   // A name that occurs nowhere else is no alias, so each `msg` in the calls is then the column of a topic.
   const names = new Set(others.map(({ text }) => text.toLowerCase()));
-  const isMsgDirect = !names.has('msg');
-  const directAmong = (columns: readonly Column[]) =>
-    hasOnlyTopicColumns(tokens) ? columns : columns.filter((name) => name === 'msg' && isMsgDirect);
-  if (readsEveryColumn(tokens))
-    return allowsExtraColumns(tokens, tree) ? { ...whole, directColumns: directAmong(COLUMNS) } : whole;
   // Values of `date` that are equal can differ in their offset from UTC.
   const isOrdered = names.has('date') || !ignoresRowOrder(statement, root);
   const measures = isOrdered ? undefined : measuresOf(tokens, root);
@@ -102,11 +68,5 @@ export function planLayout(statement: Statement): TableLayout {
     : distinct.sort((a, b) => Number(Boolean(a.measure)) - Number(Boolean(b.measure)));
   const isMerged = measures !== undefined && !names.has('msg');
   const columns = COLUMNS.filter((column) => names.has(column) || (isOrdered && SORT_COLUMNS.includes(column)));
-  return {
-    columns: columns.length + fields.length > 0 ? columns : ['partition'],
-    fields,
-    directColumns: directAmong(columns),
-    isMerged,
-    isOrdered,
-  };
+  return { columns: columns.length + fields.length > 0 ? columns : ['partition'], fields, isMerged, isOrdered };
 }

@@ -2,24 +2,29 @@
  * Rewrites a statement so that it compares, orders and adds the values of records as filters understand them. The result
  * calls functions that are defined on the way. Its columns have other names, so the caller keeps those of the original.
  */
+
+import type { SqlValue } from '../../../runtime/sqlite/values.ts';
 import { SORT_CLASS, sortKey } from '../values/compare.ts';
 import { Comparisons, type Translation } from './comparisons.ts';
-import { fromSql, type SqlValue } from './json-functions.ts';
+import { JoinRewrites, mayJoin } from './join-rewrites.ts';
+import { fromSql } from './json-functions.ts';
 import { parseSyntax } from './parser.ts';
-import { StoredValues, type StoredValuesOptions } from './stored-values.ts';
-import { type QueryNode, type SqlNode, type SyntaxTree, withoutParentheses } from './syntax-tree.ts';
-import { WEIGHT_COLUMN } from './table-layout.ts';
+import { type Measure, measuresOf } from './simple-select.ts';
+import { fieldCall, type QueryNode, type SqlNode, type SyntaxTree, withoutParentheses } from './syntax-tree.ts';
+import { fieldColumn, type TableLayout, WEIGHT_COLUMN } from './table-layout.ts';
 import { is, tokenize } from './tokens.ts';
 import { columnValue, holdsFields, type ValueKind, ValueKinds } from './value-kinds.ts';
 
 /** The name under which the caller must register `ExactSum`. */
 export const EXACT_SUM = 'kts_sum';
+/** The name under which the caller must register a function that returns the first value of a packed cell. */
+export const FIRST_VALUE = 'kts_first';
 
-export type TranslateOptions = StoredValuesOptions &
-  Pick<Translation, 'time' | 'dates'> & {
-    /** The names of the statement's result columns. */
-    readonly columns: readonly string[];
-  };
+export type TranslateOptions = Pick<Translation, 'time' | 'dates' | 'hasQuotedKeys' | 'define'> & {
+  /** The names of the statement's result columns. */
+  readonly columns: readonly string[];
+  readonly layout: TableLayout;
+};
 
 function quotedName(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
@@ -45,22 +50,34 @@ function unpacked(key: SqlValue): SqlValue {
 
 class Translator {
   readonly kinds: ValueKinds;
+  readonly joins: JoinRewrites;
   readonly #sql: string;
   readonly #tree: SyntaxTree;
   readonly #options: TranslateOptions;
   readonly #comparisons: Comparisons;
   readonly #rendered = new Map<SqlNode, string>();
-  readonly #stored: StoredValues;
+  readonly #measures: ReadonlyMap<SqlNode, Measure> | undefined;
   #hasBorrowedFrame: boolean | undefined;
 
   constructor(sql: string, tree: SyntaxTree, options: TranslateOptions) {
     this.#sql = sql;
     this.#tree = tree;
     this.#options = options;
+    this.#measures = options.layout.isMerged ? measuresOf(tokenize(sql), tree.root) : undefined;
     this.kinds = new ValueKinds(tree);
-    this.#stored = new StoredValues(sql, tree.root, this.kinds, options);
-    this.#comparisons = new Comparisons({ ...options, kinds: this.kinds, render: this.render, stored: this.#stored });
+    const translation = { ...options, kinds: this.kinds, render: this.render, cellOf: this.#cellOf };
+    this.joins = new JoinRewrites(translation);
+    this.#comparisons = new Comparisons(translation);
   }
+
+  readonly #cellOf = (node: SqlNode): string | undefined => {
+    const call = fieldCall(node);
+    const { fields } = this.#options.layout;
+    if (call === undefined || fields.length === 0) return undefined;
+    const index = fields.findIndex(({ path, measure }) => path === call.path && measure === this.#measures?.get(node));
+    const column = this.#source(call.column);
+    return column.slice(0, tokenize(column).at(-1)?.start) + fieldColumn(index);
+  };
 
   readonly render = (node: SqlNode): string => {
     let text = this.#rendered.get(node);
@@ -93,10 +110,12 @@ class Translator {
   }
 
   #translated(node: SqlNode): string | undefined {
-    const field = this.#stored.field(node);
-    if (field !== undefined) return field;
+    const cell = this.#cellOf(node);
+    // Only blobs sort this late. Like the call and unlike a column, the expression has no affinity or collation.
+    if (cell !== undefined) return `iif(${cell} >= x'', ${FIRST_VALUE}(${cell}), ${cell})`;
     if ('isNegated' in node) {
       const test = this.#test(node);
+      if (mayJoin(node)) return this.joins.addEquality(node, test ?? this.#splice(node, this.render));
       return test && (node.isNegated ? `(not ${test})` : test);
     }
     if (node.type === 'condition') return this.#comparisons.truth(node.children[0] as SqlNode);
@@ -105,24 +124,13 @@ class Translator {
     if (node.type === 'call' && (node.name === 'count' || node.name === 'avg')) return this.#weighted(node);
     if (node.type !== 'call' || !holdsFields(this.kinds.of(node))) return undefined;
     if (node.name === 'sum') {
-      const [argument] = node.children as [SqlNode];
-      const aggregate = (name: string, value: string) => this.#aggregate(node, name, value);
-      const text = this.render(argument);
-      return this.#stored.sum(argument, `(${text})`, aggregate) ?? aggregate(EXACT_SUM, text);
+      return EXACT_SUM + this.#splice(node, this.render, node.start + (tokenize(this.#source(node))[0]?.end ?? 0));
     }
-    if ((node.name !== 'min' && node.name !== 'max') || this.#stored.hasOnlyNumbers(node)) return undefined;
+    if (node.name !== 'min' && node.name !== 'max') return undefined;
     const args = node.children.slice(0, node.arity);
     const pack = (child: SqlNode) =>
       args.includes(child) ? ` ${this.#comparisons.mapped(child, packed)}` : this.render(child);
     return `${this.#options.define(unpacked)}(${this.#splice(node, pack)})`;
-  }
-
-  /** Replaces the name and the argument of an aggregate, and keeps its DISTINCT, FILTER and OVER. */
-  #aggregate(call: SqlNode, name: string, argument: string): string {
-    const start = call.start + (tokenize(this.#source(call))[0]?.end ?? 0);
-    return (
-      name + this.#splice(call, (child) => (child === call.children[0] ? ` ${argument} ` : this.render(child)), start)
-    );
   }
 
   /** A merged row counts as often as its weight says. */
@@ -173,10 +181,12 @@ class Translator {
   #query(query: QueryNode): string | undefined {
     const terms = query.children.filter(({ type }) => type === 'sort');
     if (query.selects.length === 0 && this.#computesWithOrder(query)) return undefined;
-    return (
+    const text =
       this.#orderedByOuterQuery(query, terms) ??
-      this.#splice(query, (child) => (child.type === 'sort' ? this.#sortTerm(query, child) : this.#named(query, child)))
-    );
+      this.#splice(query, (child) =>
+        child.type === 'sort' ? this.#sortTerm(query, child) : this.#named(query, child),
+      );
+    return query === this.#tree.root || query.selects.length === 0 ? text : this.joins.addSubquery(query, text);
   }
 
   /** Renders a child of a query. A result column without an alias is named by its text, so it gets that as its alias. */
@@ -240,8 +250,7 @@ class Translator {
     const count = query === this.#tree.root ? this.#options.columns.length : Number.POSITIVE_INFINITY;
     const value = column === undefined ? term.children[0] : (column.value ?? columnValue(items, column.index, count));
     if (value === undefined || !holdsFields(this.kinds.of(value))) return this.render(term);
-    // Without the plus sign, a name would refer to an alias rather than to a column.
-    return ` ${this.#stored.hasOnlyNumbers(value) ? `+(${this.render(value)})` : this.#comparisons.mapped(value, orderKey)} `;
+    return ` ${this.#comparisons.mapped(value, orderKey)} `;
   }
 
   /** Only an enclosing query can apply a function to a column of a compound query, or to a numbered column of a `*`. */
@@ -281,8 +290,12 @@ class Translator {
 export function translate(
   sql: string,
   options: TranslateOptions,
-): { readonly sql: string; readonly kinds: ValueKind[] } {
+): { readonly sql: string; readonly kinds: ValueKind[]; readonly joins: JoinRewrites } {
   const tree = parseSyntax(sql);
   const translator = new Translator(sql, tree, options);
-  return { sql: translator.render(tree.root), kinds: translator.kinds.ofColumns(tree.root, options.columns) };
+  return {
+    sql: translator.render(tree.root),
+    kinds: translator.kinds.ofColumns(tree.root, options.columns),
+    joins: translator.joins,
+  };
 }

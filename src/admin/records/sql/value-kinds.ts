@@ -68,15 +68,6 @@ export function columnValue(items: readonly SelectItem[], index: number, count: 
   return fromEnd > items.findLastIndex(isStar) ? items[fromEnd]?.value : undefined;
 }
 
-/** Returns the expressions of which a node returns one, if it is a CASE or a call such as `coalesce`. */
-export function choicesOf(node: SqlNode): readonly SqlNode[] | undefined {
-  if (node.type === 'call' && SELECTING_FUNCTIONS.has(node.name))
-    return node.children.slice(0, node.arity).filter(({ type }) => type !== 'condition');
-  if (node.type !== 'case') return undefined;
-  const branches = node.children.slice(node.hasSubject ? 1 : 0);
-  return branches.filter((_, i) => i % 2 === 1 || i === branches.length - 1);
-}
-
 export class ValueKinds {
   /** The expressions that define each name. Undefined stands for a column of a `*`. */
   readonly #definitions = new Map<string, (SqlNode | undefined)[]>();
@@ -103,12 +94,6 @@ export class ValueKinds {
     return kind;
   }
 
-  /** Returns every expression that has this alias, or undefined if the name may also refer to something else. */
-  definitionsOf(name: string): readonly SqlNode[] | undefined {
-    const values = this.#definitions.get(name) ?? [];
-    return values.length > 0 && !COLUMNS.has(name) && values.every((value) => value !== undefined) ? values : undefined;
-  }
-
   /** Returns the kinds of a query's result columns, given their names. */
   ofColumns({ selects }: QueryNode, names: readonly string[]): ValueKind[] {
     return names.map((name, index) => {
@@ -119,7 +104,7 @@ export class ValueKinds {
   }
 
   #ofAll(values: readonly (SqlNode | undefined)[], ofStar: ValueKind = 'mixed'): ValueKind {
-    const results = values.filter((value) => value?.type !== 'null');
+    const results = values.filter((value) => value?.type !== 'null' && value?.type !== 'condition');
     return merged(results.map((value) => (value === undefined ? ofStar : this.of(value))));
   }
 
@@ -137,8 +122,6 @@ export class ValueKinds {
   #infer(node: SqlNode): ValueKind {
     const { children } = node;
     if (hasCollation(node)) return 'explicit';
-    const choices = choicesOf(node);
-    if (choices !== undefined) return this.#ofAll(choices);
     switch (node.type) {
       case 'column':
         return this.#ofName(node.name);
@@ -147,6 +130,10 @@ export class ValueKinds {
       case 'query':
         if (node.selects.some((items) => items.length > 1)) return 'explicit';
         return this.#ofAll(node.selects.map(([item]) => item?.value));
+      case 'case': {
+        const branches = children.slice(node.hasSubject ? 1 : 0);
+        return this.#ofAll(branches.filter((_, i) => i % 2 === 1 || i === branches.length - 1));
+      }
       case 'group':
       case 'sort':
         return this.#ofAll(children);
@@ -168,6 +155,7 @@ export class ValueKinds {
     if (name === 'json_extract' || name === 'jsonb_extract') return 'mixed';
     if (NUMERIC_FUNCTIONS.has(name)) return 'number';
     if (name === 'sum') return holdsFields(this.#ofAll(args)) ? 'mixed' : 'number';
+    if (SELECTING_FUNCTIONS.has(name)) return this.#ofAll(args);
     return PASSING_FUNCTIONS.has(name) ? this.#ofAll(args.filter((_, index) => index !== 1)) : 'text';
   }
 }

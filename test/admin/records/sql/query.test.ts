@@ -1,6 +1,6 @@
 /** A query covers every record that it selects, or says which it did not, even if the topic changes while it is read. */
 import fs from 'node:fs';
-import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { RecordDecoder } from '../../../../src/admin/records/record-view.ts';
 import { DEFAULT_QUERY_LIMITS, type QueryOptions, runQuery } from '../../../../src/admin/records/sql/query.ts';
 import { parseStatement } from '../../../../src/admin/records/sql/statement.ts';
@@ -135,4 +135,25 @@ it('ends before it fills the disk', async () => {
     .mockReturnValueOnce({ ...stats, bavail: 100 })
     .mockReturnValue({ ...stats, bavail: 49 });
   await expect(run(ENDLESS)).rejects.toThrow(/temporary files in .+: half of the free space/);
+});
+
+describe.each([
+  ['a child process', false],
+  ['a thread', true],
+])('in %s', (_, ownsProcess) => {
+  const numbers = (count: number) => `with recursive c(n) as (select 1 union all select n + 1 from c limit ${count})`;
+
+  it('passes more text to JSON() than fits within the memory limit', async () => {
+    const sql = `${numbers(9_000)} select count(JSON(printf('%.100000c', 'x') || n, 'a')) from c`;
+    expect((await run(sql, { ownsProcess })).rows).toEqual([[0]]);
+  });
+
+  it('ends a query at the memory limit', async () => {
+    const sql = `${numbers(1e6)} select n from c order by printf('%.1000000c', 'x') || n`;
+    await expect(run(sql, { ownsProcess, maxBytes: 1 })).rejects.toThrow('exceeded the memory limit');
+  });
+
+  it('ends a query at the time limit', async () => {
+    await expect(run(ENDLESS, { ownsProcess, timeoutMs: 400 })).rejects.toThrow('exceeded the time limit');
+  });
 });

@@ -19,6 +19,10 @@ export function rowsOf(records: readonly TestRecord[]): (string | number | null)
   return records.map(({ key = null, value, timestamp = NOW_MS }, offset) => [0, offset, timestamp, key, value, null]);
 }
 
+export function recordsOf(count: number, valueAt: (index: number) => object): TestRecord[] {
+  return Array.from({ length: count }, (_, i) => ({ key: String(i), value: JSON.stringify(valueAt(i)) }));
+}
+
 interface TestOptions {
   /** Sorts the rows as a real query does. Otherwise they keep the order of the records. */
   readonly isNewestFirst?: boolean;
@@ -31,9 +35,7 @@ interface TestOptions {
 export function query(text: string, records: readonly TestRecord[], options: TestOptions = {}): ResultRows {
   const { isNewestFirst = false, isNaive = false, maxRows = 5_000 } = options;
   const statement = parseStatement(text);
-  const planned = isNaive
-    ? { columns: COLUMNS, fields: [], directColumns: [], isMerged: false, isOrdered: true }
-    : planLayout(statement);
+  const planned = isNaive ? { columns: COLUMNS, fields: [], isMerged: false, isOrdered: true } : planLayout(statement);
   const layout = { ...planned, isOrdered: planned.isOrdered && isNewestFirst };
   const sieves = isNewestFirst && !isNaive ? planSieves(statement, maxRows) : [];
   const topics = [...new Set(statement.tables)];

@@ -1,0 +1,77 @@
+/** Collects the equalities and subqueries of a statement that may take part in a join, while the statement is translated. */
+import { equalsAsFields, type Translation } from './comparisons.ts';
+import type { JoinRewrite } from './join-indexes.ts';
+import { FieldKeys, sqliteKey } from './join-keys.ts';
+import { COLUMNS, type SqlNode } from './syntax-tree.ts';
+import { is, tokenize } from './tokens.ts';
+
+const RANDOM = /\brandom(?:blob)?\W*\(/i;
+
+const readsAlias = (node: SqlNode): boolean =>
+  node.type === 'column' ? !COLUMNS.some((name) => name === node.name) : node.children.some(readsAlias);
+
+const readsRow = ({ type, children }: SqlNode): boolean =>
+  type === 'column' || (type !== 'query' && children.some(readsRow));
+
+export function mayJoin(node: SqlNode): boolean {
+  return (node.type === '=' || node.type === 'is') && !node.isNegated && node.children.every(readsRow);
+}
+
+function withoutTableNames(sql: string): string {
+  const kept = tokenize(sql).filter((token, i, all) => !is(token, '.') && !is(all[i + 1], '.'));
+  return kept.map(({ start, end }) => sql.slice(start, end)).join(' ');
+}
+
+export class JoinRewrites {
+  readonly #translation: Pick<Translation, 'kinds' | 'render' | 'define'>;
+  readonly #equalities = new Map<string, SqlNode>();
+  readonly #subqueries: JoinRewrite[] = [];
+  readonly #fieldKeys: FieldKeys[] = [];
+
+  constructor(translation: Pick<Translation, 'kinds' | 'render' | 'define'>) {
+    this.#translation = translation;
+  }
+
+  /** Whether the values that have passed through the indexes make their result unreliable. */
+  get mayMissMatches(): boolean {
+    return this.#fieldKeys.some((keys) => keys.mayMissMatches);
+  }
+
+  /** Takes an equality and its translation, and returns the text that the statement must contain. */
+  addEquality(equality: SqlNode, translation: string): string {
+    // The comment makes the text unique, so that it can be replaced.
+    const text = `(/* kts ${equality.end} */ ${translation})`;
+    this.#equalities.set(text, equality);
+    return text;
+  }
+
+  /** Like `addEquality`. A LIMIT makes SQLite store the rows of a subquery, so that it can index their columns. */
+  addSubquery(query: SqlNode, translation: string): string {
+    const mark = `/* kts subquery ${query.end} */`;
+    this.#subqueries.push({ expressions: [], apply: (sql) => sql.replaceAll(mark, 'limit -1') });
+    return `${translation} ${mark}`;
+  }
+
+  list(): JoinRewrite[] {
+    const equalities = [...this.#equalities].flatMap(([text, equality]) => this.#withKeys(text, equality) ?? []);
+    return [...equalities, ...this.#subqueries];
+  }
+
+  /** Adds the equality of the operands' keys. */
+  #withKeys(text: string, { type, children: operands }: SqlNode): JoinRewrite | undefined {
+    const { kinds, define, render } = this.#translation;
+    const fieldKeys = equalsAsFields(kinds, operands) ? new FieldKeys() : undefined;
+    // Such a comparison adds the offset from UTC to the date.
+    if (fieldKeys !== undefined && operands.some((operand) => kinds.of(operand) === 'date')) return undefined;
+    if (fieldKeys !== undefined) this.#fieldKeys.push(fieldKeys);
+    const key = fieldKeys?.of ?? sqliteKey;
+    // Each side has its own function, so that its index serves nothing else, and leaves the rest of the plan alone.
+    const keys = operands.map((operand) => `${define((value) => key(value))}(${render(operand)})`);
+    // The operands are then evaluated twice, so they must not be random, nor be aliases of random values.
+    const mayBeRandom = (sql: string) => RANDOM.test(operands.some(readsAlias) ? sql : text);
+    return {
+      expressions: keys.map(withoutTableNames),
+      apply: (sql) => (mayBeRandom(sql) ? sql : sql.replaceAll(text, () => `(${keys.join(` ${type} `)} and ${text})`)),
+    };
+  }
+}

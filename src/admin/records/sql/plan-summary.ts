@@ -1,0 +1,47 @@
+/** Summarizes how SQLite would run a statement. The pinned version of SQLite determines the texts that are matched here. */
+import type { TemporaryDatabase } from '../../../runtime/sqlite/temporary-database.ts';
+
+export interface PlanSummary {
+  /** Plans with the same outline return their rows in the same order. */
+  readonly outline: string;
+  /** The number of inner loops over a whole table or partition. */
+  readonly scans: number;
+  /** The number of expressions that inner loops look up in created indexes. */
+  readonly lookups: number;
+}
+
+const LOOP = /^(?:SCAN|SEARCH) /;
+const LOOKUP = /\((?!partition=\?\)).*=\?/;
+const CREATED_INDEX = / USING INDEX .* \(.*=\?\)/;
+
+/** Returns the steps of the plan, and those among them that are loops and run for each row of another loop. */
+function stepsOf(database: TemporaryDatabase, sql: string) {
+  const [steps, innerLoops]: [string[], string[]] = [[], []];
+  const repeating = new Set<unknown>();
+  for (const [id, parent, , detail] of database.rowsOf(`explain query plan ${sql}`)) {
+    const step = String(detail);
+    steps.push(step);
+    if (step.startsWith('CORRELATED')) repeating.add(id);
+    if (!LOOP.test(step)) continue;
+    if (repeating.has(parent)) innerLoops.push(step);
+    repeating.add(parent);
+  }
+  return { steps, innerLoops };
+}
+
+/** Returns the tables' cursors in the order of their loops. In the plan, two subqueries of one topic have the same name. */
+function cursorsOf(database: TemporaryDatabase, sql: string): unknown[] {
+  return [...database.rowsOf(`explain ${sql}`)].flatMap(([, opcode, cursor, , , format]) =>
+    opcode === 'OpenRead' && !String(format).startsWith('k(') ? [cursor] : [],
+  );
+}
+
+export function summarizePlan(database: TemporaryDatabase, sql: string): PlanSummary {
+  const { steps, innerLoops } = stepsOf(database, sql);
+  const outline = steps.map((step) => step.replace(LOOP, '').replace(CREATED_INDEX, ''));
+  return {
+    outline: [...outline, ...cursorsOf(database, sql)].join(),
+    scans: innerLoops.filter((step) => !LOOKUP.test(step)).length,
+    lookups: innerLoops.flatMap((step) => CREATED_INDEX.exec(step)?.[0].match(/=\?/g) ?? []).length,
+  };
+}
