@@ -10,9 +10,11 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
 import type { Coordinator, CoordinatorOptions } from '../coordinator.ts';
+import { notCoordinator } from '../coordinator-error.ts';
 import { CoordinatorRuntime } from '../coordinator-runtime.ts';
 import { withPrefix } from '../log-prefix.ts';
 import type { PartitionLoader } from '../partition-writer.ts';
+import { OperationBacklog } from './operation-backlog.ts';
 import {
   type SharePartitionKey,
   type SharePartitionState,
@@ -38,7 +40,9 @@ export class ShareCoordinator implements Coordinator, SharePersister {
   readonly #runtime: CoordinatorRuntime<ShareShard, ShareRecord>;
   /** How long writes take to commit. */
   readonly writeTimes = new Histogram();
-  readonly #led = new Set<number>();
+  readonly #backlog: OperationBacklog;
+  /** The leader epoch of each partition that this broker leads. */
+  readonly #led = new Map<number, number>();
   readonly #timers = new Map<string, TimerHandle>();
   #isActive = true;
 
@@ -50,6 +54,7 @@ export class ShareCoordinator implements Coordinator, SharePersister {
       `[ShareCoordinator id=${nodeId}]`,
     );
     this.#runtime = this.#makeRuntime();
+    this.#backlog = new OperationBacklog(options);
   }
 
   get loadTimes(): Histogram {
@@ -59,7 +64,7 @@ export class ShareCoordinator implements Coordinator, SharePersister {
   onElected(partition: number, leaderEpoch: number, loader: PartitionLoader): void {
     if (!this.#isActive) return;
     this.#runtime.onElected(partition, leaderEpoch, loader);
-    this.#led.add(partition);
+    this.#led.set(partition, leaderEpoch);
     if (this.#timers.size === 0) this.#startTimers();
   }
 
@@ -80,7 +85,7 @@ export class ShareCoordinator implements Coordinator, SharePersister {
   }
 
   initialize(key: SharePartitionKey, state: Pick<SharePartitionState, 'stateEpoch' | 'startOffset'>): Promise<void> {
-    return this.#write(key, (shard) => shard.initialize(key, state));
+    return this.#writeInSlice(key, (shard) => shard.initialize(key, state));
   }
 
   read(key: SharePartitionKey, leaderEpoch: number): Promise<SharePartitionState> {
@@ -99,14 +104,26 @@ export class ShareCoordinator implements Coordinator, SharePersister {
   }
 
   delete(key: SharePartitionKey): Promise<void> {
-    return this.#write(key, (shard) => shard.delete(key));
+    return this.#writeInSlice(key, (shard) => shard.delete(key));
+  }
+
+  /** Fails if the leader changes first, because the operation could undo progress made under another coordinator. */
+  #writeInSlice(key: SharePartitionKey, operation: (shard: ShareShard) => ShareResult<void>): Promise<void> {
+    const name = sharePartitionName(key);
+    const partition = this.#options.partitionOf(name);
+    const leaderEpoch = this.#led.get(partition);
+    return this.#backlog.add(name, () =>
+      this.#led.get(partition) === leaderEpoch ? this.#write(key, operation) : Promise.reject(notCoordinator()),
+    );
   }
 
   async #write<Result>(key: SharePartitionKey, operation: (shard: ShareShard) => ShareResult<Result>): Promise<Result> {
     if (!this.#isActive) {
       throw new KafkaError(ErrorCode.COORDINATOR_NOT_AVAILABLE, 'Share coordinator is not available.');
     }
-    const partition = this.#options.partitionOf(sharePartitionName(key));
+    const name = sharePartitionName(key);
+    this.#backlog.flush(name);
+    const partition = this.#options.partitionOf(name);
     const response = await this.#runtime.write(partition, operation);
     if (response instanceof KafkaError) throw response;
     return response;
@@ -141,7 +158,7 @@ export class ShareCoordinator implements Coordinator, SharePersister {
 
   /** Deletes the records that later snapshots have made redundant. */
   #prune(): void {
-    for (const partition of this.#led) {
+    for (const partition of this.#led.keys()) {
       try {
         const offset = this.#runtime.read(partition, (shard) => shard.firstNeededOffset());
         this.#options.writer.deleteRecordsBefore(partition, offset);
