@@ -28,6 +28,8 @@ export interface ShareSession {
   readonly unconfirmed: Set<string>;
   /** Removes the connection-close listener. */
   removeCloseListener: (() => void) | null;
+  /** Applies the acknowledgements that wait for a slice. They precede the session's next request and its end. */
+  flushAcknowledgements: (() => void) | null;
 }
 
 export interface ShareSessionRequest {
@@ -64,6 +66,7 @@ export class ShareSessions {
       partitions: new Map(),
       unconfirmed: new Set(),
       removeCloseListener: null,
+      flushAcknowledgements: null,
     };
     add(session, partitions);
     const members = this.#byGroup.get(groupId) ?? new Map<string, ShareSession>();
@@ -76,6 +79,7 @@ export class ShareSessions {
   continue({ groupId, memberId, epoch }: ShareSessionRequest): ShareSession {
     const session = this.#byGroup.get(groupId)?.get(memberId);
     if (session === undefined) throw rejection(ErrorCode.SHARE_SESSION_NOT_FOUND);
+    flush(session);
     if (epoch === FINAL_EPOCH) return session;
     if (epoch !== session.epoch) throw rejection(ErrorCode.INVALID_SHARE_SESSION_EPOCH);
     session.epoch = epoch === MAX_EPOCH ? 1 : epoch + 1;
@@ -88,6 +92,7 @@ export class ShareSessions {
 
   end(session: ShareSession): void {
     if (!this.isOpen(session)) return;
+    flush(session);
     const members = this.#byGroup.get(session.groupId);
     members?.delete(session.memberId);
     if (members?.size === 0) this.#byGroup.delete(session.groupId);
@@ -106,6 +111,11 @@ export function updateSession(
     session.partitions.delete(keyOf(one));
     session.unconfirmed.delete(keyOf(one));
   }
+}
+
+function flush(session: ShareSession): void {
+  session.flushAcknowledgements?.();
+  session.flushAcknowledgements = null;
 }
 
 function add({ partitions, unconfirmed }: ShareSession, added: readonly TopicIdPartition[]): void {

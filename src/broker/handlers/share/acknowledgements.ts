@@ -1,13 +1,16 @@
 /**
  * Handles a member's acknowledgements, sent with ShareFetch or ShareAcknowledge, and returns a result per partition.
  */
+import { type ChargedRequest, runCharged } from '../../../network/quotas/charged-work.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
+import { inSlices } from '../../../runtime/scheduling/time-slicer.ts';
 import type { BrokerServices } from '../../services.ts';
 import type { AcknowledgementBatch } from '../../share/in-flight.ts';
 import { AcknowledgeType } from '../../share/record-state.ts';
-import type { TopicIdPartition } from '../../share/share-sessions.ts';
-import type { LedPartitions, ShareRequester } from './share-requests.ts';
+import type { SharePartition } from '../../share/share-partition.ts';
+import type { ShareSession, TopicIdPartition } from '../../share/share-sessions.ts';
+import type { LedPartitions } from './share-requests.ts';
 
 export interface PartitionAcknowledgements extends TopicIdPartition {
   readonly batches: readonly AcknowledgementBatch[];
@@ -19,40 +22,70 @@ export interface AcknowledgementOutcome extends TopicIdPartition {
   readonly errorMessage: string | null;
 }
 
-export interface AcknowledgementRequest extends ShareRequester {
+export interface AcknowledgementRequest {
+  readonly context: ChargedRequest;
+  readonly session: ShareSession;
   readonly partitions: readonly PartitionAcknowledgements[];
   readonly isRenewAck: boolean;
 }
 
-/** Resolves once the share coordinator has persisted or rejected all acknowledgements. */
+export interface Acknowledging {
+  /** Resolves after the last slice. Undefined if one slice was enough. */
+  readonly slices: Promise<void> | undefined;
+  /** Resolves once the share coordinator has persisted or rejected all acknowledgements. */
+  readonly outcomes: Promise<AcknowledgementOutcome[]>;
+}
+
+/** Applies the acknowledgements in slices, because each partition's may be a write to a local log. */
 export function acknowledgeAll(
   services: BrokerServices,
   led: LedPartitions,
-  { groupId, memberId, partitions, isRenewAck }: AcknowledgementRequest,
-): Promise<AcknowledgementOutcome[]> {
-  const { shares } = services;
-  const acknowledge = async ({ batches, ...one }: PartitionAcknowledgements): Promise<number> => {
-    const found = led.find(one);
-    if (found === ErrorCode.UNKNOWN_TOPIC_ID) return found;
-    if (!areValid(batches, isRenewAck)) return ErrorCode.INVALID_REQUEST;
-    if (typeof found === 'number') return found;
-    if (batches.length === 0) return ErrorCode.NONE;
-    const shared = shares.find(groupId, one);
-    if (shared === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-    await shared.acknowledge(memberId, batches);
-    return ErrorCode.NONE;
+  request: AcknowledgementRequest,
+): Acknowledging {
+  const { context, session, partitions } = request;
+  const outcomes: Promise<AcknowledgementOutcome>[] = [];
+  // The partitions are looked up at once, because authorization is only valid for the topics that are known now.
+  const remaining = partitions.map((one) => ({ one, target: findTarget(services, led, request, one) })).values();
+  const start = ({ one, target }: { one: PartitionAcknowledgements; target: SharePartition | number }): void => {
+    const outcome = runCharged(context, () => acknowledge(target, session.memberId, one));
+    // An unexpected error is reported after the last slice, and must not be an unhandled rejection until then.
+    outcome.catch(() => {});
+    outcomes.push(outcome);
   };
-  return Promise.all(
-    partitions.map(async ({ topicId, partition, batches }) => {
-      try {
-        const errorCode = await acknowledge({ topicId, partition, batches });
-        return { topicId, partition, errorCode, errorMessage: null };
-      } catch (error) {
-        if (!(error instanceof KafkaError)) throw error;
-        return { topicId, partition, errorCode: error.code, errorMessage: error.message };
-      }
-    }),
-  );
+  const slices = inSlices(services.runtime, remaining, start);
+  if (slices === undefined) return { slices, outcomes: Promise.all(outcomes) };
+  session.flushAcknowledgements = () => remaining.forEach(start);
+  return { slices, outcomes: slices.then(() => Promise.all(outcomes)) };
+}
+
+/** Returns the partition's error code if there is nothing to apply. */
+function findTarget(
+  { shares }: BrokerServices,
+  led: LedPartitions,
+  { session, isRenewAck }: AcknowledgementRequest,
+  one: PartitionAcknowledgements,
+): SharePartition | number {
+  const found = led.find(one);
+  if (found === ErrorCode.UNKNOWN_TOPIC_ID) return found;
+  if (!areValid(one.batches, isRenewAck)) return ErrorCode.INVALID_REQUEST;
+  if (typeof found === 'number') return found;
+  if (one.batches.length === 0) return ErrorCode.NONE;
+  return shares.find(session.groupId, one) ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+}
+
+async function acknowledge(
+  target: SharePartition | number,
+  memberId: string,
+  { topicId, partition, batches }: PartitionAcknowledgements,
+): Promise<AcknowledgementOutcome> {
+  if (typeof target === 'number') return { topicId, partition, errorCode: target, errorMessage: null };
+  try {
+    await target.acknowledge(memberId, batches);
+    return { topicId, partition, errorCode: ErrorCode.NONE, errorMessage: null };
+  } catch (error) {
+    if (!(error instanceof KafkaError)) throw error;
+    return { topicId, partition, errorCode: error.code, errorMessage: error.message };
+  }
 }
 
 /** Batches must be in ascending order, with either one acknowledge type for all offsets or one per offset. */

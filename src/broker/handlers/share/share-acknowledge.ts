@@ -50,7 +50,7 @@ async function handleShareAcknowledge(
     ({ named, ...one }) => ({ ...one, batches: named.acknowledgementBatches }),
   );
   const led = new LedPartitions(services, context, partitions);
-  const outcomes = await acknowledgeAll(services, led, { ...requester, partitions, isRenewAck });
+  const outcomes = await acknowledgeAll(services, led, { context, session, partitions, isRenewAck }).outcomes;
   if (epoch === FINAL_EPOCH) void shares.leave(session);
   return {
     throttleTimeMs: 0,

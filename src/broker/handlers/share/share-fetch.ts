@@ -28,7 +28,7 @@ import {
   type TopicIdPartition,
   updateSession,
 } from '../../share/share-sessions.ts';
-import { type AcknowledgementOutcome, acknowledgeAll } from './acknowledgements.ts';
+import { type AcknowledgementOutcome, type Acknowledging, acknowledgeAll } from './acknowledgements.ts';
 import { byTopic, LedPartitions, namedPartitions, requesterOf, type ShareRequester } from './share-requests.ts';
 
 type Response = Encodable<typeof shareFetchResponse>;
@@ -82,12 +82,12 @@ function* handleShareFetch(
     batches,
   }));
   const { isRenewAck, shareSessionEpoch } = request;
-  const acknowledging = acknowledgeAll(services, led, { ...requester, partitions, isRenewAck });
+  const acknowledging = acknowledgeAll(services, led, { context, session, partitions, isRenewAck });
   // A renewal does not fetch, because the renewed lock could expire while the member waits for more records.
   const isFetch = shareSessionEpoch !== FINAL_EPOCH && !isRenewAck;
   const operation = { services, context, request, requester, session, led };
-  const fetching = isFetch ? runChargedSteps(context, fetchRecords(operation)) : NOTHING;
-  const [outcomes, fetched] = yield* awaitInSteps(Promise.all([acknowledging, fetching]));
+  const fetching = isFetch ? runChargedSteps(context, fetchRecords(operation, acknowledging)) : NOTHING;
+  const [outcomes, fetched] = yield* awaitInSteps(Promise.all([acknowledging.outcomes, fetching]));
   if (shareSessionEpoch === FINAL_EPOCH) void services.shares.leave(session);
   return buildResponse(operation, outcomes, fetched);
 }
@@ -135,7 +135,7 @@ interface Fetched {
 
 const NOTHING: Fetched = { throttleTimeMs: 0, shared: [], polled: [], rejected: [] };
 
-function* fetchRecords(operation: ShareFetchOperation): Steps<Fetched> {
+function* fetchRecords(operation: ShareFetchOperation, { slices }: Acknowledging): Steps<Fetched> {
   const { services, context, request, requester, session, led } = operation;
   const open: SharePartition[] = [];
   const rejected: Fetched['rejected'][number][] = [];
@@ -146,6 +146,11 @@ function* fetchRecords(operation: ShareFetchOperation): Steps<Fetched> {
     one,
     found: led.find(one),
   }));
+  // The acknowledgements must not apply to records that this request acquires.
+  if (slices !== undefined) {
+    yield slices;
+    if (!shares.sessions.isOpen(session)) return NOTHING;
+  }
   const isWide = wanted.length >= MIN_WIDE_PARTITIONS;
   if (isWide && !(yield* isOpenNextTurn(operation))) return NOTHING;
   for (const { one, found } of wanted) {
