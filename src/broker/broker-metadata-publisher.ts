@@ -272,20 +272,22 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
   }
 
   #applyConfigs(delta: MetadataDelta, image: MetadataImage): void {
+    const { replicas, effectiveConfig } = this.#options;
+    // Merging parses every key, and thousands of topics have only a few different sets of overrides.
+    const merged = new Map<string, EffectiveTopicConfig>();
+    const merge = (topic: string) => getOrCreate(merged, mergeKey(image, topic), () => effectiveConfig(image, topic));
+    const update = ({ topic, log }: Partition) =>
+      log.updateConfig(getOrCreate(this.#effective, topic, () => merge(topic)).log);
     if (changesBrokerConfigs(delta)) {
       this.#options.brokerConfigChanged(image);
       this.#effective.clear();
-      for (const partition of this.#options.replicas.all()) {
-        partition.log.updateConfig(this.effectiveConfig(image, partition.topic).log);
-      }
+      for (const partition of replicas.all()) update(partition);
       return;
     }
     for (const { type, name: topic } of delta.configs.keys().map(configResourceOf)) {
       if (type !== ConfigResourceType.TOPIC) continue;
       this.#effective.delete(topic);
-      for (const partition of this.#options.replicas.partitionsOf(topic)) {
-        partition.log.updateConfig(this.effectiveConfig(image, topic).log);
-      }
+      for (const partition of replicas.partitionsOf(topic)) update(partition);
     }
   }
 
@@ -398,6 +400,11 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
       return null;
     }
   }
+}
+
+/** Topics with the same key have the same effective configuration. Only an internal topic's depends on its name. */
+function mergeKey(image: MetadataImage, topic: string): string {
+  return topic.startsWith('__') ? topic : JSON.stringify([...topicConfigs(image, topic)]);
 }
 
 /**

@@ -69,6 +69,16 @@ describe('topics', () => {
     expect(broker.partition('t', 2).log.topicId).toBe(topicId(0));
   });
 
+  it('share one merge of a changed broker config if they have the same overrides and are not internal', () => {
+    broker.withTopics({ t: {}, u: {}, own: { configs: { 'retention.ms': '5' } }, __internal: {} });
+    const configOf = (topic: string) => broker.partition(topic).log.config;
+    broker.apply(configRecord(BROKER, '', 'log.retention.ms', '7'));
+    expect(configOf('u')).toBe(configOf('t'));
+    expect(configOf('__internal')).not.toBe(configOf('t'));
+    broker.apply(configRecord(TOPIC, 'u', 'retention.ms', '9'));
+    expect(['t', 'u', 'own'].map((topic) => configOf(topic).retentionMs)).toEqual([7, 9, 5]);
+  });
+
   it('gain new partitions', () => {
     broker.withTopics({ t: {} });
     broker.apply(partitionRecord(topicId(0), { ...state, partitionId: 1 }));
