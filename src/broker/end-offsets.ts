@@ -27,6 +27,8 @@ export interface EndOffsetsOptions {
   readonly requests: Pick<BrokerRequests, 'send'>;
 }
 
+type PartitionResponse = ListOffsetsResponse['topics'][number]['partitions'][number];
+
 interface OffsetLookup {
   readonly topic: string;
   readonly partition: number;
@@ -92,17 +94,18 @@ export class EndOffsets {
     try {
       const request = { replicaId: CONSUMER, isolationLevel: READ_UNCOMMITTED, topics };
       const response = await this.#options.requests.send(broker, LIST_OFFSETS, request);
-      for (const lookup of lookups) settle(lookup, response);
+      const results = new Map<string, PartitionResponse>();
+      for (const { name, partitions } of response.topics) {
+        for (const result of partitions) results.set(`${result.partitionIndex} ${name}`, result);
+      }
+      for (const lookup of lookups) settle(lookup, results.get(`${lookup.partition} ${lookup.topic}`));
     } catch (error) {
       for (const { reject } of lookups) reject(error);
     }
   }
 }
 
-function settle({ topic, partition, resolve, reject }: OffsetLookup, { topics }: ListOffsetsResponse): void {
-  const found = topics
-    .find(({ name }) => name === topic)
-    ?.partitions.find(({ partitionIndex }) => partitionIndex === partition);
+function settle({ resolve, reject }: OffsetLookup, found: PartitionResponse | undefined): void {
   if (found?.errorCode === ErrorCode.NONE) resolve(found.offset);
   else reject(rejection(found?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR));
 }

@@ -61,3 +61,19 @@ it('returns all end offsets, with one request per remote broker per turn', async
   here.epochStartOffset = 8;
   await expect(endOffsetOf(T, 0)).rejects.toMatchObject({ code: ErrorCode.OFFSET_NOT_AVAILABLE });
 });
+
+it('reads each result of a response once', async () => {
+  let reads = 0;
+  const partitions = [1, 2, 3].map((id) => ({
+    errorCode: ErrorCode.NONE,
+    offset: 100 + id,
+    get partitionIndex() {
+      reads++;
+      return id;
+    },
+  }));
+  const requests = { send: async () => ({ topics: [{ name: 't', partitions }] }) as never };
+  const { endOffsetOf } = new EndOffsets({ nodeId: 1, image, replicas: { get: () => undefined }, requests });
+  expect(await Promise.all([3, 2, 1].map((id) => endOffsetOf(T, id)))).toEqual([103, 102, 101]);
+  expect(reads).toBe(3);
+});

@@ -156,11 +156,11 @@ function always(errorCode: number): PartitionErrors {
 
 function resultsOf({ resultsByTransaction }: AddPartitionsToTxnResponse, transactionalId: string): PartitionErrors {
   const result = resultsByTransaction.find((each) => each.transactionalId === transactionalId);
-  return (topic, partition) => {
-    const ofTopic = result?.topicResults.find(({ name }) => name === topic);
-    const found = ofTopic?.resultsByPartition.find(({ partitionIndex }) => partitionIndex === partition);
-    return found?.partitionErrorCode ?? ErrorCode.INVALID_TXN_STATE;
-  };
+  const codes = new Map<string, number>();
+  for (const { name, resultsByPartition } of result?.topicResults ?? []) {
+    for (const one of resultsByPartition) codes.set(`${one.partitionIndex} ${name}`, one.partitionErrorCode);
+  }
+  return (topic, partition) => codes.get(`${partition} ${topic}`) ?? ErrorCode.INVALID_TXN_STATE;
 }
 
 function clientError(code: number, { knowsAbortable }: TransactionSupport): number {

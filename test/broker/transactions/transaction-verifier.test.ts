@@ -136,3 +136,22 @@ describe('a transaction with a remote coordinator', () => {
     expect((await remote.verifyOrAdd(transaction('lost'), NEW))('t', 0)).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
   });
 });
+
+it('reads each result of a wide response once', async () => {
+  const { verifier: remote, answers } = verifier();
+  const ids = Array.from({ length: 100 }, (_, id) => id);
+  const verifying = remote.verifyOrAdd({ ...transaction('a'), partitions: new Map([['t', new Set(ids)]]) }, NEW);
+  let reads = 0;
+  const resultsByPartition = ids.map((id) => ({
+    partitionErrorCode: id % 2,
+    get partitionIndex() {
+      reads++;
+      return id;
+    },
+  }));
+  const resultsByTransaction = [{ transactionalId: 'a', topicResults: [{ name: 't', resultsByPartition }] }];
+  answers[0]?.resolve({ throttleTimeMs: 0, errorCode: 0, resultsByTopicV3AndBelow: [], resultsByTransaction });
+  const errors = await verifying;
+  expect(ids.map((id) => errors('t', id))).toEqual(ids.map((id) => id % 2));
+  expect([errors('u', 0), reads]).toEqual([ErrorCode.INVALID_TXN_STATE, ids.length]);
+});
