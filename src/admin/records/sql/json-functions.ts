@@ -1,5 +1,6 @@
 /** `JSON()` and `JSONS()`, and the conversion between the values of documents and those of SQLite. */
 
+import { getOrCreate } from '../../../base/maps.ts';
 import type { SqlFunction, SqlValue } from '../../../runtime/sqlite/values.ts';
 import { JsonDocument, type PathStep, parsePath, valuesAt } from '../json-path.ts';
 import { textOf } from '../values/compare.ts';
@@ -19,7 +20,9 @@ function documentOf(value: SqlValue | undefined): JsonDocument {
 
 type FieldFinder = (root: unknown) => unknown[];
 
-let lastFinder: { readonly path: string; readonly find: FieldFinder } | undefined;
+const finders = new Map<string, FieldFinder>();
+/** A query can also compute another path for each row. */
+const MAX_FINDERS = 128;
 
 /**
  * `path` is a field name, which may contain any character, or a path such as `items[0].sku`. Returns the steps that apply
@@ -32,14 +35,14 @@ export function stepsOf(path: string): PathStep[] {
 }
 
 function fieldFinder(path: string): FieldFinder {
-  if (lastFinder?.path === path) return lastFinder.find;
-  const [name, steps] = [[path], stepsOf(path)];
-  const find: FieldFinder = (root) => {
-    const direct = valuesAt(root, name);
-    return direct.length > 0 ? direct : valuesAt(root, steps);
-  };
-  lastFinder = { path, find };
-  return find;
+  if (finders.size > MAX_FINDERS) finders.clear();
+  return getOrCreate(finders, path, () => {
+    const [name, steps] = [[path], stepsOf(path)];
+    return (root) => {
+      const direct = valuesAt(root, name);
+      return direct.length > 0 ? direct : valuesAt(root, steps);
+    };
+  });
 }
 
 /** Returns a function that reads the values at a path from JSON text. */
