@@ -1,5 +1,6 @@
 /** CreateTopics: each topic is validated separately, and the records of all valid ones form one batch. */
 import { inMapOrder } from '../../base/java/order.ts';
+import { getOrCreate } from '../../base/maps.ts';
 import { randomUuid, type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import {
   ConfigResourceType,
@@ -201,6 +202,7 @@ function createTopic(
   context: OperationContext,
   topic: CreatableTopic,
   count: CountPartitions | undefined,
+  configsByOverrides: Map<string, CreatedTopic['configs']>,
 ): { readonly records: MetadataRecord[]; readonly created: CreatedTopic } {
   const { image, random } = context;
   const overrides = topicOverrides(context, topic);
@@ -225,7 +227,9 @@ function createTopic(
     topicConfigErrorCode: ErrorCode.NONE,
     numPartitions: partitions.length,
     replicationFactor: partitions[0]?.replicas.length ?? -1,
-    configs: describedConfigs(context, overrides),
+    configs: getOrCreate(configsByOverrides, JSON.stringify([...overrides]), () =>
+      describedConfigs(context, overrides),
+    ),
   };
   return { records, created };
 }
@@ -265,11 +269,13 @@ export function createTopics(
   const normalized = collidingNames(context, request);
   const byLowerCase = context.config.hasCaseInsensitiveDisk ? namesByLowerCase(context) : null;
   const records: MetadataRecord[] = [];
+  // The topics of one request usually have the same overrides.
+  const configsByOverrides = new Map<string, CreatedTopic['configs']>();
   const response = request.topics.map((topic): CreatedTopic => {
     try {
       checkNewName(context, topic.name, normalized);
       checkCaseCollision(topic.name, byLowerCase);
-      const one = createTopic(context, topic, count);
+      const one = createTopic(context, topic, count, configsByOverrides);
       records.push(...one.records);
       if (hasCollisionChars(topic.name)) normalized.set(unifyCollisionChars(topic.name), topic.name);
       byLowerCase?.set(topic.name.toLowerCase(), topic.name);

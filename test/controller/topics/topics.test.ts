@@ -32,6 +32,17 @@ const assigned = (...replicas: number[][]): Partial<Topic> => ({
 });
 
 describe('creating a topic', () => {
+  it('describes the configs once for topics with the same overrides', async () => {
+    const harness = await Harness.started();
+    await harness.join(1);
+    const topics = ['5', '7', '5'].map((value, id) =>
+      topic(`t${id}`, { replicationFactor: 1, configs: [{ name: 'retention.ms', value }] }),
+    );
+    const created = await create(harness, topics);
+    expect(created.map(({ configs }) => configs.at(-1)?.value)).toEqual(['5', '7', '5']);
+    expect(created[2]?.configs).toBe(created[0]?.configs);
+  });
+
   it("writes the topic, configs and partitions in one batch, in Kafka's order", async () => {
     const harness = await Harness.started();
     await harness.join(1);
