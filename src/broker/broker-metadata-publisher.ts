@@ -402,7 +402,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
   }
 }
 
-/** Topics with the same key have the same effective configuration. Only an internal topic's depends on its name. */
+/** Topics with the same key have the same effective configuration. The name matters only for internal topics. */
 function mergeKey(image: MetadataImage, topic: string): string {
   return topic.startsWith('__') ? topic : JSON.stringify([...topicConfigs(image, topic)]);
 }

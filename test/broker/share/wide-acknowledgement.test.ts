@@ -103,3 +103,30 @@ it.each([
   expect([codes[0], codes[3]]).toEqual([ErrorCode.NONE, errorCode]);
   expect(written).not.toContain(3);
 });
+
+it('does not retain the request in the session after the last slice', async () => {
+  const session = broker.services.shares.sessions.continue({ ...member, epoch: -1 });
+  await member.ask(request(ACCEPTED)).answer;
+  expect(session.flushAcknowledgements).toBeNull();
+});
+
+it('applies the acknowledgements of partitions that the same request removes from the session', async () => {
+  const asked = member.ask({ ...request(ACCEPTED), forgottenTopicsData: [{ topicId: WIDE, partitions: IDS }] });
+  expect([await errorCodes(asked), written]).toEqual([[0, 0, 0, 0], IDS]);
+});
+
+it('applies the acknowledgements of a final request before it releases the records', async () => {
+  expect(await errorCodes(member.ask({ ...request(ACCEPTED), shareSessionEpoch: -1 }))).toEqual([0, 0, 0, 0]);
+});
+
+it('rejects an acknowledgement whose lock expires between two slices, and redelivers the record', async () => {
+  const asked = member.ask(request(ACCEPTED));
+  broker.time.advance(30_000);
+  expect((await errorCodes(asked))[3]).toBe(ErrorCode.INVALID_RECORD_STATE);
+  expect((await asked.answer).responses[0].partitions).toContainEqual(
+    expect.objectContaining({
+      partitionIndex: 3,
+      acquiredRecords: [{ firstOffset: 0, lastOffset: 0, deliveryCount: 2 }],
+    }),
+  );
+});

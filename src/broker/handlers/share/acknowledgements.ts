@@ -36,7 +36,7 @@ export interface Acknowledging {
   readonly outcomes: Promise<AcknowledgementOutcome[]>;
 }
 
-/** Applies the acknowledgements in slices, because each partition's may be a write to a local log. */
+/** Applies the acknowledgements in slices, because each partition may need a write to a local log. */
 export function acknowledgeAll(
   services: BrokerServices,
   led: LedPartitions,
@@ -54,8 +54,14 @@ export function acknowledgeAll(
   };
   const slices = inSlices(services.runtime, remaining, start);
   if (slices === undefined) return { slices, outcomes: Promise.all(outcomes) };
-  session.flushAcknowledgements = () => remaining.forEach(start);
-  return { slices, outcomes: slices.then(() => Promise.all(outcomes)) };
+  const flush = () => remaining.forEach(start);
+  session.flushAcknowledgements = flush;
+  const finish = () => {
+    // An idle session must not retain the request.
+    if (session.flushAcknowledgements === flush) session.flushAcknowledgements = null;
+    return Promise.all(outcomes);
+  };
+  return { slices, outcomes: slices.then(finish) };
 }
 
 /** Returns the partition's error code if there is nothing to apply. */
