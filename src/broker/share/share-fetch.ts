@@ -55,6 +55,8 @@ interface PlannedRead {
 const PREFETCH_BYTES = 1024 * 1024;
 /** A partition may have only aborted records, so even a fetch of one record reads several. */
 const MIN_PLANNED_READS = 64;
+/** Acquiring from this many partitions takes a few milliseconds. The session's next fetch continues with the rest. */
+const MAX_PLANNED_READS = 256;
 
 /** The partitions whose records one fetch has had loaded into the page cache, or is waiting for. */
 interface Prefetches {
@@ -123,8 +125,9 @@ function planReads(params: ShareFetchParams, prefetches: Prefetches, failed: Sha
   let withRecords = 0;
   let backlog = 0;
   for (const from of open) {
-    // The member could acquire no more, and reading thousands of partitions would hold the event loop.
-    if (withRecords >= MIN_PLANNED_READS && backlog >= params.maxRecords && bytes >= params.minBytes) break;
+    // Reading thousands of partitions would hold the event loop.
+    const maxReads = backlog >= params.maxRecords ? MIN_PLANNED_READS : MAX_PLANNED_READS;
+    if (withRecords >= maxReads && bytes >= params.minBytes) break;
     try {
       const state = prefetches.states.get(from);
       if (state === 'loading') continue;

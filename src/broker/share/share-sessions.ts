@@ -24,11 +24,13 @@ export interface ShareSession {
   /** The epoch expected in the next request. */
   epoch: number;
   readonly partitions: Map<string, TopicIdPartition>;
+  /** The position in `partitions` at which the next fetch starts. */
+  startIndex: number;
   /** Keys of the partitions that are new or last had an error. The next fetch lists them even without records. */
   readonly unconfirmed: Set<string>;
   /** Removes the connection-close listener. */
   removeCloseListener: (() => void) | null;
-  /** Applies the acknowledgements that wait for a slice. They precede the session's next request and its end. */
+  /** Applies pending acknowledgements now. Called before the session's next request and before the session ends. */
   flushAcknowledgements: (() => void) | null;
 }
 
@@ -64,6 +66,7 @@ export class ShareSessions {
       memberId,
       epoch: 1,
       partitions: new Map(),
+      startIndex: 0,
       unconfirmed: new Set(),
       removeCloseListener: null,
       flushAcknowledgements: null,

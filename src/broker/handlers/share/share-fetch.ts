@@ -17,6 +17,7 @@ import { EMPTY_BYTES, type Encodable } from '../../../protocol/schema.ts';
 import { nextTurn, pause } from '../../../runtime/scheduling/deadline.ts';
 import { CurrentLeaders, includesLeader } from '../../current-leaders.ts';
 import { maxBytesWithinQuota, maxResponseBytes } from '../../fetch/fetch-limits.ts';
+import type { Partition } from '../../partition/partition.ts';
 import type { BrokerServices } from '../../services.ts';
 import { fetchShared, type SharedRecords } from '../../share/share-fetch.ts';
 import type { SharePartition } from '../../share/share-partition.ts';
@@ -141,11 +142,9 @@ function* fetchRecords(operation: ShareFetchOperation, { slices }: Acknowledging
   const rejected: Fetched['rejected'][number][] = [];
   const { shares } = services;
   let loads = 0;
+  const { startIndex } = session;
   // Authorization is only valid for the topics that are known now.
-  const wanted = rotated([...session.partitions.values()], request.shareSessionEpoch).map((one) => ({
-    one,
-    found: led.find(one),
-  }));
+  const wanted = rotated([...session.partitions.values()], startIndex).map((one) => ({ one, found: led.find(one) }));
   // The acknowledgements must not apply to records that this request acquires.
   if (slices !== undefined) {
     yield slices;
@@ -179,7 +178,11 @@ function* fetchRecords(operation: ShareFetchOperation, { slices }: Acknowledging
   };
   const { timers } = services.runtime;
   const shared = yield* awaitInSteps(Promise.resolve(fetchShared(params, { timers, context })));
-  return { ...withinQuota(services, context, shared), polled: open, rejected };
+  const sent = withinQuota(services, context, shared);
+  // Partitions whose records the quota has withheld keep their turn.
+  if (sent.shared.length === shared.length)
+    session.startIndex = (startIndex + rotationAfter(wanted, shared)) % wanted.length;
+  return { ...sent, polled: open, rejected };
 }
 
 /** Yields to the event loop. A session that has ended meanwhile must not acquire records. */
@@ -188,9 +191,21 @@ function* isOpenNextTurn({ services, session }: ShareFetchOperation): Steps<bool
   return services.shares.sessions.isOpen(session);
 }
 
-/** Rotates the partitions so that each request starts with a different one. */
-function rotated<One>(all: readonly One[], epoch: number): readonly One[] {
-  const at = all.length === 0 ? 0 : epoch % all.length;
+/**
+ * The next fetch starts at the last partition that delivered records, which a limit may have cut short, and at least one
+ * partition further on. Kafka rotates by the session epoch, which skips a partition for every ShareAcknowledge.
+ */
+function rotationAfter(
+  wanted: readonly { readonly found: Partition | number }[],
+  shared: readonly SharedRecords[],
+): number {
+  const last = shared.findLast(({ acquired }) => acquired.length > 0)?.from.partition;
+  const lastIndex = wanted.findIndex(({ found }) => found === last);
+  return Math.max(1, lastIndex);
+}
+
+function rotated<One>(all: readonly One[], startIndex: number): readonly One[] {
+  const at = all.length === 0 ? 0 : startIndex % all.length;
   return [...all.slice(at), ...all.slice(0, at)];
 }
 
