@@ -385,9 +385,7 @@ export class Partition implements Wakeable {
     return cancel;
   }
 
-  /**
-   * Closes the partition after topic deletion or directory failure, and fails all waiting requests with `errorCode`.
-   */
+  /** Closes the partition after topic deletion or directory failure. Waiting requests fail with `errorCode`. */
   close(errorCode: number): void {
     // Write buffered batches, so the log holds what it would without batching. On a failed disk this write fails.
     this.log.writePending();
@@ -402,6 +400,8 @@ export class Partition implements Wakeable {
     // A replica that was in sync with a live leader has all records, so a failover never waits for the store.
     if (!isUnclean && !this.#awaitsTier && leader >= 0 && isr.includes(this.#context.nodeId)) return false;
     const lead = (): void => {
+      // On a slow disk, a segment roll may have started in the background during the recovery.
+      this.log.finishWrites();
       this.#awaitsTier = false;
       this.#lead(true, false);
     };
