@@ -11,7 +11,7 @@ export interface ChildTaskOptions {
   readonly signal?: AbortSignal | undefined;
   /**
    * Whether this process has no other work. The task then runs in a thread, which is smaller and faster than a child
-   * process, but whose memory cannot be told from the rest.
+   * process, but whose memory cannot be distinguished from the rest.
    */
   readonly ownsProcess?: boolean | undefined;
 }

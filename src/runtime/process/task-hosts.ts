@@ -14,8 +14,11 @@ export interface TaskHost {
 }
 
 const MEMORY_CHECK_MS = 20;
-/** Hardly any object of a task survives, so a larger young generation would hold only garbage. */
-const THREAD_LIMITS = { maxYoungGenerationSizeMb: 3 };
+/**
+ * Hardly any object of a task survives, so a larger young generation would hold only garbage. The default
+ * range for code can exceed `ulimit -v`.
+ */
+const THREAD_LIMITS = { maxYoungGenerationSizeMb: 3, codeRangeSizeMb: 32 };
 
 /** Requests travel as JSON, because V8's serializer leaves a buffer behind for each one until a full garbage collection. */
 export function startTaskProcess<Response>(

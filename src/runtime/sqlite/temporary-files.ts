@@ -1,6 +1,6 @@
 /**
  * SQLite's interface to the operating system, a VFS. It ignores the names of files, so no statement can reach
- * an existing file. Only their owner can read the files, and they end with the process.
+ * an existing file. Only their owner can read the files, and they are deleted when the process exits.
  */
 import fs from 'node:fs';
 import path from 'node:path';

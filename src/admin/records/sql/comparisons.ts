@@ -28,8 +28,6 @@ export interface Translation {
   readonly kinds: ValueKinds;
   readonly time: TimeContext;
   readonly dates: DateColumn;
-  /** Whether a key may be a string in quotes, as a schema decodes it. */
-  readonly hasQuotedKeys: boolean;
   /** Returns the translated text of a node. */
   readonly render: (node: SqlNode) => string;
   /** Returns the column that stores the field of `JSON(msg, 'path')`, if the node is such a call and there is one. */
@@ -226,20 +224,12 @@ export class Comparisons {
     return plain && anyOf([plain, `(${this.#text(left)} = ${this.#text(right)})`]);
   }
 
-  /** As with a literal, a key that is a string in quotes equals a field without them. */
-  #keyEquality(key: SqlNode, field: SqlNode): string | undefined {
-    const { hasQuotedKeys, kinds } = this.#translation;
-    if (!hasQuotedKeys || kinds.of(key) !== 'stored' || !holdsFields(kinds.of(field))) return undefined;
-    return `(${this.#text(key)} in (${this.#text(field)}, '"' || ${this.#text(field)} || '"'))`;
-  }
-
   #betweenValues(relation: Relation, left: SqlNode, right: SqlNode): string | undefined {
     const kinds = [left, right].map((node) => this.#translation.kinds.of(node));
     if (kinds.includes('explicit')) return relation === '=' ? this.#collatedEquality(left, right) : undefined;
     const isNumberWithText = kinds.includes('stored') && kinds.includes('number');
     if (relation !== '=' && !kinds.some(holdsFields) && !isNumberWithText) return undefined;
-    if (relation === '=' && !equalsAsFields(this.#translation.kinds, [left, right]))
-      return this.#keyEquality(left, right) ?? this.#keyEquality(right, left);
+    if (relation === '=' && !equalsAsFields(this.#translation.kinds, [left, right])) return undefined;
     const convert = (value: SqlValue, side: number) =>
       kinds[side] === 'date' ? this.#withOffset(value) : fromSql(value);
     const relate: SqlFunction = (a, b) =>

@@ -13,6 +13,7 @@ import { chooseIndexes, createIndexes, type IndexedStatement } from './join-inde
 import type { JoinRewrites } from './join-rewrites.ts';
 import { JSON_FUNCTIONS, toSql } from './json-functions.ts';
 import type { Chunk } from './row-chunks.ts';
+import { valuesDependOnRowOrder } from './row-order.ts';
 import type { Sieve } from './simple-select.ts';
 import type { TableLayout } from './table-layout.ts';
 import { type TableSieve, TopicTable } from './topic-table.ts';
@@ -59,9 +60,6 @@ export interface QueryResponse {
   /** SQLite's result code for the error. */
   readonly errorCode?: number | undefined;
 }
-
-/** Up to this number of rows per topic, comparing every pair of rows is fast enough. */
-const SMALL_TABLE_ROWS = 1_000;
 
 function defineFunctions(database: TemporaryDatabase, sql: string): void {
   for (const [name, run] of Object.entries(JSON_FUNCTIONS)) database.defineFunction(name, run);
@@ -121,8 +119,14 @@ class Evaluation {
     const tables = [...this.tables.values()];
     for (const table of tables) table.end();
     const { sql, kinds, columns, joins } = this.#translate(this.#plan.sql);
-    const mayReorder = tables.some(({ rowCount }) => rowCount > SMALL_TABLE_ROWS);
-    const indexed = chooseIndexes(database, sql, { topics: this.#plan.topics, rewrites: joins.list(), mayReorder });
+    const rowCount = Math.max(0, ...tables.map((table) => table.rowCount));
+    const mayReorder = !valuesDependOnRowOrder(this.#plan.sql);
+    const indexed = chooseIndexes(database, sql, {
+      topics: this.#plan.topics,
+      rewrites: joins.list(),
+      rowCount,
+      mayReorder,
+    });
     for (const table of tables) table.fill();
     const { rows, isTruncated } =
       (indexed.sql === sql ? undefined : this.#readWithIndexes(indexed, joins)) ?? readRows(database, sql, this.#plan);
@@ -145,10 +149,6 @@ class Evaluation {
     }
   }
 
-  get #hasQuotedKeys(): boolean {
-    return this.tables.values().some((table) => table.hasQuotedKeys);
-  }
-
   #translate(sql: string) {
     const columns = this.#database.columnsOf(sql);
     if (columns.length === 0) throw new Error('only SELECT statements are supported');
@@ -160,24 +160,16 @@ class Evaluation {
       });
     const { nowMs, layout } = this.#plan;
     const time = { nowMs, zone: LOCAL_ZONE };
-    return {
-      columns,
-      ...translate(sql, { columns, layout, dates: this.#dates, define, time, hasQuotedKeys: this.#hasQuotedKeys }),
-    };
+    return { columns, ...translate(sql, { columns, layout, dates: this.#dates, define, time }) };
   }
 
   #chooseSieve(): TableSieve | undefined {
     // The table is still empty, so only an aggregate returns a row.
     const sieve = this.#plan.sieves.find(({ sql }) => tryOr(() => [...this.#database.rowsOf(sql)].length === 0, false));
     if (sieve === undefined) return undefined;
-    // The first repeated time and the first quoted key change the translation.
-    const translations = new Map<string, string>();
-    const sql = () =>
-      getOrCreate(
-        translations,
-        `${this.#dates.hasRepeatedTimes} ${this.#hasQuotedKeys}`,
-        () => this.#translate(sieve.sql).sql,
-      );
+    // The first repeated time changes the translation.
+    const translations = new Map<boolean, string>();
+    const sql = () => getOrCreate(translations, this.#dates.hasRepeatedTimes, () => this.#translate(sieve.sql).sql);
     return { ...sieve, sql, everyBytes: this.#plan.sieveBytes };
   }
 }

@@ -27,8 +27,11 @@ interface Plan extends IndexedStatement, PlanSummary {
   readonly rewrites: readonly JoinRewrite[];
 }
 
-/** Bounds the time for planning, at about a millisecond each. */
-const MAX_TRIALS = 1_000;
+/** Each trial compiles the statement, which is worth it only in proportion to the rows. */
+const TRIALS_PER_ROW = 2;
+const MAX_TRIALS = 2_000;
+/** Up to this number of rows, the order of a result matters more than the time for comparing every pair. */
+const SMALL_TABLE_ROWS = 1_000;
 
 const indexName = (position: number): string => `"kts index ${position}"`;
 
@@ -60,28 +63,36 @@ function* extensionsOf(plan: Plan, rewrite: JoinRewrite, topics: readonly string
 export interface JoinOptions {
   readonly topics: readonly string[];
   readonly rewrites: readonly JoinRewrite[];
-  /** Whether the order of the rows may change, if there is no other way to avoid comparing every pair. */
+  /** The size of the largest table. */
+  readonly rowCount: number;
+  /** Whether the matches may come in another order, if there is no other way to avoid comparing every pair. */
   readonly mayReorder: boolean;
 }
 
+const keepsOrder = (plan: Plan, best: Plan): boolean => plan.outline === best.outline && plan.lookups > best.lookups;
+const savesScan = (plan: Plan, best: Plan): boolean => plan.scans < best.scans;
+
 export function chooseIndexes(database: TemporaryDatabase, sql: string, options: JoinOptions): IndexedStatement {
-  const { topics, rewrites, mayReorder } = options;
+  const { topics, rewrites, rowCount } = options;
   if (rewrites.length === 0) return { sql, indexes: [] };
   let best = planOf(database, { sql, indexes: [], rewrites: [] });
-  let trials = best.scans === 0 ? 0 : MAX_TRIALS;
-  const improved = () => {
-    let reordered: Plan | undefined;
-    for (const rewrite of rewrites.filter((one) => !best.rewrites.includes(one))) {
+  let trials = best.scans === 0 ? 0 : Math.min(MAX_TRIALS, TRIALS_PER_ROW * rowCount);
+  /** Tries each remaining rewrite once, and returns whether the plan has changed. */
+  const improve = (isBetter: typeof keepsOrder) => {
+    const previous = best;
+    for (const rewrite of rewrites.filter((one) => !previous.rewrites.includes(one))) {
       for (const trial of extensionsOf(best, rewrite, topics)) {
-        if (trials-- <= 0) return reordered;
+        if (trials-- <= 0) return false;
         // SQLite rejects an expression that is not computed from one row of a topic.
         const plan = tryOr(() => planOf(database, trial), best);
-        if (plan.outline === best.outline && plan.lookups > best.lookups) return plan;
-        if (mayReorder && plan.scans < best.scans) reordered ??= plan;
+        if (!isBetter(plan, best)) continue;
+        best = plan;
+        break;
       }
     }
-    return reordered;
+    return best !== previous;
   };
-  for (let plan = improved(); plan !== undefined; plan = improved()) best = plan;
+  const mayReorder = options.mayReorder && rowCount > SMALL_TABLE_ROWS;
+  while (improve(keepsOrder) || (mayReorder && best.scans > 0 && improve(savesScan)));
   return best;
 }

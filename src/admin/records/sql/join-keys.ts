@@ -2,15 +2,30 @@
 import type { SqlValue } from '../../../runtime/sqlite/values.ts';
 import { textOf } from '../values/compare.ts';
 import { momentOf } from '../values/moment.ts';
+import { numberKey, numberOf } from '../values/number.ts';
 import { fromSql } from './json-functions.ts';
 
-/** Ignores whatever SQLite's conversions and collations may ignore, and the quotes of a decoded string. */
-export function sqliteKey(value: SqlValue): SqlValue {
+/** Ignores whatever SQLite's conversions and collations may ignore. A comparison with a cast may round a long integer. */
+export function roundedKey(value: SqlValue): SqlValue {
   if (value === null) return null;
   if (typeof value === 'number' || typeof value === 'bigint') return Number(value);
-  const text = textOf(value).replaceAll('"', '').trim().toLowerCase();
+  const text = textOf(value).trim().toLowerCase();
   const number = text.startsWith('0x') ? Number.NaN : Number(text.replace('inf', 'Infinity'));
   return Number.isNaN(number) ? text : number;
+}
+
+const isLong = (key: SqlValue): key is number => Number.isInteger(key) && !Number.isSafeInteger(key);
+
+/** Keeps all digits of a long integer, because thousands of consecutive ids can round to the same double. */
+export function sqliteKey(value: SqlValue): SqlValue {
+  const key = roundedKey(value);
+  if (!isLong(key)) return key;
+  return String(BigInt(typeof value !== 'number' && /^\s*[+-]?\d+\s*$/.test(String(value)) ? String(value) : key));
+}
+
+function fieldKey(value: SqlValue): SqlValue {
+  const key = roundedKey(value);
+  return isLong(key) ? numberKey(numberOf(fromSql(value)) ?? key) : key;
 }
 
 /** The keys for the equality of two fields, in which times are equal if their instants are. */
@@ -25,7 +40,7 @@ export class FieldKeys {
 
   readonly of = (value: SqlValue): SqlValue => {
     const moment = momentOf(fromSql(value));
-    if (moment === undefined) return sqliteKey(value);
+    if (moment === undefined) return fieldKey(value);
     if (moment.offsetMs === undefined) this.#hasTimeWithoutZone = true;
     else if (moment.offsetMs !== 0) this.#hasTimeWithOffset = true;
     return moment.wallMs - (moment.offsetMs ?? 0);

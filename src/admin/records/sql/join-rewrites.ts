@@ -1,10 +1,12 @@
 /** Collects the equalities and subqueries of a statement that may take part in a join, while the statement is translated. */
 import { equalsAsFields, type Translation } from './comparisons.ts';
 import type { JoinRewrite } from './join-indexes.ts';
-import { FieldKeys, sqliteKey } from './join-keys.ts';
+import { FieldKeys, roundedKey, sqliteKey } from './join-keys.ts';
 import { COLUMNS, type SqlNode } from './syntax-tree.ts';
 import { is, tokenize } from './tokens.ts';
 
+/** The number of expressions that one operand may stand for. It also ends a cycle of aliases. */
+const MAX_EXPANSIONS = 16;
 const RANDOM = /\brandom(?:blob)?\W*\(/i;
 
 const readsAlias = (node: SqlNode): boolean =>
@@ -23,12 +25,14 @@ function withoutTableNames(sql: string): string {
 }
 
 export class JoinRewrites {
+  readonly #sql: string;
   readonly #translation: Pick<Translation, 'kinds' | 'render' | 'define'>;
   readonly #equalities = new Map<string, SqlNode>();
   readonly #subqueries: JoinRewrite[] = [];
   readonly #fieldKeys: FieldKeys[] = [];
 
-  constructor(translation: Pick<Translation, 'kinds' | 'render' | 'define'>) {
+  constructor(sql: string, translation: Pick<Translation, 'kinds' | 'render' | 'define'>) {
+    this.#sql = sql;
     this.#translation = translation;
   }
 
@@ -60,18 +64,36 @@ export class JoinRewrites {
   /** Adds the equality of the operands' keys. */
   #withKeys(text: string, { type, children: operands }: SqlNode): JoinRewrite | undefined {
     const { kinds, define, render } = this.#translation;
+    // The operands are then evaluated twice, so they must not be random, nor be aliases of random values.
+    if (RANDOM.test(operands.some(readsAlias) ? this.#sql : text)) return undefined;
     const fieldKeys = equalsAsFields(kinds, operands) ? new FieldKeys() : undefined;
     // Such a comparison adds the offset from UTC to the date.
     if (fieldKeys !== undefined && operands.some((operand) => kinds.of(operand) === 'date')) return undefined;
     if (fieldKeys !== undefined) this.#fieldKeys.push(fieldKeys);
-    const key = fieldKeys?.of ?? sqliteKey;
+    const key = fieldKeys?.of ?? (/\bcast\b/i.test(this.#sql) ? roundedKey : sqliteKey);
     // Each side has its own function, so that its index serves nothing else, and leaves the rest of the plan alone.
     const keys = operands.map((operand) => `${define((value) => key(value))}(${render(operand)})`);
-    // The operands are then evaluated twice, so they must not be random, nor be aliases of random values.
-    const mayBeRandom = (sql: string) => RANDOM.test(operands.some(readsAlias) ? sql : text);
+    const keyed = `(${keys.join(` ${type} `)} and ${text})`;
     return {
-      expressions: keys.map(withoutTableNames),
-      apply: (sql) => (mayBeRandom(sql) ? sql : sql.replaceAll(text, () => `(${keys.join(` ${type} `)} and ${text})`)),
+      expressions: keys.flatMap((one) => this.#expanded(one)),
+      apply: (sql) => sql.replaceAll(text, () => keyed),
     };
+  }
+
+  /** Returns what an expression may become when SQLite replaces the columns of subqueries with their definitions. */
+  #expanded(expression: string): string[] {
+    const { kinds, render } = this.#translation;
+    const texts = new Set([withoutTableNames(expression)]);
+    for (const text of texts) {
+      for (const { kind, text: name, start, end } of tokenize(text)) {
+        for (const value of kind === 'string' ? [] : kinds.definitionsOf(name)) {
+          if (texts.size === MAX_EXPANSIONS) return [...texts];
+          // SQLite adds this collation, and uses only an index that has exactly the same expression.
+          const collation = value.type === 'column' ? '' : ' collate binary';
+          texts.add(`${text.slice(0, start)}((${withoutTableNames(render(value))})${collation})${text.slice(end)}`);
+        }
+      }
+    }
+    return [...texts];
   }
 }

@@ -22,7 +22,10 @@ const MEASURES: ReadonlyMap<string, Measure> = new Map([
   ['min', 'min'],
   ['max', 'max'],
 ]);
-const OTHER_AGGREGATE = /group_|_agg$|^median$|^percentile/;
+export const OTHER_AGGREGATE: RegExp = /group_|_agg$|^median$|^percentile/;
+
+export const isOrderFreeAggregate = (node: SqlNode): boolean =>
+  node.type === 'call' && node.arity <= 1 && MEASURES.has(node.name);
 
 /** Positions in the statement's text. A clause includes its keyword. */
 type Clauses = Partial<Record<(typeof CLAUSES)[number], { readonly start: number; readonly end: number }>>;
@@ -59,7 +62,7 @@ export function ignoresRowOrder(statement: Statement, root: QueryNode): boolean 
   const terms = root.children.filter((node) => isWithin(node, clauses.group));
   const keys = new Set(terms.map((term) => textOf(resolved(term) ?? term)));
   const isSameInAnyOrder = (node: SqlNode): boolean => {
-    if (node.type === 'call' && node.arity <= 1 && MEASURES.has(node.name)) return true;
+    if (isOrderFreeAggregate(node)) return true;
     return keys.has(textOf(node)) || (!isTopicColumn(node) && node.children.every(isSameInAnyOrder));
   };
   return root.children.every((node) => isWithin(node, clauses.where) || isSameInAnyOrder(node));
@@ -74,7 +77,7 @@ const isDistinctCall = (tokens: readonly Token[], call: SqlNode): boolean =>
  */
 export function measuresOf(tokens: readonly Token[], root: QueryNode): Map<SqlNode, Measure> | undefined {
   const calls = callsIn(root);
-  const aggregates = calls.filter(({ name, arity }) => arity <= 1 && MEASURES.has(name));
+  const aggregates = calls.filter(isOrderFreeAggregate);
   if (aggregates.length === 0 && !tokens.some((token) => is(token, 'group'))) return undefined;
   // Children beyond the arguments are a FILTER or an ORDER BY.
   if (calls.some(({ name, arity, children }) => OTHER_AGGREGATE.test(name) || children.length > arity))

@@ -15,6 +15,9 @@ import { fieldColumn, type TableLayout, WEIGHT_COLUMN } from './table-layout.ts'
 const DEFINITIONS =
   '"partition" integer, "offset" integer, "key" text, msg text, timespan integer, date text collate rtrim, headers text';
 const ROWS_PER_INSERT = 64;
+const NEWEST_FIRST = 'timespan desc, "offset" desc, "partition"';
+/** Wider rows are sorted through an index, because a sort keeps one row in memory for every few megabytes. */
+const WIDE_ROW_BYTES = 200;
 
 export interface TableSieve extends Omit<Sieve, 'sql'> {
   /** Returns the translated query of a `Sieve`. */
@@ -32,7 +35,7 @@ export class TopicTable {
   sieve: TableSieve | undefined;
   /** The number of rows that have been added. */
   rowCount = 0;
-  hasQuotedKeys = false;
+  #bytes = 0;
   readonly #database: TemporaryDatabase;
   readonly #layout: TableLayout;
   readonly #dates: DateColumn;
@@ -60,8 +63,7 @@ export class TopicTable {
     const dateIndex = this.#layout.columns.indexOf('date');
     for (let at = dateIndex; at >= 0 && at < cells.length; at += width)
       cells[at] = this.#dates.valueAt(cells[at] as number);
-    for (let at = this.#layout.columns.indexOf('key'); at >= 0 && at < cells.length; at += width)
-      this.hasQuotedKeys ||= (cells[at] as string | null)?.[0] === '"';
+    this.#bytes += bytes;
     this.rowCount += cells.length / width;
     for (let at = 0; at < cells.length; ) {
       const rows = cells.length - at >= ROWS_PER_INSERT * width ? ROWS_PER_INSERT : 1;
@@ -93,7 +95,10 @@ export class TopicTable {
   /** Moves all rows to the topic's table. */
   fill(): void {
     if (this.#layout.isOrdered) {
-      this.#move(this.#kept, this.#table, 'order by timespan desc, "offset" desc, "partition"');
+      // Two adjacent quoted names form one name.
+      if (this.#bytes > WIDE_ROW_BYTES * this.rowCount)
+        this.#database.exec(`create index ${this.#kept}"order" on ${this.#kept} (${NEWEST_FIRST})`);
+      this.#move(this.#kept, this.#table, `order by ${NEWEST_FIRST}`);
       return;
     }
     this.#database.exec(`drop table ${this.#table}`);

@@ -20,7 +20,7 @@ export const EXACT_SUM = 'kts_sum';
 /** The name under which the caller must register a function that returns the first value of a packed cell. */
 export const FIRST_VALUE = 'kts_first';
 
-export type TranslateOptions = Pick<Translation, 'time' | 'dates' | 'hasQuotedKeys' | 'define'> & {
+export type TranslateOptions = Pick<Translation, 'time' | 'dates' | 'define'> & {
   /** The names of the statement's result columns. */
   readonly columns: readonly string[];
   readonly layout: TableLayout;
@@ -66,7 +66,7 @@ class Translator {
     this.#measures = options.layout.isMerged ? measuresOf(tokenize(sql), tree.root) : undefined;
     this.kinds = new ValueKinds(tree);
     const translation = { ...options, kinds: this.kinds, render: this.render, cellOf: this.#cellOf };
-    this.joins = new JoinRewrites(translation);
+    this.joins = new JoinRewrites(sql, translation);
     this.#comparisons = new Comparisons(translation);
   }
 

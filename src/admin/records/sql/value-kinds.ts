@@ -94,6 +94,11 @@ export class ValueKinds {
     return kind;
   }
 
+  /** Returns the expressions that have this alias. */
+  definitionsOf(name: string): readonly SqlNode[] {
+    return this.#definitions.get(name)?.filter((value) => value !== undefined) ?? [];
+  }
+
   /** Returns the kinds of a query's result columns, given their names. */
   ofColumns({ selects }: QueryNode, names: readonly string[]): ValueKind[] {
     return names.map((name, index) => {

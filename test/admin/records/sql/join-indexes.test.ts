@@ -11,6 +11,7 @@ const ORDERS = recordsOf(COUNT, (i) => ({
   ref: i >> 1,
   padded: `00${i}`,
   at: new Date(1.7e12 + 1000 * i),
+  long: String(10n ** 21n + BigInt(i)),
   shop: 'main',
   items: [i],
 }));
@@ -30,6 +31,9 @@ const IDS = 'with a as (select @id id from t), b as (select @ref id from t) sele
 it.each([
   ['join t b on a.@id = b.@ref', COUNT],
   ['join t b on a.@id = b.@padded', COUNT],
+  ['join t b on a.@long = b.@long', COUNT],
+  ['join t b on trim(a.@long) = trim(b.@long)', COUNT],
+  ['join t b on +a.partition = +b.partition and a.@id = b.@ref limit 1', COUNT],
   ['join t b on a.@at = b.@at', COUNT],
   ['join t b on a.@id is b.@ref', COUNT],
   ['join t b on a.@shop = b.@shop and a.@id = b.@ref', COUNT],
@@ -51,6 +55,8 @@ it.each([
   [`${IDS} left join b on a.id + 0 = b.id`, 1.5 * COUNT],
   [`${IDS} where not exists (select 1 from b where a.id = b.id)`, COUNT / 2],
   ['left join (select @ref id from t) b on a.@id = b.id', 1.5 * COUNT],
+  [`${IDS} join b on abs(a.id) = abs(b.id) limit 1`, COUNT],
+  [`${IDS} left join b using (id) group by 'all' having max(b.id) > 0 order by 1 limit 1`, 1.5 * COUNT],
   [`${IDS} join b using (id)`, COUNT],
   [`${IDS} natural join b`, COUNT],
   ['with c as (select * from t) select count(*) from c a join c b on a.@id = b.@ref', COUNT],
@@ -76,7 +82,20 @@ it.each([
 
 const VALUES = [
   ...['7', '"7"', '"007"', '7.0', '"7.0"', '" 7"', '"+7"', '0', '"-0"', '""', '0.30000000000000004', '1e21', '1e999'],
-  ...['9007199254740993', '9007199254740992', '"a"', '"A"', '"a "', 'true', '"true"', 'null', '[1]', '{"a":1}'],
+  ...[
+    '9007199254740993',
+    '9007199254740992',
+    '9007199254740992.0',
+    '"1000000000000000000001"',
+    '"a"',
+    '"A"',
+    '"a "',
+    'true',
+    '"true"',
+    'null',
+    '[1]',
+    '{"a":1}',
+  ],
   ...[
     '"2026-01-31T12:00:00Z"',
     '"2026-01-31T13:00:00+01:00"',
@@ -142,7 +161,30 @@ it('does not fail on a record that the join never reads', () => {
   expect(query(sql, [...ORDERS.slice(0, 2), { value: 'text' }]).rows).toEqual([[2]]);
 });
 
-it('joins a field with a key that a schema has decoded to a string in quotes', () => {
-  const records = ORDERS.map(({ key, value }) => ({ key: `"${key}"`, value }));
-  expect(query(expand('select count(*) from t a join t b on a.@ref = b.key'), records).rows).toEqual([[COUNT]]);
+it.each([
+  'select (select id from b where b.ref = a.id limit 1) from a',
+  'select (select id from b where b.ref = a.id) from a',
+  'select a.id, b.id from a left join b on b.ref = a.id group by a.id',
+  'select a.id, count(*) from a left join b on b.ref = a.id group by 1 having b.id % 2',
+  'select group_concat(b.id) from a left join b on b.ref = a.id',
+  'select lag(b.id) over () from a left join b on b.ref = a.id',
+  'select b.id from a left join b on b.ref = a.id limit 1',
+])('takes its values from the same rows in a large topic as in a small one: %s', (select) => {
+  const sql = expand(`with a(id) as (values (1), (2)), b as (select @ref ref, @id id from t) ${select}`);
+  expect(query(sql, ORDERS.toReversed())).toEqual(query(sql, ORDERS.slice(0, 9).reverse()));
+});
+
+it('evaluates a random operand once for each pair', () => {
+  const sql = 'select count(*) from t a join t b on a.offset * 0 + abs(random() % 50) = b.@id';
+  // The expected count is 200, and it would be 4 if two random numbers had to match.
+  expect(query(expand(sql), ORDERS.slice(0, 200)).rows[0]?.[0]).toBeGreaterThan(60);
+});
+
+it('does not spend long on the plan for a few rows', () => {
+  using rowsOf = vi.spyOn(TemporaryDatabase.prototype, 'rowsOf');
+  query(
+    expand(new Array(50).fill('select 1 from t a join t b on a.@id = b.@ref').join(' union all ')),
+    ORDERS.slice(0, 3),
+  );
+  expect(rowsOf.mock.calls.length).toBeLessThan(20);
 });
