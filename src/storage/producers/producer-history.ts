@@ -42,8 +42,16 @@ export function restoreRecentBatches(
     const known = history.get(entry.producerId);
     const last = entry.batches.last;
     if (known === undefined || last === undefined || known.epoch !== entry.epoch) continue;
-    if (known.batches.last?.lastOffset === last.lastOffset) entry.batches = known.batches;
+    if (known.batches.last?.lastOffset === last.lastOffset && known.batches.length > entry.batches.length)
+      entry.batches = known.batches;
   }
+}
+
+/** Runs a deferred scan now, unless the segments that remain after a deletion still hold the whole tail. */
+export function restoreBeforeDeletion(remaining: readonly LogSegment[], producers: ProducerState): void {
+  if (remaining.reduce((bytes, { size }) => bytes + size, 0) >= TAIL_BYTES) return;
+  producers.loadOlderBatches?.();
+  producers.loadOlderBatches = null;
 }
 
 /** Returns the start position in each segment that covers at least the last TAIL_BYTES. */

@@ -9,7 +9,7 @@ const numbered = (baseSequence: number) => batch({ ...PRODUCER, baseSequence });
 const ONE = numbered(0).length;
 
 describe('producer state after a clean shutdown', () => {
-  it('recognizes the last five batches, even after later appends', async () => {
+  it.each([0, 1])('recognizes the last five batches after an append and the deletion of %d segments', async (count) => {
     const directory = temporaryDirectory();
     const config = logConfig({ segmentBytes: 3 * ONE, indexIntervalBytes: 1 });
     const log = openLog(testContext(), directory, { config });
@@ -18,6 +18,10 @@ describe('producer state after a clean shutdown', () => {
     const again = openLog(testContext(), directory, { config, clean: true, recoveryPoint: 6 });
     expect(again.producers.get(7)?.batches).toHaveLength(1);
     expect(again.appendAsLeader(numbered(6), 0)).toMatchObject({ duplicate: false, baseOffset: 6 });
+    again.updateHighWatermark(7);
+    again.deleteRecordsBefore(3 * count);
+    again.deleteOldSegments();
+    expect(again.segments[0]?.baseOffset).toBe(3 * count);
     for (let sequence = 2; sequence < 7; sequence++) {
       expect(again.appendAsLeader(numbered(sequence), 0)).toMatchObject({ duplicate: true, baseOffset: sequence });
     }
