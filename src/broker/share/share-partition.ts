@@ -273,7 +273,7 @@ function isFencing(error: unknown): boolean {
   );
 }
 
-/** Maps a share coordinator error to the error that the client gets, as in Kafka. */
+/** Maps a share coordinator error to the error that the client gets. An unreachable coordinator is a retriable error. */
 function toClientError(error: unknown): KafkaError {
   if (!(error instanceof KafkaError)) return new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, String(error));
   return new KafkaError(clientCode(error.code), error.message);
@@ -284,6 +284,8 @@ function clientCode(code: number): number {
     case ErrorCode.NOT_COORDINATOR:
     case ErrorCode.COORDINATOR_NOT_AVAILABLE:
     case ErrorCode.COORDINATOR_LOAD_IN_PROGRESS:
+    case ErrorCode.BROKER_NOT_AVAILABLE:
+    case ErrorCode.NETWORK_EXCEPTION:
       return ErrorCode.COORDINATOR_NOT_AVAILABLE;
     case ErrorCode.FENCED_LEADER_EPOCH:
     case ErrorCode.FENCED_STATE_EPOCH:

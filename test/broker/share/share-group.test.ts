@@ -203,14 +203,17 @@ describe('the records of a share group', () => {
     expect(await c.fetch()).toEqual(['0-4 x3']);
   });
 
-  it('stay acquired when the share coordinator cannot write', async () => {
-    const [a, b] = await start(5);
-    await a.fetch();
-    harness.persister.failNext = ErrorCode.NOT_COORDINATOR;
-    expect(await a.acknowledge(0, 4, ACCEPT)).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-    expect(await b.fetch()).toEqual([]);
-    expect(await a.acknowledge(0, 4, ACCEPT)).toBe(ErrorCode.NONE);
-  });
+  it.each([ErrorCode.NOT_COORDINATOR, ErrorCode.NETWORK_EXCEPTION])(
+    'stay acquired when the share coordinator cannot write (error %d)',
+    async (code) => {
+      const [a, b] = await start(5);
+      await a.fetch();
+      harness.persister.failNext = code;
+      expect(await a.acknowledge(0, 4, ACCEPT)).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+      expect(await b.fetch()).toEqual([]);
+      expect(await a.acknowledge(0, 4, ACCEPT)).toBe(ErrorCode.NONE);
+    },
+  );
 
   it('are unloaded once another leader owns the state', async () => {
     const [a] = await start(5);
