@@ -14,8 +14,8 @@ declare const WebAssembly: {
 };
 
 const PAGE_BYTES = 1 << 16;
-/** The build requires these numbers of pages. Pointers stay below 2 GiB, so they are never negative. */
-const PAGES = { initial: 128, maximum: 32_768 };
+/** The build requires this number of pages. */
+const INITIAL_PAGES = 128;
 /** Nothing detects an overflow of C's stack, so it is far larger than the deepest statement needs. Unused pages are free. */
 const STACK_BYTES = 16 << 20;
 const MIN_SCRATCH_BYTES = 1 << 16;
@@ -40,9 +40,9 @@ function compileAdapter(signature: Signature): object {
 }
 
 /** Fails with `node --jitless`, and before Node 26 also if `ulimit -v` allows less than 10 GiB of addresses. */
-function createMemory() {
+function createMemory(maximum: number) {
   try {
-    return new WebAssembly.Memory(PAGES);
+    return new WebAssembly.Memory({ initial: INITIAL_PAGES, maximum });
   } catch (error) {
     throw new SqliteError((error as Error).message, RESULT.cannotOpen);
   }
@@ -50,14 +50,19 @@ function createMemory() {
 
 export class SqliteInstance {
   readonly exports: SqliteExports;
-  readonly #memory = createMemory();
+  readonly #memory: ReturnType<typeof createMemory>;
+  readonly #maxPages: number;
   /** A view of the memory. Any call of SQLite may grow the memory, which replaces the view. */
-  bytes: Buffer = Buffer.from(this.#memory.buffer);
+  bytes: Buffer;
   /** The position of the data that `write` has copied last. */
   scratch: Pointer = 0;
   #scratchBytes = 0;
 
-  constructor() {
+  /** `maxBytes` is at most 2 GiB, so pointers are never negative. */
+  constructor(maxBytes: number) {
+    this.#maxPages = maxBytes / PAGE_BYTES;
+    this.#memory = createMemory(this.#maxPages);
+    this.bytes = Buffer.from(this.#memory.buffer);
     sqliteModule ??= new WebAssembly.Module(readSqliteBinary());
     // The other imports serve SQLite's file system for Unix, which is not used.
     const unused = WebAssembly.Module.imports(sqliteModule).map(({ name }) => [name, () => unsupported(name)]);
@@ -125,8 +130,8 @@ export class SqliteInstance {
   #grow(size: number): boolean {
     const pages = this.bytes.length / PAGE_BYTES;
     const needed = Math.ceil(size / PAGE_BYTES);
-    if (needed > PAGES.maximum) return false;
-    this.#memory.grow(Math.min(Math.max(needed, 2 * pages), PAGES.maximum) - pages);
+    if (needed > this.#maxPages) return false;
+    this.#memory.grow(Math.min(Math.max(needed, 2 * pages), this.#maxPages) - pages);
     this.bytes = Buffer.from(this.#memory.buffer);
     return true;
   }

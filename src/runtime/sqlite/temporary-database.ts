@@ -15,6 +15,8 @@ export interface Aggregate {
   readonly result: SqlValue;
 }
 
+/** V8 reserves these addresses at once, which counts towards `ulimit -v`. */
+const MAX_BYTES = { withFiles: 2 ** 30, inMemory: 2 ** 31 };
 /** The size of the page cache, and of the buffer of each sort. */
 const CACHE_KIB = 4_096;
 const SETTINGS = ['page_size = 16384', `cache_size = -${CACHE_KIB}`, 'journal_mode = memory', 'synchronous = off'];
@@ -22,15 +24,18 @@ const SETTINGS = ['page_size = 16384', `cache_size = -${CACHE_KIB}`, 'journal_mo
 const FUNCTION_FLAGS = 0x801;
 
 export class TemporaryDatabase implements Disposable {
-  readonly #instance = new SqliteInstance();
-  readonly #exports: SqliteExports = this.#instance.exports;
+  readonly #instance: SqliteInstance;
+  readonly #exports: SqliteExports;
   /** Receives the pointer that a function returns through a parameter. */
-  readonly #output = this.#instance.struct([0]);
+  readonly #output: Pointer;
   readonly #files: TemporaryFiles;
   readonly #database: Pointer;
 
   /** The database moves to `directory` once it exceeds its cache. Without a directory, it stays in memory. */
   constructor(directory: string | undefined) {
+    this.#instance = new SqliteInstance(directory === undefined ? MAX_BYTES.inMemory : MAX_BYTES.withFiles);
+    this.#exports = this.#instance.exports;
+    this.#output = this.#instance.struct([0]);
     this.#files = new TemporaryFiles(this.#instance, directory);
     const [name, store] = directory === undefined ? [':memory:', 'memory'] : ['temporary', 'file'];
     const result = this.#exports.sqlite3_open(this.#instance.toCString(name), this.#output);

@@ -85,7 +85,7 @@ export function chooseIndexes(database: TemporaryDatabase, sql: string, options:
         if (trials-- <= 0) return false;
         // SQLite rejects an expression that is not computed from one row of a topic.
         const plan = tryOr(() => planOf(database, trial), best);
-        if (!isBetter(plan, best)) continue;
+        if (plan.isFaulty || !isBetter(plan, best)) continue;
         best = plan;
         break;
       }

@@ -8,6 +8,11 @@ export interface PlanSummary {
   readonly scans: number;
   /** The number of expressions that inner loops look up in created indexes. */
   readonly lookups: number;
+  /**
+   * Whether the program reads an index before it seeks in it, and so loses rows. SQLite 3.53 does that if a condition
+   * such as `partition = 0` makes the indexed expression a constant.
+   */
+  readonly isFaulty: boolean;
 }
 
 const LOOP = /^(?:SCAN|SEARCH) /;
@@ -29,18 +34,27 @@ function stepsOf(database: TemporaryDatabase, sql: string) {
   return { steps, innerLoops };
 }
 
-/** Returns the tables' cursors in the order of their loops. In the plan, two subqueries of one topic have the same name. */
-function cursorsOf(database: TemporaryDatabase, sql: string): unknown[] {
-  return [...database.rowsOf(`explain ${sql}`)].flatMap(([, opcode, cursor, , , format]) =>
-    opcode === 'OpenRead' && !String(format).startsWith('k(') ? [cursor] : [],
-  );
+/** `tables` are the tables' cursors in the order of their loops. In the plan, two subqueries of a topic have one name. */
+function programOf(database: TemporaryDatabase, sql: string) {
+  const tables: unknown[] = [];
+  const unpositioned = new Set<unknown>();
+  let isFaulty = false;
+  for (const [, opcode, cursor, , , format] of database.rowsOf(`explain ${sql}`)) {
+    if (opcode === 'OpenRead' && String(format).startsWith('k(')) unpositioned.add(cursor);
+    else if (opcode === 'OpenRead') tables.push(cursor);
+    else if (String(opcode).startsWith('Seek')) unpositioned.delete(cursor);
+    else if (opcode === 'Column') isFaulty ||= unpositioned.has(cursor);
+  }
+  return { tables, isFaulty };
 }
 
 export function summarizePlan(database: TemporaryDatabase, sql: string): PlanSummary {
   const { steps, innerLoops } = stepsOf(database, sql);
+  const { tables, isFaulty } = programOf(database, sql);
   const outline = steps.map((step) => step.replace(LOOP, '').replace(CREATED_INDEX, ''));
   return {
-    outline: [...outline, ...cursorsOf(database, sql)].join(),
+    outline: [...outline, ...tables].join(),
+    isFaulty,
     scans: innerLoops.filter((step) => !LOOKUP.test(step)).length,
     lookups: innerLoops.flatMap((step) => CREATED_INDEX.exec(step)?.[0].match(/=\?/g) ?? []).length,
   };

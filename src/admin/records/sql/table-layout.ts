@@ -3,8 +3,9 @@ import { tryOr } from '../../../base/try-or.ts';
 import { parseSyntax } from './parser.ts';
 import { ignoresRowOrder, type Measure, measuresOf } from './simple-select.ts';
 import type { Statement } from './statement.ts';
-import { COLUMNS, type Column, callsIn, fieldCall } from './syntax-tree.ts';
+import { COLUMNS, type Column, callsIn, fieldCall, type SqlNode, type SyntaxTree } from './syntax-tree.ts';
 import { is, type Token } from './tokens.ts';
+import { ValueKinds } from './value-kinds.ts';
 
 export interface StoredField {
   readonly path: string;
@@ -45,12 +46,25 @@ function comparesRowWithTable(tokens: readonly Token[]): boolean {
     .some((token, i, all) => is(token, 'in') && is(all[i - 1], ')') && !is(all[i + 1], '('));
 }
 
+/** Returns whether SQLite may build its own index for a column of a topic, which needs an equality with that column. */
+function mayIndexColumn(tokens: readonly Token[], tree: SyntaxTree): boolean {
+  const kinds = new ValueKinds(tree);
+  const hasColumn = (node: SqlNode): boolean =>
+    node.type === 'column'
+      ? kinds.of(node) !== 'field'
+      : fieldCall(node) === undefined && node.children.some(hasColumn);
+  const comparesColumn = (node: SqlNode): boolean =>
+    ['=', 'is', 'in'].includes(node.type) ? hasColumn(node) : node.children.some(comparesColumn);
+  return tokens.some((token) => is(token, 'using')) || comparesColumn(tree.root);
+}
+
 export function planLayout(statement: Statement): TableLayout {
   const { sql, tokens } = statement;
   // SQLite reports a syntax error better than the parser does.
-  const root = tryOr(() => parseSyntax(sql).root, undefined);
-  if (root === undefined || readsEveryColumn(tokens) || comparesRowWithTable(tokens))
+  const tree = tryOr(() => parseSyntax(sql), undefined);
+  if (tree === undefined || readsEveryColumn(tokens) || comparesRowWithTable(tokens))
     return { columns: COLUMNS, fields: [], isMerged: false, isOrdered: true };
+  const { root } = tree;
   const calls = callsIn(root).filter((call) => fieldCall(call) !== undefined);
   const others = tokens.filter((token) => !calls.some(({ start, end }) => token.start >= start && token.end <= end));
   // A name that occurs nowhere else is no alias, so each `msg` in the calls is then the column of a topic.
@@ -62,7 +76,7 @@ export function planLayout(statement: Statement): TableLayout {
   const distinct = [...new Map(all.map((field) => [`${field.measure} ${field.path}`, field])).values()];
   // SQLite's index for a join returns the matches in the order of their stored columns, which fields would change.
   const mayJoin = statement.tables.length > 1 || tokens.some((token) => is(token, 'join'));
-  if (distinct.length > (mayJoin ? 0 : MAX_FIELDS)) names.add('msg');
+  if (distinct.length > (mayJoin && mayIndexColumn(tokens, tree) ? 0 : MAX_FIELDS)) names.add('msg');
   const fields = names.has('msg')
     ? []
     : distinct.sort((a, b) => Number(Boolean(a.measure)) - Number(Boolean(b.measure)));

@@ -174,6 +174,11 @@ it.each([
   expect(query(sql, ORDERS.toReversed())).toEqual(query(sql, ORDERS.slice(0, 9).reverse()));
 });
 
+it('loses no rows if a condition makes the indexed expression a constant', () => {
+  const sql = 'select count(*) from (select 0 n union all select @id from t where offset < 3) a cross join t b';
+  expect(query(expand(`${sql} on abs(b.partition) = a.n + 0 and b.partition = 0`), ORDERS).rows).toEqual([[2 * COUNT]]);
+});
+
 it('evaluates a random operand once for each pair', () => {
   const sql = 'select count(*) from t a join t b on a.offset * 0 + abs(random() % 50) = b.@id';
   // The expected count is 200, and it would be 4 if two random numbers had to match.

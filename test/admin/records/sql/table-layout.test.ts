@@ -54,6 +54,18 @@ describe('the layout of a table', () => {
     ['select key, count(*) * 2 from t group by 1', ['key'], 0, true],
     ["select JSON(msg, 'msg') from t", ['partition', 'offset', 'timespan'], 1, false],
     ["select sum(JSON(msg, 'n')) from t where length(msg) > 9", ['msg'], 0, false],
+    [
+      "select 1 from t a join t b on JSON(a.msg, 'n') = JSON(b.msg, 'm')",
+      ['partition', 'offset', 'timespan'],
+      2,
+      false,
+    ],
+    [
+      "select JSON(b.msg, 'n') from t a join t b on a.offset = b.offset",
+      ['partition', 'offset', 'msg', 'timespan'],
+      0,
+      false,
+    ],
   ])('holds only what is needed for: %s', (sql, columns, fieldCount, isMerged) => {
     const layout = planLayout(parseStatement(sql));
     expect([layout.columns, layout.fields.length, layout.isMerged]).toEqual([columns, fieldCount, isMerged]);
