@@ -9,6 +9,7 @@
  */
 import { lastOffsetAt } from '../../protocol/batch/batch.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { isDiskError } from '../log/log-context.ts';
 import { walkProducers } from '../segment/batch-scan.ts';
 import { CorruptIndexError } from '../segment/entry-file.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
@@ -16,6 +17,8 @@ import { ProducerState } from './producer-state.ts';
 
 /** More than clients commonly have in flight. */
 const TAIL_BYTES = 4 * 1024 * 1024;
+/** Several times the default delivery timeout of the common clients. */
+const RETRY_WINDOW_MS = 15 * 60_000;
 
 /** `producers` must hold exactly the state loaded from a snapshot at `snapshotOffset`. */
 export function restoreRecentBatches(
@@ -47,11 +50,18 @@ export function restoreRecentBatches(
   }
 }
 
-/** Runs a deferred scan now, unless the segments that remain after a deletion still hold the whole tail. */
-export function restoreBeforeDeletion(remaining: readonly LogSegment[], producers: ProducerState): void {
-  if (remaining.reduce((bytes, { size }) => bytes + size, 0) >= TAIL_BYTES) return;
-  producers.loadOlderBatches?.();
-  producers.loadOlderBatches = null;
+/** Runs a deferred scan now, if a producer may still retry and a deletion is about to remove a part of the tail. */
+export function restoreBeforeDeletion(remaining: readonly LogSegment[], producers: ProducerState, nowMs: number): void {
+  if (producers.loadOlderBatches === null || remaining.reduce((bytes, { size }) => bytes + size, 0) >= TAIL_BYTES)
+    return;
+  if (![...producers.entries()].some(({ lastTimestamp }) => nowMs - lastTimestamp < RETRY_WINDOW_MS)) return;
+  try {
+    producers.loadOlderBatches();
+    producers.loadOlderBatches = null;
+  } catch (error) {
+    // An expired segment that cannot be read must not take the log offline.
+    if (!isDiskError(error)) throw error;
+  }
 }
 
 /** Returns the start position in each segment that covers at least the last TAIL_BYTES. */

@@ -1,6 +1,6 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { batch, logConfig, openLog, removeDirectory, temporaryDirectory, testContext } from '../support.ts';
 
@@ -29,6 +29,22 @@ describe('producer state after a clean shutdown', () => {
       expect.objectContaining({ code: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER }),
     );
     again.abandon();
+    removeDirectory(directory);
+  });
+
+  it('deletes a segment that cannot be read, and stays online', async () => {
+    const directory = temporaryDirectory();
+    const log = openLog(testContext(), directory, { config: logConfig({ segmentBytes: 3 * ONE }) });
+    for (let sequence = 0; sequence < 6; sequence++) log.appendAsLeader(numbered(sequence), 0);
+    const scan = vi.fn(() => fs.readFileSync(directory));
+    log.producers.loadOlderBatches = scan;
+    log.updateHighWatermark(6);
+    log.deleteRecordsBefore(3);
+    log.deleteOldSegments();
+    expect(scan).toHaveBeenCalled();
+    expect(log.segments[0]?.baseOffset).toBe(3);
+    expect(log.appendAsLeader(numbered(6), 0)).toMatchObject({ baseOffset: 6 });
+    await log.close();
     removeDirectory(directory);
   });
 });

@@ -192,8 +192,9 @@ function* isOpenNextTurn({ services, session }: ShareFetchOperation): Steps<bool
 }
 
 /**
- * The next fetch starts at the last partition that delivered records, which a limit may have cut short, and at least one
- * partition further on. Kafka rotates by the session epoch, which skips a partition for every ShareAcknowledge.
+ * The next fetch starts at the last partition that delivered records, which a limit may have cut short, but always
+ * advances by at least one partition. Kafka rotates by the session epoch, which skips
+ * a partition for every ShareAcknowledge.
  */
 function rotationAfter(
   wanted: readonly { readonly found: Partition | number }[],
