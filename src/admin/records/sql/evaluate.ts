@@ -120,11 +120,12 @@ class Evaluation {
     for (const table of tables) table.end();
     const { sql, kinds, columns, joins } = this.#translate(this.#plan.sql);
     const rowCount = Math.max(0, ...tables.map((table) => table.rowCount));
-    const mayReorder = !valuesDependOnRowOrder(this.#plan.sql);
+    const mayReorder = !valuesDependOnRowOrder(this.#plan.sql, this.#plan.topics);
     const indexed = chooseIndexes(database, sql, {
       topics: this.#plan.topics,
       rewrites: joins.list(),
       rowCount,
+      rowBytes: Math.max(0, ...tables.map((table) => table.rowBytes)),
       mayReorder,
     });
     for (const table of tables) table.fill();

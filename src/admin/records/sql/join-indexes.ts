@@ -32,6 +32,8 @@ const TRIALS_PER_ROW = 2;
 const MAX_TRIALS = 2_000;
 /** Up to this number of rows, the order of a result matters more than the time for comparing every pair. */
 const SMALL_TABLE_ROWS = 1_000;
+/** SQLite's own indexes hold whole rows, and each step of a search reads one. */
+const LARGE_ROW_BYTES = 4_096;
 
 const indexName = (position: number): string => `"kts index ${position}"`;
 
@@ -65,18 +67,21 @@ export interface JoinOptions {
   readonly rewrites: readonly JoinRewrite[];
   /** The size of the largest table. */
   readonly rowCount: number;
+  /** The average size of a row in the table with the largest rows. */
+  readonly rowBytes: number;
   /** Whether the matches may come in another order, if there is no other way to avoid comparing every pair. */
   readonly mayReorder: boolean;
 }
 
 const keepsOrder = (plan: Plan, best: Plan): boolean => plan.outline === best.outline && plan.lookups > best.lookups;
-const savesScan = (plan: Plan, best: Plan): boolean => plan.scans < best.scans;
 
 export function chooseIndexes(database: TemporaryDatabase, sql: string, options: JoinOptions): IndexedStatement {
   const { topics, rewrites, rowCount } = options;
   if (rewrites.length === 0) return { sql, indexes: [] };
   let best = planOf(database, { sql, indexes: [], rewrites: [] });
-  let trials = best.scans === 0 ? 0 : Math.min(MAX_TRIALS, TRIALS_PER_ROW * rowCount);
+  const slowLoops = (plan: Plan) => plan.scans + (options.rowBytes > LARGE_ROW_BYTES ? plan.automaticIndexes : 0);
+  const isFaster = (plan: Plan) => slowLoops(plan) < slowLoops(best);
+  let trials = slowLoops(best) === 0 ? 0 : Math.min(MAX_TRIALS, TRIALS_PER_ROW * rowCount);
   /** Tries each remaining rewrite once, and returns whether the plan has changed. */
   const improve = (isBetter: typeof keepsOrder) => {
     const previous = best;
@@ -93,6 +98,6 @@ export function chooseIndexes(database: TemporaryDatabase, sql: string, options:
     return best !== previous;
   };
   const mayReorder = options.mayReorder && rowCount > SMALL_TABLE_ROWS;
-  while (improve(keepsOrder) || (mayReorder && best.scans > 0 && improve(savesScan)));
+  while (improve(keepsOrder) || (mayReorder && slowLoops(best) > 0 && improve(isFaster)));
   return best;
 }

@@ -1,17 +1,24 @@
 /** The keys by which a join looks up rows. Equal values have the same key, but values with the same key may differ. */
+
+import { javaHashCode } from '../../../base/java/order.ts';
 import type { SqlValue } from '../../../runtime/sqlite/values.ts';
 import { textOf } from '../values/compare.ts';
 import { momentOf } from '../values/moment.ts';
 import { numberKey, numberOf } from '../values/number.ts';
 import { fromSql } from './json-functions.ts';
 
+/** Longer text is hashed, so that the index stays small. */
+const MAX_KEY_LENGTH = 200;
+
 /** Ignores whatever SQLite's conversions and collations may ignore. A comparison with a cast may round a long integer. */
 export function roundedKey(value: SqlValue): SqlValue {
   if (value === null) return null;
   if (typeof value === 'number' || typeof value === 'bigint') return Number(value);
-  const text = textOf(value).trim().toLowerCase();
+  // NOCASE compares texts only up to a NUL.
+  const text = textOf(value).replace(/\0.*/s, '').trim().toLowerCase();
   const number = text.startsWith('0x') ? Number.NaN : Number(text.replace('inf', 'Infinity'));
-  return Number.isNaN(number) ? text : number;
+  if (!Number.isNaN(number)) return number;
+  return text.length > MAX_KEY_LENGTH ? javaHashCode(text) : text;
 }
 
 const isLong = (key: SqlValue): key is number => Number.isInteger(key) && !Number.isSafeInteger(key);

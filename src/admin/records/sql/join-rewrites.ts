@@ -64,16 +64,17 @@ export class JoinRewrites {
   /** Adds the equality of the operands' keys. */
   #withKeys(text: string, { type, children: operands }: SqlNode): JoinRewrite | undefined {
     const { kinds, define, render } = this.#translation;
+    const source = operands.some(readsAlias) ? this.#sql : text;
     // The operands are then evaluated twice, so they must not be random, nor be aliases of random values.
-    if (RANDOM.test(operands.some(readsAlias) ? this.#sql : text)) return undefined;
+    if (RANDOM.test(source)) return undefined;
     const fieldKeys = equalsAsFields(kinds, operands) ? new FieldKeys() : undefined;
     // Such a comparison adds the offset from UTC to the date.
     if (fieldKeys !== undefined && operands.some((operand) => kinds.of(operand) === 'date')) return undefined;
     if (fieldKeys !== undefined) this.#fieldKeys.push(fieldKeys);
-    const key = fieldKeys?.of ?? (/\bcast\b/i.test(this.#sql) ? roundedKey : sqliteKey);
+    const key = fieldKeys?.of ?? (/\bcast\b/i.test(source) ? roundedKey : sqliteKey);
     // Each side has its own function, so that its index serves nothing else, and leaves the rest of the plan alone.
     const keys = operands.map((operand) => `${define((value) => key(value))}(${render(operand)})`);
-    const keyed = `(${keys.join(` ${type} `)} and ${text})`;
+    const keyed = `(${keys.join(` collate binary ${type} `)} and ${text})`;
     return {
       expressions: keys.flatMap((one) => this.#expanded(one)),
       apply: (sql) => sql.replaceAll(text, () => keyed),

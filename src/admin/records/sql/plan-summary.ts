@@ -4,8 +4,10 @@ import type { TemporaryDatabase } from '../../../runtime/sqlite/temporary-databa
 export interface PlanSummary {
   /** Plans with the same outline return their rows in the same order. */
   readonly outline: string;
-  /** The number of inner loops over a whole table or partition. */
+  /** The number of inner loops over a whole table, a partition, or possibly all rows that pass a filter. */
   readonly scans: number;
+  /** The number of other inner loops that use SQLite's own index. */
+  readonly automaticIndexes: number;
   /** The number of expressions that inner loops look up in created indexes. */
   readonly lookups: number;
   /**
@@ -16,8 +18,11 @@ export interface PlanSummary {
 }
 
 const LOOP = /^(?:SCAN|SEARCH) /;
-const LOOKUP = /\((?!partition=\?\)).*=\?/;
+/** The only column of a partial index may be one that is compared with a constant. */
+const FILTER = /\(partition=\?\)| PARTIAL COVERING INDEX \(\S*\)/;
 const CREATED_INDEX = / USING INDEX .* \(.*=\?\)/;
+
+const isLookup = (step: string): boolean => step.includes('=?') && !FILTER.test(step);
 
 /** Returns the steps of the plan, and those among them that are loops and run for each row of another loop. */
 function stepsOf(database: TemporaryDatabase, sql: string) {
@@ -55,7 +60,8 @@ export function summarizePlan(database: TemporaryDatabase, sql: string): PlanSum
   return {
     outline: [...outline, ...tables].join(),
     isFaulty,
-    scans: innerLoops.filter((step) => !LOOKUP.test(step)).length,
+    scans: innerLoops.filter((step) => !isLookup(step)).length,
+    automaticIndexes: innerLoops.filter((step) => isLookup(step) && step.includes(' AUTOMATIC ')).length,
     lookups: innerLoops.flatMap((step) => CREATED_INDEX.exec(step)?.[0].match(/=\?/g) ?? []).length,
   };
 }

@@ -58,6 +58,11 @@ export class TopicTable {
     for (const table of [this.#table, this.#kept]) database.exec(`create table ${table} (${[DEFINITIONS, ...fields]})`);
   }
 
+  /** The average size of a row. */
+  get rowBytes(): number {
+    return this.#bytes / Math.max(1, this.rowCount);
+  }
+
   add({ cells, bytes }: Chunk): void {
     const width = this.#names.length;
     const dateIndex = this.#layout.columns.indexOf('date');
@@ -96,7 +101,7 @@ export class TopicTable {
   fill(): void {
     if (this.#layout.isOrdered) {
       // Two adjacent quoted names form one name.
-      if (this.#bytes > WIDE_ROW_BYTES * this.rowCount)
+      if (this.rowBytes > WIDE_ROW_BYTES)
         this.#database.exec(`create index ${this.#kept}"order" on ${this.#kept} (${NEWEST_FIRST})`);
       this.#move(this.#kept, this.#table, `order by ${NEWEST_FIRST}`);
       return;

@@ -12,6 +12,7 @@ const ORDERS = recordsOf(COUNT, (i) => ({
   padded: `00${i}`,
   at: new Date(1.7e12 + 1000 * i),
   long: String(10n ** 21n + BigInt(i)),
+  text: `${'x'.repeat(150)}${i}${'x'.repeat(150)}`,
   shop: 'main',
   items: [i],
 }));
@@ -33,7 +34,8 @@ it.each([
   ['join t b on a.@id = b.@padded', COUNT],
   ['join t b on a.@long = b.@long', COUNT],
   ['join t b on trim(a.@long) = trim(b.@long)', COUNT],
-  ['join t b on +a.partition = +b.partition and a.@id = b.@ref limit 1', COUNT],
+  ['join t b on +a.partition = +b.partition and a.@id = b.@ref having group_concat(1)', COUNT],
+  ['join t b on a.@text = b.@text', COUNT],
   ['join t b on a.@at = b.@at', COUNT],
   ['join t b on a.@id is b.@ref', COUNT],
   ['join t b on a.@shop = b.@shop and a.@id = b.@ref', COUNT],
@@ -55,10 +57,13 @@ it.each([
   [`${IDS} left join b on a.id + 0 = b.id`, 1.5 * COUNT],
   [`${IDS} where not exists (select 1 from b where a.id = b.id)`, COUNT / 2],
   ['left join (select @ref id from t) b on a.@id = b.id', 1.5 * COUNT],
-  [`${IDS} join b on abs(a.id) = abs(b.id) limit 1`, COUNT],
+  [`${IDS} join b on abs(a.id) = abs(b.id) having group_concat(1)`, COUNT],
   [`${IDS} left join b using (id) group by 'all' having max(b.id) > 0 order by 1 limit 1`, 1.5 * COUNT],
   [`${IDS} join b using (id)`, COUNT],
   [`${IDS} natural join b`, COUNT],
+  ['join (select *, rank() over (partition by key order by offset) n from t) b on b.@id = a.@ref where n = 1', COUNT],
+  ['join t b on a.@id = b.@ref collate nocase', COUNT],
+  ['join t b on a.@id collate nocase = b.@ref', COUNT],
   ['with c as (select * from t) select count(*) from c a join c b on a.@id = b.@ref', COUNT],
   ['with recursive c(n) as (select 1 union select @id from c join t on @ref = n) select count(*) from c', COUNT - 1],
 ])('reads each field a few times: %s', (text, count) => {
@@ -75,9 +80,15 @@ it.each([
       run.length,
     );
   });
-  expect(query(expand(text.startsWith('with') ? text : `select count(*) from t a ${text}`), ORDERS).rows).toEqual([
-    [count],
-  ]);
+  using rowsOf = vi.spyOn(TemporaryDatabase.prototype, 'rowsOf');
+  const sql = expand(text.startsWith('with') ? text : `select count(*) from t a ${text}`);
+  // Only whole values are always read through a function. Stored fields must get the same rewrites.
+  const [ofValues, ofFields] = [true, false].map((isNaive) => {
+    calls = 0;
+    expect(query(sql, ORDERS, { isNaive }).rows).toEqual([[count]]);
+    return rowsOf.mock.lastCall?.[0].match(/collate binary|limit -1/g);
+  });
+  expect(ofFields).toEqual(ofValues);
 });
 
 const VALUES = [
@@ -169,6 +180,10 @@ it.each([
   'select group_concat(b.id) from a left join b on b.ref = a.id',
   'select lag(b.id) over () from a left join b on b.ref = a.id',
   'select b.id from a left join b on b.ref = a.id limit 1',
+  'select b.id from a left join b on b.ref = a.id order by a.id limit 1',
+  'select a.id, (select max(x.id + b.id) from a x) from a left join b on b.ref = a.id group by 1',
+  'select b.id ref, count(*) from a left join b on b.ref = a.id group by ref',
+  'select 3 is not distinct from (select b.id from a left join b on b.ref = a.id)',
 ])('takes its values from the same rows in a large topic as in a small one: %s', (select) => {
   const sql = expand(`with a(id) as (values (1), (2)), b as (select @ref ref, @id id from t) ${select}`);
   expect(query(sql, ORDERS.toReversed())).toEqual(query(sql, ORDERS.slice(0, 9).reverse()));
@@ -177,6 +192,20 @@ it.each([
 it('loses no rows if a condition makes the indexed expression a constant', () => {
   const sql = 'select count(*) from (select 0 n union all select @id from t where offset < 3) a cross join t b';
   expect(query(expand(`${sql} on abs(b.partition) = a.n + 0 and b.partition = 0`), ORDERS).rows).toEqual([[2 * COUNT]]);
+});
+
+it('indexes only the keys of large records', () => {
+  using spy = vi.spyOn(TemporaryDatabase.prototype, 'rowsOf');
+  const records = recordsOf(COUNT, () => ({ text: 'x'.repeat(5_000) }));
+  expect(query('select count(b.msg) from t a join t b on a.key = b.key', records).rows).toEqual([[COUNT]]);
+  expect(spy.mock.lastCall?.[0]).toMatch(/kts_\d\(b\.key\)/);
+});
+
+it('keeps the matches of NOCASE, which ignores the text after a NUL', () => {
+  const records = recordsOf(4, (i) => ({ v: `a\0${i}` }));
+  expect(query(expand('select count(*) from t a join t b on a.@v = b.@v collate nocase'), records).rows).toEqual([
+    [16],
+  ]);
 });
 
 it('evaluates a random operand once for each pair', () => {
