@@ -47,7 +47,7 @@ describe('the manifest', () => {
 
   it('pins exact versions', () => {
     const all = { ...manifest.dependencies, ...manifest.optionalDependencies, ...manifest.devDependencies };
-    expect(Object.entries(all).filter(([, version]) => !/^\d+\.\d+\.\d+$/.test(version))).toEqual([]);
+    expect(Object.entries(all).filter(([, version]) => !/^\d+\.\d+\.\d+(?:-build\d+)?$/.test(version))).toEqual([]);
   });
 
   it('gives the reason for each dependency in docs/internals/dependencies.md', () => {
