@@ -84,6 +84,8 @@ export async function runQuery(
   signal?.addEventListener('abort', stop, { once: true });
   const nowMs = cluster.runtime.clock.nowMs();
   const topics = [...new Set(statement.tables)];
+  // The names become part of SQL statements, so only those of existing topics may reach the worker.
+  await requireTopics(cluster, topics);
   const layout = planLayout(statement);
   const readsContent = layout.columns.includes('key') || readsValues(layout);
   const requested = Math.max(maxBytes === UNLIMITED ? maxRows : 0, maxRecords === UNLIMITED ? 0 : maxRecords);
@@ -99,7 +101,6 @@ export async function runQuery(
   const sizes = { sieveBytes: SIEVE_BYTES, maxRows, maxResultBytes: MAX_RESULT_BYTES * scale };
   // Reading starts while the worker does. A failure recurs with the next request.
   send({ kind: 'plan', plan: { sql: statement.sql, topics, layout, sieves, directory, nowMs, ...sizes } }).catch(stop);
-  await requireTopics(cluster, topics);
   const wantsNewest = sieves.some(({ newestCount }) => newestCount !== undefined);
   const coverage: TopicCoverage[] = [];
   for (const topic of topics) {
