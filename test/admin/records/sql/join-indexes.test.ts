@@ -161,6 +161,18 @@ it('returns the same rows in the same order as without indexes', () => {
   );
 });
 
+it('keeps the order of rows in a join that reads only the indexed field of a table', () => {
+  const sql = expand('select b.offset from t a left join t b on a.@id = b.@id limit 3');
+  expect(query(sql, ORDERS.toReversed()).rows).toEqual([[0], [1], [2]]);
+});
+
+it('does not use the order of an index for DISTINCT', () => {
+  const sql = expand(`select distinct * from t a left join t b on a.@id = b.@ref and a.key = b.@ref
+    cross join t c on c.@ref = a.@id or c.@id like '%' limit 5`);
+  const records = ORDERS.slice(0, 9).reverse();
+  expect(query(sql, records)).toEqual(withoutIndexes(sql, records));
+});
+
 it('matches a time without a zone with that time in any zone', () => {
   const times = ['2026-01-31 13:00', '2026-01-31T13:00:00+01:00'];
   const records = recordsOf(2, (i) => ({ at: times[i] }));
