@@ -84,6 +84,10 @@ export interface CallOptions {
   readonly onNoResponse?: () => void;
 }
 
+function noResponse(ms: number, address?: Address): LinkError {
+  return new LinkError(`no response within ${Math.round(ms)} ms`, address === undefined ? {} : { address });
+}
+
 export class ClusterClient {
   readonly runtime: Runtime;
   readonly settings: ClientSettings;
@@ -172,11 +176,18 @@ export class ClusterClient {
         const opening = isForwarded
           ? this.#linkForController(node, deadline, options)
           : this.#linkOf(node, deadline, options);
-        const link = await this.#within(deadline.leftMs + REASON_MS, whileInCluster(this, node, opening));
+        const link = await this.#within(
+          deadline.leftMs + REASON_MS,
+          whileInCluster(this, node, opening),
+          (ms) => this.#connections.recentFailure(node) ?? noResponse(ms),
+        );
         sentTo = link.address;
         isSent = true;
         const pending = whileInCluster(this, node, this.#send(link, which, value, options));
-        return await this.#within(deadline.leftMs, pending, link.address);
+        return await this.#within(deadline.leftMs, pending, (ms) => {
+          this.#connections.deprioritize(link.address);
+          return noResponse(ms, link.address);
+        });
       } catch (error) {
         if (isSent) options.onNoResponse?.();
         if (!(error instanceof LinkError) || this.isClosed || options.once) throw error;
@@ -238,13 +249,10 @@ export class ClusterClient {
   }
 
   /** Limits the wait for one call. On timeout the connection stays open for its other users. */
-  #within<Out>(ms: number, pending: Promise<Out>, address?: Address): Promise<Out> {
+  #within<Out>(ms: number, pending: Promise<Out>, onTimeout: (ms: number) => LinkError): Promise<Out> {
     if (ms >= this.settings.requestTimeoutMs) return pending;
     return new Promise((resolve, reject) => {
-      const timer = this.runtime.timers.after(ms, () => {
-        if (address !== undefined) this.#connections.deprioritize(address);
-        reject(new LinkError(`no response within ${Math.round(ms)} ms`, address === undefined ? {} : { address }));
-      });
+      const timer = this.runtime.timers.after(ms, () => reject(onTimeout(ms)));
       pending.finally(() => timer.cancel()).then(resolve, reject);
     });
   }

@@ -145,14 +145,26 @@ export class ClusterConnections {
     try {
       return await this.#connect(broker, options);
     } catch (error) {
-      const authError = authenticationFailure(error);
-      if (authError !== undefined) throw authError;
-      const text = addressText(broker);
-      const isGiven = this.#bootstrap.some((address) => addressText(address) === text);
-      if (isGiven || isTokenFailure(error) || !(error instanceof LinkError)) throw error;
-      const message = `broker ${broker.id} names ${text} as its address, and that cannot be reached: ${reasonOf(error)}`;
-      throw new LinkError(message, { cause: error, ...(error.hint === undefined ? {} : { hint: error.hint }) });
+      if (!(error instanceof LinkError)) throw error;
+      throw authenticationFailure(error) ?? this.#brokerFailure(broker, error);
     }
+  }
+
+  #brokerFailure(broker: BrokerView, error: LinkError): LinkError {
+    const text = addressText(broker);
+    const isGiven = this.#bootstrap.some((address) => addressText(address) === text);
+    if (isGiven || error.tokenRetry !== undefined) return error;
+    const message = `broker ${broker.id} names ${text} as its address, and that cannot be reached: ${error.reason}`;
+    return new LinkError(message, { cause: error, ...(error.hint === undefined ? {} : { hint: error.hint }) });
+  }
+
+  /** Why a connection to the node has just failed, if one has. */
+  recentFailure(node: number | 'any' | 'controller'): LinkError | undefined {
+    const { metadata } = this.#options;
+    const broker = node === 'any' ? undefined : metadata.broker(node === 'controller' ? metadata.controllerId : node);
+    if (broker === undefined) return this.candidates.map((one) => this.#network.recentFailure(one)).find(Boolean);
+    const error = this.#network.recentFailure(broker);
+    return error && this.#brokerFailure(broker, error);
   }
 
   /**

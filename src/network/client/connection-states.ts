@@ -4,6 +4,7 @@
  */
 import { type Backoff, backoffMs, jittered } from '../../base/backoff.ts';
 import type { Clock, Random } from '../../runtime/runtime.ts';
+import type { LinkError } from './link.ts';
 
 export interface ReconnectSettings {
   /** socket.connection.setup.timeout.ms. It doubles with each consecutive failure, up to the maximum. */
@@ -22,10 +23,13 @@ interface Failing {
   failures: number;
   retryAtMs: number;
   hungUp: boolean;
+  recent?: { readonly error: LinkError; readonly untilMs: number };
 }
 
 /** More addresses than any cluster has nodes. The limit keeps stale addresses from accumulating. */
 const MAX_FAILING = 1_000;
+/** How long after its backoff a failure still explains why there is no connection. */
+const RECENT_MS = 2_000;
 
 export class ConnectionStates {
   readonly #settings: ReconnectSettings;
@@ -54,16 +58,25 @@ export class ConnectionStates {
     return this.#failing.get(address)?.hungUp ?? false;
   }
 
+  recentFailure(address: string): LinkError | undefined {
+    const recent = this.#failing.get(address)?.recent;
+    if (recent === undefined || this.#clock.monotonicMs() >= recent.untilMs) return undefined;
+    // Callers act on these errors, so they must not be repeated without evidence.
+    return recent.error.isFinal || recent.error.isOtherNode ? undefined : recent.error;
+  }
+
   connected(address: string): void {
     this.#failing.delete(address);
   }
 
-  failed(address: string): void {
+  /** Without `error`, the attempt has revealed nothing about the address. */
+  failed(address: string, error?: LinkError): void {
     const { reconnectBackoff, jitter } = this.#settings;
     const failing = this.#failingAt(address);
     const plainMs = reconnectBackoff === undefined ? 0 : backoffMs(reconnectBackoff, failing.failures);
     failing.retryAtMs = this.#clock.monotonicMs() + (jitter === undefined ? plainMs : jittered(plainMs, jitter));
     failing.failures++;
+    if (error !== undefined) failing.recent = { error, untilMs: failing.retryAtMs + RECENT_MS };
   }
 
   /**

@@ -91,6 +91,14 @@ export class NetworkClient<Node extends Address = Address> {
     return this.#states.delayMs(addressText(node));
   }
 
+  /**
+   * Why an attempt has just failed. A retry that starts shortly before a deadline has no time to fail for the same
+   * reason, so this error is reported instead of its timeout.
+   */
+  recentFailure(node: Node): LinkError | undefined {
+    return this.#states.recentFailure(addressText(node));
+  }
+
   /** The open connection, if there is one. */
   connectionTo(node: Node, purpose = ''): Link | undefined {
     const link = this.#connections.get(purpose + addressText(node))?.link;
@@ -148,11 +156,13 @@ export class NetworkClient<Node extends Address = Address> {
     const { clock } = this.#options.runtime;
     const sinceMs = clock.monotonicMs();
     const slow = this.#watchSlow(connection);
+    const isShortened =
+      (options.deadline?.leftMs ?? Infinity) < this.#states.connectTimeoutMs(addressText(connection.node));
     let link: Link;
     try {
       link = await this.#openLink(connection, options);
     } catch (error) {
-      this.#failed(connection, error);
+      this.#failed(connection, error, isShortened && (error as NodeJS.ErrnoException).code === 'ETIMEDOUT');
       return;
     } finally {
       slow?.cancel();
@@ -218,15 +228,17 @@ export class NetworkClient<Node extends Address = Address> {
     if (connection.ended !== null) this.#lost(connection, link, connection.ended);
   }
 
-  #failed(connection: NodeConnection<Node>, error: unknown): void {
+  #failed(connection: NodeConnection<Node>, error: unknown, isInterrupted: boolean): void {
     if (!this.#isKept(connection)) return;
     const { key, node, opening } = connection;
     this.#connections.delete(key);
-    this.#states.failed(addressText(node));
-    this.#events.unreachable?.(node, error);
     // A KtsError means that the client's configuration makes any connection impossible.
     const isKnown = error instanceof LinkError || error instanceof KtsError;
-    opening.reject(isKnown ? error : new LinkError(reasonOf(error), { address: node, cause: error }));
+    const failure = isKnown ? error : new LinkError(reasonOf(error), { address: node, cause: error });
+    const earlier = isInterrupted ? this.recentFailure(node) : undefined;
+    this.#states.failed(addressText(node), !isInterrupted && failure instanceof LinkError ? failure : undefined);
+    this.#events.unreachable?.(node, earlier ?? error);
+    opening.reject(earlier ?? failure);
   }
 
   #lost(connection: NodeConnection<Node>, link: Link, error: Error): void {

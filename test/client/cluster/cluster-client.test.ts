@@ -100,6 +100,48 @@ describe('finding brokers', () => {
     expect(cluster.time.nowMs() - begun).toBeLessThan(2_200);
   });
 
+  describe('when the deadline interrupts the last attempt', () => {
+    const TIMED_OUT = Object.assign(new Error('no connection'), { code: 'ETIMEDOUT' });
+
+    /** A connection takes `connectMs()`, and its login fails 120 ms later. */
+    function failLogins(cluster: FakeCluster, connectMs: () => number): void {
+      const error = new LinkError('the KDC is unreachable', { tokenRetry: 'possible' });
+      cluster.openLink = ({ connectTimeoutMs }) =>
+        new Promise((_, reject) => {
+          if (connectTimeoutMs < connectMs()) cluster.time.after(connectTimeoutMs, () => reject(TIMED_OUT));
+          else cluster.time.after(connectMs() + 120, () => reject(error));
+        });
+    }
+
+    it.each(['bootstrapTimeoutMs', 'apiTimeoutMs'])('reports the earlier cause for every %s', async (setting) => {
+      for (let timeoutMs = 300; timeoutMs < 1_500; timeoutMs += 20) {
+        const cluster = new FakeCluster({ brokers: 1 });
+        failLogins(cluster, () => 40);
+        const error = await cluster.until(outcome(cluster.view({ [setting]: timeoutMs }).call(METADATA, NO_TOPICS)));
+        expect(error, `${timeoutMs} ms`).toMatchObject({ message: 'the KDC is unreachable' });
+      }
+    });
+
+    it('reports the earlier cause for a call to one broker', async () => {
+      for (let timeoutMs = 300; timeoutMs < 1_500; timeoutMs += 20) {
+        const cluster = new FakeCluster({ brokers: 2 });
+        const view = cluster.view({ apiTimeoutMs: timeoutMs });
+        await cluster.until(view.refresh([]));
+        failLogins(cluster, () => 40);
+        const error = await cluster.until(outcome(view.call(METADATA, NO_TOPICS, { node: 2 })));
+        expect(error, `${timeoutMs} ms`).toMatchObject({ message: 'the KDC is unreachable' });
+      }
+    });
+
+    it('reports the timeout if the broker has been silent for seconds since', async () => {
+      const cluster = new FakeCluster({ brokers: 1 });
+      const silentAtMs = cluster.time.nowMs() + 500;
+      failLogins(cluster, () => (cluster.time.nowMs() < silentAtMs ? 40 : Infinity));
+      const error = await cluster.until(outcome(cluster.view({ bootstrapTimeoutMs: 5_000 }).refresh([])));
+      expect(error).toMatchObject({ message: 'no broker responds at b1:9092: connection timed out' });
+    });
+  });
+
   it('does not suggest starting a broker that accepts connections and closes them', async () => {
     const cluster = new FakeCluster({ brokers: 1 });
     cluster.openLink = () => Promise.reject(Object.assign(new Error('reset'), { code: 'ECONNRESET' }));
