@@ -108,6 +108,16 @@ describe('kts sql', () => {
     ]);
   });
 
+  it('warns about a join of quoted keys with plain ones, and its advice finds the rows', async () => {
+    await kts('topics', '--create', 'users');
+    await using producer = client.producer();
+    await producer.sendAll('users', [{ key: '"k7"', value: '{}' }]);
+    const join = (key: string) => sql(`select count(*) n from users u join ${TOPIC} o on ${key} = o.key`);
+    const warning = expect.stringMatching(/^kts: the column key of users has text in quotes.*trim\(key, '"'\)/);
+    expect(await join('u.key')).toMatchObject({ stdout: 'n\n0\n', stderr: warning, exitCode: 0 });
+    expect(await join(`trim(u.key, '"')`)).toMatchObject({ stdout: 'n\n1\n', stderr: '' });
+  });
+
   it('reports a result that a limit has made incomplete', async () => {
     const { stdout, stderr, exitCode } = await sql(`select count(*) n from ${TOPIC}`, '--max-records', '30');
     expect([stdout, stderr, exitCode]).toEqual(['n\n30\n', expect.stringContaining('only 30 of 300 records'), 6]);

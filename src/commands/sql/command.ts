@@ -63,9 +63,13 @@ export default class Sql extends Command<QueryResult> {
   #warn({ topics, rows, isTruncated }: QueryResult, { maxRows }: QueryLimits): void {
     const warn = (text: string) => this.report(text);
     for (const coverage of topics) {
-      const { topic, missingPartitions, stoppedBy } = coverage;
+      const { topic, missingPartitions, stoppedBy, quotedColumns = [] } = coverage;
       if (missingPartitions.length > 0) warn(`${topic} has no partition ${missingPartitions.join(', ')}`);
       if (stoppedBy !== null) warn(incompleteText(coverage));
+      for (const column of quotedColumns)
+        warn(
+          `the column ${column} of ${topic} has text in quotes, which does not match unquoted text; compare trim(${column}, '"') instead`,
+        );
     }
     if (topics.some(({ mayNeedSchema }) => mayNeedSchema) && !this.options.has('no-decode')) warn(DECODING_HINT);
     const remedy = rows.length < maxRows ? 'select fewer or shorter columns' : 'raise --max-rows';

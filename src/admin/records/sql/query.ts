@@ -14,6 +14,7 @@ import type { QueryRequest, ResultRows } from './evaluate.ts';
 import { loadTable, type QueryProgress, type TopicCoverage } from './load-table.ts';
 import { planPushdown } from './pushdown.ts';
 import { QueryProcess } from './query-process.ts';
+import { QuoteWatch } from './quote-watch.ts';
 import { planSieves } from './simple-select.ts';
 import type { Statement } from './statement.ts';
 import { planLayout, readsValues } from './table-layout.ts';
@@ -73,6 +74,11 @@ async function requireTopics(cluster: ClusterClient, topics: readonly string[]):
   throw new NoMatchingTopicError(missing, existing);
 }
 
+function withQuotedColumns(coverage: TopicCoverage, quotes: QuoteWatch): TopicCoverage {
+  const quotedColumns = quotes.mismatchesOf(coverage.topic);
+  return quotedColumns.length === 0 ? coverage : { ...coverage, quotedColumns };
+}
+
 export async function runQuery(
   cluster: ClusterClient,
   statement: Statement,
@@ -102,6 +108,7 @@ export async function runQuery(
   // Reading starts while the worker does. A failure recurs with the next request.
   send({ kind: 'plan', plan: { sql: statement.sql, topics, layout, sieves, directory, nowMs, ...sizes } }).catch(stop);
   const wantsNewest = sieves.some(({ newestCount }) => newestCount !== undefined);
+  const quotes = new QuoteWatch(statement, layout);
   const coverage: TopicCoverage[] = [];
   for (const topic of topics) {
     const browser = await RecordBrowser.open(cluster, {
@@ -120,12 +127,18 @@ export async function runQuery(
       maxBytes: maxBytes / topics.length,
       // Reading may take half of the time. The rest is for SQLite.
       timeoutMs: timeoutMs / 2 / topics.length,
-      send: (chunk, readMs) => send({ kind: 'rows', topic, chunk }, readMs),
+      send: (chunk, readMs) => {
+        quotes.observe(topic, chunk);
+        return send({ kind: 'rows', topic, chunk }, readMs);
+      },
       findCutoff: wantsNewest ? findCutoff : undefined,
     }).finally(() => browser.close());
     coverage.push(table.coverage);
     spentMs += table.readMs;
   }
   progress.isEvaluating = true;
-  return { ...((await send({ kind: 'result' })).result as ResultRows), topics: coverage };
+  return {
+    ...((await send({ kind: 'result' })).result as ResultRows),
+    topics: coverage.map((one) => withQuotedColumns(one, quotes)),
+  };
 }

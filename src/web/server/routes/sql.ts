@@ -37,6 +37,10 @@ export const sqlRoutes = [
           total: z.number(),
           stoppedBy: z.enum(['records', 'bytes', 'time']).nullable(),
           missingPartitions: z.array(z.number()),
+          quotedColumns: z
+            .array(z.enum(['key', 'msg']))
+            .optional()
+            .describe('The columns with JSON strings that the query compares with unquoted text'),
         }),
       ),
     }),

@@ -32,9 +32,10 @@ function download(result: Result): void {
 }
 
 function warningsOf({ topics, isTruncated }: Result): string[] {
-  const warnings = topics.flatMap(({ topic, scanned, total, stoppedBy, missingPartitions }) => [
+  const warnings = topics.flatMap(({ topic, scanned, total, stoppedBy, missingPartitions, quotedColumns = [] }) => [
     ...(stoppedBy === null ? [] : [strings.incomplete(topic, formatCount(scanned), formatCount(total))]),
     ...(missingPartitions.length === 0 ? [] : [strings.missingPartitions(topic, missingPartitions.join(', '))]),
+    ...quotedColumns.map((column) => strings.quotedColumn(topic, column)),
   ]);
   return isTruncated ? [...warnings, strings.truncated] : warnings;
 }

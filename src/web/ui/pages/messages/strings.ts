@@ -115,6 +115,8 @@ export const strings = defineStrings({
     incomplete: (topic: string, scanned: string, total: string) =>
       `The result covers only ${scanned} of ${total} messages of ${topic}. Restrict partition, offset or timespan.`,
     missingPartitions: (topic: string, partitions: string) => `${topic} has no partition ${partitions}.`,
+    quotedColumn: (topic: string, column: string) =>
+      `The column ${column} of ${topic} has text in quotes, which does not match unquoted text. Compare trim(${column}, '"') instead.`,
   },
   zh: {
     messages: '消息',
@@ -213,5 +215,7 @@ export const strings = defineStrings({
     incomplete: (topic, scanned, total) =>
       `结果仅涵盖 ${topic} 的 ${total} 条消息中的 ${scanned} 条。请限定 partition、offset 或 timespan。`,
     missingPartitions: (topic, partitions) => `${topic} 没有分区 ${partitions}。`,
+    quotedColumn: (topic, column) =>
+      `${topic} 的 ${column} 列包含带引号的文本，无法匹配不带引号的文本。请改用 trim(${column}, '"') 进行比较。`,
   },
 });

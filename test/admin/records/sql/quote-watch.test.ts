@@ -1,0 +1,63 @@
+import { expect, it } from 'vitest';
+import { QuoteWatch } from '../../../../src/admin/records/sql/quote-watch.ts';
+import { parseStatement } from '../../../../src/admin/records/sql/statement.ts';
+import { planLayout } from '../../../../src/admin/records/sql/table-layout.ts';
+
+const RECORDS: Record<string, Record<string, string | null>> = {
+  users: { key: '"a"', msg: '{"id":"a"}' },
+  'User-Names': { key: '"a"', msg: '"Ann"' },
+  orders: { key: 'a', msg: '{"id":"a"}' },
+  logs: { key: null, msg: '"GET" 200' },
+};
+
+function mismatches(sql: string): string {
+  const statement = parseStatement(sql);
+  const layout = planLayout(statement);
+  const watch = new QuoteWatch(statement, layout);
+  const topics = [...new Set(statement.tables)];
+  for (const topic of topics) {
+    const columns = layout.columns.map((column) => RECORDS[topic]?.[column] ?? null);
+    const row = [...columns, ...layout.fields.map(() => 'a'), ...(layout.isMerged ? [1] : [])];
+    watch.observe(topic, { cells: [...row.map(() => null), ...row], bytes: 0 });
+  }
+  return topics.flatMap((topic) => watch.mismatchesOf(topic).map((column) => `${topic}.${column}`)).join();
+}
+
+it.each([
+  "select 1 from users u join orders o on u.key = JSON(o.msg, 'id')",
+  'select 1 from users as u left join orders o on o.key is +u.key',
+  'select 1 from users, orders where lower(users.key) = (orders.key) collate nocase',
+  'select 1 from users join orders using (key)',
+  'select 1 from (select key from users) natural join (select key from orders)',
+  "select 1 from orders where JSON(msg, 'id') in (select key from users)",
+  'select 1 from users where key not in (select key from orders)',
+  'select key from orders except select key from users',
+  "select count(*) from users where key <> JSON(msg, 'id')",
+  "with u as (select key as id from users) select 1 from u join orders on id = msg ->> 'id'",
+  "select 1 from (select key id from users) join (select JSON(msg, 'id') id from orders) using (id)",
+  "select 1 from (select * from users) u join orders o on u.key = JSON(o.msg, 'id')",
+  `select 1 from users u join User-Names n on u.key = trim(n.key, '"')`,
+])('reports the quoted key in: %s', (sql) => {
+  expect(mismatches(sql)).toBe('users.key');
+});
+
+it('reports a quoted value', () => {
+  expect(mismatches('select 1 from User-Names n join orders o on n.msg = o.key')).toBe('User-Names.msg');
+});
+
+it.each([
+  "select * from users where key = 'a' or key in ('b', 1) or key is not null",
+  'select 1 from users join User-Names using (key)',
+  "select 1 from users u join User-Names n on u.key = n.key join orders o on o.key = JSON(u.msg, 'id')",
+  `select 1 from users u join orders o on trim(u.key, '"') = o.key`,
+  `select 1 from users u join orders o on u.key = '"' || o.key || '"'`,
+  "select 1 from users u join orders o on u.key = o.msg -> 'id'",
+  `select 1 from orders where key in (select trim(key, '"') from users)`,
+  `select 1 from (select trim(key, '"') as key from users) u join orders o on u.key = o.key`,
+  `with u as (select trim(key, '"') as key from users) select 1 from u join orders using (key)`,
+  'select key from orders union all select key from users',
+  'select 1 from logs l join orders o on l.msg = o.key',
+  'select key from users where',
+])('reports nothing for: %s', (sql) => {
+  expect(mismatches(sql)).toBe('');
+});
