@@ -3,14 +3,47 @@
 /** Yields after each small unit of work. If it yields a promise, which must not reject, it continues after that. */
 export type Steps<Result> = Generator<Promise<void> | undefined, Result, void>;
 
+/** Steps that only compute, and never wait for a promise. */
+export type PureSteps<Result> = Generator<undefined, Result, void>;
+
 /** Cheap items share a step, because a step costs more than one of them. */
 export const ITEMS_PER_STEP = 128;
 
-/** `map` must be cheap. */
-export function* mapInSteps<Item, Result>(items: Iterable<Item>, map: (item: Item) => Result): Steps<Result[]> {
+/** For items that take tens of microseconds each. */
+export const COSTLY_ITEMS_PER_STEP = 16;
+
+/** Never yields for fewer than `perStep` items. */
+export function* mapInSteps<Item, Result>(
+  items: Iterable<Item>,
+  map: (item: Item) => Result,
+  perStep = ITEMS_PER_STEP,
+): PureSteps<Result[]> {
   const results: Result[] = [];
-  for (const item of items) if (results.push(map(item)) % ITEMS_PER_STEP === 0) yield;
+  for (const item of items) if (results.push(map(item)) % perStep === 0) yield;
   return results;
+}
+
+/** Like `mapInSteps`, for items that have steps of their own, such as topics with their partitions. */
+export function* mapNestedInSteps<Item, Result>(
+  items: Iterable<Item>,
+  map: (item: Item) => PureSteps<Result>,
+): PureSteps<Result[]> {
+  const results: Result[] = [];
+  for (const item of items) if (results.push(yield* map(item)) % COSTLY_ITEMS_PER_STEP === 0) yield;
+  return results;
+}
+
+// biome-ignore lint/correctness/useYield: there is no second step
+export function* oneStep<Result>(compute: () => Result): PureSteps<Result> {
+  return compute();
+}
+
+/** Runs the remaining steps without a pause. */
+export function finishSteps<Result>(steps: PureSteps<Result>): Result {
+  for (;;) {
+    const step = steps.next();
+    if (step.done) return step.value;
+  }
 }
 
 /** Like `await`: returns the promise's value or throws its error. */

@@ -14,6 +14,7 @@ import { type Allocate, Writer } from './compiler/writer.ts';
 import { ProtocolError } from './kafka-error.ts';
 import type { Message } from './schema.ts';
 
+export { isLargeMessage } from './compiler/compile.ts';
 export type { Allocate } from './compiler/writer.ts';
 
 interface Codecs {

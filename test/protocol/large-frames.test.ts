@@ -1,6 +1,9 @@
 import { expect, it } from 'vitest';
-import { encodeResponseFrame } from '../../src/protocol/frames.ts';
-import { encodeResponseInSteps } from '../../src/protocol/large-frames.ts';
+import { finishSteps } from '../../src/base/steps.ts';
+import { decodeResponseFrame, encodeResponseFrame } from '../../src/protocol/frames.ts';
+import { ProtocolError } from '../../src/protocol/kafka-error.ts';
+import { decodeResponseInSteps, encodeResponseInSteps } from '../../src/protocol/large-frames.ts';
+import { createTopicsResponse } from '../../src/protocol/messages/create-topics.ts';
 import { metadataResponse } from '../../src/protocol/messages/metadata.ts';
 
 it.each([0, 8, 9, 13])(
@@ -26,3 +29,17 @@ it.each([0, 8, 9, 13])(
     expect(count).toBeGreaterThan(5);
   },
 );
+
+it.each([4, 7])('decodes CreateTopics version %i as the ordinary decoder does', (version) => {
+  const topics = Array.from({ length: 2000 }, (_, i) => ({
+    name: `topic-${i}`,
+    errorCode: i % 3,
+    errorMessage: null,
+    configs: [],
+  }));
+  const frame = encodeResponseFrame(createTopicsResponse, version, 7, { throttleTimeMs: 5, topics }).subarray(4);
+  const decode = (bytes: Buffer) => decodeResponseInSteps(createTopicsResponse, version, bytes);
+  expect(finishSteps(decode(frame))).toEqual(decodeResponseFrame(createTopicsResponse, version, frame).body);
+  expect([...decode(frame)].length).toBeGreaterThan(5);
+  expect(() => finishSteps(decode(frame.subarray(0, -1)))).toThrow(ProtocolError);
+});

@@ -2,7 +2,7 @@
  * Charges a request's work to the client's `request_percentage` quota after its handler has returned. Each slice is
  * charged as it ends, so a client that disconnects before the response is charged too.
  */
-import type { Steps } from '../../base/steps.ts';
+import type { PureSteps, Steps } from '../../base/steps.ts';
 import type { RequestContext } from '../server/handler.ts';
 
 export type ChargedRequest = Pick<RequestContext, 'beginTurn'>;
@@ -14,6 +14,15 @@ export function runCharged<Result>(request: ChargedRequest, slice: () => Result)
     return slice();
   } finally {
     endTurn?.();
+  }
+}
+
+/** Returns the same steps, each of which is charged. */
+export function* chargedSteps<Result>(request: ChargedRequest, steps: PureSteps<Result>): PureSteps<Result> {
+  for (;;) {
+    const step = runCharged(request, () => steps.next());
+    if (step.done) return step.value;
+    yield;
   }
 }
 

@@ -7,14 +7,17 @@
 import { AssertionFailure } from '../../base/assert.ts';
 import type { FramePool } from '../../base/frame-pool.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
-import type { Steps } from '../../base/steps.ts';
+import type { PureSteps, Steps } from '../../base/steps.ts';
 import { ApiKey } from '../../protocol/apis.ts';
 import { int16At } from '../../protocol/batch/batch.ts';
-import { decodeMessage, wroteErrorCode } from '../../protocol/codec.ts';
+import { decodeMessage, isLargeMessage, wroteErrorCode } from '../../protocol/codec.ts';
 import { decodeRequestHeader, encodeResponseFor, encodeResponseFrame } from '../../protocol/frames.ts';
 import { KafkaError, ProtocolError } from '../../protocol/kafka-error.ts';
 import { encodeResponseInSteps } from '../../protocol/large-frames.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../../protocol/messages/api-versions.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
+import { runInSlices } from '../../runtime/scheduling/step-queue.ts';
+import { chargedSteps } from '../quotas/charged-work.ts';
 import type { MutableOrigin, RequestThrottle } from '../quotas/request-throttle.ts';
 import type { ApiTable } from './api-table.ts';
 import {
@@ -42,12 +45,15 @@ import type { SlicedJob, SliceQueue } from './slice-queue.ts';
 
 const UNKNOWN_SERVER_ERROR = -1;
 const API_KEY_BYTES = 2;
+/** Fetched records are valid only in the turn that returns them, and Produce is too frequent to measure each response. */
+const ENCODED_AT_ONCE: ReadonlySet<number> = new Set([ApiKey.Produce, ApiKey.Fetch, ApiKey.ShareFetch]);
 
 export interface DispatcherOptions {
   readonly table: ApiTable;
   readonly features: () => FeatureVersions;
   readonly pool: FramePool;
   readonly slices: SliceQueue;
+  readonly runtime: Pick<Runtime, 'clock' | 'timers'>;
   readonly logger: Logger;
   readonly metrics: NetworkMetrics;
   /** Null if no metrics are collected. */
@@ -192,19 +198,12 @@ export class Dispatcher {
     job: () => SlicedJob,
     finish: (outcome: Outcome) => void,
   ): Steps<void> {
-    const { row, apiVersion, correlationId, times } = request;
-    const { throttle } = this.#options;
     let outcome: Outcome;
     try {
-      let response: unknown = yield* steps;
-      times?.handled();
-      // No slice has ended yet, so the response is small, and the ordinary encoder is faster.
-      if (job().slices === 0) outcome = this.#outcome(request, response);
-      else {
-        if (throttle?.isSet) response = throttle.throttleResponse(request, response);
-        outcome = yield* encodeResponseInSteps(row.response, apiVersion, correlationId, response, this.#allocate);
-        times?.encoded(request, response);
-      }
+      const response = yield* steps;
+      request.times?.handled();
+      // If no slice has ended yet, the response is small, and the ordinary encoder is faster.
+      outcome = job().slices === 0 ? this.#outcome(request, response) : yield* this.#encodeInSteps(request, response);
     } catch (error) {
       outcome = this.#failure(request, error);
     }
@@ -229,12 +228,13 @@ export class Dispatcher {
     result: HandlerResult<unknown> | Promise<HandlerResult<unknown>>,
     done: (request: ServerRequest, outcome: Outcome) => void,
   ): Outcome | null {
-    if (!(result instanceof Promise)) return this.#outcome(request, result);
+    if (!(result instanceof Promise)) return this.#respond(request, result, done);
     const { times } = request;
     result.then(
       (value) => {
         times?.settled();
-        done(request, this.#outcome(request, value));
+        const outcome = this.#respond(request, value, done);
+        if (outcome !== null) done(request, outcome);
       },
       (error: unknown) => {
         times?.settled();
@@ -242,6 +242,40 @@ export class Dispatcher {
       },
     );
     return null;
+  }
+
+  /** Returns null if the response is large. It is then encoded in slices, and passed to `done`. */
+  #respond(
+    request: ServerRequest,
+    result: HandlerResult<unknown>,
+    done: (request: ServerRequest, outcome: Outcome) => void,
+  ): Outcome | null {
+    if (ENCODED_AT_ONCE.has(request.apiKey) || !isLargeMessage(result)) return this.#outcome(request, result);
+    // The slice queue would make a group's heartbeat wait behind every large Metadata response.
+    const steps = chargedSteps(request, this.#encodeInSteps(request, result));
+    void runInSlices(this.#options.runtime, steps).then((outcome) => done(request, outcome));
+    return null;
+  }
+
+  *#encodeInSteps(request: ServerRequest, handled: unknown): PureSteps<Outcome> {
+    const { row, apiVersion, correlationId, times } = request;
+    const { throttle, rejections } = this.#options;
+    const response = throttle?.isSet ? throttle.throttleResponse(request, handled) : handled;
+    const onErrorCode = () => rejections?.responded(row.name, request, request.body, response);
+    try {
+      const frame = yield* encodeResponseInSteps(
+        row.response,
+        apiVersion,
+        correlationId,
+        response,
+        this.#allocate,
+        onErrorCode,
+      );
+      times?.encoded(request, response);
+      return frame;
+    } catch (error) {
+      return this.#failure(request, error);
+    }
   }
 
   /**

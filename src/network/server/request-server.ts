@@ -187,6 +187,7 @@ export class RequestServer {
   /** Opens a listener; rejects with the socket's error (EADDRINUSE, EACCES, ENOTFOUND…). */
   async listen(options: ListenerOptions): Promise<Listener> {
     const dispatcher = new Dispatcher({
+      runtime: this.#options.runtime,
       table: options.table,
       features: this.#options.features,
       pool: this.#pool,

@@ -4,11 +4,9 @@
  */
 import type { Steps } from '../../base/steps.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
-import { TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
+import { MAX_SLICE_STEPS, TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
 import { type ChargedRequest, runCharged } from '../quotas/charged-work.ts';
 
-/** Also bounds a slice in a simulation, where computing takes no time. */
-const MAX_SLICE_STEPS = 2048;
 const MAX_ACTIVE_JOBS = 4;
 
 export interface SlicedJob {

@@ -67,7 +67,7 @@ export function compileEncoder(
   const closures = closureEncoder(plan, version);
   let usesLeft = USES_AS_CLOSURES;
   return (writer, value) => {
-    if (usesLeft > 0 && elementsLeft(value, LARGE_ELEMENTS) > 0) {
+    if (usesLeft > 0 && !isLargeMessage(value)) {
       usesLeft--;
       closures(writer, value);
       return;
@@ -76,6 +76,10 @@ export function compileEncoder(
     replace(encode);
     encode(writer, value);
   };
+}
+
+export function isLargeMessage(value: unknown): boolean {
+  return elementsLeft(value, LARGE_ELEMENTS) <= 0;
 }
 
 /** Subtracts the number of elements in a struct's arrays, at any depth, from `limit`. Stops once none are left. */

@@ -30,7 +30,7 @@ export function structDecoder(plan: StructPlan): (reader: Reader) => Members {
   };
 }
 
-function tagsDecoder(plan: StructPlan): (reader: Reader, value: Members) => void {
+export function tagsDecoder(plan: StructPlan): (reader: Reader, value: Members) => void {
   const known = new Map(plan.tagged.map((field) => [field.tag, { field, read: fieldDecoder(field) }]));
   return (reader, value) => {
     const unknownTags: UnknownTag[] = [];
@@ -49,7 +49,7 @@ function tagsDecoder(plan: StructPlan): (reader: Reader, value: Members) => void
   };
 }
 
-function fieldDecoder(field: FieldPlan): Read {
+export function fieldDecoder(field: FieldPlan): Read {
   if (field.array) return arrayDecoder(field);
   if (field.primitive !== null) return primitiveDecoder(field, field.primitive, field.nullable);
   const read = structDecoder(field.struct as StructPlan);
@@ -59,21 +59,28 @@ function fieldDecoder(field: FieldPlan): Read {
 }
 
 function arrayDecoder(field: FieldPlan): Read {
-  const { path, flexible, nullable, minElementSize, isCounted } = field;
   const read =
     field.primitive === null
       ? structDecoder(field.struct as StructPlan)
       : primitiveDecoder(field, field.primitive, false);
   return (reader) => {
-    const count = reader.length(flexible, 4, path);
-    if (count < 0) return nullOr(nullable, path);
-    if (count * minElementSize > reader.remaining) throw lengthTooLarge(path, count);
-    if (isCounted) reader.elements += count;
-    if (reader.elements > MAX_ELEMENTS) throw tooManyElements(path);
+    const count = readElementCount(reader, field);
+    if (count === null) return null;
     const values: unknown[] = [];
     for (let i = 0; i < count; i++) values.push(read(reader));
     return values;
   };
+}
+
+/** Returns null for a null array. */
+export function readElementCount(reader: Reader, field: FieldPlan): number | null {
+  const { path, flexible, nullable, minElementSize, isCounted } = field;
+  const count = reader.length(flexible, 4, path);
+  if (count < 0) return nullOr(nullable, path);
+  if (count * minElementSize > reader.remaining) throw lengthTooLarge(path, count);
+  if (isCounted) reader.elements += count;
+  if (reader.elements > MAX_ELEMENTS) throw tooManyElements(path);
+  return count;
 }
 
 function nullOr(nullable: boolean, path: string): null {

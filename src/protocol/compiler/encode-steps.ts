@@ -1,5 +1,5 @@
 /** An encoder for very large responses, which yields between the elements of arrays of structs. */
-import { ITEMS_PER_STEP, type Steps } from '../../base/steps.ts';
+import { ITEMS_PER_STEP, type PureSteps } from '../../base/steps.ts';
 import { compileEncoder } from './compile.ts';
 import { fieldEncoder, givenOrDefault, tagsEncoder } from './encode-closures.ts';
 import { isAbsentValue, type StructPlan } from './plan.ts';
@@ -7,8 +7,8 @@ import { missingField, type Writer } from './writer.ts';
 
 type Members = Readonly<Record<string, unknown>>;
 
-/** The writer must not be used for anything else between the steps, and the value must not change. */
-export type StepEncoder<Value = Members> = (writer: Writer, value: Value) => Steps<void>;
+/** The writer must not be used for anything else between the steps. */
+export type StepEncoder<Value = Members> = (writer: Writer, value: Value) => PureSteps<void>;
 
 export function stepEncoder(plan: StructPlan, version: number): StepEncoder {
   const absent = plan.fields.filter((field) => field.mode === 'absent' && !field.ignorable);
@@ -27,7 +27,8 @@ export function stepEncoder(plan: StructPlan, version: number): StepEncoder {
       if (writeElements === null || !Array.isArray(value)) write(writer, value);
       else {
         writer.length(value.length, field.flexible, 4);
-        yield* writeElements(writer, value);
+        // The copy keeps the frame valid if the array changes between the steps.
+        yield* writeElements(writer, value.slice());
       }
     }
     writeTags?.(writer, members);

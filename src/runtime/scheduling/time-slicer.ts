@@ -8,6 +8,8 @@ import { nextTurn } from './deadline.ts';
 type Time = Pick<Runtime, 'clock' | 'timers'>;
 
 const MAX_FAIR_SLICE_MS = 10;
+/** Bounds a slice of steps in a simulation, where computing takes no time. */
+export const MAX_SLICE_STEPS = 2048;
 
 /** A slice that grows with the time that other work has taken since the last one, so that a busy node does not starve it. */
 export function fairSliceMs(waitedMs: number, minMs = 1): number {

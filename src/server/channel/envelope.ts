@@ -1,11 +1,12 @@
 /** Encodes a client request that a broker forwards to the active controller, and decodes the response (KIP-590). */
 
 import { addressBytes } from '../../base/ip-address.ts';
+import type { PureSteps } from '../../base/steps.ts';
 import type { RequestContext } from '../../network/server/handler.ts';
 import { encodeMessage } from '../../protocol/codec.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
-import { decodeResponseFrame } from '../../protocol/frames.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { decodeResponseInSteps } from '../../protocol/large-frames.ts';
 import type { EnvelopeRequest, envelopeResponse } from '../../protocol/messages/envelope.ts';
 import { defaultPrincipalData } from '../../protocol/messages/principal.ts';
 import type { Decoded, Message } from '../../protocol/schema.ts';
@@ -23,20 +24,20 @@ export function sealEnvelope(context: RequestContext, policy?: BrokerPolicy): En
 }
 
 /**
- * Returns the controller's response to the client. An error of the envelope itself (the broker may not forward, or the
+ * Decodes the controller's response to the client. An error of the envelope itself (the broker may not forward, or the
  * principal is unreadable) concerns only the two nodes and is not passed on.
  */
 export function openEnvelope<Res extends Message>(
   envelope: Decoded<typeof envelopeResponse>,
   response: Res,
   apiVersion: number,
-): Decoded<Res> {
+): PureSteps<Decoded<Res>> {
   const { errorCode, responseData } = envelope;
   if (errorCode !== ErrorCode.NONE || responseData === null) {
     const why = `the controller rejected the forwarded request: ${errorName(errorCode)}`;
     throw new KafkaError(ErrorCode.UNKNOWN_SERVER_ERROR, why);
   }
-  return decodeResponseFrame(response, apiVersion, responseData).body as Decoded<Res>;
+  return decodeResponseInSteps(response, apiVersion, responseData) as PureSteps<Decoded<Res>>;
 }
 
 /** Encodes the principal as Kafka's brokers do: the version, then the message. */

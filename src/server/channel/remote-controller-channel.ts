@@ -20,6 +20,7 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import { envelopeRequest, envelopeResponse } from '../../protocol/messages/envelope.ts';
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import { runInSlices } from '../../runtime/scheduling/step-queue.ts';
 import type { BrokerPolicy } from '../../security/authorizer/broker-policy.ts';
 import type { Principal } from '../../security/principal.ts';
 import { ENVELOPE_VERSION, openEnvelope, sealEnvelope } from './envelope.ts';
@@ -133,7 +134,7 @@ export class RemoteControllerChannel implements ControllerChannel {
     const { apiVersion } = context;
     const sealed = sealEnvelope(context, this.#options.policyOf?.(context.principal));
     const envelope = await this.send(envelopeRequest, envelopeResponse, ENVELOPE_VERSION, sealed);
-    return openEnvelope(envelope, response, apiVersion);
+    return runInSlices(this.#options.runtime, openEnvelope(envelope, response, apiVersion));
   }
 
   /**

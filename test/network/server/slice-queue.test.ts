@@ -1,9 +1,13 @@
 /** Responses that are built and encoded in slices, tested over connections. */
-import { beforeEach, expect, it } from 'vitest';
+
+import { beforeEach, expect, it, vi } from 'vitest';
 import type { Steps } from '../../../src/base/steps.ts';
 import { SlicedResponse } from '../../../src/network/server/handler.ts';
+import { RejectionLog } from '../../../src/network/server/rejection-log.ts';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { decodeResponseFrame } from '../../../src/protocol/frames.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
+import { listGroupsResponse } from '../../../src/protocol/messages/list-groups.ts';
 import { produceResponse } from '../../../src/protocol/messages/produce.ts';
 import { idsOf, listFrame, type ProduceAnswer, produceFrame, ServerHarness, settled } from './server-harness.ts';
 
@@ -95,4 +99,21 @@ it('abandons the response of a client that has disconnected', async () => {
   send(produceFrame(0)).server.destroy();
   await settled();
   expect(progress[0]).toBeLessThan(1000);
+});
+
+it('encodes the large response of an ordinary handler in slices, in order, and records its error', async () => {
+  const groups = Array.from({ length: 2000 }, (_, i) => ({ groupId: `g${i}`, protocolType: '' }));
+  const errorCode = ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
+  h.behaviour.list = ({ correlationId }) =>
+    correlationId === 0 ? { errorCode, groups } : { errorCode: 0, groups: [] };
+  const rejections = new RejectionLog(h.time);
+  const responded = vi.spyOn(rejections, 'responded');
+  await h.serve({ rejections });
+  const heavy = send(Buffer.concat([listFrame(0), listFrame(1)]));
+  expect([idsOf(send(listFrame(2)).frames()), heavy.frames()]).toEqual([[2], []]);
+  groups.length = 0;
+  await settled();
+  const responses = heavy.frames().map((frame) => decodeResponseFrame(listGroupsResponse, 0, frame).body);
+  expect(responses.map((response) => response.groups.length)).toEqual([2000, 0]);
+  expect(responded).toHaveBeenCalledOnce();
 });

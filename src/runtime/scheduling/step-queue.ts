@@ -1,0 +1,119 @@
+/**
+ * Runs the jobs of one state machine in slices, between which the event loop serves clients.
+ *
+ * Invariant: jobs never interleave. A job starts at once, unless another is suspended; it then waits for all earlier
+ * ones. A job that a running job starts is part of that job, and runs to its end like a function call.
+ */
+import { finishSteps, oneStep, type PureSteps } from '../../base/steps.ts';
+import type { Runtime } from '../runtime.ts';
+import { fairSliceMs, MAX_SLICE_STEPS, TimeSlicer } from './time-slicer.ts';
+
+type Time = Pick<Runtime, 'clock' | 'timers'>;
+
+export class StepQueue {
+  readonly #time: Time;
+  /** The jobs that are suspended or have not started, oldest first. They do not throw. */
+  readonly #jobs = new Set<PureSteps<void>>();
+  #isRunning = false;
+  #isScheduled = false;
+
+  constructor(time: Time) {
+    this.#time = time;
+  }
+
+  /** Whether a new job would have to wait. */
+  get isBusy(): boolean {
+    return this.#jobs.size > 0 && !this.#isRunning;
+  }
+
+  /** The number of unfinished jobs. */
+  get size(): number {
+    return this.#jobs.size;
+  }
+
+  /** If the job returns a promise, the next job does not wait for it. */
+  run<Result>(steps: PureSteps<Result | Promise<Result>>): Promise<Result> {
+    if (this.isBusy) return this.#add(steps);
+    const isNested = this.#isRunning;
+    this.#isRunning = true;
+    try {
+      if (isNested) return Promise.resolve(finishSteps(steps));
+      const first = steps.next();
+      return first.done ? Promise.resolve(first.value) : this.#add(steps);
+    } catch (error) {
+      return Promise.reject(error);
+    } finally {
+      this.#isRunning = isNested;
+    }
+  }
+
+  /** Runs a callback as a job of one step. If it must wait, an error in it becomes an unhandled rejection. */
+  call(callback: () => void): void {
+    if (this.isBusy) {
+      void this.#add(oneStep(callback));
+      return;
+    }
+    const isNested = this.#isRunning;
+    this.#isRunning = true;
+    try {
+      callback();
+    } finally {
+      this.#isRunning = isNested;
+    }
+  }
+
+  /** Finishes all jobs now. Within a job, it does nothing. */
+  flush(): void {
+    if (this.isBusy) this.#runUntil(() => false);
+  }
+
+  #add<Result>(steps: PureSteps<Result | Promise<Result>>): Promise<Result> {
+    const result = Promise.withResolvers<Result>();
+    this.#jobs.add(settling(steps, result));
+    this.#schedule();
+    return result.promise;
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled || this.#jobs.size === 0) return;
+    this.#isScheduled = true;
+    const wait = new TimeSlicer(this.#time);
+    this.#time.timers.soon(() => {
+      this.#isScheduled = false;
+      // One request can keep several queues busy, whose slices must not lengthen each other.
+      const slicer = new TimeSlicer(this.#time, fairSliceMs(wait.elapsedMs / 2));
+      let count = 0;
+      this.#runUntil(() => ++count === MAX_SLICE_STEPS || slicer.shouldYield);
+      this.#schedule();
+    });
+  }
+
+  #runUntil(shouldStop: () => boolean): void {
+    this.#isRunning = true;
+    try {
+      for (const job of this.#jobs) {
+        while (!job.next().done) if (shouldStop()) return;
+        this.#jobs.delete(job);
+        if (shouldStop()) return;
+      }
+    } finally {
+      this.#isRunning = false;
+    }
+  }
+}
+
+function* settling<Result>(
+  steps: PureSteps<Result | Promise<Result>>,
+  { resolve, reject }: PromiseWithResolvers<Result>,
+): PureSteps<void> {
+  try {
+    resolve(yield* steps);
+  } catch (error) {
+    reject(error);
+  }
+}
+
+/** Runs a computation that shares no state with others. Its first step runs at once. */
+export function runInSlices<Result>(time: Time, steps: PureSteps<Result>): Promise<Result> {
+  return new StepQueue(time).run(steps);
+}
