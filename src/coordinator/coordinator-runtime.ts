@@ -3,6 +3,7 @@
  * transaction and share coordinators differ only in their records and shards. Operations address a partition; the
  * topic's row in internal-topics.ts maps keys to partitions.
  */
+
 import type { AssertionFailure } from '../base/assert.ts';
 import { Histogram } from '../base/histogram.ts';
 import type { Logger } from '../base/logger.ts';
@@ -15,6 +16,7 @@ import { notCoordinator } from './coordinator-error.ts';
 import type {
   CoordinatorResult,
   CoordinatorShard,
+  OperationOutcome,
   RecordSerde,
   ShardContext,
   TransactionalWrite,
@@ -33,6 +35,8 @@ export interface CoordinatorRuntimeOptions<Shard extends CoordinatorShard<Record
   readonly writer: PartitionWriter;
   readonly serde: RecordSerde<Record>;
   readonly build: (context: ShardContext<Record>) => Shard;
+  /** Selects the operations whose records are encoded and replayed in slices. */
+  readonly isWide?: (records: readonly Record[]) => boolean;
   /** How long a response waits for its records to be committed. Read on each use. */
   readonly commitTimeoutMs: () => number;
   /** The base sequence written to every batch. It is unused: Kafka writes 0 for groups and -1 for transactions. */
@@ -84,11 +88,11 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard<Record>, Record> 
 
   /**
    * Runs an operation and resolves once its records are committed, or rejects with a KafkaError. Transactional records
-   * are replayed immediately, with the transaction's producer id.
+   * are replayed before the transaction ends, with the transaction's producer id.
    */
   write<Response>(
     partition: number,
-    operation: (shard: Shard) => CoordinatorResult<Record, Response>,
+    operation: (shard: Shard) => OperationOutcome<Record, Response>,
     transaction: TransactionalWrite | null = null,
   ): Promise<Response> {
     return this.#partitions.get(partition)?.write(operation, transaction) ?? Promise.reject(notCoordinator());

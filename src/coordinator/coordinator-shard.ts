@@ -3,8 +3,10 @@
  * a shard that replays them. The runtime hosts one shard for each partition that this broker leads. It appends the
  * records, waits for the high watermark, loads shards and reverts uncommitted changes.
  */
+
 import type { AssertionFailure } from '../base/assert.ts';
 import type { Logger } from '../base/logger.ts';
+import type { PureSteps } from '../base/steps.ts';
 import type { MetadataDelta } from '../metadata/delta.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import type { VerificationGuard } from '../protocol/batch/append-origin.ts';
@@ -49,6 +51,14 @@ export interface CoordinatorResult<Record, Response = void> {
   readonly onSettled?: (errorCode: number) => void;
 }
 
+/**
+ * An operation that may take long returns steps, and yields after each member or topic. Neither the shard nor its
+ * metadata changes between the steps.
+ */
+export type OperationOutcome<Record, Response> =
+  | CoordinatorResult<Record, Response>
+  | PureSteps<CoordinatorResult<Record, Response>>;
+
 /** The transaction that an operation's records belong to. They take effect with its end marker. */
 export interface TransactionalWrite {
   readonly producerId: number;
@@ -91,7 +101,7 @@ export interface ShardContext<Record> {
   /** Returns the committed cluster metadata. */
   readonly image: () => MetadataImage;
   /** Runs an internal operation, for example from a timer. Failures are logged. */
-  submit(name: string, operation: () => CoordinatorResult<Record, unknown>): void;
+  submit(name: string, operation: () => OperationOutcome<Record, unknown>): void;
   /** Like `submit`, but rejects with a KafkaError so that the caller can handle the failure. */
   write<Response>(operation: () => CoordinatorResult<Record, Response>): Promise<Response>;
   /** Returns this broker's leader epoch for the partition. It can increase while the shard stays loaded. */

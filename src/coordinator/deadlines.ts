@@ -46,6 +46,7 @@ interface Entry {
 export class DeadlineQueue {
   readonly #clock: Clock;
   readonly #timers: Timers;
+  readonly #inOrder: (expire: () => void) => void;
   /** A binary heap ordered by dueMs. An entry is stale if its deadline was requeued with an earlier time. */
   readonly #heap = new JavaPriorityQueue<Entry>((a, b) => a.dueMs - b.dueMs);
   #running = 0;
@@ -54,7 +55,9 @@ export class DeadlineQueue {
   #wakeAtMs = Number.POSITIVE_INFINITY;
   #closed = false;
 
-  constructor(clock: Clock, timers: Timers) {
+  /** `inOrder` may postpone the expiry until the requests that have already arrived are handled. */
+  constructor(clock: Clock, timers: Timers, inOrder = (expire: () => void): void => expire()) {
+    this.#inOrder = inOrder;
     this.#clock = clock;
     this.#timers = timers;
   }
@@ -122,8 +125,9 @@ export class DeadlineQueue {
     const now = this.#clock.monotonicMs();
     const pausedMs = now - this.#wakeAtMs;
     if (pausedMs > TOLERATED_LATENESS_MS) this.#extendAll(pausedMs);
-    if (pausedMs < READ_FIRST_MS) this.#expire(now);
-    else this.#timers.soon(() => this.#expire(now));
+    const expire = () => this.#inOrder(() => this.#expire(now));
+    if (pausedMs < READ_FIRST_MS) expire();
+    else this.#timers.soon(expire);
   }
 
   #expire(now: number): void {

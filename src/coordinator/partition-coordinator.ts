@@ -5,10 +5,15 @@
  * Invariant: replayed records are in the log of this leader epoch, in the same order. A rejected batch is not replayed.
  * If a replayed batch can no longer be committed, the shard is dropped and reloaded from the committed records, and
  * waiting operations fail with NOT_COORDINATOR.
+ *
+ * A wide operation takes several turns. Everything else that changes the shard waits for it: operations, markers,
+ * commits, timers and metadata. Queries do not wait, and see all or none of a batch.
  */
+
 import { AssertionFailure, assert } from '../base/assert.ts';
 import type { Histogram } from '../base/histogram.ts';
 import { causeText, type Logger } from '../base/logger.ts';
+import { ITEMS_PER_STEP, oneStep, type PureSteps } from '../base/steps.ts';
 import type { MetadataDelta } from '../metadata/delta.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { type AppendOrigin, COORDINATOR_ORIGIN } from '../protocol/batch/append-origin.ts';
@@ -16,10 +21,17 @@ import { NO_PRODUCER_ID } from '../protocol/batch/batch.ts';
 import { encodeEndTxnMarker, type TransactionMarker } from '../protocol/batch/control-batch.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
+import { StepQueue } from '../runtime/scheduling/step-queue.ts';
 import { CommitQueue } from './commit-queue.ts';
 import { asCoordinatorError, notCoordinator } from './coordinator-error.ts';
 import type { CoordinatorRuntimeOptions } from './coordinator-runtime.ts';
-import type { CoordinatorResult, CoordinatorShard, RecordBytes, TransactionalWrite } from './coordinator-shard.ts';
+import type {
+  CoordinatorResult,
+  CoordinatorShard,
+  OperationOutcome,
+  RecordBytes,
+  TransactionalWrite,
+} from './coordinator-shard.ts';
 import { DeadlineQueue } from './deadlines.ts';
 import { ShardLoad } from './load-shard.ts';
 import type { PartitionLoader } from './partition-writer.ts';
@@ -48,6 +60,9 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
   readonly #image: () => MetadataImage;
   readonly #logger: Logger;
   readonly #loadTimes: Histogram;
+  readonly #queue: StepQueue;
+  /** During a step of an operation, the metadata with which that operation began. */
+  #pinnedImage: MetadataImage | null = null;
   #state: State = 'loading';
   #leaderEpoch = -1;
   #loader: PartitionLoader | null = null;
@@ -61,6 +76,7 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
     loadTimes: Histogram,
   ) {
     this.#options = options;
+    this.#queue = new StepQueue(options);
     this.#loadTimes = loadTimes;
     this.#partition = partition;
     this.#image = image;
@@ -88,7 +104,9 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
   }
 
   onMetadataUpdate(delta: MetadataDelta, image: MetadataImage): void {
-    if (this.#state === 'active') this.#hosted?.shard.onMetadataUpdate?.(delta, image);
+    this.#queue.call(() => {
+      if (this.#state === 'active') this.#hosted?.shard.onMetadataUpdate?.(delta, image);
+    });
   }
 
   /**
@@ -96,17 +114,33 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
    * with a KafkaError that coordinator clients understand.
    */
   write<Response>(
-    operation: (shard: Shard) => CoordinatorResult<Record, Response>,
+    operation: (shard: Shard) => OperationOutcome<Record, Response>,
     transaction: TransactionalWrite | null = null,
   ): Promise<Response> {
+    return this.#queue.run(this.#write(operation, transaction));
+  }
+
+  *#write<Response>(
+    operation: (shard: Shard) => OperationOutcome<Record, Response>,
+    transaction: TransactionalWrite | null,
+  ): PureSteps<Response | Promise<Response>> {
     try {
       const hosted = this.#requireActive();
       if (hosted.commits.isFull) {
         throw new KafkaError(ErrorCode.COORDINATOR_NOT_AVAILABLE, 'too many operations are waiting to commit');
       }
-      return this.#finish(hosted, operation(hosted.shard), transaction);
+      const outcome = operation(hosted.shard);
+      const result = 'records' in outcome ? outcome : yield* this.#compute(hosted, outcome);
+      if (result.records.length === 0 && result.isCommitted) return result.response;
+      try {
+        if (result.records.length > 0) yield* this.#append(hosted, result, transaction);
+      } catch (error) {
+        result.onSettled?.(error instanceof KafkaError ? error.code : ErrorCode.UNKNOWN_SERVER_ERROR);
+        throw error;
+      }
+      return this.#whenCommitted(hosted, result);
     } catch (error) {
-      return Promise.reject(error instanceof KafkaError ? asCoordinatorError(error) : error);
+      throw error instanceof KafkaError ? asCoordinatorError(error) : error;
     }
   }
 
@@ -115,6 +149,10 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
    * transactions hold, and there are only as many as there are transactions.
    */
   completeTransaction(marker: EndOfTransaction): Promise<void> {
+    return this.#queue.run(oneStep(() => this.#appendMarker(marker)));
+  }
+
+  #appendMarker(marker: EndOfTransaction): Promise<void> {
     try {
       const hosted = this.#requireActive();
       const bytes = encodeEndTxnMarker({ ...marker, timestampMs: this.#options.clock.nowMs() });
@@ -135,7 +173,7 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
   }
 
   /** Runs an internal operation if the shard is active. */
-  submit(name: string, operation: (shard: Shard) => CoordinatorResult<Record, unknown>): void {
+  submit(name: string, operation: (shard: Shard) => OperationOutcome<Record, unknown>): void {
     if (this.#state !== 'active') return;
     this.write(operation).catch((error: unknown) => {
       if (error instanceof AssertionFailure) this.#options.onBug(error);
@@ -153,24 +191,6 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
     }
     if (this.#state !== 'active' || this.#hosted === null) throw notCoordinator();
     return this.#hosted;
-  }
-
-  #finish<Response>(
-    hosted: Hosted<Shard>,
-    result: CoordinatorResult<Record, Response>,
-    transaction: TransactionalWrite | null,
-  ): Promise<Response> {
-    if (result.records.length > 0) {
-      try {
-        this.#append(hosted, result, transaction);
-      } catch (error) {
-        result.onSettled?.(error instanceof KafkaError ? error.code : ErrorCode.UNKNOWN_SERVER_ERROR);
-        throw error;
-      }
-    } else if (result.isCommitted) {
-      return Promise.resolve(result.response);
-    }
-    return this.#whenCommitted(hosted, result);
   }
 
   /** Resolves once everything currently in the log is committed. */
@@ -191,20 +211,26 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
    * Appends batch by batch and replays each after appending it. If a later batch is rejected, the earlier ones stay in
    * the log and in the state. Only non-atomic operations are split.
    */
-  #append(
+  *#append(
     hosted: Hosted<Shard>,
     result: CoordinatorResult<Record, unknown>,
     transaction: TransactionalWrite | null,
-  ): void {
+  ): PureSteps<void> {
     assert(result.replay || result.isAtomic, 'records that are not replayed must be written atomically');
     const { writer, serde, clock } = this.#options;
-    const encoded = result.records.map((record) => serde.encode(record));
+    const isWide = result.replay && this.#options.isWide?.(result.records);
+    const encoded: RecordBytes[] = [];
+    for (const record of result.records) {
+      if (isWide) yield* this.#pause(hosted);
+      encoded.push(serde.encode(record));
+    }
     const producerId = transaction?.producerId ?? NO_PRODUCER_ID;
     let from = 0;
     let lastOffset = -1;
     for (const count of planBatches(encoded, writer.maxBatchBytes(this.#partition), result.isAtomic)) {
       const baseOffset = this.#appendBatch(hosted, encoded.slice(from, from + count), transaction);
       for (let i = 0; result.replay && i < count; i++) {
+        if (isWide) yield* this.#pause(hosted);
         const offset = baseOffset + i;
         const record = result.records[from + i] as Record;
         this.#replaying(offset, () => hosted.shard.replay(offset, producerId, record, clock.nowMs()));
@@ -213,6 +239,26 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
       from += count;
     }
     result.onWritten?.(lastOffset);
+  }
+
+  *#compute<Result>(hosted: Hosted<Shard>, steps: PureSteps<Result>): PureSteps<Result> {
+    const image = this.#image();
+    for (let count = 0; ; count++) {
+      // An ordinary operation ends before its first pause.
+      if (count > ITEMS_PER_STEP) yield* this.#pause(hosted);
+      this.#pinnedImage = image;
+      try {
+        const step = steps.next();
+        if (step.done) return step.value;
+      } finally {
+        this.#pinnedImage = null;
+      }
+    }
+  }
+
+  *#pause(hosted: Hosted<Shard>): PureSteps<void> {
+    yield;
+    if (hosted !== this.#hosted) throw notCoordinator();
   }
 
   /** A failure here is a bug: the state would differ from the log from this offset on. */
@@ -246,7 +292,7 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
     assert(offset > hosted.timeline.committedOffset, `${this.#name} reused offset ${offset}`);
     const append = hosted.commits.add(offset + recordCount - 1);
     committed.then(
-      () => hosted.commits.committed(append),
+      () => this.#queue.call(() => hosted.commits.committed(append)),
       (error: unknown) => this.#onLost(hosted, error),
     );
     return offset;
@@ -285,11 +331,14 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
       const load = new ShardLoad(hosted.shard, serde, hosted.timeline);
       const { recordCount, bytes, unknownRecords } = await load.run(loader, isWanted);
       if (!isWanted()) return;
+      // Rejects the operations that still wait, because they may refer to the previous shard.
+      this.#queue.flush();
       this.#state = 'active';
       const loadMs = clock.monotonicMs() - startMs;
       this.#loadTimes.record(Math.round(loadMs * 1000));
       if (unknownRecords > 0) this.#logger.warn(`Ignored ${unknownRecords} records of unknown types.`);
-      hosted.shard.onLoaded();
+      // The operations that this submits must have ended before it continues.
+      this.#queue.call(() => hosted.shard.onLoaded());
       if (recordCount > 0) {
         this.#logger.info(
           `Finished loading of metadata from ${this.#name} with epoch ${this.#leaderEpoch} in ` +
@@ -305,7 +354,7 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
 
   #host(): Hosted<Shard> {
     const { clock, timers, random, partitionLogger, build } = this.#options;
-    const deadlines = new DeadlineQueue(clock, timers);
+    const deadlines = new DeadlineQueue(clock, timers, (expire) => this.#queue.call(expire));
     const timeline = new Timeline();
     const shard: Shard = build({
       partition: this.#partition,
@@ -314,7 +363,7 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
       logger: partitionLogger(this.#partition),
       deadlines,
       timeline,
-      image: this.#image,
+      image: () => this.#pinnedImage ?? this.#image(),
       submit: (name, operation) => {
         if (this.#hosted?.shard === shard) this.submit(name, operation);
       },

@@ -1,9 +1,11 @@
 /** The coordinator runtime with a trivial shard, under log faults and late or duplicate events. */
+
 import { beforeEach, describe, expect, it } from 'vitest';
 import { AssertionFailure } from '../../src/base/assert.ts';
 import { SILENT_LOGGER } from '../../src/base/logger.ts';
 import { CoordinatorRuntime } from '../../src/coordinator/coordinator-runtime.ts';
 import type { CoordinatorResult, CoordinatorShard, ShardContext } from '../../src/coordinator/coordinator-shard.ts';
+import { Deadline } from '../../src/coordinator/deadlines.ts';
 import { TimelineMap } from '../../src/coordinator/timeline.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { MemoryLogs, SimulatedTime, seededRandom, settled } from './group/harness.ts';
@@ -19,13 +21,20 @@ interface Entry {
 class Names implements CoordinatorShard<Entry> {
   readonly values: TimelineMap<string>;
 
-  constructor({ timeline }: ShardContext<Entry>) {
-    this.values = new TimelineMap(timeline);
+  readonly context: ShardContext<Entry>;
+
+  constructor(context: ShardContext<Entry>) {
+    this.context = context;
+    this.values = new TimelineMap(context.timeline);
   }
 
   replay(offset: number, _producerId: number, { name, value }: Entry): void {
     if (value === 'impossible') throw new TypeError('a bug');
     this.values.set(name, value, offset);
+  }
+
+  replayEndTransactionMarker(offset: number): void {
+    this.values.set('a', 'marker', offset);
   }
 
   onLoaded(): void {}
@@ -68,6 +77,7 @@ beforeEach(async () => {
       }),
     },
     build: (context) => new Names(context),
+    isWide: (records) => records.length > 1,
     commitTimeoutMs: () => 5_000,
     baseSequence: 0,
     compressionCodec: () => 0,
@@ -159,5 +169,59 @@ describe('a coordinator', () => {
     runtime.submitToAll('a timer', () => setting('impossible'));
     await settled();
     expect(bugs).toHaveLength(1);
+  });
+});
+
+describe('a wide operation', () => {
+  const NAMES = [...Array.from({ length: 5_000 }, (_, i) => `n${i}`), 'a'];
+  const setAll = (value: string) =>
+    runtime.write(PARTITION, () => ({ ...setting(value), records: NAMES.map((name) => ({ name, value })) }));
+  const committedValues = () =>
+    runtime.read(PARTITION, ({ values }) => [...new Set(NAMES.map((name) => values.get(name, 'committed')))].join());
+
+  it('takes several turns, in which queries see all or none of its batch', async () => {
+    await setAll('1');
+    const writing = setAll('2');
+    let turns = 0;
+    for (; committedValues() === '1'; turns++) await settled();
+    expect([committedValues(), await writing, logs.of(PARTITION).length]).toEqual(['2', '2', 2]);
+    expect(turns).toBeGreaterThan(3);
+  });
+
+  it('precedes later operations and markers', async () => {
+    const next = () => runtime.write(PARTITION, ({ values }) => setting(`after ${values.get('a')}`));
+    const marker = { producerId: 1, producerEpoch: 0, coordinatorEpoch: 0, isCommit: true };
+    const results = await Promise.all([setAll('1'), next(), runtime.completeTransaction(PARTITION, marker), next()]);
+    expect(results).toEqual(['1', 'after 1', undefined, 'after marker']);
+  });
+
+  it('does not expire a session whose heartbeat waits behind it', async () => {
+    const { deadlines } = runtime.read(PARTITION, ({ context }) => context);
+    let expiries = 0;
+    const session = new Deadline(() => expiries++);
+    deadlines.schedule(session, 10);
+    const keepAlive = () => {
+      deadlines.schedule(session, 10);
+      return setting('2');
+    };
+    await Promise.all([setAll('1'), runtime.write(PARTITION, keepAlive), time.advance(10)]);
+    expect(expiries).toBe(0);
+    await time.advance(10);
+    expect(expiries).toBe(1);
+  });
+
+  it.each([
+    [0, '1'],
+    [2, '1'],
+    [3, '2'],
+    [4, '2'],
+  ])('fails, and leaves a whole state, if the leader changes after %i turns', async (turns, value) => {
+    await setAll('1');
+    const outcomes = Promise.allSettled([setAll('2'), set('3')]);
+    for (let i = 0; i < turns; i++) await settled();
+    runtime.onResigned(PARTITION, 2);
+    await elect(3);
+    expect(await outcomes).toMatchObject(new Array(2).fill({ reason: { code: ErrorCode.NOT_COORDINATOR } }));
+    expect(committedValues()).toBe(value);
   });
 });

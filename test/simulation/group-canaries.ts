@@ -22,8 +22,8 @@ export const GROUP_CANARIES: readonly Canary[] = [
     plant: () => {
       const { advance } = GroupReconciler.prototype;
       return replace(GroupReconciler.prototype, 'advance', {
-        value(this: GroupReconciler, ...[group, former, subscribed, heartbeat]: Parameters<typeof advance>) {
-          const step = advance.call(this, group, former, subscribed, heartbeat);
+        *value(this: GroupReconciler, ...[group, former, subscribed, heartbeat]: Parameters<typeof advance>) {
+          const step = yield* advance.call(this, group, former, subscribed, heartbeat);
           if (former.epoch < 3 || step.member.epoch === former.epoch) return step;
           const member = { ...step.member, epoch: former.epoch - 1 };
           const { groupId } = group;

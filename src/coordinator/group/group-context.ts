@@ -1,5 +1,5 @@
 /** The context shared by operations on one partition's groups, and the type of their results. */
-import type { CoordinatorResult, ShardContext } from '../coordinator-shard.ts';
+import type { CoordinatorResult, OperationOutcome, ShardContext } from '../coordinator-shard.ts';
 import { CommittedChanges } from '../timeline.ts';
 import type { TopicPatterns } from './consumer/topic-patterns.ts';
 import type { GroupCoordinatorConfig } from './group-config.ts';
@@ -8,6 +8,7 @@ import { GroupTable } from './group-table.ts';
 import { OffsetStore } from './offsets/offset-store.ts';
 
 export type GroupResult<Response = void> = CoordinatorResult<GroupRecord, Response>;
+export type GroupOutcome<Response> = OperationOutcome<GroupRecord, Response>;
 
 export const NOTHING: GroupResult = { records: [], response: undefined, replay: false, isAtomic: true };
 

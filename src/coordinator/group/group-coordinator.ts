@@ -2,12 +2,15 @@
  * A broker's group coordinator. It runs group API operations on the group's partition of `__consumer_offsets`, if this
  * broker leads that partition. Errors are returned in the form that each API's response uses.
  */
+
 import { AssertionFailure } from '../../base/assert.ts';
 import type { Histogram } from '../../base/histogram.ts';
 import type { Logger } from '../../base/logger.ts';
+import { ITEMS_PER_STEP } from '../../base/steps.ts';
 import type { MetadataDelta } from '../../metadata/delta.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { VerificationGuard } from '../../protocol/batch/append-origin.ts';
+import { isLargeMessage } from '../../protocol/codec.ts';
 import { ErrorCode, isCoordinatorGone } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
@@ -25,7 +28,7 @@ import { ConsumerGroups } from './consumer/consumer-groups.ts';
 import { TopicPatterns } from './consumer/topic-patterns.ts';
 import type { FetchingMember } from './group.ts';
 import type { GroupCoordinatorConfig } from './group-config.ts';
-import { type GroupContext, type GroupResult, groupContext, groupResult, type Requester } from './group-context.ts';
+import { type GroupContext, type GroupOutcome, groupContext, groupResult, type Requester } from './group-context.ts';
 import type { DescribedGroup, GroupFilter, ListedGroup } from './group-queries.ts';
 import { GROUP_RECORD_SERDE, type GroupRecord } from './group-records.ts';
 import { GroupShard } from './group-shard.ts';
@@ -39,6 +42,14 @@ import { TopologyDescriptions } from './streams/topology-descriptions.ts';
 /** Classic-protocol members may belong to a consumer group. */
 function membersOf(shard: GroupShard, groupId: string): Pick<Membership, 'sync' | 'heartbeat' | 'leave'> {
   return shard.classicMembers.serves(groupId) ? shard.classicMembers : shard.membership;
+}
+
+/** Many offsets, or an assignment or subscription with many topics. */
+function isWide(records: readonly GroupRecord[]): boolean {
+  return (
+    records.length > 2 * ITEMS_PER_STEP ||
+    records.some(({ kind, value }) => kind !== 'offset-commit' && isLargeMessage(value))
+  );
 }
 
 export interface GroupCoordinatorOptions
@@ -73,7 +84,7 @@ export class GroupCoordinator implements Coordinator {
     );
     this.#patterns = new TopicPatterns(options.timers, options.startThread);
     this.#runtime = this.#makeRuntime();
-    const write = async <Response>(groupId: string, operation: (shard: GroupShard) => GroupResult<Response>) => {
+    const write = async <Response>(groupId: string, operation: (shard: GroupShard) => GroupOutcome<Response>) => {
       this.#requireActive();
       return this.write(groupId, operation);
     };
@@ -98,6 +109,7 @@ export class GroupCoordinator implements Coordinator {
       write,
       read,
       describe: (...description) => this.#describe(...description),
+      time: options,
       persister: options.sharePersister,
       endOffsetOf: options.endOffsetOf,
       logger: this.#logger,
@@ -353,7 +365,7 @@ export class GroupCoordinator implements Coordinator {
   }
 
   /** Runs an operation on the group's shard, and resolves once its records are committed. Rejects with a KafkaError. */
-  write<Response>(groupId: string, operation: (shard: GroupShard) => GroupResult<Response>): Promise<Response> {
+  write<Response>(groupId: string, operation: (shard: GroupShard) => GroupOutcome<Response>): Promise<Response> {
     return this.#runtime.write(this.#options.partitionOf(groupId), operation);
   }
 
@@ -408,6 +420,7 @@ export class GroupCoordinator implements Coordinator {
         ),
       writer,
       serde: GROUP_RECORD_SERDE,
+      isWide,
       build: (context) => new GroupShard(groupContext(context, config, this.#patterns)),
       commitTimeoutMs: () => config().offsetCommitTimeoutMs,
       baseSequence: 0,

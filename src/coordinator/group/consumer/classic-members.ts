@@ -2,6 +2,7 @@
  * Serves classic-protocol members of a consumer group: JoinGroup, SyncGroup, Heartbeat and LeaveGroup, with the member
  * epoch as the generation. The broker computes assignments, so no member is ever made leader.
  */
+import { finishSteps } from '../../../base/steps.ts';
 import { randomUuid } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
@@ -80,7 +81,7 @@ export class ClassicMembers {
     const previous = this.#members.find(group, { memberId, instanceId, epoch: null, owned, isJoining }, records);
     const subscribed = joined(previous, requester, request);
     const isLast = mayDowngrade(this.#context, group, membersWith(group, subscribed));
-    const { member } = this.#reconciler.advance(group, previous, subscribed, { owned, records, isLast });
+    const { member } = finishSteps(this.#reconciler.advance(group, previous, subscribed, { owned, records, isLast }));
     const result: JoinResult = {
       ...joinError(ErrorCode.NONE, memberId),
       generationId: member.epoch,

@@ -3,7 +3,7 @@
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { ConsumerGroupHeartbeatRequest } from '../../../protocol/messages/consumer-group-heartbeat.ts';
-import type { GroupContext, GroupResult, Requester } from '../group-context.ts';
+import type { GroupContext, GroupOutcome, Requester } from '../group-context.ts';
 import { rejectIf } from '../reject-if.ts';
 import { rejectedGroup } from '../rejected-group.ts';
 import { type DescribedConsumerGroup, describeConsumerGroup } from './consumer-description.ts';
@@ -15,7 +15,7 @@ export interface ConsumerGroupsOptions {
   /** Runs an operation on the group's shard. Rejects with a KafkaError. */
   readonly write: <Response>(
     groupId: string,
-    operation: (heartbeats: ConsumerHeartbeat) => GroupResult<Response>,
+    operation: (heartbeats: ConsumerHeartbeat) => GroupOutcome<Response>,
   ) => Promise<Response>;
   readonly describe: (
     groupIds: readonly string[],

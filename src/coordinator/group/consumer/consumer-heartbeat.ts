@@ -2,6 +2,8 @@
  * ConsumerGroupHeartbeat: the only request that a member sends between joining and leaving (KIP-848). It carries the
  * member's subscription and owned partitions. The response has the member's epoch and, if it changed, its assignment.
  */
+
+import type { PureSteps } from '../../../base/steps.ts';
 import { randomUuid } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
@@ -11,7 +13,13 @@ import type {
 } from '../../../protocol/messages/consumer-group-heartbeat.ts';
 import type { ConsumerGroupMemberMetadataValue } from '../../../protocol/records/group.ts';
 import { ClassicGroup } from '../classic/classic-group.ts';
-import { type GroupContext, type GroupResult, groupResult, type Requester } from '../group-context.ts';
+import {
+  type GroupContext,
+  type GroupOutcome,
+  type GroupResult,
+  groupResult,
+  type Requester,
+} from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
 import { timeoutsOf } from '../group-timeouts.ts';
 import { NO_PARTITIONS, sameAssigned, toTopicPartitions } from './assignment.ts';
@@ -50,16 +58,16 @@ export class ConsumerHeartbeat {
     this.#reconciler = reconciler;
   }
 
-  heartbeat(requester: Requester, request: ConsumerGroupHeartbeatRequest): GroupResult<ConsumerHeartbeatResponse> {
+  heartbeat(requester: Requester, request: ConsumerGroupHeartbeatRequest): GroupOutcome<ConsumerHeartbeatResponse> {
     const { memberEpoch } = request;
     const isLeaving = memberEpoch === LEAVE_EPOCH || memberEpoch === STATIC_LEAVE_EPOCH;
     return isLeaving ? this.#leave(request) : this.#handleHeartbeat(requester, request);
   }
 
-  #handleHeartbeat(
+  *#handleHeartbeat(
     requester: Requester,
     request: ConsumerGroupHeartbeatRequest,
-  ): GroupResult<ConsumerHeartbeatResponse> {
+  ): PureSteps<GroupResult<ConsumerHeartbeatResponse>> {
     const { groupId, memberEpoch, instanceId, topicPartitions: owned } = request;
     const isJoining = memberEpoch === 0;
     const records: GroupRecord[] = [];
@@ -71,7 +79,7 @@ export class ConsumerHeartbeat {
     const caller = { memberId, instanceId, epoch: memberEpoch, owned, isJoining };
     const previous = this.#members.find(group, caller, records);
     const subscribed = updated(previous, requester, request);
-    const { member, isSettled } = this.#reconciler.advance(group, previous, subscribed, { owned, records });
+    const { member, isSettled } = yield* this.#reconciler.advance(group, previous, subscribed, { owned, records });
     this.#fencing.keepAlive(groupId, member);
     const members = membersWith(group, subscribed);
     this.#reconciler.regexResolver.refresh(group, members, requester);

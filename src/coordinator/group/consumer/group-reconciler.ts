@@ -2,6 +2,7 @@
  * Advances a group in response to a member's request, in either protocol: bumps the group epoch, computes a new target
  * assignment, and moves the member one step towards it.
  */
+import type { PureSteps } from '../../../base/steps.ts';
 import type { GroupContext } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
 import type { TopicPartitions } from './assignment.ts';
@@ -42,12 +43,12 @@ export class GroupReconciler {
   }
 
   /** Returns the member after one step towards its target, and adds the changes to `records`. */
-  advance(
+  *advance(
     group: ConsumerGroup,
     previous: ConsumerMember,
     subscribed: ConsumerMember,
     { owned, records, isLast = false }: Advance,
-  ): { readonly member: ConsumerMember; readonly isSettled: boolean } {
+  ): PureSteps<{ readonly member: ConsumerMember; readonly isSettled: boolean }> {
     const { groupId, latest } = group;
     const { memberId, subscription } = subscribed;
     const hasChanged = !sameSubscription(previous.subscription, subscription);
@@ -65,12 +66,13 @@ export class GroupReconciler {
     const mustBump = hasNewNames || isResolved || (hasChanged && this.#hasNewAssignor(group, members));
     let { epoch } = latest;
     if (mustBump || this.subscriptions.isOutdated(group))
-      epoch = this.subscriptions.nextEpoch(group, members, { mustBump, records });
+      epoch = yield* this.subscriptions.nextEpoch(group, members, { mustBump, records });
     // The group is about to be downgraded, and the members of its next generation will assign the partitions.
     if (isLast && latest.assignmentEpoch < epoch) return { member: subscribed, isSettled: false };
-    const target = this.subscriptions.target(group, epoch, { member: subscribed, members }, records);
+    const target = yield* this.subscriptions.target(group, epoch, { member: subscribed, members }, records);
     const isAssigned = target.epoch >= epoch;
     if (!hasNewTopics && isReconciledTo(subscribed, target.epoch)) return { member: subscribed, isSettled: isAssigned };
+    yield;
     const member = reconcile(subscribed, {
       ...target,
       hasSubscriptionChanged: hasNewTopics,
@@ -78,6 +80,7 @@ export class GroupReconciler {
       isOwned: (topicId, partition) => group.isOwned(topicId, partition),
       owned,
     });
+    yield;
     const isSettled = isAssigned && member.state !== MemberState.UNRELEASED_PARTITIONS;
     if (sameCurrentAssignment(member, subscribed)) return { member: subscribed, isSettled };
     records.push({ kind: 'consumer-assignment', groupId, memberId, value: assignmentValue(member) });

@@ -3,6 +3,7 @@
  * group needs a new assignment. It matches Kafka's hash, so a group that moves to or from a Kafka broker keeps its
  * assignment.
  */
+import { finishSteps, type PureSteps } from '../../../base/steps.ts';
 import { uuidToBytes } from '../../../base/uuid.ts';
 import { xxh3 } from '../../../base/xxh3.ts';
 import type { MetadataImage, TopicImage } from '../../../metadata/image.ts';
@@ -13,6 +14,10 @@ const LAYOUT = 0;
 const HASHES = new WeakMap<TopicImage, bigint>();
 
 export function metadataHash(image: MetadataImage, topicNames: Iterable<string>): bigint {
+  return finishSteps(metadataHashInSteps(image, topicNames));
+}
+
+export function* metadataHashInSteps(image: MetadataImage, topicNames: Iterable<string>): PureSteps<bigint> {
   const topics = [...new Set(topicNames)]
     .map((name) => image.topics.byName(name))
     .filter((topic) => topic !== undefined)
@@ -20,7 +25,10 @@ export function metadataHash(image: MetadataImage, topicNames: Iterable<string>)
   if (topics.length === 0) return 0n;
   const bytes = Buffer.allocUnsafe(8 * topics.length);
   let end = 0;
-  for (const topic of topics) end = bytes.writeBigUInt64LE(hashOf(image, topic), end);
+  for (const topic of topics) {
+    end = bytes.writeBigUInt64LE(hashOf(image, topic), end);
+    yield;
+  }
   return BigInt.asIntN(64, xxh3(bytes));
 }
 

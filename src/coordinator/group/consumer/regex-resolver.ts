@@ -3,6 +3,7 @@
  * outside of its operations, and the result is written as records. Topics that the requesting member may not describe
  * are omitted.
  */
+import type { PureSteps } from '../../../base/steps.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import { type GroupContext, type GroupResult, groupResult, NOTHING, type Requester } from '../group-context.ts';
@@ -84,7 +85,7 @@ export class RegexResolver {
       });
   }
 
-  #apply(groupId: string, { topics, version, timestampMs }: Resolved): GroupResult {
+  *#apply(groupId: string, { topics, version, timestampMs }: Resolved): PureSteps<GroupResult> {
     const group = this.#context.groups.get(groupId);
     if (!(group instanceof ConsumerGroup)) return NOTHING;
     const records: GroupRecord[] = [];
@@ -99,7 +100,7 @@ export class RegexResolver {
       regexes.set(regularExpression, value);
       records.push({ kind: 'consumer-regex', groupId, regularExpression, value });
     }
-    this.#subscriptions.nextEpoch(group, group.latest.members, { mustBump: hasChanged, records, regexes });
+    yield* this.#subscriptions.nextEpoch(group, group.latest.members, { mustBump: hasChanged, records, regexes });
     return groupResult(undefined, records);
   }
 }

@@ -1,5 +1,7 @@
 /** Derives a group's epoch and target assignment from its members' subscriptions. */
+
 import { inSetOrder } from '../../../base/java/order.ts';
+import { mapInSteps, type PureSteps } from '../../../base/steps.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
 import type { GroupContext } from '../group-context.ts';
@@ -7,12 +9,12 @@ import type { GroupRecord } from '../group-records.ts';
 import { mayAssign, timeoutsOf } from '../group-timeouts.ts';
 import { inMemberOrder } from '../member-order.ts';
 import { type Assignment, NO_ASSIGNMENT, sameAssignment, toTopicPartitions } from './assignment.ts';
-import type { Assignor } from './assignors/assignor.ts';
+import type { Assignor, AssignorMember } from './assignors/assignor.ts';
 import { assignRanges } from './assignors/range.ts';
 import { assignUniformly } from './assignors/uniform.ts';
 import { type ConsumerGroup, topicsOf, topicsOfAll } from './consumer-group.ts';
 import type { ConsumerMember } from './consumer-member.ts';
-import { metadataHash } from './metadata-hash.ts';
+import { metadataHash, metadataHashInSteps } from './metadata-hash.ts';
 
 const ASSIGNORS: ReadonlyMap<string, Assignor> = new Map([
   ['uniform', assignUniformly],
@@ -49,14 +51,8 @@ export function existingTopics(image: MetadataImage, names: Iterable<string>): S
   return topicIds;
 }
 
-/** `regexes` defaults to the group's resolved regexes. Pass it if they are about to change. */
-export function hashOfTopics(
-  image: MetadataImage,
-  group: ConsumerGroup,
-  members: Members,
-  regexes = group.latest.regexes,
-): bigint {
-  return metadataHash(image, topicsOfAll({ regexes }, members));
+export function hashOfTopics(image: MetadataImage, group: ConsumerGroup, members: Members): bigint {
+  return metadataHash(image, topicsOfAll(group.latest, members));
 }
 
 /** Returns the regexes that the members subscribe to. */
@@ -70,6 +66,7 @@ export function regexesOf(members: Members): Set<string> {
 export interface Bump {
   readonly mustBump: boolean;
   readonly records: GroupRecord[];
+  /** Defaults to the group's resolved regexes. Pass it if they are about to change. */
   readonly regexes?: ConsumerGroup['latest']['regexes'];
 }
 
@@ -126,10 +123,14 @@ export class Subscriptions {
   }
 
   /** Returns the group's epoch, bumped if required or if the topics have changed. */
-  nextEpoch(group: ConsumerGroup, members: Members, { mustBump, records, regexes }: Bump): number {
+  *nextEpoch(
+    group: ConsumerGroup,
+    members: Members,
+    { mustBump, records, regexes = group.latest.regexes }: Bump,
+  ): PureSteps<number> {
     const { image, logger } = this.#context;
     const { groupId, latest } = group;
-    const hash = hashOfTopics(image(), group, members, regexes);
+    const hash = yield* metadataHashInSteps(image(), topicsOfAll({ regexes }, members));
     let { epoch } = latest;
     if (mustBump || hash !== latest.metadataHash) {
       epoch++;
@@ -145,17 +146,17 @@ export class Subscriptions {
    * Returns a member's target for this group epoch. Assignments are computed at most once per interval, so that many
    * joins share a few assignments; until then the previous target applies.
    */
-  target(
+  *target(
     group: ConsumerGroup,
     epoch: number,
     change: { readonly member: ConsumerMember; readonly members: Members },
     records: GroupRecord[],
-  ): { readonly epoch: number; readonly assignment: Assignment } {
+  ): PureSteps<{ readonly epoch: number; readonly assignment: Assignment }> {
     const { latest } = group;
     if (latest.assignmentEpoch >= epoch || !this.#mayAssign(group)) {
       return { epoch: latest.assignmentEpoch, assignment: group.targetOf(change.member) ?? NO_ASSIGNMENT };
     }
-    const targets = this.#assign(group, epoch, change.members, records);
+    const targets = yield* this.#assign(group, epoch, change.members, records);
     return { epoch, assignment: targets.get(change.member.memberId) ?? NO_ASSIGNMENT };
   }
 
@@ -164,7 +165,8 @@ export class Subscriptions {
     return mayAssign(timeoutsOf(image(), group, config.consumer), group.latest.assignmentTimestampMs, clock.nowMs());
   }
 
-  #assign(group: ConsumerGroup, epoch: number, members: Members, records: GroupRecord[]) {
+  *#assign(group: ConsumerGroup, epoch: number, members: Members, records: GroupRecord[]): ReturnType<Assignor> {
+    yield;
     const { clock, config, image, logger } = this.#context;
     const { groupId, latest } = group;
     const name = preferredAssignor(members, config.consumer.assignors);
@@ -172,13 +174,14 @@ export class Subscriptions {
     const startMs = clock.monotonicMs();
     const ordered = inMemberOrder(members, latest.members);
     const topicIds = isHomogeneous(members) ? this.#commonTopicIds(group, ordered) : null;
-    const targets = (ASSIGNORS.get(name) ?? assignUniformly)({
-      members: ordered.map((member) => ({
-        memberId: member.memberId,
-        instanceId: member.subscription.instanceId,
-        topicIds: topicIds ?? topicIdsOf(image(), group, member),
-        assignment: previousOf(member) ?? NO_ASSIGNMENT,
-      })),
+    const describe = (member: ConsumerMember): AssignorMember => ({
+      memberId: member.memberId,
+      instanceId: member.subscription.instanceId,
+      topicIds: topicIds ?? topicIdsOf(image(), group, member),
+      assignment: previousOf(member) ?? NO_ASSIGNMENT,
+    });
+    const targets = yield* (ASSIGNORS.get(name) ?? assignUniformly)({
+      members: yield* mapInSteps(ordered, describe, 1),
       isHomogeneous: topicIds !== null,
       partitionCount: (topicId) => image().topics.byId(topicId)?.partitions.length ?? 0,
     });
@@ -187,6 +190,7 @@ export class Subscriptions {
       `[GroupId ${groupId}] Computed a new target assignment for epoch ${epoch} with '${name}' assignor in ${tookMs}ms.`,
     );
     for (const member of ordered) {
+      yield;
       const { memberId } = member;
       const [previous, target] = [previousOf(member), targets.get(memberId) ?? NO_ASSIGNMENT];
       if (previous !== undefined && sameAssignment(previous, target)) continue;

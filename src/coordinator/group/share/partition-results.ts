@@ -1,6 +1,10 @@
 /** Calls the share coordinator for many partitions concurrently and collects each result or error. */
+
+import { finishSteps, mapInSteps } from '../../../base/steps.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
+import type { Runtime } from '../../../runtime/runtime.ts';
+import { runInSlices } from '../../../runtime/scheduling/step-queue.ts';
 import type { Assignment } from '../consumer/assignment.ts';
 
 export interface PartitionResults<Result> {
@@ -8,26 +12,28 @@ export interface PartitionResults<Result> {
   readonly errors: ReadonlyMap<Uuid, ReadonlyMap<number, KafkaError>>;
 }
 
-/** Errors other than KafkaError are rethrown. */
+/** Errors other than KafkaError are rethrown. With `time`, the calls start in slices, which only reads may do. */
 export async function callForPartitions<Result>(
   partitions: Assignment,
   call: (topicId: Uuid, partition: number) => Promise<Result>,
+  time?: Pick<Runtime, 'clock' | 'timers'>,
 ): Promise<PartitionResults<Result>> {
   const successes = new Map<Uuid, Map<number, Result>>();
   const errors = new Map<Uuid, Map<number, KafkaError>>();
   const each = [...partitions].flatMap(([topicId, numbers]) =>
     [...numbers].map((number) => [topicId, number] as const),
   );
-  await Promise.all(
-    each.map(async ([topicId, partition]) => {
-      try {
-        put(successes, topicId, partition, await call(topicId, partition));
-      } catch (error) {
-        if (!(error instanceof KafkaError)) throw error;
-        put(errors, topicId, partition, error);
-      }
-    }),
-  );
+  const failures: unknown[] = [];
+  const starting = mapInSteps(each, async ([topicId, partition]) => {
+    try {
+      put(successes, topicId, partition, await call(topicId, partition));
+    } catch (error) {
+      if (error instanceof KafkaError) put(errors, topicId, partition, error);
+      else failures.push(error);
+    }
+  });
+  await Promise.all(time === undefined ? finishSteps(starting) : await runInSlices(time, starting));
+  if (failures.length > 0) throw failures[0];
   return { successes, errors };
 }
 

@@ -3,8 +3,10 @@
  * shared by enough members that their partition counts differ by at most one. Members keep their partitions where
  * possible.
  */
+
 import { JavaHashMap } from '../../../base/java/hash-map.ts';
 import { numbersInSetOrder } from '../../../base/java/order.ts';
+import { mapInSteps, type PureSteps } from '../../../base/steps.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import type { Assignment } from '../consumer/assignment.ts';
 import { Draft } from '../consumer/assignors/assignor.ts';
@@ -28,12 +30,12 @@ export interface ShareAssignorGroup {
 }
 
 /** Returns the new target assignment by member id. */
-export function assignShares(group: ShareAssignorGroup): ReadonlyMap<string, Assignment> {
+export function* assignShares(group: ShareAssignorGroup): PureSteps<ReadonlyMap<string, Assignment>> {
   const topicIds = new Set(group.members.flatMap((member) => [...member.topicIds]));
   // With identical subscriptions, all topics are balanced together. Otherwise each topic is balanced separately.
   const parts = group.isHomogeneous ? [[...topicIds]] : inTopicOrder(topicIds).map((topicId) => [topicId]);
   const drafts = group.members.map(({ assignment }) => new Draft(assignment));
-  for (const part of parts) new Distribution(new Pool(group, part), drafts).run();
+  for (const part of parts) yield* new Distribution(new Pool(group, part), drafts).run();
   return new Map(
     group.members.map(({ memberId }, i) => {
       const target = [...(drafts[i] as Draft).assignment];
@@ -102,7 +104,7 @@ class Distribution {
   readonly #byMember: JavaHashMap<number, JavaSet>;
 
   constructor(pool: Pool, drafts: readonly Draft[]) {
-    const { assignable, members, previous, hashOf } = pool;
+    const { assignable, members, hashOf } = pool;
     this.#pool = pool;
     this.#drafts = drafts;
     this.#sharing = assignable.length === 0 ? 0 : Math.ceil(members.length / assignable.length);
@@ -111,14 +113,15 @@ class Distribution {
       this.#quotas.set(member, Math.ceil(quota * (i + 1)) - Math.ceil(quota * i));
     this.#byPartition = new JavaHashMap(hashOf, assignable.length);
     this.#byMember = new JavaHashMap(itself, members.length);
-    for (const [member, items] of previous.entries()) for (const item of items) this.#note(member, item);
   }
 
-  run(): void {
-    this.#takeFromOverfilled();
-    this.#takeOvershared();
-    for (const item of this.#pool.assignable) this.#ownersOf(item);
-    this.#fill();
+  *run(): PureSteps<void> {
+    for (const [member, items] of this.#pool.previous.entries())
+      yield* mapInSteps(items, (item) => this.#note(member, item), 1);
+    yield* this.#takeFromOverfilled();
+    yield* this.#takeOvershared();
+    yield* mapInSteps(this.#pool.assignable, (item) => this.#ownersOf(item), 1);
+    yield* this.#fill();
   }
 
   #ownersOf(item: number): JavaSet {
@@ -149,25 +152,28 @@ class Distribution {
     this.#drafts[member]?.take(...(this.#pool.partitions[item] as Item));
   }
 
-  #takeFromOverfilled(): void {
+  *#takeFromOverfilled(): PureSteps<void> {
     for (const member of this.#byMember.keys()) {
       const items = this.#itemsOf(member).keys();
       for (const item of items.slice(0, Math.max(0, items.length - this.#quotaOf(member)))) this.#take(member, item);
+      yield;
     }
   }
 
-  #takeOvershared(): void {
+  *#takeOvershared(): PureSteps<void> {
     for (const item of this.#byPartition.keys()) {
       const owners = this.#ownersOf(item).keys();
       for (const member of owners.slice(0, Math.max(0, owners.length - this.#sharing))) this.#take(member, item);
+      yield;
     }
   }
 
   /** Assigns each partition round-robin to members below their quota, skipping members that already have it. */
-  #fill(): void {
+  *#fill(): PureSteps<void> {
     const unfilled = this.#pool.members.filter((member) => this.#itemsOf(member).size < this.#quotaOf(member));
     let turn = 0;
     for (const item of this.#byPartition.keys()) {
+      yield;
       const owners = this.#ownersOf(item);
       for (let passed = 0; owners.size < this.#sharing && passed < unfilled.length; ) {
         if (turn >= unfilled.length) turn = 0;

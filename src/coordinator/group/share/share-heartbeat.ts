@@ -3,6 +3,7 @@
  * member's subscription. The response has the member's epoch and, if it changed, its assignment.
  */
 
+import type { PureSteps } from '../../../base/steps.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type {
@@ -12,7 +13,13 @@ import type {
 import { sameAssignment } from '../consumer/assignment.ts';
 import { unknownMember } from '../consumer/members.ts';
 import { existingTopics } from '../consumer/subscriptions.ts';
-import { type GroupContext, type GroupResult, groupResult, type Requester } from '../group-context.ts';
+import {
+  type GroupContext,
+  type GroupOutcome,
+  type GroupResult,
+  groupResult,
+  type Requester,
+} from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
 import { timeoutsOf } from '../group-timeouts.ts';
 import { rejectIf } from '../reject-if.ts';
@@ -59,11 +66,14 @@ export class ShareHeartbeat {
     this.#targets = new ShareTargets(context);
   }
 
-  heartbeat(requester: Requester, request: ShareGroupHeartbeatRequest): GroupResult<ShareHeartbeatResult> {
+  heartbeat(requester: Requester, request: ShareGroupHeartbeatRequest): GroupOutcome<ShareHeartbeatResult> {
     return request.memberEpoch === LEAVE_EPOCH ? this.#leave(request) : this.#handleHeartbeat(requester, request);
   }
 
-  #handleHeartbeat(requester: Requester, request: ShareGroupHeartbeatRequest): GroupResult<ShareHeartbeatResult> {
+  *#handleHeartbeat(
+    requester: Requester,
+    request: ShareGroupHeartbeatRequest,
+  ): PureSteps<GroupResult<ShareHeartbeatResult>> {
     const { config, image } = this.#context;
     const group = this.#group(request);
     const previous = this.#member(group, request);
@@ -72,7 +82,8 @@ export class ShareHeartbeat {
     const isKnown = sameSubscription(previous.subscription, subscribed.subscription) && previous.epoch > 0;
     const members = isKnown ? group.latest.members : new Map(group.latest.members).set(subscribed.memberId, subscribed);
     const records: GroupRecord[] = [];
-    const { member, epoch } = this.#advance(group, { previous, subscribed, members }, records);
+    const { member, epoch } = yield* this.#advance(group, { previous, subscribed, members }, records);
+    yield;
     this.#sessions.keepAlive(group, member.memberId);
     const initialize = this.#initialization.begin(
       group,
@@ -122,19 +133,20 @@ export class ShareHeartbeat {
   }
 
   /** Moves the member to the group's epoch and assignment, and adds the changes to `records`. */
-  #advance(
+  *#advance(
     group: ShareGroup,
     change: { previous: ShareMember; subscribed: ShareMember; members: ReadonlyMap<string, ShareMember> },
     records: GroupRecord[],
-  ): { readonly member: ShareMember; readonly epoch: number } {
+  ): PureSteps<{ readonly member: ShareMember; readonly epoch: number }> {
     const { previous, subscribed, members } = change;
     const { groupId, latest } = group;
     const { memberId, subscription } = subscribed;
     if (!sameSubscription(previous.subscription, subscription))
       records.push({ kind: 'share-member', groupId, memberId, value: subscription });
     const hasNewTopics = !sameTopics(previous.subscription, subscription);
-    const epoch = this.#targets.nextEpoch(group, members, { hasNewTopics, records });
-    const target = this.#targets.target(group, epoch, { member: subscribed, members }, records);
+    const epoch = yield* this.#targets.nextEpoch(group, members, { hasNewTopics, records });
+    const target = yield* this.#targets.target(group, epoch, { member: subscribed, members }, records);
+    yield;
     const member = this.#reconciled(subscribed, target, epoch > latest.epoch);
     if (!sameShareAssignment(member, subscribed))
       records.push({ kind: 'share-assignment', groupId, memberId, value: shareAssignmentValue(member) });

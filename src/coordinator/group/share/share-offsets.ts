@@ -2,12 +2,14 @@
  * Describes, alters and deletes a share group's start offsets, and computes its lag. Topics are given by id and are
  * known to exist.
  */
+
 import type { Uuid } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
+import type { Runtime } from '../../../runtime/runtime.ts';
 import type { SharePartitionKey, SharePersister } from '../../share/persister.ts';
 import type { Assignment } from '../consumer/assignment.ts';
-import type { GroupResult } from '../group-context.ts';
+import type { GroupOutcome } from '../group-context.ts';
 import type { GroupShard } from '../group-shard.ts';
 import { callForPartitions, type PartitionResults, partitionsOf } from './partition-results.ts';
 import type { StartOffsets } from './share-initialization.ts';
@@ -23,8 +25,9 @@ export interface ShareOffsetsOptions {
   /** Runs an operation on the group's shard. Rejects with a KafkaError. */
   readonly write: <Response>(
     groupId: string,
-    operation: (shard: GroupShard) => GroupResult<Response>,
+    operation: (shard: GroupShard) => GroupOutcome<Response>,
   ) => Promise<Response>;
+  readonly time: Pick<Runtime, 'clock' | 'timers'>;
   readonly persister: SharePersister;
   /** Resolves with the partition's high watermark, or rejects with a KafkaError. */
   readonly endOffsetOf: (topicId: Uuid, partition: number) => Promise<number>;
@@ -42,7 +45,11 @@ export class ShareOffsets {
 
   /** A partition without state is not an error, but one whose end offset is unavailable is. */
   describe(groupId: string, partitions: Assignment): Promise<PartitionResults<ShareOffset>> {
-    return callForPartitions(partitions, (topicId, partition) => this.#describe({ groupId, topicId, partition }));
+    return callForPartitions(
+      partitions,
+      (topicId, partition) => this.#describe({ groupId, topicId, partition }),
+      this.#options.time,
+    );
   }
 
   async #describe(key: SharePartitionKey): Promise<ShareOffset> {

@@ -1,13 +1,15 @@
 /** Computes a share group's target assignment and decides when the group needs a new epoch. */
+
 import { inSetOrder } from '../../../base/java/order.ts';
+import { mapInSteps, type PureSteps } from '../../../base/steps.ts';
 import { type Assignment, NO_ASSIGNMENT, sameAssignment } from '../consumer/assignment.ts';
-import { metadataHash } from '../consumer/metadata-hash.ts';
+import { metadataHashInSteps } from '../consumer/metadata-hash.ts';
 import { existingTopics } from '../consumer/subscriptions.ts';
 import type { GroupContext } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
 import { mayAssign, timeoutsOf } from '../group-timeouts.ts';
 import { inMemberOrder } from '../member-order.ts';
-import { assignShares } from './share-assignor.ts';
+import { assignShares, type ShareAssignorMember } from './share-assignor.ts';
 import { type ShareGroup, topicsOfAll } from './share-group.ts';
 import { type ShareMember, sameTopics, topicPartitionsValue } from './share-member.ts';
 import { union } from './share-partitions.ts';
@@ -46,17 +48,17 @@ export class ShareTargets {
   }
 
   /** Returns the group's epoch, bumped if a subscription, the initialized partitions or the metadata have changed. */
-  nextEpoch(
+  *nextEpoch(
     group: ShareGroup,
     members: ShareMembers,
     change: { hasNewTopics: boolean; records: GroupRecord[] },
-  ): number {
+  ): PureSteps<number> {
     const { image, logger } = this.#context;
     const { groupId, latest } = group;
     const mustBump = change.hasNewTopics || this.#hasNewPartitions(group);
     const isOutdated = group.comparedEpoch === -1 || latest.epoch < group.comparedEpoch;
     if (!mustBump && !isOutdated) return latest.epoch;
-    const hash = metadataHash(image(), topicsOfAll(members.values()));
+    const hash = yield* metadataHashInSteps(image(), topicsOfAll(members.values()));
     let { epoch } = latest;
     if (mustBump || hash !== latest.metadataHash) {
       epoch++;
@@ -72,17 +74,17 @@ export class ShareTargets {
    * joins share a few assignments; until then the previous target applies. An empty assignment is replaced without
    * waiting.
    */
-  target(
+  *target(
     group: ShareGroup,
     epoch: number,
     change: { member: ShareMember; members: ShareMembers },
     records: GroupRecord[],
-  ) {
+  ): PureSteps<ShareTarget> {
     const { latest } = group;
     const { memberId } = change.member;
     if (latest.assignmentEpoch >= epoch || !this.#mayAssign(group))
       return { epoch: latest.assignmentEpoch, assignment: latest.targets.get(memberId) ?? NO_ASSIGNMENT };
-    const targets = this.#assign(group, epoch, change.members, records);
+    const targets = yield* this.#assign(group, epoch, change.members, records);
     return { epoch, assignment: targets.get(memberId) ?? NO_ASSIGNMENT };
   }
 
@@ -95,22 +97,28 @@ export class ShareTargets {
     );
   }
 
-  #assign(group: ShareGroup, epoch: number, members: ShareMembers, records: GroupRecord[]) {
+  *#assign(
+    group: ShareGroup,
+    epoch: number,
+    members: ShareMembers,
+    records: GroupRecord[],
+  ): ReturnType<typeof assignShares> {
     const { clock, image, logger } = this.#context;
     const { groupId, latest } = group;
     const { initialized } = latest.partitions;
     this.#offered.set(group, { initialized, epoch });
     const ordered = inMemberOrder(members, latest.members, true);
     const startMs = clock.monotonicMs();
-    const targets = assignShares({
-      members: ordered.map(({ memberId, subscription }) => ({
-        memberId,
-        topicIds: existingTopics(
-          image(),
-          inSetOrder(subscription.subscribedTopicNames, (name) => name),
-        ),
-        assignment: latest.targets.get(memberId) ?? NO_ASSIGNMENT,
-      })),
+    const describe = ({ memberId, subscription }: ShareMember): ShareAssignorMember => ({
+      memberId,
+      topicIds: existingTopics(
+        image(),
+        inSetOrder(subscription.subscribedTopicNames, (name) => name),
+      ),
+      assignment: latest.targets.get(memberId) ?? NO_ASSIGNMENT,
+    });
+    const targets = yield* assignShares({
+      members: yield* mapInSteps(ordered, describe, 1),
       isHomogeneous: ordered.every(({ subscription }) =>
         sameTopics(subscription, ordered[0]?.subscription ?? subscription),
       ),
@@ -122,6 +130,7 @@ export class ShareTargets {
       `[GroupId ${groupId}] Computed a new target assignment for epoch ${epoch} with 'simple' assignor in ${tookMs}ms.`,
     );
     for (const { memberId } of ordered) {
+      yield;
       const [previous, target] = [latest.targets.get(memberId), targets.get(memberId) ?? NO_ASSIGNMENT];
       if (previous !== undefined && sameAssignment(previous, target)) continue;
       const value = { topicPartitions: topicPartitionsValue(target) };

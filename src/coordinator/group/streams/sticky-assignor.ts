@@ -3,10 +3,12 @@
  * otherwise to the least loaded process. Standbys are assigned after all active tasks, and never to a process that
  * already has the task.
  */
+
 import { ComputedMap, inSetOrder } from '../../../base/java/order.ts';
 import { JavaPriorityQueue } from '../../../base/java/priority-queue.ts';
 import { appendTo } from '../../../base/maps.ts';
 import { compareNames } from '../../../base/sorted.ts';
+import type { PureSteps } from '../../../base/steps.ts';
 import type { AssignedPartitions } from '../consumer/assignment.ts';
 import { ProcessLoad } from './process-load.ts';
 import { hasTask, type TaskId, type Tasks, tasksIn } from './tasks.ts';
@@ -84,9 +86,9 @@ export interface TaskAssignment {
   readonly missingStandbys: number;
 }
 
-export function assignTasks(group: AssignorGroup): TaskAssignment {
+export function* assignTasks(group: AssignorGroup): PureSteps<TaskAssignment> {
   const assignment = new StickyAssignment(group);
-  return { tasks: assignment.run(), missingStandbys: assignment.missingStandbys };
+  return { tasks: yield* assignment.run(), missingStandbys: assignment.missingStandbys };
 }
 
 class StickyAssignment {
@@ -136,10 +138,10 @@ class StickyAssignment {
       );
   }
 
-  run(): Map<string, Tasks> {
-    this.#assignActive(this.#tasks(this.#subtopologies));
+  *run(): PureSteps<Map<string, Tasks>> {
+    yield* this.#assignActive(this.#tasks(this.#subtopologies));
     if (this.#standbyReplicas > 0)
-      this.#assignStandbys(this.#tasks(this.#subtopologies.filter(({ isStateful }) => isStateful)));
+      yield* this.#assignStandbys(this.#tasks(this.#subtopologies.filter(({ isStateful }) => isStateful)));
     return new Map(this.#processes.entries().flatMap(([, host]) => [...host.assignments()]));
   }
 
@@ -156,25 +158,26 @@ class StickyAssignment {
     );
   }
 
-  #assignActive(tasks: readonly TaskId[]): void {
+  *#assignActive(tasks: readonly TaskId[]): PureSteps<void> {
     const take = (task: TaskId, holder: Holder | undefined): boolean => {
       if (holder === undefined || holder.host.taskCountOf(holder.memberId) >= this.#activeQuota.perMember) return false;
       this.#noteActive(holder.host.assign(holder.memberId, 'active', task));
       return true;
     };
-    const left = tasks
-      .toSorted(byPartition)
-      .filter((task) => !take(task, this.#previousOwners.get(keyOf(task))))
-      .filter(
-        (task) =>
-          !take(
-            task,
-            this.#leastLoadedWithState(task, () => true),
-          ),
-      )
-      .sort(bySubtopology);
+    const unowned: TaskId[] = [];
+    for (const task of tasks.toSorted(byPartition)) {
+      if (!take(task, this.#previousOwners.get(keyOf(task)))) unowned.push(task);
+      yield;
+    }
+    const left: TaskId[] = [];
+    for (const task of unowned) {
+      const holder = this.#leastLoadedWithState(task, () => true);
+      if (!take(task, holder)) left.push(task);
+      yield;
+    }
     const queue = this.#queue();
-    for (const task of left) {
+    for (const task of left.sort(bySubtopology)) {
+      yield;
       const host = queue.poll();
       if (host === undefined) return;
       this.#noteActive(host.assignToLeastLoaded('active', task));
@@ -201,18 +204,20 @@ class StickyAssignment {
     return best;
   }
 
-  #assignStandbys(tasks: readonly TaskId[]): void {
+  *#assignStandbys(tasks: readonly TaskId[]): PureSteps<void> {
     const left: { readonly task: TaskId; readonly replicas: number }[] = [];
     for (const task of tasks.toSorted((a, b) => byPartition(b, a))) {
       let replicas = this.#standbyReplicas;
       while (replicas > 0 && this.#keepStandby(task)) replicas--;
       if (replicas > 0) left.push({ task, replicas });
+      yield;
     }
     const queue = this.#queue();
     for (const { task, replicas } of left.sort((a, b) => bySubtopology(b.task, a.task))) {
       let missing = replicas;
       while (missing > 0 && this.#placeStandby(queue, task)) missing--;
       this.missingStandbys += missing;
+      yield;
     }
   }
 

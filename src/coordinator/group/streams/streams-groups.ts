@@ -4,7 +4,7 @@ import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type { StreamsGroupHeartbeatRequest } from '../../../protocol/messages/streams-group-heartbeat.ts';
 import type { StreamsGroupTopologyDescriptionUpdateRequest } from '../../../protocol/messages/streams-group-topology-description-update.ts';
 import { unknownMember } from '../consumer/members.ts';
-import type { GroupContext, GroupResult, Requester } from '../group-context.ts';
+import type { GroupContext, GroupOutcome, Requester } from '../group-context.ts';
 import { rejectIf } from '../reject-if.ts';
 import { checkStreamsHeartbeat } from './streams-checks.ts';
 import {
@@ -25,7 +25,7 @@ export interface StreamsGroupsOptions {
   /** Runs an operation on the group's shard. Rejects with a KafkaError. */
   readonly write: <Response>(
     groupId: string,
-    operation: (heartbeats: StreamsHeartbeat) => GroupResult<Response>,
+    operation: (heartbeats: StreamsHeartbeat) => GroupOutcome<Response>,
   ) => Promise<Response>;
   /** Queries the group's state. Throws a KafkaError. */
   readonly read: <Result>(groupId: string, query: (context: GroupContext) => Result) => Result;

@@ -3,7 +3,9 @@
  * carries the application's topology and the member's owned tasks. The response has the member's epoch, its tasks if
  * they changed, and any statuses that keep the application from running.
  */
+
 import { isDeepStrictEqual } from 'node:util';
+import type { PureSteps } from '../../../base/steps.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import type {
@@ -13,7 +15,13 @@ import type {
 import { ClassicGroup } from '../classic/classic-group.ts';
 import { STATIC_LEAVE_EPOCH } from '../consumer/consumer-member.ts';
 import { requireMember } from '../consumer/members.ts';
-import { type GroupContext, type GroupResult, groupResult, type Requester } from '../group-context.ts';
+import {
+  type GroupContext,
+  type GroupOutcome,
+  type GroupResult,
+  groupResult,
+  type Requester,
+} from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
 import { timeoutsOf } from '../group-timeouts.ts';
 import { checkTasks, type HeartbeatStatus, Status } from './configured-topology.ts';
@@ -77,11 +85,14 @@ export class StreamsHeartbeat {
     this.#targets = new StreamsTargets(context, this.#topologies);
   }
 
-  heartbeat(requester: Requester, request: StreamsGroupHeartbeatRequest): GroupResult<StreamsHeartbeatResult> {
+  heartbeat(requester: Requester, request: StreamsGroupHeartbeatRequest): GroupOutcome<StreamsHeartbeatResult> {
     return isLeaving(request) ? this.#leave(request) : this.#handleHeartbeat(requester, request);
   }
 
-  #handleHeartbeat(requester: Requester, request: StreamsGroupHeartbeatRequest): GroupResult<StreamsHeartbeatResult> {
+  *#handleHeartbeat(
+    requester: Requester,
+    request: StreamsGroupHeartbeatRequest,
+  ): PureSteps<GroupResult<StreamsHeartbeatResult>> {
     const { groupId, memberId, memberEpoch } = request;
     const records: GroupRecord[] = [];
     const group = this.#group(groupId, memberEpoch === 0, records);
@@ -101,7 +112,7 @@ export class StreamsHeartbeat {
     const epoch = nextEpoch(this.#context, group, { topology, configured, settings, isNew }, records);
     this.#targets.delayFirst(group);
     const pending = pendingMembersWith(group, reported, replaced);
-    const target = this.#targets.target(group, { ...pending, epoch, configured }, records);
+    const target = yield* this.#targets.target(group, { ...pending, epoch, configured }, records);
     const member = this.#reconcile(group, reported, { epoch: target.epoch, targets: target.targets, request }, records);
     this.#sessions.keepAlive(group, memberId);
     if (request.shutdownApplication) this.#requestShutdown(group, memberId);

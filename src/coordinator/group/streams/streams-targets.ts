@@ -1,6 +1,8 @@
 /** Decides when a streams group needs a new target assignment, and computes it. */
 
 import { isDeepStrictEqual } from 'node:util';
+import { microtask } from '../../../base/microtask.ts';
+import type { PureSteps } from '../../../base/steps.ts';
 import { Deadline } from '../../deadlines.ts';
 import { type GroupContext, type GroupResult, groupResult, NOTHING } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
@@ -72,7 +74,8 @@ export class StreamsTargets {
     if (latest.members.size > 0 || delayMs <= 0 || this.#delays.has(groupId)) return;
     const deadline = new Deadline(() => {
       this.#delays.delete(groupId);
-      submit('streams-initial-rebalance', () => this.#assignDelayed(groupId));
+      // Within a timer's callback, the assignment could not be sliced.
+      microtask(() => submit('streams-initial-rebalance', () => this.#assignDelayed(groupId)));
     });
     this.#delays.set(groupId, deadline);
     deadlines.schedule(deadline, delayMs);
@@ -84,13 +87,13 @@ export class StreamsTargets {
     return delay === undefined ? 0 : Math.ceil(delay.dueMs - this.#context.clock.monotonicMs());
   }
 
-  #assignDelayed(groupId: string): GroupResult {
+  *#assignDelayed(groupId: string): PureSteps<GroupResult> {
     const group = this.#context.groups.get(groupId);
     if (!(group instanceof StreamsGroup) || group.latest.members.size === 0 || group.latest.topology === null)
       return NOTHING;
     const records: GroupRecord[] = [];
     const configured = this.#topologies.configure(group, group.latest.topology, this.#context.image());
-    this.target(group, { ...group.latest, epoch: group.latest.metadata.epoch, configured }, records);
+    yield* this.target(group, { ...group.latest, epoch: group.latest.metadata.epoch, configured }, records);
     return groupResult(undefined, records);
   }
 
@@ -98,11 +101,11 @@ export class StreamsTargets {
    * Returns the targets for this group epoch. Assignments are computed at most once per interval, so that many joins
    * share a few assignments; until then the previous targets apply.
    */
-  target(
+  *target(
     group: StreamsGroup,
     next: PendingMembers & { readonly epoch: number; readonly configured: ConfiguredTopology },
     records: GroupRecord[],
-  ): GroupTarget {
+  ): PureSteps<GroupTarget> {
     const { config, clock, image } = this.#context;
     const { assignmentEpoch } = group.latest;
     const previous = { epoch: assignmentEpoch, targets: next.targets };
@@ -112,25 +115,27 @@ export class StreamsTargets {
     const times = timeoutsOf(image(), group, config.streams);
     if (!mayAssign(times, group.latest.assignmentTimestampMs, clock.nowMs()))
       return { ...previous, delay: delayedBy('assignment interval') };
-    return { epoch: next.epoch, targets: this.#assign(group, next, records), delay: null };
+    return { epoch: next.epoch, targets: yield* this.#assign(group, next, records), delay: null };
   }
 
-  #assign(
+  *#assign(
     group: StreamsGroup,
     { epoch, members, targets: previous, configured }: Parameters<StreamsTargets['target']>[1],
     records: GroupRecord[],
-  ): Map<string, Tasks> {
+  ): PureSteps<Map<string, Tasks>> {
     const { clock, logger } = this.#context;
     const { groupId } = group;
     const startMs = clock.monotonicMs();
     const ordered = inMemberOrder(members, group.latest.members);
-    const assigned = configured.problem === null ? this.#tasksOf(group, ordered, configured) : new Map<string, Tasks>();
+    const assigned =
+      configured.problem === null ? yield* this.#tasksOf(group, ordered, configured) : new Map<string, Tasks>();
     const tookMs = Math.round(clock.monotonicMs() - startMs);
     logger.info(
       `[GroupId ${groupId}] Computed a new target assignment for epoch ${epoch} with 'sticky' assignor in ${tookMs}ms.`,
     );
     const targets = new Map<string, Tasks>();
     for (const { memberId } of ordered) {
+      yield;
       const target = assigned.get(memberId) ?? NO_TARGET;
       targets.set(memberId, target);
       const before = previous.get(memberId);
@@ -142,18 +147,18 @@ export class StreamsTargets {
     return targets;
   }
 
-  #tasksOf(
+  *#tasksOf(
     group: StreamsGroup,
     members: readonly StreamsMember[],
     { subtopologies }: ConfiguredTopology,
-  ): Map<string, Tasks> {
+  ): PureSteps<Map<string, Tasks>> {
     const { config, image, logger } = this.#context;
     const { groupId, taskOffsets } = group;
     const { standbyReplicas } = streamsSettingsOf(image(), groupId, config.streams);
     const each = (subtopologies ?? []).map(({ subtopologyId, taskCount, stateChangelogTopics }) => {
       return { subtopologyId, taskCount, isStateful: stateChangelogTopics.length > 0 };
     });
-    const { tasks, missingStandbys } = assignTasks({
+    const { tasks, missingStandbys } = yield* assignTasks({
       subtopologies: each,
       standbyReplicas,
       members: members.map(({ memberId, metadata, assigned }) => ({

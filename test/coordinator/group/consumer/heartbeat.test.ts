@@ -1,7 +1,9 @@
 /** Consumer protocol groups: joining, reconciliation, leaving and fencing. */
+
 import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { randomUuid } from '../../../../src/base/uuid.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
-import { elect, type Harness, loaded, SimulatedTime, startCoordinator } from '../harness.ts';
+import { elect, type Harness, loaded, SimulatedTime, seededRandom, startCoordinator } from '../harness.ts';
 import { send, settle, T, TestConsumer, Topics, U } from './consumers.ts';
 
 let harness: Harness;
@@ -26,6 +28,20 @@ async function moveToClockBehind(): Promise<void> {
 }
 
 describe('a consumer group', () => {
+  it('assigns many topics from one image, and then notices a change that arrived meanwhile', async () => {
+    const random = seededRandom(1);
+    const names = Array.from({ length: 200 }, (_, i) => `wide-${i}`);
+    for (const name of names) topics.grow(name, randomUuid(random.bytes), 0, 1);
+    const a = new TestConsumer(harness, 'a', { topics: [...names, 't'] });
+    const joining = a.beat();
+    expect(harness.logs.records('g')).toEqual([]);
+    topics.grow('t', T, 4, 6);
+    await joining;
+    expect([a.owned.size, a.owned.get(T)?.length]).toEqual([201, 4]);
+    await settle(harness, a);
+    expect(a.owned.get(T)).toHaveLength(6);
+  });
+
   it('assigns all partitions to the first member in its first heartbeat', async () => {
     const a = new TestConsumer(harness, 'a');
     await a.beat();

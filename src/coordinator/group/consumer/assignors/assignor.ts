@@ -1,4 +1,5 @@
 /** The interface of server-side assignors (Kafka's ConsumerGroupPartitionAssignor). */
+import type { PureSteps } from '../../../../base/steps.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
 import type { Assignment } from '../assignment.ts';
 
@@ -19,7 +20,7 @@ export interface AssignorGroup {
 }
 
 /** Returns the new target assignment by member id. Members without an entry get nothing. */
-export type Assignor = (group: AssignorGroup) => ReadonlyMap<string, Assignment>;
+export type Assignor = (group: AssignorGroup) => PureSteps<ReadonlyMap<string, Assignment>>;
 
 /**
  * A target assignment under construction. Partition sets from the previous assignment are copied on write. New topics

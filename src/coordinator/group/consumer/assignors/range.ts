@@ -5,28 +5,32 @@
  */
 
 import { compareNames } from '../../../../base/sorted.ts';
+import type { PureSteps } from '../../../../base/steps.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
+import type { Assignment } from '../assignment.ts';
 import type { AssignorGroup, AssignorMember } from './assignor.ts';
 
-export function assignRanges({ members, partitionCount }: AssignorGroup): Map<string, Map<Uuid, Set<number>>> {
+export function* assignRanges({ members, partitionCount }: AssignorGroup): PureSteps<Map<string, Assignment>> {
   const subscribers = new Map<Uuid, number>();
   for (const { topicIds } of members) {
     for (const topicId of topicIds) subscribers.set(topicId, (subscribers.get(topicId) ?? 0) + 1);
+    yield;
   }
   /** The number of each topic's subscribers that already have their range. */
   const served = new Map<Uuid, number>();
-  return new Map(
-    [...members].sort(byInstanceThenMemberId).map(({ memberId, topicIds }) => {
-      const assignment = new Map<Uuid, Set<number>>();
-      for (const topicId of topicIds) {
-        const position = served.get(topicId) ?? 0;
-        served.set(topicId, position + 1);
-        const range = rangeOf(partitionCount(topicId), subscribers.get(topicId) ?? 1, position);
-        if (range.size > 0) assignment.set(topicId, range);
-      }
-      return [memberId, assignment];
-    }),
-  );
+  const targets = new Map<string, Assignment>();
+  for (const { memberId, topicIds } of members.toSorted(byInstanceThenMemberId)) {
+    const assignment = new Map<Uuid, Set<number>>();
+    for (const topicId of topicIds) {
+      const position = served.get(topicId) ?? 0;
+      served.set(topicId, position + 1);
+      const range = rangeOf(partitionCount(topicId), subscribers.get(topicId) ?? 1, position);
+      if (range.size > 0) assignment.set(topicId, range);
+    }
+    targets.set(memberId, assignment);
+    yield;
+  }
+  return targets;
 }
 
 /** The first members get one extra partition if the partitions do not divide evenly. */

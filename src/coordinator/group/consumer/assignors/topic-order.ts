@@ -3,6 +3,7 @@ import { inHashOrder } from '../../../../base/java/order.ts';
 import { type Uuid, uuidToBytes } from '../../../../base/uuid.ts';
 
 const bytes = Buffer.alloc(16);
+const otherBytes = Buffer.alloc(16);
 
 /** Java's Uuid.hashCode: both halves, folded to 32 bits. */
 export function hashOfTopic(topicId: Uuid): number {
@@ -16,11 +17,10 @@ export function inTopicOrder(topicIds: Iterable<Uuid>): Uuid[] {
 
 /** Kafka compares both halves as signed numbers. */
 export function compareTopics(a: Uuid, b: Uuid): number {
-  const [first, second] = [Buffer.alloc(16), Buffer.alloc(16)];
-  uuidToBytes(a, first);
-  uuidToBytes(b, second);
+  uuidToBytes(a, bytes);
+  uuidToBytes(b, otherBytes);
   for (const at of [0, 8]) {
-    const [left, right] = [first.readBigInt64BE(at), second.readBigInt64BE(at)];
+    const [left, right] = [bytes.readBigInt64BE(at), otherBytes.readBigInt64BE(at)];
     if (left !== right) return left < right ? -1 : 1;
   }
   return 0;

@@ -3,7 +3,9 @@
  * partitions to the least loaded subscribers, and then moves partitions from the most to the least loaded, topic by
  * topic, until nothing improves.
  */
+
 import { appendTo } from '../../../../base/maps.ts';
+import type { PureSteps } from '../../../../base/steps.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
 import type { Assignment } from '../assignment.ts';
 import { type AssignorGroup, Draft } from './assignor.ts';
@@ -22,11 +24,11 @@ interface Topic {
   readonly owners: number[];
 }
 
-export function assignHeterogeneous(group: AssignorGroup): ReadonlyMap<string, Assignment> {
+export function* assignHeterogeneous(group: AssignorGroup): PureSteps<ReadonlyMap<string, Assignment>> {
   const assignment = new MixedAssignment(group);
   if (assignment.topics.length === 0) return new Map();
-  assignment.assignFree();
-  assignment.balance();
+  yield* assignment.assignFree();
+  yield* assignment.balance();
   return new Map(group.members.map(({ memberId }, i) => [memberId, (assignment.drafts[i] as Draft).assignment]));
 }
 
@@ -59,8 +61,9 @@ class MixedAssignment {
     this.topics = [...topics.values()].sort(byShare);
   }
 
-  assignFree(): void {
+  *assignFree(): PureSteps<void> {
     for (const topic of this.topics) {
+      yield;
       if (!topic.owners.includes(FREE)) continue;
       const balancer = new Balancer(topic.subscribers, this.#sizes);
       topic.owners.forEach((owner, partition) => {
@@ -69,7 +72,7 @@ class MixedAssignment {
     }
   }
 
-  balance(): void {
+  *balance(): PureSteps<void> {
     const movable = this.topics.filter(({ subscribers }) => subscribers.length > 1);
     let lastChanged: Topic | null = null;
     for (let round = 0; round < MAX_ROUNDS; round++) {
@@ -78,6 +81,7 @@ class MixedAssignment {
         if (topic === lastChanged) return;
         const hasMoved = this.#balanceTopic(topic);
         if (hasMoved || lastChanged === null) lastChanged = topic;
+        yield;
       }
     }
   }

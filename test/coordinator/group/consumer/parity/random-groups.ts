@@ -3,8 +3,10 @@
  * different members and fewer partitions. They are serialized as text, so that Kafka's classes can run on the same
  * groups.
  */
+
 import { createHash } from 'node:crypto';
 import { Seeded } from '../../../../../src/base/seeded.ts';
+import { finishSteps } from '../../../../../src/base/steps.ts';
 import type { Uuid } from '../../../../../src/base/uuid.ts';
 import type { Assignment } from '../../../../../src/coordinator/group/consumer/assignment.ts';
 import type { AssignorMember } from '../../../../../src/coordinator/group/consumer/assignors/assignor.ts';
@@ -49,7 +51,7 @@ export function drawGroup(index: number): DrawnGroup {
 
 export function assign({ assignor, partitions, ...group }: DrawnGroup): ReadonlyMap<string, Assignment> {
   const run = assignor === 'range' ? assignRanges : assignUniformly;
-  return run({ ...group, partitionCount: (id) => partitions.get(id) ?? 0 });
+  return finishSteps(run({ ...group, partitionCount: (id) => partitions.get(id) ?? 0 }));
 }
 
 const topicTexts = (assignment: Assignment): string[] =>

@@ -4,6 +4,7 @@
  */
 
 import { Seeded } from '../../../../../src/base/seeded.ts';
+import { finishSteps } from '../../../../../src/base/steps.ts';
 import type { Uuid } from '../../../../../src/base/uuid.ts';
 import type { Assignment } from '../../../../../src/coordinator/group/consumer/assignment.ts';
 import { inTopicOrder } from '../../../../../src/coordinator/group/consumer/assignors/topic-order.ts';
@@ -50,12 +51,14 @@ export function drawGroup(index: number): DrawnGroup {
 
 function assign({ members, isHomogeneous, assignable }: DrawnGroup): ReadonlyMap<string, Assignment> {
   if (members.length === 0) return new Map();
-  return assignShares({
-    members,
-    isHomogeneous,
-    partitionCount: (topicId) => assignable.get(topicId)?.size ?? 0,
-    isAssignable: (topicId: Uuid, partition) => assignable.get(topicId)?.has(partition) === true,
-  });
+  return finishSteps(
+    assignShares({
+      members,
+      isHomogeneous,
+      partitionCount: (topicId) => assignable.get(topicId)?.size ?? 0,
+      isAssignable: (topicId: Uuid, partition) => assignable.get(topicId)?.has(partition) === true,
+    }),
+  );
 }
 
 const textsOf = (assignment: Assignment): string[] =>

@@ -5,6 +5,7 @@
  */
 
 import { Seeded } from '../../../../../src/base/seeded.ts';
+import { finishSteps } from '../../../../../src/base/steps.ts';
 import {
   type AssignorGroup,
   type AssignorMember,
@@ -35,7 +36,9 @@ export function drawTasks(index: number): AssignorGroup {
   const before = all.filter(() => random.int(4) > 0);
   const fewer = subtopologies.map((one) => ({ ...one, taskCount: 1 + random.int(one.taskCount) }));
   if (before.length === 0) return { members: all, subtopologies, standbyReplicas };
-  const previous = assignTasks({ members: before, subtopologies: fewer, standbyReplicas: random.int(3) }).tasks;
+  const previous = finishSteps(
+    assignTasks({ members: before, subtopologies: fewer, standbyReplicas: random.int(3) }),
+  ).tasks;
   const members = all.map((one): AssignorMember => {
     const tasks = previous.get(one.memberId);
     const numbered = (assignment: ReadonlyMap<string, ReadonlySet<number>> | undefined): Numbers =>
@@ -72,7 +75,7 @@ export function textOf({ members, subtopologies, standbyReplicas }: AssignorGrou
 }
 
 export function responseOf(group: AssignorGroup): string {
-  const { tasks } = assignTasks(group);
+  const { tasks } = finishSteps(assignTasks(group));
   const names = group.members.map(({ memberId }) => memberId).sort();
   return names
     .map((name) => {
