@@ -49,6 +49,7 @@ export class IneffectiveConfigs {
         .filter(([name, text]) => text !== null && this.#isIneffective(resource, name, text))
         .map(([name]) => name)
         .sort();
+      if (names.length === 0) continue;
       for (const [why, group] of Map.groupBy(names, (name) => this.#reasonOf(resource, name))) {
         const same = `${resource.type} ${why}: ${group.join(', ')}`;
         appendTo(found, same, this.#nameOf(resource));

@@ -7,17 +7,19 @@
  * replay and append, the state reverts to the last committed image and the controller resigns, so that no state
  * survives that is not in the log.
  */
+
 import { assert } from '../base/assert.ts';
 import { Histogram } from '../base/histogram.ts';
 import type { Logger } from '../base/logger.ts';
+import { finishSteps, type PureSteps } from '../base/steps.ts';
 import { MetadataDelta } from '../metadata/delta.ts';
 import { EMPTY_IMAGE, type MetadataImage } from '../metadata/image.ts';
-import { ImageBuilder, stepAfter } from '../metadata/image-builder.ts';
+import { copyBatch, ImageBuilder, isLargeBatch } from '../metadata/image-builder.ts';
 import type { MetadataLoader } from '../metadata/loader.ts';
-import { encodeRecords, type MetadataRecord } from '../metadata/records.ts';
+import { ReplayQueue } from '../metadata/replay-queue.ts';
 import { reportedSettings } from '../metadata/reported-settings.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
-import { hasErrorCode, KafkaError, ProtocolError } from '../protocol/kafka-error.ts';
+import { hasErrorCode, KafkaError } from '../protocol/kafka-error.ts';
 import {
   type CommittedBatch,
   type LeaderAndEpoch,
@@ -27,6 +29,7 @@ import {
   type SnapshotReader,
 } from '../raft/raft-client.ts';
 import type { Clock, Random, TimerHandle, Timers } from '../runtime/runtime.ts';
+import { StepQueue } from '../runtime/scheduling/step-queue.ts';
 import { activationRecords } from './activation.ts';
 import type { BootstrapMetadata, ControllerConfig, ControllerSettings, SettingReports } from './controller-config.ts';
 import { HeartbeatTracker } from './heartbeat-tracker.ts';
@@ -40,6 +43,7 @@ import {
 import { uncleanElectionLines } from './partitions/election-waits.ts';
 import { LogReports } from './partitions/log-reports.ts';
 import { PERIODIC_TASKS, type PeriodicTask, SOON_MS } from './periodic-tasks.ts';
+import { encodeInSteps, replayInSteps } from './record-steps.ts';
 import { scramLogLines } from './users/scram-log-lines.ts';
 
 export interface ControllerOptions extends ControllerSettings {
@@ -79,6 +83,9 @@ export class Controller implements RaftListener {
   readonly #options: ControllerOptions;
   readonly #logger: Logger;
   readonly #heartbeats: HeartbeatTracker;
+  readonly #operations: StepQueue;
+  /** The committed batches of a standby. It is empty while the controller is active. */
+  readonly #replays: ReplayQueue;
   readonly #logReports = new LogReports();
   /** The committed state. While the controller is active, it advances through the images in `#pending`. */
   readonly #builder = new ImageBuilder();
@@ -99,6 +106,8 @@ export class Controller implements RaftListener {
 
   constructor(options: ControllerOptions) {
     this.#options = options;
+    this.#operations = new StepQueue(options);
+    this.#replays = new ReplayQueue(options, options.onFatal);
     this.#logger = options.logger.named('org.apache.kafka.controller.QuorumController');
     this.#heartbeats = new HeartbeatTracker(() => this.config.brokerSessionTimeoutMs);
   }
@@ -111,6 +120,7 @@ export class Controller implements RaftListener {
   /** Stops the timers and fails waiting operations. */
   close(): void {
     this.#isClosed = true;
+    this.#replays.close();
     this.#renounce('the controller is shutting down');
   }
 
@@ -120,6 +130,10 @@ export class Controller implements RaftListener {
 
   get leader(): LeaderAndEpoch {
     return this.#leader;
+  }
+
+  get time(): Pick<ControllerOptions, 'clock' | 'timers'> {
+    return this.#options;
   }
 
   get config(): ControllerConfig {
@@ -142,21 +156,37 @@ export class Controller implements RaftListener {
     return this.#builder.image;
   }
 
-  /** Runs the operation and resolves with its response once its records are committed. */
+  /** Runs the operation after all earlier ones, and resolves with its response once its records are committed. */
   submit<T>(name: string, operation: Operation<T>): Promise<T> {
     if (!this.isActive) return Promise.reject(this.#notController());
+    return this.#operations.run(this.#whileActive(this.#claimedEpoch, this.#run(name, operation)));
+  }
+
+  /** Abandons the steps when the leadership ends. An operation changes nothing before its last step. */
+  *#whileActive<T>(epoch: number, steps: PureSteps<T>): PureSteps<T> {
+    while (this.#claimedEpoch === epoch) {
+      const step = steps.next();
+      if (step.done) return step.value;
+      yield;
+    }
+    throw this.#notController();
+  }
+
+  *#run<T>(name: string, operation: Operation<T>): PureSteps<Promise<T>> {
     const { clock } = this.#options;
     const startMs = clock.monotonicMs();
     const settings = this.#settings;
-    let result: ReturnType<Operation<T>>;
+    let result: OperationResult<T>;
     try {
-      result = operation(this.#context());
+      const started = operation(this.#context());
+      result = 'records' in started ? started : yield* started;
       if (result.kraftVersion !== undefined) this.#upgradeKraftVersion(result.kraftVersion);
-      if (result.records.length > 0 && !this.#schedule(name, result)) throw this.#notController();
+      const scheduling = this.#schedule(name, result);
+      if (!('records' in started ? finishSteps(scheduling) : yield* scheduling)) throw this.#notController();
     } catch (error) {
-      if (error instanceof NotLeaderError) return Promise.reject(this.#notController());
+      if (error instanceof NotLeaderError) throw this.#notController();
       if (!(error instanceof KafkaError)) this.#logger.error(`${name}: the operation failed`, error);
-      return Promise.reject(error);
+      throw error;
     }
     result.afterReplay?.();
     if (this.#settings !== settings) this.#startTasks();
@@ -208,13 +238,17 @@ export class Controller implements RaftListener {
    * Replays the records before appending them, so that records that cannot be replayed never reach the log. Returns
    * false if the attempt ended this controller's leadership.
    */
-  #schedule(name: string, { records, isDivisible = false }: Appended): boolean {
+  *#schedule(name: string, { records, isDivisible = false }: Appended): PureSteps<boolean> {
+    if (records.length === 0) return true;
+    const { raft, clock } = this.#options;
     const epoch = this.#claimedEpoch;
-    const values = encoded(records);
+    const values = yield* encodeInSteps(records);
     try {
-      const baseOffset = this.#options.raft.nextOffset();
-      const timestampMs = this.#options.clock.nowMs();
-      const { delta, image: after } = stepAfter(this.#image, records, { baseOffset, epoch, timestampMs });
+      const at = { baseOffset: raft.nextOffset(), epoch, timestampMs: clock.nowMs() };
+      const { delta, image } = yield* replayInSteps(this.#image, records, at);
+      // Raft may have written control records between the steps.
+      const baseOffset = raft.nextOffset();
+      const after = { ...image, offset: baseOffset + records.length - 1 };
       const lastOffset = this.#append(epoch, values, isDivisible);
       assert(lastOffset === after.offset, `${name}: raft appended at an unexpected offset`);
       this.#options.loader?.onScheduled({ epoch, baseOffset, records, values });
@@ -222,14 +256,14 @@ export class Controller implements RaftListener {
       this.#image = after;
       this.#logScramChanges(delta);
       this.#lastScheduledOffset = lastOffset;
-      this.#pending.push({ baseOffset, image: after, scheduledMs: this.#options.clock.monotonicMs() });
+      this.#pending.push({ baseOffset, image: after, scheduledMs: clock.monotonicMs() });
       return true;
     } catch (error) {
       // The records were rejected only for their size, before the state or the log changed.
       if (hasErrorCode(error, ErrorCode.RECORD_LIST_TOO_LARGE)) throw error;
       this.#logger.error(`${name}: failed to write; giving up leadership of epoch ${epoch}`, error);
       this.#renounce('an append failed');
-      this.#options.raft.resign(epoch);
+      raft.resign(epoch);
       return false;
     }
   }
@@ -261,6 +295,7 @@ export class Controller implements RaftListener {
 
   onSnapshot(snapshot: SnapshotReader): void {
     assert(!this.isActive, 'an active controller never loads a snapshot');
+    this.#replays.flush();
     if (this.#adoptLoaderImage(snapshot.id.endOffset - 1)) return;
     const { delta, image } = this.#builder.applySnapshot(snapshot);
     this.#image = image;
@@ -272,9 +307,10 @@ export class Controller implements RaftListener {
     // leadership without being notified yet.
     if (this.isActive && batch.epoch !== this.#claimedEpoch) this.#renounce(`epoch ${batch.epoch} has begun`);
     if (!this.isActive) {
-      if (this.#adoptLoaderImage(batch.lastOffset)) return;
-      for (const { delta } of this.#builder.applyBatch(batch)) this.#logScramChanges(delta);
-      this.#image = this.#builder.image;
+      const { isBusy } = this.#replays;
+      if (!isBusy && this.#adoptLoaderImage(batch.lastOffset)) return;
+      if (isBusy || isLargeBatch(batch)) this.#replays.add(this.#replay(copyBatch(batch)));
+      else finishSteps(this.#replay(batch));
       return;
     }
     let committed: MetadataImage | null = null;
@@ -289,9 +325,14 @@ export class Controller implements RaftListener {
     }
     const [unfinished] = this.#pending;
     if (unfinished !== undefined && unfinished.baseOffset <= batch.lastOffset) {
-      this.#committedPart.push(batchFrom(batch, unfinished.baseOffset));
+      this.#committedPart.push(copyBatch(batch, unfinished.baseOffset));
     }
     this.#completeWaiting(batch.lastOffset);
+  }
+
+  *#replay(batch: CommittedBatch): PureSteps<void> {
+    for (const { delta } of yield* this.#builder.applyBatchInSteps(batch, batch.values)) this.#logScramChanges(delta);
+    this.#image = this.#builder.image;
   }
 
   /**
@@ -324,7 +365,7 @@ export class Controller implements RaftListener {
     if (wasActive && (!isMe || leader.epoch !== this.#claimedEpoch)) {
       this.#renounce(`node ${leader.leaderId} leads in epoch ${leader.epoch}`);
     }
-    if (isMe && !this.isActive && !this.#isClosed) this.#claim(leader.epoch);
+    if (isMe && !this.isActive && !this.#isClosed && this.#replays.flush()) this.#claim(leader.epoch);
   }
 
   // Leadership.
@@ -342,7 +383,7 @@ export class Controller implements RaftListener {
     this.#logger.info(
       `Becoming the active controller at epoch ${epoch}, next write offset ${raft.nextOffset()}. ${activation.reason}`,
     );
-    if (activation.records.length > 0 && !this.#schedule('activation', activation)) return;
+    if (!finishSteps(this.#schedule('activation', activation))) return;
     this.#startTasks();
   }
 
@@ -387,13 +428,12 @@ export class Controller implements RaftListener {
     let seenOffset = this.#lastScheduledOffset;
     let logged: readonly string[] = [];
     const again = (delayMs: number): void => {
-      this.#timers.set(
-        task,
-        this.#options.timers.after(delayMs, () => run(delayMs), { unref: true }),
-      );
+      // The tasks may be restarted while this run waits for a sliced operation.
+      const runInOrder = () => this.#operations.call(() => this.#timers.get(task) === timer && run(delayMs));
+      const timer: TimerHandle = this.#options.timers.after(delayMs, runInOrder, { unref: true });
+      this.#timers.set(task, timer);
     };
     const run = (delayMs: number): void => {
-      if (this.#claimedEpoch !== epoch) return;
       let hasMore = false;
       if (task.onlyWhenIdle !== true || seenOffset === this.#lastScheduledOffset) {
         const operation: Operation<boolean> = (context) => {
@@ -412,24 +452,4 @@ export class Controller implements RaftListener {
     };
     again(intervalMs);
   }
-}
-
-/**
- * Encodes records. A client's data may not fit in a record, for example a name that grows when it is encoded. That is
- * an error in the request, which every other controller would reject too.
- */
-function encoded(records: readonly MetadataRecord[]): Uint8Array[] {
-  try {
-    return encodeRecords(records);
-  } catch (error) {
-    if (!(error instanceof ProtocolError)) throw error;
-    throw new KafkaError(ErrorCode.INVALID_REQUEST, error.message, { cause: error });
-  }
-}
-
-/** Copies the batch from an offset within it, so that it outlives the listener call. */
-function batchFrom(batch: CommittedBatch, offset: number): CommittedBatch {
-  const baseOffset = Math.max(batch.baseOffset, offset);
-  const values = batch.values.slice(baseOffset - batch.baseOffset).map((value) => Buffer.from(value));
-  return { ...batch, baseOffset, values };
 }

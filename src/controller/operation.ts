@@ -4,6 +4,7 @@
  * nothing is written.
  */
 
+import type { PureSteps } from '../base/steps.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
 import type { Random } from '../runtime/runtime.ts';
@@ -57,7 +58,13 @@ export interface OperationResult<T> {
  */
 export type CountPartitions = (partitions: number) => void;
 
-export type Operation<T> = (context: OperationContext) => OperationResult<T>;
+/**
+ * An operation on many topics or other resources. It runs in slices, as do the encoding and the replay of its records,
+ * and later operations wait for it. Its records must not depend on their offsets, which may change between the slices.
+ */
+export type OperationSteps<T> = PureSteps<OperationResult<T>>;
+
+export type Operation<T> = (context: OperationContext) => OperationResult<T> | OperationSteps<T>;
 
 /** Kafka's limit on the records of one user request. */
 export const MAX_RECORDS_PER_USER_OPERATION = 10_000;

@@ -2,7 +2,9 @@
  * Builds images from the snapshots and committed batches that Raft delivers. The records between BeginTransaction and
  * EndTransaction take effect atomically: the image does not change until the transaction ends.
  */
+
 import { assert } from '../base/assert.ts';
+import { finishSteps, ITEMS_PER_STEP, type PureSteps } from '../base/steps.ts';
 import type { CommittedBatch, SnapshotReader } from '../raft/raft-client.ts';
 import { MetadataDelta } from './delta.ts';
 import { EMPTY_IMAGE, type MetadataImage } from './image.ts';
@@ -13,6 +15,9 @@ export interface ImageStep {
   readonly delta: MetadataDelta;
   readonly image: MetadataImage;
 }
+
+/** A record of a batch, which may already be decoded. */
+export type BatchRecord = MetadataRecord | Uint8Array;
 
 export class ImageBuilder {
   #image: MetadataImage = EMPTY_IMAGE;
@@ -46,11 +51,13 @@ export class ImageBuilder {
     return { delta, image: this.#image };
   }
 
-  /**
-   * Returns the steps that the batch completes: exactly one, unless a transaction begins or ends within the batch.
-   * `records` are the batch's records, if the caller already has them.
-   */
-  applyBatch(batch: CommittedBatch, records?: readonly MetadataRecord[]): ImageStep[] {
+  /** Returns the steps that the batch completes: exactly one, unless a transaction begins or ends within the batch. */
+  applyBatch(batch: CommittedBatch): ImageStep[] {
+    return finishSteps(this.applyBatchInSteps(batch, batch.values));
+  }
+
+  /** Like `applyBatch`. No other batch or snapshot may be applied before it ends. */
+  *applyBatchInSteps(batch: Omit<CommittedBatch, 'values'>, records: readonly BatchRecord[]): PureSteps<ImageStep[]> {
     assert(batch.baseOffset > this.#image.offset, 'committed batches arrive in order, each once');
     const steps: ImageStep[] = [];
     let delta = this.#transaction ?? new MetadataDelta(this.#image);
@@ -59,11 +66,11 @@ export class ImageBuilder {
       steps.push({ delta, image: this.#image });
       delta = new MetadataDelta(this.#image);
     };
-    const values = records === undefined ? batch.values : [];
-    const count = (records ?? values).length;
-    for (let index = 0; index < count; index++) {
+    for (let index = 0; index < records.length; index++) {
+      if (index > 0 && index % ITEMS_PER_STEP === 0) yield;
       const offset = batch.baseOffset + index;
-      const record = records?.[index] ?? decodeRecord(values[index] as Uint8Array);
+      const given = records[index] as BatchRecord;
+      const record = ArrayBuffer.isView(given) ? decodeRecord(given) : given;
       if (record.type === 'beginTransaction') {
         assert(this.#transaction === null, 'a metadata transaction begins within another one');
         if (!delta.isEmpty) finish(offset - 1);
@@ -83,20 +90,14 @@ export class ImageBuilder {
   }
 }
 
-/** Returns the step produced by the records of one operation, which this node writes at `baseOffset`. */
-export function stepAfter(
-  before: MetadataImage,
-  records: readonly MetadataRecord[],
-  at: { readonly baseOffset: number; readonly epoch: number; readonly timestampMs: number },
-): ImageStep {
-  const delta = new MetadataDelta(before);
-  records.forEach((record, index) => {
-    delta.replay(record, at.baseOffset + index);
-  });
-  const image = delta.apply({
-    offset: at.baseOffset + records.length - 1,
-    epoch: at.epoch,
-    timestampMs: at.timestampMs,
-  });
-  return { delta, image };
+/** Whether the replay of a batch takes several steps. */
+export function isLargeBatch({ baseOffset, lastOffset }: CommittedBatch): boolean {
+  return lastOffset - baseOffset >= ITEMS_PER_STEP;
+}
+
+/** Copies the batch from an offset within it, so that it outlives the listener call. */
+export function copyBatch(batch: CommittedBatch, offset = batch.baseOffset): CommittedBatch {
+  const baseOffset = Math.max(batch.baseOffset, offset);
+  const values = batch.values.slice(baseOffset - batch.baseOffset).map((value) => Buffer.from(value));
+  return { ...batch, baseOffset, values };
 }

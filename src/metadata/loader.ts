@@ -3,12 +3,16 @@
  * image is never rolled back. Publishers are called in registration order, and a new publisher first receives the
  * current image.
  */
+
 import { getOrCreate } from '../base/maps.ts';
+import { finishSteps, type PureSteps } from '../base/steps.ts';
 import type { CommittedBatch, LeaderAndEpoch, RaftListener, SnapshotReader } from '../raft/raft-client.ts';
+import type { Runtime } from '../runtime/runtime.ts';
 import { MetadataDelta } from './delta.ts';
 import { EMPTY_IMAGE, type MetadataImage, type PartitionImage } from './image.ts';
-import { ImageBuilder, type ImageStep } from './image-builder.ts';
+import { type BatchRecord, copyBatch, ImageBuilder, type ImageStep, isLargeBatch } from './image-builder.ts';
 import type { MetadataRecord } from './records.ts';
+import { ReplayQueue } from './replay-queue.ts';
 import { type ScheduledAppend, ScheduledRecords } from './scheduled-records.ts';
 import { metadataRecordsOf } from './snapshot-records.ts';
 import { TieringHistory } from './tiering-history.ts';
@@ -42,10 +46,12 @@ export class MetadataLoader implements RaftListener {
   #image: MetadataImage = EMPTY_IMAGE;
   #leader: LeaderAndEpoch = { leaderId: -1, epoch: -1 };
   #caughtUpListeners: { readonly offset: number; readonly run: () => void }[] = [];
+  readonly #replays: ReplayQueue;
   readonly #onFatal: (cause: unknown) => void;
 
-  /** `onFatal` is called if a publisher throws after an asynchronous `prepare`, where Raft cannot catch the error. */
-  constructor(onFatal: (cause: unknown) => void) {
+  /** `onFatal` is called if a replay or a publisher fails in a later turn, where Raft cannot catch the error. */
+  constructor(onFatal: (cause: unknown) => void, time: Pick<Runtime, 'clock' | 'timers'>) {
+    this.#replays = new ReplayQueue(time, onFatal);
     this.#onFatal = onFatal;
   }
 
@@ -54,7 +60,7 @@ export class MetadataLoader implements RaftListener {
     return this.#image;
   }
 
-  /** The image of all batches received so far, published or not. Null within a metadata transaction. */
+  /** The image of all batches replayed so far, published or not. Null within a metadata transaction. */
   get replayedImage(): MetadataImage | null {
     return this.#builder.inTransaction ? null : this.#builder.image;
   }
@@ -86,7 +92,9 @@ export class MetadataLoader implements RaftListener {
 
   /** Resolves once everything committed so far has been published. */
   whenPublished(): Promise<void> {
-    return this.whenApplied(this.#builder.image.offset);
+    return new Promise((resolve) =>
+      this.#replays.whenDone(() => resolve(this.whenApplied(this.#builder.image.offset))),
+    );
   }
 
   /** Called when this node's controller appends records. They are replayed only if their batch is committed. */
@@ -95,6 +103,7 @@ export class MetadataLoader implements RaftListener {
   }
 
   onSnapshot(snapshot: SnapshotReader): void {
+    this.#replays.flush();
     const before = this.#builder.image;
     const step = this.#builder.applySnapshot(snapshot);
     this.tiering.onSnapshot();
@@ -104,12 +113,27 @@ export class MetadataLoader implements RaftListener {
   }
 
   onCommit(batch: CommittedBatch): void {
-    const steps = this.#builder.applyBatch(batch, this.#scheduled.take(batch));
+    const scheduled = this.#scheduled.take(batch);
+    // A starting node reads the image as soon as Raft has delivered the log, and has no clients yet.
+    const hasClients = this.#publishers.some(({ prepare }) => prepare !== undefined);
+    if (this.#replays.isBusy || (hasClients && isLargeBatch(batch))) {
+      this.#replays.add(this.#replay(batch, scheduled ?? copyBatch(batch).values));
+    } else finishSteps(this.#replay(batch, scheduled ?? batch.values));
+  }
+
+  *#replay(batch: Omit<CommittedBatch, 'values'>, records: readonly BatchRecord[]): PureSteps<void> {
+    const steps = yield* this.#builder.applyBatchInSteps(batch, records);
+    yield;
     for (const [index, step] of steps.entries()) {
       this.tiering.onCommit(step);
       const logBytes = index === 0 ? batch.sizeInBytes : 0;
       this.#publish(step, { logBytes, fromSnapshot: false, endOfBatch: step.image.offset === batch.lastOffset });
     }
+  }
+
+  /** Drops the batches that have not been replayed yet. */
+  close(): void {
+    this.#replays.close();
   }
 
   onLeaderChange(leader: LeaderAndEpoch): void {

@@ -4,7 +4,8 @@
  * the same epoch and offsets has the same records.
  */
 import type { CommittedBatch } from '../raft/raft-client.ts';
-import { decodeRecord, type MetadataRecord } from './records.ts';
+import type { BatchRecord } from './image-builder.ts';
+import type { MetadataRecord } from './records.ts';
 
 /** The records of one controller operation. */
 export interface ScheduledAppend {
@@ -19,7 +20,7 @@ export class ScheduledRecords {
   #epoch = -1;
   /** The offset of the first of `#records`, which are consecutive. */
   #baseOffset = -1;
-  #records: MetadataRecord[] = [];
+  #records: BatchRecord[] = [];
 
   add({ epoch, baseOffset, records, values }: ScheduledAppend): void {
     if (epoch !== this.#epoch || baseOffset !== this.#baseOffset + this.#records.length) {
@@ -27,18 +28,15 @@ export class ScheduledRecords {
       this.#baseOffset = baseOffset;
       this.#records = [];
     }
-    // Records of other types are few. They may hold text and bytes from a request, which encoding normalizes and copies.
-    const asDecoded = (record: MetadataRecord, index: number): MetadataRecord =>
-      record.type === 'partition' || record.type === 'partitionChange'
-        ? record
-        : decodeRecord(values[index] as Uint8Array);
     records.forEach((record, index) => {
-      this.#records.push(asDecoded(record, index));
+      // Records of other types may hold text and bytes from a request, which encoding normalizes and copies.
+      const isNormalized = record.type === 'partition' || record.type === 'partitionChange';
+      this.#records.push(isNormalized ? record : (values[index] as Uint8Array));
     });
   }
 
   /** Removes and returns the records of a committed batch. Returns undefined if they are not known. */
-  take({ epoch, baseOffset, lastOffset }: CommittedBatch): MetadataRecord[] | undefined {
+  take({ epoch, baseOffset, lastOffset }: CommittedBatch): BatchRecord[] | undefined {
     const count = lastOffset - baseOffset + 1;
     if (epoch === this.#epoch && baseOffset === this.#baseOffset && count <= this.#records.length) {
       this.#baseOffset += count;

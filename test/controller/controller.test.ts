@@ -3,6 +3,7 @@ import { MetadataLoader } from '../../src/metadata/loader.ts';
 import { encodeRecords, type MetadataRecord, metadataRecord } from '../../src/metadata/records.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../src/protocol/kafka-error.ts';
+import { ManualTime } from '../support/manual-time.ts';
 import { codeOf, Harness, settle } from './harness.ts';
 
 const config = (value: string) => metadataRecord('config', 0, { resourceType: 4, resourceName: '', name: 'x', value });
@@ -50,7 +51,8 @@ describe('activation on an empty log', () => {
 describe('start-up beside the loader', () => {
   /** Delivers the batches to the loader and then to the controller, as Raft does. */
   function caughtUp(...batches: MetadataRecord[][]) {
-    const loader = new MetadataLoader(() => {});
+    const time = new ManualTime();
+    const loader = new MetadataLoader(() => {}, { clock: time, timers: time });
     const { controller } = new Harness({ loader });
     const deliver = (listener: Pick<MetadataLoader, 'onCommit'>, baseOffset: number, all: MetadataRecord[][]) => {
       let next = baseOffset;

@@ -174,6 +174,8 @@ it('fences a broker in several batches when its partitions exceed one', async ()
   const batches = quorum.records().slice(before);
   expect(batches.map((batch) => batch.length)).toEqual([10_000, 2_001]);
   expect(batches.at(-1)?.at(-1)?.type).toBe('brokerRegistrationChange');
+  // The standbys replay large batches in later turns.
+  await settle();
   expectAllAlike();
 });
 

@@ -17,8 +17,9 @@ const noOp = metadataRecord('noOp', 0, {});
 const topic = metadataRecord('topic', 0, { name: 't', topicId: T1 });
 
 class Log {
+  readonly #time = new ManualTime();
   readonly failures: unknown[] = [];
-  readonly loader = new MetadataLoader((cause) => this.failures.push(cause));
+  readonly loader = new MetadataLoader((cause) => this.failures.push(cause), { clock: this.#time, timers: this.#time });
   /** Set beyond the delivered offset to simulate a log that is still being read. */
   highWatermark: number | undefined;
   #offset = 0;
@@ -49,6 +50,42 @@ class Publisher {
     this.seen.push(`${image.offset}${manifest.endOfBatch ? '' : '…'} [${topics}] ${manifest.logBytes}`);
   }
 }
+
+describe("a broker's loader, with a large batch", () => {
+  const many = new Array<MetadataRecord>(500).fill(noOp);
+
+  function brokerLog() {
+    const log = new Log();
+    const publisher = Object.assign(new Publisher(), { prepare: () => undefined });
+    log.loader.addPublisher(publisher);
+    return { log, seen: publisher.seen };
+  }
+
+  it('replays it in a later turn, before the batches that follow', async () => {
+    const { log, seen } = brokerLog();
+    log.commit(...many, topic);
+    log.commit(noOp);
+    expect(seen).toEqual([]);
+    await log.loader.whenPublished();
+    expect(seen).toEqual(['500 [t] 100', '501 [] 100']);
+  });
+
+  it('does not collect a long log in memory', () => {
+    const { log, seen } = brokerLog();
+    log.commit(...many);
+    for (let i = 0; i < 100; i++) log.commit(noOp);
+    expect(seen.length).toBeGreaterThanOrEqual(64);
+  });
+
+  it('stops the node if it is inconsistent, and publishes nothing further', async () => {
+    const { log, seen } = brokerLog();
+    log.commit(topic, ...many, topic);
+    log.commit(noOp);
+    await log.loader.whenPublished();
+    log.commit(noOp);
+    expect([seen, log.failures]).toEqual([[], [expect.any(Error)]]);
+  });
+});
 
 describe('the loader', () => {
   it('keeps the order while a publisher prepares for an update', async () => {

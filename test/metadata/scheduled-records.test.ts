@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { encodeRecords, metadataRecord } from '../../src/metadata/records.ts';
+import { decodeRecord, encodeRecords, metadataRecord } from '../../src/metadata/records.ts';
 import { ScheduledRecords } from '../../src/metadata/scheduled-records.ts';
 
 const change = (partitionId: number) =>
@@ -41,5 +41,6 @@ it('returns text as other nodes decode it', () => {
   const scheduled = new ScheduledRecords();
   const config = metadataRecord('config', 0, { resourceType: 4, resourceName: '', name: 'x', value: '\ud800' });
   scheduled.add(append(3, 10, [config]));
-  expect(scheduled.take(batch(3, 10, 10))).toMatchObject([{ value: { value: '\ufffd' } }]);
+  const values = scheduled.take(batch(3, 10, 10)) as Uint8Array[];
+  expect(values.map(decodeRecord)).toMatchObject([{ value: { value: '\ufffd' } }]);
 });

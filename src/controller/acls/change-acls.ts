@@ -4,6 +4,8 @@
  */
 
 import { addressRange, isRange } from '../../base/address-range.ts';
+import { appendTo } from '../../base/maps.ts';
+import { COSTLY_ITEMS_PER_STEP, ITEMS_PER_STEP, mapInSteps, mapNestedInSteps } from '../../base/steps.ts';
 import { randomUuid } from '../../base/uuid.ts';
 import { type StoredAcl, storedAcls } from '../../metadata/acls.ts';
 import { METADATA_VERSIONS, MV } from '../../metadata/features.ts';
@@ -23,7 +25,7 @@ import {
   ResourceType,
 } from '../../security/authorizer/acl.ts';
 import { type AclFilterFields, matchesAcl } from '../../security/authorizer/acl-filter.ts';
-import { MAX_RECORDS_PER_USER_OPERATION, type OperationContext, type OperationResult } from '../operation.ts';
+import { MAX_RECORDS_PER_USER_OPERATION, type OperationContext, type OperationSteps } from '../operation.ts';
 
 function reject(message: string): never {
   throw new KafkaError(ErrorCode.INVALID_REQUEST, message);
@@ -88,39 +90,51 @@ function existingContents(image: MetadataImage, wanted: readonly Acl[]): Set<str
 }
 
 /** Returns null for each ACL that now exists, otherwise the error. */
-export function createAcls(
+export function* createAcls(
   { image, random }: OperationContext,
   acls: readonly Acl[],
-): OperationResult<(KafkaError | null)[]> {
+): OperationSteps<(KafkaError | null)[]> {
   const metadataVersion = metadataVersionOf(image);
   const existing = existingContents(image, acls);
   const records: MetadataRecord[] = [];
-  const response = acls.map((acl) => {
-    try {
-      checkAcl(acl, metadataVersion);
-    } catch (error) {
-      if (error instanceof KafkaError) return error;
-      throw error;
-    }
-    const content = contentOf(acl);
-    if (existing.has(content)) return null;
-    existing.add(content);
-    const id = randomUuid((size) => random.bytes(size));
-    records.push(metadataRecord('accessControlEntry', 0, { ...acl, id }));
-    return null;
-  });
+  const response = yield* mapInSteps(
+    acls,
+    (acl) => {
+      try {
+        checkAcl(acl, metadataVersion);
+      } catch (error) {
+        if (error instanceof KafkaError) return error;
+        throw error;
+      }
+      const content = contentOf(acl);
+      if (existing.has(content)) return null;
+      existing.add(content);
+      const id = randomUuid((size) => random.bytes(size));
+      records.push(metadataRecord('accessControlEntry', 0, { ...acl, id }));
+      return null;
+    },
+    COSTLY_ITEMS_PER_STEP,
+  );
   return { records, response };
 }
 
 /** Returns the ACLs that each filter deletes. An ACL that matches several filters is listed for each. */
-export function deleteAcls(
+export function* deleteAcls(
   { image }: OperationContext,
   filters: readonly AclFilterFields[],
-): OperationResult<(readonly StoredAcl[] | KafkaError)[]> {
+): OperationSteps<(readonly StoredAcl[] | KafkaError)[]> {
   const deleted = new Set<string>();
-  const all = [...storedAcls(image)];
-  const response = filters.map((filter) => {
-    const matching = all.filter((acl) => matchesAcl(filter, acl));
+  const byName = new Map<string, StoredAcl[]>();
+  const all = yield* mapInSteps(storedAcls(image), (acl) => {
+    appendTo(byName, acl.resourceName, acl);
+    return acl;
+  });
+  const response = yield* mapNestedInSteps(filters, function* (filter) {
+    const { resourceNameFilter: resourceName, patternTypeFilter: patternType } = filter;
+    const candidates =
+      resourceName === null || patternType === PatternType.MATCH ? all : (byName.get(resourceName) ?? []);
+    if (candidates.length > ITEMS_PER_STEP) yield;
+    const matching = candidates.filter((acl) => matchesAcl(filter, acl));
     const total = matching.filter(({ id }) => !deleted.has(id)).length + deleted.size;
     if (total > MAX_RECORDS_PER_USER_OPERATION) {
       const message = `Cannot remove more than ${MAX_RECORDS_PER_USER_OPERATION} acls in a single delete operation.`;

@@ -2,7 +2,9 @@
  * IncrementalAlterConfigs and AlterConfigs: each resource is validated separately, and the records of all valid ones
  * form one batch.
  */
+
 import { inMapOrder } from '../../base/java/order.ts';
+import { COSTLY_ITEMS_PER_STEP, mapInSteps } from '../../base/steps.ts';
 import { type ConfigMap, ConfigResourceType, configsOf, elrEnabled, type MetadataImage } from '../../metadata/image.ts';
 import { type MetadataRecord, metadataRecord } from '../../metadata/records.ts';
 import { FOLLOWED_VALUES, REPORT_TYPE, SET_BY_OPERATOR } from '../../metadata/reported-settings.ts';
@@ -12,7 +14,7 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { AlterConfigsRequest } from '../../protocol/messages/alter-configs.ts';
 import type { IncrementalAlterConfigsRequest } from '../../protocol/messages/incremental-alter-configs.ts';
 import { MIN_INSYNC_REPLICAS } from '../activation.ts';
-import type { OperationContext, OperationResult } from '../operation.ts';
+import type { OperationContext, OperationSteps } from '../operation.ts';
 import {
   checkBrokerConfigs,
   checkContent,
@@ -117,29 +119,33 @@ interface AlterRequest<R extends Resource> {
   readonly validateOnly: boolean;
 }
 
-function alterAll<R extends Resource>(
+function* alterAll<R extends Resource>(
   context: OperationContext,
   request: AlterRequest<R>,
   forwarded: boolean,
   changesOf: (resource: R) => ReadonlyMap<string, string | null>,
-): OperationResult<ConfigResourceResult[]> {
+): OperationSteps<ConfigResourceResult[]> {
   const records: MetadataRecord[] = [];
   const seen = new Map<string, number>();
   const keyOf = (resource: Resource): string => `${resource.resourceType}:${resource.resourceName}`;
   for (const resource of request.resources) seen.set(keyOf(resource), (seen.get(keyOf(resource)) ?? 0) + 1);
-  const response = request.resources.map((resource): ConfigResourceResult => {
-    const { resourceType, resourceName } = resource;
-    try {
-      if ((seen.get(keyOf(resource)) ?? 0) > 1) {
-        fail(ErrorCode.INVALID_REQUEST, 'Each resource must appear at most once.');
+  const response = yield* mapInSteps(
+    request.resources,
+    (resource): ConfigResourceResult => {
+      const { resourceType, resourceName } = resource;
+      try {
+        if ((seen.get(keyOf(resource)) ?? 0) > 1) {
+          fail(ErrorCode.INVALID_REQUEST, 'Each resource must appear at most once.');
+        }
+        records.push(...alterResource(context, resource, changesOf(resource), forwarded));
+        return { resourceType, resourceName, errorCode: ErrorCode.NONE, errorMessage: null };
+      } catch (error) {
+        if (!(error instanceof KafkaError)) throw error;
+        return { resourceType, resourceName, errorCode: error.code, errorMessage: error.message };
       }
-      records.push(...alterResource(context, resource, changesOf(resource), forwarded));
-      return { resourceType, resourceName, errorCode: ErrorCode.NONE, errorMessage: null };
-    } catch (error) {
-      if (!(error instanceof KafkaError)) throw error;
-      return { resourceType, resourceName, errorCode: error.code, errorMessage: error.message };
-    }
-  });
+    },
+    COSTLY_ITEMS_PER_STEP,
+  );
   records.push(...clearElrRecords(context.image, records));
   return { records: request.validateOnly ? [] : records, response };
 }
@@ -149,7 +155,7 @@ export function incrementalAlterConfigs(
   context: OperationContext,
   request: IncrementalAlterConfigsRequest,
   forwarded = true,
-): OperationResult<ConfigResourceResult[]> {
+): OperationSteps<ConfigResourceResult[]> {
   return alterAll(context, request, forwarded, (resource) => {
     const current = configsOf(context.image, resource.resourceType, resource.resourceName);
     const requested = new Map(resource.configs.map((config) => [config.name, config]));
@@ -167,7 +173,7 @@ export function alterConfigs(
   context: OperationContext,
   request: AlterConfigsRequest,
   forwarded = true,
-): OperationResult<ConfigResourceResult[]> {
+): OperationSteps<ConfigResourceResult[]> {
   return alterAll(context, request, forwarded, (resource) => {
     const requested = new Map<string, string | null>();
     for (const { name, value } of resource.configs) {

@@ -39,6 +39,6 @@ export function controllerHandlers(
   ];
   const guarded = withClusterAuthorization(watch(rows), deps.authorization);
   const byKey = new Map(guarded.map((row) => [row.apiKey, row]));
-  const envelope = envelopeRow((apiKey) => byKey.get(apiKey), deps.authorization.isEnforced);
+  const envelope = envelopeRow((apiKey) => byKey.get(apiKey), deps.authorization.isEnforced, deps.controller.time);
   return [...guarded, ...withClusterAuthorization([envelope], deps.authorization)];
 }

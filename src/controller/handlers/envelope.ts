@@ -12,13 +12,16 @@ import {
   type RequestContext,
 } from '../../network/server/handler.ts';
 import { int16At } from '../../protocol/batch/batch.ts';
-import { decodeMessage } from '../../protocol/codec.ts';
+import { decodeMessage, isLargeMessage } from '../../protocol/codec.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { decodeRequestHeader, encodeResponseFrame } from '../../protocol/frames.ts';
 import { KafkaError, ProtocolError } from '../../protocol/kafka-error.ts';
+import { encodeResponseInSteps } from '../../protocol/large-frames.ts';
 import { type EnvelopeRequest, envelopeRequest, envelopeResponse } from '../../protocol/messages/envelope.ts';
 import { defaultPrincipalData } from '../../protocol/messages/principal.ts';
 import type { Message } from '../../protocol/schema.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
+import { runInSlices } from '../../runtime/scheduling/step-queue.ts';
 import { decodeBrokerPolicy } from '../../security/authorizer/broker-policy.ts';
 import type { Principal } from '../../security/principal.ts';
 import type { RowLookup } from './deps.ts';
@@ -113,7 +116,7 @@ async function innerResponse({ row, request, context }: InnerRequest): Promise<u
   return result;
 }
 
-export function envelopeRow(rows: RowLookup, hasAuthorizer: boolean): ApiRow {
+export function envelopeRow(rows: RowLookup, hasAuthorizer: boolean, time: Pick<Runtime, 'clock' | 'timers'>): ApiRow {
   return apiRow({
     request: envelopeRequest,
     response: envelopeResponse,
@@ -128,7 +131,9 @@ export function envelopeRow(rows: RowLookup, hasAuthorizer: boolean): ApiRow {
       const body = await innerResponse(inner);
       const { apiVersion, correlationId } = inner.context;
       const response = inner.row.response as Message<unknown, unknown>;
-      const frame = encodeResponseFrame(response, apiVersion, correlationId, body);
+      const frame = isLargeMessage(body)
+        ? await runInSlices(time, encodeResponseInSteps(response, apiVersion, correlationId, body, Buffer.allocUnsafe))
+        : encodeResponseFrame(response, apiVersion, correlationId, body);
       return { responseData: frame.subarray(FRAME_SIZE_BYTES), errorCode: ErrorCode.NONE };
     },
     errorResponse: (_request, errorCode) => ({ responseData: null, errorCode }),

@@ -1,10 +1,16 @@
 /** Leader elections, both on request (ElectLeaders) and periodic. */
+import { ITEMS_PER_STEP } from '../../base/steps.ts';
 import { NO_LEADER, type PartitionImage } from '../../metadata/image.ts';
 import type { MetadataRecord } from '../../metadata/records.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { ElectLeadersRequest } from '../../protocol/messages/elect-leaders.ts';
-import { MAX_RECORDS_PER_USER_OPERATION, type OperationContext, type OperationResult } from '../operation.ts';
+import {
+  MAX_RECORDS_PER_USER_OPERATION,
+  type OperationContext,
+  type OperationResult,
+  type OperationSteps,
+} from '../operation.ts';
 import { buildPartitionChange, type Election } from './change-builder.ts';
 import { changeOptions, partitionsWhere, partitionsWithNoLeader, uncleanElectionEnabled } from './leadership.ts';
 
@@ -66,10 +72,10 @@ function electLeader(context: OperationContext, name: string, partitionId: numbe
  * If a request lists no partitions, all are considered. The response then omits partitions that need no election, but
  * still lists their topics.
  */
-export function electLeaders(
+export function* electLeaders(
   context: OperationContext,
   request: ElectLeadersRequest,
-): OperationResult<TopicElectionResult[]> {
+): OperationSteps<TopicElectionResult[]> {
   const election = electionOf(request.electionType);
   const records: MetadataRecord[] = [];
   const results: TopicElectionResult[] = [];
@@ -79,9 +85,11 @@ export function electLeaders(
       topic: topic.name,
       partitions: topic.partitions.map((partition) => partition.partitionId),
     }));
+  let count = 0;
   for (const { topic, partitions } of requested) {
     const partitionResult: PartitionElectionResult[] = [];
     for (const partitionId of partitions) {
+      if (++count % ITEMS_PER_STEP === 0) yield;
       const { record, errorCode, errorMessage } = electLeader(context, topic, partitionId, election);
       if (request.topicPartitions === null && errorCode === ErrorCode.ELECTION_NOT_NEEDED) continue;
       if (record !== null) records.push(record);

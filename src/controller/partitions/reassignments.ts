@@ -1,4 +1,5 @@
 /** AlterPartitionReassignments and ListPartitionReassignments (KIP-455). */
+import { COSTLY_ITEMS_PER_STEP, mapInSteps, mapNestedInSteps } from '../../base/steps.ts';
 import type { MetadataImage, PartitionImage, TopicImage } from '../../metadata/image.ts';
 import { isReassigning } from '../../metadata/partition.ts';
 import type { MetadataRecord } from '../../metadata/records.ts';
@@ -6,7 +7,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { AlterPartitionReassignmentsRequest } from '../../protocol/messages/alter-partition-reassignments.ts';
 import type { ListPartitionReassignmentsRequest } from '../../protocol/messages/list-partition-reassignments.ts';
-import type { OperationContext, OperationResult } from '../operation.ts';
+import type { OperationContext, OperationSteps } from '../operation.ts';
 import { checkManualAssignment } from '../topics/new-partitions.ts';
 import { buildPartitionChange } from './change-builder.ts';
 import { changeOptions, permittedElection } from './leadership.ts';
@@ -122,26 +123,30 @@ function checkNamedOnce(named: Set<string>, partition: string): void {
   named.add(partition);
 }
 
-export function alterPartitionReassignments(
+export function* alterPartitionReassignments(
   context: OperationContext,
   request: AlterPartitionReassignmentsRequest,
-): OperationResult<ReassignedTopic[]> {
+): OperationSteps<ReassignedTopic[]> {
   const records: MetadataRecord[] = [];
   const named = new Set<string>();
-  const response = request.topics.map(({ name, partitions }) => ({
-    name,
-    partitions: partitions.map(({ partitionIndex, replicas }) => {
-      try {
-        checkNamedOnce(named, `${name}-${partitionIndex}`);
-        const record = reassign(context, name, partitionIndex, replicas, request.allowReplicationFactorChange);
-        if (record !== null) records.push(record);
-        return { partitionIndex, errorCode: ErrorCode.NONE, errorMessage: null };
-      } catch (error) {
-        if (!(error instanceof KafkaError)) throw error;
-        return { partitionIndex, errorCode: error.code, errorMessage: error.message || null };
-      }
-    }),
-  }));
+  const response = yield* mapNestedInSteps(request.topics, function* ({ name, partitions }) {
+    const results = yield* mapInSteps(
+      partitions,
+      ({ partitionIndex, replicas }) => {
+        try {
+          checkNamedOnce(named, `${name}-${partitionIndex}`);
+          const record = reassign(context, name, partitionIndex, replicas, request.allowReplicationFactorChange);
+          if (record !== null) records.push(record);
+          return { partitionIndex, errorCode: ErrorCode.NONE, errorMessage: null };
+        } catch (error) {
+          if (!(error instanceof KafkaError)) throw error;
+          return { partitionIndex, errorCode: error.code, errorMessage: error.message || null };
+        }
+      },
+      COSTLY_ITEMS_PER_STEP,
+    );
+    return { name, partitions: results };
+  });
   return { records, response };
 }
 

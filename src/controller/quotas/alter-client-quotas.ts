@@ -2,14 +2,16 @@
  * AlterClientQuotas: each entity is validated separately, and the records of all valid ones form one batch. The allowed
  * quotas depend on the entity's types: users and client ids can be combined, but an IP address cannot.
  */
+
 import { inMapOrder } from '../../base/java/order.ts';
+import { COSTLY_ITEMS_PER_STEP } from '../../base/steps.ts';
 import { clientQuotaOf, type QuotaEntityPart } from '../../metadata/client-quotas.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { type MetadataRecord, metadataRecord } from '../../metadata/records.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { AlterClientQuotasRequest } from '../../protocol/messages/alter-client-quotas.ts';
-import type { OperationContext, OperationResult } from '../operation.ts';
+import type { OperationContext, OperationSteps } from '../operation.ts';
 
 export interface AlteredQuotas {
   readonly errorCode: number;
@@ -118,14 +120,15 @@ function entityText(entity: Entity): string {
  * `unknownHosts` lists host names that cannot be resolved. An entity that appears twice is changed by its first entry
  * and gets a single result, with an error.
  */
-export function alterClientQuotas(
+export function* alterClientQuotas(
   { image }: OperationContext,
   request: AlterClientQuotasRequest,
   unknownHosts: ReadonlySet<string>,
-): OperationResult<AlteredQuotas[]> {
+): OperationSteps<AlteredQuotas[]> {
   const records: MetadataRecord[] = [];
   const results = new Map<string, AlteredQuotas>();
-  for (const entry of request.entries) {
+  for (const [index, entry] of request.entries.entries()) {
+    if (index > 0 && index % COSTLY_ITEMS_PER_STEP === 0) yield;
     const entity = inMapOrder(new Map(entry.entity.map(({ entityType, entityName }) => [entityType, entityName])));
     const text = entityText(entity);
     const result = { errorCode: ErrorCode.NONE, errorMessage: null, entity: partsOf(entity) };

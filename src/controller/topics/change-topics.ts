@@ -1,4 +1,5 @@
 /** CreatePartitions and DeleteTopics. */
+import { COSTLY_ITEMS_PER_STEP, mapInSteps } from '../../base/steps.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import { metadataVersionOf, type TopicImage } from '../../metadata/image.ts';
 import { partitionToRecord } from '../../metadata/partition.ts';
@@ -10,7 +11,7 @@ import {
   type CountPartitions,
   MAX_RECORDS_PER_USER_OPERATION,
   type OperationContext,
-  type OperationResult,
+  type OperationSteps,
 } from '../operation.ts';
 import { activeOf, checkManualAssignment, failFenced, newPartition } from './new-partitions.ts';
 import { placeReplicas } from './placement.ts';
@@ -105,23 +106,27 @@ function checkPartitionCount({ image }: OperationContext, topics: readonly Creat
 }
 
 /** `request` must list each topic only once. */
-export function createPartitions(
+export function* createPartitions(
   context: OperationContext,
   request: CreatePartitionsRequest,
   count?: CountPartitions,
-): OperationResult<NamedResult[]> {
+): OperationSteps<NamedResult[]> {
   checkPartitionCount(context, request.topics);
   const records: MetadataRecord[] = [];
-  const response = request.topics.map((topic): NamedResult => {
-    try {
-      records.push(...addPartitions(context, topic, count));
-      return { name: topic.name, errorCode: ErrorCode.NONE, errorMessage: null };
-    } catch (error) {
-      if (!(error instanceof KafkaError)) throw error;
-      // Kafka gives no message for unknown topics. Clients have their own text for the code.
-      return { name: topic.name, errorCode: error.code, errorMessage: error.message === '' ? null : error.message };
-    }
-  });
+  const response = yield* mapInSteps(
+    request.topics,
+    (topic): NamedResult => {
+      try {
+        records.push(...addPartitions(context, topic, count));
+        return { name: topic.name, errorCode: ErrorCode.NONE, errorMessage: null };
+      } catch (error) {
+        if (!(error instanceof KafkaError)) throw error;
+        // Kafka gives no message for unknown topics. Clients have their own text for the code.
+        return { name: topic.name, errorCode: error.code, errorMessage: error.message === '' ? null : error.message };
+      }
+    },
+    COSTLY_ITEMS_PER_STEP,
+  );
   return { records: request.validateOnly ? [] : records, response };
 }
 
@@ -138,18 +143,17 @@ function deletionError(context: OperationContext, topicId: Uuid, count: CountPar
 }
 
 /** Returns an error code for each topic id. A topic's configs are deleted with it, without separate records. */
-export function deleteTopics(
+export function* deleteTopics(
   context: OperationContext,
   ids: readonly Uuid[],
   count?: CountPartitions,
-): OperationResult<Map<Uuid, number>> {
+): OperationSteps<Map<Uuid, number>> {
   const records: MetadataRecord[] = [];
   const response = new Map<Uuid, number>();
-  for (const topicId of new Set(ids)) {
+  yield* mapInSteps(new Set(ids), (topicId) => {
     const errorCode = deletionError(context, topicId, count);
     response.set(topicId, errorCode);
-    if (errorCode !== ErrorCode.NONE) continue;
-    records.push(metadataRecord('removeTopic', 0, { topicId }));
-  }
+    if (errorCode === ErrorCode.NONE) records.push(metadataRecord('removeTopic', 0, { topicId }));
+  });
   return { records, response };
 }

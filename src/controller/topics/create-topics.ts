@@ -1,6 +1,8 @@
 /** CreateTopics: each topic is validated separately, and the records of all valid ones form one batch. */
+
 import { inMapOrder } from '../../base/java/order.ts';
 import { getOrCreate } from '../../base/maps.ts';
+import { COSTLY_ITEMS_PER_STEP, mapInSteps } from '../../base/steps.ts';
 import { randomUuid, type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import {
   ConfigResourceType,
@@ -22,7 +24,7 @@ import {
   type CountPartitions,
   MAX_RECORDS_PER_USER_OPERATION,
   type OperationContext,
-  type OperationResult,
+  type OperationSteps,
 } from '../operation.ts';
 import { activeOf, checkManualAssignment, failFenced, newPartition } from './new-partitions.ts';
 import { placeReplicas } from './placement.ts';
@@ -260,31 +262,35 @@ function checkPartitionCount({ config }: OperationContext, topics: readonly Crea
 }
 
 /** `request` must list each topic only once. */
-export function createTopics(
+export function* createTopics(
   context: OperationContext,
   request: CreateTopicsRequest,
   count?: CountPartitions,
-): OperationResult<CreatedTopic[]> {
+): OperationSteps<CreatedTopic[]> {
   checkPartitionCount(context, request.topics);
   const normalized = collidingNames(context, request);
   const byLowerCase = context.config.hasCaseInsensitiveDisk ? namesByLowerCase(context) : null;
   const records: MetadataRecord[] = [];
   // The topics of one request usually have the same overrides.
   const configsByOverrides = new Map<string, CreatedTopic['configs']>();
-  const response = request.topics.map((topic): CreatedTopic => {
-    try {
-      checkNewName(context, topic.name, normalized);
-      checkCaseCollision(topic.name, byLowerCase);
-      const one = createTopic(context, topic, count, configsByOverrides);
-      records.push(...one.records);
-      if (hasCollisionChars(topic.name)) normalized.set(unifyCollisionChars(topic.name), topic.name);
-      byLowerCase?.set(topic.name.toLowerCase(), topic.name);
-      return one.created;
-    } catch (error) {
-      if (error instanceof KafkaError) return failedTopic(topic.name, error);
-      throw error;
-    }
-  });
+  const response = yield* mapInSteps(
+    request.topics,
+    (topic): CreatedTopic => {
+      try {
+        checkNewName(context, topic.name, normalized);
+        checkCaseCollision(topic.name, byLowerCase);
+        const one = createTopic(context, topic, count, configsByOverrides);
+        records.push(...one.records);
+        if (hasCollisionChars(topic.name)) normalized.set(unifyCollisionChars(topic.name), topic.name);
+        byLowerCase?.set(topic.name.toLowerCase(), topic.name);
+        return one.created;
+      } catch (error) {
+        if (error instanceof KafkaError) return failedTopic(topic.name, error);
+        throw error;
+      }
+    },
+    COSTLY_ITEMS_PER_STEP,
+  );
   if (records.length > MAX_RECORDS_PER_USER_OPERATION) {
     throw new KafkaError(ErrorCode.POLICY_VIOLATION, 'Unable to perform excessively large batch operation.');
   }

@@ -63,7 +63,7 @@ export class QuorumNode {
     this.#options = options;
     const { config, runtime, logger, flushTimes = new Histogram() } = options;
     this.flushTimes = flushTimes;
-    this.loader = new MetadataLoader(options.onFatal);
+    this.loader = new MetadataLoader(options.onFatal, runtime);
     this.#links = raftLinks(options);
     const context = logContext(options);
     this.disk = new DiskMonitor(runtime.clock, join(config.metadataLogDir, `${METADATA_TOPIC}-0`), context.logger);
@@ -207,6 +207,7 @@ export class QuorumNode {
 
   /** Called after `leave`. */
   async close(): Promise<void> {
+    this.loader.close();
     await this.#unlessStalled(() => this.disk.whenWritten());
     await this.#unlessStalled(() => this.#log.close());
   }

@@ -2,9 +2,11 @@
  * Simulates brokers by their requests to the controller, and prints the responses and records. Random ids and offsets
  * are replaced with symbolic names, so that controllers that behave the same produce the same text.
  */
+
+import { finishSteps } from '../../../src/base/steps.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
+import { replayInSteps } from '../../../src/controller/record-steps.ts';
 import { EMPTY_IMAGE, type MetadataImage, type PartitionImage } from '../../../src/metadata/image.ts';
-import { stepAfter } from '../../../src/metadata/image-builder.ts';
 import { type MetadataRecord, recordName } from '../../../src/metadata/records.ts';
 import { type Api, api } from '../../../src/network/api.ts';
 import { errorName } from '../../../src/protocol/error-codes.ts';
@@ -209,7 +211,9 @@ export class World {
     const records = (await this.#target.takeRecords()).filter((record) => !isMeaningless(record, before));
     this.lines.push(`> ${what}`);
     if (response !== undefined) this.lines.push(`< ${this.#text(response)}`);
-    this.#image = stepAfter(before, records, { baseOffset: before.offset + 1, epoch: 1, timestampMs: 0 }).image;
+    this.#image = finishSteps(
+      replayInSteps(before, records, { baseOffset: before.offset + 1, epoch: 1, timestampMs: 0 }),
+    ).image;
     for (const line of inKnownOrder(records, (record) => this.#nameOf(record, before))) {
       this.lines.push(`+ ${this.#recordText(line, before)}`);
     }
