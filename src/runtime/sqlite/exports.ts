@@ -43,6 +43,7 @@ export interface SqliteExports {
   sqlite3_result_text(context: Pointer, bytes: Pointer, size: number, free: number): void;
   sqlite3_result_blob(context: Pointer, bytes: Pointer, size: number, free: number): void;
   sqlite3_result_error(context: Pointer, message: Pointer, size: number): void;
+  sqlite3_result_error_nomem(context: Pointer): void;
 }
 
 /** SQLite's result codes. */

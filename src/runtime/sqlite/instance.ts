@@ -131,7 +131,12 @@ export class SqliteInstance {
     const pages = this.bytes.length / PAGE_BYTES;
     const needed = Math.ceil(size / PAGE_BYTES);
     if (needed > this.#maxPages) return false;
-    this.#memory.grow(Math.min(Math.max(needed, 2 * pages), this.#maxPages) - pages);
+    try {
+      this.#memory.grow(Math.min(Math.max(needed, 2 * pages), this.#maxPages) - pages);
+    } catch {
+      // SQLite reports the lack of memory.
+      return false;
+    }
     this.bytes = Buffer.from(this.#memory.buffer);
     return true;
   }

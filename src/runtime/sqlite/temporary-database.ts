@@ -121,7 +121,8 @@ export class TemporaryDatabase implements Disposable {
       try {
         run(context, count, values);
       } catch (error) {
-        this.#exports.sqlite3_result_error(context, this.#instance.toCString((error as Error).message), -1);
+        if ((error as SqliteError).result === RESULT.noMemory) this.#exports.sqlite3_result_error_nomem(context);
+        else this.#exports.sqlite3_result_error(context, this.#instance.toCString((error as Error).message), -1);
       }
     });
   }

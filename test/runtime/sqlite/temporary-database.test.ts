@@ -119,3 +119,36 @@ it('reports the error of a full disk', () => {
     expect.objectContaining({ result: RESULT.io, message: 'ENOSPC: no space left on device' }),
   );
 });
+
+it('continues partial reads and writes', () => {
+  const partial = (transfer: (...args: never[]) => number) =>
+    ((fd: number, bytes: Buffer, start: number, size: number, position: number) =>
+      Reflect.apply(transfer, fs, [fd, bytes, start, Math.min(size, 5_000), position])) as never;
+  const { readSync, writeSync } = fs;
+  using database = new TemporaryDatabase(directory);
+  using reads = vi.spyOn(fs, 'readSync').mockImplementation(partial(readSync));
+  using _writes = vi.spyOn(fs, 'writeSync').mockImplementation(partial(writeSync));
+  database.exec(LARGE_TABLE);
+  expect([...database.rowsOf('select sum(n), sum(length(text)) from t')]).toEqual([[4_501_500n, 12_012_000n]]);
+  expect(reads).toHaveBeenCalled();
+});
+
+it.each([
+  ['cannot be read', () => expect.unreachable('EIO'), /EIO/],
+  ['has been truncated', () => 0, /malformed/],
+])('returns no rows from a file that %s', (_, read, message) => {
+  using database = new TemporaryDatabase(directory);
+  database.exec(LARGE_TABLE);
+  using _reads = vi.spyOn(fs, 'readSync').mockImplementation(read);
+  expect(() => [...database.rowsOf('select sum(n) from t')]).toThrow(message);
+});
+
+it.each(['length(randomblob(99000000))', 'long()'])('reports a lack of memory for %s as such', (value) => {
+  using database = new TemporaryDatabase(undefined);
+  database.defineFunction('long', () => 'x'.repeat(40_000_000));
+  const { Memory } = Reflect.get(globalThis, 'WebAssembly');
+  using _growth = vi.spyOn(Memory.prototype, 'grow').mockImplementation(() => {
+    throw new RangeError('Maximum memory size exceeded');
+  });
+  expect(() => database.exec(`select ${value}`)).toThrow(expect.objectContaining({ result: RESULT.noMemory }));
+});
