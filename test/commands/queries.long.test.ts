@@ -111,11 +111,16 @@ describe('kts sql', () => {
   it('warns about a join of quoted keys with plain ones, and its advice finds the rows', async () => {
     await kts('topics', '--create', 'users');
     await using producer = client.producer();
-    await producer.sendAll('users', [{ key: '"k7"', value: '{}' }]);
+    await producer.sendAll(
+      'users',
+      ['"k7"', '"\\u006b8"', 'k9', '"a" or "b"'].map((key) => ({ key, value: '{}' })),
+    );
     const join = (key: string) => sql(`select count(*) n from users u join ${TOPIC} o on ${key} = o.key`);
-    const warning = expect.stringMatching(/^kts: the column key of users has text in quotes.*trim\(key, '"'\)/);
-    expect(await join('u.key')).toMatchObject({ stdout: 'n\n0\n', stderr: warning, exitCode: 0 });
-    expect(await join(`trim(u.key, '"')`)).toMatchObject({ stdout: 'n\n1\n', stderr: '' });
+    const warning = expect.stringMatching(/^kts: the keys of users have JSON quotes.*unquote/);
+    expect(await join('u.key')).toMatchObject({ stdout: 'n\n1\n', stderr: warning, exitCode: 0 });
+    expect(await join('unquote(u.key)')).toMatchObject({ stdout: 'n\n3\n', stderr: '' });
+    await producer.sendAll('users', [{ key: Buffer.from('\0\0\0\0\x01\x06k10'), value: '{}' }]);
+    expect((await join('unquote(u.key)')).stderr).toContain('the keys seem to have a schema');
   });
 
   it('reports a result that a limit has made incomplete', async () => {

@@ -18,6 +18,7 @@ import { noSuchTopic } from '../../console/topics/select.ts';
 import { sqlTable } from './options.ts';
 
 const MAX_TIME_MS = 86_400_000;
+const KEY_DECODING_HINT = 'the keys seem to have a schema; decode them with --schema-registry URL or --key-schema FILE';
 
 export default class Sql extends Command<QueryResult> {
   static readonly table = sqlTable;
@@ -66,12 +67,12 @@ export default class Sql extends Command<QueryResult> {
       const { topic, missingPartitions, stoppedBy, quotedColumns = [] } = coverage;
       if (missingPartitions.length > 0) warn(`${topic} has no partition ${missingPartitions.join(', ')}`);
       if (stoppedBy !== null) warn(incompleteText(coverage));
-      for (const column of quotedColumns)
-        warn(
-          `the column ${column} of ${topic} has text in quotes, which does not match unquoted text; compare trim(${column}, '"') instead`,
-        );
+      for (const column of quotedColumns) warn(quotesText(topic, column));
     }
-    if (topics.some(({ mayNeedSchema }) => mayNeedSchema) && !this.options.has('no-decode')) warn(DECODING_HINT);
+    if (!this.options.has('no-decode')) {
+      if (topics.some(({ mayNeedSchema }) => mayNeedSchema)) warn(DECODING_HINT);
+      else if (topics.some(({ mayNeedKeySchema }) => mayNeedKeySchema)) warn(KEY_DECODING_HINT);
+    }
     const remedy = rows.length < maxRows ? 'select fewer or shorter columns' : 'raise --max-rows';
     if (isTruncated) warn(`the result was cut off after ${counted(rows.length, 'row')}; add a LIMIT or ${remedy}`);
     if (isTruncated || topics.some(({ stoppedBy }) => stoppedBy !== null)) this.exitCode = EXIT.partial;
@@ -107,4 +108,9 @@ function incompleteText({ topic, scanned, total, stoppedBy }: TopicCoverage): st
   const part = `${scanned.toLocaleString('en-US')} of ${counted(total, 'record')} of ${topic}`;
   const option = stoppedBy === 'time' ? '--max-time' : '--max-records';
   return `the result covers only ${part}; restrict partition, offset or timespan, or raise ${option}`;
+}
+
+function quotesText(topic: string, column: 'key' | 'msg'): string {
+  const parts = column === 'key' ? 'keys' : 'values';
+  return `the ${parts} of ${topic} have JSON quotes, so they do not match unquoted text; wrap its ${column} column in unquote()`;
 }

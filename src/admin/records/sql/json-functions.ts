@@ -1,6 +1,7 @@
-/** `JSON()` and `JSONS()`, and the conversion between the values of documents and those of SQLite. */
+/** `JSON()`, `JSONS()` and `unquote()`, and the conversion between the values of documents and those of SQLite. */
 
 import { getOrCreate } from '../../../base/maps.ts';
+import { tryOr } from '../../../base/try-or.ts';
 import type { SqlFunction, SqlValue } from '../../../runtime/sqlite/values.ts';
 import { JsonDocument, type PathStep, parsePath, valuesAt } from '../json-path.ts';
 import { textOf } from '../values/compare.ts';
@@ -65,7 +66,11 @@ export function fromSql(value: SqlValue): unknown {
   return Number.isSafeInteger(Number(value)) ? Number(value) : exactNumber(String(value));
 }
 
+export const isQuoted = (text: string): boolean => text.length > 1 && text.startsWith('"') && text.endsWith('"');
+
 export const JSON_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
+  unquote: (text) =>
+    typeof text === 'string' && isQuoted(text) ? tryOr(() => JSON.parse(text) as string, text) : text,
   json: (text, path) => toSql(documentOf(text).select(fieldFinder(String(path)))[0]),
   jsons: (text, path) => {
     const [document, find] = [documentOf(text), fieldFinder(String(path))];

@@ -55,6 +55,8 @@ export interface TopicCoverage {
   readonly gaps: readonly Gap[];
   /** Set if the query saw the bytes of values that seem to have a schema, because it had no decoder. */
   readonly mayNeedSchema?: true;
+  /** The same for keys. */
+  readonly mayNeedKeySchema?: true;
   /** The columns with JSON strings, such as `"a"`, that the query compares with unquoted text. Such values never match. */
   readonly quotedColumns?: ('key' | 'msg')[];
 }
@@ -70,9 +72,9 @@ function planRange(browser: RecordBrowser, { partitions, timespan }: Pushdown): 
   return browser.plan({ from, to: { kind: 'latest' } }, selected);
 }
 
-/** Saves the cost of a Buffer for most values. */
-function mayStartWithZero(record: RecordView): boolean {
-  return !(record instanceof RecordCursor) || record.bytes[record.valueStart] === 0;
+/** Saves the cost of a Buffer for most keys and values. */
+function mayStartWithZero(record: RecordView, isKey = false): boolean {
+  return !(record instanceof RecordCursor) || record.bytes[isKey ? record.keyStart : record.valueStart] === 0;
 }
 
 class TableLoader {
@@ -85,8 +87,10 @@ class TableLoader {
   readonly #inFlight: { readonly bytes: number; readonly sent: Promise<unknown> }[] = [];
   #bytesInFlight = 0;
   readonly #watchesSchemas: boolean;
+  readonly #watchesKeySchemas: boolean;
   #compaction: CompactionWatch | undefined;
   #mayNeedSchema = false;
+  #mayNeedKeySchema = false;
   #stoppedBy: TopicCoverage['stoppedBy'] = null;
   #cutoffMs = 0;
   #scanned = 0;
@@ -105,6 +109,7 @@ class TableLoader {
     );
     this.#startMs = browser.consumer.cluster.runtime.clock.monotonicMs();
     this.#watchesSchemas = browser.decoder === undefined && readsValues(options.layout);
+    this.#watchesKeySchemas = browser.decoder === undefined && layout.columns.includes('key');
   }
 
   get readMs(): number {
@@ -191,6 +196,8 @@ class TableLoader {
 
   readonly #visit = (record: RecordView, partition: number): void => {
     if (this.#watchesSchemas && mayStartWithZero(record)) this.#mayNeedSchema ||= seemsToHaveSchema(record.value);
+    if (this.#watchesKeySchemas && mayStartWithZero(record, true))
+      this.#mayNeedKeySchema ||= seemsToHaveSchema(record.key);
     this.#options.progress.count++;
     this.#chunks.add(record, partition);
     if (this.#chunks.bytes > this.#options.maxBytes) this.#stop('bytes');
@@ -238,6 +245,7 @@ class TableLoader {
       missingPartitions: partitions.filter((partition) => !existing.has(partition)),
       gaps: browser.gaps.filter(({ fromOffset = 0 }) => fromOffset <= offset.max),
       ...(this.#mayNeedSchema && { mayNeedSchema: true }),
+      ...(this.#mayNeedKeySchema && { mayNeedKeySchema: true }),
     };
   }
 }

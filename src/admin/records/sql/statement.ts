@@ -16,7 +16,9 @@ export interface Statement {
   readonly tables: readonly string[];
 }
 
-const ENDS_FROM = new Set('where group having order limit window union except intersect select'.split(' '));
+export const ENDS_FROM: ReadonlySet<string> = new Set(
+  'where group having order limit window union except intersect select'.split(' '),
+);
 const WRITES = ['insert', 'update', 'delete', 'replace'];
 
 export function sqlError(problem: string, hint = 'for example: select * from orders limit 10'): KtsError {

@@ -55,7 +55,7 @@ function hasCollation({ type, children }: SqlNode): boolean {
   return type === 'collate' || (type !== 'query' && type !== 'condition' && children.some(hasCollation));
 }
 
-function itemName({ value, alias }: SelectItem): string | undefined {
+export function itemName({ value, alias }: SelectItem): string | undefined {
   return alias ?? (value?.type === 'column' ? value.name : undefined);
 }
 

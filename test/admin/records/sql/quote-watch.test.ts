@@ -37,6 +37,16 @@ it.each([
   "select 1 from (select key id from users) join (select JSON(msg, 'id') id from orders) using (id)",
   "select 1 from (select * from users) u join orders o on u.key = JSON(o.msg, 'id')",
   `select 1 from users u join User-Names n on u.key = trim(n.key, '"')`,
+  `select 1 from users u join orders o on cast(u.key as integer) = JSON(o.msg, 'id')`,
+  `select 1 from users u join orders o on replace(u.key, '-', '') = o.key`,
+  `select 1 from users u join orders o on substr(u.key, 1, 2) = o.key`,
+  `select 1 from users u join orders o on 'x' || u.key = 'x' || o.key`,
+  `select 1 from users u join orders o on u.key like o.key`,
+  `select 1 from users u join orders o on (u.offset, u.key) = (o.offset, o.key)`,
+  `select 1 from users where key like 'a%'`,
+  `select 1 from users where lower(key) = 'a'`,
+  `select 1 from users u where exists (select 1 from orders where key = u.key)`,
+  `with c(id) as (select key from users) select 1 from c join orders on c.id = key`,
 ])('reports the quoted key in: %s', (sql) => {
   expect(mismatches(sql)).toBe('users.key');
 });
@@ -58,6 +68,20 @@ it.each([
   'select key from orders union all select key from users',
   'select 1 from logs l join orders o on l.msg = o.key',
   'select key from users where',
+  `select 1 from users a join (select key, count(*) n from orders group by key) b on unquote(a.key) = b.key`,
+  `select 1 from users where (key, offset) in (select key, max(offset) from users group by key)`,
+  `select 1 from (select key, lag(key) over (order by offset) p from users) where key = p`,
+  `select 1 from users u join orders o on u.key = printf('"%s"', o.key)`,
+  `select 1 from users u join orders o on trim(u.key, char(34)) = o.key`,
+  `select 1 from users u join User-Names n on u.key = nullif(n.key, '')`,
+  `select 1 from users join User-Names using (key), orders`,
+  `select 1 from users where key like '%a%' or key like '"a%' or length(key) = 3`,
+  `with c as (select key from c) select 1 from c join users using (key)`,
 ])('reports nothing for: %s', (sql) => {
   expect(mismatches(sql)).toBe('');
+});
+
+it('gives up on names whose resolution would take exponential time', () => {
+  const levels = Array.from({ length: 60 }, (_, i) => `c${i + 1} as (select x from c${i}, c${i})`);
+  expect(mismatches(`with c0 as (select random() x), ${levels} select 1 from c60, users where x = key`)).toBe('');
 });

@@ -116,7 +116,7 @@ export const strings = defineStrings({
       `The result covers only ${scanned} of ${total} messages of ${topic}. Restrict partition, offset or timespan.`,
     missingPartitions: (topic: string, partitions: string) => `${topic} has no partition ${partitions}.`,
     quotedColumn: (topic: string, column: string) =>
-      `The column ${column} of ${topic} has text in quotes, which does not match unquoted text. Compare trim(${column}, '"') instead.`,
+      `The ${column === 'key' ? 'keys' : 'values'} of ${topic} have JSON quotes, so they do not match unquoted text. Wrap its ${column} column in unquote().`,
   },
   zh: {
     messages: '消息',
@@ -216,6 +216,6 @@ export const strings = defineStrings({
       `结果仅涵盖 ${topic} 的 ${total} 条消息中的 ${scanned} 条。请限定 partition、offset 或 timespan。`,
     missingPartitions: (topic, partitions) => `${topic} 没有分区 ${partitions}。`,
     quotedColumn: (topic, column) =>
-      `${topic} 的 ${column} 列包含带引号的文本，无法匹配不带引号的文本。请改用 trim(${column}, '"') 进行比较。`,
+      `${topic} 的 ${column} 列带有 JSON 引号，无法匹配不带引号的文本。请对该列使用 unquote()。`,
   },
 });
