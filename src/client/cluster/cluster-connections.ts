@@ -158,11 +158,14 @@ export class ClusterConnections {
     return new LinkError(message, { cause: error, ...(error.hint === undefined ? {} : { hint: error.hint }) });
   }
 
-  /** Why a connection to the node has just failed, if one has. */
+  /** Why a connection to the node has just failed. For any broker, every address must have failed. */
   recentFailure(node: number | 'any' | 'controller'): LinkError | undefined {
     const { metadata } = this.#options;
     const broker = node === 'any' ? undefined : metadata.broker(node === 'controller' ? metadata.controllerId : node);
-    if (broker === undefined) return this.candidates.map((one) => this.#network.recentFailure(one)).find(Boolean);
+    if (broker === undefined) {
+      const failures = this.candidates.map((one) => this.#network.recentFailure(one));
+      return failures.includes(undefined) ? undefined : failures.at(-1);
+    }
     const error = this.#network.recentFailure(broker);
     return error && this.#brokerFailure(broker, error);
   }

@@ -28,8 +28,8 @@ interface Failing {
 
 /** More addresses than any cluster has nodes. The limit keeps stale addresses from accumulating. */
 const MAX_FAILING = 1_000;
-/** How long after its backoff a failure still explains why there is no connection. */
-const RECENT_MS = 2_000;
+/** How long after its backoff a failure still explains why there is no connection. A login takes longer to fail. */
+const RECENT_MS = { connection: 750, token: 2_000 };
 
 export class ConnectionStates {
   readonly #settings: ReconnectSettings;
@@ -76,7 +76,9 @@ export class ConnectionStates {
     const plainMs = reconnectBackoff === undefined ? 0 : backoffMs(reconnectBackoff, failing.failures);
     failing.retryAtMs = this.#clock.monotonicMs() + (jitter === undefined ? plainMs : jittered(plainMs, jitter));
     failing.failures++;
-    if (error !== undefined) failing.recent = { error, untilMs: failing.retryAtMs + RECENT_MS };
+    if (error === undefined) return;
+    const recentMs = error.tokenRetry === undefined ? RECENT_MS.connection : RECENT_MS.token;
+    failing.recent = { error, untilMs: failing.retryAtMs + recentMs };
   }
 
   /**

@@ -133,6 +133,18 @@ describe('finding brokers', () => {
       }
     });
 
+    it.each(['b2:9092', 'b1:9092,b2:9092'])(
+      'does not report a refusal for %s once b2 hangs',
+      async (bootstrapServers) => {
+        const cluster = new FakeCluster({ brokers: 0 });
+        const [refuse, hangsAtMs] = [cluster.openLink, cluster.time.nowMs() + 200];
+        cluster.openLink = (options) =>
+          options.address.host === 'b2' && cluster.time.nowMs() > hangsAtMs ? new Promise(() => {}) : refuse(options);
+        const call = cluster.view({ bootstrapServers, apiTimeoutMs: 1_500 }).call(METADATA, NO_TOPICS);
+        expect(await cluster.until(outcome(call))).toMatchObject({ message: expect.stringContaining('no response') });
+      },
+    );
+
     it('reports the timeout if the broker has been silent for seconds since', async () => {
       const cluster = new FakeCluster({ brokers: 1 });
       const silentAtMs = cluster.time.nowMs() + 500;
