@@ -13,7 +13,7 @@
 import { AssertionFailure, assert } from '../base/assert.ts';
 import type { Histogram } from '../base/histogram.ts';
 import { causeText, type Logger } from '../base/logger.ts';
-import { ITEMS_PER_STEP, oneStep, type PureSteps } from '../base/steps.ts';
+import { COSTLY_ITEMS_PER_STEP, ITEMS_PER_STEP, oneStep, type PureSteps } from '../base/steps.ts';
 import type { MetadataDelta } from '../metadata/delta.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { type AppendOrigin, COORDINATOR_ORIGIN } from '../protocol/batch/append-origin.ts';
@@ -219,9 +219,11 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
     assert(result.replay || result.isAtomic, 'records that are not replayed must be written atomically');
     const { writer, serde, clock } = this.#options;
     const isWide = result.replay && this.#options.isWide?.(result.records);
+    // A wide operation has many small records, or a few large ones.
+    const perStep = result.records.length > ITEMS_PER_STEP ? COSTLY_ITEMS_PER_STEP : 1;
     const encoded: RecordBytes[] = [];
     for (const record of result.records) {
-      if (isWide) yield* this.#pause(hosted);
+      if (isWide && encoded.length % perStep === 0) yield* this.#pause(hosted);
       encoded.push(serde.encode(record));
     }
     const producerId = transaction?.producerId ?? NO_PRODUCER_ID;
@@ -230,7 +232,7 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
     for (const count of planBatches(encoded, writer.maxBatchBytes(this.#partition), result.isAtomic)) {
       const baseOffset = this.#appendBatch(hosted, encoded.slice(from, from + count), transaction);
       for (let i = 0; result.replay && i < count; i++) {
-        if (isWide) yield* this.#pause(hosted);
+        if (isWide && i % perStep === 0) yield* this.#pause(hosted);
         const offset = baseOffset + i;
         const record = result.records[from + i] as Record;
         this.#replaying(offset, () => hosted.shard.replay(offset, producerId, record, clock.nowMs()));
@@ -337,7 +339,7 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
       const loadMs = clock.monotonicMs() - startMs;
       this.#loadTimes.record(Math.round(loadMs * 1000));
       if (unknownRecords > 0) this.#logger.warn(`Ignored ${unknownRecords} records of unknown types.`);
-      // The operations that this submits must have ended before it continues.
+      // `onLoaded` relies on the effects of the operations that it submits, so they must not be sliced.
       this.#queue.call(() => hosted.shard.onLoaded());
       if (recordCount > 0) {
         this.#logger.info(

@@ -1,5 +1,7 @@
 /** A wide operation takes many turns, and has the same effect as if it had taken one. */
+
 import { beforeEach, expect, it } from 'vitest';
+import { deleteTopicsHandler } from '../../src/controller/handlers/delete-topics.ts';
 import { createTopics } from '../../src/controller/topics/create-topics.ts';
 import { encodeRecords, metadataRecord } from '../../src/metadata/records.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
@@ -62,6 +64,16 @@ it('writes one batch, which a later operation sees', () =>
     expect(harness.raft.log.map((batch) => batch.length)).toEqual([400]);
   }));
 
+it('creates its topics before a later deletion looks up their names', async () => {
+  void create();
+  const deps = { controller: harness.controller, authorization: { authorize: () => true } };
+  const deleting = deleteTopicsHandler(deps as never, { topics: [], topicNames: ['t0'], timeoutMs: 1 }, {
+    apiVersion: 5,
+  } as never);
+  runTurns();
+  expect([await deleting, topicCount()]).toMatchObject([[{ errorCode: ErrorCode.NONE }], 199]);
+});
+
 it('writes nothing if the leadership ends, even if it returns', () =>
   afterEachTurn(async (creating) => {
     const outcomes = Promise.all([creating, create(['waiting'])].map(codeOf));
@@ -92,7 +104,8 @@ it('does not fence a broker whose heartbeat waits behind it', async () => {
   expect(isFenced()).toBe(true);
 });
 
-it('is replayed completely by a standby before that becomes active', () => {
+/** Leaves a standby in the middle of a large batch. */
+function commitOnStandby(): void {
   const { raft, controller } = harness;
   const records = NAMES.map((name) =>
     metadataRecord('config', 0, { resourceType: 4, resourceName: '9', name, value: 'x' }),
@@ -101,6 +114,22 @@ it('is replayed completely by a standby before that becomes active', () => {
   raft.follow(2, 2);
   raft.commit();
   expect(controller.image.configs.get('4:9')).toBeUndefined();
+}
+
+it("does not overwrite a standby's later snapshot", () => {
+  commitOnStandby();
+  harness.controller.onSnapshot({
+    id: { endOffset: 900, epoch: 2 },
+    lastContainedLogTimestampMs: 7,
+    batches: () => [].values(),
+  });
+  runTurns();
+  expect(harness.controller.image.offset).toBe(899);
+});
+
+it('is replayed completely by a standby before that becomes active', () => {
+  const { raft, controller } = harness;
+  commitOnStandby();
   raft.lead(3);
   expect([controller.isActive, controller.image.configs.get('4:9')?.size]).toEqual([true, 200]);
 });

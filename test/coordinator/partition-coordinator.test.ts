@@ -173,7 +173,12 @@ describe('a coordinator', () => {
 });
 
 describe('a wide operation', () => {
-  const NAMES = [...Array.from({ length: 5_000 }, (_, i) => `n${i}`), 'a'];
+  const NAMES = [...Array.from({ length: 4 }, (_, i) => `n${i}`), 'a'];
+  // Each step takes a whole slice.
+  beforeEach(() => {
+    time.monotonicMs = () => ++time.now;
+  });
+
   const setAll = (value: string) =>
     runtime.write(PARTITION, () => ({ ...setting(value), records: NAMES.map((name) => ({ name, value })) }));
   const committedValues = () =>
@@ -188,6 +193,14 @@ describe('a wide operation', () => {
     expect(turns).toBeGreaterThan(3);
   });
 
+  it('does not pass waiting operations on to a reloaded shard', async () => {
+    logs.isHolding = true;
+    const outcomes = Promise.allSettled([set('1'), setAll('2'), ...Array.from({ length: 30 }, () => set('3'))]);
+    logs.isHolding = false;
+    await logs.lose(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    expect(new Set((await outcomes).map(({ status }) => status))).toEqual(new Set(['rejected']));
+  });
+
   it('precedes later operations and markers', async () => {
     const next = () => runtime.write(PARTITION, ({ values }) => setting(`after ${values.get('a')}`));
     const marker = { producerId: 1, producerEpoch: 0, coordinatorEpoch: 0, isCommit: true };
@@ -199,22 +212,22 @@ describe('a wide operation', () => {
     const { deadlines } = runtime.read(PARTITION, ({ context }) => context);
     let expiries = 0;
     const session = new Deadline(() => expiries++);
-    deadlines.schedule(session, 10);
+    deadlines.schedule(session, 500);
     const keepAlive = () => {
-      deadlines.schedule(session, 10);
+      deadlines.schedule(session, 500);
       return setting('2');
     };
-    await Promise.all([setAll('1'), runtime.write(PARTITION, keepAlive), time.advance(10)]);
+    await Promise.all([setAll('1'), runtime.write(PARTITION, keepAlive), time.advance(500)]);
     expect(expiries).toBe(0);
-    await time.advance(10);
+    await time.advance(1_000);
     expect(expiries).toBe(1);
   });
 
   it.each([
     [0, '1'],
     [2, '1'],
-    [3, '2'],
-    [4, '2'],
+    [5, '2'],
+    [8, '2'],
   ])('fails, and leaves a whole state, if the leader changes after %i turns', async (turns, value) => {
     await setAll('1');
     const outcomes = Promise.allSettled([setAll('2'), set('3')]);

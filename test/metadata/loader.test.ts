@@ -39,6 +39,8 @@ class Log {
     };
     this.#offset += records.length;
     this.loader.onCommit(batch);
+    // Raft lends the bytes only for the call.
+    for (const value of batch.values) value.fill(0xff);
   }
 }
 
@@ -68,6 +70,17 @@ describe("a broker's loader, with a large batch", () => {
     expect(seen).toEqual([]);
     await log.loader.whenPublished();
     expect(seen).toEqual(['500 [t] 100', '501 [] 100']);
+  });
+
+  it('replays it before a snapshot', () => {
+    const { log, seen } = brokerLog();
+    log.commit(...many);
+    log.loader.onSnapshot({
+      id: { endOffset: 900, epoch: 1 },
+      lastContainedLogTimestampMs: 7,
+      batches: () => [].values(),
+    });
+    expect(seen).toEqual(['499 [] 100', '899 [] 0']);
   });
 
   it('does not collect a long log in memory', () => {

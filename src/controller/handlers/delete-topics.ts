@@ -1,4 +1,5 @@
 /** DeleteTopics: each name or id in a request gets its own result. */
+import { mapInSteps } from '../../base/steps.ts';
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { EXCEEDED_MESSAGE } from '../../network/quotas/mutation-quota.ts';
 import type { RequestContext } from '../../network/server/handler.ts';
@@ -145,13 +146,16 @@ export async function deleteTopicsHandler(
     ids: countBy(named.flatMap(({ name, topicId }) => (name === null ? [topicId] : []))),
   };
   const requested = distinct(named);
-  const permissions = permissionsFor(deps, requested, context);
-  const resolved = requested.map((one) => {
-    const topic = resolve(deps, one, counts);
-    return applyPermissions(topic, one, permissions);
+  // The names are resolved within the operation, because an earlier one may still be creating their topics.
+  const { resolved, results } = await deps.controller.submit('deleteTopics', function* (operationContext) {
+    const permissions = permissionsFor(deps, requested, context);
+    const resolved = yield* mapInSteps(requested, (one) =>
+      applyPermissions(resolve(deps, one, counts), one, permissions),
+    );
+    const ids = resolved.flatMap((one) => ('errorCode' in one ? [] : [one.topicId]));
+    const { records, response } = yield* deleteTopics(operationContext, ids, count);
+    return { records, response: { resolved, results: response } };
   });
-  const ids = resolved.flatMap((one) => ('errorCode' in one ? [] : [one.topicId]));
-  const results = await deps.controller.submit('deleteTopics', (context) => deleteTopics(context, ids, count));
   return resolved.map((one) => {
     if ('errorCode' in one) return one;
     const errorCode = results.get(one.topicId) ?? ErrorCode.UNKNOWN_TOPIC_ID;

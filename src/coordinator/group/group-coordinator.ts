@@ -47,7 +47,7 @@ function membersOf(shard: GroupShard, groupId: string): Pick<Membership, 'sync' 
 /** Many offsets, or an assignment or subscription with many topics. */
 function isWide(records: readonly GroupRecord[]): boolean {
   return (
-    records.length > 2 * ITEMS_PER_STEP ||
+    records.length > 4 * ITEMS_PER_STEP ||
     records.some(({ kind, value }) => kind !== 'offset-commit' && isLargeMessage(value))
   );
 }

@@ -16,7 +16,7 @@ import { KafkaError, ProtocolError } from '../../protocol/kafka-error.ts';
 import { encodeResponseInSteps } from '../../protocol/large-frames.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../../protocol/messages/api-versions.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
-import { runInSlices } from '../../runtime/scheduling/step-queue.ts';
+import { canRunInSlices, runInSlices } from '../../runtime/scheduling/step-queue.ts';
 import { chargedSteps } from '../quotas/charged-work.ts';
 import type { MutableOrigin, RequestThrottle } from '../quotas/request-throttle.ts';
 import type { ApiTable } from './api-table.ts';
@@ -244,13 +244,14 @@ export class Dispatcher {
     return null;
   }
 
-  /** Returns null if the response is large. It is then encoded in slices, and passed to `done`. */
+  /** Returns null if the response is encoded in slices, and then passed to `done`. */
   #respond(
     request: ServerRequest,
     result: HandlerResult<unknown>,
     done: (request: ServerRequest, outcome: Outcome) => void,
   ): Outcome | null {
-    if (ENCODED_AT_ONCE.has(request.apiKey) || !isLargeMessage(result)) return this.#outcome(request, result);
+    const isLarge = !ENCODED_AT_ONCE.has(request.apiKey) && isLargeMessage(result);
+    if (!isLarge || !canRunInSlices(this.#options.runtime)) return this.#outcome(request, result);
     // The slice queue would make a group's heartbeat wait behind every large Metadata response.
     const steps = chargedSteps(request, this.#encodeInSteps(request, result));
     void runInSlices(this.#options.runtime, steps).then((outcome) => done(request, outcome));

@@ -7,7 +7,7 @@ import { missingField, type Writer } from './writer.ts';
 
 type Members = Readonly<Record<string, unknown>>;
 
-/** The writer must not be used for anything else between the steps. */
+/** The writer must not be used for anything else between the steps. Each element is read when it is written. */
 export type StepEncoder<Value = Members> = (writer: Writer, value: Value) => PureSteps<void>;
 
 export function stepEncoder(plan: StructPlan, version: number): StepEncoder {

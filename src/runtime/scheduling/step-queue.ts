@@ -4,8 +4,9 @@
  * Invariant: jobs never interleave. A job starts at once, unless another is suspended; it then waits for all earlier
  * ones. A job that a running job starts is part of that job, and runs to its end like a function call.
  */
+import { getOrCreate } from '../../base/maps.ts';
 import { finishSteps, oneStep, type PureSteps } from '../../base/steps.ts';
-import type { Runtime } from '../runtime.ts';
+import type { Runtime, Timers } from '../runtime.ts';
 import { fairSliceMs, MAX_SLICE_STEPS, TimeSlicer } from './time-slicer.ts';
 
 type Time = Pick<Runtime, 'clock' | 'timers'>;
@@ -113,7 +114,23 @@ function* settling<Result>(
   }
 }
 
-/** Runs a computation that shares no state with others. Its first step runs at once. */
-export function runInSlices<Result>(time: Time, steps: PureSteps<Result>): Promise<Result> {
-  return new StepQueue(time).run(steps);
+/** Each suspended computation holds its memory, and takes a slice in every turn. */
+const MAX_COMPUTATIONS = 4;
+/** The number of unfinished calls of `runInSlices`, for each event loop. */
+const COMPUTATIONS = new WeakMap<Timers, { count: number }>();
+
+export function canRunInSlices({ timers }: Time): boolean {
+  return (COMPUTATIONS.get(timers)?.count ?? 0) < MAX_COMPUTATIONS;
+}
+
+/** Runs a computation that shares no state with others. If too many are in progress, it runs in one turn. */
+export async function runInSlices<Result>(time: Time, steps: PureSteps<Result>): Promise<Result> {
+  if (!canRunInSlices(time)) return finishSteps(steps);
+  const computations = getOrCreate(COMPUTATIONS, time.timers, () => ({ count: 0 }));
+  computations.count++;
+  try {
+    return await new StepQueue(time).run(steps);
+  } finally {
+    computations.count--;
+  }
 }

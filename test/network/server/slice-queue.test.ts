@@ -117,3 +117,12 @@ it('encodes the large response of an ordinary handler in slices, in order, and r
   expect(responses.map((response) => response.groups.length)).toEqual([2000, 0]);
   expect(responded).toHaveBeenCalledOnce();
 });
+
+it('keeps only four large responses in memory, and sends further ones at once', async () => {
+  h.behaviour.list = () => ({ errorCode: 0, groups: new Array(2000).fill({ groupId: 'g', protocolType: '' }) });
+  await h.serve();
+  const sentAtOnce = () => Array.from({ length: 6 }, (_, id) => idsOf(send(listFrame(id)).frames())).flat();
+  expect(sentAtOnce()).toEqual([4, 5]);
+  await settled();
+  expect(sentAtOnce()).toEqual([4, 5]);
+});

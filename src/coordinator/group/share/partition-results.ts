@@ -12,7 +12,10 @@ export interface PartitionResults<Result> {
   readonly errors: ReadonlyMap<Uuid, ReadonlyMap<number, KafkaError>>;
 }
 
-/** Errors other than KafkaError are rethrown. With `time`, the calls start in slices, which only reads may do. */
+/**
+ * Errors other than KafkaError are rethrown. With `time`, the calls start in slices. Pass it only for reads, because a
+ * write must start before the coordinator can change.
+ */
 export async function callForPartitions<Result>(
   partitions: Assignment,
   call: (topicId: Uuid, partition: number) => Promise<Result>,

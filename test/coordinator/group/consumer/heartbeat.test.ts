@@ -28,6 +28,14 @@ async function moveToClockBehind(): Promise<void> {
 }
 
 describe('a consumer group', () => {
+  it('writes a large assignment in a later turn', async () => {
+    topics.grow('t', T, 4, 2_000);
+    const joining = new TestConsumer(harness, 'a').beat();
+    expect(harness.logs.records('g')).toEqual([]);
+    await joining;
+    expect(described()?.members).toHaveLength(1);
+  });
+
   it('assigns many topics from one image, and then notices a change that arrived meanwhile', async () => {
     const random = seededRandom(1);
     const names = Array.from({ length: 200 }, (_, i) => `wide-${i}`);
