@@ -116,7 +116,7 @@ describe('kts sql', () => {
       ['"k7"', '"\\u006b8"', 'k9', '"a" or "b"'].map((key) => ({ key, value: '{}' })),
     );
     const join = (key: string) => sql(`select count(*) n from users u join ${TOPIC} o on ${key} = o.key`);
-    const warning = expect.stringMatching(/^kts: the keys of users have JSON quotes.*unquote/);
+    const warning = expect.stringMatching(/^kts: the key column of topic 'users' has JSON quotes.*unquote/);
     expect(await join('u.key')).toMatchObject({ stdout: 'n\n1\n', stderr: warning, exitCode: 0 });
     expect(await join('unquote(u.key)')).toMatchObject({ stdout: 'n\n3\n', stderr: '' });
     await producer.sendAll('users', [{ key: Buffer.from('\0\0\0\0\x01\x06k10'), value: '{}' }]);

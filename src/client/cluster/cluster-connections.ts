@@ -158,7 +158,7 @@ export class ClusterConnections {
     return new LinkError(message, { cause: error, ...(error.hint === undefined ? {} : { hint: error.hint }) });
   }
 
-  /** Why a connection to the node has just failed. For any broker, every address must have failed. */
+  /** Why a connection to the node has just failed. With `any`, every address must have failed. */
   recentFailure(node: number | 'any' | 'controller'): LinkError | undefined {
     const { metadata } = this.#options;
     const broker = node === 'any' ? undefined : metadata.broker(node === 'controller' ? metadata.controllerId : node);

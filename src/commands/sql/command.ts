@@ -111,6 +111,5 @@ function incompleteText({ topic, scanned, total, stoppedBy }: TopicCoverage): st
 }
 
 function quotesText(topic: string, column: 'key' | 'msg'): string {
-  const parts = column === 'key' ? 'keys' : 'values';
-  return `the ${parts} of ${topic} have JSON quotes, so they do not match unquoted text; wrap its ${column} column in unquote()`;
+  return `the ${column} column of topic '${topic}' has JSON quotes, so it does not match unquoted text; use unquote() on that column`;
 }

@@ -28,7 +28,7 @@ interface Failing {
 
 /** More addresses than any cluster has nodes. The limit keeps stale addresses from accumulating. */
 const MAX_FAILING = 1_000;
-/** How long after its backoff a failure still explains why there is no connection. A login takes longer to fail. */
+/** How long after its backoff a failure still explains why there is no connection. A token request takes longer to fail. */
 const RECENT_MS = { connection: 750, token: 2_000 };
 
 export class ConnectionStates {

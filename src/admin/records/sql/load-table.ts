@@ -55,7 +55,7 @@ export interface TopicCoverage {
   readonly gaps: readonly Gap[];
   /** Set if the query saw the bytes of values that seem to have a schema, because it had no decoder. */
   readonly mayNeedSchema?: true;
-  /** The same for keys. */
+  /** Set if the query saw the bytes of keys that seem to have a schema, because it had no decoder. */
   readonly mayNeedKeySchema?: true;
   /** The columns with JSON strings, such as `"a"`, that the query compares with unquoted text. Such values never match. */
   readonly quotedColumns?: ('key' | 'msg')[];

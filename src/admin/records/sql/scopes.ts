@@ -39,7 +39,9 @@ function partnersOf(tokens: readonly Token[]): Map<number, number> {
   return partners;
 }
 
-export function findScopes(tokens: readonly Token[]): Scopes {
+export function findScopes(all: readonly Token[]): Scopes {
+  // Without [NOT] MATERIALIZED, every WITH query follows its AS.
+  const tokens = all.filter((token, i) => !is(is(token, 'not') ? all[i + 1] : token, 'materialized'));
   const partners = partnersOf(tokens);
   const [at, named] = [new Map<number, Scope>(), new Map<string, number>()];
   const tableAfter = (i: number): TableReference => {

@@ -24,11 +24,17 @@ const KEEPING = new Set('lower upper trim ltrim rtrim replace coalesce ifnull nu
 const UNQUOTING = new Set(['unquote', 'json', 'json_extract']);
 /** A pattern that a quote at either end of the text cannot match. */
 const ANCHORED = /^[^%_*?["]|[^%_*?\]"]$/;
-/** The analysis runs outside the worker and its time limit, so it stops after this many expressions and tables. */
+/** The analysis runs outside the worker and its time limit, so the statement's length and the work are limited. */
+const MAX_TOKENS = 2_000;
 const MAX_VISITS = 20_000;
 
 const hasQuote = (node: SqlNode): boolean => node.type === 'string' && node.text.includes('"');
 const isLiteral = (node: SqlNode): boolean => ['string', 'number'].includes(withoutParentheses(node).type);
+
+/** Whether the nodes have the form `coalesce(key, 'none')` and `'none'`. */
+function isDefaultOf({ type, children: [, fallback] }: SqlNode, literal: SqlNode): boolean {
+  return type === 'call' && fallback?.type === 'string' && literal.type === 'string' && fallback.text === literal.text;
+}
 
 /** Returns the values of a row or of a subquery's result. */
 function valuesOf(node: SqlNode): readonly (SqlNode | undefined)[] {
@@ -83,8 +89,9 @@ class ComparisonFinder {
     if (type === 'like' && (second.type === 'string' ? ANCHORED.test(second.text) : second.type === 'column'))
       this.#addRows([subject], [second]);
     if (!['=', 'is', 'in'].includes(type) && !is(this.#tokenAt(second, -1), 'in')) return;
-    // These equalities follow the rules of filters, which ignore the quotes.
-    const ignoresQuotes = (a: SqlNode, b: SqlNode) => isLiteral(b) && this.#kinds.of(a) === 'stored';
+    // These equalities follow the rules of filters, which ignore the quotes, or only test for null.
+    const ignoresQuotes = (a: SqlNode, b: SqlNode) =>
+      isLiteral(b) && (this.#kinds.of(a) === 'stored' || isDefaultOf(a, b));
     const left = valuesOf(subject);
     for (const other of others)
       if (!ignoresQuotes(subject, other) && !ignoresQuotes(other, subject)) this.#addRows(left, valuesOf(other));
@@ -100,9 +107,10 @@ class ComparisonFinder {
     const [first, second] = node.children;
     switch (node.type) {
       case 'string':
+        return hasQuote(node) || node.text === '' ? undefined : 'plain';
       case 'number':
       case 'extraction':
-        return hasQuote(node) ? undefined : 'plain';
+        return 'plain';
       case 'column':
         return this.#ofColumn(node, node.name, node.isQualified ? this.#tokenAt(node)?.text : undefined);
       case 'call':
@@ -135,7 +143,11 @@ class ComparisonFinder {
       const tables = scope.tables.filter(
         ({ target, alias }) => qualifier === undefined || qualifier === alias || qualifier === target,
       );
-      if (tables.length > 0) return this.#inTables(tables, name);
+      if (tables.length === 0) continue;
+      const [definition, other] = this.#kinds.definitionsOf(name);
+      const isAlias =
+        qualifier === undefined && other === undefined && definition !== undefined && definition.end <= start;
+      return this.#inTables(tables, name) ?? (isAlias ? this.#originOf(definition) : undefined);
     }
     return undefined;
   }
@@ -177,6 +189,7 @@ export function findTextComparisons(
   columns: readonly TextColumn[],
 ): Map<TextColumn, Set<Origin>> {
   const compared = new Map<TextColumn, Set<Origin>>();
+  if (statement.tokens.length > MAX_TOKENS) return compared;
   for (const [a, b] of new ComparisonFinder(statement, columns).pairs) {
     if (a === undefined || b === undefined || a === b) continue;
     if (a !== 'plain') getOrCreate(compared, a, () => new Set()).add(b);

@@ -2,6 +2,7 @@
  * Infers what the expressions of a statement hold, so that SQLite keeps the comparisons that it gets right. Names are
  * resolved without scopes: a name that has several definitions gets a kind that covers all of them.
  */
+import { getOrCreate } from '../../../base/maps.ts';
 import type { QueryNode, SelectItem, SqlNode, SyntaxTree } from './syntax-tree.ts';
 
 export type ValueKind =
@@ -83,7 +84,7 @@ export class ValueKinds {
         const values = query.selects.map((items) => columnValue(items, index, (names ?? first).length));
         // `select a` passes a name on without defining it.
         const own = values.filter((value) => value?.type !== 'column' || value.name !== name);
-        this.#definitions.set(name, [...(this.#definitions.get(name) ?? []), ...own]);
+        getOrCreate(this.#definitions, name, () => []).push(...own);
       }
     }
   }

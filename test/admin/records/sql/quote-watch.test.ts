@@ -47,6 +47,9 @@ it.each([
   `select 1 from users where lower(key) = 'a'`,
   `select 1 from users u where exists (select 1 from orders where key = u.key)`,
   `with c(id) as (select key from users) select 1 from c join orders on c.id = key`,
+  "select JSON(o.msg, 'id') id from orders o join users u on u.key = id",
+  "select key k from users where k like 'a%'",
+  'with c as not materialized (select key from users) select 1 from c join orders using (key)',
 ])('reports the quoted key in: %s', (sql) => {
   expect(mismatches(sql)).toBe('users.key');
 });
@@ -77,6 +80,7 @@ it.each([
   `select 1 from users join User-Names using (key), orders`,
   `select 1 from users where key like '%a%' or key like '"a%' or length(key) = 3`,
   `with c as (select key from c) select 1 from c join users using (key)`,
+  "select 1 from users where trim(key) <> '' or coalesce(key, 'none') = 'none'",
 ])('reports nothing for: %s', (sql) => {
   expect(mismatches(sql)).toBe('');
 });

@@ -116,7 +116,7 @@ export const strings = defineStrings({
       `The result covers only ${scanned} of ${total} messages of ${topic}. Restrict partition, offset or timespan.`,
     missingPartitions: (topic: string, partitions: string) => `${topic} has no partition ${partitions}.`,
     quotedColumn: (topic: string, column: string) =>
-      `The ${column === 'key' ? 'keys' : 'values'} of ${topic} have JSON quotes, so they do not match unquoted text. Wrap its ${column} column in unquote().`,
+      `The ${column} column of topic '${topic}' has JSON quotes, so it does not match unquoted text. Use unquote() on that column.`,
   },
   zh: {
     messages: '消息',
