@@ -1,4 +1,5 @@
 /** Benchmarks kts and Apache Kafka side by side on this machine. Run: npm run bench -- --help */
+
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -43,6 +44,7 @@ import { tailSourceLoad } from './loads/tail-source.ts';
 import { authenticationRate, kcatOverTls, tls } from './loads/tls.ts';
 import { tools } from './loads/tools.ts';
 import { transactions } from './loads/transactions.ts';
+import { adminNeighbour } from './loads/wide-admin.ts';
 
 interface Load {
   readonly needs?: 'java' | 'kcat';
@@ -88,6 +90,7 @@ const LOADS: Readonly<Record<string, Load>> = {
   'beside-none': shared('beside nobody', noNeighbour),
   'beside-slow-disk': { run: slowDiskNeighbour },
   'beside-partitions': shared('beside 2,000 partitions', partitionsNeighbour),
+  'beside-admin': shared('beside requests for 2,000 topics', adminNeighbour),
   'beside-zstd': shared('beside zstd', zstdNeighbour, 'kcat'),
   'beside-backlog': shared('beside a cold backlog', backlogNeighbour, 'kcat'),
   'beside-elsewhere': { needs: 'kcat', run: backlogElsewhere },

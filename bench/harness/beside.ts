@@ -26,7 +26,11 @@ export function warmUp(broker: Broker, session: Session): Promise<void> {
 export async function beside(
   broker: Broker,
   session: Session,
-  { key, perSecond = 500 }: { readonly key: string; readonly perSecond?: number },
+  {
+    key,
+    perSecond = 500,
+    windowMs = WINDOW_MS,
+  }: { readonly key: string; readonly perSecond?: number; readonly windowMs?: number },
   neighbour: () => Promise<unknown>,
 ): Promise<Readings> {
   await warmUp(broker, session);
@@ -38,7 +42,7 @@ export async function beside(
     cost = { [`${key}-time`]: (performance.now() - startedMs) / 1000, [`${key}-cpu`]: broker.cpuSeconds() - cpuBefore };
   };
   const latencies = await latenciesDuring({ port: broker.port, shape: QUIET, perSecond }, () =>
-    Promise.all([timedNeighbour(), sleep(WINDOW_MS)]),
+    Promise.all([timedNeighbour(), sleep(windowMs)]),
   );
   const at = (share: number) => percentile(latencies, share);
   return { ...cost, [`${key}-p50`]: at(0.5), [`${key}-p99`]: at(0.99), [`${key}-max`]: at(1) };

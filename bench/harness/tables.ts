@@ -32,6 +32,14 @@ export const TABLES: Readonly<Record<string, string>> = {
 | Keep writing | {beside-keyed-p99.kts} / {beside-keyed-p99.rival} ms | {beside-keyed-rate.kts} / {beside-keyed-rate.rival} |
 | Keep writing, with lz4 | {beside-keyed-lz4-p99.kts} / {beside-keyed-lz4-p99.rival} ms | {beside-keyed-lz4-rate.kts} / {beside-keyed-lz4-rate.rival} |
 `,
+  'wide-admin': `
+| The request | The quiet client's longest wait, kts / Kafka | Time until done, kts / Kafka |
+| Creates the topics | {beside-admin-create-max.kts} / {beside-admin-create-max.rival} ms | {beside-admin-create-time.kts} / {beside-admin-create-time.rival} s |
+| Changes their configs | {beside-admin-alter-max.kts} / {beside-admin-alter-max.rival} ms | {beside-admin-alter-time.kts} / {beside-admin-alter-time.rival} s |
+| Commits their offsets | {beside-admin-commit-max.kts} / {beside-admin-commit-max.rival} ms | {beside-admin-commit-time.kts} / {beside-admin-commit-time.rival} s |
+| Joins a consumer group that subscribes to them | {beside-admin-join-max.kts} / {beside-admin-join-max.rival} ms | {beside-admin-join-time.kts} / {beside-admin-join-time.rival} s |
+| Deletes them | {beside-admin-delete-max.kts} / {beside-admin-delete-max.rival} ms | {beside-admin-delete-time.kts} / {beside-admin-delete-time.rival} s |
+`,
   'java-latency': `
 | The producer's p99 | kts | Kafka |
 | All records | {perf-p99.kts} ms | {perf-p99.rival} ms |
