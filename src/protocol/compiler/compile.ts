@@ -86,7 +86,9 @@ export function isLargeMessage(value: unknown): boolean {
 function elementsLeft(struct: unknown, limit: number): number {
   if (typeof struct !== 'object' || struct === null || ArrayBuffer.isView(struct)) return limit;
   let left = limit;
-  for (const member of Object.values(struct)) {
+  // This runs for most responses, and `Object.values` would allocate.
+  for (const name in struct) {
+    const member = (struct as Record<string, unknown>)[name];
     if (!Array.isArray(member)) continue;
     left -= member.length;
     for (let i = 0; i < member.length && left > 0; i++) left = elementsLeft(member[i], left);
