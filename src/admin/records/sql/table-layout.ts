@@ -24,6 +24,7 @@ export interface TableLayout {
   readonly isOrdered: boolean;
 }
 
+const WHOLE_RECORDS: TableLayout = { columns: COLUMNS, fields: [], isMerged: false, isOrdered: true };
 const SORT_COLUMNS: readonly Column[] = ['partition', 'offset', 'timespan'];
 /** With more fields, the whole value is likely to be smaller. */
 const MAX_FIELDS = 32;
@@ -60,10 +61,13 @@ function mayIndexColumn(tokens: readonly Token[], tree: SyntaxTree): boolean {
 
 export function planLayout(statement: Statement): TableLayout {
   const { sql, tokens } = statement;
-  // SQLite reports a syntax error better than the parser does.
-  const tree = tryOr(() => parseSyntax(sql), undefined);
-  if (tree === undefined || readsEveryColumn(tokens) || comparesRowWithTable(tokens))
-    return { columns: COLUMNS, fields: [], isMerged: false, isOrdered: true };
+  if (readsEveryColumn(tokens) || comparesRowWithTable(tokens)) return WHOLE_RECORDS;
+  // SQLite gives the better message for a syntax error, or for an expression that is nested too deeply.
+  return tryOr(() => layoutOf(statement, parseSyntax(sql)), WHOLE_RECORDS);
+}
+
+function layoutOf(statement: Statement, tree: SyntaxTree): TableLayout {
+  const { tokens } = statement;
   const { root } = tree;
   const calls = callsIn(root).filter((call) => fieldCall(call) !== undefined);
   const others = tokens.filter((token) => !calls.some(({ start, end }) => token.start >= start && token.end <= end));

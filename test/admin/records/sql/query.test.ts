@@ -81,6 +81,10 @@ it.each([
   expect(topics).toMatchObject([{ scanned, stoppedBy: null, gaps: [] }]);
 });
 
+it('rejects a very deep expression with a message', async () => {
+  await expect(run(`select key from skewed where key${'=1'.repeat(8_000)}`)).rejects.toThrow(/tree is too large/);
+});
+
 it('does not take an alias for the timestamp', async () => {
   const { rows } = await run("select 1 - JSON(msg, 'n') timespan from skewed order by timespan desc limit 1");
   expect(rows).toEqual([[1]]);
