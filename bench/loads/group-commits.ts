@@ -2,6 +2,7 @@
  * Measures a broker with millions of offset commits: the time until it serves all groups, and the size of
  * `__consumer_offsets` before and after compaction. The commits are written directly into the stopped broker's logs.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { partitionFor } from '../../src/base/java/partition-for.ts';
@@ -9,13 +10,13 @@ import type { Logger } from '../../src/base/logger.ts';
 import { GROUP_RECORD_SERDE } from '../../src/coordinator/group/group-records.ts';
 import { COORDINATOR_ORIGIN } from '../../src/protocol/batch/append-origin.ts';
 import { buildBatch } from '../../src/protocol/batch/batch-builder.ts';
-import { findCoordinatorRequest, findCoordinatorResponse } from '../../src/protocol/messages/find-coordinator.ts';
 import { offsetFetchRequest, offsetFetchResponse } from '../../src/protocol/messages/offset-fetch.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 import { LogManager } from '../../src/storage/directories/log-manager.ts';
 import { DEFAULT_LOG_CONFIG } from '../../src/storage/log/log-config.ts';
 import type { UnifiedLog } from '../../src/storage/log/unified-log.ts';
 import type { Broker, Engine } from '../harness/broker.ts';
+import { FIND } from '../harness/group-apis.ts';
 import { sleep } from '../harness/programs.ts';
 import type { Row } from '../harness/rows.ts';
 import type { Session } from '../harness/session.ts';
@@ -32,7 +33,6 @@ const POLL_MS = 20;
 /** A fifth of the default, so that little is left in the active segments of a quick run. */
 const SEGMENT_BYTES = 20 * MEGABYTE;
 const CLEANING_TIMEOUT_MS = 120_000;
-const FIND = { request: findCoordinatorRequest, response: findCoordinatorResponse, version: 4 };
 const FETCH = { request: offsetFetchRequest, response: offsetFetchResponse, version: 8 };
 
 const row = (key: string, title: string): Row => ({ key, title, better: 'less', ratio: 'times' });

@@ -3,19 +3,16 @@
  * Like Java consumers, members learn of a rebalance from their next heartbeat: every three seconds in the classic
  * protocol, and when the coordinator says in the consumer protocol.
  */
+
 import { randomBytes } from 'node:crypto';
 import { randomUuid } from '../../src/base/uuid.ts';
 import { encodeAssignment } from '../../src/client/consumer/group/subscription-metadata.ts';
 import { ErrorCode, errorName } from '../../src/protocol/error-codes.ts';
-import {
-  consumerGroupHeartbeatRequest,
-  consumerGroupHeartbeatResponse,
-} from '../../src/protocol/messages/consumer-group-heartbeat.ts';
-import { findCoordinatorRequest, findCoordinatorResponse } from '../../src/protocol/messages/find-coordinator.ts';
 import { heartbeatRequest, heartbeatResponse } from '../../src/protocol/messages/heartbeat.ts';
 import { type JoinGroupResponse, joinGroupRequest, joinGroupResponse } from '../../src/protocol/messages/join-group.ts';
 import { syncGroupRequest, syncGroupResponse } from '../../src/protocol/messages/sync-group.ts';
 import type { Broker } from '../harness/broker.ts';
+import { CONSUMER_BEAT, FIND } from '../harness/group-apis.ts';
 import { sleep } from '../harness/programs.ts';
 import type { Row } from '../harness/rows.ts';
 import type { SharedLoad } from '../harness/session.ts';
@@ -29,11 +26,9 @@ const HEARTBEAT_MS = 3_000;
 const POLL_MS = 20;
 const TIMEOUTS = { sessionTimeoutMs: 45_000, rebalanceTimeoutMs: 300_000 };
 
-const FIND = { request: findCoordinatorRequest, response: findCoordinatorResponse, version: 4 };
 const JOIN = { request: joinGroupRequest, response: joinGroupResponse, version: 9 };
 const SYNC = { request: syncGroupRequest, response: syncGroupResponse, version: 5 };
 const BEAT = { request: heartbeatRequest, response: heartbeatResponse, version: 4 };
-const CONSUMER_BEAT = { request: consumerGroupHeartbeatRequest, response: consumerGroupHeartbeatResponse, version: 1 };
 
 /** Tracks the owner of each partition until all have one. */
 class Owned {

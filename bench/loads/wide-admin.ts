@@ -1,15 +1,11 @@
 /** Measures the longest wait of a quiet client while another client sends one request for 2,000 topics. */
+
 import fs from 'node:fs';
 import { randomUuid } from '../../src/base/uuid.ts';
 import { ConfigResourceType } from '../../src/metadata/image.ts';
 import { errorName, isCoordinatorGone } from '../../src/protocol/error-codes.ts';
-import {
-  consumerGroupHeartbeatRequest,
-  consumerGroupHeartbeatResponse,
-} from '../../src/protocol/messages/consumer-group-heartbeat.ts';
 import { createTopicsRequest, createTopicsResponse } from '../../src/protocol/messages/create-topics.ts';
 import { deleteTopicsRequest, deleteTopicsResponse } from '../../src/protocol/messages/delete-topics.ts';
-import { findCoordinatorRequest, findCoordinatorResponse } from '../../src/protocol/messages/find-coordinator.ts';
 import {
   incrementalAlterConfigsRequest,
   incrementalAlterConfigsResponse,
@@ -18,6 +14,7 @@ import { offsetCommitRequest, offsetCommitResponse } from '../../src/protocol/me
 import { nodeRandom } from '../../src/runtime/node/node-time.ts';
 import { beside } from '../harness/beside.ts';
 import type { Broker } from '../harness/broker.ts';
+import { CONSUMER_BEAT, FIND } from '../harness/group-apis.ts';
 import { listOffsets, range } from '../harness/offsets.ts';
 import { sleep } from '../harness/programs.ts';
 import { COST, type Row } from '../harness/rows.ts';
@@ -29,9 +26,7 @@ const TIMEOUT_MS = 60_000;
 const RETRY_MS = 20;
 const CREATE = { request: createTopicsRequest, response: createTopicsResponse, version: 7 };
 const ALTER = { request: incrementalAlterConfigsRequest, response: incrementalAlterConfigsResponse, version: 1 };
-const FIND = { request: findCoordinatorRequest, response: findCoordinatorResponse, version: 4 };
 const COMMIT = { request: offsetCommitRequest, response: offsetCommitResponse, version: 8 };
-const HEARTBEAT = { request: consumerGroupHeartbeatRequest, response: consumerGroupHeartbeatResponse, version: 1 };
 const DELETE = { request: deleteTopicsRequest, response: deleteTopicsResponse, version: 5 };
 
 interface Target {
@@ -77,13 +72,13 @@ async function commit({ connection, groupId, names }: Target): Promise<void> {
 async function join({ connection, groupId, names }: Target): Promise<void> {
   const member = { groupId, memberId: randomUuid(nodeRandom.bytes) };
   const subscription = { rebalanceTimeoutMs: TIMEOUT_MS, subscribedTopicNames: names, topicPartitions: [] };
-  let response = await connection.call(HEARTBEAT, { ...member, ...subscription, memberEpoch: 0 });
+  let response = await connection.call(CONSUMER_BEAT, { ...member, ...subscription, memberEpoch: 0 });
   while (response.assignment?.topicPartitions.length !== names.length) {
     check([response]);
     await sleep(RETRY_MS);
-    response = await connection.call(HEARTBEAT, { ...member, memberEpoch: response.memberEpoch });
+    response = await connection.call(CONSUMER_BEAT, { ...member, memberEpoch: response.memberEpoch });
   }
-  check([await connection.call(HEARTBEAT, { ...member, memberEpoch: -1 })]);
+  check([await connection.call(CONSUMER_BEAT, { ...member, memberEpoch: -1 })]);
 }
 
 async function remove({ broker, connection, groupId, names }: Target): Promise<void> {
