@@ -100,8 +100,6 @@ export class Controller implements RaftListener {
   #lastScheduledOffset = -1;
   /** The last offset of the image that was taken from the loader. */
   #adoptedOffset = -1;
-  /** Raft may still elect this node while it is stopping. */
-  #isClosed = false;
   readonly #timers = new Map<PeriodicTask, TimerHandle>();
 
   constructor(options: ControllerOptions) {
@@ -119,7 +117,6 @@ export class Controller implements RaftListener {
 
   /** Stops the timers and fails waiting operations. */
   close(): void {
-    this.#isClosed = true;
     this.#replays.close();
     this.#renounce('the controller is shutting down');
   }
@@ -365,7 +362,8 @@ export class Controller implements RaftListener {
     if (wasActive && (!isMe || leader.epoch !== this.#claimedEpoch)) {
       this.#renounce(`node ${leader.leaderId} leads in epoch ${leader.epoch}`);
     }
-    if (isMe && !this.isActive && !this.#isClosed && this.#replays.flush()) this.#claim(leader.epoch);
+    // Raft may still elect this node while it is stopping, in which case the queue is closed.
+    if (isMe && !this.isActive && this.#replays.flush()) this.#claim(leader.epoch);
   }
 
   // Leadership.
