@@ -11,12 +11,10 @@ import { compiledWhenHot } from '../program.ts';
 import { compileParser } from './compiled-parser.ts';
 import { toValue } from './conversion.ts';
 import type { SchemaNode } from './loader.ts';
-import { isDigit, isUnrounded, Scanner } from './scanner.ts';
+import { isDigit, isUnrounded, MAX_SCANNED_BYTES, Scanner } from './scanner.ts';
 
 /** A number has at most three runs of digits, so a number beyond the limit has a run of twice this length. */
 const LONG_RUN = MAX_NUMBER_LENGTH / 8;
-/** The scanner's strings are slices, and a program that keeps one keeps the text of the whole record in memory. */
-const MAX_SCANNED_BYTES = 32 * 1024;
 /** After compiled code declines a record, it skips this many, because they probably have the same writer. */
 export const SKIPPED_RECORDS: number = 16;
 

@@ -1,14 +1,16 @@
 /** Compares the compiled JSON Schema codec with the general code and with Ajv. */
+
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect, it, vi } from 'vitest';
 import { Seeded } from '../../../src/base/seeded.ts';
+import { tryJson } from '../../../src/base/try-json.ts';
 import { parseRecordJson, parseSchemaJson } from '../../../src/schemas/json.ts';
 import { compileEncoder } from '../../../src/schemas/json-schema/compiled-encoder.ts';
 import { compileParser } from '../../../src/schemas/json-schema/compiled-parser.ts';
 import { toValue } from '../../../src/schemas/json-schema/conversion.ts';
 import { parse } from '../../../src/schemas/json-schema/json-schema.ts';
 import { loadSchema } from '../../../src/schemas/json-schema/loader.ts';
-import { Scanner } from '../../../src/schemas/json-schema/scanner.ts';
+import { MAX_SCANNED_BYTES, Scanner } from '../../../src/schemas/json-schema/scanner.ts';
 import { USES_BEFORE_COMPILING } from '../../../src/schemas/program.ts';
 import type { Codec } from '../../../src/schemas/schema.ts';
 import { ODD_NAMES, PLAIN_NAMES, randomSchema, randomValue } from '../support/json-schema-values.ts';
@@ -126,14 +128,51 @@ it('never overwrites a record that it returned', () => {
   expect(records.map(String)).toEqual(texts.map((text) => `id"${text}"`));
 });
 
+const treeParser = compileParser(load(TREE));
+
+function compiled(text: string): unknown {
+  const bytes = Buffer.from(`id${text}`);
+  const scanner = new Scanner(bytes, 2, text);
+  const value = treeParser?.(scanner, 0);
+  return scanner.at === bytes.length ? value : undefined;
+}
+
+it('rounds decimals as Number does, also halfway between two doubles', () => {
+  const random = new Seeded('decimals');
+  const digits = (length: number) => Array.from({ length }, () => random.int(10)).join('');
+  const texts = Array.from({ length: 5000 }, () => {
+    const places = 1 + random.int(6);
+    const halfway = (2n ** 53n + 2n * BigInt(digits(15)) + 1n) * 5n ** BigInt(places);
+    return [
+      `-${BigInt(digits(random.int(12)))}.${digits(1 + random.int(24))}`,
+      `${digits(1)}.${digits(1 + random.int(20))}${random.pick(['e', 'E+', 'e-', 'e-0'])}${random.int(30)}`,
+      ...[-1n, 0n, 1n].map((step) => `${halfway + step}e-${places}`),
+    ];
+  }).flat();
+  expect(texts.filter((text) => !Object.is(compiled(text), Number(text)))).toEqual([]);
+});
+
+it('reads every kind of character at every alignment, and nothing of the previous record', () => {
+  const random = new Seeded('strings');
+  const characters = [...'a !"#[\\]\n\0\x1f\x7f\x80¢ܜ杭\uffff🎉\u{10ffff}'];
+  const string = () => Array.from({ length: random.int(12) }, () => random.pick(characters)).join('');
+  for (let i = 0; i < 2000; i++) {
+    const value = [string(), string(), 1e300];
+    const text = JSON.stringify(value);
+    expect(compiled(text)).toEqual(value);
+    expect(compiled(text.slice(0, random.int(text.length)).toWellFormed())).toBeUndefined();
+    const raw = `"${value[0]}"`;
+    expect(compiled(raw), raw).toBe(tryJson(raw));
+  }
+});
+
+it('reads a record that fills the scanner', () => {
+  const text = 'a'.repeat(MAX_SCANNED_BYTES - 4);
+  expect(['"', 'a', '\\'].map((last) => compiled(`"${text}${last}`))).toEqual([text, undefined, undefined]);
+});
+
 it('parses what the exact parser parses, also after mutations', () => {
   const random = new Seeded('parser');
-  const parser = compileParser(load(TREE));
-  const compiled = (text: string): unknown => {
-    const scanner = new Scanner(Buffer.from(`id${text}`), 2, text);
-    const value = parser?.(scanner, 0);
-    return scanner.at === scanner.bytes.length ? value : undefined;
-  };
   const codec = hot(TREE);
   const extras = [...NUMBERS, { n: Array.from({ length: 12 }, (_, i) => Math.sin(i)) }];
   const insertions = ['', '9007199254740993', ...'"\\,:[]{}0-+.eE \né\ufeff\ufffd'];
