@@ -1,4 +1,5 @@
 /** What a replay selects, who may start it, and its equivalent command. */
+
 import { z } from 'zod';
 import type { ReplayCriteria } from '../../../admin/records/copy/selection.ts';
 import { failedTopicsOf, topicsNamedBy } from '../../../admin/records/dead-letters/headers.ts';
@@ -9,6 +10,7 @@ import type { Cluster } from '../cluster.ts';
 import { HttpError } from '../http-error.ts';
 import { type MaskRule, maskedParts, masksAtLeast } from './masking.ts';
 import { positionSchema, topicSchema } from './message.ts';
+import { schemaArguments } from './schemas.ts';
 import { filterFields, rangeFields, spanSchema } from './selection.ts';
 import { decoderChoiceOf, type Selection } from './topic-reader.ts';
 
@@ -81,13 +83,8 @@ function checkMasks({ policy, localSchemaOf, schemaRegistry }: Cluster, topic: s
 /** Without these options, the command's filter would see other text than the dashboard's, and select other records. */
 function decodingOptions(cluster: Cluster, selection: Selection): string[] {
   const choice = decoderChoiceOf(cluster, selection);
-  const files = (['key', 'value'] as const).flatMap((part) => {
-    const { path, message, framing } = (!choice[part] && cluster.localSchemaOf?.(selection.topic, part)) || {};
-    const values = path === undefined ? {} : { schema: path, message, framing };
-    return Object.entries(values).flatMap(([name, value]) => option(`--${part}-${name}`, value));
-  });
   const decoders = Object.entries(choice).flatMap(([part, name]) => option(`--${part}-decoder`, name));
-  return [...decoders, ...files, ...option('--schema-registry', cluster.schemaRegistry?.url)];
+  return [...decoders, ...schemaArguments(cluster, [selection.topic], choice)];
 }
 
 /** Returns the arguments after `kts`. */

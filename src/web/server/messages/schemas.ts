@@ -1,10 +1,13 @@
 /** Decodes and encodes the messages of a cluster with its schema registry or with local schema files. */
+
+import { z } from 'zod';
 import { SchemaDecoder } from '../../../admin/records/schema-decoder.ts';
 import { getOrCreate } from '../../../base/maps.ts';
 import { SchemaDataError } from '../../../schemas/errors.ts';
 import { checkSubjectRules, findSchema, RecordEncoder, registeredEncoder } from '../../../schemas/record-encoder.ts';
 import type { RegistryClient } from '../../../schemas/registry-client.ts';
 import type { SchemaPart } from '../../../schemas/wire-format.ts';
+import { option } from '../changes/change.ts';
 import type { Cluster } from '../cluster.ts';
 import { HttpError } from '../http-error.ts';
 
@@ -16,6 +19,28 @@ export function decoderOf(cluster: Cluster): SchemaDecoder | undefined {
   if (registry === undefined && localSchemaOf === undefined) return undefined;
   const { clock } = cluster.client.runtime;
   return getOrCreate(decoders, cluster, () => new SchemaDecoder({ registry, localSchemaOf, clock }));
+}
+
+export const schemaArgumentsField = z
+  .array(z.string())
+  .describe('The options with which a kts command uses the same schemas');
+
+/**
+ * Returns the options with which a command decodes the topics as the dashboard does. A command takes one schema file for
+ * all topics, so a file is left out unless they share it. It is also left out for a part that has a chosen decoder.
+ */
+export function schemaArguments(
+  { localSchemaOf, schemaRegistry }: Cluster,
+  topics: readonly string[],
+  chosen: Partial<Record<SchemaPart, string | undefined>> = {},
+): string[] {
+  const files = (['key', 'value'] as const).flatMap((part) => {
+    const [schema, ...others] = new Set(topics.map((topic) => localSchemaOf?.(topic, part)));
+    if (schema?.path === undefined || others.length > 0 || chosen[part]) return [];
+    const values = { schema: schema.path, message: schema.message, framing: schema.framing };
+    return Object.entries(values).flatMap(([name, value]) => option(`--${part}-${name}`, value));
+  });
+  return [...files, ...option('--schema-registry', schemaRegistry?.url)];
 }
 
 export function registryOf({ name, schemaRegistry }: Cluster): RegistryClient {

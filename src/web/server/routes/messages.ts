@@ -26,8 +26,9 @@ import {
   withOutcomes,
   withReplays,
 } from '../messages/message.ts';
+import { schemaArguments, schemaArgumentsField } from '../messages/schemas.ts';
 import { decoderFields, filterFields, rangeFields, spanSchema } from '../messages/selection.ts';
-import { readTopic } from '../messages/topic-reader.ts';
+import { decoderChoiceOf, readTopic, type Selection } from '../messages/topic-reader.ts';
 import { defineRoute } from '../route.ts';
 import { deadLetterRoutes } from './dead-letters.ts';
 import { replayRoutes } from './replays.ts';
@@ -42,8 +43,16 @@ const found = {
   messages: z.array(previewSchema),
   terms: z.array(z.string()).describe('The text to highlight'),
   masked: z.array(z.enum(['key', 'value'])).describe('The parts to which a mask applies'),
+  schemaArguments: schemaArgumentsField,
   gaps: gapsSchema,
 };
+
+function decodingOf(cluster: Cluster, selection: Selection) {
+  return {
+    masked: maskedParts(cluster.policy.masks ?? [], selection.topic),
+    schemaArguments: schemaArguments(cluster, [selection.topic], decoderChoiceOf(cluster, selection)),
+  };
+}
 
 const exportSchema = z.object({ topic, ...filterFields, ...rangeFields, partition: parameter.optional() });
 
@@ -89,7 +98,7 @@ export const messageRoutes = [
         const scanned = offsetCount(spans) - offsetCount(remaining);
         return {
           messages: await withOutcomes(request.cluster, input.topic, marked, body.isolation),
-          masked: maskedParts(request.cluster.policy.masks ?? [], input.topic),
+          ...decodingOf(request.cluster, { ...body, ...input }),
           terms: [...(filter?.terms ?? [])],
           scanned,
           remaining,
@@ -132,7 +141,7 @@ export const messageRoutes = [
         return {
           messages: await withReplays(request, input.topic, messages),
           rechecked,
-          masked: maskedParts(request.cluster.policy.masks ?? [], input.topic),
+          ...decodingOf(request.cluster, { ...body, ...input }),
           terms: [...(filter?.terms ?? [])],
           skipped: body.positions === undefined ? 0 : offsetCount(page.remaining),
           positions: [

@@ -6,7 +6,7 @@ import { runQuery, SHARED_QUERY_LIMITS } from '../../../admin/records/sql/query.
 import { parseStatement } from '../../../admin/records/sql/statement.ts';
 import { rewriterOf } from '../cluster-policy.ts';
 import { gapsSchema } from '../gaps.ts';
-import { decoderOf } from '../messages/schemas.ts';
+import { decoderOf, schemaArguments, schemaArgumentsField } from '../messages/schemas.ts';
 import { Slots } from '../messages/slots.ts';
 import { defineRoute } from '../route.ts';
 
@@ -30,6 +30,7 @@ export const sqlRoutes = [
         .optional()
         .describe('For each column with values of date, by its index: the offset from UTC in each row'),
       gaps: gapsSchema,
+      schemaArguments: schemaArgumentsField,
       topics: z.array(
         z.object({
           topic: z.string(),
@@ -59,6 +60,7 @@ export const sqlRoutes = [
       const result = await runQuery(cluster.client, statement, options).finally(release);
       return {
         ...result,
+        schemaArguments: schemaArguments(cluster, statement.tables),
         topics: result.topics.map(({ gaps: _, ...coverage }) => coverage),
         timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone,
         gaps: summarizeGaps(result.topics.flatMap(({ gaps }) => gaps)),

@@ -67,7 +67,10 @@ it('produces, shows, filters and queries messages with their schema', async () =
   expect(await call(`${messages}/0/0`)).toMatchObject({ value: { ...value, base64: STORED } });
   expect(await call(`${messages}/export?where=value.id>1`)).toMatchObject({ value: { base64: STORED } });
   const query = "select JSON(msg, 'card') from orders where offset = 0";
-  expect(await call('sql', { query })).toMatchObject({ rows: [['private']] });
+  expect(await call('sql', { query })).toMatchObject({
+    rows: [['private']],
+    schemaArguments: ['--schema-registry', registry.url],
+  });
 });
 
 it.each([
@@ -202,7 +205,12 @@ it('reads and writes matching topics with the schema file of kts ui', async () =
       command: expect.arrayContaining(['--value-schema', file, '--value-message', 'Click']),
     });
     const query = 'select JSON(msg, \'page\') from "local-clicks"';
-    expect(await call('sql', { query }, url)).toMatchObject({ rows: [['/']] });
+    const schemaArguments = ['--value-schema', file, '--value-message', 'Click'];
+    expect(await call('sql', { query }, url)).toMatchObject({ rows: [['/']], schemaArguments });
+    expect(await call('topics/local-clicks/messages/search', {}, url)).toMatchObject({ schemaArguments });
+    expect(await call('sql', { query: `${query} union select 1 from orders` }, url)).toMatchObject({
+      schemaArguments: [],
+    });
     expect((await request('topics/orders/messages', { value: { json: text } }, url)).status).toBe(400);
   } finally {
     stop();

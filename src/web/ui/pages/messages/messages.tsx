@@ -195,7 +195,7 @@ export function MessagesTab(props: TopicProps) {
               )}
             </EmptyState>
           )}
-          <CommandLine args={commandOf(props.topic, query, isLive, list.masked)} />
+          <CommandLine args={[...commandOf(props.topic, query, isLive, list.masked), ...list.schemaArguments]} />
         </section>
         {position && (
           <MessageDetail

@@ -85,7 +85,7 @@ function ResultCard({ query, result, elapsedMs }: { query: string; result: Resul
         </div>
         <Table label={strings.result} columns={columns} rows={shown} rowKey={(index) => index} />
         <Pager page={page} pageSize={PAGE_SIZE} total={rows.length} />
-        <CommandLine args={['sql', query]} />
+        <CommandLine args={['sql', query, ...result.schemaArguments]} />
       </section>
     </>
   );
