@@ -2,6 +2,7 @@
  * Lets a search see through JSON's escapes. Python writes 杭 as `\u676d`, Go writes `<` as `\u003c`, and PHP writes `/`
  * as `\/`. Text matches if it does so as it is stored, or if it is JSON and does so with its escapes resolved.
  */
+import { tryJson } from './try-json.ts';
 import { succeeds } from './try-or.ts';
 
 export type TextTest = (text: string) => boolean;
@@ -51,6 +52,13 @@ export function matchesUnescaped(text: string, test: TextTest): boolean {
 /** Extends a test to text that passes it only with its escapes resolved. */
 export function withUnescaped(test: TextTest): TextTest {
   return (text) => test(text) || matchesUnescaped(text, test);
+}
+
+export const isQuoted = (text: string): boolean => text.length > 1 && text.startsWith('"') && text.endsWith('"');
+
+/** Returns the content of a JSON string, or undefined for any other text. */
+export function stringContent(text: string): string | undefined {
+  return isQuoted(text) ? (tryJson(text) as string | undefined) : undefined;
 }
 
 /** A quick check that rules out most keys and values. */

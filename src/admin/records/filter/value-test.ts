@@ -1,5 +1,5 @@
 /** Compiles one comparison of a filter to a test of values. */
-import { type TextTest, withUnescaped } from '../../../base/json-escapes.ts';
+import { stringContent, type TextTest, withUnescaped } from '../../../base/json-escapes.ts';
 import { compileLinearSearch } from '../../../runtime/linear-regex.ts';
 import { operandOf, relationTest, textOf, type ValueTest, wholeTextTest } from '../values/compare.ts';
 import type { TimeContext } from '../values/moment.ts';
@@ -25,13 +25,27 @@ function isTextOperator(operator: string): operator is TextOperator {
   return operator in TEXT_TESTS;
 }
 
+/** A regex such as `^[^"]` tests for the quotes of a JSON string, so they must stay. */
+const EXCLUDES_QUOTE = /\[\^[^\]]*"/;
+
+/** Extends a test to the content of a JSON string, which is what a schema decodes a string to. */
+function withContent(stored: TextTest, plain: TextTest): TextTest {
+  return (text) => {
+    if (stored(text)) return true;
+    const content = stringContent(text);
+    return content !== undefined && plain(content);
+  };
+}
+
 export function valueTest({ field, operator, literal }: Comparison, context: TimeContext): ValueTest {
   const { text, isQuoted } = literal;
   const isWhole = field.path.length === 0 && (field.name === 'key' || field.name === 'value');
   if (isTextOperator(operator)) {
     const plain = TEXT_TESTS[operator](text);
     // The escapes of a field were resolved when its document was parsed.
-    const test = isWhole || field.name === 'header' ? withUnescaped(plain) : plain;
+    const stored = isWhole || field.name === 'header' ? withUnescaped(plain) : plain;
+    const keepsQuotes = !isWhole || (operator === 'matches' && EXCLUDES_QUOTE.test(text));
+    const test = keepsQuotes ? stored : withContent(stored, plain);
     return (value) => value !== null && test(textOf(value));
   }
   if (text === 'null' && !isQuoted) return (value) => value === null && operator.endsWith('=');

@@ -1,7 +1,7 @@
 /** `JSON()`, `JSONS()` and `unquote()`, and the conversion between the values of documents and those of SQLite. */
 
+import { stringContent } from '../../../base/json-escapes.ts';
 import { getOrCreate } from '../../../base/maps.ts';
-import { tryJson } from '../../../base/try-json.ts';
 import type { SqlFunction, SqlValue } from '../../../runtime/sqlite/values.ts';
 import { JsonDocument, type PathStep, parsePath, valuesAt } from '../json-path.ts';
 import { textOf } from '../values/compare.ts';
@@ -66,11 +66,8 @@ export function fromSql(value: SqlValue): unknown {
   return Number.isSafeInteger(Number(value)) ? Number(value) : exactNumber(String(value));
 }
 
-export const isQuoted = (text: string): boolean => text.length > 1 && text.startsWith('"') && text.endsWith('"');
-
 export const JSON_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
-  unquote: (text) =>
-    typeof text === 'string' && isQuoted(text) ? ((tryJson(text) as string | undefined) ?? text) : text,
+  unquote: (text) => (typeof text === 'string' ? (stringContent(text) ?? text) : text),
   json: (text, path) => toSql(documentOf(text).select(fieldFinder(String(path)))[0]),
   jsons: (text, path) => {
     const [document, find] = [documentOf(text), fieldFinder(String(path))];

@@ -2,8 +2,9 @@
  * Detects queries that miss rows because of JSON quotes. A key or value with a string schema is decoded as `"a"`, which
  * SQLite finds equal to neither the field `a` nor the plain key `a`.
  */
+
+import { isQuoted } from '../../../base/json-escapes.ts';
 import { tryOr } from '../../../base/try-or.ts';
-import { isQuoted } from './json-functions.ts';
 import type { Chunk } from './row-chunks.ts';
 import type { Statement } from './statement.ts';
 import type { TableLayout } from './table-layout.ts';

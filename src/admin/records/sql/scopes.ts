@@ -15,7 +15,7 @@ export interface Scope {
   readonly outer: Scope | undefined;
   readonly depth: number;
   readonly tables: TableReference[];
-  /** Whether the SELECT follows INTERSECT or EXCEPT. */
+  /** Whether the SELECT continues a compound query whose rows may be compared. Only an outermost UNION ALL just lists them. */
   readonly isCompared: boolean;
   isInFrom: boolean;
 }
@@ -71,7 +71,7 @@ export function findScopes(all: readonly Token[]): Scopes {
         outer: scope,
         depth,
         tables: [],
-        isCompared: is(tokens[i - 1], 'intersect', 'except'),
+        isCompared: is(tokens[i - 1], 'intersect', 'except', 'union') || (depth > 0 && is(tokens[i - 1], 'all')),
         isInFrom: false,
       };
     if (is(token, 'as') && is(tokens[i + 1], '(')) {

@@ -22,8 +22,9 @@ type Pair = readonly [Origin | undefined, Origin | undefined];
 /** These functions keep the quotes of their first argument. */
 const KEEPING = new Set('lower upper trim ltrim rtrim replace coalesce ifnull nullif min max lag lead'.split(' '));
 const UNQUOTING = new Set(['unquote', 'json', 'json_extract']);
-/** A pattern that a quote at either end of the text cannot match. */
-const ANCHORED = /^[^%_*?["]|[^%_*?\]"]$/;
+/** The ends of a pattern that allow for a quote. */
+const OPEN_START = /^(?:[%*"]|\[\^?")/;
+const OPEN_END = /(?:[%*"]|"\])$/;
 /** The analysis runs outside the worker and its time limit, so the statement's length and the work are limited. */
 const MAX_TOKENS = 2_000;
 const MAX_VISITS = 20_000;
@@ -35,6 +36,16 @@ const isLiteral = (node: SqlNode): boolean => ['string', 'number'].includes(with
 function isDefaultOf({ type, children: [, fallback] }: SqlNode, literal: SqlNode): boolean {
   return type === 'call' && fallback?.type === 'string' && literal.type === 'string' && fallback.text === literal.text;
 }
+
+/** Returns the literal with which a pattern starts (0) or ends (-1), as in `'%' || key` and `printf('%%%s', key)`. */
+function edgeOf(node: SqlNode | undefined, side: 0 | -1): string {
+  if (node === undefined || node.type === 'string') return node?.text ?? '';
+  if (node.type !== 'call' || !['printf', 'format'].includes(node.name)) return edgeOf(node.children.at(side), side);
+  return edgeOf(node.children[0], side).replace(/%(.)/g, '$1');
+}
+
+const allowsQuotes = (pattern: SqlNode): boolean =>
+  OPEN_START.test(edgeOf(pattern, 0)) && OPEN_END.test(edgeOf(pattern, -1));
 
 /** Returns the values of a row or of a subquery's result. */
 function valuesOf(node: SqlNode): readonly (SqlNode | undefined)[] {
@@ -86,8 +97,8 @@ class ComparisonFinder {
 
   #addOperator({ type }: SqlNode, subject: SqlNode, others: readonly [SqlNode, ...SqlNode[]]): void {
     const [second] = others;
-    if (type === 'like' && (second.type === 'string' ? ANCHORED.test(second.text) : second.type === 'column'))
-      this.#addRows([subject], [second]);
+    if (type === 'like' && !allowsQuotes(second))
+      this.pairs.push([this.#originOf(subject), this.#originOf(second) ?? 'plain']);
     if (!['=', 'is', 'in'].includes(type) && !is(this.#tokenAt(second, -1), 'in')) return;
     // These equalities follow the rules of filters, which ignore the quotes, or only test for null.
     const ignoresQuotes = (a: SqlNode, b: SqlNode) =>

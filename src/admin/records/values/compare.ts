@@ -2,6 +2,7 @@
  * The comparison of values that filters and SQL share. docs/reference/records/queries.md states its rules. A value is
  * what `JsonDocument` returns, and an operand is the other side of the comparison, prepared once for all records.
  */
+import { isQuoted, stringContent } from '../../../base/json-escapes.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { compareMoments, type Moment, momentOf, momentsOf, type TimeContext, writtenMoment } from './moment.ts';
 import { compareNumbers, type ExactNumber, nearestDouble, numberKey, numberOf } from './number.ts';
@@ -18,10 +19,10 @@ export interface Operand {
   readonly moments: readonly Moment[];
 }
 
-export function operandOf(text: string, isQuoted: boolean, context: TimeContext): Operand {
+export function operandOf(text: string, hasQuotes: boolean, context: TimeContext): Operand {
   const number = numberOf(text);
   const isBoolean = text === 'true' || text === 'false';
-  const type = isQuoted ? 'text' : number !== undefined ? 'number' : isBoolean ? 'boolean' : 'text';
+  const type = hasQuotes ? 'text' : number !== undefined ? 'number' : isBoolean ? 'boolean' : 'text';
   return { type, text, number, moments: momentsOf(text, context) };
 }
 
@@ -139,7 +140,8 @@ export function wholeTextTest(test: ValueTest, operands: readonly Operand[]): Va
   const quoted = new Set(operands.map(({ text }) => text).filter((text) => text.startsWith('"')));
   const keepsQuotes = quoted.size === operands.length;
   return (value) => {
-    if (keepsQuotes || typeof value !== 'string' || !/^"[^"\\]*"$/.test(value)) return test(value);
-    return test(quoted.has(value) ? value : value.slice(1, -1));
+    if (typeof value !== 'string' || !isQuoted(value) || quoted.has(value)) return test(value);
+    const content = /^"[^"\\]*"$/.test(value) ? value.slice(1, -1) : (stringContent(value) ?? value);
+    return test(keepsQuotes && !quoted.has(content) ? value : content);
   };
 }

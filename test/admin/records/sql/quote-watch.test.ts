@@ -50,6 +50,13 @@ it.each([
   "select JSON(o.msg, 'id') id from orders o join users u on u.key = id",
   "select key k from users where k like 'a%'",
   'with c as not materialized (select key from users) select 1 from c join orders using (key)',
+  "select 1 from users where key like 'a' || '%'",
+  "select 1 from users where key like '_1%'",
+  "select 1 from users where key glob '[a-c]*'",
+  "select 1 from users where key like printf('%s%%', 'a')",
+  "select 1 from users u join orders o on u.key like concat('%', o.key)",
+  'select key from orders union select key from users',
+  'select key from (select key from orders union all select key from users) group by key having count(*) > 1',
 ])('reports the quoted key in: %s', (sql) => {
   expect(mismatches(sql)).toBe('users.key');
 });
@@ -81,6 +88,9 @@ it.each([
   `select 1 from users where key like '%a%' or key like '"a%' or length(key) = 3`,
   `with c as (select key from c) select 1 from c join users using (key)`,
   "select 1 from users where trim(key) <> '' or coalesce(key, 'none') = 'none'",
+  "select 1 from users u join orders o on u.key like '%' || o.key || '%' or u.key like printf('%%%s%%', o.key)",
+  `select 1 from users where key glob '[^"]*' or key like lower('%A%')`,
+  'select 1 from users u join User-Names n on u.key like n.key',
 ])('reports nothing for: %s', (sql) => {
   expect(mismatches(sql)).toBe('');
 });

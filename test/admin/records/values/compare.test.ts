@@ -133,6 +133,31 @@ describe('the comparison of a field', () => {
       expect(select('key > 9', records)).toEqual([2]);
     }
   });
+
+  it('finds a JSON string wherever it finds the same plain text', () => {
+    const text = fc.string({ unit: fc.constantFrom(...'gz/杭"\\\n'), maxLength: 4 });
+    fc.assert(
+      fc.property(text, text, (start, end) => {
+        const plain = `${start}k${end}z`;
+        const json = JSON.stringify(plain);
+        const records = [plain, json, json.replace('k', '\\u006b'), '"x"'].map((key) => ({ key, value: key }));
+        const literal = (wanted: string) => `"${wanted.replace(/["\\]/g, '\\$&')}"`;
+        for (const test of [
+          `= ${literal(plain)}`,
+          `startswith ${literal(`${start}k`)}`,
+          `endswith ${literal(`${end}z`)}`,
+          '~ z$',
+        ])
+          expect(filtered(`key ${test} and value ${test}`, records), test).toEqual([0, 1, 2]);
+        expect(selected(`key = '${plain}' and msg in ('y', '${plain}')`, records)).toEqual([0, 1, 2]);
+      }),
+    );
+  });
+
+  it('lets a filter test for the quotes of a JSON string', () => {
+    const records = ['"a"', 'a'].map((key) => ({ key, value: null }));
+    expect([`key startswith '"'`, `key ~ '^[^"]'`].map((filter) => filtered(filter, records))).toEqual([[0], [1]]);
+  });
 });
 
 describe('filters and SQL', () => {
