@@ -29,6 +29,8 @@ export const PRODUCER_ID_CHECKPOINT = '.kts_producer_id_checkpoint';
 export const SEGMENT_CHECKPOINT = '.kts_segment_checkpoint';
 /** A kts-specific file in the directory of a compacted partition. */
 export const TOMBSTONE_CHECKPOINT = '.kts_tombstone_checkpoint';
+/** A kts-specific file in the directory of a partition whose recent batches were deleted. */
+export const PRODUCER_HISTORY = '.kts_producer_history';
 /** A kts-specific file that lists the added brokers whose directories are inside a log directory. */
 export const ADDED_BROKERS_FILE: string = '.kts_added_brokers';
 export const META_PROPERTIES = 'meta.properties';

@@ -7,6 +7,7 @@
  * of all segments up to it, and never across a truncation. While a thread changes files by path, the log must
  * not be truncated, renamed or closed, and no segment may be replaced.
  */
+
 import { dirname, join } from 'node:path';
 import { baseOffsetAt } from '../../protocol/batch/batch.ts';
 import type { ChangesRequest, FileChange, ThreadedWrite } from '../../runtime/runtime.ts';
@@ -16,6 +17,7 @@ import type { ColdReads, Prefetch } from '../directories/cold-reads.ts';
 import type { DiskMonitor } from '../directories/disk-monitor.ts';
 import {
   CLEANED_SUFFIX,
+  childPath,
   INDEX_SUFFIX,
   LOG_SUFFIX,
   PARTITION_METADATA,
@@ -161,6 +163,28 @@ export class LocalLog {
     });
     changing.add(write);
     return { wait: () => write.wait(), cancel: () => write.cancel() && ended() };
+  }
+
+  /** Writes a file that the log can work without, in a thread if the disk is slow. A failure is only logged. */
+  writeOptionalFile(name: string, bytes: Uint8Array): void {
+    const { disk, files, logger } = this.#context;
+    const path = childPath(this.#path, name);
+    const ended = (error: Error | null): void => {
+      if (error !== null) logger.warn(`${path} could not be written: ${error.message}`);
+    };
+    try {
+      if (disk?.isSlow !== true) files.writeFileSync(path, bytes);
+      else
+        this.startChanges(
+          [
+            { kind: 'empty', path },
+            { kind: 'write', path, bytes, position: 0 },
+          ],
+          ended,
+        );
+    } catch (error) {
+      ended(error as Error);
+    }
   }
 
   /** Appends complete batches whose offsets are already assigned. */

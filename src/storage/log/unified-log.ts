@@ -14,7 +14,7 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { CleanedSegment } from '../cleaner/cleaner-job.ts';
 import { LogCleaning } from '../cleaner/log-cleaning.ts';
 import { TombstoneRemovals } from '../cleaner/tombstone-removals.ts';
-import { restoreBeforeDeletion } from '../producers/producer-history.ts';
+import { saveBeforeDeletion } from '../producers/producer-history.ts';
 import type { ProducerState } from '../producers/producer-state.ts';
 import { type LoadedLog, loadLog } from '../recovery/log-loader.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
@@ -456,7 +456,7 @@ export class UnifiedLog {
       const count = Math.min(expired, floorSegment(this.segments, releasedEnd));
       for (const line of plan.lines.slice(0, count)) this.#context.logger.info(line);
       if (count > 0) {
-        restoreBeforeDeletion(this.segments.slice(count), this.#producers, this.#context.clock.nowMs());
+        saveBeforeDeletion(this.#local, count, this.#producers, this.#context.clock.nowMs());
         this.#local.deleteOldest(count);
       }
       if (isOffloading(this.config)) this.gaps.keepWithin(first);

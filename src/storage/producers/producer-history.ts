@@ -7,12 +7,16 @@
  *
  * Only batches that lead up to the snapshot's own batch are restored, and no producer that the snapshot lacks is added.
  */
+
 import { lastOffsetAt } from '../../protocol/batch/batch.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { PRODUCER_HISTORY } from '../file-names.ts';
+import type { LocalLog } from '../log/local-log.ts';
 import { isDiskError } from '../log/log-context.ts';
 import { walkProducers } from '../segment/batch-scan.ts';
 import { CorruptIndexError } from '../segment/entry-file.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
+import { encodeDeletedBatches } from './deleted-batches.ts';
 import { ProducerState } from './producer-state.ts';
 
 /** More than clients commonly have in flight. */
@@ -50,14 +54,17 @@ export function restoreRecentBatches(
   }
 }
 
-/** Runs a deferred scan now, if a producer may still retry and a deletion is about to remove a part of the tail. */
-export function restoreBeforeDeletion(remaining: readonly LogSegment[], producers: ProducerState, nowMs: number): void {
-  if (producers.loadOlderBatches === null || remaining.reduce((bytes, { size }) => bytes + size, 0) >= TAIL_BYTES)
-    return;
-  if (![...producers.entries()].some(({ lastTimestamp }) => nowMs - lastTimestamp < RETRY_WINDOW_MS)) return;
+/** Saves the batches that producers may still retry, if deleting the oldest `count` segments removes a part of the tail. */
+export function saveBeforeDeletion(log: LocalLog, count: number, producers: ProducerState, nowMs: number): void {
+  const remaining = log.segments.slice(count);
+  if (remaining.reduce((bytes, { size }) => bytes + size, 0) >= TAIL_BYTES) return;
+  const active = [...producers.entries()].filter(({ lastTimestamp }) => nowMs - lastTimestamp < RETRY_WINDOW_MS);
+  if (active.length === 0) return;
   try {
-    producers.loadOlderBatches();
+    producers.loadOlderBatches?.();
     producers.loadOlderBatches = null;
+    const bytes = encodeDeletedBatches(active, (remaining[0] as LogSegment).baseOffset);
+    if (bytes !== null) log.writeOptionalFile(PRODUCER_HISTORY, bytes);
   } catch (error) {
     // An expired segment that cannot be read must not take the log offline.
     if (!isDiskError(error)) throw error;

@@ -2,6 +2,7 @@
  * Rebuilds a log's producer state up to an offset, from the newest snapshot below it and the batches in between. Used
  * when a log is opened, after a truncation, and when a segment's aborted transactions must be derived from its records.
  */
+
 import { dirname } from 'node:path';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { childPath, offsetName, offsetOfName, SNAPSHOT_SUFFIX } from '../file-names.ts';
@@ -9,6 +10,7 @@ import type { LogContext } from '../log/log-context.ts';
 import { walkProducers } from '../segment/batch-scan.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
 import { discardFile } from '../segment/segment-removal.ts';
+import { restoreDeletedBatches } from './deleted-batches.ts';
 import { restoreRecentBatches } from './producer-history.ts';
 import { CorruptSnapshotError, decodeProducerSnapshot } from './producer-snapshot.ts';
 import { isExpired, ProducerState } from './producer-state.ts';
@@ -66,10 +68,15 @@ export function reloadProducerState(context: LogContext, scope: ProducerScope, p
     }
   }
   if (from < 0 && scope.assumeEmpty === true && offsets.length === 0) return -1;
+  const restoreBefore = (offset: number): void => {
+    restoreRecentBatches(scope.segments, offset, producers);
+    // The log may have been moved since it was opened.
+    const path = scope.segments[0]?.log.path;
+    if (path !== undefined && producers.size > 0) restoreDeletedBatches(files, dirname(path), producers);
+  };
   // Defer the scan if start-up reads nothing else. It then runs on the segments that exist when a producer needs it.
-  if (scope.assumeEmpty === true)
-    producers.loadOlderBatches = () => restoreRecentBatches(scope.segments, Number.MAX_SAFE_INTEGER, producers);
-  else if (from >= 0) restoreRecentBatches(scope.segments, from, producers);
+  if (scope.assumeEmpty === true) producers.loadOlderBatches = () => restoreBefore(Number.MAX_SAFE_INTEGER);
+  else if (from >= 0) restoreBefore(from);
   const nowMs = clock.nowMs();
   if (from < scope.logEndOffset) {
     replayProducers(scope, from, producers);

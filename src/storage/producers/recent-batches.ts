@@ -2,7 +2,7 @@
  * The last five batches that a producer wrote to a partition, oldest first. They are kept as numbers in one array,
  * because an object per batch would live just long enough to make every garbage collection expensive.
  */
-import { NO_SEQUENCE } from '../../protocol/batch/batch.ts';
+import { addSequence, NO_SEQUENCE } from '../../protocol/batch/batch.ts';
 
 const BATCHES_KEPT = 5;
 /** The numbers per batch, which are stored in the order of the fields of `ProducerBatch`. */
@@ -54,6 +54,18 @@ export class RecentBatches {
     numbers[at + 1] = lastOffset;
     numbers[at + 2] = offsetDelta;
     numbers[at + 3] = timestamp;
+  }
+
+  /** Adds an older batch, if there is room and it directly precedes the oldest one. */
+  prepend({ lastSequence, lastOffset, offsetDelta, timestamp }: ProducerBatch): void {
+    if (this.length === 0 || this.isFull) return;
+    const oldest = this.#batch(0);
+    if (addSequence(lastSequence, 1) === firstSequence(oldest) && lastOffset < oldest.lastOffset)
+      this.numbers = [lastSequence, lastOffset, offsetDelta, timestamp].concat(this.numbers);
+  }
+
+  toArray(): ProducerBatch[] {
+    return Array.from({ length: this.length }, (_, index) => this.#batch(index));
   }
 
   /** Returns the batch with exactly these first and last sequence numbers, or null. */

@@ -2,12 +2,20 @@
  * Both engines use one directory in turn. Each continues from the other's data and cannot start while the other runs.
  * Kafka ignores the files that only kts writes, and removes them with their topic.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { connect } from '../../../src/entry/client.ts';
 import { encodeOffsetHeader } from '../../../src/storage/directories/checkpoint-file.ts';
-import { ISR_CHECKPOINT, LOG_SUFFIX, offsetName, TOMBSTONE_CHECKPOINT } from '../../../src/storage/file-names.ts';
+import {
+  ISR_CHECKPOINT,
+  LOG_SUFFIX,
+  offsetName,
+  PRODUCER_HISTORY,
+  TOMBSTONE_CHECKPOINT,
+} from '../../../src/storage/file-names.ts';
+import { encodeProducerSnapshot } from '../../../src/storage/producers/producer-snapshot.ts';
 import {
   encodeManifest,
   SET_ASIDE_MANIFEST,
@@ -80,7 +88,7 @@ describe.skipIf(KAFKA_JARS === undefined)('the directory', () => {
     }
   }
 
-  /** Adds the files that a node writes only if its partitions have other replicas. */
+  /** Adds the files that a node writes only if its partitions have other replicas, or lose recent batches. */
   function addReplicaFiles(): void {
     fs.writeFileSync(pathOf(ISR_CHECKPOINT), `${encodeOffsetHeader(1)}${TOPIC_ID} 0 1 0 0 2 1\n`);
     for (const topic of TABLES) {
@@ -88,6 +96,7 @@ describe.skipIf(KAFKA_JARS === undefined)('the directory', () => {
       const range = { truncatedTo: 0, startOffset: 0, endOffset: 1, logEndOffset: 1 };
       const manifest = encodeManifest({ topic, partition: 0, createdMs: Date.now(), ...range });
       const batch = keyedBatch([{ key: 'a', value: 'truncated' }]);
+      fs.writeFileSync(pathOf(`${topic}-0`, PRODUCER_HISTORY), encodeProducerSnapshot([], 0));
       fs.mkdirSync(directory);
       fs.writeFileSync(path.join(directory, offsetName(0) + LOG_SUFFIX), batch);
       fs.writeFileSync(path.join(directory, SET_ASIDE_MANIFEST), manifest);

@@ -1,7 +1,9 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { Seeded } from '../../../src/base/seeded.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { PRODUCER_HISTORY } from '../../../src/storage/file-names.ts';
 import { batch, logConfig, openLog, removeDirectory, temporaryDirectory, testContext } from '../support.ts';
 
 const PRODUCER = { producerId: 7, producerEpoch: 0 };
@@ -115,5 +117,76 @@ describe('producer state after an unclean shutdown', () => {
     );
     expect(again.producers.get(7)?.batches).toHaveLength(2);
     again.abandon();
+  });
+});
+
+describe('batches in deleted segments', () => {
+  const config = logConfig({ segmentBytes: 2 * ONE, indexIntervalBytes: 1 });
+  let directory: string;
+  let log: ReturnType<typeof openLog>;
+  const historyPath = () => join(directory, 't-0', PRODUCER_HISTORY);
+
+  beforeEach(() => {
+    directory = temporaryDirectory();
+    log = openLog(testContext(), directory, { config });
+    for (let sequence = 0; sequence < 5; sequence++) log.appendAsLeader(numbered(sequence), 0);
+  });
+
+  afterEach(async () => {
+    await log.close();
+    removeDirectory(directory);
+  });
+
+  function deleteBefore(offset: number): void {
+    log.updateHighWatermark(log.logEndOffset);
+    log.deleteRecordsBefore(offset);
+    log.deleteOldSegments();
+  }
+
+  async function restart(clean: boolean): Promise<void> {
+    // Unlike a killed process, an abandoned log would finish its background writes.
+    await log.flush();
+    const recoveryPoint = clean ? log.logEndOffset : 0;
+    await (clean ? log.close() : log.abandon());
+    log = openLog(testContext(), directory, { config, clean, recoveryPoint });
+  }
+
+  it('recognizes the last five batches after any series of appends, deletions and restarts', async () => {
+    const random = new Seeded('deleted batches');
+    const retry = (offset: number) =>
+      expect(log.appendAsLeader(numbered(offset), 0)).toMatchObject({ duplicate: true, baseOffset: offset });
+    const steps = [
+      () => log.appendAsLeader(numbered(log.logEndOffset), 0),
+      () => deleteBefore(log.logEndOffset - random.int(4)),
+      () => restart(random.pick([true, false])),
+      () => retry(log.logEndOffset - 1 - random.int(5)),
+    ];
+    for (let i = 0; i < 400; i++) await random.pick(steps)();
+  });
+
+  it.each([
+    { name: 'another epoch', producerEpoch: 1, next: 4 },
+    { name: 'a gap in the sequence', producerEpoch: 0, next: 9 },
+  ])('ignores saved batches after $name', async ({ producerEpoch, next }) => {
+    const append = (baseSequence: number) => log.appendAsLeader(batch({ ...PRODUCER, producerEpoch, baseSequence }), 0);
+    deleteBefore(4);
+    log.truncateFullyAndStartAt(20);
+    append(next);
+    await restart(true);
+    expect(() => append(3)).toThrow('Out of order');
+  });
+
+  it('opens a log whose saved batches are corrupt', async () => {
+    deleteBefore(4);
+    fs.truncateSync(historyPath(), 30);
+    await restart(false);
+    expect(log.appendAsLeader(numbered(4), 0)).toMatchObject({ duplicate: true });
+  });
+
+  it('deletes the segments even if their batches cannot be saved', () => {
+    fs.mkdirSync(historyPath());
+    deleteBefore(4);
+    expect(log.segments[0]?.baseOffset).toBe(4);
+    expect(log.appendAsLeader(numbered(5), 0)).toMatchObject({ baseOffset: 5 });
   });
 });
