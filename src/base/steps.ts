@@ -23,6 +23,14 @@ export function* mapInSteps<Item, Result>(
   return results;
 }
 
+export function* forEachInSteps<Item>(items: Iterable<Item>, visit: (item: Item) => unknown): PureSteps<void> {
+  let count = 0;
+  for (const item of items) {
+    visit(item);
+    if (++count % ITEMS_PER_STEP === 0) yield;
+  }
+}
+
 /** Like `mapInSteps`, for items that have steps of their own, such as topics with their partitions. */
 export function* mapNestedInSteps<Item, Result>(
   items: Iterable<Item>,

@@ -3,7 +3,9 @@
  * or permission type closes its connection before any other check. A node without an authorizer returns no ACLs.
  */
 
-import { type ApiRow, apiRow, CLOSE_CONNECTION, type Handle } from '../network/server/handler.ts';
+import { getOrCreate } from '../base/maps.ts';
+import { forEachInSteps, type PureSteps } from '../base/steps.ts';
+import { type ApiRow, apiRow, CLOSE_CONNECTION, type Handle, SlicedResponse } from '../network/server/handler.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { type CreateAclsRequest, createAclsRequest, createAclsResponse } from '../protocol/messages/create-acls.ts';
 import { type DeleteAclsRequest, deleteAclsRequest, deleteAclsResponse } from '../protocol/messages/delete-acls.ts';
@@ -30,24 +32,23 @@ function isUnknownAcl(acl: CreateAclsRequest['creations'][number]): boolean {
   return [acl.resourceType, acl.resourcePatternType, acl.operation, acl.permissionType].includes(UNKNOWN);
 }
 
-/** Groups ACLs by resource pattern, as the response requires. */
-function byResource(acls: Iterable<Acl>) {
+/** Groups the matching ACLs by resource pattern, as the response requires. */
+function* describeAcls(
+  request: DescribeAclsRequest,
+  acls: Iterable<Acl>,
+): PureSteps<Encodable<typeof describeAclsResponse>> {
   const resources = new Map<string, Omit<Acl, 'principal'> & { readonly acls: Acl[] }>();
-  for (const acl of acls) {
+  yield* forEachInSteps(acls, (acl) => {
+    if (!matchesAcl(request, acl)) return;
     const key = `${acl.resourceType} ${acl.patternType} ${acl.resourceName}`;
-    const resource = resources.get(key);
-    if (resource === undefined) resources.set(key, { ...acl, acls: [acl] });
-    else resource.acls.push(acl);
-  }
-  return [...resources.values()];
-}
-
-function* matching(request: DescribeAclsRequest, acls: Iterable<Acl>): Generator<Acl> {
-  for (const acl of acls) if (matchesAcl(request, acl)) yield acl;
+    getOrCreate(resources, key, () => ({ ...acl, acls: [] })).acls.push(acl);
+  });
+  return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, errorMessage: '', resources: [...resources.values()] };
 }
 
 export interface KnownAcls {
   readonly authorization: Authorization;
+  /** Returns the ACLs of one immutable image. */
   readonly acls: () => Iterable<Acl>;
 }
 
@@ -65,7 +66,7 @@ export function describeAclsRow({ authorization, acls }: KnownAcls): ApiRow {
       if (isUnknownFilter(request)) return CLOSE_CONNECTION;
       authorization.authorizeCluster(context, Operation.DESCRIBE);
       if (!authorization.isEnforced) return response(ErrorCode.SECURITY_DISABLED, NO_AUTHORIZER);
-      return { ...response(ErrorCode.NONE, ''), resources: byResource(matching(request, acls())) };
+      return new SlicedResponse(describeAcls(request, acls()));
     },
     errorResponse: (_request, code, message) => response(code, message),
   });

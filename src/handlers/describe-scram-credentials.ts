@@ -1,29 +1,24 @@
 /** DescribeUserScramCredentials, which brokers and controllers serve from their own metadata. */
-import { inMapOrder } from '../base/java/order.ts';
+
+import { inSetOrder } from '../base/java/order.ts';
 import { appendTo } from '../base/maps.ts';
+import { forEachInSteps, mapInSteps, type PureSteps } from '../base/steps.ts';
 import type { MetadataImage, VerbatimRecords } from '../metadata/image.ts';
 import { scramCredentials } from '../metadata/scram-credentials.ts';
-import { type ApiRow, apiRow } from '../network/server/handler.ts';
+import { type ApiRow, apiRow, SlicedResponse } from '../network/server/handler.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import {
   type DescribeUserScramCredentialsRequest,
   describeUserScramCredentialsRequest,
   describeUserScramCredentialsResponse,
 } from '../protocol/messages/describe-user-scram-credentials.ts';
+import type { Encodable } from '../protocol/schema.ts';
 import { Operation } from '../security/authorizer/acl.ts';
 import type { Authorization } from '../security/authorizer/authorization.ts';
 
 interface CredentialInfo {
   readonly mechanism: number;
   readonly iterations: number;
-}
-
-function byUser(records: VerbatimRecords): Map<string, CredentialInfo[]> {
-  const users = new Map<string, CredentialInfo[]>();
-  for (const { name, mechanism, iterations } of scramCredentials(records)) {
-    appendTo(users, name, { mechanism, iterations });
-  }
-  return users;
 }
 
 const rejected = (user: string, errorCode: number, errorMessage: string) => ({
@@ -33,18 +28,19 @@ const rejected = (user: string, errorCode: number, errorMessage: string) => ({
   credentialInfos: [],
 });
 
-/** Maps each requested user to whether the request lists it more than once. */
-function requestedUsers({ users }: DescribeUserScramCredentialsRequest, known: Iterable<string>): Map<string, boolean> {
-  const requested = new Map<string, boolean>();
-  if (users === null || users.length === 0) for (const name of known) requested.set(name, false);
-  for (const { name } of users ?? []) requested.set(name, requested.has(name));
-  return inMapOrder(requested);
-}
-
-function describedUsers(records: VerbatimRecords, request: DescribeUserScramCredentialsRequest) {
-  const known = byUser(records);
-  return Array.from(requestedUsers(request, known.keys()), ([user, isDuplicate]) => {
-    if (isDuplicate) {
+function* describeUsers(
+  records: VerbatimRecords,
+  { users }: DescribeUserScramCredentialsRequest,
+): PureSteps<Encodable<typeof describeUserScramCredentialsResponse>> {
+  const known = new Map<string, CredentialInfo[]>();
+  yield* forEachInSteps(scramCredentials(records), ({ name, mechanism, iterations }) =>
+    appendTo(known, name, { mechanism, iterations }),
+  );
+  const isDuplicate = new Map<string, boolean>();
+  yield* forEachInSteps(users ?? [], ({ name }) => isDuplicate.set(name, isDuplicate.has(name)));
+  const names = inSetOrder([...(users?.length ? isDuplicate : known).keys()], (name) => name);
+  const results = yield* mapInSteps(names, (user) => {
+    if (isDuplicate.get(user)) {
       const message = 'Cannot describe SCRAM credentials for the same user twice in a single request';
       return rejected(user, ErrorCode.DUPLICATE_RESOURCE, message);
     }
@@ -53,6 +49,7 @@ function describedUsers(records: VerbatimRecords, request: DescribeUserScramCred
     const message = 'Attempt to describe a user credential that does not exist';
     return rejected(user, ErrorCode.RESOURCE_NOT_FOUND, message);
   });
+  return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, errorMessage: null, results };
 }
 
 export function describeScramCredentialsRow(services: {
@@ -64,8 +61,7 @@ export function describeScramCredentialsRow(services: {
     response: describeUserScramCredentialsResponse,
     handle: (request, context) => {
       services.authorization.authorizeCluster(context, Operation.DESCRIBE);
-      const results = describedUsers(services.image().scram, request);
-      return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, errorMessage: null, results };
+      return new SlicedResponse(describeUsers(services.image().scram, request));
     },
     errorResponse: ({ users }, errorCode, errorMessage) => ({
       throttleTimeMs: 0,

@@ -4,6 +4,7 @@
  */
 
 import { getOrCreate } from '../base/maps.ts';
+import { forEachInSteps, type PureSteps } from '../base/steps.ts';
 import type { MetadataDelta } from './delta.ts';
 import type { VerbatimRecords } from './image.ts';
 import type { MetadataRecord } from './records.ts';
@@ -40,16 +41,19 @@ export function clientQuotaOf(
   return quotaOf(quotas.get(quotaKey(entity, key)))?.value;
 }
 
-export function clientQuotasByEntity(quotas: VerbatimRecords): EntityQuotas[] {
+export function* clientQuotasByEntity(
+  quotas: VerbatimRecords,
+  isWanted: (entity: readonly QuotaEntityPart[]) => boolean,
+): PureSteps<EntityQuotas[]> {
   const byEntity = new Map<string, { entity: readonly QuotaEntityPart[]; values: Map<string, number> }>();
-  for (const record of quotas.values()) {
+  yield* forEachInSteps(quotas.values(), (record) => {
     const quota = quotaOf(record);
-    if (quota === undefined) continue;
+    if (quota === undefined || !isWanted(quota.entity)) return;
     const { entity, key, value } = quota;
     const id = quotaKey(entity, '');
     const quotasOfEntity = getOrCreate(byEntity, id, () => ({ entity, values: new Map() }));
     quotasOfEntity.values.set(key, value);
-  }
+  });
   return [...byEntity.values()];
 }
 

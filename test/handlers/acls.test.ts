@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { finishSteps, type PureSteps } from '../../src/base/steps.ts';
 import { createAclsRow, deleteAclsRow, describeAclsRow } from '../../src/handlers/acls.ts';
 import { type ApiRow, CLOSE_CONNECTION, type RequestContext } from '../../src/network/server/handler.ts';
 import { ALLOW_ALL } from '../../src/security/authorizer/authorization.ts';
@@ -35,6 +36,20 @@ describe('ACL requests', () => {
       errorMessage: 'No Authorizer is configured on the broker',
       resources: [],
     });
+  });
+
+  it('search many ACLs in steps, even if few match', () => {
+    const acls = Array.from({ length: 1000 }, (_, i) => ({ ...ACL, patternType: 3, principal: `User:${i % 500}` }));
+    const authorization = Object.create(ALLOW_ALL, {
+      isEnforced: { value: true },
+      authorizeCluster: { value: () => {} },
+    });
+    const { steps } = ask(describeAclsRow({ authorization, acls: () => acls }), {
+      ...FILTER,
+      principalFilter: 'User:7',
+    }) as { steps: PureSteps<{ resources: unknown }> };
+    expect(steps.next().done).toBe(false);
+    expect(finishSteps(steps).resources).toMatchObject([{ resourceName: 't', acls: [acls[7], acls[507]] }]);
   });
 
   it('a broker forwards changes', () => {

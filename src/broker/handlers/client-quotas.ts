@@ -1,7 +1,10 @@
 /** Client quotas: the broker describes them from its metadata and forwards changes to the controller. */
+
+import { mapInSteps, type PureSteps } from '../../base/steps.ts';
 import { ALTER_CLIENT_QUOTAS } from '../../handlers/controller-apis.ts';
 import { clientQuotasByEntity, type EntityQuotas, type QuotaEntityPart } from '../../metadata/client-quotas.ts';
-import { type ApiRow, apiRow } from '../../network/server/handler.ts';
+import type { VerbatimRecords } from '../../metadata/image.ts';
+import { type ApiRow, apiRow, SlicedResponse } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import {
@@ -9,6 +12,7 @@ import {
   describeClientQuotasRequest,
   describeClientQuotasResponse,
 } from '../../protocol/messages/describe-client-quotas.ts';
+import type { Encodable } from '../../protocol/schema.ts';
 import { Operation } from '../../security/authorizer/acl.ts';
 import type { BrokerServices } from '../services.ts';
 import { forwardedRow } from './forwarded.ts';
@@ -67,16 +71,23 @@ function describedEntry({ entity, values }: EntityQuotas) {
   return { entity, values: [...values].map(([key, value]) => ({ key, value })) };
 }
 
+function* describeQuotas(
+  quotas: VerbatimRecords,
+  request: DescribeClientQuotasRequest,
+): PureSteps<Encodable<typeof describeClientQuotasResponse>> {
+  const filter = filterOf(request);
+  const found = yield* clientQuotasByEntity(quotas, (entity) => matches(entity, filter, request.strict));
+  const entries = yield* mapInSteps(found, describedEntry);
+  return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, errorMessage: '', entries };
+}
+
 export function describeClientQuotasRow(services: Pick<BrokerServices, 'authorization' | 'image'>): ApiRow {
   return apiRow({
     request: describeClientQuotasRequest,
     response: describeClientQuotasResponse,
     handle: (request, context) => {
       services.authorization.authorizeCluster(context, Operation.DESCRIBE_CONFIGS);
-      const filter = filterOf(request);
-      const quotas = clientQuotasByEntity(services.image().clientQuotas);
-      const found = quotas.filter(({ entity }) => matches(entity, filter, request.strict));
-      return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, errorMessage: '', entries: found.map(describedEntry) };
+      return new SlicedResponse(describeQuotas(services.image().clientQuotas, request));
     },
     errorResponse: (_request, errorCode, errorMessage) => ({
       throttleTimeMs: 0,

@@ -2,8 +2,10 @@
  * Creates topics on first use: topics that clients request (auto.create.topics.enable) and the coordinators' internal
  * topics. Concurrent requests for a topic share one creation.
  */
+
 import type { Logger } from '../../base/logger.ts';
 import { getOrCreate } from '../../base/maps.ts';
+import { COSTLY_ITEMS_PER_STEP } from '../../base/steps.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { internalTopic } from '../../coordinator/internal-topics.ts';
 import type { MetadataDelta } from '../../metadata/delta.ts';
@@ -11,6 +13,7 @@ import type { MetadataPublisher } from '../../metadata/loader.ts';
 import type { RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import type { Timers } from '../../runtime/runtime.ts';
+import { TurnPacer } from '../../runtime/scheduling/turn-pacer.ts';
 import type { ControllerChannel } from '../services.ts';
 import { type CreatableTopic, createTopics } from './create-topics.ts';
 
@@ -60,9 +63,10 @@ export class AutoTopicCreation implements MetadataPublisher {
    */
   async create(names: readonly string[], client: RequestContext | null = null): Promise<ReadonlyMap<string, number>> {
     const outcomes = new Map(names.map((name) => [name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION as number]));
+    const pacer = new TurnPacer(this.#timers, COSTLY_ITEMS_PER_STEP);
     const all = Promise.all(
       names.map(async (name) => {
-        const outcome = this.#createOnce(name, client);
+        const outcome = this.#createOnce(name, client, pacer);
         if (!this.#deleted.delete(name)) outcomes.set(name, await outcome);
       }),
     );
@@ -76,9 +80,9 @@ export class AutoTopicCreation implements MetadataPublisher {
     return new Map(outcomes);
   }
 
-  #createOnce(name: string, client: RequestContext | null): Promise<number> {
+  #createOnce(name: string, client: RequestContext | null, pacer: TurnPacer): Promise<number> {
     return getOrCreate(this.#creating, name, () =>
-      this.#createTopic(name, client).finally(() => this.#creating.delete(name)),
+      pacer.start(() => this.#createTopic(name, client)).finally(() => this.#creating.delete(name)),
     );
   }
 

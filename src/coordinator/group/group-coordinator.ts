@@ -14,6 +14,7 @@ import { isLargeMessage } from '../../protocol/codec.ts';
 import { ErrorCode, isCoordinatorGone } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
+import { TurnPacer } from '../../runtime/scheduling/turn-pacer.ts';
 import type { Coordinator, CoordinatorOptions, CoordinatorServices } from '../coordinator.ts';
 import { asCoordinatorError } from '../coordinator-error.ts';
 import { CoordinatorRuntime } from '../coordinator-runtime.ts';
@@ -335,21 +336,28 @@ export class GroupCoordinator implements Coordinator {
   async deleteGroups(groupIds: readonly string[]): Promise<ReadonlyMap<string, number>> {
     const results = new Map<string, number>();
     const byPartition = Map.groupBy(new Set(groupIds), (groupId) => this.#options.partitionOf(groupId));
-    await Promise.all(
-      Array.from(byPartition, async ([partition, ids]) => {
-        try {
-          this.#requireActive();
-          const kept = await this.#deleteShareStates(partition, ids);
-          for (const [groupId, errorCode] of kept) results.set(groupId, errorCode);
-          const left = ids.filter((groupId) => !kept.has(groupId));
-          const deleted = await this.#runtime.write(partition, (shard) => shard.queries.delete(left));
-          for (const [groupId, errorCode] of deleted) results.set(groupId, errorCode);
-        } catch (error) {
-          const errorCode = this.#codeOf('delete-groups', error);
-          for (const groupId of ids) results.set(groupId, errorCode);
-        }
-      }),
-    );
+    const deleteFrom = async (partition: number, ids: readonly string[]): Promise<void> => {
+      try {
+        this.#requireActive();
+        const kept = await this.#deleteShareStates(partition, ids);
+        for (const [groupId, errorCode] of kept) results.set(groupId, errorCode);
+        const left = ids.filter((groupId) => !kept.has(groupId));
+        const deleted = await this.#runtime.write(partition, (shard) => shard.queries.delete(left));
+        for (const [groupId, errorCode] of deleted) results.set(groupId, errorCode);
+      } catch (error) {
+        const errorCode = this.#codeOf('delete-groups', error);
+        for (const groupId of ids) results.set(groupId, errorCode);
+      }
+    };
+    const pacer = new TurnPacer(this.#options.timers, ITEMS_PER_STEP);
+    const deletions: Promise<void>[] = [];
+    for (const [partition, all] of byPartition) {
+      for (let at = 0; at < all.length; at += ITEMS_PER_STEP) {
+        const ids = all.slice(at, at + ITEMS_PER_STEP);
+        deletions.push(pacer.start(() => deleteFrom(partition, ids), ids.length));
+      }
+    }
+    await Promise.all(deletions);
     return results;
   }
 

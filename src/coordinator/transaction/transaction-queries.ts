@@ -24,7 +24,6 @@ export interface TransactionFilter {
   readonly producerIds: ReadonlySet<number>;
   /** Matches only transactions that have run for longer than this. A negative value matches all. */
   readonly durationMs: number;
-  readonly matchesId: (transactionalId: string) => boolean;
 }
 
 export interface ListedTransaction {
@@ -74,14 +73,14 @@ export class TransactionQueries {
     };
   }
 
-  list({ states, producerIds, durationMs, matchesId }: TransactionFilter): ListedTransaction[] {
+  list({ states, producerIds, durationMs }: TransactionFilter): ListedTransaction[] {
     const now = this.#clock.nowMs();
     const listed: ListedTransaction[] = [];
     for (const [transactionalId, { producerId, state, startTimestampMs }] of this.#table.committed()) {
       if (producerIds.size > 0 && !producerIds.has(producerId)) continue;
       if (states.size > 0 && !states.has(state)) continue;
       if (durationMs >= 0 && now - startTimestampMs <= durationMs) continue;
-      if (matchesId(transactionalId)) listed.push({ transactionalId, producerId, state });
+      listed.push({ transactionalId, producerId, state });
     }
     return listed;
   }

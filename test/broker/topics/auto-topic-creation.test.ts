@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { AutoTopicCreation } from '../../../src/broker/topics/auto-topic-creation.ts';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
 import type { MetadataDelta } from '../../../src/metadata/delta.ts';
@@ -50,6 +50,17 @@ const answer = (n: number, errorCode: number, errorMessage: string | null = null
   asked[n]?.answer.resolve({ errorCode, errorMessage });
 
 describe('an automatically created topic', () => {
+  it('is requested in a later turn if many precede it, without waiting for them', async () => {
+    const names = Array.from({ length: 40 }, (_, i) => `t${i}`);
+    using soon = vi.spyOn(time, 'soon').mockImplementation(() => {});
+    void creation.create(names);
+    for (const count of [16, 32, 40]) {
+      await new Promise(setImmediate);
+      expect(asked.map(({ topic }) => topic.name)).toEqual(names.slice(0, count));
+      soon.mock.lastCall?.[0]();
+    }
+  });
+
   it('is requested once for concurrent clients, and again after a failure', async () => {
     const both = [creation.create(['a', 'b']), creation.create(['a'])];
     expect(asked.map(({ topic }) => topic.name)).toEqual(['a', 'b']);

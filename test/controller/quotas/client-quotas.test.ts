@@ -1,5 +1,7 @@
 /** AlterClientQuotas. Errors, messages and record order match Apache Kafka 4.4.0. */
+
 import { beforeEach, describe, expect, it } from 'vitest';
+import { finishSteps } from '../../../src/base/steps.ts';
 import { alterClientQuotas } from '../../../src/controller/quotas/alter-client-quotas.ts';
 import { clientQuotaChanges, clientQuotasByEntity } from '../../../src/metadata/client-quotas.ts';
 import { MetadataDelta } from '../../../src/metadata/delta.ts';
@@ -121,7 +123,7 @@ describe('quotas in an image and a delta', () => {
     ]);
     await alter([[{ user: null }, [[PRODUCER, 9]]]]);
     const { image } = harness.controller;
-    const entities = clientQuotasByEntity(image.clientQuotas);
+    const entities = finishSteps(clientQuotasByEntity(image.clientQuotas, () => true));
     expect(entities.find(({ entity }) => entity[0]?.entityName === 'a')?.values).toEqual(
       new Map([
         [PRODUCER, 7],

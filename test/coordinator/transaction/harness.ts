@@ -122,7 +122,7 @@ export async function elect({ coordinator, logs, leaderEpoch }: Harness): Promis
   for (let p = 0; p < PARTITIONS; p++) coordinator.onElected(p, leaderEpoch, logs.loader(p));
   for (;;) {
     try {
-      coordinator.list({ states: new Set(), producerIds: new Set(), durationMs: -1, matchesId: () => true });
+      coordinator.list({ states: new Set(), producerIds: new Set(), durationMs: -1 });
       break;
     } catch {
       await settled();

@@ -56,7 +56,7 @@ export function consumerGroupDescribeRow(deps: GroupHandlerDeps): ApiRow {
     response: consumerGroupDescribeResponse,
     handle: (request, context) => {
       requireFeature(deps, GROUP_VERSION, 'Consumer groups');
-      const groups = describeAllowedGroups(deps, context, request, {
+      return describeAllowedGroups(deps, context, request, {
         describe: (groupIds) => deps.coordinator.consumers.describe(groupIds),
         reject: rejectedGroup,
         topicsOf: ({ members }) =>
@@ -67,7 +67,6 @@ export function consumerGroupDescribeRow(deps: GroupHandlerDeps): ApiRow {
             ])
             .map(({ topicName }) => topicName),
       });
-      return { throttleTimeMs: 0, groups };
     },
     errorResponse: ({ groupIds }, errorCode, errorMessage) => ({
       throttleTimeMs: 0,

@@ -2,7 +2,9 @@
  * Authorization shared by the describe APIs of consumer, share and streams groups: which groups a client may see, and
  * which operations it may perform on them.
  */
+
 import type { RequestContext } from '../../../network/server/handler.ts';
+import { type PartsResult, respondInParts } from '../../../network/server/request-parts.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { Operation, ResourceType } from '../../../security/authorizer/acl.ts';
 import { allowedTopics } from '../../../security/authorizer/allowed-topics.ts';
@@ -27,12 +29,26 @@ interface DescribeRequest {
   readonly includeAuthorizedOperations: boolean;
 }
 
+type AuthorizedGroup<Group> = Group & { readonly authorizedOperations: number };
+
 export function describeAllowedGroups<Group extends DescribedGroup>(
+  deps: Pick<GroupHandlerDeps, 'authorization'>,
+  context: RequestContext,
+  request: DescribeRequest,
+  description: GroupDescription<Group>,
+): PartsResult<{ readonly throttleTimeMs: number; readonly groups: AuthorizedGroup<Group>[] }> {
+  return respondInParts(request.groupIds, 'groups', (groupIds) => ({
+    throttleTimeMs: 0,
+    groups: describePart(deps, context, { ...request, groupIds }, description),
+  }));
+}
+
+function describePart<Group extends DescribedGroup>(
   { authorization }: Pick<GroupHandlerDeps, 'authorization'>,
   context: RequestContext,
   { groupIds, includeAuthorizedOperations }: DescribeRequest,
   { describe, reject, topicsOf }: GroupDescription<Group>,
-): (Group & { readonly authorizedOperations: number })[] {
+): AuthorizedGroup<Group>[] {
   const { GROUP } = ResourceType;
   const allowed = authorization.filterByAuthorized(context, Operation.DESCRIBE, GROUP, groupIds, (id) => id);
   const rejected = groupIds.filter((groupId) => !allowed.has(groupId));

@@ -7,6 +7,7 @@ import { INTERNAL_TOPICS, type InternalTopic } from '../../../coordinator/intern
 import { isSharePartitionName } from '../../../coordinator/share/persister.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
 import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
+import { respondInParts } from '../../../network/server/request-parts.ts';
 import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
 import {
   type FindCoordinatorRequest,
@@ -43,7 +44,10 @@ export function findCoordinatorRow(deps: GroupHandlerDeps): ApiRow {
   return apiRow({
     request: findCoordinatorRequest,
     response: findCoordinatorResponse,
-    handle: (request, context) => handleFindCoordinator(deps, request, context),
+    handle: (request, context) =>
+      respondInParts(request.coordinatorKeys, 'coordinators', (coordinatorKeys) =>
+        handleFindCoordinator(deps, { ...request, coordinatorKeys }, context),
+      ),
     errorResponse: (request, code, message, context) =>
       toResponse(request, context.apiVersion, () => notFound(code, message ?? errorName(code))),
   });

@@ -1,24 +1,13 @@
-/** ListGroups: lists the groups that this broker coordinates. */
-import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
+/** ListGroups: lists the groups that this broker coordinates, if the client may describe them or the cluster. */
+
+import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
+import { respondInParts } from '../../../network/server/request-parts.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { listGroupsRequest, listGroupsResponse } from '../../../protocol/messages/list-groups.ts';
 import { CLUSTER_NAME, Operation, ResourceType } from '../../../security/authorizer/acl.ts';
-import type { Authorization } from '../../../security/authorizer/authorization.ts';
 import type { GroupHandlerDeps } from './group-handler-deps.ts';
 
-/** Returns all groups if the client may describe the cluster, otherwise only the groups that it may describe. */
-function describedGroups<Group extends { readonly groupId: string }>(
-  authorization: Authorization,
-  context: RequestContext,
-  groups: readonly Group[],
-): readonly Group[] {
-  const { DESCRIBE } = Operation;
-  const quietly = { logIfDenied: false };
-  if (authorization.authorize(context, DESCRIBE, ResourceType.CLUSTER, CLUSTER_NAME, quietly)) return groups;
-  return groups.filter(({ groupId }) =>
-    authorization.authorize(context, DESCRIBE, ResourceType.GROUP, groupId, quietly),
-  );
-}
+const QUIETLY = { logIfDenied: false };
 
 export function listGroupsRow({ authorization, coordinator }: GroupHandlerDeps): ApiRow {
   return apiRow({
@@ -29,7 +18,13 @@ export function listGroupsRow({ authorization, coordinator }: GroupHandlerDeps):
         states: new Set(request.statesFilter.map((state) => state.toLowerCase().trim())),
         types: new Set(request.typesFilter.map((type) => type.toLowerCase())),
       });
-      return { errorCode: ErrorCode.NONE, groups: describedGroups(authorization, context, groups) };
+      const mayDescribe = (type: number, name: string) =>
+        authorization.authorize(context, Operation.DESCRIBE, type, name, QUIETLY);
+      if (mayDescribe(ResourceType.CLUSTER, CLUSTER_NAME)) return { errorCode: ErrorCode.NONE, groups };
+      return respondInParts(groups, 'groups', (part) => ({
+        errorCode: ErrorCode.NONE,
+        groups: part.filter(({ groupId }) => mayDescribe(ResourceType.GROUP, groupId)),
+      }));
     },
     errorResponse: (_request, errorCode) => ({ errorCode, groups: [] }),
   });

@@ -3,11 +3,13 @@
  * uses topic ids from version 10 on. Internally every version is a list of groups, each with a topic list or null for
  * all topics.
  */
+
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import type { FetchingMember } from '../../../coordinator/group/group.ts';
 import type { FetchedTopic, FetchTopic } from '../../../coordinator/group/offsets/group-offsets.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
 import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
+import { respondInParts } from '../../../network/server/request-parts.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import {
@@ -46,12 +48,13 @@ export function offsetFetchRow(deps: GroupHandlerDeps): ApiRow {
   return apiRow({
     request: offsetFetchRequest,
     response: offsetFetchResponse,
-    handle: async (request, context) => {
-      const { apiVersion } = context;
-      const queries = queriesOf(request, apiVersion);
-      const groups = await Promise.all(queries.map((query) => fetchGroup(deps, query, context, request.requireStable)));
-      return toResponse(groups, apiVersion);
-    },
+    handle: (request, context) =>
+      respondInParts(queriesOf(request, context.apiVersion), 'groups', async (queries) => {
+        const groups = await Promise.all(
+          queries.map((query) => fetchGroup(deps, query, context, request.requireStable)),
+        );
+        return toResponse(groups, context.apiVersion);
+      }),
     errorResponse: (request, code, _message, { apiVersion }) =>
       toResponse(
         queriesOf(request, apiVersion).map((query) => groupError(query, code, apiVersion)),

@@ -1,8 +1,10 @@
 /** DescribeShareGroupOffsets, AlterShareGroupOffsets and DeleteShareGroupOffsets. */
+
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import type { ShareOffset } from '../../../coordinator/group/share/share-offsets.ts';
 import { SHARE_VERSION } from '../../../metadata/features.ts';
 import { type ApiRow, apiRow, type RequestContext } from '../../../network/server/handler.ts';
+import { respondInParts } from '../../../network/server/request-parts.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import {
@@ -56,29 +58,30 @@ export function describeShareGroupOffsetsRow(deps: GroupHandlerDeps): ApiRow {
   return apiRow({
     request: describeShareGroupOffsetsRequest,
     response: describeShareGroupOffsetsResponse,
-    handle: async ({ groups }, context) => {
-      requireFeature(deps, SHARE_VERSION, GROUPS);
-      const { DESCRIBE } = Operation;
-      const allowed = deps.authorization.filterByAuthorized(
-        context,
-        DESCRIBE,
-        ResourceType.GROUP,
-        groups,
-        ({ groupId }) => groupId,
-      );
-      const describe = async (group: RequestedGroup): Promise<DescribedGroup> => {
-        const { groupId } = group;
-        const rejected = { groupId, topics: [], errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED, errorMessage: null };
-        if (!allowed.has(groupId)) return rejected;
-        try {
-          return { groupId, topics: await describeTopics(deps, context, group), ...NO_ERROR };
-        } catch (error) {
-          if (!(error instanceof KafkaError)) throw error;
-          return { ...rejected, ...errorFieldsOf(error) };
-        }
-      };
-      return { throttleTimeMs: 0, groups: await Promise.all(groups.map(describe)) };
-    },
+    handle: (request, context) =>
+      respondInParts(request.groups, 'groups', async (groups) => {
+        requireFeature(deps, SHARE_VERSION, GROUPS);
+        const { DESCRIBE } = Operation;
+        const allowed = deps.authorization.filterByAuthorized(
+          context,
+          DESCRIBE,
+          ResourceType.GROUP,
+          groups,
+          ({ groupId }) => groupId,
+        );
+        const describe = async (group: RequestedGroup): Promise<DescribedGroup> => {
+          const { groupId } = group;
+          const rejected = { groupId, topics: [], errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED, errorMessage: null };
+          if (!allowed.has(groupId)) return rejected;
+          try {
+            return { groupId, topics: await describeTopics(deps, context, group), ...NO_ERROR };
+          } catch (error) {
+            if (!(error instanceof KafkaError)) throw error;
+            return { ...rejected, ...errorFieldsOf(error) };
+          }
+        };
+        return { throttleTimeMs: 0, groups: await Promise.all(groups.map(describe)) };
+      }),
     errorResponse: ({ groups }, errorCode, errorMessage) => ({
       throttleTimeMs: 0,
       groups: groups.map(({ groupId }) => ({ groupId, topics: [], errorCode, errorMessage })),

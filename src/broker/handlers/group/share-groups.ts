@@ -45,13 +45,12 @@ export function shareGroupDescribeRow(deps: GroupHandlerDeps): ApiRow {
     response: shareGroupDescribeResponse,
     handle: (request, context) => {
       requireFeature(deps, SHARE_VERSION, 'Share groups');
-      const groups = describeAllowedGroups(deps, context, request, {
+      return describeAllowedGroups(deps, context, request, {
         describe: (groupIds) => deps.coordinator.shares.describe(groupIds),
         reject: rejectedGroup,
         topicsOf: ({ members }) =>
           members.flatMap(({ assignment }) => assignment.topicPartitions.map(({ topicName }) => topicName)),
       });
-      return { throttleTimeMs: 0, groups };
     },
     errorResponse: ({ groupIds }, errorCode, errorMessage) => ({
       throttleTimeMs: 0,

@@ -141,7 +141,7 @@ function describeRow(deps: GroupHandlerDeps): ApiRow {
     response: streamsGroupDescribeResponse,
     handle: (request, context) => {
       requireFeature(deps, STREAMS_VERSION, GROUPS);
-      const groups = describeAllowedGroups(deps, context, request, {
+      return describeAllowedGroups(deps, context, request, {
         describe: (groupIds) => deps.coordinator.streams.describe(groupIds, request.includeTopologyDescription),
         reject: rejectedStreamsGroup,
         topicsOf: ({ topology, topologyDescription }) => [
@@ -149,7 +149,6 @@ function describeRow(deps: GroupHandlerDeps): ApiRow {
           ...describedTopics(topologyDescription),
         ],
       });
-      return { throttleTimeMs: 0, groups };
     },
     errorResponse: ({ groupIds }, errorCode, errorMessage) => ({
       throttleTimeMs: 0,

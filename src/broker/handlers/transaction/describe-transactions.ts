@@ -1,6 +1,8 @@
 /** DescribeTransactions (KIP-664): returns the state of transactional ids that this broker coordinates. */
+
 import { type DescribedTransaction, notDescribed } from '../../../coordinator/transaction/transaction-queries.ts';
 import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
+import { respondInParts } from '../../../network/server/request-parts.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import {
   describeTransactionsRequest,
@@ -24,7 +26,10 @@ export function describeTransactionsRow({ authorization, coordinator }: Transact
           allowedTopics(authorization, context, 'DESCRIBE', topics),
         );
       };
-      return { throttleTimeMs: 0, transactionStates: transactionalIds.map((id) => described(describe(id))) };
+      return respondInParts(transactionalIds, 'transactionStates', (ids) => ({
+        throttleTimeMs: 0,
+        transactionStates: ids.map((id) => described(describe(id))),
+      }));
     },
     errorResponse: ({ transactionalIds }, errorCode) => ({
       throttleTimeMs: 0,

@@ -1,6 +1,8 @@
 /** ListTransactions (KIP-664): lists the transactional ids that this broker coordinates and that match the filters. */
+
 import { TRANSACTION_STATES } from '../../../coordinator/transaction/transaction-metadata.ts';
 import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
+import { respondInParts } from '../../../network/server/request-parts.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import { listTransactionsRequest, listTransactionsResponse } from '../../../protocol/messages/list-transactions.ts';
@@ -14,22 +16,25 @@ export function listTransactionsRow({ authorization, coordinator }: TransactionH
   return apiRow({
     request: listTransactionsRequest,
     response: listTransactionsResponse,
-    handle: ({ stateFilters, producerIdFilters, durationFilter, transactionalIdPattern }, context) => ({
-      throttleTimeMs: 0,
-      errorCode: ErrorCode.NONE,
-      unknownStateFilters: stateFilters.filter((state) => !STATES.has(state)),
-      transactionStates: coordinator
-        .list({
-          states: new Set(stateFilters),
-          producerIds: new Set(producerIdFilters),
-          durationMs: durationFilter,
-          matchesId: matcher(transactionalIdPattern),
-        })
-        .filter(({ transactionalId: id }) =>
-          authorization.authorize(context, Operation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id),
-        )
-        .map(({ state, ...rest }) => ({ ...rest, transactionState: state })),
-    }),
+    handle: ({ stateFilters, producerIdFilters, durationFilter, transactionalIdPattern }, context) => {
+      const matches = matcher(transactionalIdPattern);
+      const isListed = (id: string) =>
+        matches(id) && authorization.authorize(context, Operation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id);
+      const filter = {
+        states: new Set(stateFilters),
+        producerIds: new Set(producerIdFilters),
+        durationMs: durationFilter,
+      };
+      const unknownStateFilters = stateFilters.filter((state) => !STATES.has(state));
+      return respondInParts(coordinator.list(filter), 'transactionStates', (part) => ({
+        throttleTimeMs: 0,
+        errorCode: ErrorCode.NONE,
+        unknownStateFilters,
+        transactionStates: part
+          .filter(({ transactionalId }) => isListed(transactionalId))
+          .map(({ state, ...rest }) => ({ ...rest, transactionState: state })),
+      }));
+    },
     errorResponse: (_request, errorCode) => ({
       throttleTimeMs: 0,
       errorCode,

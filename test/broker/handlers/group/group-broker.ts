@@ -8,7 +8,13 @@ import {
   type TopicImage,
   TopicsImage,
 } from '../../../../src/metadata/image.ts';
-import { type ApiRow, handlerTable, NO_RESPONSE, type RequestContext } from '../../../../src/network/server/handler.ts';
+import {
+  type ApiRow,
+  handlerTable,
+  NO_RESPONSE,
+  type RequestContext,
+  SlicedResponse,
+} from '../../../../src/network/server/handler.ts';
 import { decodeMessage, encodeMessage } from '../../../../src/protocol/codec.ts';
 import { KafkaError } from '../../../../src/protocol/kafka-error.ts';
 import type { Message } from '../../../../src/protocol/schema.ts';
@@ -114,6 +120,7 @@ export class GroupBroker {
     let reply: unknown;
     try {
       reply = await row.handle(decoded, context);
+      if (reply instanceof SlicedResponse) reply = await reply.promise();
     } catch (error) {
       const code = error instanceof KafkaError ? error.code : -1;
       reply = row.errorResponse(decoded, code, (error as Error).message, context);
