@@ -60,7 +60,8 @@ function member(program: Program, node: SchemaNode | undefined, store: string, c
 function arraySource(program: Program, nodes: readonly SchemaNode[]): string {
   const items = nodes.find(({ single }) => single.items)?.single.items;
   if (items === undefined) return '';
-  return `const result = [];
+  return `${items.types?.join() === 'number' ? 'const long = scanner.longArray(); if (long !== null) return long;' : ''}
+    const result = [];
     if (bytes[++scanner.at] === ${CLOSE_ARRAY}) { scanner.at++; return result; }
     for (;;) { ${member(program, items, 'result.push(item)', CLOSE_ARRAY)} }`;
 }

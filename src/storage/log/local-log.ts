@@ -168,20 +168,19 @@ export class LocalLog {
   /** Writes a file that the log can work without, in a thread if the disk is slow. A failure is only logged. */
   writeOptionalFile(name: string, bytes: Uint8Array): void {
     const { disk, files, logger } = this.#context;
-    const path = childPath(this.#path, name);
+    const to = childPath(this.#path, name);
+    const path = `${to}.tmp`;
     const ended = (error: Error | null): void => {
-      if (error !== null) logger.warn(`${path} could not be written: ${error.message}`);
+      if (error !== null) logger.warn(`${to} could not be written: ${error.message}`);
     };
+    if (disk?.isSlow === true) {
+      const write = { kind: 'write', path, bytes, position: 0 } as const;
+      this.startChanges([{ kind: 'empty', path }, write, { kind: 'rename', path, to }], ended);
+      return;
+    }
     try {
-      if (disk?.isSlow !== true) files.writeFileSync(path, bytes);
-      else
-        this.startChanges(
-          [
-            { kind: 'empty', path },
-            { kind: 'write', path, bytes, position: 0 },
-          ],
-          ended,
-        );
+      files.writeFileSync(path, bytes);
+      files.renameSync(path, to);
     } catch (error) {
       ended(error as Error);
     }

@@ -3,16 +3,23 @@
  * still recognized after a restart. It has the format of a producer snapshot, with one entry for each batch, oldest
  * first. Like a snapshot, it is not synced, and its checksum detects a torn write.
  */
-import type { Files } from '../../runtime/runtime.ts';
+import { causeText } from '../../base/logger.ts';
 import { childPath, PRODUCER_HISTORY } from '../file-names.ts';
+import { isDiskError, type LogContext } from '../log/log-context.ts';
 import { CorruptSnapshotError, decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.ts';
 import type { ProducerEntry, ProducerState } from './producer-state.ts';
 import { RecentBatches } from './recent-batches.ts';
 
-/** Encodes the batches before `offset`. Returns null if there are none. */
+/** Bounds the time that a deletion or a restart spends on the file. */
+const MAX_PRODUCERS = 200;
+
+const lastOffsetOf = ({ batches }: ProducerEntry): number => batches.last?.lastOffset ?? -1;
+
+/** Encodes the batches before `offset` of the producers that wrote last. Returns null if there are none. */
 export function encodeDeletedBatches(producers: readonly ProducerEntry[], offset: number): Buffer | null {
+  const oldest = new Float64Array(producers.map(lastOffsetOf)).sort().at(-MAX_PRODUCERS) ?? -1;
   const entries: ProducerEntry[] = [];
-  for (const producer of producers) {
+  for (const producer of producers.filter((one) => lastOffsetOf(one) >= oldest)) {
     for (const batch of producer.batches.toArray().filter(({ lastOffset }) => lastOffset < offset)) {
       const batches = new RecentBatches();
       batches.add(batch);
@@ -23,15 +30,20 @@ export function encodeDeletedBatches(producers: readonly ProducerEntry[], offset
 }
 
 /** Adds the saved batches that lead up to a producer's known ones. Others are out of date. */
-export function restoreDeletedBatches(files: Files, directory: string, producers: ProducerState): void {
+export function restoreDeletedBatches(
+  { files, logger }: LogContext,
+  directory: string,
+  producers: ProducerState,
+): void {
   const path = childPath(directory, PRODUCER_HISTORY);
-  if (files.statSync(path) === null) return;
   try {
+    if (files.statSync(path) === null) return;
     for (const { producerId, epoch, batches } of decodeProducerSnapshot(files.readFileSync(path), path).reverse()) {
       const entry = producers.get(producerId);
       if (entry?.epoch === epoch && batches.last !== undefined) entry.batches.prepend(batches.last);
     }
   } catch (error) {
-    if (!(error instanceof CorruptSnapshotError)) throw error;
+    if (!(error instanceof CorruptSnapshotError) && !isDiskError(error)) throw error;
+    logger.warn(`${path} is ignored, so a retry of a deleted batch may be written again: ${causeText(error)}`);
   }
 }

@@ -57,13 +57,16 @@ export function restoreRecentBatches(
 /** Saves the batches that producers may still retry, if deleting the oldest `count` segments removes a part of the tail. */
 export function saveBeforeDeletion(log: LocalLog, count: number, producers: ProducerState, nowMs: number): void {
   const remaining = log.segments.slice(count);
-  if (remaining.reduce((bytes, { size }) => bytes + size, 0) >= TAIL_BYTES) return;
-  const active = [...producers.entries()].filter(({ lastTimestamp }) => nowMs - lastTimestamp < RETRY_WINDOW_MS);
-  if (active.length === 0) return;
+  if (producers.size === 0 || remaining.reduce((bytes, { size }) => bytes + size, 0) >= TAIL_BYTES) return;
+  const entries = [...producers.entries()];
+  const isRecent = (ms: number) => nowMs - ms < RETRY_WINDOW_MS;
   try {
+    // The records of a backfill have old timestamps.
+    const wasWrittenRecently = isRecent((log.segments[count - 1] as LogSegment).lastModifiedMs);
+    if (!wasWrittenRecently && !entries.some(({ lastTimestamp }) => isRecent(lastTimestamp))) return;
     producers.loadOlderBatches?.();
     producers.loadOlderBatches = null;
-    const bytes = encodeDeletedBatches(active, (remaining[0] as LogSegment).baseOffset);
+    const bytes = encodeDeletedBatches(entries, (remaining[0] as LogSegment).baseOffset);
     if (bytes !== null) log.writeOptionalFile(PRODUCER_HISTORY, bytes);
   } catch (error) {
     // An expired segment that cannot be read must not take the log offline.

@@ -72,7 +72,7 @@ export function reloadProducerState(context: LogContext, scope: ProducerScope, p
     restoreRecentBatches(scope.segments, offset, producers);
     // The log may have been moved since it was opened.
     const path = scope.segments[0]?.log.path;
-    if (path !== undefined && producers.size > 0) restoreDeletedBatches(files, dirname(path), producers);
+    if (path !== undefined && producers.size > 0) restoreDeletedBatches(context, dirname(path), producers);
   };
   // Defer the scan if start-up reads nothing else. It then runs on the segments that exist when a producer needs it.
   if (scope.assumeEmpty === true) producers.loadOlderBatches = () => restoreBefore(Number.MAX_SAFE_INTEGER);

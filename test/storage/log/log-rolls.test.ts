@@ -2,6 +2,7 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { DiskMonitor } from '../../../src/storage/directories/disk-monitor.ts';
+import { PRODUCER_HISTORY } from '../../../src/storage/file-names.ts';
 import type { LogConfig } from '../../../src/storage/log/log-config.ts';
 import type { OpenLogOptions } from '../../../src/storage/log/open-log-options.ts';
 import { decodeProducerSnapshot } from '../../../src/storage/producers/producer-snapshot.ts';
@@ -169,6 +170,14 @@ describe('retention on a slow disk', () => {
     await log.close();
   });
 
+  it("saves the producer's deleted batches in a thread", async () => {
+    const { log, runAll, names } = deleting();
+    expect(names()).not.toContain(PRODUCER_HISTORY);
+    runAll();
+    expect(decodeProducerSnapshot(fs.readFileSync(join(log.path, PRODUCER_HISTORY)), '')).toHaveLength(2);
+    await log.close();
+  });
+
   it('lets a reader find a segment that the thread has just renamed', () => {
     const { log, slice } = deleting();
     const path = join(log.path, '00000000000000000000.log');
@@ -179,7 +188,7 @@ describe('retention on a slow disk', () => {
 
   it('leaves no records without their indexes if it is interrupted', () => {
     const { log, files, context, runAll, names } = deleting();
-    files.failWith({ operation: 'rename', path: /./, code: 'EIO', after: 1 });
+    files.failWith({ operation: 'rename', path: /\d{20}\./, code: 'EIO', after: 1 });
     runAll();
     expect([names().includes('00000000000000000000.log'), context.failures.length]).toEqual([false, 1]);
     log.abandon();

@@ -4,6 +4,8 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Seeded } from '../../../src/base/seeded.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { PRODUCER_HISTORY } from '../../../src/storage/file-names.ts';
+import { encodeDeletedBatches } from '../../../src/storage/producers/deleted-batches.ts';
+import { decodeProducerSnapshot } from '../../../src/storage/producers/producer-snapshot.ts';
 import { batch, logConfig, openLog, removeDirectory, temporaryDirectory, testContext } from '../support.ts';
 
 const PRODUCER = { producerId: 7, producerEpoch: 0 };
@@ -176,6 +178,13 @@ describe('batches in deleted segments', () => {
     expect(() => append(3)).toThrow('Out of order');
   });
 
+  it('saves only the producers that wrote last', () => {
+    for (let producerId = 400; producerId > 100; producerId--)
+      log.producers.apply(batch({ producerId, producerEpoch: 0, baseSequence: 0, baseOffset: 500 - producerId }), 0);
+    const saved = decodeProducerSnapshot(encodeDeletedBatches([...log.producers.entries()], 1000) as Buffer, '');
+    expect(saved.map(({ producerId }) => producerId)).toEqual(Array.from({ length: 200 }, (_, i) => 300 - i));
+  });
+
   it('opens a log whose saved batches are corrupt', async () => {
     deleteBefore(4);
     fs.truncateSync(historyPath(), 30);
@@ -183,9 +192,10 @@ describe('batches in deleted segments', () => {
     expect(log.appendAsLeader(numbered(4), 0)).toMatchObject({ duplicate: true });
   });
 
-  it('deletes the segments even if their batches cannot be saved', () => {
+  it('deletes the segments even if their batches cannot be saved or read', async () => {
     fs.mkdirSync(historyPath());
     deleteBefore(4);
+    await restart(false);
     expect(log.segments[0]?.baseOffset).toBe(4);
     expect(log.appendAsLeader(numbered(5), 0)).toMatchObject({ baseOffset: 5 });
   });
