@@ -2,7 +2,7 @@
 
 /** The powers of ten that a double holds exactly. */
 const POWERS = Float64Array.from({ length: 23 }, (_, exponent) => Number(`1e${exponent}`));
-const MAX_DIGITS = 1e20;
+const MAX_SIGNIFICAND = 1e20;
 const SPLITTER = 2 ** 27 + 1;
 /** Far more than the relative error of a quotient's correction. */
 const MARGIN = 2 ** -40;
@@ -26,7 +26,7 @@ function productError(a: number, b: number): number {
  * 32 bits correct. Returns NaN if there are too many digits or places, or if the result is almost halfway between doubles.
  */
 export function decimalToDouble(digits: number, lowBits: number, places: number): number {
-  if (digits > MAX_DIGITS || places < 0 || places >= POWERS.length) return Number.NaN;
+  if (digits > MAX_SIGNIFICAND || places < 0 || places >= POWERS.length) return Number.NaN;
   const divisor = POWERS[places] as number;
   const quotient = digits / divisor;
   if (digits <= Number.MAX_SAFE_INTEGER) return quotient;

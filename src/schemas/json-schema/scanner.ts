@@ -12,6 +12,8 @@ const ZERO = 0x30;
 const NINE = 0x39;
 const LOWER_E = 0x65;
 const LOWER_CASE = 0x20;
+/** `JSON.parse` is faster for an array of fractions with more characters than this. */
+const MAX_SHORT_ARRAY = 200;
 
 export const isDigit = (byte: number | undefined): boolean => (byte as number) >= ZERO && (byte as number) <= NINE;
 
@@ -105,6 +107,22 @@ export class Scanner {
     return hasEscapes
       ? (tryJson(this.#text.slice(start, end + 1)) as string | undefined)
       : this.#text.slice(start + 1, end);
+  }
+
+  /** Reads a long array of numbers. Returns null, and reads nothing, if the array is short. */
+  longArray(): unknown[] | null | undefined {
+    const start = this.at - this.#shift;
+    const end = this.#text.indexOf(']', start) + 1;
+    if (end === 0) return undefined;
+    if (end - start <= MAX_SHORT_ARRAY) return null;
+    const items = tryJson(this.#text.slice(start, end)) as unknown[] | undefined;
+    this.at += end - start;
+    if (items === undefined) return undefined;
+    for (let i = 0; i < items.length; i++) {
+      const item = items[i];
+      if (typeof item !== 'number' || !isUnrounded(item)) return undefined;
+    }
+    return items;
   }
 
   #accept(word: string): boolean {
