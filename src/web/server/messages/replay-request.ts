@@ -84,7 +84,7 @@ function checkMasks({ policy, localSchemaOf, schemaRegistry }: Cluster, topic: s
 function decodingOptions(cluster: Cluster, selection: Selection): string[] {
   const choice = decoderChoiceOf(cluster, selection);
   const decoders = Object.entries(choice).flatMap(([part, name]) => option(`--${part}-decoder`, name));
-  return [...decoders, ...schemaArguments(cluster, [selection.topic], choice)];
+  return [...decoders, ...schemaArguments(cluster, selection.topic, choice)];
 }
 
 /** Returns the arguments after `kts`. */

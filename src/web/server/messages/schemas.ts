@@ -1,6 +1,5 @@
 /** Decodes and encodes the messages of a cluster with its schema registry or with local schema files. */
 
-import { z } from 'zod';
 import { SchemaDecoder } from '../../../admin/records/schema-decoder.ts';
 import { getOrCreate } from '../../../base/maps.ts';
 import { SchemaDataError } from '../../../schemas/errors.ts';
@@ -21,23 +20,15 @@ export function decoderOf(cluster: Cluster): SchemaDecoder | undefined {
   return getOrCreate(decoders, cluster, () => new SchemaDecoder({ registry, localSchemaOf, clock }));
 }
 
-export const schemaArgumentsField = z
-  .array(z.string())
-  .describe('The options with which a kts command uses the same schemas');
-
-/**
- * Returns the options with which a command decodes the topics as the dashboard does. A command takes one schema file for
- * all topics, so a file is left out unless they share it. It is also left out for a part that has a chosen decoder.
- */
+/** Returns the options with which a command decodes a topic as the dashboard does. A chosen decoder replaces a file. */
 export function schemaArguments(
   { localSchemaOf, schemaRegistry }: Cluster,
-  topics: readonly string[],
+  topic: string,
   chosen: Partial<Record<SchemaPart, string | undefined>> = {},
 ): string[] {
   const files = (['key', 'value'] as const).flatMap((part) => {
-    const [schema, ...others] = new Set(topics.map((topic) => localSchemaOf?.(topic, part)));
-    if (schema?.path === undefined || others.length > 0 || chosen[part]) return [];
-    const values = { schema: schema.path, message: schema.message, framing: schema.framing };
+    const { path, message, framing } = (!chosen[part] && localSchemaOf?.(topic, part)) || {};
+    const values = path === undefined ? {} : { schema: path, message, framing };
     return Object.entries(values).flatMap(([name, value]) => option(`--${part}-${name}`, value));
   });
   return [...files, ...option('--schema-registry', schemaRegistry?.url)];

@@ -26,7 +26,7 @@ import {
   withOutcomes,
   withReplays,
 } from '../messages/message.ts';
-import { schemaArguments, schemaArgumentsField } from '../messages/schemas.ts';
+import { schemaArguments } from '../messages/schemas.ts';
 import { decoderFields, filterFields, rangeFields, spanSchema } from '../messages/selection.ts';
 import { decoderChoiceOf, readTopic, type Selection } from '../messages/topic-reader.ts';
 import { defineRoute } from '../route.ts';
@@ -43,14 +43,14 @@ const found = {
   messages: z.array(previewSchema),
   terms: z.array(z.string()).describe('The text to highlight'),
   masked: z.array(z.enum(['key', 'value'])).describe('The parts to which a mask applies'),
-  schemaArguments: schemaArgumentsField,
+  schemaArguments: z.array(z.string()).describe('The options with which a kts command uses the same schemas'),
   gaps: gapsSchema,
 };
 
 function decodingOf(cluster: Cluster, selection: Selection) {
   return {
     masked: maskedParts(cluster.policy.masks ?? [], selection.topic),
-    schemaArguments: schemaArguments(cluster, [selection.topic], decoderChoiceOf(cluster, selection)),
+    schemaArguments: schemaArguments(cluster, selection.topic, decoderChoiceOf(cluster, selection)),
   };
 }
 

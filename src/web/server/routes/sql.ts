@@ -6,7 +6,7 @@ import { runQuery, SHARED_QUERY_LIMITS } from '../../../admin/records/sql/query.
 import { parseStatement } from '../../../admin/records/sql/statement.ts';
 import { rewriterOf } from '../cluster-policy.ts';
 import { gapsSchema } from '../gaps.ts';
-import { decoderOf, schemaArguments, schemaArgumentsField } from '../messages/schemas.ts';
+import { decoderOf, schemaArguments } from '../messages/schemas.ts';
 import { Slots } from '../messages/slots.ts';
 import { defineRoute } from '../route.ts';
 
@@ -30,7 +30,12 @@ export const sqlRoutes = [
         .optional()
         .describe('For each column with values of date, by its index: the offset from UTC in each row'),
       gaps: gapsSchema,
-      schemaArguments: schemaArgumentsField,
+      schemaArguments: z
+        .array(z.string())
+        .nullable()
+        .describe(
+          'The options with which kts sql uses the same schemas, or null if the topics have different schema files',
+        ),
       topics: z.array(
         z.object({
           topic: z.string(),
@@ -58,9 +63,10 @@ export const sqlRoutes = [
       };
       const release = QUERIES.take(cluster);
       const result = await runQuery(cluster.client, statement, options).finally(release);
+      const [first = [], ...others] = statement.tables.map((topic) => schemaArguments(cluster, topic));
       return {
         ...result,
-        schemaArguments: schemaArguments(cluster, statement.tables),
+        schemaArguments: others.every((other) => other.join() === first.join()) ? first : null,
         topics: result.topics.map(({ gaps: _, ...coverage }) => coverage),
         timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone,
         gaps: summarizeGaps(result.topics.flatMap(({ gaps }) => gaps)),

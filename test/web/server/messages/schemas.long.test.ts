@@ -209,7 +209,7 @@ it('reads and writes matching topics with the schema file of kts ui', async () =
     expect(await call('sql', { query }, url)).toMatchObject({ rows: [['/']], schemaArguments });
     expect(await call('topics/local-clicks/messages/search', {}, url)).toMatchObject({ schemaArguments });
     expect(await call('sql', { query: `${query} union select 1 from orders` }, url)).toMatchObject({
-      schemaArguments: [],
+      schemaArguments: null,
     });
     expect((await request('topics/orders/messages', { value: { json: text } }, url)).status).toBe(400);
   } finally {

@@ -31,6 +31,9 @@ function download(result: Result): void {
   URL.revokeObjectURL(link.href);
 }
 
+/** A query that starts with a comment would be read as an option. */
+const asArgument = (query: string): string => (query.startsWith('-') ? ` ${query}` : query);
+
 function warningsOf({ topics, isTruncated }: Result): string[] {
   const warnings = topics.flatMap(({ topic, scanned, total, stoppedBy, missingPartitions, quotedColumns = [] }) => [
     ...(stoppedBy === null ? [] : [strings.incomplete(topic, formatCount(scanned), formatCount(total))]),
@@ -85,7 +88,7 @@ function ResultCard({ query, result, elapsedMs }: { query: string; result: Resul
         </div>
         <Table label={strings.result} columns={columns} rows={shown} rowKey={(index) => index} />
         <Pager page={page} pageSize={PAGE_SIZE} total={rows.length} />
-        <CommandLine args={['sql', query, ...result.schemaArguments]} />
+        {result.schemaArguments && <CommandLine args={['sql', asArgument(query), ...result.schemaArguments]} />}
       </section>
     </>
   );
