@@ -25,7 +25,7 @@ export function respondInParts<Item, Field extends string, Response extends With
       pending.push(response);
       yield;
     }
-    // A job that waits loses its place in the queue.
+    // A job that waits loses its place in the queue, so it waits only if a part is asynchronous.
     const mustWait = pending.some((response) => response instanceof Promise);
     const responses: Response[] = mustWait ? yield* awaitInSteps(Promise.all(pending)) : (pending as Response[]);
     return { ...(responses[0] as Response), [field]: responses.flatMap((response) => response[field] ?? []) };
