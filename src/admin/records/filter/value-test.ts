@@ -26,7 +26,7 @@ function isTextOperator(operator: string): operator is TextOperator {
 }
 
 /** A regex such as `^[^"]` tests for the quotes of a JSON string, so they must stay. */
-const EXCLUDES_QUOTE = /\[\^[^\]]*"/;
+const EXCLUDES_QUOTE = /\^\[\^[^\]]*"|\[\^"\]\$/;
 
 /** Extends a test to the content of a JSON string, which is what a schema decodes a string to. */
 function withContent(stored: TextTest, plain: TextTest): TextTest {
@@ -44,7 +44,7 @@ export function valueTest({ field, operator, literal }: Comparison, context: Tim
     const plain = TEXT_TESTS[operator](text);
     // The escapes of a field were resolved when its document was parsed.
     const stored = isWhole || field.name === 'header' ? withUnescaped(plain) : plain;
-    const keepsQuotes = !isWhole || (operator === 'matches' && EXCLUDES_QUOTE.test(text));
+    const keepsQuotes = !isWhole || operator === 'contains' || (operator === 'matches' && EXCLUDES_QUOTE.test(text));
     const test = keepsQuotes ? stored : withContent(stored, plain);
     return (value) => value !== null && test(textOf(value));
   }

@@ -15,7 +15,7 @@ export interface Scope {
   readonly outer: Scope | undefined;
   readonly depth: number;
   readonly tables: TableReference[];
-  /** Whether the SELECT continues a compound query whose rows may be compared. Only an outermost UNION ALL just lists them. */
+  /** Whether the SELECT continues a compound query whose rows may be compared. After UNION ALL, an outer query may do so. */
   readonly isCompared: boolean;
   isInFrom: boolean;
 }
@@ -43,6 +43,7 @@ export function findScopes(all: readonly Token[]): Scopes {
   // Without [NOT] MATERIALIZED, every WITH query follows its AS.
   const tokens = all.filter((token, i) => !is(is(token, 'not') ? all[i + 1] : token, 'materialized'));
   const partners = partnersOf(tokens);
+  const comparesRows = tokens.some((token) => is(token, 'group', 'distinct', 'join', 'in', 'over'));
   const [at, named] = [new Map<number, Scope>(), new Map<string, number>()];
   const tableAfter = (i: number): TableReference => {
     const last = partners.get(i + 1) ?? i + 1;
@@ -71,7 +72,8 @@ export function findScopes(all: readonly Token[]): Scopes {
         outer: scope,
         depth,
         tables: [],
-        isCompared: is(tokens[i - 1], 'intersect', 'except', 'union') || (depth > 0 && is(tokens[i - 1], 'all')),
+        isCompared:
+          is(tokens[i - 1], 'intersect', 'except', 'union') || (depth > 0 && comparesRows && is(tokens[i - 1], 'all')),
         isInFrom: false,
       };
     if (is(token, 'as') && is(tokens[i + 1], '(')) {

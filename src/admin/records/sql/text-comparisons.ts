@@ -22,6 +22,7 @@ type Pair = readonly [Origin | undefined, Origin | undefined];
 /** These functions keep the quotes of their first argument. */
 const KEEPING = new Set('lower upper trim ltrim rtrim replace coalesce ifnull nullif min max lag lead'.split(' '));
 const UNQUOTING = new Set(['unquote', 'json', 'json_extract']);
+const QUOTE_CODE = '34';
 /** The ends of a pattern that allow for a quote. */
 const OPEN_START = /^(?:[%*"]|\[\^?")/;
 const OPEN_END = /(?:[%*"]|"\])$/;
@@ -89,8 +90,12 @@ class ComparisonFinder {
     const [subject, ...others] = node.children;
     if (node.type === 'query') {
       const [first = [], ...later] = node.selects.map((items) => items.map(({ value }) => value));
-      for (const values of later)
-        if (this.#scopes.at.get(values[0]?.start ?? -1)?.isCompared) this.#addRows(first, values);
+      for (const values of later) {
+        const { isCompared, tables } = this.#scopes.at.get(values[0]?.start ?? -1) ?? {};
+        // A literal that is selected from a table is a label, such as 'total'.
+        const compared = values.map((value) => (value && tables?.length && isLiteral(value) ? undefined : value));
+        if (isCompared) this.#addRows(first, compared);
+      }
     } else if (subject !== undefined && others[0] !== undefined) this.#addOperator(node, subject, others as [SqlNode]);
     for (const child of node.children) this.#addWithin(child);
   }
@@ -134,15 +139,24 @@ class ComparisonFinder {
       case 'textual':
         if (second === undefined || node.children.some(hasQuote) || !is(this.#tokenAt(second, -1), '||'))
           return undefined;
-        return this.#originOf(node.children.find((child) => !isLiteral(child)));
+        return this.#ofConcatenation(node.children);
       default:
         return second === undefined && is(this.#tokenAt(node), 'cast') ? this.#originOf(first) : undefined;
     }
   }
 
+  /** The text is plain only if all of its parts are. */
+  #ofConcatenation(parts: readonly SqlNode[]): Origin | undefined {
+    const origins = parts.filter((part) => !isLiteral(part)).map((part) => this.#originOf(part));
+    return origins.every((origin) => origin === 'plain') ? 'plain' : origins.find((origin) => origin !== 'plain');
+  }
+
   #ofCall(name: string, args: readonly SqlNode[]): Origin | undefined {
     if (UNQUOTING.has(name)) return 'plain';
+    if (name === 'char')
+      return args.every((code) => code.type === 'number' && code.text !== QUOTE_CODE) ? 'plain' : undefined;
     if (args.some(hasQuote)) return name === 'trim' ? 'plain' : undefined;
+    if (name === 'concat') return this.#ofConcatenation(args);
     const [text, from] = args;
     const isPrefix = name.startsWith('substr') && from?.type === 'number' && from.text === '1';
     const keepsQuotes = KEEPING.has(name) && (!/trim|replace/.test(name) || args.slice(1).every(isLiteral));

@@ -57,6 +57,8 @@ it.each([
   "select 1 from users u join orders o on u.key like concat('%', o.key)",
   'select key from orders union select key from users',
   'select key from (select key from orders union all select key from users) group by key having count(*) > 1',
+  "select 1 from users where key = 'a' || char(10) || 'b'",
+  "select 1 from users where key = concat('a', JSON(msg, 'id'))",
 ])('reports the quoted key in: %s', (sql) => {
   expect(mismatches(sql)).toBe('users.key');
 });
@@ -91,6 +93,9 @@ it.each([
   "select 1 from users u join orders o on u.key like '%' || o.key || '%' or u.key like printf('%%%s%%', o.key)",
   `select 1 from users where key glob '[^"]*' or key like lower('%A%')`,
   'select 1 from users u join User-Names n on u.key like n.key',
+  'select count(*) from (select key from users union all select key from orders)',
+  "select key, count(*) from users group by 1 union select 'total', count(*) from users",
+  "select 1 from users where key = char(34) || 'a' || char(34)",
 ])('reports nothing for: %s', (sql) => {
   expect(mismatches(sql)).toBe('');
 });
