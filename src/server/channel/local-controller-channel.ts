@@ -3,7 +3,13 @@
  * table, as if it came over the network, so that a single node behaves like a cluster.
  */
 import type { ApiTable } from '../../network/server/api-table.ts';
-import { type ApiRow, CLOSE_CONNECTION, NO_RESPONSE, type RequestContext } from '../../network/server/handler.ts';
+import {
+  type ApiRow,
+  CLOSE_CONNECTION,
+  NO_RESPONSE,
+  type RequestContext,
+  SlicedResponse,
+} from '../../network/server/handler.ts';
 import { decodeMessage, encodeMessage } from '../../protocol/codec.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { decodeRequestHeader, encodeRequestFrame } from '../../protocol/frames.ts';
@@ -65,6 +71,7 @@ async function handle(row: ApiRow, request: unknown, context: RequestContext): P
   let result: unknown;
   try {
     result = await row.handle(request as never, context);
+    if (result instanceof SlicedResponse) result = await result.promise();
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error;
     result = row.errorResponse(request as never, error.code, error.message, context);
