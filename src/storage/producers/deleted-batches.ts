@@ -17,9 +17,10 @@ const lastOffsetOf = ({ batches }: ProducerEntry): number => batches.last?.lastO
 
 /** Encodes the batches before `offset` of the producers that wrote last. Returns null if there are none. */
 export function encodeDeletedBatches(producers: readonly ProducerEntry[], offset: number): Buffer | null {
-  const oldest = new Float64Array(producers.map(lastOffsetOf)).sort().at(-MAX_PRODUCERS) ?? -1;
+  const affected = producers.filter(({ batches }) => (batches.first?.lastOffset ?? offset) < offset);
+  const oldest = new Float64Array(affected.map(lastOffsetOf)).sort().at(-MAX_PRODUCERS) ?? -1;
   const entries: ProducerEntry[] = [];
-  for (const producer of producers.filter((one) => lastOffsetOf(one) >= oldest)) {
+  for (const producer of affected.filter((one) => lastOffsetOf(one) >= oldest)) {
     for (const batch of producer.batches.toArray().filter(({ lastOffset }) => lastOffset < offset)) {
       const batches = new RecentBatches();
       batches.add(batch);

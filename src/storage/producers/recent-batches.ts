@@ -37,6 +37,10 @@ export class RecentBatches {
     return numbers.length === 0 ? NO_SEQUENCE : (numbers[numbers.length - FIELDS] as number);
   }
 
+  get first(): ProducerBatch | undefined {
+    return this.length === 0 ? undefined : this.#batch(0);
+  }
+
   get last(): ProducerBatch | undefined {
     return this.length === 0 ? undefined : this.#batch(this.length - 1);
   }
@@ -58,8 +62,8 @@ export class RecentBatches {
 
   /** Adds an older batch, if there is room and it directly precedes the oldest one. */
   prepend({ lastSequence, lastOffset, offsetDelta, timestamp }: ProducerBatch): void {
-    if (this.length === 0 || this.isFull) return;
-    const oldest = this.#batch(0);
+    const oldest = this.first;
+    if (oldest === undefined || this.isFull) return;
     if (addSequence(lastSequence, 1) === firstSequence(oldest) && lastOffset < oldest.lastOffset)
       this.numbers = [lastSequence, lastOffset, offsetDelta, timestamp].concat(this.numbers);
   }

@@ -183,6 +183,17 @@ describe('batches in deleted segments', () => {
       log.producers.apply(batch({ producerId, producerEpoch: 0, baseSequence: 0, baseOffset: 500 - producerId }), 0);
     const saved = decodeProducerSnapshot(encodeDeletedBatches([...log.producers.entries()], 1000) as Buffer, '');
     expect(saved.map(({ producerId }) => producerId)).toEqual(Array.from({ length: 200 }, (_, i) => 300 - i));
+    // Producers without deleted batches do not count.
+    expect(decodeProducerSnapshot(encodeDeletedBatches([...log.producers.entries()], 4) as Buffer, '')).toHaveLength(4);
+  });
+
+  it('saves the batches of a backfill, whose timestamps are old', async () => {
+    const timestamp = testContext().clock.nowMs() - 3_600_000;
+    const append = (baseSequence: number) => log.appendAsLeader(batch({ ...PRODUCER, baseSequence, timestamp }), 0);
+    for (const sequence of [5, 6, 7, 8]) append(sequence);
+    deleteBefore(8);
+    await restart(true);
+    expect(append(5)).toMatchObject({ duplicate: true, baseOffset: 5 });
   });
 
   it('opens a log whose saved batches are corrupt', async () => {
