@@ -166,6 +166,11 @@ it('reads every kind of character at every alignment, and nothing of the previou
   }
 });
 
+it.each([9007199254740993n, '杭州'])('keeps %s in a long array of numbers', (last) => {
+  const text = `{"n":[${'1,'.repeat(200)}${typeof last === 'string' ? `"${last}"` : last}],"a":"b"}`;
+  expect(hot(TREE).decode(Buffer.from(text))).toEqual({ n: [...Array(200).fill(1), last], a: 'b' });
+});
+
 it('reads a record that fills the scanner', () => {
   const text = 'a'.repeat(MAX_SCANNED_BYTES - 4);
   expect(['"', 'a', '\\'].map((last) => compiled(`"${text}${last}`))).toEqual([text, undefined, undefined]);
