@@ -2,6 +2,7 @@
  * Lets a search see through JSON's escapes. Python writes 杭 as `\u676d`, Go writes `<` as `\u003c`, and PHP writes `/`
  * as `\/`. Text matches if it does so as it is stored, or if it is JSON and does so with its escapes resolved.
  */
+import { tryJson } from './try-json.ts';
 import { succeeds } from './try-or.ts';
 
 export type TextTest = (text: string) => boolean;
@@ -17,7 +18,6 @@ const SHORT_ESCAPES: Readonly<Record<string, string>> = {
   t: '\t',
 };
 const BACKSLASH = 0x5c;
-const ESCAPE = /\\(?:["\\/bfnrt]|u[\da-fA-F]{4})/g;
 /** A control character, a quote or a backslash. */
 const NEEDS_ESCAPE = /[^ !#-[\]-\uffff]/;
 
@@ -62,9 +62,9 @@ export const isQuoted = (text: string): boolean => text.length > 1 && text.start
 export function stringContent(text: string): string | undefined {
   if (!isQuoted(text)) return undefined;
   const content = text.slice(1, -1);
+  if (!NEEDS_ESCAPE.test(content)) return content;
   // `JSON.parse` would throw for every line of quoted CSV, which is slow.
-  if (!content.includes('\\')) return NEEDS_ESCAPE.test(content) ? undefined : content;
-  return NEEDS_ESCAPE.test(content.replace(ESCAPE, '')) ? undefined : unescapeJson(content);
+  return /(?:^|[^\\])"/.test(content) ? undefined : (tryJson(text) as string | undefined);
 }
 
 /** A quick check that rules out most keys and values. */

@@ -26,7 +26,7 @@ function isTextOperator(operator: string): operator is TextOperator {
 }
 
 /** A regex such as `^[^"]` tests for the quotes of a JSON string, so they must stay. */
-const EXCLUDES_QUOTE = /\^\[\^[^\]]*"|\[\^"\]\$/;
+const EXCLUDES_QUOTE = /\[\^[^\]]*"/;
 
 /** Extends a test to the content of a JSON string, which is what a schema decodes a string to. */
 function withContent(stored: TextTest, plain: TextTest): TextTest {

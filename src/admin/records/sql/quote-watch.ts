@@ -3,7 +3,7 @@
  * SQLite finds equal to neither the field `a` nor the plain key `a`.
  */
 
-import { isQuoted } from '../../../base/json-escapes.ts';
+import { stringContent } from '../../../base/json-escapes.ts';
 import { tryOr } from '../../../base/try-or.ts';
 import type { Chunk } from './row-chunks.ts';
 import type { Statement } from './statement.ts';
@@ -32,7 +32,8 @@ export class QuoteWatch {
       if (origin.topic !== topic) continue;
       for (let at = columns.indexOf(origin.column); at < cells.length; at += width) {
         const cell = cells[at];
-        if (typeof cell === 'string' && cell !== '') (isQuoted(cell) ? this.#quoted : this.#plain).add(origin);
+        if (typeof cell === 'string' && cell !== '')
+          (stringContent(cell) === undefined ? this.#plain : this.#quoted).add(origin);
       }
     }
   }

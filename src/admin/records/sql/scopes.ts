@@ -43,7 +43,7 @@ export function findScopes(all: readonly Token[]): Scopes {
   // Without [NOT] MATERIALIZED, every WITH query follows its AS.
   const tokens = all.filter((token, i) => !is(is(token, 'not') ? all[i + 1] : token, 'materialized'));
   const partners = partnersOf(tokens);
-  const comparesRows = tokens.some((token) => is(token, 'group', 'distinct', 'join', 'in', 'over'));
+  const comparesRows = tokens.some((token) => is(token, 'group', 'distinct', 'join', 'in', 'over', 'with'));
   const [at, named] = [new Map<number, Scope>(), new Map<string, number>()];
   const tableAfter = (i: number): TableReference => {
     const last = partners.get(i + 1) ?? i + 1;

@@ -88,16 +88,19 @@ class ComparisonFinder {
 
   #addWithin(node: SqlNode): void {
     const [subject, ...others] = node.children;
-    if (node.type === 'query') {
-      const [first = [], ...later] = node.selects.map((items) => items.map(({ value }) => value));
-      for (const values of later) {
-        const { isCompared, tables } = this.#scopes.at.get(values[0]?.start ?? -1) ?? {};
-        // A literal that is selected from a table is a label, such as 'total'.
-        const compared = values.map((value) => (value && tables?.length && isLiteral(value) ? undefined : value));
-        if (isCompared) this.#addRows(first, compared);
-      }
-    } else if (subject !== undefined && others[0] !== undefined) this.#addOperator(node, subject, others as [SqlNode]);
+    if (node.type === 'query') this.#addCompound(node);
+    else if (subject !== undefined && others[0] !== undefined) this.#addOperator(node, subject, others as [SqlNode]);
     for (const child of node.children) this.#addWithin(child);
+  }
+
+  #addCompound({ selects }: QueryNode): void {
+    const [first, ...later] = selects.map((items) => {
+      const { isCompared, tables } = this.#scopes.at.get(items[0]?.value?.start ?? -1) ?? {};
+      // A literal that is selected from a table is a label, such as 'total'.
+      const values = items.map(({ value }) => (value && tables?.length && isLiteral(value) ? undefined : value));
+      return { isCompared, values };
+    });
+    for (const { isCompared, values } of later) if (isCompared) this.#addRows(first?.values ?? [], values);
   }
 
   #addOperator({ type }: SqlNode, subject: SqlNode, others: readonly [SqlNode, ...SqlNode[]]): void {
@@ -145,10 +148,8 @@ class ComparisonFinder {
     }
   }
 
-  /** The text is plain only if all of its parts are. */
   #ofConcatenation(parts: readonly SqlNode[]): Origin | undefined {
-    const origins = parts.filter((part) => !isLiteral(part)).map((part) => this.#originOf(part));
-    return origins.every((origin) => origin === 'plain') ? 'plain' : origins.find((origin) => origin !== 'plain');
+    return this.#originOf(parts.find((part) => !isLiteral(part)) ?? parts[0]);
   }
 
   #ofCall(name: string, args: readonly SqlNode[]): Origin | undefined {

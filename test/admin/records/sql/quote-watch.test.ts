@@ -7,7 +7,7 @@ const RECORDS: Record<string, Record<string, string | null>> = {
   users: { key: '"a"', msg: '{"id":"a"}' },
   'User-Names': { key: '"a"', msg: '"Ann"' },
   orders: { key: 'a', msg: '{"id":"a"}' },
-  logs: { key: null, msg: '"GET" 200' },
+  logs: { key: null, msg: '"GET","200"' },
 };
 
 function mismatches(sql: string): string {
@@ -59,6 +59,8 @@ it.each([
   'select key from (select key from orders union all select key from users) group by key having count(*) > 1',
   "select 1 from users where key = 'a' || char(10) || 'b'",
   "select 1 from users where key = concat('a', JSON(msg, 'id'))",
+  "select 1 from users u join orders o on u.key = JSON(o.msg, 'id') || '-' || o.offset",
+  'with a as (select key from users union all select key from orders) select 1 from a x, a y where x.key = y.key',
 ])('reports the quoted key in: %s', (sql) => {
   expect(mismatches(sql)).toBe('users.key');
 });
@@ -96,6 +98,7 @@ it.each([
   'select count(*) from (select key from users union all select key from orders)',
   "select key, count(*) from users group by 1 union select 'total', count(*) from users",
   "select 1 from users where key = char(34) || 'a' || char(34)",
+  "select 'total' from users union select key from users",
 ])('reports nothing for: %s', (sql) => {
   expect(mismatches(sql)).toBe('');
 });

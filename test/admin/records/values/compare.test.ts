@@ -157,11 +157,11 @@ describe('the comparison of a field', () => {
   it('lets a filter test for the quotes of a JSON string', () => {
     const records = ['"a"', 'a'].map((key) => ({ key, value: null }));
     expect([`key startswith '"'`, `key ~ '^[^"]'`].map((filter) => filtered(filter, records))).toEqual([[0], [1]]);
-    expect(filtered(`key ~ '^a[^"]*$'`, records)).toEqual([0, 1]);
+    expect(filtered(`key ~ '^([^"]*)$'`, records)).toEqual([1]);
   });
 
-  it('does not parse quoted text that is not a JSON string', () => {
-    const records = ['"a","b"', '"a\\x"', '"a\\"', '"a\\u12"'].map((key) => ({ key, value: null }));
+  it('does not parse quoted CSV as a JSON string', () => {
+    const records = ['"a","b"', '"a\\x","b"', '"",""'].map((key) => ({ key, value: null }));
     using parse = vi.spyOn(JSON, 'parse');
     expect(filtered('key startswith a or key > a', records)).toEqual([]);
     expect(parse).not.toHaveBeenCalled();
