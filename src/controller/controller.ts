@@ -28,7 +28,7 @@ import {
   type RaftListener,
   type SnapshotReader,
 } from '../raft/raft-client.ts';
-import type { Clock, Random, TimerHandle, Timers } from '../runtime/runtime.ts';
+import type { Clock, Random, Timers } from '../runtime/runtime.ts';
 import { StepQueue } from '../runtime/scheduling/step-queue.ts';
 import { activationRecords } from './activation.ts';
 import type { BootstrapMetadata, ControllerConfig, ControllerSettings, SettingReports } from './controller-config.ts';
@@ -42,8 +42,8 @@ import {
 } from './operation.ts';
 import { uncleanElectionLines } from './partitions/election-waits.ts';
 import { LogReports } from './partitions/log-reports.ts';
-import { PERIODIC_TASKS, type PeriodicTask, SOON_MS } from './periodic-tasks.ts';
 import { encodeInSteps, replayInSteps } from './record-steps.ts';
+import { TaskScheduler } from './task-scheduler.ts';
 import { scramLogLines } from './users/scram-log-lines.ts';
 
 export interface ControllerOptions extends ControllerSettings {
@@ -100,7 +100,7 @@ export class Controller implements RaftListener {
   #lastScheduledOffset = -1;
   /** The last offset of the image that was taken from the loader. */
   #adoptedOffset = -1;
-  readonly #timers = new Map<PeriodicTask, TimerHandle>();
+  readonly #tasks: TaskScheduler;
 
   constructor(options: ControllerOptions) {
     this.#options = options;
@@ -108,6 +108,14 @@ export class Controller implements RaftListener {
     this.#replays = new ReplayQueue(options, options.onFatal);
     this.#logger = options.logger.named('org.apache.kafka.controller.QuorumController');
     this.#heartbeats = new HeartbeatTracker(() => this.config.brokerSessionTimeoutMs);
+    this.#tasks = new TaskScheduler({
+      timers: options.timers,
+      logger: this.#logger,
+      operations: this.#operations,
+      submit: (name, operation) => this.submit(name, operation),
+      claimedEpoch: () => this.#claimedEpoch,
+      lastScheduledOffset: () => this.#lastScheduledOffset,
+    });
   }
 
   /** Starts following the log. The controller becomes active when this node is the leader. */
@@ -186,7 +194,7 @@ export class Controller implements RaftListener {
       throw error;
     }
     result.afterReplay?.();
-    if (this.#settings !== settings) this.#startTasks();
+    if (this.#settings !== settings) this.#tasks.start(this.config);
     this.operationTimes.record(Math.round((clock.monotonicMs() - startMs) * 1000));
     return this.#whenCommitted(this.#lastScheduledOffset, result.response);
   }
@@ -382,17 +390,7 @@ export class Controller implements RaftListener {
       `Becoming the active controller at epoch ${epoch}, next write offset ${raft.nextOffset()}. ${activation.reason}`,
     );
     if (!finishSteps(this.#schedule('activation', activation))) return;
-    this.#startTasks();
-  }
-
-  #startTasks(): void {
-    this.#stopTasks();
-    for (const task of PERIODIC_TASKS) this.#startTask(task);
-  }
-
-  #stopTasks(): void {
-    for (const timer of this.#timers.values()) timer.cancel();
-    this.#timers.clear();
+    this.#tasks.start(this.config);
   }
 
   /** Unfenced brokers had a session with the previous controller. Each gets a full session timeout to find this one. */
@@ -405,7 +403,7 @@ export class Controller implements RaftListener {
   }
 
   #renounce(reason: string): void {
-    this.#stopTasks();
+    this.#tasks.stop();
     if (!this.isActive) return;
     this.#logger.info(`Renouncing the leadership of epoch ${this.#claimedEpoch} because ${reason}.`);
     this.#claimedEpoch = -1;
@@ -417,37 +415,5 @@ export class Controller implements RaftListener {
     const waiting = this.#waiting;
     this.#waiting = [];
     for (const one of waiting) one.done(this.#notController());
-  }
-
-  #startTask(task: PeriodicTask): void {
-    const intervalMs = task.intervalMs(this.config);
-    if (intervalMs <= 0) return;
-    const epoch = this.#claimedEpoch;
-    let seenOffset = this.#lastScheduledOffset;
-    let logged: readonly string[] = [];
-    const again = (delayMs: number): void => {
-      // The tasks may be restarted while this run waits for a sliced operation.
-      const runInOrder = () => this.#operations.call(() => this.#timers.get(task) === timer && run(delayMs));
-      const timer: TimerHandle = this.#options.timers.after(delayMs, runInOrder, { unref: true });
-      this.#timers.set(task, timer);
-    };
-    const run = (delayMs: number): void => {
-      let hasMore = false;
-      if (task.onlyWhenIdle !== true || seenOffset === this.#lastScheduledOffset) {
-        const operation: Operation<boolean> = (context) => {
-          const result = task.run(context, delayMs);
-          hasMore = result.response;
-          const { warnings = [] } = result;
-          for (const warning of warnings) if (!logged.includes(warning)) this.#logger.warn(warning);
-          logged = warnings;
-          return result;
-        };
-        // A periodic task has no client to respond to, and its errors are already logged.
-        this.submit(task.name, operation).catch(() => {});
-      }
-      seenOffset = this.#lastScheduledOffset;
-      if (this.#claimedEpoch === epoch) again(hasMore ? SOON_MS : intervalMs);
-    };
-    again(intervalMs);
   }
 }
