@@ -58,9 +58,9 @@ export function describeShareGroupOffsetsRow(deps: GroupHandlerDeps): ApiRow {
   return apiRow({
     request: describeShareGroupOffsetsRequest,
     response: describeShareGroupOffsetsResponse,
-    handle: (request, context) =>
-      respondInParts(request.groups, 'groups', async (groups) => {
-        requireFeature(deps, SHARE_VERSION, GROUPS);
+    handle: (request, context) => {
+      requireFeature(deps, SHARE_VERSION, GROUPS);
+      return respondInParts(request.groups, 'groups', async (groups) => {
         const { DESCRIBE } = Operation;
         const allowed = deps.authorization.filterByAuthorized(
           context,
@@ -81,7 +81,8 @@ export function describeShareGroupOffsetsRow(deps: GroupHandlerDeps): ApiRow {
           }
         };
         return { throttleTimeMs: 0, groups: await Promise.all(groups.map(describe)) };
-      }),
+      });
+    },
     errorResponse: ({ groups }, errorCode, errorMessage) => ({
       throttleTimeMs: 0,
       groups: groups.map(({ groupId }) => ({ groupId, topics: [], errorCode, errorMessage })),
