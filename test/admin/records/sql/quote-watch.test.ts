@@ -7,7 +7,8 @@ const RECORDS: Record<string, Record<string, string | null>> = {
   users: { key: '"a"', msg: '{"id":"a"}' },
   'User-Names': { key: '"a"', msg: '"Ann"' },
   orders: { key: 'a', msg: '{"id":"a"}' },
-  logs: { key: null, msg: '"GET","200"' },
+  logs: { key: null, msg: '"GET" 200' },
+  csv: { key: null, msg: '"GET","200"' },
 };
 
 function mismatches(sql: string): string {
@@ -81,6 +82,7 @@ it.each([
   `with u as (select trim(key, '"') as key from users) select 1 from u join orders using (key)`,
   'select key from orders union all select key from users',
   'select 1 from logs l join orders o on l.msg = o.key',
+  'select 1 from csv c join orders o on c.msg = o.key',
   'select key from users where',
   `select 1 from users a join (select key, count(*) n from orders group by key) b on unquote(a.key) = b.key`,
   `select 1 from users where (key, offset) in (select key, max(offset) from users group by key)`,
