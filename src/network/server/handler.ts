@@ -121,6 +121,13 @@ export type Handle<Req, Res> = (
   context: RequestContext,
 ) => HandlerResult<Res> | Promise<HandlerResult<Res>> | DeferredResponse<Res>;
 
+/** Converts a deferred response to a promise, for code that calls a handler without the dispatcher. */
+export function awaitable<Res>(
+  result: HandlerResult<Res> | Promise<HandlerResult<Res>> | DeferredResponse<Res>,
+): HandlerResult<Res> | Promise<HandlerResult<Res>> {
+  return result instanceof DeferredResponse ? result.promise() : result;
+}
+
 /** Runs in place of every handler of a server, and decides whether and when to call `row.handle`. */
 export type Interceptor = (row: ApiRow, request: unknown, context: RequestContext) => ReturnType<ApiRow['handle']>;
 

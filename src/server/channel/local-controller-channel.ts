@@ -5,10 +5,10 @@
 import type { ApiTable } from '../../network/server/api-table.ts';
 import {
   type ApiRow,
+  awaitable,
   CLOSE_CONNECTION,
   NO_RESPONSE,
   type RequestContext,
-  SlicedResponse,
 } from '../../network/server/handler.ts';
 import { decodeMessage, encodeMessage } from '../../protocol/codec.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -70,8 +70,7 @@ export class LocalControllerChannel {
 async function handle(row: ApiRow, request: unknown, context: RequestContext): Promise<unknown> {
   let result: unknown;
   try {
-    result = await row.handle(request as never, context);
-    if (result instanceof SlicedResponse) result = await result.promise();
+    result = await awaitable(row.handle(request as never, context));
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error;
     result = row.errorResponse(request as never, error.code, error.message, context);

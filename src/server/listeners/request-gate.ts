@@ -5,7 +5,7 @@
  * are disconnected after a while and can try another broker.
  */
 import type { ApiTable } from '../../network/server/api-table.ts';
-import { type ApiRow, CLOSE_CONNECTION, DeferredResponse, handlerTable } from '../../network/server/handler.ts';
+import { type ApiRow, awaitable, CLOSE_CONNECTION, handlerTable } from '../../network/server/handler.ts';
 import type { Timers } from '../../runtime/runtime.ts';
 
 /** The maximum wait. A normal start takes a fraction of it. */
@@ -40,10 +40,7 @@ export class RequestGate {
       ...row,
       handle: (request, context) => {
         if (this.#isOpen) return row.handle(request, context);
-        return this.#opened().then(() => {
-          const result = this.#isOpen ? row.handle(request, context) : CLOSE_CONNECTION;
-          return result instanceof DeferredResponse ? result.promise() : result;
-        });
+        return this.#opened().then(() => (this.#isOpen ? awaitable(row.handle(request, context)) : CLOSE_CONNECTION));
       },
     };
   }

@@ -1,7 +1,7 @@
 /** Shows observers every request that a node receives, including those of other nodes, without changing its outcome. */
 import {
   type ApiRow,
-  DeferredResponse,
+  awaitable,
   type HandlerResult,
   type Interceptor,
   type RequestContext,
@@ -63,7 +63,7 @@ export function observed(node: TestNode, { observers, isFromUser }: ObserverOpti
     } catch (error) {
       return fail(error);
     }
-    const later = result instanceof DeferredResponse ? result.promise() : result;
+    const later = awaitable(result);
     if (!(later instanceof Promise)) return end(later);
     for (const listener of listeners) listener.waiting();
     return later.then(end, fail);

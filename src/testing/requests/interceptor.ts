@@ -4,8 +4,8 @@
  */
 import {
   type ApiRow,
+  awaitable,
   CLOSE_CONNECTION,
-  DeferredResponse,
   type HandlerResult,
   type Interceptor,
   NO_RESPONSE,
@@ -97,8 +97,7 @@ function recordOutcome({ row, context, entry }: Intercepted, result: Result): Re
 
 /** Calls the handler before it returns, so that pipelined requests are applied in order. */
 async function handle({ row, context }: Intercepted, body: Struct): Promise<Result> {
-  const result = row.handle(body, context);
-  return (result instanceof DeferredResponse ? result.promise() : result) as Result | Promise<Result>;
+  return awaitable(row.handle(body, context)) as Result | Promise<Result>;
 }
 
 /** A rule also applies to a fetch that was already waiting, or a consumer could get the next records unaffected. */

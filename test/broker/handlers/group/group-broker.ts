@@ -10,10 +10,10 @@ import {
 } from '../../../../src/metadata/image.ts';
 import {
   type ApiRow,
+  awaitable,
   handlerTable,
   NO_RESPONSE,
   type RequestContext,
-  SlicedResponse,
 } from '../../../../src/network/server/handler.ts';
 import { decodeMessage, encodeMessage } from '../../../../src/protocol/codec.ts';
 import { KafkaError } from '../../../../src/protocol/kafka-error.ts';
@@ -119,8 +119,7 @@ export class GroupBroker {
     const context = this.context(apiKey, apiVersion);
     let reply: unknown;
     try {
-      reply = await row.handle(decoded, context);
-      if (reply instanceof SlicedResponse) reply = await reply.promise();
+      reply = await awaitable(row.handle(decoded, context));
     } catch (error) {
       const code = error instanceof KafkaError ? error.code : -1;
       reply = row.errorResponse(decoded, code, (error as Error).message, context);
