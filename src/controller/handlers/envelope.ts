@@ -7,6 +7,7 @@ import { bytesToAddress } from '../../base/ip-address.ts';
 import {
   type ApiRow,
   apiRow,
+  awaitable,
   CLOSE_CONNECTION,
   NO_RESPONSE,
   type RequestContext,
@@ -104,7 +105,7 @@ function unwrap(
 async function innerResponse({ row, request, context }: InnerRequest): Promise<unknown> {
   let result: unknown;
   try {
-    result = await row.handle(request as never, context);
+    result = await awaitable(row.handle(request as never, context));
   } catch (error) {
     // NOT_CONTROLLER is not returned to the client: the broker finds the new controller and forwards the request again.
     if (!(error instanceof KafkaError) || error.code === ErrorCode.NOT_CONTROLLER) throw error;

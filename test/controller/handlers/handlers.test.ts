@@ -1,4 +1,5 @@
 /** The controller listener's API rows, tested through the codec. */
+
 import { beforeEach, describe, expect, it } from 'vitest';
 import { createLogger, type Logger } from '../../../src/base/logger.ts';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
@@ -14,7 +15,10 @@ import { describeClusterRequest } from '../../../src/protocol/messages/describe-
 import { describeConfigsRequest } from '../../../src/protocol/messages/describe-configs.ts';
 import { describeDelegationTokenRequest } from '../../../src/protocol/messages/describe-delegation-token.ts';
 import { describeQuorumRequest } from '../../../src/protocol/messages/describe-quorum.ts';
-import { describeUserScramCredentialsRequest } from '../../../src/protocol/messages/describe-user-scram-credentials.ts';
+import {
+  describeUserScramCredentialsRequest,
+  describeUserScramCredentialsResponse,
+} from '../../../src/protocol/messages/describe-user-scram-credentials.ts';
 import { envelopeRequest, type envelopeResponse } from '../../../src/protocol/messages/envelope.ts';
 import { incrementalAlterConfigsRequest } from '../../../src/protocol/messages/incremental-alter-configs.ts';
 import { defaultPrincipalData } from '../../../src/protocol/messages/principal.ts';
@@ -375,6 +379,12 @@ describe('Envelope', () => {
     expect(response.correlationId).toBe(99);
     expect(response.body.topics[0]).toMatchObject({ name: 'a', errorCode: 0 });
     expect(harness.controller.image.topics.byName('a')).toBeDefined();
+  });
+
+  it('waits for a response that is built in slices', async () => {
+    const { answer } = await forward(frame(describeUserScramCredentialsRequest, 0, { users: [{ name: 'bob' }] }));
+    const { body } = decodeResponseFrame(describeUserScramCredentialsResponse, 0, answer.responseData as Buffer);
+    expect(body.results).toMatchObject([{ user: 'bob', errorCode: ErrorCode.RESOURCE_NOT_FOUND }]);
   });
 
   it('rejects non-forwardable APIs, a missing principal and malformed requests', async () => {
