@@ -456,7 +456,7 @@ export class UnifiedLog {
       const count = Math.min(expired, floorSegment(this.segments, releasedEnd));
       for (const line of plan.lines.slice(0, count)) this.#context.logger.info(line);
       if (count > 0) {
-        saveBeforeDeletion(this.#local, count, this.#producers, this.#context.clock.nowMs());
+        saveBeforeDeletion(this.#local, count, this.#producers, this.#context);
         this.#local.deleteOldest(count);
       }
       if (isOffloading(this.config)) this.gaps.keepWithin(first);

@@ -15,9 +15,21 @@ const MAX_PRODUCERS = 200;
 
 const lastOffsetOf = ({ batches }: ProducerEntry): number => batches.last?.lastOffset ?? -1;
 
-/** Encodes the batches before `offset` of the producers that wrote last. Returns null if there are none. */
-export function encodeDeletedBatches(producers: readonly ProducerEntry[], offset: number): Buffer | null {
+/**
+ * Encodes the batches before `offset` of the producers that wrote last, and calls `warn` if others are left out. Returns
+ * null if there are no such batches.
+ */
+export function encodeDeletedBatches(
+  producers: readonly ProducerEntry[],
+  offset: number,
+  warn: (message: string) => void,
+): Buffer | null {
   const affected = producers.filter(({ batches }) => (batches.first?.lastOffset ?? offset) < offset);
+  if (affected.length > MAX_PRODUCERS) {
+    warn(
+      `the deleted batches of only the latest ${MAX_PRODUCERS} of ${affected.length} producers are remembered across a restart; if another producer then retries a batch before offset ${offset}, it may be written again`,
+    );
+  }
   const oldest = new Float64Array(affected.map(lastOffsetOf)).sort().at(-MAX_PRODUCERS) ?? -1;
   const entries: ProducerEntry[] = [];
   for (const producer of affected.filter((one) => lastOffsetOf(one) >= oldest)) {

@@ -12,7 +12,7 @@ import { lastOffsetAt } from '../../protocol/batch/batch.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { PRODUCER_HISTORY } from '../file-names.ts';
 import type { LocalLog } from '../log/local-log.ts';
-import { isDiskError } from '../log/log-context.ts';
+import { isDiskError, type LogContext } from '../log/log-context.ts';
 import { walkProducers } from '../segment/batch-scan.ts';
 import { CorruptIndexError } from '../segment/entry-file.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
@@ -55,10 +55,16 @@ export function restoreRecentBatches(
 }
 
 /** Saves the batches that producers may still retry, if deleting the oldest `count` segments removes a part of the tail. */
-export function saveBeforeDeletion(log: LocalLog, count: number, producers: ProducerState, nowMs: number): void {
+export function saveBeforeDeletion(
+  log: LocalLog,
+  count: number,
+  producers: ProducerState,
+  { clock, logger }: LogContext,
+): void {
   const remaining = log.segments.slice(count);
   if (producers.size === 0 || remaining.reduce((bytes, { size }) => bytes + size, 0) >= TAIL_BYTES) return;
   const entries = [...producers.entries()];
+  const nowMs = clock.nowMs();
   const isRecent = (ms: number) => nowMs - ms < RETRY_WINDOW_MS;
   try {
     // The records of a backfill have old timestamps.
@@ -66,7 +72,8 @@ export function saveBeforeDeletion(log: LocalLog, count: number, producers: Prod
     if (!wasWrittenRecently && !entries.some(({ lastTimestamp }) => isRecent(lastTimestamp))) return;
     producers.loadOlderBatches?.();
     producers.loadOlderBatches = null;
-    const bytes = encodeDeletedBatches(entries, (remaining[0] as LogSegment).baseOffset);
+    const warn = (message: string) => logger.warn(`${log.path}: ${message}`);
+    const bytes = encodeDeletedBatches(entries, (remaining[0] as LogSegment).baseOffset, warn);
     if (bytes !== null) log.writeOptionalFile(PRODUCER_HISTORY, bytes);
   } catch (error) {
     // An expired segment that cannot be read must not take the log offline.

@@ -179,12 +179,28 @@ describe('batches in deleted segments', () => {
   });
 
   it('saves only the producers that wrote last', () => {
+    const warn = vi.fn();
     for (let producerId = 400; producerId > 100; producerId--)
       log.producers.apply(batch({ producerId, producerEpoch: 0, baseSequence: 0, baseOffset: 500 - producerId }), 0);
-    const saved = decodeProducerSnapshot(encodeDeletedBatches([...log.producers.entries()], 1000) as Buffer, '');
+    const saved = decodeProducerSnapshot(encodeDeletedBatches([...log.producers.entries()], 1000, warn) as Buffer, '');
     expect(saved.map(({ producerId }) => producerId)).toEqual(Array.from({ length: 200 }, (_, i) => 300 - i));
     // Producers without deleted batches do not count.
-    expect(decodeProducerSnapshot(encodeDeletedBatches([...log.producers.entries()], 4) as Buffer, '')).toHaveLength(4);
+    expect(
+      decodeProducerSnapshot(encodeDeletedBatches([...log.producers.entries()], 4, warn) as Buffer, ''),
+    ).toHaveLength(4);
+    expect(warn).toHaveBeenCalledOnce();
+  });
+
+  it.each([200, 201])('warns only if it leaves out some of %d producers', async (count) => {
+    await log.close();
+    const context = testContext();
+    const warn = vi.spyOn(context.logger, 'warn');
+    log = openLog(context, directory);
+    for (let id = 1; id < count; id++)
+      log.appendAsLeader(batch({ producerId: 100 + id, producerEpoch: 0, baseSequence: 0 }), 0);
+    log.roll();
+    deleteBefore(log.logEndOffset);
+    expect(warn.mock.calls).toEqual(count > 200 ? [[expect.stringMatching(/t-0: .* 200 of 201 producers/)]] : []);
   });
 
   it('saves the batches of a backfill, whose timestamps are old', async () => {
