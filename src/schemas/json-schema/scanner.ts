@@ -12,7 +12,7 @@ const ZERO = 0x30;
 const NINE = 0x39;
 const LOWER_E = 0x65;
 const LOWER_CASE = 0x20;
-/** A longer array of numbers is left to `JSON.parse`, which is faster for small integers and tiny fractions. */
+/** An array of numbers with more bytes is left to `JSON.parse`, which is faster for small integers and tiny fractions. */
 const MAX_SHORT_ARRAY = 200;
 
 export const isDigit = (byte: number | undefined): boolean => (byte as number) >= ZERO && (byte as number) <= NINE;
