@@ -163,7 +163,7 @@ export class Comparisons {
 
   #call(run: SqlFunction, ...args: SqlNode[]): string {
     const { define, render } = this.#translation;
-    return `${define(run)}(${args.map(render).join(', ')})`;
+    return `${define(run)}(${args.map((arg) => (arg.type === 'query' ? this.#text(arg) : render(arg))).join(', ')})`;
   }
 
   #operand(node: SqlNode): Operand | undefined {

@@ -222,3 +222,8 @@ describe('values that SQLite compares correctly', () => {
     fc.assert(property, { numRuns: 200 });
   });
 });
+
+it('searches the result of a subquery', () => {
+  const sql = "select (select key from t) like 'a%', lower((select key from t)) glob 'b*'";
+  expect(query(sql, [{ key: 'ab', value: null }]).rows).toEqual([[1, 0]]);
+});
