@@ -8,6 +8,15 @@ import type { QueryLimits, QueryResult } from './records/sql/query.ts';
 /** Tests a consumed record whose key and value are bytes or strings. */
 export type RecordPredicate = (record: ConsumerRecord<Uint8Array | string, Uint8Array | string>) => boolean;
 
+/** The result of `compileRecordFilter`. */
+type CompiledRecordFilter = RecordPredicate & {
+  /**
+   * The parts whose JSON quotes or escapes have changed the result of a condition so far. To ignore them, use
+   * `unquote(key)` or `unquote(value)` in the filter.
+   */
+  readonly quotedParts?: readonly ('key' | 'value')[];
+};
+
 /** The options of `queryTopics`. By default a query reads all records and returns at most 5,000 rows. */
 export interface QueryTopicsOptions extends Partial<QueryLimits> {
   /** Cancels the query. */
@@ -27,14 +36,15 @@ function bytesOf(data: Uint8Array | string | null): Buffer | null {
  * Compiles a filter in the language of `kts grep --where`, such as `value.total > 100`. Rejects with a `KtsError` if the
  * filter is invalid. Ages such as `timestamp > 10m` are relative to the time of this call.
  */
-export async function compileRecordFilter(text: string): Promise<RecordPredicate> {
+export async function compileRecordFilter(text: string): Promise<CompiledRecordFilter> {
   const { compileFilter } = await import('./records/filter/filter.ts');
-  const { matches } = compileFilter(text, nodeRuntime.clock.nowMs());
-  return ({ topic, partition, offset, timestamp, timestampType, headers, key, value }) => {
+  const { matches, quotedParts = [] } = compileFilter(text, nodeRuntime.clock.nowMs());
+  const predicate: RecordPredicate = ({ topic, partition, offset, timestamp, timestampType, headers, key, value }) => {
     const isLogAppendTime = timestampType === 'LogAppendTime';
     const record = { offset, timestamp, isLogAppendTime, headers, key: bytesOf(key), value: bytesOf(value) };
     return matches(record, partition, topic);
   };
+  return Object.assign(predicate, { quotedParts });
 }
 
 /**

@@ -2,7 +2,6 @@
  * Lets a search see through JSON's escapes. Python writes 杭 as `\u676d`, Go writes `<` as `\u003c`, and PHP writes `/`
  * as `\/`. Text matches if it does so as it is stored, or if it is JSON and does so with its escapes resolved.
  */
-import { tryJson } from './try-json.ts';
 import { succeeds } from './try-or.ts';
 
 export type TextTest = (text: string) => boolean;
@@ -18,8 +17,8 @@ const SHORT_ESCAPES: Readonly<Record<string, string>> = {
   t: '\t',
 };
 const BACKSLASH = 0x5c;
-/** A control character, a quote or a backslash. */
-const NEEDS_ESCAPE = /[^ !#-[\]-\uffff]/;
+/** A part of a JSON string's content. The repetition is bounded, because each round takes space on the regex's stack. */
+const CONTENT_RUN = /(?:[ !#-[\]-\uffff]+|\\["\\/bfnrt]|\\u[\da-fA-F]{4}){1,1000}/y;
 
 /** Returns the value of a hex digit. */
 function nibbleAt(text: string, at: number): number {
@@ -58,13 +57,23 @@ export function withUnescaped(test: TextTest): TextTest {
 
 export const isQuoted = (text: string): boolean => text.length > 1 && text.startsWith('"') && text.endsWith('"');
 
+/** Unlike `JSON.parse`, this does not throw for other quoted text, such as CSV. An exception per record is slow. */
+export function isJsonString(text: string): boolean {
+  if (!isQuoted(text)) return false;
+  CONTENT_RUN.lastIndex = 1;
+  while (CONTENT_RUN.lastIndex < text.length - 1) if (!CONTENT_RUN.test(text)) return false;
+  return CONTENT_RUN.lastIndex === text.length - 1;
+}
+
 /** Returns the content of a JSON string, or undefined for any other text. */
 export function stringContent(text: string): string | undefined {
-  if (!isQuoted(text)) return undefined;
-  const content = text.slice(1, -1);
-  if (!NEEDS_ESCAPE.test(content)) return content;
-  // `JSON.parse` would throw for every line of quoted CSV, which is slow.
-  return /(?:^|[^\\])"/.test(content) ? undefined : (tryJson(text) as string | undefined);
+  if (!isJsonString(text)) return undefined;
+  return text.includes('\\') ? (JSON.parse(text) as string) : text.slice(1, -1);
+}
+
+/** Returns the content of a JSON string, and any other value unchanged. */
+export function unquoted<Value>(value: Value): Value | string {
+  return typeof value === 'string' ? (stringContent(value) ?? value) : value;
 }
 
 /** A quick check that rules out most keys and values. */

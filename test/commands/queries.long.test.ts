@@ -6,7 +6,7 @@ import { findMessagePage, spansOf } from '../../src/admin/records/message-page.t
 import { planPushdown } from '../../src/admin/records/sql/pushdown.ts';
 import { parseStatement } from '../../src/admin/records/sql/statement.ts';
 import { type Broker, startBroker } from '../../src/entry/broker.ts';
-import { type Client, connect } from '../../src/entry/client.ts';
+import { type Client, connect, describeDeadLetters, planReplay } from '../../src/entry/client.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 import { runTool } from '../support/run-tool.ts';
 
@@ -59,6 +59,34 @@ describe('--where', () => {
       const { stderr } = await kts(command, TOPIC, '--where', filter);
       expect(stderr.includes('write value.id\n'), command).toBe(hasHint);
     }
+  });
+
+  it('warns once if JSON quotes change what matches, and its advice finds the records', async () => {
+    await kts('topics', '--create', 'names');
+    await using producer = client.producer();
+    await producer.sendAll(
+      'names',
+      ['"ann"', '"abe"', 'al'].map((key) => ({ key, value: 'found' })),
+    );
+    const consumer = ['console-consumer', '--topic', 'names', '--from-beginning', '--max-messages', '1'];
+    const where = "key !~ '[^a-z]'";
+    const commands = [['grep', 'names'], ['tail', 'names'], ['export', 'names'], consumer];
+    for (const args of [
+      ...commands.map((one) => [...one, '--where', where]),
+      ['grep', '^a', 'names'],
+      [...consumer, '--grep', '^a'],
+    ]) {
+      const { stdout, stderr, exitCode } = await kts(...args);
+      const warnings = stderr.match(/some keys are JSON strings.*unquote\(key\)/g);
+      expect([stdout.match(/found/g)?.length, warnings?.length, exitCode], args.join(' ')).toEqual([1, 1, 0]);
+    }
+    expect(await kts('grep', '-c', 'names', '--where', 'unquote(key) ~ "^a"')).toMatchObject({
+      stdout: '3\n',
+      stderr: '',
+    });
+    const { admin } = client;
+    expect(await describeDeadLetters(admin, 'names', { where })).toMatchObject({ quotedParts: ['key'] });
+    expect(await planReplay(admin, 'names', { where, target: TOPIC })).toMatchObject({ quotedParts: ['key'] });
   });
 
   it('reports an invalid filter as a usage error', async () => {

@@ -23,7 +23,7 @@ import type { RecordFormat } from '../../console/consumer/record-formats.ts';
 import { printGaps, reportGaps } from '../../console/errors/report-gaps.ts';
 import { isClosedPipe } from '../../console/output.ts';
 import { startProgress } from '../../console/progress.ts';
-import { whereFilter } from '../../console/records/selection-options.ts';
+import { patternQuoteCheck, whereFilter } from '../../console/records/selection-options.ts';
 import { confluentType } from '../../console/schemas/confluent-classes.ts';
 import { recordDecoder } from '../../console/schemas/decoding.ts';
 import { stopExitCode } from '../../console/stop-exit-code.ts';
@@ -94,7 +94,9 @@ export default class ConsoleConsumer extends Command<void> {
     const { context, options } = this;
     const pattern = options.value('grep');
     const grep =
-      pattern === undefined ? undefined : (await import('../../admin/records/search.ts')).grepFilter(pattern);
+      pattern === undefined
+        ? undefined
+        : (await import('../../admin/records/search.ts')).grepFilter(pattern, patternQuoteCheck(context));
     const where = (await whereFilter(context, options))?.matches;
     return grep && where ? (record, ...place) => grep(record) && where(record, ...place) : (grep ?? where);
   }

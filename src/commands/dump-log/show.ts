@@ -6,7 +6,7 @@ import { BulkOutput } from '../../console/consumer/bulk-output.ts';
 import { draw } from '../../console/output.ts';
 import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { fieldFormat } from '../../console/records/field-format.ts';
-import { whereFilter } from '../../console/records/selection-options.ts';
+import { patternQuoteCheck, whereFilter } from '../../console/records/selection-options.ts';
 import { paints } from '../../console/show/paint.ts';
 import type { Format } from '../../console/show/shown.ts';
 import { decoderOf, decoderOfTopic, hasDecoderOption } from './decoder.ts';
@@ -61,7 +61,7 @@ async function showRecords(
   const fields = options.has('fields') ? await fieldFormat(context, options, bulk) : undefined;
   await dumpRecords(paths, {
     files: runtime.files,
-    selection: new Selection(options, runtime.clock.nowMs()),
+    selection: new Selection(options, runtime.clock.nowMs(), patternQuoteCheck(context)),
     filter: await whereFilter(context, options),
     view: recordView(format, bulk, { fields, ...(await tableSettings(context)), hasTitles: topics.size > 1 }),
     maxBytes: options.integerOrDefault('max-bytes'),

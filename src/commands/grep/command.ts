@@ -8,6 +8,7 @@ import { usageError } from '../../console/command-error.ts';
 import type { RecordFormat } from '../../console/consumer/record-formats.ts';
 import { chooseFormat } from '../../console/records/line-format.ts';
 import { type RecordReader, topicArguments, withRecordReader } from '../../console/records/record-reader.ts';
+import { patternQuoteCheck } from '../../console/records/selection-options.ts';
 import { type ContextSizes, GrepContext } from './grep-context.ts';
 import { grepTable } from './options.ts';
 
@@ -40,7 +41,7 @@ export default class Grep extends Command<Found> {
     const usage = "kts grep PATTERN TOPIC, for example kts grep timeout 'orders-*'";
     if (text === undefined) throw usageError('missing search pattern', `usage: ${usage}`);
     const pattern = this.#pattern(text);
-    const search = new RecordSearch(pattern, this.#parts());
+    const search = new RecordSearch(pattern, this.#parts(), patternQuoteCheck(context));
     const topics = topicArguments(context, [...named, ...args], usage);
     return withRecordReader(this, { topics, clientId: 'kts-grep', readsContent: hasPattern }, async (reader) => {
       const range = await reader.range({ follows: options.has('follow') });

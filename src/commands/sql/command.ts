@@ -111,5 +111,5 @@ function incompleteText({ topic, scanned, total, stoppedBy }: TopicCoverage): st
 }
 
 function quotesText(topic: string, column: 'key' | 'msg'): string {
-  return `the ${column} column of topic '${topic}' has JSON quotes, so it does not match unquoted text; use unquote() on that column`;
+  return `the ${column} column of topic '${topic}' has JSON quotes, which can change the result of this query; to ignore them, use unquote(${column})`;
 }

@@ -3,16 +3,30 @@
 import type { RecordBrowser } from '../../admin/records/browser.ts';
 import type { Filter } from '../../admin/records/filter/filter.ts';
 import type { KeyLookup } from '../../admin/records/key-lookup.ts';
+import { QuoteCheck, type QuotedPart } from '../../base/quote-check.ts';
 import type { Command, CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import type { Output } from '../output.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 
+function quoteCheck({ output }: CommandContext, search: string, adviceFor: (part: QuotedPart) => string): QuoteCheck {
+  return new QuoteCheck((part) => {
+    const problem = `some ${part}s are JSON strings, and their quotes or escapes change what the ${search} matches`;
+    output.err(`kts: ${problem}; to ignore them, use ${adviceFor(part)}\n`);
+  });
+}
+
+/** Returns the check for the pattern of `grep` or `--grep`. */
+export function patternQuoteCheck(context: CommandContext): QuoteCheck {
+  return quoteCheck(context, 'pattern', (part) => `--where 'unquote(${part}) ~ "PATTERN"'`);
+}
+
 export async function whereFilter(context: CommandContext, options: ParsedOptions): Promise<Filter | undefined> {
   const text = options.value('where');
   if (text === undefined) return undefined;
   const { compileFilter } = await import('../../admin/records/filter/filter.ts');
-  return compileFilter(text, context.runtime.clock.nowMs());
+  const quotes = quoteCheck(context, 'filter', (part) => `unquote(${part})`);
+  return compileFilter(text, context.runtime.clock.nowMs(), undefined, quotes);
 }
 
 export async function keyOption(options: ParsedOptions): Promise<KeyLookup | undefined> {

@@ -3,7 +3,8 @@
  * those bytes are skipped before they are decoded.
  */
 
-import { escapeFinder, matchesUnescaped, mayHaveEscapes } from '../../../base/json-escapes.ts';
+import { escapeFinder, matchesUnescaped, mayHaveEscapes, unquoted } from '../../../base/json-escapes.ts';
+import { QuoteCheck, type QuotedPart } from '../../../base/quote-check.ts';
 import { LOCAL_ZONE, type TimeZone } from '../../../base/time-zone.ts';
 import type { AcceptsBatch } from '../../../client/consumer/fetch/fetched-partition.ts';
 import { batchPayload } from '../../../client/consumer/record-search.ts';
@@ -38,6 +39,10 @@ export interface Filter {
   readonly hint?: string | undefined;
   /** The expanded length of all regexes. Their time per byte of a record is at most proportional to it. */
   readonly regexLength: number;
+  /** The parts whose JSON quotes or escapes have changed the result of a condition. It grows as records are tested. */
+  readonly quotedParts?: readonly QuotedPart[];
+  /** Whether the filter searches a whole key or value for a regex, a quote or a backslash. */
+  readonly mayMatchQuotes?: boolean;
 }
 
 /** The record that is being tested. Its key and value are parsed at most once. */
@@ -52,6 +57,7 @@ interface Subject {
 
 /** Searching a record for more fields than this takes longer than indexing all of them. */
 const MAX_PROBES = 5;
+const QUOTE_OR_BACKSLASH = /["\\]/;
 const NO_BYTES = Buffer.alloc(0);
 
 type Test = (subject: Subject) => boolean;
@@ -61,6 +67,7 @@ type BytesTest = (bytes: Buffer) => boolean;
 interface Context extends TimeContext {
   readonly keys: RecordFields;
   readonly values: RecordFields;
+  readonly quotes: QuoteCheck;
 }
 
 function payloadTest(part: 'key' | 'value', path: FieldPath, test: ValueTest, { keys, values }: Context): Test {
@@ -116,7 +123,7 @@ function checkedLiteral({ name }: Field, literal: Literal, { nowMs, zone }: Time
   return { text: String(ms), isQuoted: false };
 }
 
-function textSearch(text: string): Test {
+function textSearch(text: string, { quotes }: Context): Test {
   const wanted = Buffer.from(text);
   const hasText = (unescaped: string) => unescaped.includes(text);
   const hasEscape = escapeFinder(text);
@@ -124,9 +131,15 @@ function textSearch(text: string): Test {
     bytes !== null &&
     (bytes.includes(wanted) ||
       (mayHaveEscapes(bytes) && hasEscape(bytes) && matchesUnescaped(bytes.toString(), hasText)));
+  const observe = quotes.observerOf(text, hasText);
+  const isInPart = (part: QuotedPart, bytes: Buffer | null) => {
+    if (bytes === null || !isIn(bytes)) return false;
+    observe(part, bytes, true);
+    return true;
+  };
   return ({ record }) =>
-    isIn(record.value) ||
-    isIn(record.key) ||
+    isInPart('value', record.value) ||
+    isInPart('key', record.key) ||
     record.headers.some(({ key, value }) => key.includes(text) || isIn(value));
 }
 
@@ -155,8 +168,13 @@ function requiredBytes(expression: Expression, context: TimeContext): BytesTest 
 
 function comparison(expression: Extract<Expression, { kind: 'compare' }>, context: Context): Test {
   const { field, operator, literal } = expression;
-  const test = valueTest({ field, operator, literal: checkedLiteral(field, literal, context) }, context);
+  const test = valueTest(
+    { field, operator, literal: checkedLiteral(field, literal, context) },
+    context,
+    context.quotes,
+  );
   const { name: part, path } = field;
+  if (field.isUnquoted) return fieldTest(field, (value) => test(unquoted(value)), context);
   if (part !== 'key' && part !== 'value') return fieldTest(field, test, context);
   const prepared = fieldPath(path);
   const matches = payloadTest(part, prepared, test, context);
@@ -188,7 +206,7 @@ function compile(expression: Expression, context: Context): Test {
       return (subject) => !test(subject);
     }
     case 'text':
-      return textSearch(expression.text);
+      return textSearch(expression.text, context);
     case 'exists': {
       const { name, path } = expression.field;
       const allowsNull = path.length > 0 || name === 'header';
@@ -224,9 +242,25 @@ function regexLengthOf(expression: Expression): number {
   return isRegex ? expandedLength(expression.literal.text) : 0;
 }
 
+function mayMatchQuotes(expression: Expression): boolean {
+  if ('operands' in expression) return expression.operands.some(mayMatchQuotes);
+  if (expression.kind === 'not') return mayMatchQuotes(expression.operand);
+  if (expression.kind === 'text') return QUOTE_OR_BACKSLASH.test(expression.text);
+  if (expression.kind === 'exists' || !readsContent(expression)) return false;
+  const { field, operator, literal } = expression;
+  return (
+    field.path.length === 0 && !field.isUnquoted && (operator === 'matches' || QUOTE_OR_BACKSLASH.test(literal.text))
+  );
+}
+
 /** Throws a `KtsError` if the filter is invalid. Ages such as `10m` are relative to `nowMs`, and `zone` is the local zone. */
-export function compileFilter(text: string, nowMs: number, zone: TimeZone = LOCAL_ZONE): Filter {
-  const context = { nowMs, zone, keys: new RecordFields('key'), values: new RecordFields('value') };
+export function compileFilter(
+  text: string,
+  nowMs: number,
+  zone: TimeZone = LOCAL_ZONE,
+  quotes: QuoteCheck = new QuoteCheck(),
+): Filter {
+  const context = { nowMs, zone, quotes, keys: new RecordFields('key'), values: new RecordFields('value') };
   const expression = parseFilter(text);
   const test = compile(expression, context);
   const required = requiredBytes(expression, context);
@@ -244,5 +278,7 @@ export function compileFilter(text: string, nowMs: number, zone: TimeZone = LOCA
     terms: termsOf(expression).filter((term) => term !== ''),
     hint: hintOf(expression),
     regexLength: regexLengthOf(expression),
+    quotedParts: quotes.parts,
+    mayMatchQuotes: mayMatchQuotes(expression),
   };
 }

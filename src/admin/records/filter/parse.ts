@@ -12,6 +12,8 @@ export const MAX_DEPTH = 32;
 export interface Field {
   readonly name: 'key' | 'value' | 'header' | 'topic' | 'partition' | 'offset' | 'timestamp' | 'size';
   readonly path: readonly PathStep[];
+  /** Set for `unquote(key)` and `unquote(value)`, which have no path. */
+  readonly isUnquoted?: boolean;
 }
 
 export interface Literal {
@@ -37,8 +39,11 @@ export type Expression =
   | ({ readonly kind: 'compare' } & Comparison);
 
 const FIELD = /(?:key|value|headers?|topic|partition|offset|timestamp|size)\b/iy;
+const UNQUOTED_FIELD = /unquote\s*\(\s*(?:key|value)\s*\)(?![.[])/iy;
 const OPERATOR =
   /==|!=|<>|<=|>=|=~|!~|[=<>~]|(?:not\s+)?(?:contains|startswith|endswith|matches|in|exists)\b|is(?:\s+not)?\b/iy;
+/** Without this check, `unquote(msg) = 1` would be a search for four terms. */
+const OTHER_UNQUOTE = new RegExp(`unquote\\([^()]*\\)(?:[.[]\\S*?)?\\s*(?:${OPERATOR.source})`, 'iy');
 const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/sy;
 const QUOTED_TERM = new RegExp(`(?:${QUOTED.source})(?=[\\s)]|$)`, 'sy');
 /** One value despite its space, so that a printed time can be pasted. */
@@ -126,22 +131,33 @@ class Parser {
     return inner;
   }
 
-  /** Returns undefined, and consumes nothing, unless a field and an operator follow. */
-  #comparison(): Expression | undefined {
-    const start = this.#at;
+  #field(): Field | undefined {
+    const call = this.#take(UNQUOTED_FIELD);
+    if (call !== undefined) return { name: /key/i.test(call) ? 'key' : 'value', path: [], isUnquoted: true };
+    if (this.#sees(OTHER_UNQUOTE))
+      throw filterError('unquote() applies only to a whole key or value', 'for example: unquote(key) startswith u');
     const name = this.#take(FIELD)?.toLowerCase().replace('headers', 'header') as Field['name'] | undefined;
     if (name === undefined) return undefined;
     const { steps, end } = parsePath(this.#text, this.#at);
     this.#at = end;
+    return { name, path: steps };
+  }
+
+  /** Returns undefined, and consumes nothing, unless a field and an operator follow. */
+  #comparison(): Expression | undefined {
+    const start = this.#at;
+    const field = this.#field();
+    if (field === undefined) return undefined;
+    const { name, path } = field;
     const written = this.#take(OPERATOR)?.toLowerCase().replace(/\s+/, ' ');
     if (written === undefined) {
-      if (steps.length > 0) throw this.#expected('an operator such as =, >, contains or exists');
+      if (path.length > 0) throw this.#expected('an operator such as =, >, contains or exists');
       this.#at = start;
       return undefined;
     }
-    if (steps.length > 0 && !['key', 'value', 'header'].includes(name)) throw filterError(`${name} has no fields`);
+    if (path.length > 0 && !['key', 'value', 'header'].includes(name)) throw filterError(`${name} has no fields`);
     const operator = ALIASES[written] ?? written;
-    const expression = this.#operation({ name, path: steps }, operator.replace('not ', ''));
+    const expression = this.#operation(field, operator.replace('not ', ''));
     return operator.startsWith('not ') ? { kind: 'not', operand: expression } : expression;
   }
 

@@ -1,9 +1,11 @@
 /** Compiles one comparison of a filter to a test of values. */
+
 import { stringContent, type TextTest, withUnescaped } from '../../../base/json-escapes.ts';
+import type { QuoteCheck } from '../../../base/quote-check.ts';
 import { compileLinearSearch } from '../../../runtime/linear-regex.ts';
 import { operandOf, relationTest, textOf, type ValueTest, wholeTextTest } from '../values/compare.ts';
 import type { TimeContext } from '../values/moment.ts';
-import { type Comparison, filterError, type TextOperator } from './parse.ts';
+import { type Comparison, type Field, filterError, type TextOperator } from './parse.ts';
 
 function regexTest(pattern: string): TextTest {
   try {
@@ -26,26 +28,39 @@ function isTextOperator(operator: string): operator is TextOperator {
 }
 
 /** A regex such as `^[^"]` tests for the quotes of a JSON string, so they must stay. */
-const EXCLUDES_QUOTE = /\[\^[^\]]*"/;
+const EXCLUDES_QUOTE = /\[\^.*(?:"|\\x22)/s;
 
-/** Extends a test to the content of a JSON string, which is what a schema decodes a string to. */
-function withContent(stored: TextTest, plain: TextTest): TextTest {
+function textTest(
+  { name, path, isUnquoted }: Field,
+  operator: TextOperator,
+  wanted: string,
+  quotes: QuoteCheck,
+): TextTest {
+  const plain = TEXT_TESTS[operator](wanted);
+  const stored = withUnescaped(plain);
+  if (name === 'header' || isUnquoted) return stored;
+  // The escapes of a field were resolved when its document was parsed.
+  if (path.length > 0 || (name !== 'key' && name !== 'value')) return plain;
+  const observe = quotes.observerOf(wanted, plain);
+  const keepsQuotes = operator === 'matches' && EXCLUDES_QUOTE.test(wanted);
   return (text) => {
-    if (stored(text)) return true;
+    const isMatch = stored(text);
+    if (isMatch || keepsQuotes) observe(name, text, isMatch);
+    if (isMatch || keepsQuotes || operator === 'contains') return isMatch;
+    // A schema decodes a string to a JSON string, so its content matches too.
     const content = stringContent(text);
     return content !== undefined && plain(content);
   };
 }
 
-export function valueTest({ field, operator, literal }: Comparison, context: TimeContext): ValueTest {
+export function valueTest(
+  { field, operator, literal }: Comparison,
+  context: TimeContext,
+  quotes: QuoteCheck,
+): ValueTest {
   const { text, isQuoted } = literal;
-  const isWhole = field.path.length === 0 && (field.name === 'key' || field.name === 'value');
   if (isTextOperator(operator)) {
-    const plain = TEXT_TESTS[operator](text);
-    // The escapes of a field were resolved when its document was parsed.
-    const stored = isWhole || field.name === 'header' ? withUnescaped(plain) : plain;
-    const keepsQuotes = !isWhole || operator === 'contains' || (operator === 'matches' && EXCLUDES_QUOTE.test(text));
-    const test = keepsQuotes ? stored : withContent(stored, plain);
+    const test = textTest(field, operator, text, quotes);
     return (value) => value !== null && test(textOf(value));
   }
   if (text === 'null' && !isQuoted) return (value) => value === null && operator.endsWith('=');
@@ -55,5 +70,6 @@ export function valueTest({ field, operator, literal }: Comparison, context: Tim
   const isKeyword = !isQuoted && operand.type === 'text' && /^(?:true|false)$/i.test(text);
   const keyword = isKeyword ? relationTest(operator, operandOf(text.toLowerCase(), false, context)) : undefined;
   const test: ValueTest = keyword === undefined ? exact : (value) => exact(value) || keyword(value);
-  return isWhole ? wholeTextTest(test, [operand]) : test;
+  const isWhole = field.path.length === 0 && (field.name === 'key' || field.name === 'value');
+  return isWhole && !field.isUnquoted ? wholeTextTest(test, [operand]) : test;
 }

@@ -1,6 +1,6 @@
 /** `JSON()`, `JSONS()` and `unquote()`, and the conversion between the values of documents and those of SQLite. */
 
-import { stringContent } from '../../../base/json-escapes.ts';
+import { unquoted } from '../../../base/json-escapes.ts';
 import { getOrCreate } from '../../../base/maps.ts';
 import type { SqlFunction, SqlValue } from '../../../runtime/sqlite/values.ts';
 import { JsonDocument, type PathStep, parsePath, valuesAt } from '../json-path.ts';
@@ -67,7 +67,7 @@ export function fromSql(value: SqlValue): unknown {
 }
 
 export const JSON_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
-  unquote: (text) => (typeof text === 'string' ? (stringContent(text) ?? text) : text),
+  unquote: unquoted,
   json: (text, path) => toSql(documentOf(text).select(fieldFinder(String(path)))[0]),
   jsons: (text, path) => {
     const [document, find] = [documentOf(text), fieldFinder(String(path))];

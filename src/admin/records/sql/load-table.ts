@@ -57,7 +57,7 @@ export interface TopicCoverage {
   readonly mayNeedSchema?: true;
   /** Set if the query saw the bytes of keys that seem to have a schema, because it had no decoder. */
   readonly mayNeedKeySchema?: true;
-  /** The columns with JSON strings, such as `"a"`, that the query compares with unquoted text. Such values never match. */
+  /** The columns with JSON strings, such as `"a"`, whose quotes can change the result. `unquote()` removes them. */
   readonly quotedColumns?: ('key' | 'msg')[];
 }
 

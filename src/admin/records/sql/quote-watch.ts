@@ -1,14 +1,15 @@
 /**
- * Detects queries that miss rows because of JSON quotes. A key or value with a string schema is decoded as `"a"`, which
+ * Detects queries whose result depends on JSON quotes. A key or value with a string schema is decoded as `"a"`, which
  * SQLite finds equal to neither the field `a` nor the plain key `a`.
  */
 
-import { stringContent } from '../../../base/json-escapes.ts';
+import { isJsonString, isQuoted } from '../../../base/json-escapes.ts';
 import { tryOr } from '../../../base/try-or.ts';
 import type { Chunk } from './row-chunks.ts';
 import type { Statement } from './statement.ts';
 import type { TableLayout } from './table-layout.ts';
-import { findTextComparisons, type Origin, type TextColumn } from './text-comparisons.ts';
+import { findTextComparisons } from './text-comparisons.ts';
+import type { Origin, TextColumn } from './text-origins.ts';
 
 export class QuoteWatch {
   readonly #layout: TableLayout;
@@ -32,13 +33,13 @@ export class QuoteWatch {
       if (origin.topic !== topic) continue;
       for (let at = columns.indexOf(origin.column); at < cells.length; at += width) {
         const cell = cells[at];
-        if (typeof cell === 'string' && cell !== '')
-          (stringContent(cell) === undefined ? this.#plain : this.#quoted).add(origin);
+        if (typeof cell !== 'string' || cell === '' || (isQuoted(cell) && this.#quoted.has(origin))) continue;
+        (isJsonString(cell) ? this.#quoted : this.#plain).add(origin);
       }
     }
   }
 
-  /** Returns the topic's columns whose quoted text the query compares with text that has no quotes. */
+  /** Returns the topic's columns whose quoted text the query inspects, or compares with text that has no quotes. */
   mismatchesOf(topic: string): TextColumn['column'][] {
     return [...this.#compared]
       .filter(

@@ -15,12 +15,18 @@ export interface Scope {
   readonly outer: Scope | undefined;
   readonly depth: number;
   readonly tables: TableReference[];
-  /** Whether the SELECT continues a compound query whose rows may be compared. After UNION ALL, an outer query may do so. */
-  readonly isCompared: boolean;
+  /** The position of SELECT. */
+  readonly start: number;
+  /**
+   * How its rows are compared with the earlier rows of a compound query. `filter` is INTERSECT or EXCEPT. `merge` is
+   * UNION, or a UNION ALL whose rows an outer query may group.
+   */
+  readonly combination: 'filter' | 'merge' | undefined;
   isInFrom: boolean;
 }
 
 export interface Scopes {
+  readonly all: readonly Scope[];
   /** By the position of each token. */
   readonly at: ReadonlyMap<number, Scope>;
   /** The position at which each WITH query starts. */
@@ -39,11 +45,16 @@ function partnersOf(tokens: readonly Token[]): Map<number, number> {
   return partners;
 }
 
+function combinationAfter(token: Token | undefined, mayBeGrouped: boolean): Scope['combination'] {
+  if (is(token, 'intersect', 'except')) return 'filter';
+  return is(token, 'union') || (mayBeGrouped && is(token, 'all')) ? 'merge' : undefined;
+}
+
 export function findScopes(all: readonly Token[]): Scopes {
   // Without [NOT] MATERIALIZED, every WITH query follows its AS.
   const tokens = all.filter((token, i) => !is(is(token, 'not') ? all[i + 1] : token, 'materialized'));
   const partners = partnersOf(tokens);
-  const comparesRows = tokens.some((token) => is(token, 'group', 'distinct', 'join', 'in', 'over', 'with'));
+  const groupsRows = tokens.some((token) => is(token, 'group', 'distinct', 'over'));
   const [at, named] = [new Map<number, Scope>(), new Map<string, number>()];
   const tableAfter = (i: number): TableReference => {
     const last = partners.get(i + 1) ?? i + 1;
@@ -67,15 +78,10 @@ export function findScopes(all: readonly Token[]): Scopes {
     const { depth } = token;
     const isSelect = is(token, 'select');
     while (scope !== undefined && scope.depth > depth - Number(isSelect)) scope = scope.outer;
-    if (isSelect)
-      scope = {
-        outer: scope,
-        depth,
-        tables: [],
-        isCompared:
-          is(tokens[i - 1], 'intersect', 'except', 'union') || (depth > 0 && comparesRows && is(tokens[i - 1], 'all')),
-        isInFrom: false,
-      };
+    if (isSelect) {
+      const combination = combinationAfter(tokens[i - 1], groupsRows && depth > 0);
+      scope = { outer: scope, depth, tables: [], start: token.start, combination, isInFrom: false };
+    }
     if (is(token, 'as') && is(tokens[i + 1], '(')) {
       const name = tokens[(partners.get(i - 1) ?? i) - 1];
       if (name !== undefined) named.set(name.text, tokens[i + 2]?.start ?? -1);
@@ -83,5 +89,5 @@ export function findScopes(all: readonly Token[]): Scopes {
     if (scope !== undefined) at.set(token.start, scope);
     if (scope?.depth === depth) readClause(scope, token, i);
   }
-  return { at, named };
+  return { all: [...new Set(at.values())], at, named };
 }

@@ -46,7 +46,7 @@ export const sqlRoutes = [
           quotedColumns: z
             .array(z.enum(['key', 'msg']))
             .optional()
-            .describe('The columns with JSON strings that the query compares with unquoted text'),
+            .describe('The columns whose JSON quotes can change the result'),
         }),
       ),
     }),

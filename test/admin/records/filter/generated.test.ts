@@ -5,6 +5,7 @@ import { compileFilter } from '../../../../src/admin/records/filter/filter.ts';
 import { type Comparison, parseFilter } from '../../../../src/admin/records/filter/parse.ts';
 import { valueTest } from '../../../../src/admin/records/filter/value-test.ts';
 import { JsonDocument, valuesAt } from '../../../../src/admin/records/json-path.ts';
+import { QuoteCheck } from '../../../../src/base/quote-check.ts';
 import { Seeded } from '../../../../src/base/seeded.ts';
 import { LOCAL_ZONE } from '../../../../src/base/time-zone.ts';
 import { buildBatch } from '../../../../src/protocol/batch/batch-builder.ts';
@@ -20,7 +21,7 @@ const batches = [1, 1, 2, 30, 3_000, 1, 2_000].map((length) =>
 /** Returns for each record whether its parsed document passes the comparison. */
 function reference(text: string): boolean[] {
   const comparison = parseFilter(text) as Comparison;
-  const test = valueTest(comparison, { nowMs: 0, zone: LOCAL_ZONE });
+  const test = valueTest(comparison, { nowMs: 0, zone: LOCAL_ZONE }, new QuoteCheck());
   return batches.flat().map((record) => {
     const bytes = record[comparison.field.name as 'key' | 'value'] ?? Buffer.alloc(0);
     const document = new JsonDocument(decodedText(bytes, { topic: 't', part: 'value', key: null }));

@@ -2,10 +2,13 @@ import { expect, it } from 'vitest';
 import { QuoteWatch } from '../../../../src/admin/records/sql/quote-watch.ts';
 import { parseStatement } from '../../../../src/admin/records/sql/statement.ts';
 import { planLayout } from '../../../../src/admin/records/sql/table-layout.ts';
+import { Seeded } from '../../../../src/base/seeded.ts';
+import { query } from './support.ts';
 
 const RECORDS: Record<string, Record<string, string | null>> = {
   users: { key: '"a"', msg: '{"id":"a"}' },
   'User-Names': { key: '"a"', msg: '"Ann"' },
+  t: { key: '"a"', msg: '{}' },
   orders: { key: 'a', msg: '{"id":"a"}' },
   logs: { key: null, msg: '"GET" 200' },
   csv: { key: null, msg: '"GET","200"' },
@@ -62,6 +65,11 @@ it.each([
   "select 1 from users where key = concat('a', JSON(msg, 'id'))",
   "select 1 from users u join orders o on u.key = JSON(o.msg, 'id') || '-' || o.offset",
   'with a as (select key from users union all select key from orders) select 1 from a x, a y where x.key = y.key',
+  "select 1 from users u join orders o on JSON(u.msg, 'id') || u.key = JSON(o.msg, 'id') || o.key",
+  "select 'a' from orders except select key from users",
+  "select 1 from (select * from orders union all select * from users) where key like 'a%'",
+  "select 1 from users u join orders o on o.key like '%' || u.key || '%'",
+  'with recursive c(k) as (select key from users union select k from c) select length(k) from c',
 ])('reports the quoted key in: %s', (sql) => {
   expect(mismatches(sql)).toBe('users.key');
 });
@@ -89,11 +97,11 @@ it.each([
   `select 1 from (select key, lag(key) over (order by offset) p from users) where key = p`,
   `select 1 from users u join orders o on u.key = printf('"%s"', o.key)`,
   `select 1 from users u join orders o on trim(u.key, char(34)) = o.key`,
-  `select 1 from users u join User-Names n on u.key = nullif(n.key, '')`,
+  `select 1 from users u join User-Names n on u.key = coalesce(n.key, '')`,
   `select 1 from users join User-Names using (key), orders`,
-  `select 1 from users where key like '%a%' or key like '"a%' or length(key) = 3`,
-  `with c as (select key from c) select 1 from c join users using (key)`,
-  "select 1 from users where trim(key) <> '' or coalesce(key, 'none') = 'none'",
+  `select 1 from users where key like '%a%' or key like '"a%' or key like '%a_b%'`,
+  `with c as (select * from c) select 1 from c join users using (key)`,
+  "select 1 from users where key <> '' or key > 'a' or coalesce(key, 'none') = 'none'",
   "select 1 from users u join orders o on u.key like '%' || o.key || '%' or u.key like printf('%%%s%%', o.key)",
   `select 1 from users where key glob '[^"]*' or key like lower('%A%')`,
   'select 1 from users u join User-Names n on u.key like n.key',
@@ -101,11 +109,51 @@ it.each([
   "select key, count(*) from users group by 1 union select 'total', count(*) from users",
   "select 1 from users where key = char(34) || 'a' || char(34)",
   "select 'total' from users union select key from users",
+  'with a as (select key from users union all select key from orders) select * from a',
+  'select count(distinct key), min(key), upper(key), group_concat(key), length(unquote(key)) from users order by key',
+  "select case key when 'a' then 1 end, offset + 1, (key isnull), json_extract(key, '$') from users",
 ])('reports nothing for: %s', (sql) => {
   expect(mismatches(sql)).toBe('');
 });
 
-it('gives up on names whose resolution would take exponential time', () => {
+it('resolves each name once, so that nested queries do not take exponential time', () => {
   const levels = Array.from({ length: 60 }, (_, i) => `c${i + 1} as (select x from c${i}, c${i})`);
-  expect(mismatches(`with c0 as (select random() x), ${levels} select 1 from c60, users where x = key`)).toBe('');
+  expect(mismatches(`with c0 as (select null x), ${levels} select 1 from c60, users where x = key`)).toBe('');
+});
+
+it('reports a query that is too long to analyze, unless it calls unquote', () => {
+  const list = `in (${Array.from({ length: 1_000 }, (_, i) => i)})`;
+  expect(mismatches(`select 1 from users where lower(key) ${list}`)).toBe('users.key');
+  expect(mismatches(`select 1 from users where lower(unquote(key)) ${list}`)).toBe('');
+});
+
+it('reports every generated query that selects other rows if the keys have quotes', () => {
+  const random = new Seeded('quoted queries');
+  const wrappers =
+    `#; #; (#); lower(#); trim(#); substr(#, 2); length(#); instr(#, 'a'); unicode(#); hex(#); abs(#); (# + 1);
+    (-#); cast(# as integer); cast(# as text); (# || ''); (offset || #); coalesce(#, 'z'); coalesce(null, #); nullif(#, 'a');
+    iif(1, #, 'z'); case when 1 then # end; case # when 'a' then 1 else 0 end; replace(#, 'a', 'b'); printf('%s', #);
+    printf('%d', #); max(#, 'a'); (select #); (# collate nocase)`.split(/;\s+/);
+  const conditions =
+    `; = 'a'; = ''; = 1; > 1; < 'b'; = offset; > offset; = JSON(msg, 'id'); >= JSON(msg, 'id'); in ('a', 1);
+    = true; is true; between 'a' and 'b'; in (select JSON(msg, 'id') from t); is null; like 'a%'; like '%a%'; like '%_a%';
+    like '%\\%'; like '%"%'; like '___'; glob '*[^a-z]*'; glob '*a?*'; glob '*[0-9]*'; glob '*["]*'`.split(/;\s+/);
+  const ids = ['a', '1', '2', 'ab', ' a', '', 'A', 'a"b', 'b\na', 'true'];
+  const offsetsOf = (sql: string, keyOf: (id: string) => string) =>
+    query(
+      sql,
+      ids.map((id) => ({ key: keyOf(id), value: JSON.stringify({ id }) })),
+    ).rows.join();
+  const silent: string[] = [];
+  for (let i = 0; i < 600; i++) {
+    const wrap = (text: string) => random.pick(wrappers).replace('#', text);
+    const [table, column] = random.pick([
+      ['t', wrap('key')],
+      [`(select *, ${wrap('key')} k from t)`, 'k'],
+    ]);
+    const sql = `select offset from ${table} where ${wrap(column as string)} ${random.pick(conditions)}`;
+    if (mismatches(sql) === '') silent.push(sql);
+  }
+  expect(silent.length).toBeGreaterThan(20);
+  expect(silent.filter((sql) => offsetsOf(sql, JSON.stringify) !== offsetsOf(sql, String))).toEqual([]);
 });

@@ -157,11 +157,15 @@ describe('the comparison of a field', () => {
   it('lets a filter test for the quotes of a JSON string', () => {
     const records = ['"a"', 'a'].map((key) => ({ key, value: null }));
     expect([`key startswith '"'`, `key ~ '^[^"]'`].map((filter) => filtered(filter, records))).toEqual([[0], [1]]);
-    expect(filtered(`key ~ '^([^"]*)$'`, records)).toEqual([1]);
+    for (const pattern of ['^([^"]*)$', '^[^[:space:]"]+$', '^[^\\]"]+$', '^[^\\x22]'])
+      expect(filtered(`key ~ '${pattern}'`, records), pattern).toEqual([1]);
   });
 
-  it('does not parse quoted CSV as a JSON string', () => {
-    const records = ['"a","b"', '"a\\x","b"', '"",""'].map((key) => ({ key, value: null }));
+  it('does not parse quoted text that is not a JSON string', () => {
+    const records = ['"a","b"', '"a\\x","b"', '"",""', '"a\\x"', '"a\\"', '"a\\u12"', '"a\t\\n"'].map((key) => ({
+      key,
+      value: null,
+    }));
     using parse = vi.spyOn(JSON, 'parse');
     expect(filtered('key startswith a or key > a', records)).toEqual([]);
     expect(parse).not.toHaveBeenCalled();

@@ -23,7 +23,7 @@ const withKeys = (...keys: string[]) => keys.map((text) => ({ key: { text } }));
 beforeAll(async () => {
   broker = await startBroker();
   const { bootstrapServers } = broker;
-  for (const topic of ['orders', 'live'])
+  for (const topic of ['orders', 'live', 'quoted'])
     await runTool(['topics', '--create', topic, '--bootstrap-server', bootstrapServers]);
   dashboard = await startDashboard({
     runtime: nodeRuntime,
@@ -67,6 +67,18 @@ describe('message routes', () => {
       messages: [],
       skipped: 0,
     });
+  });
+
+  it('reports that JSON quotes change what a filter matches, also beyond the first page', async () => {
+    for (const key of ['a', 'b', 'c', '"d"']) await call('topics/quoted/messages', { key, value: '' });
+    const partsOf = async (route: string, body: object = {}) =>
+      (await call(`topics/quoted/messages/${route}`, { where: "key !~ '[^a-z]'", ...body }))['quotedParts'];
+    expect(await partsOf('search', { order: 'oldest', limit: 1 })).toEqual([]);
+    for (const route of ['search', 'tail', 'quote-check']) {
+      expect(await partsOf(route), route).toEqual(['key']);
+      expect(await partsOf(route, { where: "unquote(key) !~ '[^a-z]'" }), route).toEqual([]);
+    }
+    expect(await partsOf('quote-check', { remaining: [{ partition: 0, start: 0, end: 3 }] })).toEqual([]);
   });
 
   it('exports NDJSON and CSV, and releases the slot of each export', async () => {

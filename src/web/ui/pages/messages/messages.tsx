@@ -15,6 +15,7 @@ import { ErrorGroups, failureColumns } from './dead-letters.tsx';
 import { type Decoders, useDecoders } from './decoders.tsx';
 import { MessageDetail } from './detail.tsx';
 import { InlinePayload, TransactionTag } from './payload.tsx';
+import { QuoteNotes, useQuoteCheck } from './quote-notes.tsx';
 import { ReplayDialog, type ReplaySelection } from './replay-dialog.tsx';
 import { Replays } from './replay-status.tsx';
 import { replayStrings } from './replay-strings.ts';
@@ -114,8 +115,8 @@ export function MessagesTab(props: TopicProps) {
   const query = queryOf(decoders);
   const isLive = live !== undefined;
   const { list, reload, cancel, more } = useMessages(props.topic, query, isLive);
-  const [exportGaps, setExportGaps] = useState<Gap[]>([]);
-  useEffect(() => setExportGaps([]), [props.topic, JSON.stringify(query)]);
+  const [exportGaps, setExportGaps] = useState<Gap[]>();
+  useEffect(() => setExportGaps(undefined), [props.topic, JSON.stringify(query)]);
   const { messages, terms, error, isRunning, remaining } = list;
   const selected = /^(\d+):(\d+)$/.exec(message ?? '');
   const isNarrowed = [where, group, partition, from, to].some(Boolean);
@@ -124,6 +125,8 @@ export function MessagesTab(props: TopicProps) {
   const [replay, setReplay] = useState<ReplaySelection>();
   const selection = useSelection(messages, `${props.topic} ${JSON.stringify(query)} ${isLive}`);
   const { order: _order, isolation: _isolation, ...matches } = query;
+  const usesAllMatches = exportGaps !== undefined || hasFailures || replay?.where !== undefined;
+  const quotes = useQuoteCheck(props.topic, matches, list.quotedParts, usesAllMatches);
   const position = selected && { partition: Number(selected[1]), offset: Number(selected[2]) };
   const replayActions = mayReplay && !isLive && messages.length > 0 && (
     <>
@@ -165,7 +168,8 @@ export function MessagesTab(props: TopicProps) {
           <Note tone="bad">{errorText(error)}</Note>
         </div>
       )}
-      <GapNote gaps={[...list.gaps, ...exportGaps]} />
+      <GapNote gaps={[...list.gaps, ...(exportGaps ?? [])]} />
+      <QuoteNotes {...quotes} />
       {mayReplay && <Replays key={props.topic} topic={props.topic} />}
       {hasFailures && (!isLive || group) && (
         <ErrorGroups topic={props.topic} selection={matches} onReplay={mayReplay ? setReplay : undefined} />
@@ -208,7 +212,9 @@ export function MessagesTab(props: TopicProps) {
           />
         )}
       </div>
-      {replay && <ReplayDialog topic={props.topic} selection={replay} onClose={() => setReplay(undefined)} />}
+      {replay && (
+        <ReplayDialog topic={props.topic} selection={replay} quotes={quotes} onClose={() => setReplay(undefined)} />
+      )}
     </>
   );
 }

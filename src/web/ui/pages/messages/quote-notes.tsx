@@ -1,0 +1,62 @@
+/** The warning about a filter whose result depends on the quotes or escapes of JSON strings. */
+import { useEffect, useState } from 'preact/hooks';
+import { type ApiError, type Output, send } from '../../api.ts';
+import { Note } from '../../components/layout.tsx';
+import { errorText } from '../../components/loaded.tsx';
+import { strings } from './strings.ts';
+import type { MessageQuery } from './use-messages.ts';
+
+const CHECK = '/clusters/:cluster/topics/:topic/messages/quote-check';
+
+type Step = Output<typeof CHECK, 'post'>;
+type Selection = Omit<MessageQuery, 'order' | 'isolation'>;
+
+export interface QuoteFindings {
+  readonly parts: Step['quotedParts'];
+  readonly error?: ApiError;
+}
+
+async function findQuotedParts(topic: string, selection: Selection, signal: AbortSignal) {
+  let step: Step | undefined;
+  do step = await send('post', CHECK, { topic }, { ...selection, remaining: step?.remaining }, signal);
+  while (step.quotedParts.length === 0 && step.remaining.length > 0);
+  return step.quotedParts;
+}
+
+/**
+ * `known` has the findings of the list. An export or a replay also covers the messages that the list has not searched, so
+ * the whole selection is checked if `usesAllMatches` is set.
+ */
+export function useQuoteCheck(
+  topic: string,
+  selection: Selection,
+  known: Step['quotedParts'],
+  usesAllMatches: boolean,
+): QuoteFindings {
+  const isNeeded = usesAllMatches && known.length === 0;
+  const [findings, setFindings] = useState<QuoteFindings>({ parts: [] });
+  useEffect(() => {
+    setFindings({ parts: [] });
+    if (!isNeeded || !selection.where) return;
+    const running = new AbortController();
+    findQuotedParts(topic, selection, running.signal).then(
+      (parts) => running.signal.aborted || setFindings({ parts }),
+      (error) => running.signal.aborted || setFindings({ parts: [], error }),
+    );
+    return () => running.abort();
+  }, [topic, JSON.stringify(selection), isNeeded]);
+  return isNeeded ? findings : { parts: known };
+}
+
+export function QuoteNotes({ parts, error }: QuoteFindings) {
+  return (
+    <>
+      {parts.map((part) => (
+        <Note key={part} tone="warn">
+          {strings.quotedPart(part)}
+        </Note>
+      ))}
+      {error && <Note tone="warn">{strings.quotesUnchecked(errorText(error))}</Note>}
+    </>
+  );
+}
