@@ -226,3 +226,21 @@ describe('a consumer group of the client library', () => {
     await first.close();
   });
 });
+
+it('deletes the other groups if one group is denied, and names that group', async () => {
+  await using secured = await startBroker({
+    properties: {
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'allow.everyone.if.no.acl.found': true,
+    },
+  });
+  const run = (line: string) => kts(line, { env: { KTS_BOOTSTRAP_SERVER: secured.bootstrapServers } });
+  await run('acls --add --deny-principal User:ANONYMOUS --operation All --group denied');
+  await run('topics --create orders');
+  await run('consumer-groups --reset-offsets --group allowed --topic orders --to-earliest --execute');
+  expect(await run('consumer-groups --delete --group denied --group allowed')).toMatchObject({
+    stdout: expect.stringContaining("('allowed') was successful"),
+    stderr: expect.stringContaining("group 'denied' was not deleted: Group authorization failed"),
+    exitCode: 6,
+  });
+});

@@ -125,13 +125,8 @@ export interface DeletedGroups {
 
 /** Predicts the error that deleting the group would return. */
 async function predictDeleteError(client: GroupsClient, group: string): Promise<KafkaError | null> {
-  try {
-    const { state } = await describeGroup(client.cluster, client.coordinators, group);
-    return mayHaveMembers({ state }) ? toKafkaError(ErrorCode.NON_EMPTY_GROUP) : null;
-  } catch (error) {
-    if (error instanceof KafkaError) return error;
-    throw error;
-  }
+  const { state } = await describeGroup(client.cluster, client.coordinators, group);
+  return mayHaveMembers({ state }) ? toKafkaError(ErrorCode.NON_EMPTY_GROUP) : null;
 }
 
 /** Deletes groups. With `validateOnly`, nothing is deleted and the expected results are returned. */
@@ -141,10 +136,17 @@ export async function deleteConsumerGroups(
   { validateOnly = false }: { readonly validateOnly?: boolean } = {},
 ): Promise<DeletedGroups> {
   const outcomes = await mapConcurrently(groups, async (group) => {
-    return {
-      group,
-      error: await (validateOnly ? predictDeleteError(client, group) : deleteGroup(client.coordinators, group)),
-    };
+    try {
+      return {
+        group,
+        error: await (validateOnly ? predictDeleteError(client, group) : deleteGroup(client.coordinators, group)),
+      };
+    } catch (error) {
+      // Without the Describe permission, the lookup of the coordinator fails. The other groups must still be deleted.
+      if (error instanceof KafkaError && (validateOnly || error.code === ErrorCode.GROUP_AUTHORIZATION_FAILED))
+        return { group, error };
+      throw error;
+    }
   });
   return {
     deleted: outcomes.flatMap(({ group, error }) => (error === null ? [group] : [])),
