@@ -8,6 +8,7 @@ import type { CommandContext } from './command.ts';
 
 const START_DELAY_MS = 400;
 const REFRESH_MS = 200;
+const ERASE_LINE = '\r\x1b[K';
 
 export interface Progress {
   /** Stops the spinner and erases its line. */
@@ -19,6 +20,11 @@ const NONE: Progress = { stop: () => undefined };
 export function canSpin(context: CommandContext): boolean {
   const { env, output } = context;
   return context.mode === 'default' && output.errIsTerminal && !env['CI'] && env['TERM'] !== 'dumb';
+}
+
+/** Prints a line on stderr while a spinner may be running. The spinner then continues on the next line. */
+export function printBesideSpinner(context: CommandContext, line: string): void {
+  context.output.err(`${canSpin(context) ? ERASE_LINE : ''}${line}\n`);
 }
 
 class Spinner implements Progress {

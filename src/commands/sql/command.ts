@@ -12,13 +12,12 @@ import { usageError } from '../../console/command-error.ts';
 import { connectAdmin } from '../../console/connection/connect.ts';
 import { reportGaps } from '../../console/errors/report-gaps.ts';
 import { startProgress } from '../../console/progress.ts';
-import { DECODING_HINT, recordDecoder } from '../../console/schemas/decoding.ts';
+import { DECODING_HINT, KEY_DECODING_HINT, recordDecoder } from '../../console/schemas/decoding.ts';
 import type { Shown } from '../../console/show/shown.ts';
 import { noSuchTopic } from '../../console/topics/select.ts';
 import { sqlTable } from './options.ts';
 
 const MAX_TIME_MS = 86_400_000;
-const KEY_DECODING_HINT = 'the keys seem to have a schema; decode them with --schema-registry URL or --key-schema FILE';
 
 export default class Sql extends Command<QueryResult> {
   static readonly table = sqlTable;
@@ -111,5 +110,5 @@ function incompleteText({ topic, scanned, total, stoppedBy }: TopicCoverage): st
 }
 
 function quotesText(topic: string, column: 'key' | 'msg'): string {
-  return `the ${column} column of topic '${topic}' has JSON quotes, which can change the result of this query; to ignore them, use unquote(${column})`;
+  return `the ${column} column of topic '${topic}' has JSON quotes, which can change the result of this query; to remove the quotes, use unquote(${column})`;
 }

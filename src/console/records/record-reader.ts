@@ -52,7 +52,7 @@ export class RecordReader {
     this.output = new BulkOutput(spinner.output);
     this.#spinner = spinner;
     spinner.selected = this.progress;
-    this.#hint = new DecodingHint(command.context, command.options, browser.decoder);
+    this.#hint = new DecodingHint(command.context, command.options, browser.decoder, filter?.readsContent);
   }
 
   /** Whether records must be labelled with their topic, because several topics match now or may match later. */

@@ -1,4 +1,5 @@
 /** Decides whether a command decodes records. No schema code is loaded unless a registry or a schema file is given. */
+
 import { type RecordDecoder, type RecordView, seemsToHaveSchema } from '../../admin/records/record-view.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
@@ -8,6 +9,7 @@ import { selectedProfile } from '../connection/profiles.ts';
 import { registryOptions } from '../connection/registry.ts';
 import { commandLineProperties } from '../connection/target.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
+import { printBesideSpinner } from '../progress.ts';
 import { rejectSchemaOptions } from './framing.ts';
 
 type RecordCallback<Result> = (record: RecordView, partition: number, topic: string) => Result;
@@ -49,28 +51,46 @@ export async function recordDecoder(
   }
 }
 
-/** Explains on a terminal, once, how to read the records that were printed or searched as bytes for lack of a schema. */
+export const KEY_DECODING_HINT =
+  'the keys seem to have a schema; decode them with --schema-registry URL or --key-schema FILE';
+
+/** A command that writes to a pipe or a file checks only this many records, so that it stays fast. */
+const PIPED_SAMPLE = 1_000;
+
+/**
+ * Explains, once, how to read the records that were printed on a terminal or filtered as bytes for lack of a schema.
+ */
 export class DecodingHint {
   readonly #context: CommandContext;
-  #state: 'watching' | 'due' | 'off';
+  readonly #isFiltered: boolean;
+  #recordsLeft = 0;
+  #hint: string | undefined;
 
-  constructor(context: CommandContext, options: ParsedOptions, decoder: RecordDecoder | undefined) {
-    const isOffered = options.row('no-decode') !== undefined && !options.has('no-decode');
+  /** `isFiltered` is set if a filter tests keys or values. */
+  constructor(context: CommandContext, options: ParsedOptions, decoder: RecordDecoder | undefined, isFiltered = false) {
     this.#context = context;
-    this.#state = isOffered && decoder === undefined && context.output.outIsTerminal ? 'watching' : 'off';
+    this.#isFiltered = isFiltered;
+    if (options.row('no-decode') === undefined || options.has('no-decode') || decoder !== undefined) return;
+    if (context.output.outIsTerminal) this.#recordsLeft = Number.POSITIVE_INFINITY;
+    else if (isFiltered) this.#recordsLeft = PIPED_SAMPLE;
   }
 
   watch<Result>(use: RecordCallback<Result>): RecordCallback<Result> {
-    if (this.#state !== 'watching') return use;
+    if (this.#recordsLeft === 0) return use;
     return (record, partition, topic) => {
-      if (this.#state === 'watching' && seemsToHaveSchema(record.value)) this.#state = 'due';
+      if (this.#recordsLeft > 0) this.#check(record);
       return use(record, partition, topic);
     };
   }
 
+  #check(record: RecordView): void {
+    if (seemsToHaveSchema(record.value)) this.#hint = DECODING_HINT;
+    else if (this.#isFiltered && seemsToHaveSchema(record.key)) this.#hint = KEY_DECODING_HINT;
+    this.#recordsLeft = this.#hint === undefined ? this.#recordsLeft - 1 : 0;
+  }
+
   print(): void {
-    if (this.#state !== 'due') return;
-    this.#state = 'off';
-    this.#context.output.err(`kts: ${DECODING_HINT}\n`);
+    if (this.#hint !== undefined) printBesideSpinner(this.#context, `kts: ${this.#hint}`);
+    this.#hint = undefined;
   }
 }
