@@ -1,5 +1,5 @@
 /** The Messages tab of a topic: the toolbar, the list and the selected message. */
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import type { Gap } from '../../api.ts';
 import { GapNote } from '../../components/gaps.tsx';
 import './messages.css';
@@ -115,15 +115,16 @@ export function MessagesTab(props: TopicProps) {
   const query = queryOf(decoders);
   const isLive = live !== undefined;
   const { list, reload, cancel, more } = useMessages(props.topic, query, isLive);
-  const [exportGaps, setExportGaps] = useState<Gap[]>();
-  useEffect(() => setExportGaps(undefined), [props.topic, JSON.stringify(query)]);
+  const [lastExport, setLastExport] = useState<{ queryId: string; gaps: Gap[] }>();
+  const queryId = `${props.topic} ${JSON.stringify(query)}`;
+  const exportGaps = lastExport?.queryId === queryId ? lastExport.gaps : undefined;
   const { messages, terms, error, isRunning, remaining } = list;
   const selected = /^(\d+):(\d+)$/.exec(message ?? '');
   const isNarrowed = [where, group, partition, from, to].some(Boolean);
   const hasFailures = group !== undefined || messages.some(({ failure }) => failure);
   const mayReplay = useAllowed('produce', {});
   const [replay, setReplay] = useState<ReplaySelection>();
-  const selection = useSelection(messages, `${props.topic} ${JSON.stringify(query)} ${isLive}`);
+  const selection = useSelection(messages, `${queryId} ${isLive}`);
   const { order: _order, isolation: _isolation, ...matches } = query;
   const usesAllMatches = exportGaps !== undefined || hasFailures || replay?.where !== undefined;
   const quotes = useQuoteCheck(props.topic, matches, list.quotedParts, usesAllMatches);
@@ -161,7 +162,7 @@ export function MessagesTab(props: TopicProps) {
         isLive={isLive}
         masked={list.masked}
         onReload={reload}
-        onExportGaps={setExportGaps}
+        onExportGaps={(gaps) => setLastExport({ queryId, gaps })}
       />
       {error && (
         <div role="alert">

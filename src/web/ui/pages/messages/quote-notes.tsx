@@ -1,5 +1,5 @@
 /** The warning about a filter whose result depends on the quotes or escapes of JSON strings. */
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { type ApiError, type Output, send } from '../../api.ts';
 import { Note } from '../../components/layout.tsx';
 import { errorText } from '../../components/loaded.tsx';
@@ -14,7 +14,10 @@ type Selection = Omit<MessageQuery, 'order' | 'isolation'>;
 export interface QuoteFindings {
   readonly parts: Step['quotedParts'];
   readonly error?: ApiError;
+  readonly isPending?: boolean;
 }
+
+const PENDING: QuoteFindings = { parts: [], isPending: true };
 
 async function findQuotedParts(topic: string, selection: Selection, signal: AbortSignal) {
   let step: Step | undefined;
@@ -33,18 +36,22 @@ export function useQuoteCheck(
   known: Step['quotedParts'],
   usesAllMatches: boolean,
 ): QuoteFindings {
-  const isNeeded = usesAllMatches && known.length === 0;
-  const [findings, setFindings] = useState<QuoteFindings>({ parts: [] });
+  const id = JSON.stringify([topic, selection]);
+  // Once started, a check outlasts the dialog that needed it.
+  const started = useRef<string | undefined>(undefined);
+  started.current = usesAllMatches || started.current === id ? id : undefined;
+  const isNeeded = started.current === id && Boolean(selection.where) && known.length === 0;
+  const [findings, setFindings] = useState(PENDING);
   useEffect(() => {
-    setFindings({ parts: [] });
-    if (!isNeeded || !selection.where) return;
+    setFindings(PENDING);
+    if (!isNeeded) return;
     const running = new AbortController();
     findQuotedParts(topic, selection, running.signal).then(
       (parts) => running.signal.aborted || setFindings({ parts }),
       (error) => running.signal.aborted || setFindings({ parts: [], error }),
     );
     return () => running.abort();
-  }, [topic, JSON.stringify(selection), isNeeded]);
+  }, [id, isNeeded]);
   return isNeeded ? findings : { parts: known };
 }
 

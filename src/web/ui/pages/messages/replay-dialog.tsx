@@ -178,6 +178,7 @@ export function ReplayDialog(props: {
           {survey && survey.ambiguous > 0 && (
             <Note tone="warn">{strings.ambiguous(countText(survey, survey.ambiguous))}</Note>
           )}
+          {selection.where && props.quotes.isPending && <p class="dim">{strings.checkingQuotes}</p>}
           {selection.where && <QuoteNotes {...props.quotes} />}
           {destination === 'named' && <TextField label={strings.target} value={named} onChange={setNamed} />}
           {target !== '' && !(error && isCurrent) && (
