@@ -11,7 +11,7 @@ export type RecordPredicate = (record: ConsumerRecord<Uint8Array | string, Uint8
 /** The result of `compileRecordFilter`. */
 type CompiledRecordFilter = RecordPredicate & {
   /**
-   * The parts whose JSON quotes or escapes have changed the result of a condition so far. To ignore them, use
+   * The parts whose JSON quotes or escapes have changed the result of a condition so far. To remove the quotes, use
    * `unquote(key)` or `unquote(value)` in the filter.
    */
   readonly quotedParts?: readonly ('key' | 'value')[];

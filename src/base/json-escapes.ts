@@ -71,10 +71,13 @@ export function stringContent(text: string): string | undefined {
   return text.includes('\\') ? (JSON.parse(text) as string) : text.slice(1, -1);
 }
 
-/** Returns the content of a JSON string, and any other value unchanged. */
+/** Returns the content of a JSON string, which may have white space around it, and any other value unchanged. */
 export function unquoted<Value>(value: Value): Value | string {
-  return typeof value === 'string' ? (stringContent(value) ?? value) : value;
+  return typeof value === 'string' ? (stringContent(value.trim()) ?? value) : value;
 }
+
+/** Whether the text starts like a JSON string whose content is a JSON document, such as `"{\"id\":1}"`. */
+export const isQuotedDocument = (text: string): boolean => /^"[[{](?:[[{ ]|\\[nrt]){0,100}\\"/.test(text);
 
 /** A quick check that rules out most keys and values. */
 export function mayHaveEscapes(bytes: Buffer): boolean {

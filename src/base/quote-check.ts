@@ -10,15 +10,21 @@ export type QuotedPart = 'key' | 'value';
 export type QuoteObserver = (part: QuotedPart, text: string | Buffer, isMatch: boolean) => void;
 
 const QUOTE = 0x22;
-const CHARACTER_CLASS = /\[(?:\[:\w+:\]|\\.|[^[\]\\])*\]/gs;
+const ESCAPE_OR_CLASS = /\\.|\[\^?\]?(?:\[:\w+:\]|\\.|[^\]\\])*\]/gs;
 
-/** Whether the pattern was written for the quotes, as `^"u` was. `"` and `[^"]` may refer to quotes in the content. */
+/** Whether a regex has a class such as `[^"]`. */
+export function excludesQuote(pattern: string): boolean {
+  return pattern.match(ESCAPE_OR_CLASS)?.some((part) => part.startsWith('[^') && /"|\\x22/.test(part)) ?? false;
+}
+
+/** Whether the pattern has a quote next to an anchor or a word, as `^"u` and `"u1"` do. Other quotes may be content. */
 function expectsQuotes(pattern: string): boolean {
-  return !/^\\?"$/.test(pattern) && pattern.replace(CHARACTER_CLASS, '').includes('"');
+  const literal = pattern.replace(ESCAPE_OR_CLASS, (part) => (part === '\\"' ? '"' : '.'));
+  return /[\^\p{L}\p{N}]"|"[$\p{L}\p{N}]/u.test(literal);
 }
 
 export class QuoteCheck {
-  /** The parts for which a search has had another result than it would have had for the string's content. */
+  /** The parts for which a string and its content have given different results. */
   readonly parts: QuotedPart[] = [];
   readonly #onFound: ((part: QuotedPart) => void) | undefined;
 
@@ -34,9 +40,13 @@ export class QuoteCheck {
       if ((typeof text === 'string' ? text.charCodeAt(0) : text[0]) !== QUOTE) return;
       if ((isMatch && isForQuotes) || this.parts.includes(part)) return;
       const content = stringContent(text.toString());
-      if (content === undefined || test(content) === isMatch) return;
-      this.parts.push(part);
-      this.#onFound?.(part);
+      if (content !== undefined && test(content) !== isMatch) this.report(part);
     };
+  }
+
+  report(part: QuotedPart): void {
+    if (this.parts.includes(part)) return;
+    this.parts.push(part);
+    this.#onFound?.(part);
   }
 }

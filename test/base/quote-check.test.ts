@@ -35,12 +35,14 @@ it.each<[string, Search, string[], boolean]>([
   ['a search term', filter(), TEXT_PARTS, false],
   ['grep', grep, REGEX_PARTS, false],
   ['--grep', grepFilter, REGEX_PARTS, false],
-])('reports %s exactly if a JSON string has another result than its content', (name, search, parts, hasField) => {
+])('reports %s exactly if a JSON string and its content give different results', (name, search, parts, hasField) => {
   const random = new Seeded(name);
   let differences = 0;
   for (let i = 0; i < 1_000; i++) {
     const part = random.pick(['key', 'value']);
-    const pattern = random.chance(0.05) ? '"' : textOf(random, parts, 1 + random.int(3));
+    const pattern = random.chance(0.1)
+      ? random.pick(['"', '"|,', '"[^"]+"'])
+      : textOf(random, parts, 1 + random.int(3));
     const content = textOf(random, [...TEXT_PARTS, 'a"'], random.int(4));
     const run = (text: string, field = part) => {
       const quotes = new QuoteCheck();
@@ -68,11 +70,20 @@ it('lists the parts on the predicate of compileRecordFilter', async () => {
 });
 
 it('accepts unquote() only for a whole key or value, and searches for it as text without an operator', () => {
-  const record = { ...EMPTY, key: Buffer.from('"12"'), value: Buffer.from('unquote(key) failed') };
+  const record = { ...EMPTY, key: Buffer.from('"12"\n'), value: Buffer.from('unquote(key) failed') };
   for (const text of ['UNQUOTE( key ) > 9', 'unquote(key) in (1, 12)', 'unquote(value) exists', 'unquote(key) failed'])
     expect(compileFilter(text, 0).matches(record, 0, 't'), text).toBe(true);
-  for (const text of ['unquote(msg) = 1', 'unquote(value.id) contains 1', 'unquote(value).id=1'])
-    expect(() => compileFilter(text, 0), text).toThrow('only to a whole key or value');
+  for (const text of ['unquote(msg) = 1', 'unquote(value.id) contains 1', 'json_unquote(key)=1'])
+    expect(() => compileFilter(text, 0), text).toThrow('expected unquote(key) or unquote(value)');
+});
+
+it('reports fields within a JSON string, and finds them with unquote()', () => {
+  const record = { ...EMPTY, value: Buffer.from(JSON.stringify('{"id":"ann"}')) };
+  for (const condition of ['.id = ann', '.id exists', '.id startswith a']) {
+    const [direct, content] = ['value', 'unquote(value)'].map((field) => compileFilter(field + condition, 0));
+    expect([direct?.matches(record, 0, 't'), direct?.quotedParts]).toEqual([false, ['value']]);
+    expect([content?.matches(record, 0, 't'), content?.quotedParts]).toEqual([true, []]);
+  }
 });
 
 it('recognizes the same strings as JSON.parse', () => {

@@ -149,6 +149,17 @@ describe('kts sql', () => {
     expect(await join('unquote(u.key)')).toMatchObject({ stdout: 'n\n3\n', stderr: '' });
     await producer.sendAll('users', [{ key: Buffer.from('\0\0\0\0\x01\x06k10'), value: '{}' }]);
     expect((await join('unquote(u.key)')).stderr).toContain('the keys seem to have a schema');
+    expect((await kts('grep', 'users', '--where', 'key = k10')).stderr).toContain('the keys seem to have a schema');
+  });
+
+  it.each(['offset', 'msg'])('warns about fields within a JSON string when it selects %s', async (column) => {
+    await kts('topics', '--create', `nested-${column}`);
+    await using producer = client.producer();
+    await producer.sendAll(`nested-${column}`, [{ value: JSON.stringify('{"id":7}') }]);
+    const count = (text: string) =>
+      sql(`select count(${column}) n from nested-${column} where JSON(${text}, 'id') != 1`);
+    expect(await count('msg')).toMatchObject({ stdout: 'n\n0\n', stderr: expect.stringContaining('unquote(msg)') });
+    expect(await count('unquote(msg)')).toMatchObject({ stdout: 'n\n1\n', stderr: '' });
   });
 
   it('reports a result that a limit has made incomplete', async () => {

@@ -41,7 +41,7 @@ export default class Grep extends Command<Found> {
     const usage = "kts grep PATTERN TOPIC, for example kts grep timeout 'orders-*'";
     if (text === undefined) throw usageError('missing search pattern', `usage: ${usage}`);
     const pattern = this.#pattern(text);
-    const search = new RecordSearch(pattern, this.#parts(), patternQuoteCheck(context));
+    const search = new RecordSearch(pattern, this.#parts(), patternQuoteCheck(context, pattern.ignoreCase));
     const topics = topicArguments(context, [...named, ...args], usage);
     return withRecordReader(this, { topics, clientId: 'kts-grep', readsContent: hasPattern }, async (reader) => {
       const range = await reader.range({ follows: options.has('follow') });

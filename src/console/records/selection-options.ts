@@ -8,17 +8,19 @@ import type { Command, CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import type { Output } from '../output.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
+import { printBesideSpinner } from '../progress.ts';
 
-function quoteCheck({ output }: CommandContext, search: string, adviceFor: (part: QuotedPart) => string): QuoteCheck {
+function quoteCheck(context: CommandContext, search: string, adviceFor: (part: QuotedPart) => string): QuoteCheck {
   return new QuoteCheck((part) => {
     const problem = `some ${part}s are JSON strings, and their quotes or escapes change what the ${search} matches`;
-    output.err(`kts: ${problem}; to ignore them, use ${adviceFor(part)}\n`);
+    printBesideSpinner(context, `kts: ${problem}; to match their content, use ${adviceFor(part)}`);
   });
 }
 
 /** Returns the check for the pattern of `grep` or `--grep`. */
-export function patternQuoteCheck(context: CommandContext): QuoteCheck {
-  return quoteCheck(context, 'pattern', (part) => `--where 'unquote(${part}) ~ "PATTERN"'`);
+export function patternQuoteCheck(context: CommandContext, ignoresCase = false): QuoteCheck {
+  const regex = ignoresCase ? '(?i)REGEX' : 'REGEX';
+  return quoteCheck(context, 'pattern', (part) => `--where 'unquote(${part}) ~ "${regex}"' instead of the pattern`);
 }
 
 export async function whereFilter(context: CommandContext, options: ParsedOptions): Promise<Filter | undefined> {

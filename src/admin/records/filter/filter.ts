@@ -13,6 +13,7 @@ import { expandedLength } from '../../../runtime/linear-regex.ts';
 import { decodedText } from '../decode.ts';
 import { hasInternalFormat } from '../internal-topics.ts';
 import { type FieldPath, fieldPath } from '../json-index.ts';
+import { JsonDocument, valuesAt } from '../json-path.ts';
 import { RecordFields } from '../record-fields.ts';
 import type { RecordView } from '../record-view.ts';
 import type { RecordFilter } from '../scan.ts';
@@ -91,12 +92,19 @@ function payloadTest(part: 'key' | 'value', path: FieldPath, test: ValueTest, { 
   };
 }
 
+/** Converts a test of the values at a path to a test of a whole key or value, which is unquoted first. */
+function inContent(path: Field['path'], test: ValueTest): ValueTest {
+  if (path.length === 0) return (text) => test(unquoted(text));
+  return (text) =>
+    typeof text === 'string' && new JsonDocument(unquoted(text)).select((root) => valuesAt(root, path)).some(test);
+}
+
 /** Returns a test of whether any value of the field passes `test`. */
-function fieldTest({ name, path }: Field, test: ValueTest, context: Context): Test {
+function fieldTest({ name, path, isUnquoted }: Field, test: ValueTest, context: Context): Test {
   switch (name) {
     case 'key':
     case 'value':
-      return payloadTest(name, fieldPath(path), test, context);
+      return payloadTest(name, fieldPath(isUnquoted ? [] : path), isUnquoted ? inContent(path, test) : test, context);
     case 'header': {
       const wanted = path.join('.');
       return ({ record }) =>
@@ -174,8 +182,7 @@ function comparison(expression: Extract<Expression, { kind: 'compare' }>, contex
     context.quotes,
   );
   const { name: part, path } = field;
-  if (field.isUnquoted) return fieldTest(field, (value) => test(unquoted(value)), context);
-  if (part !== 'key' && part !== 'value') return fieldTest(field, test, context);
+  if (field.isUnquoted || (part !== 'key' && part !== 'value')) return fieldTest(field, test, context);
   const prepared = fieldPath(path);
   const matches = payloadTest(part, prepared, test, context);
   const fields = part === 'key' ? context.keys : context.values;
@@ -260,7 +267,8 @@ export function compileFilter(
   zone: TimeZone = LOCAL_ZONE,
   quotes: QuoteCheck = new QuoteCheck(),
 ): Filter {
-  const context = { nowMs, zone, quotes, keys: new RecordFields('key'), values: new RecordFields('value') };
+  const fieldsOf = (part: QuotedPart) => new RecordFields(part, () => quotes.report(part));
+  const context = { nowMs, zone, quotes, keys: fieldsOf('key'), values: fieldsOf('value') };
   const expression = parseFilter(text);
   const test = compile(expression, context);
   const required = requiredBytes(expression, context);

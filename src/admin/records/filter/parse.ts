@@ -12,8 +12,8 @@ export const MAX_DEPTH = 32;
 export interface Field {
   readonly name: 'key' | 'value' | 'header' | 'topic' | 'partition' | 'offset' | 'timestamp' | 'size';
   readonly path: readonly PathStep[];
-  /** Set for `unquote(key)` and `unquote(value)`, which have no path. */
-  readonly isUnquoted?: boolean;
+  /** Set for `unquote(key)` and `unquote(value)`. */
+  readonly isUnquoted: boolean;
 }
 
 export interface Literal {
@@ -39,11 +39,12 @@ export type Expression =
   | ({ readonly kind: 'compare' } & Comparison);
 
 const FIELD = /(?:key|value|headers?|topic|partition|offset|timestamp|size)\b/iy;
-const UNQUOTED_FIELD = /unquote\s*\(\s*(?:key|value)\s*\)(?![.[])/iy;
+const UNQUOTED_FIELD = /unquote\s*\(\s*(?:key|value)\s*\)/iy;
 const OPERATOR =
   /==|!=|<>|<=|>=|=~|!~|[=<>~]|(?:not\s+)?(?:contains|startswith|endswith|matches|in|exists)\b|is(?:\s+not)?\b/iy;
-/** Without this check, `unquote(msg) = 1` would be a search for four terms. */
-const OTHER_UNQUOTE = new RegExp(`unquote\\([^()]*\\)(?:[.[]\\S*?)?\\s*(?:${OPERATOR.source})`, 'iy');
+/** Without this check, `unquote(msg) = 1` and `json_unquote(key) = 1` would be searches for four terms. */
+const OTHER_UNQUOTE =
+  /(?:json_)?(?:unquote\()+(?:key|value|msg|headers?)\b[^()]*\)+\s*(?:!?[=~]|[<>]|contains|startswith|endswith|matches)/iy;
 const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/sy;
 const QUOTED_TERM = new RegExp(`(?:${QUOTED.source})(?=[\\s)]|$)`, 'sy');
 /** One value despite its space, so that a printed time can be pasted. */
@@ -133,14 +134,13 @@ class Parser {
 
   #field(): Field | undefined {
     const call = this.#take(UNQUOTED_FIELD);
-    if (call !== undefined) return { name: /key/i.test(call) ? 'key' : 'value', path: [], isUnquoted: true };
-    if (this.#sees(OTHER_UNQUOTE))
-      throw filterError('unquote() applies only to a whole key or value', 'for example: unquote(key) startswith u');
-    const name = this.#take(FIELD)?.toLowerCase().replace('headers', 'header') as Field['name'] | undefined;
+    if (call === undefined && this.#sees(OTHER_UNQUOTE)) throw this.#expected('unquote(key) or unquote(value)');
+    const written = call === undefined ? this.#take(FIELD) : /key|value/i.exec(call)?.[0];
+    const name = written?.toLowerCase().replace('headers', 'header') as Field['name'] | undefined;
     if (name === undefined) return undefined;
     const { steps, end } = parsePath(this.#text, this.#at);
     this.#at = end;
-    return { name, path: steps };
+    return { name, path: steps, isUnquoted: call !== undefined };
   }
 
   /** Returns undefined, and consumes nothing, unless a field and an operator follow. */

@@ -1,7 +1,7 @@
 /** Compiles one comparison of a filter to a test of values. */
 
 import { stringContent, type TextTest, withUnescaped } from '../../../base/json-escapes.ts';
-import type { QuoteCheck } from '../../../base/quote-check.ts';
+import { excludesQuote, type QuoteCheck } from '../../../base/quote-check.ts';
 import { compileLinearSearch } from '../../../runtime/linear-regex.ts';
 import { operandOf, relationTest, textOf, type ValueTest, wholeTextTest } from '../values/compare.ts';
 import type { TimeContext } from '../values/moment.ts';
@@ -27,9 +27,6 @@ function isTextOperator(operator: string): operator is TextOperator {
   return operator in TEXT_TESTS;
 }
 
-/** A regex such as `^[^"]` tests for the quotes of a JSON string, so they must stay. */
-const EXCLUDES_QUOTE = /\[\^.*(?:"|\\x22)/s;
-
 function textTest(
   { name, path, isUnquoted }: Field,
   operator: TextOperator,
@@ -38,11 +35,12 @@ function textTest(
 ): TextTest {
   const plain = TEXT_TESTS[operator](wanted);
   const stored = withUnescaped(plain);
-  if (name === 'header' || isUnquoted) return stored;
+  if (name === 'header' || (isUnquoted && path.length === 0)) return stored;
   // The escapes of a field were resolved when its document was parsed.
   if (path.length > 0 || (name !== 'key' && name !== 'value')) return plain;
   const observe = quotes.observerOf(wanted, plain);
-  const keepsQuotes = operator === 'matches' && EXCLUDES_QUOTE.test(wanted);
+  // A regex such as `^[^"]` tests for the quotes, so they must stay.
+  const keepsQuotes = operator === 'matches' && excludesQuote(wanted);
   return (text) => {
     const isMatch = stored(text);
     if (isMatch || keepsQuotes) observe(name, text, isMatch);

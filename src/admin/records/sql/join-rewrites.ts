@@ -7,6 +7,8 @@ import { is, tokenize } from './tokens.ts';
 
 /** The number of expressions that one operand may stand for. It also ends a cycle of aliases. */
 const MAX_EXPANSIONS = 16;
+/** Starts a cast to text that the translation adds. Unlike the statement's own casts, it cannot round a number. */
+export const TEXT_CAST = 'cast /* kts */';
 const RANDOM = /\brandom(?:blob)?\W*\(/i;
 
 const readsAlias = (node: SqlNode): boolean =>
@@ -71,7 +73,7 @@ export class JoinRewrites {
     // Such a comparison adds the offset from UTC to the date.
     if (fieldKeys !== undefined && operands.some((operand) => kinds.of(operand) === 'date')) return undefined;
     if (fieldKeys !== undefined) this.#fieldKeys.push(fieldKeys);
-    const key = fieldKeys?.of ?? (/\bcast\b/i.test(source) ? roundedKey : sqliteKey);
+    const key = fieldKeys?.of ?? (/\bcast\b/i.test(source.replaceAll(TEXT_CAST, '')) ? roundedKey : sqliteKey);
     // Each side has its own function, so that its index serves nothing else, and leaves the rest of the plan alone.
     const keys = operands.map((operand) => `${define((value) => key(value))}(${render(operand)})`);
     const keyed = `(${keys.join(` collate binary ${type} `)} and ${text})`;

@@ -246,6 +246,7 @@ class TableLoader {
       gaps: browser.gaps.filter(({ fromOffset = 0 }) => fromOffset <= offset.max),
       ...(this.#mayNeedSchema && { mayNeedSchema: true }),
       ...(this.#mayNeedKeySchema && { mayNeedKeySchema: true }),
+      ...(this.#chunks.hasQuotedDocuments && { quotedColumns: ['msg' as const] }),
     };
   }
 }

@@ -3,7 +3,7 @@
  * SQLite finds equal to neither the field `a` nor the plain key `a`.
  */
 
-import { isJsonString, isQuoted } from '../../../base/json-escapes.ts';
+import { isJsonString, isQuoted, isQuotedDocument } from '../../../base/json-escapes.ts';
 import { tryOr } from '../../../base/try-or.ts';
 import type { Chunk } from './row-chunks.ts';
 import type { Statement } from './statement.ts';
@@ -17,6 +17,7 @@ export class QuoteWatch {
   /** The origins that have had text with quotes, and without. */
   readonly #quoted = new Set<Origin>();
   readonly #plain = new Set<Origin>(['plain']);
+  readonly #withDocuments = new Set<Origin>();
 
   constructor(statement: Statement, layout: TableLayout) {
     this.#layout = layout;
@@ -33,18 +34,23 @@ export class QuoteWatch {
       if (origin.topic !== topic) continue;
       for (let at = columns.indexOf(origin.column); at < cells.length; at += width) {
         const cell = cells[at];
-        if (typeof cell !== 'string' || cell === '' || (isQuoted(cell) && this.#quoted.has(origin))) continue;
+        if (typeof cell !== 'string' || cell === '') continue;
+        if (isQuotedDocument(cell)) this.#withDocuments.add(origin);
+        if (isQuoted(cell) && this.#quoted.has(origin)) continue;
         (isJsonString(cell) ? this.#quoted : this.#plain).add(origin);
       }
     }
   }
 
+  #isAffected(origin: TextColumn, others: ReadonlySet<Origin>): boolean {
+    if (others.has('path') && this.#withDocuments.has(origin)) return true;
+    return this.#quoted.has(origin) && !others.isDisjointFrom(this.#plain);
+  }
+
   /** Returns the topic's columns whose quoted text the query inspects, or compares with text that has no quotes. */
   mismatchesOf(topic: string): TextColumn['column'][] {
     return [...this.#compared]
-      .filter(
-        ([origin, others]) => origin.topic === topic && this.#quoted.has(origin) && !others.isDisjointFrom(this.#plain),
-      )
+      .filter(([origin, others]) => origin.topic === topic && this.#isAffected(origin, others))
       .map(([{ column }]) => column);
   }
 }

@@ -29,6 +29,8 @@ export class RowChunks {
   /** The number of rows so far, and the length of their text. */
   rows = 0;
   bytes = 0;
+  /** Whether fields were missing because their document was within a JSON string. */
+  hasQuotedDocuments = false;
   #cells: Cell[] = [];
   #takenBytes = 0;
   readonly #topic: string;
@@ -36,7 +38,9 @@ export class RowChunks {
   readonly #hasMsg: boolean;
   readonly #pushdown: Pushdown;
   readonly #readers: readonly ReturnType<typeof cellReader>[];
-  readonly #fields = new RecordFields('value');
+  readonly #fields = new RecordFields('value', () => {
+    this.hasQuotedDocuments = true;
+  });
   readonly #readsFields: boolean;
   readonly #tests: readonly ((record: RecordView) => boolean)[];
   readonly #row: Cell[] = [];

@@ -4,23 +4,26 @@
  */
 import { getOrCreate } from '../../../base/maps.ts';
 import { parseSyntax } from './parser.ts';
-import { findScopes, type Scope, type Scopes } from './scopes.ts';
+import { findScopes, type Scope } from './scopes.ts';
 import type { Statement } from './statement.ts';
 import { COLUMNS, type QueryNode, type SqlNode } from './syntax-tree.ts';
 import {
   hasQuote,
   isLiteral,
   KEEPS_QUOTES,
+  mergedRows,
   type Origin,
   type Origins,
   PLAIN,
+  type Row,
   type TextColumn,
   TextOrigins,
 } from './text-origins.ts';
 import { is } from './tokens.ts';
 
 /** These functions expect JSON, or do not read the text. */
-const ACCEPTS_QUOTES = /^(?:json.*|unquote|count|typeof)$/;
+const ACCEPTS_QUOTES = /^(?:json.*|count|typeof)$/;
+const READS_FIELDS = /^(?:jsons?|jsonb?_extract)$/;
 const FORMATTERS = ['printf', 'format'];
 const COMPARISONS = ['=', '<', '<=', '>', '>=', 'is', 'in', 'between'];
 const COMPARING_FUNCTIONS = ['nullif', 'min', 'max'];
@@ -28,14 +31,30 @@ const ARITHMETIC = ['+', '-', '*', '/', '%', '&', '|', '<<', '>>', '~'];
 /** The ends of a pattern that allow for a quote. */
 const OPEN_START = /^(?:[%*"]|\[\^?")/;
 const OPEN_END = /(?:[%*"]|"\])$/;
-/** An outer one-character wildcard, a negated class, a backslash or a lone quote can match JSON syntax. */
-const MATCHES_SYNTAX = /^(?:%+_|\*+\?)|(?:_%+|\?\*+)$|\[\^[^"]|\\(?!_)|^[%*]+(?:"|\[[^"]*"[^\]]*\])[%*]+$/;
-/** The analysis runs outside the worker and its time limit, so the statement's length is limited. */
+/** The parts of a pattern that can match JSON syntax instead of the content. */
+const MATCHES_SYNTAX = [
+  // A wildcard for one character at either end.
+  /^(?:%+_|\*+\?)|(?:_%+|\?\*+)$/,
+  // A negated class, or a backslash.
+  /\[\^[^"]|\\(?!_)/,
+  // A quote on its own or in a class.
+  /^[%*]+(?:"|\[[^"]*"[^\]]*\])[%*]+$/,
+  // A quoted word at either end of the content.
+  /^"[^"]*".|."[^"]*"$/s,
+];
+/** The analysis runs outside the worker and its time limit, so the statement's length and the work are limited. */
 const MAX_TOKENS = 2_000;
+const MAX_PAIRS = 50_000;
 
-/** Whether the nodes have the form `coalesce(key, 'none')` and `'none'`. */
+/** Whether the nodes have the form `coalesce(key, 'none')` and `'none'`. An empty default is also meant to equal empty text. */
 function isDefaultOf({ type, children: [, fallback] }: SqlNode, literal: SqlNode): boolean {
-  return type === 'call' && fallback?.type === 'string' && literal.type === 'string' && fallback.text === literal.text;
+  return (
+    type === 'call' &&
+    fallback?.type === 'string' &&
+    literal.type === 'string' &&
+    fallback.text === literal.text &&
+    literal.text !== ''
+  );
 }
 
 /** Returns the literal with which a pattern starts (0) or ends (-1), as in `'%' || key` and `printf('%%%s', key)`. */
@@ -45,35 +64,40 @@ function edgeOf(node: SqlNode | undefined, side: 0 | -1): string {
   return edgeOf(node.children[0], side).replace(/%(.)/g, '$1');
 }
 
-/** Whether a format has another conversion than `%s`, such as `%d` or `%.3s`. */
+/** Whether a format has a conversion other than `%s`, such as `%d` or `%.3s`. */
 function convertsArguments({ name, children: [format] }: Extract<SqlNode, { type: 'call' }>): boolean {
   return FORMATTERS.includes(name) && format?.type === 'string' && format.text.replace(/%[%s]/g, '').includes('%');
 }
 
 function allowsQuotes(pattern: SqlNode): boolean {
   const [start, end] = [edgeOf(pattern, 0), edgeOf(pattern, -1)];
-  return OPEN_START.test(start) && OPEN_END.test(end) && !MATCHES_SYNTAX.test(start) && !MATCHES_SYNTAX.test(end);
+  return (
+    OPEN_START.test(start) && OPEN_END.test(end) && !MATCHES_SYNTAX.some((part) => part.test(start) || part.test(end))
+  );
 }
 
 class ComparisonFinder {
   readonly compared = new Map<TextColumn, Set<Origin>>();
-  readonly #scopes: Scopes;
+  /** Beyond MAX_PAIRS, `compared` is incomplete. */
+  pairs = 0;
   readonly #origins: TextOrigins;
 
   constructor({ sql, tokens }: Statement, columns: readonly TextColumn[]) {
     const tree = parseSyntax(sql);
-    this.#scopes = findScopes(tokens);
-    this.#origins = new TextOrigins(tokens, tree, this.#scopes, columns);
-    for (const scope of this.#scopes.all) this.#addJoins(scope);
+    const scopes = findScopes(tokens);
+    this.#origins = new TextOrigins(tokens, tree, scopes, columns);
+    for (const scope of scopes.all) this.#addJoins(scope);
     this.#addWithin(tree.root);
   }
 
   #add(left: Origins, right: Origins): void {
+    this.pairs += left.length * right.length;
+    if (this.pairs > MAX_PAIRS) return;
     for (const [origins, others] of [
       [left, right],
       [right, left],
     ] as const) {
-      for (const origin of origins.filter((one) => one !== 'plain'))
+      for (const origin of origins.filter((one) => typeof one !== 'string'))
         for (const other of others)
           if (other !== origin) getOrCreate(this.compared, origin, () => new Set()).add(other);
     }
@@ -91,26 +115,29 @@ class ComparisonFinder {
     const [subject, second] = node.children as [SqlNode, SqlNode];
     if (node.type === 'query') this.#addCompound(node);
     else if (node.type === 'like') this.#addPattern(subject, second);
+    else if (node.type === 'extraction' || (node.type === 'call' && READS_FIELDS.test(node.name)))
+      this.#add(origins.of(subject), ['path']);
     else if (node.type === 'call' && COMPARING_FUNCTIONS.includes(node.name)) {
       const args = [...new Set(node.children.slice(0, node.arity).flatMap((arg) => origins.of(arg)))];
       this.#add(args, args);
     }
-    for (const other of this.#comparedWithSubject(node)) this.#addComparison(subject, other);
+    for (const other of this.#comparedWithSubject(node)) this.#addComparison(node, subject, other);
     for (const operand of this.#inspectedBy(node)) this.#add(origins.of(operand), PLAIN);
     for (const child of node.children) this.#addWithin(child);
   }
 
-  #addCompound({ selects }: QueryNode): void {
-    const scopes = selects.map((items) => this.#scopes.at.get(items[0]?.value?.start ?? -1));
-    const isUnion = scopes.every((scope) => scope?.combination !== 'filter');
-    // In a union, a literal that is selected from a table is a label, such as 'total'.
-    const rows = selects.map((items, i) =>
-      items.map(({ value }) =>
-        isUnion && value && scopes[i]?.tables.length && isLiteral(value) ? [] : this.#origins.of(value),
-      ),
-    );
-    for (const [i, row] of rows.entries())
-      if (scopes[i]?.combination !== undefined) for (const earlier of rows.slice(0, i)) this.#addRows(earlier, row);
+  #addCompound(query: QueryNode): void {
+    const scopes = this.#origins.scopesOf(query);
+    if (scopes.every(({ combination }) => combination === undefined)) return;
+    const isUnion = scopes.every(({ combination }) => combination !== 'filter');
+    let earlier: Row = [];
+    for (const [i, all] of this.#origins.ofSelects(query).entries()) {
+      // In a union, a literal that is selected from a table is a label, such as 'total'.
+      const isLabel = (value: SqlNode | undefined) => isUnion && scopes[i]?.tables.length && value && isLiteral(value);
+      const row = all.map((origins, index) => (isLabel(query.selects[i]?.[index]?.value) ? [] : origins));
+      if (scopes[i]?.combination !== undefined) this.#addRows(earlier, row);
+      earlier = mergedRows(earlier, row);
+    }
   }
 
   #addPattern(subject: SqlNode, pattern: SqlNode): void {
@@ -131,6 +158,8 @@ class ComparisonFinder {
   #inspectedBy(node: SqlNode): readonly SqlNode[] {
     const { children } = node;
     if (node.type === 'call') {
+      // A concatenation is no longer a JSON string.
+      if (node.name === 'unquote') return children.filter(({ type }) => type === 'textual');
       const isSafe = (KEEPS_QUOTES.has(node.name) && !convertsArguments(node)) || ACCEPTS_QUOTES.test(node.name);
       const removesQuotes = node.name.endsWith('trim') && children.some(hasQuote);
       return isSafe || removesQuotes ? [] : children.slice(0, node.arity);
@@ -142,28 +171,29 @@ class ComparisonFinder {
     return is(this.#origins.tokenAt(last, -1), '(', ...ARITHMETIC) ? children : [];
   }
 
-  #addComparison(left: SqlNode, right: SqlNode): void {
+  #addComparison({ type }: SqlNode, left: SqlNode, right: SqlNode): void {
     // These comparisons follow the rules of filters, which ignore the quotes, or only test for null.
     const ignoresQuotes = (a: SqlNode, b: SqlNode) =>
-      isLiteral(b) && (this.#origins.kinds.of(a) === 'stored' || isDefaultOf(a, b));
+      isLiteral(b) && (this.#origins.kinds.of(a) === 'stored' || (type === '=' && isDefaultOf(a, b)));
     if (!ignoresQuotes(left, right) && !ignoresQuotes(right, left))
       this.#addRows(this.#origins.ofRow(left), this.#origins.ofRow(right));
   }
 
-  #addRows(left: readonly Origins[], right: readonly Origins[]): void {
+  #addRows(left: Row, right: Row): void {
     for (const [index, origins] of right.entries()) this.#add(left[index] ?? [], origins);
   }
 }
 
 /**
- * Returns what each of the columns is compared with. A statement that is too long to analyze is assumed to compare them
+ * Returns what each of the columns is compared with. A statement that is too large to analyze is assumed to compare them
  * with plain text, unless it calls `unquote`. Throws if the statement is invalid.
  */
 export function findTextComparisons(
   statement: Statement,
   columns: readonly TextColumn[],
 ): Map<TextColumn, Set<Origin>> {
-  if (statement.tokens.length <= MAX_TOKENS) return new ComparisonFinder(statement, columns).compared;
+  const finder = statement.tokens.length > MAX_TOKENS ? undefined : new ComparisonFinder(statement, columns);
+  if (finder !== undefined && finder.pairs <= MAX_PAIRS) return finder.compared;
   const unquotes = statement.tokens.some((token) => is(token, 'unquote'));
   return new Map(unquotes ? [] : columns.map((column) => [column, new Set(PLAIN)]));
 }

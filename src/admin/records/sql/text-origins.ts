@@ -1,7 +1,8 @@
 /** Traces the text of an expression back to the `key` and `msg` columns whose JSON quotes it would keep. */
+import { isJsonString } from '../../../base/json-escapes.ts';
 import { getOrCreate } from '../../../base/maps.ts';
-import type { Scopes, TableReference } from './scopes.ts';
-import { type QueryNode, type SqlNode, type SyntaxTree, withoutParentheses } from './syntax-tree.ts';
+import type { Scope, Scopes, TableReference } from './scopes.ts';
+import { COLUMNS, type QueryNode, type SqlNode, type SyntaxTree, withoutParentheses } from './syntax-tree.ts';
 import { is, type Token } from './tokens.ts';
 import { itemName, ValueKinds } from './value-kinds.ts';
 
@@ -10,10 +11,12 @@ export interface TextColumn {
   readonly column: 'key' | 'msg';
 }
 
-/** Where text comes from. `plain` is a field, a literal or another value without quotes. */
-export type Origin = TextColumn | 'plain';
+/** Where text comes from. `plain` is a field, a literal or another value without quotes, and `path` is a JSON path. */
+export type Origin = TextColumn | 'plain' | 'path';
 /** Empty for null, and for text whose quotes the query itself has added. */
 export type Origins = readonly Origin[];
+
+export type Row = readonly Origins[];
 
 export const PLAIN: Origins = ['plain'];
 
@@ -23,6 +26,8 @@ export const KEEPS_QUOTES: ReadonlySet<string> = new Set([
   ...'coalesce ifnull nullif iif if min max lag lead first_value last_value nth_value'.split(' '),
 ]);
 const QUOTE_CODE = '34';
+/** Nested queries with `*` can multiply the number of columns. */
+const MAX_COLUMNS = 64;
 
 export const isLiteral = (node: SqlNode): boolean => ['string', 'number'].includes(withoutParentheses(node).type);
 
@@ -38,8 +43,17 @@ function branchesOf({ children, hasSubject }: Extract<SqlNode, { type: 'case' }>
   return children.slice(Number(hasSubject)).filter((_, i, { length }) => i % 2 === 1 || i === length - 1);
 }
 
+/** Combines the origins of two rows, column by column. */
+export function mergedRows(first: Row, second: Row): Row {
+  return second.map((origins, index) => [...new Set([...(first[index] ?? []), ...origins])]);
+}
+
 /** Computes an entry once. While it is being computed, it is empty, which ends the recursion of a recursive query. */
-function remembered<Key>(cache: Map<Key, Origins>, key: Key, compute: () => Origins): Origins {
+function remembered<Key, Item>(
+  cache: Map<Key, readonly Item[]>,
+  key: Key,
+  compute: () => readonly Item[],
+): readonly Item[] {
   return getOrCreate(cache, key, () => {
     cache.set(key, []);
     return [...new Set(compute())];
@@ -56,6 +70,7 @@ export class TextOrigins {
   readonly #indexes: ReadonlyMap<number, number>;
   readonly #queries: ReadonlyMap<number, QueryNode>;
   readonly #ofNodes = new Map<SqlNode, Origins>();
+  readonly #ofQueries = new Map<QueryNode, Row>();
   /** By the position of a query and the name of its column. */
   readonly #ofResults = new Map<string, Origins>();
 
@@ -74,9 +89,9 @@ export class TextOrigins {
   }
 
   /** Returns the origins of each value of a row, or of each column of a subquery. */
-  ofRow(node: SqlNode): Origins[] {
+  ofRow(node: SqlNode): Row {
     const inner = withoutParentheses(node);
-    if (inner.type === 'query') return (inner.selects[0] ?? []).map((_, index) => this.#ofItems(inner, index));
+    if (inner.type === 'query') return this.#ofColumns(inner);
     return (inner.type === 'explicit' && inner.children.length > 1 ? inner.children : [inner]).map((one) =>
       this.of(one),
     );
@@ -85,7 +100,7 @@ export class TextOrigins {
   /** Returns the origins of the column in the first of the tables that has it. */
   inTables(tables: readonly TableReference[], name: string): Origins {
     for (const { target } of tables) {
-      const start = typeof target === 'number' ? target : this.#scopes.named.get(target);
+      const start = this.#startOf(target);
       const origins =
         start === undefined
           ? this.#columns.filter(({ topic, column }) => column === name && topic.toLowerCase() === target)
@@ -95,6 +110,21 @@ export class TextOrigins {
     return [];
   }
 
+  /** Returns the scope of each SELECT of a query. */
+  scopesOf(query: QueryNode): Scope[] {
+    const depth = this.tokenAt(query)?.depth;
+    return this.#scopes.all.filter((one) => one.depth === depth && one.start >= query.start && one.start < query.end);
+  }
+
+  /** Returns the result columns of each SELECT of a query, with every `*` expanded. */
+  ofSelects(query: QueryNode): Row[] {
+    const scopes = this.scopesOf(query);
+    return query.selects.map((items, i) => {
+      const all = items.some(({ value }) => value === undefined) ? this.#ofStar(scopes[i]?.tables ?? []) : [];
+      return items.flatMap(({ value }) => (value === undefined ? all : [this.of(value)])).slice(0, MAX_COLUMNS);
+    });
+  }
+
   /** Returns the node's first token, or a neighbor of that token. */
   tokenAt({ start }: SqlNode, shift = 0): Token | undefined {
     return this.#tokens[(this.#indexes.get(start) ?? Number.NaN) + shift];
@@ -102,9 +132,9 @@ export class TextOrigins {
 
   #trace(node: SqlNode): Origins {
     const [first, second] = node.children;
-    if (hasQuote(node)) return [];
     switch (node.type) {
       case 'string':
+        return isJsonString(node.text) ? [] : PLAIN;
       case 'number':
       case 'boolean':
       case 'numeric':
@@ -117,7 +147,7 @@ export class TextOrigins {
       case 'case':
         return this.#ofParts(branchesOf(node));
       case 'query':
-        return this.#ofItems(node, 0);
+        return this.#ofColumns(node)[0] ?? [];
       case 'group':
       case 'collate':
       case 'explicit':
@@ -158,20 +188,32 @@ export class TextOrigins {
     return qualifier === undefined ? definitions.flatMap((one) => (one.end <= start ? this.of(one) : [])) : [];
   }
 
-  #ofItems({ selects }: QueryNode, index: number): Origins {
-    return selects.flatMap((items) => this.of(items[index]?.value));
+  /** Returns the position of a table's query, or undefined for a topic. */
+  #startOf(target: TableReference['target']): number | undefined {
+    return typeof target === 'number' ? target : this.#scopes.named.get(target);
+  }
+
+  #ofColumns(query: QueryNode): Row {
+    return remembered(this.#ofQueries, query, () => this.ofSelects(query).reduce(mergedRows, []));
+  }
+
+  #ofStar(tables: readonly TableReference[]): Row {
+    const row = tables.flatMap((table) => {
+      const query = this.#queries.get(this.#startOf(table.target) ?? -1);
+      return query === undefined ? COLUMNS.map((name) => this.inTables([table], name)) : this.#ofColumns(query);
+    });
+    return row.slice(0, MAX_COLUMNS);
   }
 
   #inQuery(query: QueryNode | undefined, name: string): Origins {
     const items = query?.selects[0];
     if (query === undefined || items === undefined) return [];
-    const index = (this.#tree.queries.get(query) ?? items.map(itemName)).indexOf(name);
-    if (index >= 0) return this.#ofItems(query, index);
+    const names = this.#tree.queries.get(query);
+    if (names !== undefined) return this.#ofColumns(query)[names.indexOf(name)] ?? [];
+    const index = items.map(itemName).indexOf(name);
+    if (index >= 0) return query.selects.flatMap((select) => this.of(select[index]?.value));
     if (!items.some(({ value }) => value === undefined)) return [];
     // A `*` passes on the columns of the tables of each SELECT.
-    const depth = this.tokenAt(query)?.depth;
-    return this.#scopes.all
-      .filter((scope) => scope.depth === depth && scope.start >= query.start && scope.start < query.end)
-      .flatMap(({ tables }) => tables.flatMap((table) => this.inTables([table], name)));
+    return this.scopesOf(query).flatMap(({ tables }) => tables.flatMap((table) => this.inTables([table], name)));
   }
 }

@@ -6,7 +6,7 @@
 import type { SqlValue } from '../../../runtime/sqlite/values.ts';
 import { SORT_CLASS, sortKey } from '../values/compare.ts';
 import { Comparisons, type Translation } from './comparisons.ts';
-import { JoinRewrites, mayJoin } from './join-rewrites.ts';
+import { JoinRewrites, mayJoin, TEXT_CAST } from './join-rewrites.ts';
 import { fromSql } from './json-functions.ts';
 import { parseSyntax } from './parser.ts';
 import { type Measure, measuresOf } from './simple-select.ts';
@@ -122,6 +122,9 @@ class Translator {
     if (node.type === 'case') return node.hasSubject ? this.#case(node.children) : undefined;
     if (node.type === 'query') return this.#query(node);
     if (node.type === 'call' && (node.name === 'count' || node.name === 'avg')) return this.#weighted(node);
+    // The cast keeps the affinity of `key` and `msg`, by which their text can equal a number.
+    if (node.type === 'call' && node.name === 'unquote' && this.kinds.of(node) === 'stored')
+      return `${TEXT_CAST}(${this.#splice(node, this.render)} as text)`;
     if (node.type !== 'call' || !holdsFields(this.kinds.of(node))) return undefined;
     if (node.name === 'sum') {
       return EXACT_SUM + this.#splice(node, this.render, node.start + (tokenize(this.#source(node))[0]?.end ?? 0));

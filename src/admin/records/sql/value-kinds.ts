@@ -10,7 +10,7 @@ export type ValueKind =
   | 'field'
   /** A result of `JSON()` or any other value, such as `coalesce(JSON(…), 0)` or `json_extract(…)`. */
   | 'mixed'
-  /** `key` or `msg`. */
+  /** `key` or `msg`, also within `unquote()`. */
   | 'stored'
   | 'timespan'
   | 'date'
@@ -159,6 +159,7 @@ export class ValueKinds {
   #ofCall(name: string, args: readonly SqlNode[]): ValueKind {
     if (name === 'json') return 'field';
     if (name === 'json_extract' || name === 'jsonb_extract') return 'mixed';
+    if (name === 'unquote' && this.#ofAll(args) === 'stored') return 'stored';
     if (NUMERIC_FUNCTIONS.has(name)) return 'number';
     if (name === 'sum') return holdsFields(this.#ofAll(args)) ? 'mixed' : 'number';
     if (SELECTING_FUNCTIONS.has(name)) return this.#ofAll(args);

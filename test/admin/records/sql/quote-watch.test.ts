@@ -70,6 +70,13 @@ it.each([
   "select 1 from (select * from orders union all select * from users) where key like 'a%'",
   "select 1 from users u join orders o on o.key like '%' || u.key || '%'",
   'with recursive c(k) as (select key from users union select k from c) select length(k) from c',
+  "with w as (select JSON(msg, 'id') k from orders) select 1 from users where key in (select * from w)",
+  'select * from users except select * from orders',
+  "select 1 from users where coalesce(key, '') <> ''",
+  "select 1 from users where coalesce(key, '0') > '0'",
+  "select 1 from users where unquote(key || 'x') = 'ax'",
+  `select 1 from users where lower(key) = 'say "hi"'`,
+  `select 1 from users where key like '%"hi"'`,
 ])('reports the quoted key in: %s', (sql) => {
   expect(mismatches(sql)).toBe('users.key');
 });
@@ -127,7 +134,7 @@ it('reports a query that is too long to analyze, unless it calls unquote', () =>
   expect(mismatches(`select 1 from users where lower(unquote(key)) ${list}`)).toBe('');
 });
 
-it('reports every generated query that selects other rows if the keys have quotes', () => {
+it('reports every generated query that selects other rows if the keys have quotes, and unquote() corrects it', () => {
   const random = new Seeded('quoted queries');
   const wrappers =
     `#; #; (#); lower(#); trim(#); substr(#, 2); length(#); instr(#, 'a'); unicode(#); hex(#); abs(#); (# + 1);
@@ -153,6 +160,8 @@ it('reports every generated query that selects other rows if the keys have quote
     ]);
     const sql = `select offset from ${table} where ${wrap(column as string)} ${random.pick(conditions)}`;
     if (mismatches(sql) === '') silent.push(sql);
+    else if (i % 4 === 0)
+      expect(offsetsOf(sql.replace('key', 'unquote(key)'), JSON.stringify), sql).toBe(offsetsOf(sql, String));
   }
   expect(silent.length).toBeGreaterThan(20);
   expect(silent.filter((sql) => offsetsOf(sql, JSON.stringify) !== offsetsOf(sql, String))).toEqual([]);

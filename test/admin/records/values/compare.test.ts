@@ -159,6 +159,7 @@ describe('the comparison of a field', () => {
     expect([`key startswith '"'`, `key ~ '^[^"]'`].map((filter) => filtered(filter, records))).toEqual([[0], [1]]);
     for (const pattern of ['^([^"]*)$', '^[^[:space:]"]+$', '^[^\\]"]+$', '^[^\\x22]'])
       expect(filtered(`key ~ '${pattern}'`, records), pattern).toEqual([1]);
+    expect(filtered(`key ~ '^a[^0-9]?"?\\b$'`, records)).toEqual([0, 1]);
   });
 
   it('does not parse quoted text that is not a JSON string', () => {
