@@ -73,7 +73,12 @@ it('accepts unquote() only for a whole key or value, and searches for it as text
   const record = { ...EMPTY, key: Buffer.from('"12"\n'), value: Buffer.from('unquote(key) failed') };
   for (const text of ['UNQUOTE( key ) > 9', 'unquote(key) in (1, 12)', 'unquote(value) exists', 'unquote(key) failed'])
     expect(compileFilter(text, 0).matches(record, 0, 't'), text).toBe(true);
-  for (const text of ['unquote(msg) = 1', 'unquote(value.id) contains 1', 'json_unquote(key)=1'])
+  for (const text of [
+    'unquote(msg) = 1',
+    'unquote(value.id) contains 1',
+    'json_unquote(key)=1',
+    'unquote( msg ).id in (1)',
+  ])
     expect(() => compileFilter(text, 0), text).toThrow('expected unquote(key) or unquote(value)');
 });
 
@@ -84,6 +89,13 @@ it('reports fields within a JSON string, and finds them with unquote()', () => {
     expect([direct?.matches(record, 0, 't'), direct?.quotedParts]).toEqual([false, ['value']]);
     expect([content?.matches(record, 0, 't'), content?.quotedParts]).toEqual([true, []]);
   }
+});
+
+it('parses the content of a string once for all conditions', () => {
+  const { matches } = compileFilter('unquote(value).id in (1, 2, 3, 4)', 0);
+  using parse = vi.spyOn(JSON, 'parse');
+  expect(matches({ ...EMPTY, value: Buffer.from(JSON.stringify('{"id":4}')) }, 0, 't')).toBe(true);
+  expect(parse).toHaveBeenCalledTimes(2);
 });
 
 it('recognizes the same strings as JSON.parse', () => {

@@ -149,7 +149,8 @@ describe('kts sql', () => {
     expect(await join('unquote(u.key)')).toMatchObject({ stdout: 'n\n3\n', stderr: '' });
     await producer.sendAll('users', [{ key: Buffer.from('\0\0\0\0\x01\x06k10'), value: '{}' }]);
     expect((await join('unquote(u.key)')).stderr).toContain('the keys seem to have a schema');
-    expect((await kts('grep', 'users', '--where', 'key = k10')).stderr).toContain('the keys seem to have a schema');
+    expect((await kts('grep', 'users', '--where', 'value exists')).stderr).toBe('');
+    expect((await kts('grep', 'users', '--where', 'key = absent')).stderr).toContain('the keys seem to have a schema');
   });
 
   it.each(['offset', 'msg'])('warns about fields within a JSON string when it selects %s', async (column) => {

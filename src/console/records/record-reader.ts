@@ -52,7 +52,7 @@ export class RecordReader {
     this.output = new BulkOutput(spinner.output);
     this.#spinner = spinner;
     spinner.selected = this.progress;
-    this.#hint = new DecodingHint(command.context, command.options, browser.decoder, filter?.readsContent);
+    this.#hint = new DecodingHint(command.context, command.options, browser.decoder, filter);
   }
 
   /** Whether records must be labelled with their topic, because several topics match now or may match later. */
@@ -126,7 +126,11 @@ export class RecordReader {
   #selection(given: PrintOptions | undefined): PrintOptions {
     const selection = given ?? this.#filterOptions();
     if (this.browser.decoder !== undefined) return { ...selection, acceptsBatch: undefined };
-    return { ...selection, accepts: selection.accepts && this.#hint.watch(selection.accepts) };
+    return {
+      ...selection,
+      accepts: selection.accepts && this.#hint.watch(selection.accepts),
+      acceptsBatch: selection.acceptsBatch && this.#hint.sample(selection.acceptsBatch),
+    };
   }
 
   /** Runs `read` until it ends, the command is stopped or the output is closed, and then flushes the output. */

@@ -1,8 +1,10 @@
 /** Decides whether a command decodes records. No schema code is loaded unless a registry or a schema file is given. */
 
+import type { Filter } from '../../admin/records/filter/filter.ts';
 import { type RecordDecoder, type RecordView, seemsToHaveSchema } from '../../admin/records/record-view.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
+import type { AcceptsBatch } from '../../client/consumer/fetch/fetched-partition.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { selectedProfile } from '../connection/profiles.ts';
@@ -54,39 +56,42 @@ export async function recordDecoder(
 export const KEY_DECODING_HINT =
   'the keys seem to have a schema; decode them with --schema-registry URL or --key-schema FILE';
 
-/** A command that writes to a pipe or a file checks only this many records, so that it stays fast. */
-const PIPED_SAMPLE = 1_000;
+/** This many records are checked even if their batches cannot match. Beyond them, only a terminal gets the hint. */
+const SAMPLED_RECORDS = 1_000;
 
-/**
- * Explains, once, how to read the records that were printed on a terminal or filtered as bytes for lack of a schema.
- */
+/** Explains, once, how to read the records that were printed on a terminal or filtered as bytes for lack of a schema. */
 export class DecodingHint {
   readonly #context: CommandContext;
-  readonly #isFiltered: boolean;
-  #recordsLeft = 0;
+  readonly #checksKeys: boolean;
+  #state: 'sampling' | 'watching' | 'off';
+  #checked = 0;
   #hint: string | undefined;
 
-  /** `isFiltered` is set if a filter tests keys or values. */
-  constructor(context: CommandContext, options: ParsedOptions, decoder: RecordDecoder | undefined, isFiltered = false) {
+  constructor(context: CommandContext, options: ParsedOptions, decoder: RecordDecoder | undefined, filter?: Filter) {
+    const isOffered = options.row('no-decode') !== undefined && !options.has('no-decode') && decoder === undefined;
     this.#context = context;
-    this.#isFiltered = isFiltered;
-    if (options.row('no-decode') === undefined || options.has('no-decode') || decoder !== undefined) return;
-    if (context.output.outIsTerminal) this.#recordsLeft = Number.POSITIVE_INFINITY;
-    else if (isFiltered) this.#recordsLeft = PIPED_SAMPLE;
+    this.#checksKeys = filter?.comparesKeys ?? false;
+    this.#state = isOffered && (context.output.outIsTerminal || filter?.readsContent) ? 'sampling' : 'off';
   }
 
   watch<Result>(use: RecordCallback<Result>): RecordCallback<Result> {
-    if (this.#recordsLeft === 0) return use;
+    if (this.#state === 'off') return use;
     return (record, partition, topic) => {
-      if (this.#recordsLeft > 0) this.#check(record);
+      if (this.#state !== 'off') this.#check(record);
       return use(record, partition, topic);
     };
   }
 
+  /** Lets the first batches pass a check, because encoded records need not contain the text that it searches for. */
+  sample(accepts: AcceptsBatch): AcceptsBatch {
+    return (...batch) => accepts(...batch) || this.#state === 'sampling';
+  }
+
   #check(record: RecordView): void {
     if (seemsToHaveSchema(record.value)) this.#hint = DECODING_HINT;
-    else if (this.#isFiltered && seemsToHaveSchema(record.key)) this.#hint = KEY_DECODING_HINT;
-    this.#recordsLeft = this.#hint === undefined ? this.#recordsLeft - 1 : 0;
+    else if (this.#checksKeys && seemsToHaveSchema(record.key)) this.#hint = KEY_DECODING_HINT;
+    if (this.#hint !== undefined) this.#state = 'off';
+    else if (++this.#checked === SAMPLED_RECORDS) this.#state = this.#context.output.outIsTerminal ? 'watching' : 'off';
   }
 
   print(): void {

@@ -39,6 +39,7 @@ it('logs every route that is neither a GET nor a known query', () => {
   const names = unlogged.map(({ path }) => path.split('/').at(-1));
   expect(names.sort()).toEqual([
     'link',
+    'quote-check',
     'reassignment-proposal',
     'replay-preview',
     'search',

@@ -34,6 +34,7 @@ export interface Filter {
   batchCheck(topics: readonly string[], isExempt?: BytesTest): AcceptsBatch | undefined;
   /** Whether the filter tests keys or values. */
   readonly readsContent: boolean;
+  readonly comparesKeys?: boolean;
   /** The strings that the filter searches for, for highlighting. */
   readonly terms: readonly string[];
   /** Set if a search term looks like a comparison that lacks `value.`. */
@@ -42,8 +43,6 @@ export interface Filter {
   readonly regexLength: number;
   /** The parts whose JSON quotes or escapes have changed the result of a condition. It grows as records are tested. */
   readonly quotedParts?: readonly QuotedPart[];
-  /** Whether the filter searches a whole key or value for a regex, a quote or a backslash. */
-  readonly mayMatchQuotes?: boolean;
 }
 
 /** The record that is being tested. Its key and value are parsed at most once. */
@@ -54,13 +53,15 @@ interface Subject {
   isKeyRead: boolean;
   isValueRead: boolean;
   probesLeft: number;
+  /** The results of `unquote()`. */
+  contents?: Partial<Record<QuotedPart, { readonly text: string; document?: JsonDocument }>>;
 }
 
 /** Searching a record for more fields than this takes longer than indexing all of them. */
 const MAX_PROBES = 5;
-const QUOTE_OR_BACKSLASH = /["\\]/;
 const NO_BYTES = Buffer.alloc(0);
 
+type Condition = Extract<Expression, { kind: 'text' | 'exists' | 'compare' }>;
 type Test = (subject: Subject) => boolean;
 type BytesTest = (bytes: Buffer) => boolean;
 
@@ -92,11 +93,19 @@ function payloadTest(part: 'key' | 'value', path: FieldPath, test: ValueTest, { 
   };
 }
 
-/** Converts a test of the values at a path to a test of a whole key or value, which is unquoted first. */
-function inContent(path: Field['path'], test: ValueTest): ValueTest {
-  if (path.length === 0) return (text) => test(unquoted(text));
-  return (text) =>
-    typeof text === 'string' && new JsonDocument(unquoted(text)).select((root) => valuesAt(root, path)).some(test);
+/** Like `payloadTest`, but for the content of a JSON string. */
+function contentTest(part: QuotedPart, path: Field['path'], test: ValueTest): Test {
+  return (subject) => {
+    const { record, topic } = subject;
+    const bytes = record[part];
+    if (bytes === null) return path.length === 0 && test(null);
+    subject.contents ??= {};
+    subject.contents[part] ??= { text: unquoted(decodedText(bytes, { topic, part, key: record.key })) };
+    const content = subject.contents[part];
+    if (path.length === 0) return test(content.text);
+    content.document ??= new JsonDocument(content.text);
+    return content.document.select((root) => valuesAt(root, path)).some(test);
+  };
 }
 
 /** Returns a test of whether any value of the field passes `test`. */
@@ -104,7 +113,7 @@ function fieldTest({ name, path, isUnquoted }: Field, test: ValueTest, context: 
   switch (name) {
     case 'key':
     case 'value':
-      return payloadTest(name, fieldPath(isUnquoted ? [] : path), isUnquoted ? inContent(path, test) : test, context);
+      return isUnquoted ? contentTest(name, path, test) : payloadTest(name, fieldPath(path), test, context);
     case 'header': {
       const wanted = path.join('.');
       return ({ record }) =>
@@ -236,28 +245,18 @@ function hintOf(expression: Expression): string | undefined {
   return expression.kind === 'text' ? expression.hint : undefined;
 }
 
-function readsContent(expression: Expression): boolean {
-  if ('operands' in expression) return expression.operands.some(readsContent);
-  if (expression.kind === 'not') return readsContent(expression.operand);
-  return expression.kind === 'text' || expression.field.name === 'key' || expression.field.name === 'value';
+function conditionsOf(expression: Expression): Condition[] {
+  if ('operands' in expression) return expression.operands.flatMap(conditionsOf);
+  return expression.kind === 'not' ? conditionsOf(expression.operand) : [expression];
 }
 
-function regexLengthOf(expression: Expression): number {
-  if ('operands' in expression) return expression.operands.reduce((sum, operand) => sum + regexLengthOf(operand), 0);
-  if (expression.kind === 'not') return regexLengthOf(expression.operand);
-  const isRegex = expression.kind === 'compare' && expression.operator === 'matches';
-  return isRegex ? expandedLength(expression.literal.text) : 0;
+function readsContent(condition: Condition): boolean {
+  return condition.kind === 'text' || condition.field.name === 'key' || condition.field.name === 'value';
 }
 
-function mayMatchQuotes(expression: Expression): boolean {
-  if ('operands' in expression) return expression.operands.some(mayMatchQuotes);
-  if (expression.kind === 'not') return mayMatchQuotes(expression.operand);
-  if (expression.kind === 'text') return QUOTE_OR_BACKSLASH.test(expression.text);
-  if (expression.kind === 'exists' || !readsContent(expression)) return false;
-  const { field, operator, literal } = expression;
-  return (
-    field.path.length === 0 && !field.isUnquoted && (operator === 'matches' || QUOTE_OR_BACKSLASH.test(literal.text))
-  );
+function regexLengthOf(condition: Condition): number {
+  const isRegex = condition.kind === 'compare' && condition.operator === 'matches';
+  return isRegex ? expandedLength(condition.literal.text) : 0;
 }
 
 /** Throws a `KtsError` if the filter is invalid. Ages such as `10m` are relative to `nowMs`, and `zone` is the local zone. */
@@ -270,6 +269,7 @@ export function compileFilter(
   const fieldsOf = (part: QuotedPart) => new RecordFields(part, () => quotes.report(part));
   const context = { nowMs, zone, quotes, keys: fieldsOf('key'), values: fieldsOf('value') };
   const expression = parseFilter(text);
+  const conditions = conditionsOf(expression);
   const test = compile(expression, context);
   const required = requiredBytes(expression, context);
   return {
@@ -282,11 +282,11 @@ export function compileFilter(
             const payload = batchPayload(records, at);
             return required(payload) || isExempt(payload);
           },
-    readsContent: readsContent(expression),
+    readsContent: conditions.some(readsContent),
+    comparesKeys: conditions.some((one) => one.kind !== 'text' && one.field.name === 'key'),
     terms: termsOf(expression).filter((term) => term !== ''),
     hint: hintOf(expression),
-    regexLength: regexLengthOf(expression),
+    regexLength: conditions.reduce((sum, one) => sum + regexLengthOf(one), 0),
     quotedParts: quotes.parts,
-    mayMatchQuotes: mayMatchQuotes(expression),
   };
 }

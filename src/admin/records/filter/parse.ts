@@ -43,8 +43,10 @@ const UNQUOTED_FIELD = /unquote\s*\(\s*(?:key|value)\s*\)/iy;
 const OPERATOR =
   /==|!=|<>|<=|>=|=~|!~|[=<>~]|(?:not\s+)?(?:contains|startswith|endswith|matches|in|exists)\b|is(?:\s+not)?\b/iy;
 /** Without this check, `unquote(msg) = 1` and `json_unquote(key) = 1` would be searches for four terms. */
-const OTHER_UNQUOTE =
-  /(?:json_)?(?:unquote\()+(?:key|value|msg|headers?)\b[^()]*\)+\s*(?:!?[=~]|[<>]|contains|startswith|endswith|matches)/iy;
+const OTHER_UNQUOTE = new RegExp(
+  String.raw`(?:json_)?(?:unquote\(\s*)+(?:msg|${FIELD.source})[^()]*\)+(?:[.[]\S*?)?\s*(?:${OPERATOR.source})`,
+  'iy',
+);
 const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/sy;
 const QUOTED_TERM = new RegExp(`(?:${QUOTED.source})(?=[\\s)]|$)`, 'sy');
 /** One value despite its space, so that a printed time can be pasted. */
@@ -101,10 +103,11 @@ class Parser {
     return token !== undefined;
   }
 
-  #expected(what: string): KtsError {
+  #expected(what: string, hint?: string): KtsError {
     const rest = this.#text.slice(this.#at, this.#at + 20);
     return filterError(
       `expected ${what} ${rest === '' ? 'at the end' : `at position ${this.#at + 1}, near '${rest}'`}`,
+      hint,
     );
   }
 
@@ -134,7 +137,8 @@ class Parser {
 
   #field(): Field | undefined {
     const call = this.#take(UNQUOTED_FIELD);
-    if (call === undefined && this.#sees(OTHER_UNQUOTE)) throw this.#expected('unquote(key) or unquote(value)');
+    if (call === undefined && this.#sees(OTHER_UNQUOTE))
+      throw this.#expected('unquote(key) or unquote(value)', 'for example: unquote(value).status = paid');
     const written = call === undefined ? this.#take(FIELD) : /key|value/i.exec(call)?.[0];
     const name = written?.toLowerCase().replace('headers', 'header') as Field['name'] | undefined;
     if (name === undefined) return undefined;

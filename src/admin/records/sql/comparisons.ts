@@ -21,7 +21,7 @@ import { nearestDouble } from '../values/number.ts';
 import type { DateColumn } from './date-column.ts';
 import { valuesOfCell } from './field-cell.ts';
 import { fieldReader, fromSql, toSql } from './json-functions.ts';
-import { type SqlNode, withoutParentheses } from './syntax-tree.ts';
+import { callsIn, type SqlNode, withoutParentheses } from './syntax-tree.ts';
 import { holdsFields, type ValueKind, type ValueKinds } from './value-kinds.ts';
 
 export interface Translation {
@@ -197,7 +197,9 @@ export class Comparisons {
       return kind !== 'stored' && isEquality && isPlainText(operand);
     };
     if (operands.every(isNative)) return undefined;
-    const testOfKind = this.#testOfKind(kind, operands, build);
+    // The content of a string must not lose a second pair of quotes.
+    const isUnquoted = kind === 'stored' && callsIn(subject).some(({ name }) => name === 'unquote');
+    const testOfKind = this.#testOfKind(isUnquoted ? 'field' : kind, operands, build);
     return this.#call((value) => (value === null ? null : truthOf(testOfKind(value))), subject);
   }
 

@@ -34,7 +34,7 @@ export class QuoteWatch {
       if (origin.topic !== topic) continue;
       for (let at = columns.indexOf(origin.column); at < cells.length; at += width) {
         const cell = cells[at];
-        if (typeof cell !== 'string' || cell === '') continue;
+        if (typeof cell !== 'string') continue;
         if (isQuotedDocument(cell)) this.#withDocuments.add(origin);
         if (isQuoted(cell) && this.#quoted.has(origin)) continue;
         (isJsonString(cell) ? this.#quoted : this.#plain).add(origin);

@@ -185,7 +185,7 @@ export const messageRoutes = [
       readTopic(request, { ...body, ...input }, async ({ browser, filter, spans }, progress) => {
         const { remaining } = await findMessagePage(browser, {
           ...input,
-          spans: filter?.mayMatchQuotes ? intersect(spans, body.remaining ?? spans) : [],
+          spans: filter?.readsContent ? intersect(spans, body.remaining ?? spans) : [],
           filter: filter && untilQuotesMatter(filter),
           order: 'oldest',
           limit: 1,

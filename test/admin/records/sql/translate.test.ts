@@ -227,3 +227,8 @@ it('searches the result of a subquery', () => {
   const sql = "select (select key from t) like 'a%', lower((select key from t)) glob 'b*'";
   expect(query(sql, [{ key: 'ab', value: null }]).rows).toEqual([[1, 0]]);
 });
+
+it('removes only one pair of quotes with unquote()', () => {
+  const records = ['a', '"a"'].map((content) => ({ key: JSON.stringify(content), value: null }));
+  expect(query("select offset from t where unquote(key) = 'a'", records).rows).toEqual([[0]]);
+});

@@ -70,7 +70,8 @@ describe('message routes', () => {
   });
 
   it('reports that JSON quotes change what a filter matches, also beyond the first page', async () => {
-    for (const key of ['a', 'b', 'c', '"d"']) await call('topics/quoted/messages', { key, value: '' });
+    for (const key of ['a', 'b', 'c', '"d"'])
+      await call('topics/quoted/messages', { key, value: JSON.stringify('{"id":1}') });
     const partsOf = async (route: string, body: object = {}) =>
       (await call(`topics/quoted/messages/${route}`, { where: "key !~ '[^a-z]'", ...body }))['quotedParts'];
     expect(await partsOf('search', { order: 'oldest', limit: 1 })).toEqual([]);
@@ -78,6 +79,7 @@ describe('message routes', () => {
       expect(await partsOf(route), route).toEqual(['key']);
       expect(await partsOf(route, { where: "unquote(key) !~ '[^a-z]'" }), route).toEqual([]);
     }
+    expect(await partsOf('quote-check', { where: 'value.id = 1' })).toEqual(['value']);
     expect(await partsOf('quote-check', { remaining: [{ partition: 0, start: 0, end: 3 }] })).toEqual([]);
   });
 
