@@ -17,7 +17,7 @@ export class RecordFields {
   /** The cursor of the last batch whose values are read in place, so that each batch is checked only once. */
   #cursor: RecordCursor | undefined;
 
-  /** `onQuotedDocument` is called for a JSON string that has no fields, although its content has. */
+  /** `onQuotedDocument` is called for a JSON string that holds a document, whose fields are not read. */
   constructor(part: 'key' | 'value', onQuotedDocument?: () => void) {
     this.#onQuotedDocument = onQuotedDocument;
     this.#part = part;

@@ -18,6 +18,9 @@ type RecordCallback<Result> = (record: RecordView, partition: number, topic: str
 
 export const DECODING_HINT =
   'these values seem to have a schema; decode them with --schema-registry URL or --value-schema FILE';
+export const KEY_DECODING_HINT =
+  'the keys seem to have a schema; decode them with --schema-registry URL or --key-schema FILE';
+
 const PARTS = ['key', 'value'] as const;
 
 /** Returns the decoder that the options, the environment or the profile select, if any. */
@@ -52,9 +55,6 @@ export async function recordDecoder(
     return undefined;
   }
 }
-
-export const KEY_DECODING_HINT =
-  'the keys seem to have a schema; decode them with --schema-registry URL or --key-schema FILE';
 
 /** This many records are checked even if their batches cannot match. Beyond them, only a terminal gets the hint. */
 const SAMPLED_RECORDS = 1_000;

@@ -27,7 +27,7 @@ export function encodeDeletedBatches(
   const affected = producers.filter(({ batches }) => (batches.first?.lastOffset ?? offset) < offset);
   if (affected.length > MAX_PRODUCERS) {
     warn(
-      `the deleted batches of only the latest ${MAX_PRODUCERS} of ${affected.length} producers are remembered across a restart; if another producer then retries a batch before offset ${offset}, it may be written again`,
+      `the producer history keeps only the latest ${MAX_PRODUCERS} of ${affected.length} producers; if one of the others retries a deleted batch (before offset ${offset}) after a restart, the batch may be written again`,
     );
   }
   const oldest = new Float64Array(affected.map(lastOffsetOf)).sort().at(-MAX_PRODUCERS) ?? -1;

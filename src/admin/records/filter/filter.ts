@@ -34,6 +34,7 @@ export interface Filter {
   batchCheck(topics: readonly string[], isExempt?: BytesTest): AcceptsBatch | undefined;
   /** Whether the filter tests keys or values. */
   readonly readsContent: boolean;
+  /** Whether a condition names `key`. */
   readonly comparesKeys?: boolean;
   /** The strings that the filter searches for, for highlighting. */
   readonly terms: readonly string[];

@@ -21,7 +21,7 @@ import { nearestDouble } from '../values/number.ts';
 import type { DateColumn } from './date-column.ts';
 import { valuesOfCell } from './field-cell.ts';
 import { fieldReader, fromSql, toSql } from './json-functions.ts';
-import { callsIn, type SqlNode, withoutParentheses } from './syntax-tree.ts';
+import { type SqlNode, withoutParentheses } from './syntax-tree.ts';
 import { holdsFields, type ValueKind, type ValueKinds } from './value-kinds.ts';
 
 export interface Translation {
@@ -198,7 +198,7 @@ export class Comparisons {
     };
     if (operands.every(isNative)) return undefined;
     // The content of a string must not lose a second pair of quotes.
-    const isUnquoted = kind === 'stored' && callsIn(subject).some(({ name }) => name === 'unquote');
+    const isUnquoted = kind === 'stored' && subject.type === 'call' && subject.name === 'unquote';
     const testOfKind = this.#testOfKind(isUnquoted ? 'field' : kind, operands, build);
     return this.#call((value) => (value === null ? null : truthOf(testOfKind(value))), subject);
   }

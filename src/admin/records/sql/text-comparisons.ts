@@ -21,6 +21,8 @@ import {
 } from './text-origins.ts';
 import { is } from './tokens.ts';
 
+type CallNode = Extract<SqlNode, { type: 'call' }>;
+
 /** These functions expect JSON, or do not read the text. */
 const ACCEPTS_QUOTES = /^(?:json.*|count|typeof)$/;
 const READS_FIELDS = /^(?:jsons?|jsonb?_extract)$/;
@@ -64,9 +66,15 @@ function edgeOf(node: SqlNode | undefined, side: 0 | -1): string {
   return edgeOf(node.children[0], side).replace(/%(.)/g, '$1');
 }
 
-/** Whether a format has a conversion other than `%s`, such as `%d` or `%.3s`. */
-function convertsArguments({ name, children: [format] }: Extract<SqlNode, { type: 'call' }>): boolean {
-  return FORMATTERS.includes(name) && format?.type === 'string' && format.text.replace(/%[%s]/g, '').includes('%');
+/** Whether a function treats the quotes of its arguments as content. */
+function readsQuotes({ name, children }: CallNode): boolean {
+  const [first] = children;
+  // A concatenation is no longer a JSON string.
+  if (name === 'unquote') return first?.type === 'textual';
+  if (name.endsWith('trim')) return !children.some(hasQuote);
+  // Unlike `%s`, conversions such as `%d` and `%.3s` read the characters.
+  if (FORMATTERS.includes(name) && first?.type === 'string') return first.text.replace(/%[%s]/g, '').includes('%');
+  return !KEEPS_QUOTES.has(name) && !ACCEPTS_QUOTES.test(name);
 }
 
 function allowsQuotes(pattern: SqlNode): boolean {
@@ -93,13 +101,11 @@ class ComparisonFinder {
   #add(left: Origins, right: Origins): void {
     this.pairs += left.length * right.length;
     if (this.pairs > MAX_PAIRS) return;
-    for (const [origins, others] of [
-      [left, right],
-      [right, left],
-    ] as const) {
-      for (const origin of origins.filter((one) => typeof one !== 'string'))
-        for (const other of others)
-          if (other !== origin) getOrCreate(this.compared, origin, () => new Set()).add(other);
+    for (const a of left) {
+      for (const b of right.filter((origin) => origin !== a)) {
+        if (typeof a !== 'string') getOrCreate(this.compared, a, () => new Set()).add(b);
+        if (typeof b !== 'string') getOrCreate(this.compared, b, () => new Set()).add(a);
+      }
     }
   }
 
@@ -111,19 +117,25 @@ class ComparisonFinder {
   }
 
   #addWithin(node: SqlNode): void {
-    const origins = this.#origins;
     const [subject, second] = node.children as [SqlNode, SqlNode];
     if (node.type === 'query') this.#addCompound(node);
+    else if (node.type === 'call') this.#addCall(node);
     else if (node.type === 'like') this.#addPattern(subject, second);
-    else if (node.type === 'extraction' || (node.type === 'call' && READS_FIELDS.test(node.name)))
-      this.#add(origins.of(subject), ['path']);
-    else if (node.type === 'call' && COMPARING_FUNCTIONS.includes(node.name)) {
-      const args = [...new Set(node.children.slice(0, node.arity).flatMap((arg) => origins.of(arg)))];
-      this.#add(args, args);
-    }
+    else if (node.type === 'extraction') this.#add(this.#origins.of(subject), ['path']);
+    else if (this.#convertsToNumbers(node)) this.#add(this.#originsOf(node.children), PLAIN);
     for (const other of this.#comparedWithSubject(node)) this.#addComparison(node, subject, other);
-    for (const operand of this.#inspectedBy(node)) this.#add(origins.of(operand), PLAIN);
     for (const child of node.children) this.#addWithin(child);
+  }
+
+  #originsOf(nodes: readonly SqlNode[]): Origins {
+    return [...new Set(nodes.flatMap((node) => this.#origins.of(node)))];
+  }
+
+  #addCall(call: CallNode): void {
+    const args = this.#originsOf(call.children.slice(0, call.arity));
+    if (READS_FIELDS.test(call.name)) this.#add(args, ['path']);
+    else if (COMPARING_FUNCTIONS.includes(call.name)) this.#add(args, args);
+    else if (readsQuotes(call)) this.#add(args, PLAIN);
   }
 
   #addCompound(query: QueryNode): void {
@@ -154,21 +166,10 @@ class ComparisonFinder {
     return isInSubquery || COMPARISONS.includes(node.type) ? others : [];
   }
 
-  /** Returns the operands whose characters the operation reads, or that it converts to numbers. */
-  #inspectedBy(node: SqlNode): readonly SqlNode[] {
-    const { children } = node;
-    if (node.type === 'call') {
-      // A concatenation is no longer a JSON string.
-      if (node.name === 'unquote') return children.filter(({ type }) => type === 'textual');
-      const isSafe = (KEEPS_QUOTES.has(node.name) && !convertsArguments(node)) || ACCEPTS_QUOTES.test(node.name);
-      const removesQuotes = node.name.endsWith('trim') && children.some(hasQuote);
-      return isSafe || removesQuotes ? [] : children.slice(0, node.arity);
-    }
-    const last = children.at(-1);
-    if (node.type !== 'numeric' || last === undefined || last.start === node.start)
-      return node.type === 'condition' ? children : [];
-    // The operand of a cast follows a parenthesis.
-    return is(this.#origins.tokenAt(last, -1), '(', ...ARITHMETIC) ? children : [];
+  /** Whether the node is a truth test, arithmetic or a numeric cast, whose operand follows a parenthesis. */
+  #convertsToNumbers({ type, start, children }: SqlNode): boolean {
+    if (type !== 'numeric') return type === 'condition';
+    return children.some((child) => child.start > start && is(this.#origins.tokenAt(child, -1), '(', ...ARITHMETIC));
   }
 
   #addComparison({ type }: SqlNode, left: SqlNode, right: SqlNode): void {
