@@ -131,3 +131,25 @@ it('groups dead letters by error, replaces a stale preview, and marks what it ha
   await expectAccessible(page);
   expect(dashboard.errors).toEqual([]);
 });
+
+it('warns about a JSON string beyond the listed messages, even if the dialog closes before the check ends', async () => {
+  const { page } = dashboard;
+  await client.createTopics([{ name: 'names', partitions: 1 }]);
+  const keys = [...Array(60).fill('ann'), '"bob"'];
+  await client.producer().sendAll(
+    'names',
+    keys.map((key) => ({ key, value: 'x' })),
+  );
+  const closed = Promise.withResolvers<void>();
+  await page.route('**/quote-check', (route) => closed.promise.then(() => route.continue()));
+  await visit(`names?order=oldest&where=${encodeURIComponent("key !~ '[^a-z]'")}`);
+  await press('Replay matches…');
+  await shown('Checking whether JSON quotes');
+  await press('Cancel');
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+  expect(await page.getByText('Some keys are JSON strings').count()).toBe(0);
+  closed.resolve();
+  await shown('Some keys are JSON strings');
+  await press('Replay matches…');
+  await page.getByRole('dialog').getByText('use unquote(key)').waitFor();
+});
