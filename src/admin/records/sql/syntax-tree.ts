@@ -72,6 +72,11 @@ export function fieldCall(node: SqlNode): { readonly column: SqlNode; readonly p
   return column?.type === 'column' && column.name === 'msg' ? { column, path: path.text } : undefined;
 }
 
+/** Returns the THEN and ELSE values. */
+export function branchesOf({ children, hasSubject }: Extract<SqlNode, { type: 'case' }>): SqlNode[] {
+  return children.slice(Number(hasSubject)).filter((_, i, { length }) => i % 2 === 1 || i === length - 1);
+}
+
 /** Returns the calls of functions within a node. */
 export function callsIn(node: SqlNode): Extract<SqlNode, { type: 'call' }>[] {
   return [...(node.type === 'call' ? [node] : []), ...node.children.flatMap(callsIn)];

@@ -2,7 +2,14 @@
 import { isJsonString } from '../../../base/json-escapes.ts';
 import { getOrCreate } from '../../../base/maps.ts';
 import type { Scope, Scopes, TableReference } from './scopes.ts';
-import { COLUMNS, type QueryNode, type SqlNode, type SyntaxTree, withoutParentheses } from './syntax-tree.ts';
+import {
+  branchesOf,
+  COLUMNS,
+  type QueryNode,
+  type SqlNode,
+  type SyntaxTree,
+  withoutParentheses,
+} from './syntax-tree.ts';
 import { is, type Token } from './tokens.ts';
 import { itemName, ValueKinds } from './value-kinds.ts';
 
@@ -36,11 +43,6 @@ export function hasQuote(node: SqlNode): boolean {
   if (node.type === 'string') return node.text.includes('"');
   const isChar = node.type === 'call' && node.name === 'char';
   return isChar && node.children.some((code) => code.type === 'number' && code.text === QUOTE_CODE);
-}
-
-/** Returns the THEN and ELSE values. */
-function branchesOf({ children, hasSubject }: Extract<SqlNode, { type: 'case' }>): SqlNode[] {
-  return children.slice(Number(hasSubject)).filter((_, i, { length }) => i % 2 === 1 || i === length - 1);
 }
 
 /** Combines the origins of two rows, column by column. */

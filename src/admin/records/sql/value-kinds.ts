@@ -3,7 +3,7 @@
  * resolved without scopes: a name that has several definitions gets a kind that covers all of them.
  */
 import { getOrCreate } from '../../../base/maps.ts';
-import type { QueryNode, SelectItem, SqlNode, SyntaxTree } from './syntax-tree.ts';
+import { branchesOf, type QueryNode, type SelectItem, type SqlNode, type SyntaxTree } from './syntax-tree.ts';
 
 export type ValueKind =
   /** A result of `JSON()`. */
@@ -136,10 +136,8 @@ export class ValueKinds {
       case 'query':
         if (node.selects.some((items) => items.length > 1)) return 'explicit';
         return this.#ofAll(node.selects.map(([item]) => item?.value));
-      case 'case': {
-        const branches = children.slice(node.hasSubject ? 1 : 0);
-        return this.#ofAll(branches.filter((_, i) => i % 2 === 1 || i === branches.length - 1));
-      }
+      case 'case':
+        return this.#ofAll(branchesOf(node));
       case 'group':
       case 'sort':
         return this.#ofAll(children);
