@@ -22,7 +22,7 @@ import type { DateColumn } from './date-column.ts';
 import { valuesOfCell } from './field-cell.ts';
 import { fieldReader, fromSql, toSql } from './json-functions.ts';
 import { type SqlNode, withoutParentheses } from './syntax-tree.ts';
-import { holdsFields, type ValueKind, type ValueKinds } from './value-kinds.ts';
+import { holdsFields, isWholeText, type ValueKind, type ValueKinds } from './value-kinds.ts';
 
 export interface Translation {
   readonly kinds: ValueKinds;
@@ -144,7 +144,7 @@ export class Comparisons {
       cleaners.unshift(column.name);
       column = withoutParentheses(column.children[0] as SqlNode);
     }
-    if (this.#translation.kinds.of(column) !== 'stored') return undefined;
+    if (!isWholeText(this.#translation.kinds.of(column))) return undefined;
     const stored = this.#text(column);
     const resolved = this.mapped(column, (value) => (typeof value === 'string' ? unescapeJson(value) : value));
     const cleaned = cleaners.reduce((inner, name) => `${name}(${inner})`, resolved);
@@ -197,9 +197,7 @@ export class Comparisons {
       return kind !== 'stored' && isEquality && isPlainText(operand);
     };
     if (operands.every(isNative)) return undefined;
-    // The content of a string must not lose a second pair of quotes.
-    const isUnquoted = kind === 'stored' && subject.type === 'call' && subject.name === 'unquote';
-    const testOfKind = this.#testOfKind(isUnquoted ? 'field' : kind, operands, build);
+    const testOfKind = this.#testOfKind(kind, operands, build);
     return this.#call((value) => (value === null ? null : truthOf(testOfKind(value))), subject);
   }
 
@@ -229,7 +227,7 @@ export class Comparisons {
   #betweenValues(relation: Relation, left: SqlNode, right: SqlNode): string | undefined {
     const kinds = [left, right].map((node) => this.#translation.kinds.of(node));
     if (kinds.includes('explicit')) return relation === '=' ? this.#collatedEquality(left, right) : undefined;
-    const isNumberWithText = kinds.includes('stored') && kinds.includes('number');
+    const isNumberWithText = kinds.some(isWholeText) && kinds.includes('number');
     if (relation !== '=' && !kinds.some(holdsFields) && !isNumberWithText) return undefined;
     if (relation === '=' && !equalsAsFields(this.#translation.kinds, [left, right])) return undefined;
     const convert = (value: SqlValue, side: number) =>

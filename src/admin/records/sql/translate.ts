@@ -123,7 +123,7 @@ class Translator {
     if (node.type === 'query') return this.#query(node);
     if (node.type === 'call' && (node.name === 'count' || node.name === 'avg')) return this.#weighted(node);
     // The cast keeps the affinity of `key` and `msg`, by which their text can equal a number.
-    if (node.type === 'call' && node.name === 'unquote' && this.kinds.of(node) === 'stored')
+    if (node.type === 'call' && node.name === 'unquote' && this.kinds.of(node) === 'unquoted')
       return `${TEXT_CAST}(${this.#splice(node, this.render)} as text)`;
     if (node.type !== 'call' || !holdsFields(this.kinds.of(node))) return undefined;
     if (node.name === 'sum') {

@@ -10,8 +10,10 @@ export type ValueKind =
   | 'field'
   /** A result of `JSON()` or any other value, such as `coalesce(JSON(…), 0)` or `json_extract(…)`. */
   | 'mixed'
-  /** `key` or `msg`, also within `unquote()`. */
+  /** `key` or `msg`. */
   | 'stored'
+  /** `key` or `msg` within `unquote()`. Any remaining quotes are content. */
+  | 'unquoted'
   | 'timespan'
   | 'date'
   | 'number'
@@ -41,6 +43,10 @@ const PASSING_FUNCTIONS = new Set(
 
 export function holdsFields(kind: ValueKind | undefined): boolean {
   return kind === 'field' || kind === 'mixed';
+}
+
+export function isWholeText(kind: ValueKind): boolean {
+  return kind === 'stored' || kind === 'unquoted';
 }
 
 function merged(all: readonly ValueKind[]): ValueKind {
@@ -157,7 +163,7 @@ export class ValueKinds {
   #ofCall(name: string, args: readonly SqlNode[]): ValueKind {
     if (name === 'json') return 'field';
     if (name === 'json_extract' || name === 'jsonb_extract') return 'mixed';
-    if (name === 'unquote' && this.#ofAll(args) === 'stored') return 'stored';
+    if (name === 'unquote' && this.#ofAll(args) === 'stored') return 'unquoted';
     if (NUMERIC_FUNCTIONS.has(name)) return 'number';
     if (name === 'sum') return holdsFields(this.#ofAll(args)) ? 'mixed' : 'number';
     if (SELECTING_FUNCTIONS.has(name)) return this.#ofAll(args);

@@ -231,4 +231,6 @@ it('searches the result of a subquery', () => {
 it('removes only one pair of quotes with unquote()', () => {
   const records = ['a', '"a"'].map((content) => ({ key: JSON.stringify(content), value: null }));
   expect(query("select offset from t where unquote(key) = 'a'", records).rows).toEqual([[0]]);
+  expect(query("select offset from t where (unquote(key)) = 'a'", records).rows).toEqual([[0]]);
+  expect(query("select unquote(key) k from t where k = 'a'", records).rows).toEqual([['a']]);
 });
