@@ -35,6 +35,12 @@ describe('the package as a program uses it', () => {
     [{ 'log.dirs': 'data' }, 'log.dirs is not an option of startBroker(); did you mean dataDirectory?'],
     [{ prot: 9092 }, 'prot is not an option of startBroker(); did you mean port?'],
     [{ properties: { 'log.dirs': ['data'] } }, 'property log.dirs must be a string, number or boolean'],
+    [
+      { config: { 'authorizer.class.name': 'A' } },
+      'config is not an option of startBroker(); move authorizer.class.name',
+    ],
+    [{ 'ssl.client.auth': 'required' }, 'move ssl.client.auth to the properties option'],
+    [{ listeners: 'SASL_SSL://:0' }, 'move listeners to the properties option'],
     // The node itself validates the number.
     [{ properties: { 'num.partitions': 0 } }, 'num.partitions'],
   ])('rejects broker options %j', async (options, message) => {
@@ -42,15 +48,19 @@ describe('the package as a program uses it', () => {
   });
 
   it('ignores an unrelated option when it starts a broker', async () => {
-    await using broker = await startBroker({ retries: 3 } as object);
+    await using broker = await startBroker({ retries: 3, client: { 'sasl.jaas.config': 'login' } } as object);
     expect(broker.bootstrapServers).toMatch(/:\d+$/);
   });
 
-  it('warns that it starts only one broker', async () => {
+  it.each([
+    [{ listeners: 'PLAINTEXT://:0' }, 'move listeners to the properties option'],
+    [{ brokers: 3 }, 'use startCluster()'],
+    [{ config: { 'num.partitions': 3 } }, 'move num.partitions to the properties option'],
+  ])('warns that it ignores %j', async (options, advice) => {
     const warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
     onTestFinished(() => warned.mockRestore());
-    await using _broker = await startBroker({ brokers: 3 } as object);
-    expect(warned.mock.calls.map(([message]) => message)).toEqual([expect.stringContaining('use startCluster()')]);
+    await using _broker = await startBroker(options as object);
+    expect(warned.mock.calls.map(([message]) => message)).toEqual([expect.stringContaining(advice)]);
   });
 
   it('adds the topic or group to an error', async () => {
