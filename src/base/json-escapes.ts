@@ -42,7 +42,7 @@ export function unescapeJson(text: string): string {
 }
 
 function isJson(text: string): boolean {
-  return succeeds(() => JSON.parse(text));
+  return succeeds(() => JSON.parse(text.trimStart()));
 }
 
 /** Returns whether the text is JSON with escapes, and passes the test once they are resolved. */
@@ -65,24 +65,35 @@ export function isJsonString(text: string): boolean {
   return CONTENT_RUN.lastIndex === text.length - 1;
 }
 
-/** Returns the content of a JSON string, or undefined for any other text. */
+/**
+ * Returns the content of a JSON string, or undefined for any other text. The string may have white space or a byte order
+ * mark around it. For example, Go's encoder adds a line break.
+ */
 export function stringContent(text: string): string | undefined {
-  if (!isJsonString(text)) return undefined;
-  return text.includes('\\') ? (JSON.parse(text) as string) : text.slice(1, -1);
+  if (!mayBeJsonString(text)) return undefined;
+  const json = text.trim();
+  if (!isJsonString(json)) return undefined;
+  return json.includes('\\') ? (JSON.parse(json) as string) : json.slice(1, -1);
 }
 
-/** Returns the content of a JSON string, which may have white space around it, and any other value unchanged. */
+/** Returns the content of a JSON string, and any other value unchanged. */
 export function unquoted<Value>(value: Value): Value | string {
-  return typeof value === 'string' ? (stringContent(value.trim()) ?? value) : value;
+  return typeof value === 'string' ? (stringContent(value) ?? value) : value;
 }
 
 /** Whether the text starts like a JSON string whose content is a JSON document, such as `"{\"id\":1}"`. */
-export const isQuotedDocument = (text: string): boolean => /^"[[{](?:[[{ ]|\\[nrt]){0,100}\\"/.test(text);
+export const isQuotedDocument = (text: string): boolean => /^\s*"[[{](?:[[{ ]|\\[nrt]){0,100}\\"/.test(text);
+
+/** Whether the text starts with a quote, white space or a byte order mark. This rules out most keys and values. */
+export function mayBeJsonString(text: string | Buffer): boolean {
+  const first = typeof text === 'string' ? text.charCodeAt(0) : (text[0] ?? 0);
+  return first === 0x22 || first <= 0x20 || first === (typeof text === 'string' ? 0xfeff : 0xef);
+}
 
 /** A quick check that rules out most keys and values. */
 export function mayHaveEscapes(bytes: Buffer): boolean {
-  const first = bytes[0] ?? 0;
-  return (first === 0x7b || first === 0x5b || first === 0x22 || first <= 0x20) && bytes.includes(BACKSLASH);
+  const first = bytes[0];
+  return (first === 0x7b || first === 0x5b || mayBeJsonString(bytes)) && bytes.includes(BACKSLASH);
 }
 
 function shortEscapesOf(wanted: string): string[] {

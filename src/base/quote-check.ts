@@ -2,14 +2,13 @@
  * Detects searches whose result depends on JSON quotes or escapes. A key or value with a string schema is decoded as
  * `"u1"`, so `^u1` does not match it and `\W` does. Scripts rely on these results, so they are reported, not changed.
  */
-import { stringContent, type TextTest } from './json-escapes.ts';
+import { mayBeJsonString, stringContent, type TextTest } from './json-escapes.ts';
 
 export type QuotedPart = 'key' | 'value';
 
 /** Receives a key or value, and whether the search has matched it. */
 export type QuoteObserver = (part: QuotedPart, text: string | Buffer, isMatch: boolean) => void;
 
-const QUOTE = 0x22;
 const ESCAPE_OR_CLASS = /\\.|\[\^?\]?(?:\[:\w+:\]|\\.|[^\]\\])*\]/gs;
 
 /** Whether a regex has a class such as `[^"]`. */
@@ -37,7 +36,7 @@ export class QuoteCheck {
   observerOf(pattern: string, test: TextTest): QuoteObserver {
     const isForQuotes = expectsQuotes(pattern);
     return (part, text, isMatch) => {
-      if ((typeof text === 'string' ? text.charCodeAt(0) : text[0]) !== QUOTE) return;
+      if (!mayBeJsonString(text)) return;
       if ((isMatch && isForQuotes) || this.parts.includes(part)) return;
       const content = stringContent(text.toString());
       if (content !== undefined && test(content) !== isMatch) this.report(part);

@@ -48,10 +48,11 @@ it.each<[string, Search, string[], boolean]>([
       const quotes = new QuoteCheck();
       return { isMatch: search(pattern, quotes, field)({ ...EMPTY, [part]: Buffer.from(text) }), parts: quotes.parts };
     };
-    const [plain, quoted] = [run(content), run(JSON.stringify(content))];
-    const label = JSON.stringify({ pattern, content });
+    const stored = random.pick(['#', '#', '#\n', ' # ', '\ufeff#']).replace('#', JSON.stringify(content));
+    const [plain, quoted] = [run(content), run(stored)];
+    const label = JSON.stringify({ pattern, stored });
     expect([plain.parts, quoted.parts], label).toEqual([[], plain.isMatch === quoted.isMatch ? [] : [part]]);
-    if (hasField) expect(run(JSON.stringify(content), `unquote(${part})`), label).toEqual(plain);
+    if (hasField) expect(run(stored, `unquote(${part})`), label).toEqual(plain);
     differences += quoted.parts.length;
   }
   expect(differences).toBeGreaterThan(20);
@@ -61,6 +62,12 @@ it.each(['^"u', '"u1"', '^"[^"]*"$'])('does not report %s, which was written for
   const onFound = vi.fn();
   expect(grepFilter(pattern, new QuoteCheck(onFound))({ key: Buffer.from('"u1"'), value: null })).toBe(true);
   expect(onFound).not.toHaveBeenCalled();
+});
+
+it.each(['"nl"\n', '"nl"\r\n', ' "nl" ', '\ufeff"n\\u006c"'])('compares the content of the padded string %j', (key) => {
+  const record = { ...EMPTY, key: Buffer.from(key) };
+  for (const text of ['key = nl', 'key > m', 'key ~ "^nl$"', 'key endswith l', 'nl', `key = ${JSON.stringify(key)}`])
+    expect(compileFilter(text, 0).matches(record, 0, 't'), text).toBe(true);
 });
 
 it('lists the parts on the predicate of compileRecordFilter', async () => {

@@ -110,5 +110,5 @@ function incompleteText({ topic, scanned, total, stoppedBy }: TopicCoverage): st
 }
 
 function quotesText(topic: string, column: 'key' | 'msg'): string {
-  return `the ${column} column of topic '${topic}' has JSON quotes, which can change the result of this query; to remove the quotes, use unquote(${column})`;
+  return `the ${column} column of topic '${topic}' has JSON quotes or escapes that can change the result of this query; to work with the content, use unquote(${column})`;
 }

@@ -153,3 +153,13 @@ it('warns about a JSON string beyond the listed messages, even if the dialog clo
   await press('Replay matches…');
   await page.getByRole('dialog').getByText('use unquote(key)').waitFor();
 });
+
+it('reports a check for JSON strings that has failed', async () => {
+  const { page } = dashboard;
+  await client.createTopics([{ name: 'unchecked', partitions: 1 }]);
+  await client.producer().sendAll('unchecked', [{ key: 'ann', value: 'x' }]);
+  await page.route('**/quote-check', (route) => route.abort());
+  await visit('unchecked?where=ann');
+  await press('Replay matches…');
+  await expect.poll(() => page.getByRole('dialog').innerText()).toContain('Could not check whether JSON quotes');
+});

@@ -43,6 +43,7 @@ const MIRRORED: Readonly<Record<Relation, Relation>> = { '=': '=', '<': '>', '<=
 const DATE_PREFIX = /^\d{4}-\d\d-\d\d(?: \d\d:\d\d(?::\d\d)?)?$/;
 /** Functions that are applied to `msg` before it is searched. */
 const TEXT_CLEANERS = ['lower', 'upper', 'trim'];
+const BOM = 0xfeff;
 
 const truthOf = (isTrue: boolean): bigint => (isTrue ? 1n : 0n);
 
@@ -148,7 +149,7 @@ export class Comparisons {
     const stored = this.#text(column);
     const resolved = this.mapped(column, (value) => (typeof value === 'string' ? unescapeJson(value) : value));
     const cleaned = cleaners.reduce((inner, name) => `${name}(${inner})`, resolved);
-    const unescaped = `instr(${stored}, '\\') and ${cleaned} ${pattern} and json_valid(${stored})`;
+    const unescaped = `instr(${stored}, '\\') and ${cleaned} ${pattern} and json_valid(ltrim(${stored}, char(${BOM})))`;
     return `(${this.#text(subject)} ${pattern} or (${unescaped}))`;
   }
 

@@ -2,10 +2,13 @@
  * Finds the operations in which the JSON quotes of a topic's `key` or `msg` matter. A function that inspects the text,
  * such as `length`, counts as a comparison with plain text.
  */
+
+import { isQuotedDocument, type TextTest } from '../../../base/json-escapes.ts';
 import { getOrCreate } from '../../../base/maps.ts';
 import { parseSyntax } from './parser.ts';
 import { findScopes, type Scope } from './scopes.ts';
 import type { Statement } from './statement.ts';
+import { affectsLike, hasUnusualForm, isEscapedOrPadded } from './string-forms.ts';
 import { COLUMNS, type QueryNode, type SqlNode } from './syntax-tree.ts';
 import {
   hasQuote,
@@ -19,13 +22,22 @@ import {
   type TextColumn,
   TextOrigins,
 } from './text-origins.ts';
-import { is } from './tokens.ts';
+import { is, type Token } from './tokens.ts';
+
+/** What a statement does with a column. */
+export interface ColumnUse {
+  readonly comparedWith: Set<Origin>;
+  /** A cell that passes one of these tests can change the result, whatever it is compared with. */
+  readonly tests: Set<TextTest>;
+}
 
 type CallNode = Extract<SqlNode, { type: 'call' }>;
 
 /** These functions expect JSON, or do not read the text. */
 const ACCEPTS_QUOTES = /^(?:json.*|count|typeof)$/;
 const READS_FIELDS = /^(?:jsons?|jsonb?_extract)$/;
+/** These functions can remove the quotes, but they do not resolve escapes. */
+const EDITS_TEXT = /^(?:[lr]?trim|replace)$/;
 const FORMATTERS = ['printf', 'format'];
 const COMPARISONS = ['=', '<', '<=', '>', '>=', 'is', 'in', 'between'];
 const COMPARING_FUNCTIONS = ['nullif', 'min', 'max'];
@@ -47,6 +59,8 @@ const MATCHES_SYNTAX = [
 /** The analysis runs outside the worker and its time limit, so the statement's length and the work are limited. */
 const MAX_TOKENS = 2_000;
 const MAX_PAIRS = 50_000;
+/** The total length of the patterns that are tried on the records. Any escape is assumed to affect further ones. */
+const MAX_PATTERN_LENGTH = 200;
 
 /** Whether the nodes have the form `coalesce(key, 'none')` and `'none'`. An empty default is also meant to equal empty text. */
 function isDefaultOf({ type, children: [, fallback] }: SqlNode, literal: SqlNode): boolean {
@@ -85,9 +99,9 @@ function allowsQuotes(pattern: SqlNode): boolean {
 }
 
 class ComparisonFinder {
-  readonly compared = new Map<TextColumn, Set<Origin>>();
-  /** Beyond MAX_PAIRS, `compared` is incomplete. */
-  pairs = 0;
+  readonly uses = new Map<TextColumn, ColumnUse>();
+  #pairs = 0;
+  #patternLength = 0;
   readonly #origins: TextOrigins;
 
   constructor({ sql, tokens }: Statement, columns: readonly TextColumn[]) {
@@ -98,15 +112,28 @@ class ComparisonFinder {
     this.#addWithin(tree.root);
   }
 
+  get isComplete(): boolean {
+    return this.#pairs <= MAX_PAIRS && !this.#origins.isIncomplete;
+  }
+
+  #useOf(column: TextColumn): ColumnUse {
+    return getOrCreate(this.uses, column, () => ({ comparedWith: new Set(), tests: new Set() }));
+  }
+
   #add(left: Origins, right: Origins): void {
-    this.pairs += left.length * right.length;
-    if (this.pairs > MAX_PAIRS) return;
+    this.#pairs += left.length * right.length;
+    if (this.#pairs > MAX_PAIRS) return;
     for (const a of left) {
       for (const b of right.filter((origin) => origin !== a)) {
-        if (typeof a !== 'string') getOrCreate(this.compared, a, () => new Set()).add(b);
-        if (typeof b !== 'string') getOrCreate(this.compared, b, () => new Set()).add(a);
+        if (a !== 'plain') this.#useOf(a).comparedWith.add(b);
+        if (b !== 'plain') this.#useOf(b).comparedWith.add(a);
+        this.#addTest([a, b], hasUnusualForm);
       }
     }
+  }
+
+  #addTest(origins: Origins, test: TextTest): void {
+    for (const origin of origins) if (origin !== 'plain') this.#useOf(origin).tests.add(test);
   }
 
   #addJoins({ tables }: Scope): void {
@@ -117,11 +144,11 @@ class ComparisonFinder {
   }
 
   #addWithin(node: SqlNode): void {
-    const [subject, second] = node.children as [SqlNode, SqlNode];
+    const [subject] = node.children as [SqlNode];
     if (node.type === 'query') this.#addCompound(node);
     else if (node.type === 'call') this.#addCall(node);
-    else if (node.type === 'like') this.#addPattern(subject, second);
-    else if (node.type === 'extraction') this.#add(this.#origins.of(subject), ['path']);
+    else if (node.type === 'like') this.#addPattern(node);
+    else if (node.type === 'extraction') this.#addTest(this.#origins.of(subject), isQuotedDocument);
     else if (this.#convertsToNumbers(node)) this.#add(this.#originsOf(node.children), PLAIN);
     for (const other of this.#comparedWithSubject(node)) this.#addComparison(node, subject, other);
     for (const child of node.children) this.#addWithin(child);
@@ -133,9 +160,10 @@ class ComparisonFinder {
 
   #addCall(call: CallNode): void {
     const args = this.#originsOf(call.children.slice(0, call.arity));
-    if (READS_FIELDS.test(call.name)) this.#add(args, ['path']);
+    if (READS_FIELDS.test(call.name)) this.#addTest(args, isQuotedDocument);
     else if (COMPARING_FUNCTIONS.includes(call.name)) this.#add(args, args);
     else if (readsQuotes(call)) this.#add(args, PLAIN);
+    else if (EDITS_TEXT.test(call.name)) this.#addTest(args, isEscapedOrPadded);
   }
 
   #addCompound(query: QueryNode): void {
@@ -152,11 +180,24 @@ class ComparisonFinder {
     }
   }
 
-  #addPattern(subject: SqlNode, pattern: SqlNode): void {
+  #addPattern(node: SqlNode): void {
+    const [subject, pattern] = node.children as [SqlNode, SqlNode];
     const [text, wanted] = [this.#origins.of(subject), this.#origins.of(pattern)];
     if (!allowsQuotes(pattern)) this.#add(text, wanted.length > 0 ? wanted : PLAIN);
     // The quotes of a column become part of the pattern.
     else this.#add(wanted, PLAIN);
+    if (text.some((origin) => origin !== 'plain')) this.#addTest(text, this.#likeCheck(node) ?? isEscapedOrPadded);
+  }
+
+  /** Returns an exact test for the form `msg like 'pattern'`. */
+  #likeCheck({ children }: SqlNode): TextTest | undefined {
+    const [subject, pattern, escapeCharacter] = children as [SqlNode, SqlNode, SqlNode?];
+    const changesCase = subject.type === 'call' && ['lower', 'upper'].includes(subject.name);
+    if (this.#origins.kinds.of((changesCase && subject.children[0]) || subject) !== 'stored') return undefined;
+    if (pattern.type !== 'string' || escapeCharacter || !is(this.#origins.tokenAt(pattern, -1), 'like'))
+      return undefined;
+    this.#patternLength += pattern.text.length;
+    return this.#patternLength > MAX_PATTERN_LENGTH ? undefined : affectsLike(pattern.text);
   }
 
   #comparedWithSubject(node: SqlNode): readonly SqlNode[] {
@@ -176,8 +217,12 @@ class ComparisonFinder {
     // These comparisons follow the rules of filters, which ignore the quotes, or only test for null.
     const ignoresQuotes = (a: SqlNode, b: SqlNode) =>
       isLiteral(b) && (this.#origins.kinds.of(a) === 'stored' || (type === '=' && isDefaultOf(a, b)));
-    if (!ignoresQuotes(left, right) && !ignoresQuotes(right, left))
-      this.#addRows(this.#origins.ofRow(left), this.#origins.ofRow(right));
+    if (right.type === 'null' || ignoresQuotes(left, right) || ignoresQuotes(right, left)) return;
+    const [first, second] = [this.#origins.ofRow(left), this.#origins.ofRow(right)];
+    this.#addRows(first, second);
+    // The query has added the quotes of one side, but perhaps not the escapes.
+    if ([...first, ...second].some(({ length }) => length === 0))
+      this.#addTest([...first, ...second].flat(), isEscapedOrPadded);
   }
 
   #addRows(left: Row, right: Row): void {
@@ -185,16 +230,25 @@ class ComparisonFinder {
   }
 }
 
+/** Whether the tokens can refer to the column other than in `unquote(key)` or `unquote(t.key)`. */
+function mayUseQuotes(tokens: readonly Token[], column: string): boolean {
+  const hasSeveralSelects = tokens.filter((token) => is(token, 'select')).length > 1;
+  return tokens.some((token, i) => {
+    if (is(token, '*')) return hasSeveralSelects && is(tokens[i + 1], ',', 'from');
+    if (token.kind === 'string' || token.text.toLowerCase() !== column) return is(token, 'natural');
+    const start = is(tokens[i - 1], '.') ? i - 2 : i;
+    return !(is(tokens[start - 2], 'unquote') && is(tokens[start - 1], '(') && is(tokens[i + 1], ')'));
+  });
+}
+
 /**
- * Returns what each of the columns is compared with. A statement that is too large to analyze is assumed to compare them
- * with plain text, unless it calls `unquote`. Throws if the statement is invalid.
+ * Returns the uses of the columns. A statement that is too large to analyze is assumed to compare a column with plain text
+ * wherever it does not pass the column to `unquote`. Throws if the statement is invalid.
  */
-export function findTextComparisons(
-  statement: Statement,
-  columns: readonly TextColumn[],
-): Map<TextColumn, Set<Origin>> {
+export function findTextComparisons(statement: Statement, columns: readonly TextColumn[]): Map<TextColumn, ColumnUse> {
   const finder = statement.tokens.length > MAX_TOKENS ? undefined : new ComparisonFinder(statement, columns);
-  if (finder !== undefined && finder.pairs <= MAX_PAIRS) return finder.compared;
-  const unquotes = statement.tokens.some((token) => is(token, 'unquote'));
-  return new Map(unquotes ? [] : columns.map((column) => [column, new Set(PLAIN)]));
+  if (finder?.isComplete) return finder.uses;
+  const names = ['key', 'msg'].filter((name) => mayUseQuotes(statement.tokens, name));
+  const use: ColumnUse = { comparedWith: new Set(PLAIN), tests: new Set() };
+  return new Map(columns.filter(({ column }) => names.includes(column)).map((column) => [column, use]));
 }

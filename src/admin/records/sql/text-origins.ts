@@ -18,8 +18,8 @@ export interface TextColumn {
   readonly column: 'key' | 'msg';
 }
 
-/** Where text comes from. `plain` is a field, a literal or another value without quotes, and `path` is a JSON path. */
-export type Origin = TextColumn | 'plain' | 'path';
+/** Where text comes from. `plain` is a field, a literal or another value without quotes. */
+export type Origin = TextColumn | 'plain';
 /** Empty for null, and for text whose quotes the query itself has added. */
 export type Origins = readonly Origin[];
 
@@ -64,6 +64,8 @@ function remembered<Key, Item>(
 
 export class TextOrigins {
   readonly kinds: ValueKinds;
+  /** Whether columns beyond MAX_COLUMNS have been left out. */
+  isIncomplete = false;
   readonly #columns: readonly TextColumn[];
   readonly #tree: SyntaxTree;
   readonly #scopes: Scopes;
@@ -123,7 +125,7 @@ export class TextOrigins {
     const scopes = this.scopesOf(query);
     return query.selects.map((items, i) => {
       const all = items.some(({ value }) => value === undefined) ? this.#ofStar(scopes[i]?.tables ?? []) : [];
-      return items.flatMap(({ value }) => (value === undefined ? all : [this.of(value)])).slice(0, MAX_COLUMNS);
+      return this.#limited(items.flatMap(({ value }) => (value === undefined ? all : [this.of(value)])));
     });
   }
 
@@ -204,6 +206,11 @@ export class TextOrigins {
       const query = this.#queries.get(this.#startOf(table.target) ?? -1);
       return query === undefined ? COLUMNS.map((name) => this.inTables([table], name)) : this.#ofColumns(query);
     });
+    return this.#limited(row);
+  }
+
+  #limited(row: Row): Row {
+    this.isIncomplete ||= row.length > MAX_COLUMNS;
     return row.slice(0, MAX_COLUMNS);
   }
 

@@ -2,7 +2,7 @@
  * The comparison of values that filters and SQL share. docs/reference/records/queries.md states its rules. A value is
  * what `JsonDocument` returns, and an operand is the other side of the comparison, prepared once for all records.
  */
-import { isQuoted, stringContent } from '../../../base/json-escapes.ts';
+import { mayBeJsonString, stringContent } from '../../../base/json-escapes.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { compareMoments, type Moment, momentOf, momentsOf, type TimeContext, writtenMoment } from './moment.ts';
 import { compareNumbers, type ExactNumber, nearestDouble, numberKey, numberOf } from './number.ts';
@@ -137,10 +137,10 @@ export function sortKey(value: unknown): string {
  * operand has them too.
  */
 export function wholeTextTest(test: ValueTest, operands: readonly Operand[]): ValueTest {
-  const quoted = new Set(operands.map(({ text }) => text).filter((text) => text.startsWith('"')));
+  const quoted = new Set(operands.map(({ text }) => text).filter((text) => text.trimStart().startsWith('"')));
   const keepsQuotes = quoted.size === operands.length;
   return (value) => {
-    if (typeof value !== 'string' || !isQuoted(value) || quoted.has(value)) return test(value);
+    if (typeof value !== 'string' || !mayBeJsonString(value) || quoted.has(value)) return test(value);
     const content = /^"[^"\\]*"$/.test(value) ? value.slice(1, -1) : (stringContent(value) ?? value);
     return test(keepsQuotes && !quoted.has(content) ? value : content);
   };

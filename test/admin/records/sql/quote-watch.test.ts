@@ -8,19 +8,20 @@ import { query } from './support.ts';
 const RECORDS: Record<string, Record<string, string | null>> = {
   users: { key: '"a"', msg: '{"id":"a"}' },
   'User-Names': { key: '"a"', msg: '"Ann"' },
-  t: { key: '"a"', msg: '{}' },
   orders: { key: 'a', msg: '{"id":"a"}' },
   logs: { key: null, msg: '"GET" 200' },
   csv: { key: null, msg: '"GET","200"' },
 };
 
-function mismatches(sql: string): string {
+/** `key` replaces the key of the topic `t`. */
+function mismatches(sql: string, key = '"a"'): string {
+  const records: typeof RECORDS = { ...RECORDS, t: { key, msg: '{}' } };
   const statement = parseStatement(sql);
   const layout = planLayout(statement);
   const watch = new QuoteWatch(statement, layout);
   const topics = [...new Set(statement.tables)];
   for (const topic of topics) {
-    const columns = layout.columns.map((column) => RECORDS[topic]?.[column] ?? null);
+    const columns = layout.columns.map((column) => records[topic]?.[column] ?? null);
     const row = [...columns, ...layout.fields.map(() => 'a'), ...(layout.isMerged ? [1] : [])];
     watch.observe(topic, { cells: [...row.map(() => null), ...row], bytes: 0 });
   }
@@ -128,10 +129,36 @@ it('resolves each name once, so that nested queries do not take exponential time
   expect(mismatches(`with c0 as (select null x), ${levels} select 1 from c60, users where x = key`)).toBe('');
 });
 
-it('reports a query that is too long to analyze, unless it calls unquote', () => {
+it.each([
+  ['select 1 from t join users using (key)', '"a"\n', '"a\\n"'],
+  ['select 1 from t join users using (key)', '"\\u00e9"', '"é"'],
+  [`select 1 from t where trim(key, '"') = 'a'`, '"a\\n"', '"a"'],
+  [`select 1 from t, orders o where t.key = '"' || o.key || '"'`, '"a\\n"', '"a"'],
+  [`select 1 from t where key like '"a%'`, ' "a"', '"a"\n'],
+  ["select 1 from t where lower(key) not like '%n%'", '"a\\n"', '"a\\t"'],
+  ["select key ->> 'id' from t", ' "{\\"id\\":1}"', ' "a"'],
+])('reports %s for the key %j, but not for %j', (sql, reported, silent) => {
+  expect([mismatches(sql, reported), mismatches(sql, silent)]).toEqual(['t.key', '']);
+});
+
+it('reports a query that is too long to analyze, unless it unquotes every use of the column', () => {
   const list = `in (${Array.from({ length: 1_000 }, (_, i) => i)})`;
-  expect(mismatches(`select 1 from users where lower(key) ${list}`)).toBe('users.key');
-  expect(mismatches(`select 1 from users where lower(unquote(key)) ${list}`)).toBe('');
+  for (const start of [
+    'select unquote(key) from users where lower("Key")',
+    "select 1 from users where unquote(key || 'x')",
+    'select 1 from users natural join orders where unquote(key)',
+    'select * from users except select * from orders where unquote(key)',
+  ])
+    expect(mismatches(`${start} ${list}`), start).toBe('users.key');
+  expect(mismatches(`select *, unquote(key) from users u where lower(unquote(u.key)) ${list}`)).toBe('');
+});
+
+it('reports a comparison that follows more columns or pairs than are analyzed', () => {
+  const wide = `select ${Array(70).fill('null')}, key from`;
+  expect(mismatches(`${wide} users except ${wide} orders`)).toBe('users.key');
+  const topics = Array.from({ length: 7 }, (_, i) => `select key || msg k from t${i}`).join(' union all ');
+  const pairs = `k in (${Array(300).fill('k')})`;
+  expect(mismatches(`select 1 from (${topics}), users where ${pairs} and length(key)`)).toBe('users.key');
 });
 
 it('reports every generated query that selects other rows if the keys have quotes, and unquote() corrects it', () => {
@@ -144,14 +171,16 @@ it('reports every generated query that selects other rows if the keys have quote
   const conditions =
     `; = 'a'; = ''; = 1; > 1; < 'b'; = offset; > offset; = JSON(msg, 'id'); >= JSON(msg, 'id'); in ('a', 1);
     = true; is true; between 'a' and 'b'; in (select JSON(msg, 'id') from t); is null; like 'a%'; like '%a%'; like '%_a%';
-    like '%\\%'; like '%"%'; like '___'; glob '*[^a-z]*'; glob '*a?*'; glob '*[0-9]*'; glob '*["]*'`.split(/;\s+/);
-  const ids = ['a', '1', '2', 'ab', ' a', '', 'A', 'a"b', 'b\na', 'true'];
-  const offsetsOf = (sql: string, keyOf: (id: string) => string) =>
+    like '%\\%'; like '%"%'; like '___'; glob '*[^a-z]*'; glob '*a?*'; glob '*[0-9]*'; glob '*["]*';
+    not like '%n%'; like '% %'; like '%b_a%'; like '%b__a%'; like '%é%'; like '%0%'; glob '*n*'`.split(/;\s+/);
+  const ids = ['a', '1', '2', 'ab', ' a', '', 'A', 'a"b', 'b\na', 'true', 'é'];
+  const forms = ['#', '#', '#\n', ' # ', '\ufeff#'];
+  const offsetsOf = (sql: string, keys: string[]) =>
     query(
       sql,
-      ids.map((id) => ({ key: keyOf(id), value: JSON.stringify({ id }) })),
+      ids.map((id, i) => ({ key: keys[i], value: JSON.stringify({ id }) })),
     ).rows.join();
-  const silent: string[] = [];
+  let silent = 0;
   for (let i = 0; i < 600; i++) {
     const wrap = (text: string) => random.pick(wrappers).replace('#', text);
     const [table, column] = random.pick([
@@ -159,10 +188,37 @@ it('reports every generated query that selects other rows if the keys have quote
       [`(select *, ${wrap('key')} k from t)`, 'k'],
     ]);
     const sql = `select offset from ${table} where ${wrap(column as string)} ${random.pick(conditions)}`;
-    if (mismatches(sql) === '') silent.push(sql);
-    else if (i % 4 === 0)
-      expect(offsetsOf(sql.replace('key', 'unquote(key)'), JSON.stringify), sql).toBe(offsetsOf(sql, String));
+    const keys = ids.map((id) => random.pick(forms).replace('#', JSON.stringify(id).replace('é', '\\u00e9')));
+    if (mismatches(sql) === '') {
+      const unreported = keys.map((key, at) => (mismatches(sql, key) === '' ? key : (ids[at] as string)));
+      expect(offsetsOf(sql, unreported), `${sql} on ${unreported}`).toBe(offsetsOf(sql, ids));
+      silent++;
+    } else if (i % 4 === 0) expect(offsetsOf(sql.replace('key', 'unquote(key)'), keys), sql).toBe(offsetsOf(sql, ids));
   }
-  expect(silent.length).toBeGreaterThan(20);
-  expect(silent.filter((sql) => offsetsOf(sql, JSON.stringify) !== offsetsOf(sql, String))).toEqual([]);
+  expect(silent).toBeGreaterThan(20);
+});
+
+it('reports LIKE exactly if escapes or padding change its result', () => {
+  const random = new Seeded('escaped patterns');
+  const textOf = (parts: string, length: number) => Array.from({ length }, () => random.pick([...parts])).join('');
+  let differences = 0;
+  for (let i = 0; i < 150; i++) {
+    const middle = random.pick(['', '', '%a', '_a', '__a', '%n', '.']);
+    const sql = `select offset from t where key like '%${textOf('aN0 éÉ😀', 1)}${middle}%'`;
+    const ids = Array.from({ length: 8 }, () => textOf('Aan\n é😀', random.int(5)));
+    const keys = ids.map((id) => JSON.stringify(id).replace('é', '\\u00e9') + random.pick(['', ' ']));
+    const matched = query(
+      sql,
+      [...ids, ...keys].map((key) => ({ key, value: null })),
+    )
+      .rows.flat()
+      .map(Number);
+    const differing = keys.filter((_, at) => matched.includes(at) !== matched.includes(at + ids.length));
+    expect(
+      keys.filter((key) => mismatches(sql, key) !== ''),
+      sql,
+    ).toEqual(differing);
+    differences += differing.length;
+  }
+  expect(differences).toBeGreaterThan(20);
 });

@@ -116,7 +116,7 @@ export const strings = defineStrings({
       `The result covers only ${scanned} of ${total} messages of ${topic}. Restrict partition, offset or timespan.`,
     missingPartitions: (topic: string, partitions: string) => `${topic} has no partition ${partitions}.`,
     quotedColumn: (topic: string, column: string) =>
-      `The ${column} column of topic '${topic}' has JSON quotes, which can change the result of this query. To remove the quotes, use unquote(${column}).`,
+      `The ${column} column of topic '${topic}' has JSON quotes or escapes that can change the result of this query. To work with the content, use unquote(${column}).`,
     quotedPart: (part: 'key' | 'value') =>
       `Some ${part}s are JSON strings, and their quotes or escapes change what the filter matches. To match their content, use unquote(${part}).`,
     quotesUnchecked: (reason: string) =>
@@ -220,7 +220,7 @@ export const strings = defineStrings({
       `结果仅涵盖 ${topic} 的 ${total} 条消息中的 ${scanned} 条。请限定 partition、offset 或 timespan。`,
     missingPartitions: (topic, partitions) => `${topic} 没有分区 ${partitions}。`,
     quotedColumn: (topic, column) =>
-      `${topic} 的 ${column} 列带有 JSON 引号，可能影响此查询的结果。如需去除引号，请使用 unquote(${column})。`,
+      `${topic} 的 ${column} 列带有 JSON 引号或转义字符，可能影响此查询的结果。如需按内容查询，请使用 unquote(${column})。`,
     quotedPart: (part) =>
       `部分${part === 'key' ? '键' : '值'}是 JSON 字符串，其引号或转义字符影响了过滤结果。如需按内容匹配，请使用 unquote(${part})。`,
     quotesUnchecked: (reason) => `无法检查 JSON 引号是否影响过滤结果。${reason}`,
