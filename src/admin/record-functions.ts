@@ -34,7 +34,8 @@ function bytesOf(data: Uint8Array | string | null): Buffer | null {
 
 /**
  * Compiles a filter in the language of `kts grep --where`, such as `value.total > 100`. Rejects with a `KtsError` if the
- * filter is invalid. Ages such as `timestamp > 10m` are relative to the time of this call.
+ * filter is invalid. Ages such as `timestamp > 10m` are relative to the time of this call. The result is a
+ * `RecordPredicate` whose `quotedParts` lists `key` or `value` once their JSON quotes have affected a match.
  */
 export async function compileRecordFilter(text: string): Promise<CompiledRecordFilter> {
   const { compileFilter } = await import('./records/filter/filter.ts');

@@ -16,9 +16,13 @@ const SHORT_ESCAPES: Readonly<Record<string, string>> = {
   r: '\r',
   t: '\t',
 };
+const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
+export const BOM = 0xfeff;
 /** A part of a JSON string's content. The repetition is bounded, because each round takes space on the regex's stack. */
 const CONTENT_RUN = /(?:[ !#-[\]-\uffff]+|\\["\\/bfnrt]|\\u[\da-fA-F]{4}){1,1000}/y;
+/** A string with brackets that lead to a name or a string, or with an array of numbers. .NET writes `"` as `\u0022`. */
+const QUOTED_DOCUMENT = /^\s*"(?: |\\[nrt]){0,100}(?:[[{](?:[[{ ]|\\[nrt]){0,100}\\(?:"|u0022)|\[[-\d.,[\] ]+\]")/;
 
 /** Returns the value of a hex digit. */
 function nibbleAt(text: string, at: number): number {
@@ -82,18 +86,28 @@ export function unquoted<Value>(value: Value): Value | string {
 }
 
 /** Whether the text starts like a JSON string whose content is a JSON document, such as `"{\"id\":1}"`. */
-export const isQuotedDocument = (text: string): boolean => /^\s*"[[{](?:[[{ ]|\\[nrt]){0,100}\\"/.test(text);
+export const isQuotedDocument = (text: string): boolean => QUOTED_DOCUMENT.test(text);
 
-/** Whether the text starts with a quote, white space or a byte order mark. This rules out most keys and values. */
-export function mayBeJsonString(text: string | Buffer): boolean {
-  const first = typeof text === 'string' ? text.charCodeAt(0) : (text[0] ?? 0);
-  return first === 0x22 || first <= 0x20 || first === (typeof text === 'string' ? 0xfeff : 0xef);
+const isSpace = (code: number | undefined): boolean => code === 0x20 || code === 0x0a || code === 0x0d || code === 0x09;
+
+/** Returns the first byte after any byte order mark and white space. */
+function firstByteOf(bytes: Buffer): number | undefined {
+  let at = bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf ? 3 : 0;
+  while (isSpace(bytes[at])) at++;
+  return bytes[at];
 }
 
 /** A quick check that rules out most keys and values. */
+export function mayBeJsonString(text: string | Buffer): boolean {
+  if (typeof text !== 'string') return firstByteOf(text) === QUOTE;
+  const first = text.charCodeAt(0);
+  return first === QUOTE || first === BOM || isSpace(first);
+}
+
+/** A quick check for JSON with a backslash. */
 export function mayHaveEscapes(bytes: Buffer): boolean {
-  const first = bytes[0];
-  return (first === 0x7b || first === 0x5b || mayBeJsonString(bytes)) && bytes.includes(BACKSLASH);
+  const first = firstByteOf(bytes);
+  return (first === 0x7b || first === 0x5b || first === QUOTE) && bytes.includes(BACKSLASH);
 }
 
 function shortEscapesOf(wanted: string): string[] {

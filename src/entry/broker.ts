@@ -7,10 +7,6 @@
  * ```
  */
 
-import { isObject } from '../base/is-object.ts';
-import { BROKER_KEYS } from '../config/keys/broker-keys.ts';
-import { CONSUMER_KEYS, PRODUCER_KEYS } from '../config/keys/client-keys.ts';
-import { KTS_BROKER_KEYS } from '../config/keys/kts-keys.ts';
 import '../runtime/process/check-node-version.ts';
 import { createLogger, type Logger, SILENT_LOGGER } from '../base/logger.ts';
 import { nearestWord } from '../base/nearest.ts';
@@ -79,7 +75,7 @@ export interface Broker extends AsyncDisposable {
  */
 export async function startBroker(options: BrokerOptions = {}): Promise<Broker> {
   checkNames(options);
-  checkMisplacedConfigs(options);
+  await checkMisplacedConfigs(options);
   if (!canStartThreads()) {
     emitWarning(
       `a bundled broker cannot start threads, which log compaction and other features need; ${MARK_AS_EXTERNAL}`,
@@ -220,8 +216,6 @@ const OPTION_NAMES = [
   'onFatal',
 ] as const satisfies (keyof BrokerOptions)[];
 
-const PROPERTY_TYPES = ['string', 'number', 'boolean'];
-
 /** Likely misnomers for `dataDirectory`. */
 const DIRECTORY = /^(?:(?:data|log|kafka)[-_.]?)*(?:dirs?|directory|path|folder)$/i;
 
@@ -245,26 +239,17 @@ function checkNames(options: BrokerOptions): void {
   }
 }
 
-/** Matches a `key=value` that asks for authorization, authentication or encryption. */
-const PROTECTION = /^(?:authorizer|sasl|ssl)\.[^=]*=(?!none$).|listener[^=]*=.*\b(?:SSL|SASL)/;
-
-function isBrokerOnlyKey(key: string): boolean {
-  return (BROKER_KEYS.has(key) || KTS_BROKER_KEYS.has(key)) && !PRODUCER_KEYS.has(key) && !CONSUMER_KEYS.has(key);
-}
-
 /** Reports broker configs outside `properties`, as in `{ config: { … } }`. A security config stops the start. */
-function checkMisplacedConfigs(options: BrokerOptions): void {
-  const names: readonly string[] = OPTION_NAMES;
+async function checkMisplacedConfigs(options: BrokerOptions): Promise<void> {
+  const names: readonly string[] = [...OPTION_NAMES, 'connect', 'ui'];
   for (const [name, option] of Object.entries(options)) {
     if (names.includes(name)) continue;
-    const configs = isObject(option) ? option : { [name]: option };
-    const keys = Object.keys(configs).filter(
-      (key) =>
-        isBrokerOnlyKey(key) && PROPERTY_TYPES.includes(typeof configs[key]) && options.properties?.[key] === undefined,
-    );
-    if (keys.length === 0) continue;
-    const message = `${name} is not an option of startBroker(); move ${keys.join(', ')} to the properties option`;
-    if (keys.some((key) => PROTECTION.test(`${key}=${configs[key]}`))) throw new ConfigError(message);
+    const { brokerConfigsIn, enablesSecurity } = await import('../config/rules/misplaced-configs.ts');
+    const configs = brokerConfigsIn(name, option).filter(([key]) => options.properties?.[key] === undefined);
+    if (configs.length === 0) continue;
+    const keys = configs.map(([key]) => key).join(', ');
+    const message = `${name} is not an option of startBroker() and has no effect; move ${keys} to the properties option`;
+    if (configs.some(enablesSecurity)) throw new ConfigError(message);
     emitWarning(message);
   }
 }
@@ -273,7 +258,7 @@ function overridesOf(properties: BrokerOptions['properties'] = {}): ReadonlyMap<
   const overrides = new Map<string, string>();
   for (const [key, value] of Object.entries(properties)) {
     if (value === undefined) continue;
-    if (!PROPERTY_TYPES.includes(typeof value)) {
+    if (!['string', 'number', 'boolean'].includes(typeof value)) {
       throw new ConfigError(`property ${key} must be a string, number or boolean`);
     }
     overrides.set(key, String(value));

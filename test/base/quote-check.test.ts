@@ -66,7 +66,15 @@ it.each(['^"u', '"u1"', '^"[^"]*"$'])('does not report %s, which was written for
 
 it.each(['"nl"\n', '"nl"\r\n', ' "nl" ', '\ufeff"n\\u006c"'])('compares the content of the padded string %j', (key) => {
   const record = { ...EMPTY, key: Buffer.from(key) };
-  for (const text of ['key = nl', 'key > m', 'key ~ "^nl$"', 'key endswith l', 'nl', `key = ${JSON.stringify(key)}`])
+  for (const text of [
+    'key = nl',
+    'key > m',
+    'key ~ "^nl$"',
+    'key endswith l',
+    'nl',
+    `key = ${JSON.stringify(key.trim())}`,
+    `key = ${JSON.stringify(key)}`,
+  ])
     expect(compileFilter(text, 0).matches(record, 0, 't'), text).toBe(true);
 });
 

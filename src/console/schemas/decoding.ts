@@ -82,7 +82,7 @@ export class DecodingHint {
     };
   }
 
-  /** Lets the first batches pass a check, because encoded records need not contain the text that it searches for. */
+  /** Accepts every batch while sampling, because encoded records may not contain the filter's text. */
   sample(accepts: AcceptsBatch): AcceptsBatch {
     return (...batch) => accepts(...batch) || this.#state === 'sampling';
   }

@@ -154,12 +154,20 @@ it('warns about a JSON string beyond the listed messages, even if the dialog clo
   await page.getByRole('dialog').getByText('use unquote(key)').waitFor();
 });
 
-it('reports a check for JSON strings that has failed', async () => {
+it('reports a check for JSON strings that has failed, and repeats it when the dialog opens again', async () => {
   const { page } = dashboard;
   await client.createTopics([{ name: 'unchecked', partitions: 1 }]);
-  await client.producer().sendAll('unchecked', [{ key: 'ann', value: 'x' }]);
+  await client.producer().sendAll(
+    'unchecked',
+    [...Array(60).fill('ann'), '"bob"'].map((key) => ({ key, value: 'x' })),
+  );
   await page.route('**/quote-check', (route) => route.abort());
-  await visit('unchecked?where=ann');
+  await visit(`unchecked?order=oldest&where=${encodeURIComponent("key !~ '[^a-z]'")}`);
   await press('Replay matches…');
   await expect.poll(() => page.getByRole('dialog').innerText()).toContain('Could not check whether JSON quotes');
+  await press('Cancel');
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+  await page.unroute('**/quote-check');
+  await press('Replay matches…');
+  await page.getByRole('dialog').getByText('use unquote(key)').waitFor();
 });

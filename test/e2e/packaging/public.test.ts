@@ -37,10 +37,15 @@ describe('the package as a program uses it', () => {
     [{ properties: { 'log.dirs': ['data'] } }, 'property log.dirs must be a string, number or boolean'],
     [
       { config: { 'authorizer.class.name': 'A' } },
-      'config is not an option of startBroker(); move authorizer.class.name',
+      'config is not an option of startBroker() and has no effect; move authorizer.class.name',
     ],
     [{ 'ssl.client.auth': 'required' }, 'move ssl.client.auth to the properties option'],
-    [{ listeners: 'SASL_SSL://:0' }, 'move listeners to the properties option'],
+    [{ listeners: ['SASL_SSL://:0'] }, 'move listeners to the properties option'],
+    [{ config: new Map([['listener.name.a.ssl.client.auth', 'required']]) }, 'move listener.name.a.ssl.client.auth'],
+    [{ authorizerClassName: 'A' }, 'move authorizer.class.name'],
+    [{ kafka: { env: { KAFKA_SASL_ENABLED_MECHANISMS: 'PLAIN' } } }, 'move sasl.enabled.mechanisms'],
+    // The worker's configs are left to Connect, so the later check of the properties fails.
+    [{ connect: { 'ssl.client.auth': 'required' }, properties: { a: [] } }, 'property a must be'],
     // The node itself validates the number.
     [{ properties: { 'num.partitions': 0 } }, 'num.partitions'],
   ])('rejects broker options %j', async (options, message) => {
@@ -48,12 +53,13 @@ describe('the package as a program uses it', () => {
   });
 
   it('ignores an unrelated option when it starts a broker', async () => {
-    await using broker = await startBroker({ retries: 3, client: { 'sasl.jaas.config': 'login' } } as object);
+    await using broker = await startBroker({ retries: 3, config: { 'sasl.jaas.config': 'login' } } as object);
     expect(broker.bootstrapServers).toMatch(/:\d+$/);
   });
 
   it.each([
     [{ listeners: 'PLAINTEXT://:0' }, 'move listeners to the properties option'],
+    [{ 'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,SSL:SSL' }, 'move listener.security.protocol.map'],
     [{ brokers: 3 }, 'use startCluster()'],
     [{ config: { 'num.partitions': 3 } }, 'move num.partitions to the properties option'],
   ])('warns that it ignores %j', async (options, advice) => {

@@ -2,7 +2,7 @@
  * Translates the comparisons of a statement to calls of the comparison that filters use. Each method returns undefined
  * if SQLite's own comparison gives the same result. As always in SQL, a comparison with null is null.
  */
-import { unescapeJson } from '../../../base/json-escapes.ts';
+import { BOM, unescapeJson } from '../../../base/json-escapes.ts';
 import type { SqlFunction, SqlValue } from '../../../runtime/sqlite/values.ts';
 import { DATE_TIME_FORMS, parseTime } from '../time.ts';
 import {
@@ -43,7 +43,6 @@ const MIRRORED: Readonly<Record<Relation, Relation>> = { '=': '=', '<': '>', '<=
 const DATE_PREFIX = /^\d{4}-\d\d-\d\d(?: \d\d:\d\d(?::\d\d)?)?$/;
 /** Functions that are applied to `msg` before it is searched. */
 const TEXT_CLEANERS = ['lower', 'upper', 'trim'];
-const BOM = 0xfeff;
 
 const truthOf = (isTrue: boolean): bigint => (isTrue ? 1n : 0n);
 

@@ -1,3 +1,4 @@
+/** Evaluates SQLite's LIKE without SQLite. */
 import type { TextTest } from '../../../base/json-escapes.ts';
 
 /** SQLite ignores the case of ASCII letters only. */

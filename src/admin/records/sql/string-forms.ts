@@ -2,10 +2,20 @@
  * Tests for the keys and values that affect an operation even though it allows for JSON quotes. The same content can be
  * stored with different escapes, and with white space around the quotes.
  */
-import { isJsonString, mayBeJsonString, type TextTest, unescapeJson, unquoted } from '../../../base/json-escapes.ts';
+import {
+  isJsonString,
+  isQuoted,
+  mayBeJsonString,
+  type TextTest,
+  unescapeJson,
+  unquoted,
+} from '../../../base/json-escapes.ts';
 import { likeTest } from './like-test.ts';
 
-/** Whether the text is a JSON string that is more than its content between two quotes. */
+/** Patterns are tried on the main thread. In a longer string, any escape counts. */
+const MAX_TRIED_LENGTH = 32 << 10;
+
+/** Whether the text is a JSON string with escapes or surrounding white space. */
 export function isEscapedOrPadded(text: string): boolean {
   if (!mayBeJsonString(text)) return false;
   const json = text.trim();
@@ -20,9 +30,14 @@ export function hasUnusualForm(text: string): boolean {
 /** Returns a test of whether escapes or padding change the result of LIKE. For example, `%n%` finds the `n` of `\n`. */
 export function affectsLike(pattern: string): TextTest {
   const matches = likeTest(pattern);
+  const maySeePadding = !/^%[^\s_%](?:[^%"]*[^\s_%"])?%$/.test(pattern);
   return (text) => {
-    if (!isEscapedOrPadded(text)) return false;
+    if (!mayBeJsonString(text)) return false;
+    if (text.length > MAX_TRIED_LENGTH) return isEscapedOrPadded(text);
+    const hasPadding = maySeePadding && !isQuoted(text);
+    // LIKE also tries the resolved text, so an escape can add a match, but cannot hide one.
+    if (!hasPadding && !(text.includes('\\') && matches(text))) return false;
     const resolved = unescapeJson(text);
-    return (matches(text) || matches(resolved)) !== matches(resolved.trim());
+    return (!hasPadding || matches(text) || matches(resolved)) !== matches(resolved.trim()) && isEscapedOrPadded(text);
   };
 }

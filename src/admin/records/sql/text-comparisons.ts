@@ -59,8 +59,8 @@ const MATCHES_SYNTAX = [
 /** The analysis runs outside the worker and its time limit, so the statement's length and the work are limited. */
 const MAX_TOKENS = 2_000;
 const MAX_PAIRS = 50_000;
-/** The total length of the patterns that are tried on the records. Any escape is assumed to affect further ones. */
-const MAX_PATTERN_LENGTH = 200;
+/** The total length of the patterns that are tried on the records. Beyond it, any escape causes a warning. */
+const MAX_PATTERN_LENGTH = 100;
 
 /** Whether the nodes have the form `coalesce(key, 'none')` and `'none'`. An empty default is also meant to equal empty text. */
 function isDefaultOf({ type, children: [, fallback] }: SqlNode, literal: SqlNode): boolean {
@@ -123,11 +123,11 @@ class ComparisonFinder {
   #add(left: Origins, right: Origins): void {
     this.#pairs += left.length * right.length;
     if (this.#pairs > MAX_PAIRS) return;
+    if (left.length > 0 && right.length > 0) this.#addTest([...left, ...right], hasUnusualForm);
     for (const a of left) {
       for (const b of right.filter((origin) => origin !== a)) {
         if (a !== 'plain') this.#useOf(a).comparedWith.add(b);
         if (b !== 'plain') this.#useOf(b).comparedWith.add(a);
-        this.#addTest([a, b], hasUnusualForm);
       }
     }
   }
@@ -161,7 +161,7 @@ class ComparisonFinder {
   #addCall(call: CallNode): void {
     const args = this.#originsOf(call.children.slice(0, call.arity));
     if (READS_FIELDS.test(call.name)) this.#addTest(args, isQuotedDocument);
-    else if (COMPARING_FUNCTIONS.includes(call.name)) this.#add(args, args);
+    else if (COMPARING_FUNCTIONS.includes(call.name) && (call.arity > 1 || args.length > 1)) this.#add(args, args);
     else if (readsQuotes(call)) this.#add(args, PLAIN);
     else if (EDITS_TEXT.test(call.name)) this.#addTest(args, isEscapedOrPadded);
   }
@@ -230,12 +230,13 @@ class ComparisonFinder {
   }
 }
 
-/** Whether the tokens can refer to the column other than in `unquote(key)` or `unquote(t.key)`. */
+/** Whether the tokens can refer to the column other than in `unquote(key)` or `unquote(t.key)`. An alias does not. */
 function mayUseQuotes(tokens: readonly Token[], column: string): boolean {
   const hasSeveralSelects = tokens.filter((token) => is(token, 'select')).length > 1;
   return tokens.some((token, i) => {
     if (is(token, '*')) return hasSeveralSelects && is(tokens[i + 1], ',', 'from');
     if (token.kind === 'string' || token.text.toLowerCase() !== column) return is(token, 'natural');
+    if (is(tokens[i - 1], 'as', ')')) return false;
     const start = is(tokens[i - 1], '.') ? i - 2 : i;
     return !(is(tokens[start - 2], 'unquote') && is(tokens[start - 1], '(') && is(tokens[i + 1], ')'));
   });

@@ -53,6 +53,7 @@ function merged(all: readonly ValueKind[]): ValueKind {
   const kinds = [...new Set(all)];
   if (kinds.length <= 1) return kinds[0] ?? 'explicit';
   if (kinds.includes('explicit')) return 'explicit';
+  if (kinds.every(isWholeText)) return 'stored';
   if (kinds.some(holdsFields)) return 'mixed';
   return kinds.every((kind) => kind === 'number' || kind === 'timespan') ? 'number' : 'text';
 }

@@ -141,7 +141,9 @@ export function wholeTextTest(test: ValueTest, operands: readonly Operand[]): Va
   const keepsQuotes = quoted.size === operands.length;
   return (value) => {
     if (typeof value !== 'string' || !mayBeJsonString(value) || quoted.has(value)) return test(value);
-    const content = /^"[^"\\]*"$/.test(value) ? value.slice(1, -1) : (stringContent(value) ?? value);
-    return test(keepsQuotes && !quoted.has(content) ? value : content);
+    const content = /^"[^"\\]*"$/.test(value) ? value.slice(1, -1) : stringContent(value);
+    if (content === undefined) return test(value);
+    const json = value.trim();
+    return test(quoted.has(json) || (keepsQuotes && !quoted.has(content)) ? json : content);
   };
 }

@@ -137,8 +137,22 @@ it.each([
   [`select 1 from t where key like '"a%'`, ' "a"', '"a"\n'],
   ["select 1 from t where lower(key) not like '%n%'", '"a\\n"', '"a\\t"'],
   ["select key ->> 'id' from t", ' "{\\"id\\":1}"', ' "a"'],
+  ['select key ->> 0 from t', '"[1, 2]"', '"[1] a"'],
+  ['select 1 from t a join t b using (key)', '"\\u00e9"', '"é"'],
+  ["select key ->> 'id' from t", '"{\\u0022id\\u0022:1}"', '"{id}"'],
 ])('reports %s for the key %j, but not for %j', (sql, reported, silent) => {
   expect([mismatches(sql, reported), mismatches(sql, silent)]).toEqual(['t.key', '']);
+});
+
+it('reports any escape if a pattern or a string is too long to try', () => {
+  const check = (pattern: number, key: number) =>
+    mismatches(`select min(key) from t where key like '%${'a'.repeat(pattern)}%'`, `"${'b'.repeat(key)}\\t"\n`);
+  expect([check(1, 1), check(200, 1), check(1, 50_000)]).toEqual(['', 't.key', 't.key']);
+});
+
+it('keeps the rules of a column that is replaced by its content', () => {
+  const sql = "select offset from (select offset, unquote(msg) as msg from t) where msg like '%杭%'";
+  expect(query(sql, [{ value: '{"city":"\\u676d"}' }]).rows).toHaveLength(1);
 });
 
 it('reports a query that is too long to analyze, unless it unquotes every use of the column', () => {
@@ -150,7 +164,7 @@ it('reports a query that is too long to analyze, unless it unquotes every use of
     'select * from users except select * from orders where unquote(key)',
   ])
     expect(mismatches(`${start} ${list}`), start).toBe('users.key');
-  expect(mismatches(`select *, unquote(key) from users u where lower(unquote(u.key)) ${list}`)).toBe('');
+  expect(mismatches(`select *, unquote(key) as key from users u where lower(unquote(u.key)) ${list}`)).toBe('');
 });
 
 it('reports a comparison that follows more columns or pairs than are analyzed', () => {

@@ -28,7 +28,7 @@ async function findQuotedParts(topic: string, selection: Selection, signal: Abor
 
 /**
  * `known` has the findings of the list. An export or a replay also covers the messages that the list has not searched, so
- * the whole selection is checked if `usesAllMatches` is set.
+ * the whole selection is checked if `usesAllMatches` is set. A failed check is repeated when it is set again.
  */
 export function useQuoteCheck(
   topic: string,
@@ -42,6 +42,10 @@ export function useQuoteCheck(
   started.current = usesAllMatches || started.current === id ? id : undefined;
   const isNeeded = started.current === id && Boolean(selection.where) && known.length === 0;
   const [findings, setFindings] = useState(PENDING);
+  const [attempt, setAttempt] = useState(0);
+  useEffect(() => {
+    if (usesAllMatches && findings.error) setAttempt(attempt + 1);
+  }, [usesAllMatches]);
   useEffect(() => {
     setFindings(PENDING);
     if (!isNeeded) return;
@@ -51,7 +55,7 @@ export function useQuoteCheck(
       (error) => running.signal.aborted || setFindings({ parts: [], error }),
     );
     return () => running.abort();
-  }, [id, isNeeded]);
+  }, [id, isNeeded, attempt]);
   return isNeeded ? findings : { parts: known };
 }
 

@@ -120,7 +120,7 @@ export const strings = defineStrings({
     quotedPart: (part: 'key' | 'value') =>
       `Some ${part}s are JSON strings, and their quotes or escapes change what the filter matches. To match their content, use unquote(${part}).`,
     quotesUnchecked: (reason: string) =>
-      `Could not check whether JSON quotes change what the filter matches. ${reason}`,
+      `Could not check whether JSON quotes or escapes change what the filter matches. ${reason}`,
   },
   zh: {
     messages: '消息',
@@ -220,9 +220,9 @@ export const strings = defineStrings({
       `结果仅涵盖 ${topic} 的 ${total} 条消息中的 ${scanned} 条。请限定 partition、offset 或 timespan。`,
     missingPartitions: (topic, partitions) => `${topic} 没有分区 ${partitions}。`,
     quotedColumn: (topic, column) =>
-      `${topic} 的 ${column} 列带有 JSON 引号或转义字符，可能影响此查询的结果。如需按内容查询，请使用 unquote(${column})。`,
+      `主题 ${topic} 的 ${column} 列带有 JSON 引号或转义字符，可能影响此查询的结果。如需按内容查询，请使用 unquote(${column})。`,
     quotedPart: (part) =>
       `部分${part === 'key' ? '键' : '值'}是 JSON 字符串，其引号或转义字符影响了过滤结果。如需按内容匹配，请使用 unquote(${part})。`,
-    quotesUnchecked: (reason) => `无法检查 JSON 引号是否影响过滤结果。${reason}`,
+    quotesUnchecked: (reason) => `无法检查 JSON 引号或转义字符是否影响过滤结果。${reason}`,
   },
 });
