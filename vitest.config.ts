@@ -52,7 +52,7 @@ const ISOLATED = /^test\/(?:bin|e2e|kafkajs|simulation|testing)\//;
 /** A long test that changes a prototype or the environment gets a worker of its own. */
 const CHANGES_GLOBALS = /\.prototype\b|stubEnv|process\.env\[.*\] = /;
 /** Tests in these folders allocate large buffers, which trigger garbage collections. Those are cheap in a small heap. */
-const BUFFERS = /^test\/(?:network|object-store|protocol|runtime|storage)\//;
+const BUFFERS = /^test\/(?:admin\/records\/(?:sql|values)|network|object-store|protocol|runtime|storage)\//;
 /** These conformance tests use all cores, measure memory, or compare a terminal's screen. */
 const EXCLUSIVE = /\/(?:clients|hostile|secured-clients|terminal)\.test\.ts$/;
 
