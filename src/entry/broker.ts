@@ -6,7 +6,6 @@
  * // any Kafka client: broker.bootstrapServers
  * ```
  */
-
 import '../runtime/process/check-node-version.ts';
 import { createLogger, type Logger, SILENT_LOGGER } from '../base/logger.ts';
 import { nearestWord } from '../base/nearest.ts';

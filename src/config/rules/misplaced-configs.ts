@@ -1,6 +1,5 @@
 /** Finds broker configs in an unknown option of the embedded broker. Such an option may also hold settings for clients. */
 import { isObject } from '../../base/is-object.ts';
-import { withoutListenerPrefix } from '../config-layers.ts';
 import { BROKER_KEYS } from '../keys/broker-keys.ts';
 import { CONSUMER_KEYS, PRODUCER_KEYS } from '../keys/client-keys.ts';
 import { KTS_BROKER_KEYS } from '../keys/kts-keys.ts';
@@ -16,11 +15,11 @@ function isBrokerOnly(key: string): boolean {
   return BROKER_KEYS.has(key) || KTS_BROKER_KEYS.has(key) || UNLISTED_KEYS.test(key);
 }
 
-/** Also reads the spellings `numPartitions` and `KAFKA_NUM_PARTITIONS`. */
+/** Converts other spellings only if they are specific to Kafka. A name such as `logDir` may belong to the program. */
 function keyOf(name: string): string {
-  if (name.includes('.')) return name;
+  if (!/^(?:KAFKA_|authorizerClass|saslEnabled)/.test(name)) return name;
   return name
-    .replace(/^KAFKA_/, '')
+    .replace(/^KAFKA_(?:CFG_)?/, '')
     .replace(/_|(?<=[a-z])(?=[A-Z])/g, '.')
     .toLowerCase();
 }
@@ -35,14 +34,20 @@ export function brokerConfigsIn(name: string, option: unknown, levels = 2): Conf
         : Object.entries(Object.getOwnPropertyDescriptors(option)).map(([key, { value }]) => [key, value]);
     return entries.flatMap(([key, value]) => (typeof key === 'string' ? brokerConfigsIn(key, value, levels - 1) : []));
   }
-  const key = keyOf(name);
   const items = [option].flat().filter((item) => ['string', 'number', 'boolean'].includes(typeof item));
-  return items.length > 0 && isBrokerOnly(key) ? [[key, items.join()]] : [];
+  if (isBrokerOnly(keyOf(name))) return items.length > 0 ? [[keyOf(name), items.join()]] : [];
+  // The option may hold the lines of a properties file.
+  const lines = [...items.join('\n').matchAll(/^[ \t]*([\w.-]+)[ \t]*=(.*)/gm)];
+  return lines
+    .map(([, key = '', value = '']): Config => [keyOf(key), value.trim()])
+    .filter(([key]) => isBrokerOnly(key));
 }
 
 /** Whether the config asks for authorization, authentication or encryption. */
 export function enablesSecurity([key, value]: Config): boolean {
-  if (/^(?:authorizer\.|ssl\.)|sasl\./.test(withoutListenerPrefix(key))) return value !== '' && value !== 'none';
-  // The default protocol map lists each protocol under its own name, which enables nothing.
-  return /listener|security/.test(key) && /\b(?:SSL|SASL)/i.test(value.replace(/\b(\w+):\1\b/g, ''));
+  if (key.endsWith('ssl.client.auth')) return /^requ/i.test(value);
+  if (/(?:authorizer\.class\.name|sasl\.enabled\.mechanisms|sasl\.jaas\.config)$/.test(key)) return value !== '';
+  // The default protocol map lists each protocol under its own name, which enables nothing. Nor does a host's name.
+  const protocols = value.replace(/\b(\w+):\1\b|:\/\/[^,]*/g, '');
+  return /listeners$|security\./.test(key) && /\b(?:SSL|SASL)/i.test(protocols);
 }

@@ -44,6 +44,7 @@ describe('the package as a program uses it', () => {
     [{ config: new Map([['listener.name.a.ssl.client.auth', 'required']]) }, 'move listener.name.a.ssl.client.auth'],
     [{ authorizerClassName: 'A' }, 'move authorizer.class.name'],
     [{ kafka: { env: { KAFKA_SASL_ENABLED_MECHANISMS: 'PLAIN' } } }, 'move sasl.enabled.mechanisms'],
+    [{ config: ['KAFKA_CFG_AUTHORIZER_CLASS_NAME=A'] }, 'move authorizer.class.name'],
     // The worker's configs are left to Connect, so the later check of the properties fails.
     [{ connect: { 'ssl.client.auth': 'required' }, properties: { a: [] } }, 'property a must be'],
     // The node itself validates the number.
@@ -58,9 +59,9 @@ describe('the package as a program uses it', () => {
   });
 
   it.each([
-    [{ listeners: 'PLAINTEXT://:0' }, 'move listeners to the properties option'],
+    [{ listeners: 'PLAINTEXT://ssl-test:0' }, 'move listeners to the properties option'],
     [{ 'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,SSL:SSL' }, 'move listener.security.protocol.map'],
-    [{ brokers: 3 }, 'use startCluster()'],
+    [{ brokers: 3, http: { maxConnections: 10, sslClientAuth: 'required' } }, 'use startCluster()'],
     [{ config: { 'num.partitions': 3 } }, 'move num.partitions to the properties option'],
   ])('warns that it ignores %j', async (options, advice) => {
     const warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
