@@ -157,9 +157,13 @@ it('warns about a JSON string beyond the listed messages, even if the dialog clo
 it('reports a check for JSON strings that has failed, and repeats it when the dialog opens again', async () => {
   const { page } = dashboard;
   await client.createTopics([{ name: 'unchecked', partitions: 1 }]);
+  const headers = [
+    { key: 'kafka_dlt-original-topic', value: 'orders' },
+    { key: 'kafka_dlt-exception-message', value: 'failed' },
+  ];
   await client.producer().sendAll(
     'unchecked',
-    [...Array(60).fill('ann'), '"bob"'].map((key) => ({ key, value: 'x' })),
+    [...Array(60).fill('ann'), '"bob"'].map((key) => ({ key, value: 'x', headers })),
   );
   await page.route('**/quote-check', (route) => route.abort());
   await visit(`unchecked?order=oldest&where=${encodeURIComponent("key !~ '[^a-z]'")}`);
@@ -167,6 +171,7 @@ it('reports a check for JSON strings that has failed, and repeats it when the di
   await expect.poll(() => page.getByRole('dialog').innerText()).toContain('Could not check whether JSON quotes');
   await press('Cancel');
   await page.getByRole('dialog').waitFor({ state: 'detached' });
+  await shown('Could not check whether JSON quotes');
   await page.unroute('**/quote-check');
   await press('Replay matches…');
   await page.getByRole('dialog').getByText('use unquote(key)').waitFor();

@@ -30,6 +30,7 @@ export function hasUnusualForm(text: string): boolean {
 /** Returns a test of whether escapes or padding change the result of LIKE. For example, `%n%` finds the `n` of `\n`. */
 export function affectsLike(pattern: string): TextTest {
   const matches = likeTest(pattern);
+  // A single phrase between two `%` cannot reach beyond the quotes.
   const maySeePadding = !/^%[^\s_%](?:[^%"]*[^\s_%"])?%$/.test(pattern);
   return (text) => {
     if (!mayBeJsonString(text)) return false;

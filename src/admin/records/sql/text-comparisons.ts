@@ -2,7 +2,6 @@
  * Finds the operations in which the JSON quotes of a topic's `key` or `msg` matter. A function that inspects the text,
  * such as `length`, counts as a comparison with plain text.
  */
-
 import { isQuotedDocument, type TextTest } from '../../../base/json-escapes.ts';
 import { getOrCreate } from '../../../base/maps.ts';
 import { parseSyntax } from './parser.ts';

@@ -53,7 +53,8 @@ function merged(all: readonly ValueKind[]): ValueKind {
   const kinds = [...new Set(all)];
   if (kinds.length <= 1) return kinds[0] ?? 'explicit';
   if (kinds.includes('explicit')) return 'explicit';
-  if (kinds.every(isWholeText)) return 'stored';
+  // Quotes must not be removed twice. The quote check reports a comparison with any that remain.
+  if (kinds.every(isWholeText)) return 'unquoted';
   if (kinds.some(holdsFields)) return 'mixed';
   return kinds.every((kind) => kind === 'number' || kind === 'timespan') ? 'number' : 'text';
 }
@@ -164,7 +165,7 @@ export class ValueKinds {
   #ofCall(name: string, args: readonly SqlNode[]): ValueKind {
     if (name === 'json') return 'field';
     if (name === 'json_extract' || name === 'jsonb_extract') return 'mixed';
-    if (name === 'unquote' && this.#ofAll(args) === 'stored') return 'unquoted';
+    if (name === 'unquote' && isWholeText(this.#ofAll(args))) return 'unquoted';
     if (NUMERIC_FUNCTIONS.has(name)) return 'number';
     if (name === 'sum') return holdsFields(this.#ofAll(args)) ? 'mixed' : 'number';
     if (SELECTING_FUNCTIONS.has(name)) return this.#ofAll(args);

@@ -153,6 +153,9 @@ it('reports any escape if a pattern or a string is too long to try', () => {
 it('keeps the rules of a column that is replaced by its content', () => {
   const sql = "select offset from (select offset, unquote(msg) as msg from t) where msg like '%杭%'";
   expect(query(sql, [{ value: '{"city":"\\u676d"}' }]).rows).toHaveLength(1);
+  const values = ['a', '"a"'].map((content) => ({ value: JSON.stringify(content) }));
+  expect(query("select msg from (select unquote(msg) as msg from t) where msg = 'a'", values).rows).toEqual([['a']]);
+  expect(mismatches("select 1 from (select unquote(key) as key from t where key = 'a')")).toBe('t.key');
 });
 
 it('reports a query that is too long to analyze, unless it unquotes every use of the column', () => {

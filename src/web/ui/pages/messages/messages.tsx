@@ -126,8 +126,8 @@ export function MessagesTab(props: TopicProps) {
   const [replay, setReplay] = useState<ReplaySelection>();
   const selection = useSelection(messages, `${queryId} ${isLive}`);
   const { order: _order, isolation: _isolation, ...matches } = query;
-  const usesAllMatches = exportGaps !== undefined || hasFailures || replay?.where !== undefined;
-  const quotes = useQuoteCheck(props.topic, matches, list.quotedParts, usesAllMatches);
+  const usesOfAllMatches = [exportGaps && lastExport, hasFailures, replay?.where !== undefined];
+  const quotes = useQuoteCheck(props.topic, matches, list.quotedParts, usesOfAllMatches);
   const position = selected && { partition: Number(selected[1]), offset: Number(selected[2]) };
   const replayActions = mayReplay && !isLive && messages.length > 0 && (
     <>

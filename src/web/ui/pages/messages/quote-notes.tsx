@@ -28,14 +28,15 @@ async function findQuotedParts(topic: string, selection: Selection, signal: Abor
 
 /**
  * `known` has the findings of the list. An export or a replay also covers the messages that the list has not searched, so
- * the whole selection is checked if `usesAllMatches` is set. A failed check is repeated when it is set again.
+ * the whole selection is checked if any of `uses` is truthy. A failed check is repeated when one of them changes.
  */
 export function useQuoteCheck(
   topic: string,
   selection: Selection,
   known: Step['quotedParts'],
-  usesAllMatches: boolean,
+  uses: readonly unknown[],
 ): QuoteFindings {
+  const usesAllMatches = uses.some(Boolean);
   const id = JSON.stringify([topic, selection]);
   // Once started, a check outlasts the dialog that needed it.
   const started = useRef<string | undefined>(undefined);
@@ -45,7 +46,7 @@ export function useQuoteCheck(
   const [attempt, setAttempt] = useState(0);
   useEffect(() => {
     if (usesAllMatches && findings.error) setAttempt(attempt + 1);
-  }, [usesAllMatches]);
+  }, uses);
   useEffect(() => {
     setFindings(PENDING);
     if (!isNeeded) return;
