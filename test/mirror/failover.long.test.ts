@@ -12,6 +12,7 @@ import { mirrorStatus } from '../../src/mirror/inspect/status.ts';
 import { translateOffsets } from '../../src/mirror/inspect/translate.ts';
 import { verifyMirror } from '../../src/mirror/inspect/verify.ts';
 import { isRecreated } from '../../src/mirror/recreated.ts';
+import { StateBacklog } from '../../src/mirror/run/state-backlog.ts';
 import { StateQueue } from '../../src/mirror/run/state-queue.ts';
 import { EVERYTHING } from '../../src/mirror/settings.ts';
 import { findStaleKeys } from '../../src/mirror/stale-keys.ts';
@@ -214,8 +215,15 @@ describe('a backlog of state that exceeds the queue', () => {
   });
 
   it('is aborted if the source loses the rest', async () => {
+    // On a slow machine, the hold would otherwise end before the source has lost anything.
+    const { allowsCommit } = StateBacklog.prototype;
+    using hold = vi.spyOn(StateBacklog.prototype, 'allowsCommit');
+    hold.mockImplementation(async function (this: StateBacklog, isInSource) {
+      return !this.isHolding && allowsCommit.call(this, isInSource);
+    });
     const { mirror } = await interrupt(SHORT);
     await source.cluster.addFault({ api: 'ListOffsets', topic: topics[0], error: 'TOPIC_AUTHORIZATION_FAILED' });
+    hold.mockRestore();
     await eventually(mirror.output).toContain('large-changelog-0 became unavailable');
     await mirror.stop();
     expect(await counts()).toEqual([0, 0]);
