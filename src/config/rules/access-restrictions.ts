@@ -161,6 +161,11 @@ export function isAccessPlugin(name: string): boolean {
   return pluginOf(name) !== undefined;
 }
 
+/** Whether the key names a plugin that restricts access whatever the other configs are, such as an authorizer. */
+export function alwaysRestrictsAccess(name: string): boolean {
+  return pluginOf(name)?.scope === 'node';
+}
+
 function scopeOf(name: string): Scope | undefined {
   const base = withoutListenerPrefix(name);
   return pluginOf(name)?.scope ?? ACCESS_KEYS.find(([pattern]) => pattern.test(base))?.[1];

@@ -23,7 +23,7 @@ function isServiceLink(name: string, value: string): boolean {
 }
 
 /** `LOG_RETENTION__X___Y` is `log.retention_x-y`. */
-function keyOf(name: string): string {
+export function keyOfVariable(name: string): string {
   return name.replace(/_{1,3}/g, (run) => (run.length === 1 ? '.' : run.length === 2 ? '_' : '-')).toLowerCase();
 }
 
@@ -43,7 +43,7 @@ export function propertiesFromEnvironment(env: Environment, prefix = PREFIX): Ma
     const value = env[name];
     if (value === undefined || !name.startsWith(prefix) || name === prefix) continue;
     if (NOT_PROPERTIES.test(name) || isServiceLink(name, value)) continue;
-    const key = keyOf(name.slice(prefix.length));
+    const key = keyOfVariable(name.slice(prefix.length));
     properties.set(key, propertyValue(key, value, Boolean(env['KTS_CONTAINER'])));
   }
   return properties;

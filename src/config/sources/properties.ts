@@ -22,6 +22,11 @@ export function parseProperties(text: string | Uint8Array, maxKeys = Number.POSI
   return properties;
 }
 
+/** Returns the keys and values with their escapes unresolved. It accepts any text. */
+export function rawProperties(text: string): [key: string, value: string][] {
+  return [...logicalLines(text)].map(splitLine);
+}
+
 const TRUNCATED_PEM = /^-----BEGIN [A-Z0-9 ]+-----\s*$/;
 
 /**

@@ -45,6 +45,11 @@ describe('the package as a program uses it', () => {
     [{ authorizerClassName: 'A' }, 'move authorizer.class.name'],
     [{ kafka: { env: { KAFKA_SASL_ENABLED_MECHANISMS: 'PLAIN' } } }, 'move sasl.enabled.mechanisms'],
     [{ config: ['KAFKA_CFG_AUTHORIZER_CLASS_NAME=A'] }, 'move authorizer.class.name'],
+    [{ config: '\ufeffauthorizer.class.name: A' }, 'move authorizer.class.name'],
+    [{ config: 'path=C:\\users\nlisteners PLAINTEXT://:0,\\\n  SSL://:0' }, 'move listeners'],
+    [{ config: { 'create.topic.policy.class.name': 'A' } }, 'move create.topic.policy.class.name'],
+    [{ alterConfigPolicyClassName: 'A' }, 'move alter.config.policy.class.name'],
+    [{ env: { KAFKA_LISTENER_NAME_A__B_SSL_CLIENT_AUTH: 'required' } }, 'move listener.name.a_b.ssl.client.auth'],
     // The worker's configs are left to Connect, so the later check of the properties fails.
     [{ connect: { 'ssl.client.auth': 'required' }, properties: { a: [] } }, 'property a must be'],
     // The node itself validates the number.
@@ -61,7 +66,10 @@ describe('the package as a program uses it', () => {
   it.each([
     [{ listeners: 'PLAINTEXT://ssl-test:0' }, 'move listeners to the properties option'],
     [{ 'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,SSL:SSL' }, 'move listener.security.protocol.map'],
-    [{ brokers: 3, http: { maxConnections: 10, sslClientAuth: 'required' } }, 'use startCluster()'],
+    [
+      { brokers: 3, title: 'listeners with SSL', http: { maxConnections: 10, sslClientAuth: 'required' } },
+      'use startCluster()',
+    ],
     [{ config: { 'num.partitions': 3 } }, 'move num.partitions to the properties option'],
   ])('warns that it ignores %j', async (options, advice) => {
     const warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
