@@ -1,4 +1,5 @@
 /** Collects the equalities and subqueries of a statement that may take part in a join, while the statement is translated. */
+import type { Aliases } from './aliases.ts';
 import { equalsAsFields, type Translation } from './comparisons.ts';
 import type { JoinRewrite } from './join-indexes.ts';
 import { FieldKeys, roundedKey, sqliteKey } from './join-keys.ts';
@@ -28,13 +29,15 @@ function withoutTableNames(sql: string): string {
 
 export class JoinRewrites {
   readonly #sql: string;
+  readonly #aliases: Aliases;
   readonly #translation: Pick<Translation, 'kinds' | 'render' | 'define'>;
   readonly #equalities = new Map<string, SqlNode>();
   readonly #subqueries: JoinRewrite[] = [];
   readonly #fieldKeys: FieldKeys[] = [];
 
-  constructor(sql: string, translation: Pick<Translation, 'kinds' | 'render' | 'define'>) {
+  constructor(sql: string, aliases: Aliases, translation: Pick<Translation, 'kinds' | 'render' | 'define'>) {
     this.#sql = sql;
+    this.#aliases = aliases;
     this.#translation = translation;
   }
 
@@ -85,11 +88,11 @@ export class JoinRewrites {
 
   /** Returns what an expression may become when SQLite replaces the columns of subqueries with their definitions. */
   #expanded(expression: string): string[] {
-    const { kinds, render } = this.#translation;
+    const { render } = this.#translation;
     const texts = new Set([withoutTableNames(expression)]);
     for (const text of texts) {
       for (const { kind, text: name, start, end } of tokenize(text)) {
-        for (const value of kind === 'string' ? [] : kinds.definitionsOf(name)) {
+        for (const value of kind === 'string' ? [] : (this.#aliases.get(name) ?? [])) {
           if (texts.size === MAX_EXPANSIONS) return [...texts];
           // SQLite adds this collation, and uses only an index that has exactly the same expression.
           const collation = value.type === 'column' ? '' : ' collate binary';

@@ -97,7 +97,7 @@ class Parser {
         children.push(...this.#list(() => this.#sortTerm()));
       } else if (is(token, 'values')) {
         for (const row of this.#expressions()) {
-          selects.push(row.children.map((value) => ({ value, alias: undefined })));
+          selects.push(row.children.map((value) => ({ value, alias: undefined, start: value.start })));
           children.push(row);
         }
       } else if (is(token, 'select')) {
@@ -141,10 +141,12 @@ class Parser {
   }
 
   #selectItem(): SelectItem {
-    if (is(this.#peek(1), '.') && is(this.#peek(2), '*')) this.#at += 2;
-    if (this.#take('*')) return { value: undefined, alias: undefined };
+    const start = this.#peek()?.start ?? 0;
+    const table = is(this.#peek(1), '.') && is(this.#peek(2), '*') ? this.#next().text.toLowerCase() : undefined;
+    if (this.#take('*') || this.#take('.', '*')) return { value: undefined, alias: undefined, start, table };
     const value = this.#expression();
-    return { value, alias: this.#take('as') || this.#isAtName() ? this.#next().text.toLowerCase() : undefined };
+    const alias = this.#take('as') || this.#isAtName() ? this.#next().text.toLowerCase() : undefined;
+    return { value, alias, start };
   }
 
   #sortTerm(): SqlNode {
@@ -237,9 +239,10 @@ class Parser {
       return this.#node(start, { type: 'explicit' });
     }
     if (this.#take('(')) return is(token, 'cast') ? this.#cast(start) : this.#call(token);
-    let name = token;
-    while (this.#take('.')) name = this.#next();
-    return this.#node(start, { type: 'column', name: name.text.toLowerCase(), isQualified: name !== token });
+    let name = text.toLowerCase();
+    let table: string | undefined;
+    while (this.#take('.')) [table, name] = [name, this.#next().text.toLowerCase()];
+    return this.#node(start, { type: 'column', name, table });
   }
 
   #prefixed({ text: operator, start }: Token, operand: SqlNode): SqlNode {
@@ -285,6 +288,7 @@ class Parser {
 }
 
 export function parseSyntax(sql: string): SyntaxTree {
-  const parser = new Parser(tokenize(sql));
-  return { root: parser.query(), queries: parser.queries, recursive: parser.recursive };
+  const tokens = tokenize(sql);
+  const parser = new Parser(tokens);
+  return { tokens, root: parser.query(), queries: parser.queries, recursive: parser.recursive };
 }

@@ -37,8 +37,9 @@ export class QuoteWatch {
         const cell = cells[at];
         if (typeof cell !== 'string') continue;
         if (!this.#affected.has(origin)) for (const test of tests) if (test(cell)) this.#affected.add(origin);
-        if (isQuoted(cell) && this.#quoted.has(origin)) continue;
-        (isJsonString(cell.trim()) ? this.#quoted : this.#plain).add(origin);
+        const text = cell.trim();
+        if (isQuoted(text) && this.#quoted.has(origin)) continue;
+        (isJsonString(text) ? this.#quoted : this.#plain).add(origin);
       }
     }
   }

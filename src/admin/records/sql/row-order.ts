@@ -1,9 +1,10 @@
 /** Finds out whether the order of a join's matches can affect more than the order of the result. If in doubt, it can. */
+
+import { type Aliases, findAliases } from './aliases.ts';
 import { parseSyntax } from './parser.ts';
 import { isOrderFreeAggregate, OTHER_AGGREGATE } from './simple-select.ts';
 import { COLUMNS, callsIn, type QueryNode, type SqlNode } from './syntax-tree.ts';
-import { is, type Token, tokenize } from './tokens.ts';
-import { ValueKinds } from './value-kinds.ts';
+import { is, type Token } from './tokens.ts';
 
 /** `first` is the position of a subquery's first token. */
 const isTable = (tokens: readonly Token[], first: number): boolean =>
@@ -13,7 +14,7 @@ const aggregates = (node: SqlNode): boolean =>
   isOrderFreeAggregate(node) || (node.type !== 'query' && node.children.some(aggregates));
 
 /** Returns whether the query takes a value from one of several rows. `tokens` are those of the statement. */
-function picksRow(sql: string, tokens: readonly Token[], query: QueryNode, kinds: ValueKinds): boolean {
+function picksRow(sql: string, tokens: readonly Token[], query: QueryNode, aliases: Aliases): boolean {
   const first = tokens.findIndex(({ start }) => start === query.start);
   const own = tokens.slice(first).filter(({ depth, end }) => depth === tokens[first]?.depth && end <= query.end);
   const startOf = (...keywords: string[]) => own.find((token) => is(token, ...keywords))?.start ?? query.end;
@@ -27,13 +28,13 @@ function picksRow(sql: string, tokens: readonly Token[], query: QueryNode, kinds
   if (query.selects.length > 1 || (isScalar && isGrouped)) return true;
   const textOf = ({ start, end }: SqlNode) => sql.slice(start, end);
   // A column of a table or subquery takes precedence over an alias.
-  const isOnlyAlias = (name: string) =>
-    kinds.definitionsOf(name).length === 1 && !COLUMNS.some((column) => column === name);
+  const isOnlyAlias = (name: string) => aliases.get(name)?.length === 1 && !COLUMNS.some((column) => column === name);
   const itemOf = (term: SqlNode) =>
     term.type === 'number'
       ? items[Number(term.text) - 1]
       : items.find(
-          ({ alias }) => term.type === 'column' && !term.isQualified && alias === term.name && isOnlyAlias(alias),
+          ({ alias }) =>
+            term.type === 'column' && term.table === undefined && alias === term.name && isOnlyAlias(alias),
         );
   const terms = query.children.filter(({ start }) => start > groupStart && start < groupEnd);
   const keys = new Set(terms.map((term) => textOf(itemOf(term)?.value ?? term)));
@@ -60,9 +61,9 @@ function readsOneTopic(tokens: readonly Token[], query: QueryNode, topics: reado
 }
 
 export function valuesDependOnRowOrder(sql: string, topics: readonly string[]): boolean {
-  const tokens = tokenize(sql);
   const tree = parseSyntax(sql);
-  const kinds = new ValueKinds(tree);
+  const { tokens } = tree;
+  const aliases = findAliases(tree);
   const queries = [...tree.queries.keys()].filter(({ selects }) => selects.length > 0);
   const unaffected = queries.filter((query) => readsOneTopic(tokens, query, topics));
   const isAffected = ({ start }: Token | SqlNode) =>
@@ -70,6 +71,6 @@ export function valuesDependOnRowOrder(sql: string, topics: readonly string[]): 
   return (
     tokens.some((token) => is(token, 'collate') || (is(token, 'over') && isAffected(token))) ||
     callsIn(tree.root).some((call) => OTHER_AGGREGATE.test(call.name) && isAffected(call)) ||
-    queries.some((query) => isAffected(query) && picksRow(sql, tokens, query, kinds))
+    queries.some((query) => isAffected(query) && picksRow(sql, tokens, query, aliases))
   );
 }

@@ -2,14 +2,7 @@
  * Tests for the keys and values that affect an operation even though it allows for JSON quotes. The same content can be
  * stored with different escapes, and with white space around the quotes.
  */
-import {
-  isJsonString,
-  isQuoted,
-  mayBeJsonString,
-  type TextTest,
-  unescapeJson,
-  unquoted,
-} from '../../../base/json-escapes.ts';
+import { isJsonString, isQuoted, mayBeJsonString, type TextTest, unescapeJson } from '../../../base/json-escapes.ts';
 import { likeTest } from './like-test.ts';
 
 /** Patterns are tried on the main thread. In a longer string, any escape counts. */
@@ -24,7 +17,7 @@ export function isEscapedOrPadded(text: string): boolean {
 
 /** Whether the text is a JSON string that differs from the usual form of its content, which a schema decodes to. */
 export function hasUnusualForm(text: string): boolean {
-  return isEscapedOrPadded(text) && text !== JSON.stringify(unquoted(text));
+  return isEscapedOrPadded(text) && (!isQuoted(text) || text !== JSON.stringify(JSON.parse(text)));
 }
 
 /** Returns a test of whether escapes or padding change the result of LIKE. For example, `%n%` finds the `n` of `\n`. */

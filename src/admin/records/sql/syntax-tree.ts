@@ -1,4 +1,5 @@
 /** The parts of a SELECT statement that compare or order values. Everything else is the text between them. */
+import type { Token } from './tokens.ts';
 
 /** The columns of every topic. */
 export const COLUMNS = ['partition', 'offset', 'key', 'msg', 'timespan', 'date', 'headers'] as const;
@@ -18,6 +19,9 @@ export interface SelectItem {
   /** Undefined for `*`. */
   readonly value: SqlNode | undefined;
   readonly alias: string | undefined;
+  readonly start: number;
+  /** The `t` of `t.*`. */
+  readonly table?: string | undefined;
 }
 
 export interface QueryParts {
@@ -32,7 +36,7 @@ export type NodeParts =
   | QueryParts
   /** `text` is a string without its quotes, or a number in decimal notation. */
   | { readonly type: 'string' | 'number' | 'boolean' | 'null'; readonly text: string }
-  | { readonly type: 'column'; readonly name: string; readonly isQualified: boolean }
+  | { readonly type: 'column'; readonly name: string; readonly table: string | undefined }
   /** The first `arity` children are the arguments. */
   | { readonly type: 'call'; readonly name: string; readonly arity: number }
   /**
@@ -52,8 +56,10 @@ export type NodeParts =
 
 export type SqlNode = Span & NodeParts;
 export type QueryNode = Span & QueryParts;
+export type ColumnNode = Extract<SqlNode, { type: 'column' }>;
 
 export interface SyntaxTree {
+  readonly tokens: readonly Token[];
   readonly root: QueryNode;
   /** Every query, with the column names that a WITH clause gives it. */
   readonly queries: ReadonlyMap<QueryNode, readonly string[] | undefined>;

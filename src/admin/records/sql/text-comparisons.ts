@@ -5,10 +5,9 @@
 import { isQuotedDocument, type TextTest } from '../../../base/json-escapes.ts';
 import { getOrCreate } from '../../../base/maps.ts';
 import { parseSyntax } from './parser.ts';
-import { findScopes, type Scope } from './scopes.ts';
 import type { Statement } from './statement.ts';
 import { affectsLike, hasUnusualForm, isEscapedOrPadded } from './string-forms.ts';
-import { COLUMNS, type QueryNode, type SqlNode } from './syntax-tree.ts';
+import type { QueryNode, SqlNode } from './syntax-tree.ts';
 import {
   hasQuote,
   isLiteral,
@@ -103,16 +102,17 @@ class ComparisonFinder {
   #patternLength = 0;
   readonly #origins: TextOrigins;
 
-  constructor({ sql, tokens }: Statement, columns: readonly TextColumn[]) {
+  constructor({ sql }: Statement, columns: readonly TextColumn[]) {
     const tree = parseSyntax(sql);
-    const scopes = findScopes(tokens);
-    this.#origins = new TextOrigins(tokens, tree, scopes, columns);
-    for (const scope of scopes.all) this.#addJoins(scope);
+    this.#origins = new TextOrigins(tree, columns);
+    const { resolver } = this.#origins.kinds;
+    for (const { tables } of resolver.scopes.all)
+      resolver.ofJoin(tables, (left, right) => this.#add(this.#origins.ofColumn(left), this.#origins.ofColumn(right)));
     this.#addWithin(tree.root);
   }
 
   get isComplete(): boolean {
-    return this.#pairs <= MAX_PAIRS && !this.#origins.isIncomplete;
+    return this.#pairs <= MAX_PAIRS && !this.#origins.kinds.resolver.isIncomplete;
   }
 
   #useOf(column: TextColumn): ColumnUse {
@@ -133,13 +133,6 @@ class ComparisonFinder {
 
   #addTest(origins: Origins, test: TextTest): void {
     for (const origin of origins) if (origin !== 'plain') this.#useOf(origin).tests.add(test);
-  }
-
-  #addJoins({ tables }: Scope): void {
-    for (const [index, table] of tables.entries()) {
-      for (const name of table.using === 'natural' ? COLUMNS : table.using)
-        this.#add(this.#origins.inTables(tables.slice(0, index), name), this.#origins.inTables([table], name));
-    }
   }
 
   #addWithin(node: SqlNode): void {

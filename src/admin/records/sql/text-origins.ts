@@ -1,17 +1,11 @@
 /** Traces the text of an expression back to the `key` and `msg` columns whose JSON quotes it would keep. */
 import { isJsonString } from '../../../base/json-escapes.ts';
 import { getOrCreate } from '../../../base/maps.ts';
-import type { Scope, Scopes, TableReference } from './scopes.ts';
-import {
-  branchesOf,
-  COLUMNS,
-  type QueryNode,
-  type SqlNode,
-  type SyntaxTree,
-  withoutParentheses,
-} from './syntax-tree.ts';
+import type { ColumnResolver, ResolvedColumn } from './column-resolver.ts';
+import type { Scope } from './scopes.ts';
+import { branchesOf, type QueryNode, type SqlNode, type SyntaxTree, withoutParentheses } from './syntax-tree.ts';
 import { is, type Token } from './tokens.ts';
-import { itemName, ValueKinds } from './value-kinds.ts';
+import { ValueKinds } from './value-kinds.ts';
 
 export interface TextColumn {
   readonly topic: string;
@@ -33,8 +27,6 @@ export const KEEPS_QUOTES: ReadonlySet<string> = new Set([
   ...'coalesce ifnull nullif iif if min max lag lead first_value last_value nth_value'.split(' '),
 ]);
 const QUOTE_CODE = '34';
-/** Nested queries with `*` can multiply the number of columns. */
-const MAX_COLUMNS = 64;
 
 export const isLiteral = (node: SqlNode): boolean => ['string', 'number'].includes(withoutParentheses(node).type);
 
@@ -50,83 +42,63 @@ export function mergedRows(first: Row, second: Row): Row {
   return second.map((origins, index) => [...new Set([...(first[index] ?? []), ...origins])]);
 }
 
-/** Computes an entry once. While it is being computed, it is empty, which ends the recursion of a recursive query. */
-function remembered<Key, Item>(
-  cache: Map<Key, readonly Item[]>,
-  key: Key,
-  compute: () => readonly Item[],
-): readonly Item[] {
-  return getOrCreate(cache, key, () => {
-    cache.set(key, []);
-    return [...new Set(compute())];
-  });
-}
-
 export class TextOrigins {
   readonly kinds: ValueKinds;
-  /** Whether columns beyond MAX_COLUMNS have been left out. */
-  isIncomplete = false;
   readonly #columns: readonly TextColumn[];
-  readonly #tree: SyntaxTree;
-  readonly #scopes: Scopes;
+  readonly #resolver: ColumnResolver;
   readonly #tokens: readonly Token[];
-  /** Token indexes and queries by their position. */
+  /** Token indexes by their position. */
   readonly #indexes: ReadonlyMap<number, number>;
-  readonly #queries: ReadonlyMap<number, QueryNode>;
   readonly #ofNodes = new Map<SqlNode, Origins>();
-  readonly #ofQueries = new Map<QueryNode, Row>();
-  /** By the position of a query and the name of its column. */
-  readonly #ofResults = new Map<string, Origins>();
 
-  constructor(tokens: readonly Token[], tree: SyntaxTree, scopes: Scopes, columns: readonly TextColumn[]) {
+  constructor(tree: SyntaxTree, columns: readonly TextColumn[]) {
     this.kinds = new ValueKinds(tree);
     this.#columns = columns;
-    this.#tree = tree;
-    this.#scopes = scopes;
-    this.#tokens = tokens;
-    this.#indexes = new Map(tokens.map(({ start }, index) => [start, index]));
-    this.#queries = new Map(tree.queries.keys().map((query) => [query.start, query]));
+    this.#resolver = this.kinds.resolver;
+    this.#tokens = tree.tokens;
+    this.#indexes = new Map(tree.tokens.map(({ start }, index) => [start, index]));
   }
 
   of(node: SqlNode | undefined): Origins {
-    return node === undefined ? [] : remembered(this.#ofNodes, node, () => this.#trace(node));
+    if (node === undefined) return [];
+    return getOrCreate(this.#ofNodes, node, () => {
+      // The empty entry ends the recursion of a recursive query.
+      this.#ofNodes.set(node, []);
+      return [...new Set(this.#trace(node))];
+    });
   }
 
   /** Returns the origins of each value of a row, or of each column of a subquery. */
   ofRow(node: SqlNode): Row {
     const inner = withoutParentheses(node);
-    if (inner.type === 'query') return this.#ofColumns(inner);
+    if (inner.type === 'query') return this.#resolver.ofQuery(inner).map((column) => this.ofColumn(column));
     return (inner.type === 'explicit' && inner.children.length > 1 ? inner.children : [inner]).map((one) =>
       this.of(one),
     );
   }
 
-  /** Returns the origins of the column in the first of the tables that has it. */
-  inTables(tables: readonly TableReference[], name: string): Origins {
-    for (const { target } of tables) {
-      const start = this.#startOf(target);
-      const origins =
-        start === undefined
-          ? this.#columns.filter(({ topic, column }) => column === name && topic.toLowerCase() === target)
-          : remembered(this.#ofResults, `${start} ${name}`, () => this.#inQuery(this.#queries.get(start), name));
-      if (origins.length > 0) return origins;
-    }
-    return [];
+  ofColumn(column: ResolvedColumn | undefined): Origins {
+    if (column === undefined) return PLAIN;
+    const origins = this.#resolver.sourcesOf(column).flatMap((source) => {
+      if (source.type !== 'base') return this.of(source);
+      return (
+        this.#columns.find((one) => one.column === source.name && one.topic.toLowerCase() === source.topic) ?? PLAIN
+      );
+    });
+    return [...new Set(origins)];
   }
 
   /** Returns the scope of each SELECT of a query. */
   scopesOf(query: QueryNode): Scope[] {
     const depth = this.tokenAt(query)?.depth;
-    return this.#scopes.all.filter((one) => one.depth === depth && one.start >= query.start && one.start < query.end);
+    return this.#resolver.scopes.all.filter(
+      (one) => one.depth === depth && one.start >= query.start && one.start < query.end,
+    );
   }
 
   /** Returns the result columns of each SELECT of a query, with every `*` expanded. */
   ofSelects(query: QueryNode): Row[] {
-    const scopes = this.scopesOf(query);
-    return query.selects.map((items, i) => {
-      const all = items.some(({ value }) => value === undefined) ? this.#ofStar(scopes[i]?.tables ?? []) : [];
-      return this.#limited(items.flatMap(({ value }) => (value === undefined ? all : [this.of(value)])));
-    });
+    return query.selects.map((items) => this.#resolver.ofSelect(items).map((column) => this.ofColumn(column)));
   }
 
   /** Returns the node's first token, or a neighbor of that token. */
@@ -145,13 +117,13 @@ export class TextOrigins {
       case 'extraction':
         return PLAIN;
       case 'column':
-        return this.#ofColumn(node, node.name, node.isQualified ? this.tokenAt(node)?.text : undefined);
+        return this.ofColumn(this.#resolver.resolve(node));
       case 'call':
         return this.#ofCall(node.name, node.children.slice(0, node.arity));
       case 'case':
         return this.#ofParts(branchesOf(node));
       case 'query':
-        return this.#ofColumns(node)[0] ?? [];
+        return this.ofColumn(this.#resolver.ofQuery(node)[0]);
       case 'group':
       case 'collate':
       case 'explicit':
@@ -175,54 +147,5 @@ export class TextOrigins {
     if (name === 'json_quote') return [];
     const removesQuotes = name === 'replace' && args.slice(1, 2).some(hasQuote);
     return KEEPS_QUOTES.has(name) && !removesQuotes ? this.#ofParts(args) : PLAIN;
-  }
-
-  #ofColumn({ start }: SqlNode, name: string, qualifier: string | undefined): Origins {
-    for (let scope = this.#scopes.at.get(start); scope !== undefined; scope = scope.outer) {
-      const tables = scope.tables.filter(
-        ({ target, alias }) => qualifier === undefined || qualifier === alias || qualifier === target,
-      );
-      const origins = this.inTables(tables, name);
-      if (origins.length > 0) return origins;
-      if (tables.length > 0 && (qualifier !== undefined || name === 'key' || name === 'msg')) break;
-    }
-    const definitions = this.kinds.definitionsOf(name);
-    // A name that the query does not define is a column such as `offset`.
-    if (definitions.length === 0) return PLAIN;
-    return qualifier === undefined ? definitions.flatMap((one) => (one.end <= start ? this.of(one) : [])) : [];
-  }
-
-  /** Returns the position of a table's query, or undefined for a topic. */
-  #startOf(target: TableReference['target']): number | undefined {
-    return typeof target === 'number' ? target : this.#scopes.named.get(target);
-  }
-
-  #ofColumns(query: QueryNode): Row {
-    return remembered(this.#ofQueries, query, () => this.ofSelects(query).reduce(mergedRows, []));
-  }
-
-  #ofStar(tables: readonly TableReference[]): Row {
-    const row = tables.flatMap((table) => {
-      const query = this.#queries.get(this.#startOf(table.target) ?? -1);
-      return query === undefined ? COLUMNS.map((name) => this.inTables([table], name)) : this.#ofColumns(query);
-    });
-    return this.#limited(row);
-  }
-
-  #limited(row: Row): Row {
-    this.isIncomplete ||= row.length > MAX_COLUMNS;
-    return row.slice(0, MAX_COLUMNS);
-  }
-
-  #inQuery(query: QueryNode | undefined, name: string): Origins {
-    const items = query?.selects[0];
-    if (query === undefined || items === undefined) return [];
-    const names = this.#tree.queries.get(query);
-    if (names !== undefined) return this.#ofColumns(query)[names.indexOf(name)] ?? [];
-    const index = items.map(itemName).indexOf(name);
-    if (index >= 0) return query.selects.flatMap((select) => this.of(select[index]?.value));
-    if (!items.some(({ value }) => value === undefined)) return [];
-    // A `*` passes on the columns of the tables of each SELECT.
-    return this.scopesOf(query).flatMap(({ tables }) => tables.flatMap((table) => this.inTables([table], name)));
   }
 }

@@ -5,6 +5,7 @@
 
 import type { SqlValue } from '../../../runtime/sqlite/values.ts';
 import { SORT_CLASS, sortKey } from '../values/compare.ts';
+import { columnValue, findAliases } from './aliases.ts';
 import { Comparisons, type Translation } from './comparisons.ts';
 import { JoinRewrites, mayJoin, TEXT_CAST } from './join-rewrites.ts';
 import { fromSql } from './json-functions.ts';
@@ -13,7 +14,7 @@ import { type Measure, measuresOf } from './simple-select.ts';
 import { fieldCall, type QueryNode, type SqlNode, type SyntaxTree, withoutParentheses } from './syntax-tree.ts';
 import { fieldColumn, type TableLayout, WEIGHT_COLUMN } from './table-layout.ts';
 import { is, tokenize } from './tokens.ts';
-import { columnValue, holdsFields, type ValueKind, ValueKinds } from './value-kinds.ts';
+import { holdsFields, type ValueKind, ValueKinds } from './value-kinds.ts';
 
 /** The name under which the caller must register `ExactSum`. */
 export const EXACT_SUM = 'kts_sum';
@@ -63,10 +64,10 @@ class Translator {
     this.#sql = sql;
     this.#tree = tree;
     this.#options = options;
-    this.#measures = options.layout.isMerged ? measuresOf(tokenize(sql), tree.root) : undefined;
+    this.#measures = options.layout.isMerged ? measuresOf(tree.tokens, tree.root) : undefined;
     this.kinds = new ValueKinds(tree);
     const translation = { ...options, kinds: this.kinds, render: this.render, cellOf: this.#cellOf };
-    this.joins = new JoinRewrites(sql, translation);
+    this.joins = new JoinRewrites(sql, findAliases(tree), translation);
     this.#comparisons = new Comparisons(translation);
   }
 
@@ -234,7 +235,7 @@ class Translator {
       JSON.stringify(tokenize(this.#source(node)).map(({ kind, text }) => [kind === 'string', text]));
     for (const items of selects) {
       const item =
-        items.find(({ alias }) => key.type === 'column' && !key.isQualified && alias === key.name) ??
+        items.find(({ alias }) => key.type === 'column' && key.table === undefined && alias === key.name) ??
         items.find(({ value }) => value !== undefined && wordsOf(withoutParentheses(value)) === wordsOf(key));
       if (item === undefined) continue;
       const index = items.indexOf(item);
@@ -266,7 +267,7 @@ class Translator {
     const indexOf = (term: SqlNode) => {
       const key = term.children[0] as SqlNode;
       const index = this.#columnOf(query, term)?.index ?? -1;
-      const name = key.type === 'column' && !key.isQualified ? key.name : undefined;
+      const name = key.type === 'column' && key.table === undefined ? key.name : undefined;
       return index >= 0 ? index : columns.findIndex((column) => column.toLowerCase() === name);
     };
     const isNeeded = (term: SqlNode) =>
@@ -295,10 +296,8 @@ export function translate(
   options: TranslateOptions,
 ): { readonly sql: string; readonly kinds: ValueKind[]; readonly joins: JoinRewrites } {
   const tree = parseSyntax(sql);
-  const translator = new Translator(sql, tree, options);
-  return {
-    sql: translator.render(tree.root),
-    kinds: translator.kinds.ofColumns(tree.root, options.columns),
-    joins: translator.joins,
-  };
+  const { render, kinds, joins } = new Translator(sql, tree, options);
+  const result = { sql: render(tree.root), kinds: kinds.ofColumns(tree.root, options.columns), joins };
+  if (kinds.resolver.isIncomplete) throw new Error('its subqueries have too many columns; replace * with column names');
+  return result;
 }

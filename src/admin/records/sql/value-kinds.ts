@@ -1,9 +1,7 @@
-/**
- * Infers what the expressions of a statement hold, so that SQLite keeps the comparisons that it gets right. Names are
- * resolved without scopes: a name that has several definitions gets a kind that covers all of them.
- */
+/** Infers what the expressions of a statement hold, so that SQLite keeps the comparisons that it gets right. */
 import { getOrCreate } from '../../../base/maps.ts';
-import { branchesOf, type QueryNode, type SelectItem, type SqlNode, type SyntaxTree } from './syntax-tree.ts';
+import { ColumnResolver, type ColumnSource, type ResolvedColumn } from './column-resolver.ts';
+import { branchesOf, type QueryNode, type SqlNode, type SyntaxTree } from './syntax-tree.ts';
 
 export type ValueKind =
   /** A result of `JSON()`. */
@@ -64,37 +62,15 @@ function hasCollation({ type, children }: SqlNode): boolean {
   return type === 'collate' || (type !== 'query' && type !== 'condition' && children.some(hasCollation));
 }
 
-export function itemName({ value, alias }: SelectItem): string | undefined {
-  return alias ?? (value?.type === 'column' ? value.name : undefined);
-}
-
-/** Returns the expression of one of `count` result columns, or undefined if the column comes from a `*`. */
-export function columnValue(items: readonly SelectItem[], index: number, count: number): SqlNode | undefined {
-  const isStar = ({ value }: SelectItem) => value === undefined;
-  const firstStar = items.findIndex(isStar);
-  if (firstStar < 0 || index < firstStar) return items[index]?.value;
-  const fromEnd = items.length - (count - index);
-  return fromEnd > items.findLastIndex(isStar) ? items[fromEnd]?.value : undefined;
-}
+const defaultKind = (name = ''): ValueKind => COLUMNS.get(name) ?? 'mixed';
 
 export class ValueKinds {
-  /** The expressions that define each name. Undefined stands for a column of a `*`. */
-  readonly #definitions = new Map<string, (SqlNode | undefined)[]>();
-  readonly #ofNames = new Map<string, ValueKind>();
+  readonly resolver: ColumnResolver;
+  readonly #ofColumns = new Map<ResolvedColumn, ValueKind>();
   readonly #ofNodes = new Map<SqlNode, ValueKind>();
 
-  constructor({ root, queries }: SyntaxTree) {
-    for (const [query, names] of queries) {
-      const [first = []] = query.selects;
-      for (const [index, name] of (names ?? first.map(itemName)).entries()) {
-        // Within the outermost query, a topic's column takes precedence over an alias.
-        if (name === undefined || (query === root && COLUMNS.has(name))) continue;
-        const values = query.selects.map((items) => columnValue(items, index, (names ?? first).length));
-        // `select a` passes a name on without defining it.
-        const own = values.filter((value) => value?.type !== 'column' || value.name !== name);
-        getOrCreate(this.#definitions, name, () => []).push(...own);
-      }
-    }
+  constructor(tree: SyntaxTree) {
+    this.resolver = new ColumnResolver(tree);
   }
 
   of(node: SqlNode): ValueKind {
@@ -103,34 +79,26 @@ export class ValueKinds {
     return kind;
   }
 
-  /** Returns the expressions that have this alias. */
-  definitionsOf(name: string): readonly SqlNode[] {
-    return this.#definitions.get(name)?.filter((value) => value !== undefined) ?? [];
-  }
-
   /** Returns the kinds of a query's result columns, given their names. */
-  ofColumns({ selects }: QueryNode, names: readonly string[]): ValueKind[] {
-    return names.map((name, index) => {
-      const values = selects.map((items) => columnValue(items, index, names.length));
-      // SQLite numbers the repeated names of a subquery.
-      return this.#ofAll(values, this.#ofName(name.toLowerCase().replace(/:\d+$/, '')));
+  ofColumns(query: QueryNode, names: readonly string[]): ValueKind[] {
+    const columns = this.resolver.ofQuery(query);
+    return names.map((name, index) =>
+      this.#ofColumn(columns.length === names.length ? columns[index] : undefined, name),
+    );
+  }
+
+  #ofAll(sources: readonly ColumnSource[]): ValueKind {
+    const values = sources.filter(({ type }) => type !== 'null' && type !== 'condition');
+    return merged(values.map((value) => (value.type === 'base' ? defaultKind(value.name) : this.of(value))));
+  }
+
+  #ofColumn(column: ResolvedColumn | undefined, name?: string): ValueKind {
+    if (column === undefined) return defaultKind(name);
+    return getOrCreate(this.#ofColumns, column, () => {
+      // In a recursive query, a column may be computed from itself.
+      this.#ofColumns.set(column, defaultKind(column.name));
+      return this.#ofAll(this.resolver.sourcesOf(column));
     });
-  }
-
-  #ofAll(values: readonly (SqlNode | undefined)[], ofStar: ValueKind = 'mixed'): ValueKind {
-    const results = values.filter((value) => value?.type !== 'null' && value?.type !== 'condition');
-    return merged(results.map((value) => (value === undefined ? ofStar : this.of(value))));
-  }
-
-  #ofName(name: string): ValueKind {
-    const known = this.#ofNames.get(name);
-    if (known !== undefined) return known;
-    const column = COLUMNS.get(name);
-    const values = this.#definitions.get(name) ?? [];
-    // A definition may refer to its own name, as `max(date) as date` does.
-    this.#ofNames.set(name, column ?? 'mixed');
-    if (values.length > 0) this.#ofNames.set(name, merged([this.#ofAll(values), ...(column ? [column] : [])]));
-    return this.#ofNames.get(name) as ValueKind;
   }
 
   #infer(node: SqlNode): ValueKind {
@@ -138,12 +106,12 @@ export class ValueKinds {
     if (hasCollation(node)) return 'explicit';
     switch (node.type) {
       case 'column':
-        return this.#ofName(node.name);
+        return this.#ofColumn(this.resolver.resolve(node), node.name);
       case 'call':
         return this.#ofCall(node.name, children.slice(0, node.arity));
       case 'query':
         if (node.selects.some((items) => items.length > 1)) return 'explicit';
-        return this.#ofAll(node.selects.map(([item]) => item?.value));
+        return this.#ofColumn(this.resolver.ofQuery(node)[0]);
       case 'case':
         return this.#ofAll(branchesOf(node));
       case 'group':

@@ -33,6 +33,8 @@ it.each([
   'select 1 from users as u left join orders o on o.key is +u.key',
   'select 1 from users, orders where lower(users.key) = (orders.key) collate nocase',
   'select 1 from users join orders using (key)',
+  'select 1 from (select distinct(key) from users) join orders using (key)',
+  'select 1 from (select key k from users) natural join (select key k from orders)',
   'select 1 from (select key from users) natural join (select key from orders)',
   "select 1 from orders where JSON(msg, 'id') in (select key from users)",
   'select 1 from users where key not in (select key from orders)',
@@ -155,7 +157,7 @@ it('keeps the rules of a column that is replaced by its content', () => {
   expect(query(sql, [{ value: '{"city":"\\u676d"}' }]).rows).toHaveLength(1);
   const values = ['a', '"a"'].map((content) => ({ value: JSON.stringify(content) }));
   expect(query("select msg from (select unquote(msg) as msg from t) where msg = 'a'", values).rows).toEqual([['a']]);
-  expect(mismatches("select 1 from (select unquote(key) as key from t where key = 'a')")).toBe('t.key');
+  expect(mismatches("select 1 from (select unquote(key) as key from t where key = 'a')")).toBe('');
 });
 
 it('reports a query that is too long to analyze, unless it unquotes every use of the column', () => {
@@ -170,7 +172,7 @@ it('reports a query that is too long to analyze, unless it unquotes every use of
   expect(mismatches(`select *, unquote(key) as key from users u where lower(unquote(u.key)) ${list}`)).toBe('');
 });
 
-it('reports a comparison that follows more columns or pairs than are analyzed', () => {
+it('reports a comparison that follows many columns, or more pairs than are analyzed', () => {
   const wide = `select ${Array(70).fill('null')}, key from`;
   expect(mismatches(`${wide} users except ${wide} orders`)).toBe('users.key');
   const topics = Array.from({ length: 7 }, (_, i) => `select key || msg k from t${i}`).join(' union all ');
