@@ -50,6 +50,9 @@ describe('the package as a program uses it', () => {
     [{ config: { 'create.topic.policy.class.name': 'A' } }, 'move create.topic.policy.class.name'],
     [{ alterConfigPolicyClassName: 'A' }, 'move alter.config.policy.class.name'],
     [{ env: { KAFKA_LISTENER_NAME_A__B_SSL_CLIENT_AUTH: 'required' } }, 'move listener.name.a_b.ssl.client.auth'],
+    [{ config: Buffer.from('listeners=SSL://:0') }, 'move listeners'],
+    [{ config: [['ssl.client.auth', ' required']] }, 'move ssl.client.auth'],
+    [{ security_inter_broker_protocol: 'SSL' }, 'move security.inter.broker.protocol'],
     // The worker's configs are left to Connect, so the later check of the properties fails.
     [{ connect: { 'ssl.client.auth': 'required' }, properties: { a: [] } }, 'property a must be'],
     // The node itself validates the number.
@@ -67,9 +70,14 @@ describe('the package as a program uses it', () => {
     [{ listeners: 'PLAINTEXT://ssl-test:0' }, 'move listeners to the properties option'],
     [{ 'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,SSL:SSL' }, 'move listener.security.protocol.map'],
     [
-      { brokers: 3, title: 'listeners with SSL', http: { maxConnections: 10, sslClientAuth: 'required' } },
+      {
+        brokers: 3,
+        title: 'authorizer.class.name is not set',
+        http: { maxConnections: 10, sslClientAuth: 'required' },
+      },
       'use startCluster()',
     ],
+    [{ config: 'listener.security.protocol.map=SSL\\:SSL' }, 'move listener.security.protocol.map'],
     [{ config: { 'num.partitions': 3 } }, 'move num.partitions to the properties option'],
   ])('warns that it ignores %j', async (options, advice) => {
     const warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
