@@ -290,5 +290,5 @@ class Parser {
 export function parseSyntax(sql: string): SyntaxTree {
   const tokens = tokenize(sql);
   const parser = new Parser(tokens);
-  return { tokens, root: parser.query(), queries: parser.queries, recursive: parser.recursive };
+  return { sql, tokens, root: parser.query(), queries: parser.queries, recursive: parser.recursive };
 }

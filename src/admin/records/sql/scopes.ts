@@ -3,13 +3,14 @@ import { ENDS_FROM } from './statement.ts';
 import { is, type Token } from './tokens.ts';
 
 export interface TableReference {
-  /** The name of a topic, a WITH query or a function. Undefined for a subquery. */
+  /** The name of a topic, a WITH query or a function. Undefined for a subquery or a join in parentheses. */
   readonly name: string | undefined;
   readonly isFunction: boolean;
   /** The position at which its subquery or WITH query starts. */
   queryStart: number | undefined;
-  /** Its alias or name, and the aliases of any joins in parentheses around it. */
-  readonly qualifiers: readonly string[];
+  /** The tables of a join in parentheses. */
+  readonly members: TableReference[] | undefined;
+  readonly alias: string | undefined;
   /** The columns on which it is joined with the earlier tables. */
   using: ReadonlySet<string> | 'natural';
   /** The side of the join that supplies the values of those columns. */
@@ -17,6 +18,7 @@ export interface TableReference {
 }
 
 export interface Scope {
+  /** The next scope whose columns it can use. A subquery in FROM skips the SELECT that it belongs to. */
   readonly outer: Scope | undefined;
   readonly depth: number;
   readonly tables: TableReference[];
@@ -27,7 +29,6 @@ export interface Scope {
    * UNION, or a UNION ALL whose rows an outer query may group.
    */
   readonly combination: 'filter' | 'merge' | undefined;
-  isInFrom: boolean;
 }
 
 export interface Scopes {
@@ -41,12 +42,15 @@ interface Block {
   readonly outer: Block | undefined;
   /** The position at which each of its WITH queries starts. */
   readonly named: Map<string, number | undefined>;
-  /** Defined if the parentheses group a join. */
-  readonly joinAliases: readonly string[] | undefined;
+  /** The outer scope of its SELECTs. */
+  readonly visible: Scope | undefined;
+  scope: Scope | undefined;
+  /** The tables that are being read, within FROM or a join in parentheses. */
+  tables: TableReference[] | undefined;
 }
 
 const JOIN_TYPES = ['natural', 'left', 'right', 'full', 'outer', 'inner', 'cross'];
-const FOLLOWS_TABLE = [...ENDS_FROM, ...JOIN_TYPES, 'join', 'on', 'using', 'not', 'indexed'];
+const FOLLOWS_TABLE = [...JOIN_TYPES, 'join', 'on', 'using', 'not', 'indexed'];
 
 /** Maps the index of each parenthesis to that of its partner. */
 function partnersOf(tokens: readonly Token[]): Map<number, number> {
@@ -68,17 +72,22 @@ function combinationAfter(token: Token | undefined, mayBeGrouped: boolean): Scop
 const opensQuery = (tokens: readonly Token[], i: number): boolean =>
   is(tokens[i], '(') && is(tokens[i + 1], 'select', 'with', 'values');
 
+/** WINDOW is a keyword only where it defines a window. */
+function endsFrom(tokens: readonly Token[], i: number): boolean {
+  const token = tokens[i];
+  return is(token, 'window') ? is(tokens[i + 2], 'as') : token?.kind === 'word' && ENDS_FROM.has(token.text);
+}
+
 /** `last` is the index of a table's last token. */
 function aliasAfter(tokens: readonly Token[], last: number): string | undefined {
   const next = tokens[last + 1];
-  if (next?.kind === 'symbol' || is(next, ...FOLLOWS_TABLE)) return undefined;
+  if (next?.kind === 'symbol' || is(next, ...FOLLOWS_TABLE) || endsFrom(tokens, last + 1)) return undefined;
   return (is(next, 'as') ? tokens[last + 2] : next)?.text.toLowerCase();
 }
 
 /** Returns words such as LEFT and NATURAL of the JOIN before a table. */
 function joinTypesBefore(tokens: readonly Token[], first: number): string[] {
   let at = first - 1;
-  while (is(tokens[at], '(')) at--;
   const types: string[] = [];
   if (is(tokens[at], 'join')) while (is(tokens[--at], ...JOIN_TYPES)) types.push((tokens[at] as Token).text);
   return types;
@@ -89,7 +98,7 @@ class ScopeFinder {
   readonly #tokens: readonly Token[];
   readonly #partners: ReadonlyMap<number, number>;
   readonly #blocks = new Map<TableReference, Block>();
-  #block: Block = { outer: undefined, named: new Map(), joinAliases: undefined };
+  #block: Block = { outer: undefined, named: new Map(), visible: undefined, scope: undefined, tables: undefined };
   /** The index of the token at which the next table starts. */
   #nextTable = -1;
 
@@ -97,19 +106,18 @@ class ScopeFinder {
     this.#tokens = tokens;
     this.#partners = partnersOf(tokens);
     const groupsRows = tokens.some((token) => is(token, 'group', 'distinct', 'over'));
-    let scope: Scope | undefined;
     for (const [i, token] of tokens.entries()) {
-      const { depth } = token;
-      const isSelect = is(token, 'select');
-      while (scope !== undefined && scope.depth > depth - Number(isSelect)) scope = scope.outer;
-      if (isSelect) {
+      const { depth, start } = token;
+      const block = this.#block;
+      if (is(token, 'select')) {
         const combination = combinationAfter(tokens[i - 1], groupsRows && depth > 0);
-        scope = { outer: scope, depth, tables: [], start: token.start, combination, isInFrom: false };
-      }
-      if (scope !== undefined) this.at.set(token.start, scope);
-      if (scope !== undefined && (scope.depth === depth || this.#block.joinAliases)) this.#readClause(scope, token, i);
-      if (is(token, '(')) this.#openBlock(i);
-      else if (is(token, ')')) this.#block = this.#block.outer ?? this.#block;
+        block.scope = { outer: block.visible, depth, tables: [], start, combination };
+      } else if (is(token, 'values')) block.scope = block.visible;
+      if (block.scope !== undefined) this.at.set(start, block.scope);
+      const table = i === this.#nextTable ? this.#addTable(token, i) : undefined;
+      if (is(token, '(')) this.#openBlock(i, table);
+      else if (is(token, ')')) this.#block = block.outer ?? block;
+      else this.#readClause(token, i);
     }
     // A WITH query may be used before its definition.
     for (const [table, innermost] of this.#blocks)
@@ -117,53 +125,59 @@ class ScopeFinder {
         table.queryStart ??= block.named.get(table.name);
   }
 
-  #opensJoin(i: number): boolean {
-    return i === this.#nextTable && is(this.#tokens[i], '(') && !opensQuery(this.#tokens, i);
-  }
-
-  #openBlock(i: number): void {
+  #openBlock(i: number, table: TableReference | undefined): void {
     const [tokens, outer] = [this.#tokens, this.#block];
     if (is(tokens[i - 1], 'as') && opensQuery(tokens, i)) {
       const name = tokens[(this.#partners.get(i - 2) ?? i - 1) - 1];
       if (name !== undefined) outer.named.set(name.text.toLowerCase(), tokens[i + 1]?.start);
     }
-    const joinAliases = this.#opensJoin(i) ? this.#qualifiers(this.#partners.get(i) ?? i) : undefined;
-    if (joinAliases !== undefined) this.#nextTable = i + 1;
-    this.#block = { outer, named: new Map(), joinAliases };
+    const visible = table?.queryStart === undefined ? outer.scope : outer.scope?.outer;
+    this.#block = { outer, named: new Map(), visible, scope: visible, tables: table?.members };
+    if (table?.members !== undefined) this.#nextTable = i + 1;
   }
 
-  #readClause(scope: Scope, token: Token, i: number): void {
-    const tokens = this.#tokens;
-    if (i === this.#nextTable && !this.#opensJoin(i)) scope.tables.push(this.#readTable(token, i));
+  #readClause(token: Token, i: number): void {
+    const [tokens, block] = [this.#tokens, this.#block];
     const isFrom = is(token, 'from') && !is(tokens[i - 1], 'distinct');
-    if (isFrom) scope.isInFrom = true;
-    else if (token.kind === 'word' && ENDS_FROM.has(token.text)) scope.isInFrom = false;
-    if (isFrom || (scope.isInFrom && is(token, 'join', ','))) this.#nextTable = i + 1;
-    const joined = is(token, 'using') ? scope.tables.at(-1) : undefined;
-    if (joined) joined.using = new Set(tokens.slice(i + 2, this.#partners.get(i + 1) ?? i).map(({ text }) => text));
+    if (isFrom) block.tables = block.scope?.tables;
+    else if (endsFrom(tokens, i)) block.tables = undefined;
+    if (isFrom || (block.tables !== undefined && is(token, 'join', ','))) this.#nextTable = i + 1;
+    const joined = is(token, 'using') ? block.tables?.at(-1) : undefined;
+    if (joined === undefined) return;
+    const names = tokens.slice(i + 2, this.#partners.get(i + 1) ?? i).filter((one) => !is(one, ','));
+    joined.using = new Set(names.map(({ text }) => text.toLowerCase()));
   }
 
-  #readTable(token: Token, i: number): TableReference {
+  #addTable(token: Token, i: number): TableReference {
+    const tokens = this.#tokens;
     const name = is(token, '(') ? undefined : token.text.toLowerCase();
-    const isFunction = is(this.#tokens[i + 1], '(');
-    const types = joinTypesBefore(this.#tokens, i);
+    const isFunction = name !== undefined && is(tokens[i + 1], '(');
+    const isJoin = name === undefined && !opensQuery(tokens, i);
+    const alias = aliasAfter(tokens, this.#partners.get(i + Number(isFunction)) ?? i);
+    const types = joinTypesBefore(tokens, i);
     const table: TableReference = {
       name,
       isFunction,
-      queryStart: name === undefined ? this.#tokens[i + 1]?.start : undefined,
-      qualifiers: this.#qualifiers(this.#partners.get(i + Number(isFunction)) ?? i, name),
+      queryStart: opensQuery(tokens, i) ? tokens[i + 1]?.start : undefined,
+      members: isJoin ? [] : undefined,
+      alias,
       using: types.includes('natural') ? 'natural' : new Set(),
       side: types.find((type) => type === 'right' || type === 'full') ?? 'left',
     };
+    const { tables } = this.#block;
+    // SQLite ignores the parentheses around the first tables, unless they have an alias.
+    if (isJoin && alias === undefined && tables?.length === 0) return { ...table, members: tables };
+    tables?.push(table);
     this.#blocks.set(table, this.#block);
     return table;
   }
+}
 
-  #qualifiers(last: number, name?: string): readonly string[] {
-    const own = aliasAfter(this.#tokens, last) ?? name;
-    const enclosing = this.#block.joinAliases ?? [];
-    return own === undefined ? enclosing : [own, ...enclosing];
-  }
+/** Returns the tables together with the members of their joins in parentheses. */
+export function withMembers(tables: readonly TableReference[]): TableReference[] {
+  const all = [...tables];
+  for (const { members = [] } of all) all.push(...members);
+  return all;
 }
 
 export function findScopes(tokens: readonly Token[]): Scopes {

@@ -59,6 +59,7 @@ export type QueryNode = Span & QueryParts;
 export type ColumnNode = Extract<SqlNode, { type: 'column' }>;
 
 export interface SyntaxTree {
+  readonly sql: string;
   readonly tokens: readonly Token[];
   readonly root: QueryNode;
   /** Every query, with the column names that a WITH clause gives it. */
@@ -86,4 +87,21 @@ export function branchesOf({ children, hasSubject }: Extract<SqlNode, { type: 'c
 /** Returns the calls of functions within a node. */
 export function callsIn(node: SqlNode): Extract<SqlNode, { type: 'call' }>[] {
   return [...(node.type === 'call' ? [node] : []), ...node.children.flatMap(callsIn)];
+}
+
+/** Returns the expression of one of `count` result columns, or undefined if the column comes from a `*`. */
+export function columnValue(items: readonly SelectItem[], index: number, count: number): SqlNode | undefined {
+  const isStar = ({ value }: SelectItem) => value === undefined;
+  const firstStar = items.findIndex(isStar);
+  if (firstStar < 0 || index < firstStar) return items[index]?.value;
+  const fromEnd = items.length - (count - index);
+  return fromEnd > items.findLastIndex(isStar) ? items[fromEnd]?.value : undefined;
+}
+
+/** Returns the name of the column that an expression passes on, perhaps in parentheses or with a collation. */
+export function columnName(node: SqlNode): string | undefined {
+  if (node.type === 'column') return node.name;
+  const inner = node.type === 'group' || node.type === 'collate' ? node.children[0] : undefined;
+  // A group that ends with its operand is a unary `+`, which does not keep the name.
+  return inner !== undefined && inner.end < node.end ? columnName(inner) : undefined;
 }

@@ -5,6 +5,7 @@
 import { isQuotedDocument, type TextTest } from '../../../base/json-escapes.ts';
 import { getOrCreate } from '../../../base/maps.ts';
 import { parseSyntax } from './parser.ts';
+import { withMembers } from './scopes.ts';
 import type { Statement } from './statement.ts';
 import { affectsLike, hasUnusualForm, isEscapedOrPadded } from './string-forms.ts';
 import type { QueryNode, SqlNode } from './syntax-tree.ts';
@@ -105,14 +106,12 @@ class ComparisonFinder {
   constructor({ sql }: Statement, columns: readonly TextColumn[]) {
     const tree = parseSyntax(sql);
     this.#origins = new TextOrigins(tree, columns);
-    const { resolver } = this.#origins.kinds;
-    for (const { tables } of resolver.scopes.all)
-      resolver.ofJoin(tables, (left, right) => this.#add(this.#origins.ofColumn(left), this.#origins.ofColumn(right)));
+    this.#addJoins();
     this.#addWithin(tree.root);
   }
 
   get isComplete(): boolean {
-    return this.#pairs <= MAX_PAIRS && !this.#origins.kinds.resolver.isIncomplete;
+    return this.#pairs <= MAX_PAIRS && !this.#origins.isIncomplete;
   }
 
   #useOf(column: TextColumn): ColumnUse {
@@ -133,6 +132,16 @@ class ComparisonFinder {
 
   #addTest(origins: Origins, test: TextTest): void {
     for (const origin of origins) if (origin !== 'plain') this.#useOf(origin).tests.add(test);
+  }
+
+  #addJoins(): void {
+    const { columns } = this.#origins.kinds.resolver;
+    const lists = columns.scopes.all.flatMap(({ tables }) => [
+      tables,
+      ...withMembers(tables).map(({ members = [] }) => members),
+    ]);
+    for (const [left, right] of lists.flatMap((tables) => [...columns.join(tables).shared.values()].flat()))
+      if (this.isComplete) this.#add(this.#origins.ofColumn(left), this.#origins.ofColumn(right));
   }
 
   #addWithin(node: SqlNode): void {

@@ -1,7 +1,8 @@
 /** Traces the text of an expression back to the `key` and `msg` columns whose JSON quotes it would keep. */
 import { isJsonString } from '../../../base/json-escapes.ts';
 import { getOrCreate } from '../../../base/maps.ts';
-import type { ColumnResolver, ResolvedColumn } from './column-resolver.ts';
+import type { ColumnResolver } from './column-resolver.ts';
+import type { ResolvedColumn } from './result-columns.ts';
 import type { Scope } from './scopes.ts';
 import { branchesOf, type QueryNode, type SqlNode, type SyntaxTree, withoutParentheses } from './syntax-tree.ts';
 import { is, type Token } from './tokens.ts';
@@ -27,6 +28,8 @@ export const KEEPS_QUOTES: ReadonlySet<string> = new Set([
   ...'coalesce ifnull nullif iif if min max lag lead first_value last_value nth_value'.split(' '),
 ]);
 const QUOTE_CODE = '34';
+/** Nested queries with `*` can multiply the number of columns. */
+const MAX_COLUMNS = 64;
 
 export const isLiteral = (node: SqlNode): boolean => ['string', 'number'].includes(withoutParentheses(node).type);
 
@@ -50,6 +53,7 @@ export class TextOrigins {
   /** Token indexes by their position. */
   readonly #indexes: ReadonlyMap<number, number>;
   readonly #ofNodes = new Map<SqlNode, Origins>();
+  #hasWideRow = false;
 
   constructor(tree: SyntaxTree, columns: readonly TextColumn[]) {
     this.kinds = new ValueKinds(tree);
@@ -57,6 +61,11 @@ export class TextOrigins {
     this.#resolver = this.kinds.resolver;
     this.#tokens = tree.tokens;
     this.#indexes = new Map(tree.tokens.map(({ start }, index) => [start, index]));
+  }
+
+  /** Whether columns have been left out because of a limit. */
+  get isIncomplete(): boolean {
+    return this.#hasWideRow || this.#resolver.columns.isIncomplete;
   }
 
   of(node: SqlNode | undefined): Origins {
@@ -71,7 +80,7 @@ export class TextOrigins {
   /** Returns the origins of each value of a row, or of each column of a subquery. */
   ofRow(node: SqlNode): Row {
     const inner = withoutParentheses(node);
-    if (inner.type === 'query') return this.#resolver.ofQuery(inner).map((column) => this.ofColumn(column));
+    if (inner.type === 'query') return this.#rowOf(this.#resolver.columns.ofQuery(inner));
     return (inner.type === 'explicit' && inner.children.length > 1 ? inner.children : [inner]).map((one) =>
       this.of(one),
     );
@@ -79,7 +88,7 @@ export class TextOrigins {
 
   ofColumn(column: ResolvedColumn | undefined): Origins {
     if (column === undefined) return PLAIN;
-    const origins = this.#resolver.sourcesOf(column).flatMap((source) => {
+    const origins = this.#resolver.columns.visit(this.#resolver.sourcesOf(column)).flatMap((source) => {
       if (source.type !== 'base') return this.of(source);
       return (
         this.#columns.find((one) => one.column === source.name && one.topic.toLowerCase() === source.topic) ?? PLAIN
@@ -91,19 +100,24 @@ export class TextOrigins {
   /** Returns the scope of each SELECT of a query. */
   scopesOf(query: QueryNode): Scope[] {
     const depth = this.tokenAt(query)?.depth;
-    return this.#resolver.scopes.all.filter(
+    return this.#resolver.columns.scopes.all.filter(
       (one) => one.depth === depth && one.start >= query.start && one.start < query.end,
     );
   }
 
   /** Returns the result columns of each SELECT of a query, with every `*` expanded. */
   ofSelects(query: QueryNode): Row[] {
-    return query.selects.map((items) => this.#resolver.ofSelect(items).map((column) => this.ofColumn(column)));
+    return query.selects.map((items) => this.#rowOf(this.#resolver.columns.ofSelect(items)));
   }
 
   /** Returns the node's first token, or a neighbor of that token. */
   tokenAt({ start }: SqlNode, shift = 0): Token | undefined {
     return this.#tokens[(this.#indexes.get(start) ?? Number.NaN) + shift];
+  }
+
+  #rowOf(columns: readonly ResolvedColumn[]): Row {
+    this.#hasWideRow ||= columns.length > MAX_COLUMNS;
+    return columns.slice(0, MAX_COLUMNS).map((column) => this.ofColumn(column));
   }
 
   #trace(node: SqlNode): Origins {
@@ -123,7 +137,7 @@ export class TextOrigins {
       case 'case':
         return this.#ofParts(branchesOf(node));
       case 'query':
-        return this.ofColumn(this.#resolver.ofQuery(node)[0]);
+        return this.ofColumn(this.#resolver.columns.ofQuery(node)[0]);
       case 'group':
       case 'collate':
       case 'explicit':

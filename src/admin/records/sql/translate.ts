@@ -5,13 +5,19 @@
 
 import type { SqlValue } from '../../../runtime/sqlite/values.ts';
 import { SORT_CLASS, sortKey } from '../values/compare.ts';
-import { columnValue, findAliases } from './aliases.ts';
 import { Comparisons, type Translation } from './comparisons.ts';
 import { JoinRewrites, mayJoin, TEXT_CAST } from './join-rewrites.ts';
 import { fromSql } from './json-functions.ts';
 import { parseSyntax } from './parser.ts';
 import { type Measure, measuresOf } from './simple-select.ts';
-import { fieldCall, type QueryNode, type SqlNode, type SyntaxTree, withoutParentheses } from './syntax-tree.ts';
+import {
+  columnValue,
+  fieldCall,
+  type QueryNode,
+  type SqlNode,
+  type SyntaxTree,
+  withoutParentheses,
+} from './syntax-tree.ts';
 import { fieldColumn, type TableLayout, WEIGHT_COLUMN } from './table-layout.ts';
 import { is, tokenize } from './tokens.ts';
 import { holdsFields, type ValueKind, ValueKinds } from './value-kinds.ts';
@@ -67,7 +73,7 @@ class Translator {
     this.#measures = options.layout.isMerged ? measuresOf(tree.tokens, tree.root) : undefined;
     this.kinds = new ValueKinds(tree);
     const translation = { ...options, kinds: this.kinds, render: this.render, cellOf: this.#cellOf };
-    this.joins = new JoinRewrites(sql, findAliases(tree), translation);
+    this.joins = new JoinRewrites(sql, this.kinds.resolver.aliases, translation);
     this.#comparisons = new Comparisons(translation);
   }
 
@@ -298,6 +304,7 @@ export function translate(
   const tree = parseSyntax(sql);
   const { render, kinds, joins } = new Translator(sql, tree, options);
   const result = { sql: render(tree.root), kinds: kinds.ofColumns(tree.root, options.columns), joins };
-  if (kinds.resolver.isIncomplete) throw new Error('its subqueries have too many columns; replace * with column names');
+  if (kinds.resolver.columns.isIncomplete)
+    throw new Error('its subqueries have too many columns; replace * with column names');
   return result;
 }

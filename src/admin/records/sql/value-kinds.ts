@@ -1,6 +1,7 @@
 /** Infers what the expressions of a statement hold, so that SQLite keeps the comparisons that it gets right. */
 import { getOrCreate } from '../../../base/maps.ts';
-import { ColumnResolver, type ColumnSource, type ResolvedColumn } from './column-resolver.ts';
+import { ColumnResolver } from './column-resolver.ts';
+import type { ColumnSource, ResolvedColumn } from './result-columns.ts';
 import { branchesOf, type QueryNode, type SqlNode, type SyntaxTree } from './syntax-tree.ts';
 
 export type ValueKind =
@@ -81,15 +82,19 @@ export class ValueKinds {
 
   /** Returns the kinds of a query's result columns, given their names. */
   ofColumns(query: QueryNode, names: readonly string[]): ValueKind[] {
-    const columns = this.resolver.ofQuery(query);
+    const columns = this.resolver.columns.ofQuery(query);
     return names.map((name, index) =>
       this.#ofColumn(columns.length === names.length ? columns[index] : undefined, name),
     );
   }
 
-  #ofAll(sources: readonly ColumnSource[]): ValueKind {
+  #ofAll(nodes: readonly SqlNode[]): ValueKind {
+    return merged(this.#ofEach(nodes));
+  }
+
+  #ofEach(sources: readonly ColumnSource[]): ValueKind[] {
     const values = sources.filter(({ type }) => type !== 'null' && type !== 'condition');
-    return merged(values.map((value) => (value.type === 'base' ? defaultKind(value.name) : this.of(value))));
+    return values.map((value) => (value.type === 'base' ? defaultKind(value.name) : this.of(value)));
   }
 
   #ofColumn(column: ResolvedColumn | undefined, name?: string): ValueKind {
@@ -97,7 +102,9 @@ export class ValueKinds {
     return getOrCreate(this.#ofColumns, column, () => {
       // In a recursive query, a column may be computed from itself.
       this.#ofColumns.set(column, defaultKind(column.name));
-      return this.#ofAll(this.resolver.sourcesOf(column));
+      const kinds = this.#ofEach(this.resolver.sourcesOf(column));
+      // Keys and values keep their rules in a union with other text, such as a label.
+      return merged(kinds.includes('stored') ? kinds.filter((kind) => kind !== 'text') : kinds);
     });
   }
 
@@ -111,7 +118,7 @@ export class ValueKinds {
         return this.#ofCall(node.name, children.slice(0, node.arity));
       case 'query':
         if (node.selects.some((items) => items.length > 1)) return 'explicit';
-        return this.#ofColumn(this.resolver.ofQuery(node)[0]);
+        return this.#ofColumn(this.resolver.columns.ofQuery(node)[0]);
       case 'case':
         return this.#ofAll(branchesOf(node));
       case 'group':

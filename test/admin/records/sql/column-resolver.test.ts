@@ -26,6 +26,11 @@ it.each([
   "select offset from (select offset, (key) from t) where key = 'a'",
   "select offset from json_each('[1]') j, (select offset, key value from t) u where u.value = 'a' and j.value = 1",
   "with r(o, k) as (select offset, key from t union select * from r) select o from r where k = 'a'",
+  "with c as (select k = 'a' v) select offset from (select offset, key k from t) where (select v from c)",
+  "select offset from (select offset, key k from t) window, (select 1 k) where window.k = 'a'",
+  "select offset from (select * from (select offset, key from t) union all select 9, 'total') where key = 'a'",
+  "with c(o, k) as (select * from ((select key, offset o from t) join (select offset o from t) using (o)) j) select o from c where k = 'a'",
+  "select offset from (select a.*, offset from (select 1 key) a right join t using (key)) where key = 'a'",
 ])('finds the column in %s', (sql) => {
   expect(rows(sql)).toEqual([0, 1]);
 });

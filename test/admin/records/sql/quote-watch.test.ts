@@ -33,6 +33,11 @@ it.each([
   'select 1 from users as u left join orders o on o.key is +u.key',
   'select 1 from users, orders where lower(users.key) = (orders.key) collate nocase',
   'select 1 from users join orders using (key)',
+  "select 1 from users where key in (select column1 from (values ('a')))",
+  "select 1 from users join ((select 'a' key) join (select 1)) using ('KEY')",
+  "select 1 from users window where window.key like 'a%'",
+  'select length("max(key)") from (select max(key) from users)',
+  'select length("key:1") from (select * from orders, users)',
   'select 1 from (select distinct(key) from users) join orders using (key)',
   'select 1 from (select key k from users) natural join (select key k from orders)',
   'select 1 from (select key from users) natural join (select key from orders)',
@@ -172,7 +177,7 @@ it('reports a query that is too long to analyze, unless it unquotes every use of
   expect(mismatches(`select *, unquote(key) as key from users u where lower(unquote(u.key)) ${list}`)).toBe('');
 });
 
-it('reports a comparison that follows many columns, or more pairs than are analyzed', () => {
+it('reports a comparison that follows more columns or pairs than are analyzed', () => {
   const wide = `select ${Array(70).fill('null')}, key from`;
   expect(mismatches(`${wide} users except ${wide} orders`)).toBe('users.key');
   const topics = Array.from({ length: 7 }, (_, i) => `select key || msg k from t${i}`).join(' union all ');

@@ -1,0 +1,163 @@
+/** Lists the columns of a statement's tables, joins and queries, in SQLite's order. */
+import { getOrCreate } from '../../../base/maps.ts';
+import { findScopes, type Scope, type Scopes, type TableReference, withMembers } from './scopes.ts';
+import { COLUMNS, columnName, type QueryNode, type SelectItem, type SqlNode, type SyntaxTree } from './syntax-tree.ts';
+
+/** A column of a topic, or of a function such as `json_each`. */
+interface BaseColumn {
+  readonly type: 'base';
+  readonly name: string;
+  /** In lower case. Undefined for a function. */
+  readonly topic: string | undefined;
+}
+
+/** A column that a query defines. It has several sources in a compound query, or after a join with USING. */
+interface DerivedColumn {
+  readonly type: 'derived';
+  readonly name: string;
+  readonly sources: readonly (ResolvedColumn | SqlNode)[];
+}
+
+export type ResolvedColumn = BaseColumn | DerivedColumn;
+export type ColumnSource = BaseColumn | SqlNode;
+type Columns = readonly ResolvedColumn[];
+
+const FUNCTION_COLUMNS = ['key', 'value', 'type', 'atom', 'id', 'parent', 'fullkey', 'path'];
+/** Limits the work for one statement, because nested queries with `*` can multiply the columns. */
+export const MAX_COLUMN_VISITS = 500_000;
+
+interface Join {
+  readonly columns: Columns;
+  /** The pairs of columns that USING or NATURAL merges into one, by the table on the right. */
+  readonly shared: ReadonlyMap<TableReference, readonly (readonly [ResolvedColumn, ResolvedColumn])[]>;
+}
+
+export class ResultColumns {
+  readonly scopes: Scopes;
+  #visits = 0;
+  readonly #tree: SyntaxTree;
+  /** By their position. */
+  readonly #queries: ReadonlyMap<number | undefined, QueryNode>;
+  readonly #ofQueries = new Map<QueryNode, Columns>();
+  readonly #ofTables = new Map<TableReference, Columns>();
+  readonly #joins = new Map<readonly TableReference[], Join>();
+  readonly #byName = new Map<Columns, ReadonlyMap<string, Columns>>();
+  readonly #byQualifier = new Map<Scope, ReadonlyMap<string | undefined, readonly TableReference[]>>();
+
+  constructor(tree: SyntaxTree) {
+    this.#tree = tree;
+    this.scopes = findScopes(tree.tokens);
+    this.#queries = new Map(tree.queries.keys().map((query) => [query.start, query]));
+    // Inner and earlier queries come first, which keeps the recursion shallow.
+    for (const query of tree.queries.keys()) this.ofQuery(query);
+  }
+
+  /** Whether columns have been left out because of the limit. */
+  get isIncomplete(): boolean {
+    return this.#visits > MAX_COLUMN_VISITS;
+  }
+
+  /** Counts the columns against the limit. Beyond it, the result is empty. */
+  visit<Item>(columns: readonly Item[]): readonly Item[] {
+    this.#visits += columns.length;
+    return this.isIncomplete ? [] : columns;
+  }
+
+  /** Returns the first of the columns that has the name. */
+  find(columns: Columns, name: string): ResolvedColumn | undefined {
+    return getOrCreate(this.#byName, columns, () => Map.groupBy(columns, (one) => one.name)).get(name)?.[0];
+  }
+
+  /** Returns the tables that a qualifier such as the `t` of `t.key` refers to. */
+  tablesNamed(scope: Scope, qualifier: string): readonly TableReference[] | undefined {
+    const group = () => Map.groupBy(withMembers(scope.tables), ({ alias, name }) => alias ?? name);
+    return getOrCreate(this.#byQualifier, scope, group).get(qualifier);
+  }
+
+  ofQuery(query: QueryNode): Columns {
+    return getOrCreate(this.#ofQueries, query, () => {
+      // Only an invalid query refers to itself in its first SELECT.
+      this.#ofQueries.set(query, []);
+      const [first = [], ...others] = query.selects;
+      const names = this.#tree.queries.get(query);
+      const columns = this.ofSelect(first).map((column, index) => ({
+        type: 'derived' as const,
+        name: names?.[index] ?? column.name,
+        sources: [column],
+      }));
+      this.#ofQueries.set(query, columns);
+      for (const items of others)
+        for (const [index, column] of this.ofSelect(items).entries()) columns[index]?.sources.push(column);
+      return columns;
+    });
+  }
+
+  /** Returns the result columns of one SELECT, with every `*` expanded. */
+  ofSelect(items: readonly SelectItem[]): Columns {
+    return items.flatMap(({ value, alias, start, table }): Columns => {
+      if (value === undefined) return this.isIncomplete ? [] : this.visit(this.#ofStar(start, table));
+      const name = alias ?? columnName(value) ?? this.#tree.sql.slice(start, value.end).toLowerCase();
+      return [{ type: 'derived', name, sources: [value] }];
+    });
+  }
+
+  join(tables: readonly TableReference[]): Join {
+    return getOrCreate(this.#joins, tables, () => {
+      const columns: ResolvedColumn[] = [];
+      const shared = new Map<TableReference, [ResolvedColumn, ResolvedColumn][]>();
+      const indexes = new Map<string, number>();
+      for (const table of tables) {
+        const { using, side } = table;
+        const leftCount = columns.length;
+        for (const right of this.visit(this.#ofTable(table))) {
+          const { name } = right;
+          const index = getOrCreate(indexes, name, () => columns.length);
+          const left = index < leftCount && (using === 'natural' || using.has(name)) ? columns[index] : undefined;
+          if (left === undefined) columns.push(right);
+          else {
+            getOrCreate(shared, table, () => []).push([left, right]);
+            columns[index] =
+              side === 'full' ? { type: 'derived', name, sources: [left, right] } : { left, right }[side];
+          }
+        }
+      }
+      return { columns, shared };
+    });
+  }
+
+  #ofStar(start: number, qualifier: string | undefined): Columns {
+    const scope = this.scopes.at.get(start);
+    if (scope === undefined) return [];
+    const { columns, shared } = this.join(scope.tables);
+    if (qualifier === undefined) return columns;
+    const tables = this.tablesNamed(scope, qualifier) ?? [];
+    // Before a RIGHT or FULL join, `t.*` gives the merged values of the shared columns.
+    const pairs = [...shared].flatMap(([{ side }, all]) => (side === 'left' ? [] : this.visit(all)));
+    const replaced = new Set(pairs.map(([left]) => left));
+    return this.join(tables).columns.map((one) => (replaced.has(one) && this.find(columns, one.name)) || one);
+  }
+
+  #ofTable(table: TableReference): Columns {
+    return getOrCreate(this.#ofTables, table, (): Columns => {
+      if (table.members !== undefined) return this.#ofNestedJoin(table.members);
+      const query = this.#queries.get(table.queryStart);
+      if (query !== undefined) return this.ofQuery(query);
+      const topic = table.isFunction ? undefined : table.name;
+      return (table.isFunction ? FUNCTION_COLUMNS : COLUMNS).map((name) => ({ type: 'base', name, topic }));
+    });
+  }
+
+  /** In parentheses, the shared columns of a join come before those of the table on its left. */
+  #ofNestedJoin(members: readonly TableReference[]): Columns {
+    const { columns, shared } = this.join(members);
+    const listed = new Set<string>();
+    return members.flatMap((table, i) => {
+      const next = members[i + 1];
+      const all = next?.using === 'natural' ? shared.get(next)?.map(([{ name }]) => name) : next?.using;
+      const names = [...(all ?? [])].filter((name) => !listed.has(name));
+      for (const name of names) listed.add(name);
+      const own = this.visit(this.#ofTable(table)).filter(({ name }) => !listed.has(name));
+      return [...names.flatMap((name) => this.find(columns, name) ?? []), ...own];
+    });
+  }
+}
