@@ -243,7 +243,13 @@ async function checkMisplacedConfigs(options: BrokerOptions): Promise<void> {
   const names: readonly string[] = [...OPTION_NAMES, 'connect', 'ui'];
   for (const [name, option] of Object.entries(options)) {
     if (names.includes(name)) continue;
-    const { brokerConfigsIn, enablesSecurity } = await import('../config/rules/misplaced-configs.ts');
+    const { brokerConfigsIn, enablesSecurity, securesTestCluster } = await import(
+      '../config/rules/misplaced-configs.ts'
+    );
+    if (securesTestCluster(name, option) && ![...overridesOf(options.properties)].some(enablesSecurity))
+      throw new ConfigError(
+        `${name} is not an option of startBroker(), so the broker would be unprotected; use startCluster() from kts/testing`,
+      );
     const configs = brokerConfigsIn(name, option).filter(([key]) => options.properties?.[key] === undefined);
     if (configs.length === 0) continue;
     const keys = configs.map(([key]) => key).join(', ');

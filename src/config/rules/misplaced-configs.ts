@@ -14,8 +14,10 @@ type Config = readonly [key: string, value: string];
 const OTHER_OWNERS = /producer|consumer|client|topic/i;
 const UNLISTED_KEYS = /^(?:listener\.name\.|super\.users$|allow\.everyone\.)/;
 /** Only these keys also count in camel case and snake case. A name such as `logDir` may belong to the program. */
-const SPECIFIC_TO_KAFKA = /^(?:sasl|advertised|listener|auto\.create)\.|inter\.broker|class\.name$/;
-const MAX_FILE_BYTES = 1 << 20;
+const SPECIFIC_TO_KAFKA = /^(?:sasl|advertised|listener\.security|auto\.create)\.|inter\.broker|class\.name$/;
+/** A longer text or list is data, such as the records of a test. */
+const MAX_TEXT_LENGTH = 256 << 10;
+const MAX_LIST_LENGTH = 10_000;
 
 function isBrokerOnly(key: string): boolean {
   if (PRODUCER_KEYS.has(key) || CONSUMER_KEYS.has(key)) return false;
@@ -23,16 +25,18 @@ function isBrokerOnly(key: string): boolean {
 }
 
 function keyOf(name: string): string {
+  if (!/^\w+$/.test(name)) return name;
   if (name.startsWith('KAFKA_')) return keyOfVariable(name.replace(/^KAFKA_(?:CFG_)?/, ''));
   const key = keyOfVariable(name.replace(/(?<=[a-z])(?=[A-Z])/g, '_'));
-  return !name.includes('.') && SPECIFIC_TO_KAFKA.test(key) ? key : name;
+  return SPECIFIC_TO_KAFKA.test(key) ? key : name;
 }
 
-/** The text may be a properties file, but also a name or a sentence that starts with a key. */
 function configsInText(text: string): Config[] {
+  // A space also separates a key from its value, but a single line of that form is more likely a title.
+  if (text.length > MAX_TEXT_LENGTH || !/[=:\n]/.test(text)) return [];
   return rawProperties(text.trim())
-    .map(([key, value]): Config => [keyOf(key), tryOr(() => unescapeValue(key, value), value)])
-    .filter(([key, value]) => isBrokerOnly(key) && value !== '' && !/^[a-z]+ [a-z]/i.test(value));
+    .filter(([key]) => isBrokerOnly(keyOf(key)))
+    .map(([key, value]) => [keyOf(key), tryOr(() => unescapeValue(key, value), value).trim()]);
 }
 
 function entriesOf(option: unknown): unknown[][] {
@@ -43,7 +47,7 @@ function entriesOf(option: unknown): unknown[][] {
 }
 
 function textsOf(option: unknown): string[] {
-  if (Buffer.isBuffer(option)) return [option.toString('utf8', 0, MAX_FILE_BYTES)];
+  if (Buffer.isBuffer(option)) return option.length > MAX_TEXT_LENGTH ? [] : [option.toString()];
   return [option]
     .flat()
     .filter((item) => ['string', 'number', 'boolean'].includes(typeof item))
@@ -51,9 +55,10 @@ function textsOf(option: unknown): string[] {
 }
 
 export function brokerConfigsIn(name: string, option: unknown, levels = 2): Config[] {
+  if (Array.isArray(option) && option.length > MAX_LIST_LENGTH) return [];
   const texts = textsOf(option);
   if (texts.length > 0 && isBrokerOnly(keyOf(name))) return [[keyOf(name), texts.join().trim()]];
-  if (OTHER_OWNERS.test(name)) return [];
+  if (OTHER_OWNERS.test(name) && !/broker/i.test(name)) return [];
   const entries = levels === 0 ? [] : entriesOf(option);
   const nested = entries.flatMap(([key, value]) =>
     typeof key === 'string' ? brokerConfigsIn(key, value, levels - 1) : [],
@@ -64,8 +69,17 @@ export function brokerConfigsIn(name: string, option: unknown, levels = 2): Conf
 /** Whether the config asks for a policy, authorization, authentication or encryption. */
 export function enablesSecurity([key, value]: Config): boolean {
   if (key.endsWith('ssl.client.auth')) return /^requ/i.test(value);
-  if (alwaysRestrictsAccess(key) || /sasl\.(?:enabled\.mechanisms|jaas\.config)$/.test(key)) return value !== '';
+  if (alwaysRestrictsAccess(key) || /sasl\.(?:enabled\.mechanisms|jaas\.config)$/.test(key))
+    return !/^(?:false|""|'')?$/.test(value);
   // The default protocol map lists each protocol under its own name, which enables nothing. Nor does a host's name.
   const protocols = value.replace(/\b(\w+):\1\b|:\/\/[^,]*/g, '');
-  return /listeners$|security\./.test(key) && /\b(?:SSL|SASL)/i.test(protocols);
+  const listsProtocols = key.endsWith('listeners') ? value.includes('://') : key.includes('security.');
+  return listsProtocols && /\b(?:SSL|SASL)/i.test(protocols);
+}
+
+/** Whether this is a security option of `startCluster()`. An object under such a name is meant for a client. */
+export function securesTestCluster(name: string, option: unknown): boolean {
+  if (name === 'tls') return option === true || option === 'mutual';
+  if (name === 'sasl') return typeof option === 'string' && /^(?:plain|scram-)/i.test(option);
+  return name === 'acls' && Array.isArray(option);
 }

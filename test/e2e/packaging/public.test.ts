@@ -53,6 +53,9 @@ describe('the package as a program uses it', () => {
     [{ config: Buffer.from('listeners=SSL://:0') }, 'move listeners'],
     [{ config: [['ssl.client.auth', ' required']] }, 'move ssl.client.auth'],
     [{ security_inter_broker_protocol: 'SSL' }, 'move security.inter.broker.protocol'],
+    [{ tls: true }, 'tls is not an option of startBroker(), so the broker would be unprotected'],
+    [{ sasl: 'plain' }, 'use startCluster()'],
+    [{ acls: [] }, 'use startCluster()'],
     // The worker's configs are left to Connect, so the later check of the properties fails.
     [{ connect: { 'ssl.client.auth': 'required' }, properties: { a: [] } }, 'property a must be'],
     // The node itself validates the number.
@@ -62,7 +65,12 @@ describe('the package as a program uses it', () => {
   });
 
   it('ignores an unrelated option when it starts a broker', async () => {
-    await using broker = await startBroker({ retries: 3, config: { 'sasl.jaas.config': 'login' } } as object);
+    await using broker = await startBroker({
+      retries: 3,
+      tls: false,
+      sasl: { mechanism: 'plain' },
+      config: { 'sasl.jaas.config': 'login' },
+    } as object);
     expect(broker.bootstrapServers).toMatch(/:\d+$/);
   });
 
@@ -78,6 +86,7 @@ describe('the package as a program uses it', () => {
       'use startCluster()',
     ],
     [{ config: 'listener.security.protocol.map=SSL\\:SSL' }, 'move listener.security.protocol.map'],
+    [{ authorizerClassName: false }, 'move authorizer.class.name'],
     [{ config: { 'num.partitions': 3 } }, 'move num.partitions to the properties option'],
   ])('warns that it ignores %j', async (options, advice) => {
     const warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
