@@ -15,7 +15,7 @@ export const sqlTable = tool({
   options: [
     value('--max-rows', 'N', 'print at most N rows', { type: 'int32', default: '5000', ktsOnly: true }),
     value('--max-records', 'N', 'read only the newest N records, instead of all', { type: 'int32', ktsOnly: true }),
-    value('--max-time', 'TIME', 'stop the query after this time', { ktsOnly: true }),
+    value('--max-time', 'TIME', 'limit the time for reading and evaluating', { ktsOnly: true }),
     { ...OUTPUT, help: 'table, json, yaml or csv' },
     WATCH,
     ...DECODING,

@@ -1,4 +1,4 @@
-/** Lists the expressions that a name may stand for anywhere in a statement. */
+/** Lists the expressions that a name may refer to anywhere in a statement. */
 import { getOrCreate } from '../../../base/maps.ts';
 import { COLUMNS, columnName, columnValue, type SelectItem, type SqlNode, type SyntaxTree } from './syntax-tree.ts';
 

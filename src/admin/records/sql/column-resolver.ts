@@ -50,8 +50,7 @@ export class ColumnResolver {
     let column = sorted && columns.find(columns.ofQuery(sorted), node.name);
     for (let scope = columns.scopes.at.get(node.start); scope && !column; scope = scope.outer)
       column = this.#inScope(scope, node);
-    // SQLite numbers the repeated names of a subquery, as in `key:1`.
-    return column ?? this.#guess(node.name.replace(/:\d+$/, ''));
+    return column ?? this.#guess(node.name);
   }
 
   /** Follows a column through the queries that only pass it on. */
@@ -77,7 +76,10 @@ export class ColumnResolver {
     return own && start >= own.end ? columns.find(own.columns, name) : undefined;
   }
 
-  /** Combines all columns of a name that no scope has. For example, a WITH query sees the scopes in which it is used. */
+  /**
+   * Combines all columns that have the name. This covers a name that is not in the enclosing scopes, because a WITH query
+   * also sees the scopes in which it is used.
+   */
   #guess(name: string): ResolvedColumn | undefined {
     const isInTopics = COLUMNS.some((column) => column === name);
     if (!isInTopics && !this.aliases.get(name)?.length) return undefined;

@@ -30,6 +30,7 @@ export class QueryProcess implements Disposable {
       if (errorCode === RESULT.cannotOpen) throw new KtsError(`cannot start SQLite: ${error}`, { hint: START_HINT });
       if (errorCode === RESULT.noMemory) throw this.#errorOf('memory', limitMs);
       if (error === 'malformed JSON') throw sqlError(error, MALFORMED_HINT);
+      if (error.startsWith('too many columns')) throw sqlError(error, 'select only the columns that you need');
       throw sqlError(error, error.startsWith('no such column') ? COLUMNS_HINT : undefined);
     });
   }

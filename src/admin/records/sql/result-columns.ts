@@ -11,11 +11,11 @@ interface BaseColumn {
   readonly topic: string | undefined;
 }
 
-/** A column that a query defines. It has several sources in a compound query, or after a join with USING. */
+/** A column that a query defines. It has several sources in a compound query, or after a FULL join with USING. */
 interface DerivedColumn {
   readonly type: 'derived';
   readonly name: string;
-  readonly sources: readonly (ResolvedColumn | SqlNode)[];
+  readonly sources: (ResolvedColumn | SqlNode)[];
 }
 
 export type ResolvedColumn = BaseColumn | DerivedColumn;
@@ -24,12 +24,30 @@ type Columns = readonly ResolvedColumn[];
 
 const FUNCTION_COLUMNS = ['key', 'value', 'type', 'atom', 'id', 'parent', 'fullkey', 'path'];
 /** Limits the work for one statement, because nested queries with `*` can multiply the columns. */
-export const MAX_COLUMN_VISITS = 500_000;
+export const MAX_COLUMN_VISITS = 200_000;
+/** SQLite rejects a query with more columns. */
+const MAX_WIDTH = 2_000;
 
 interface Join {
   readonly columns: Columns;
   /** The pairs of columns that USING or NATURAL merges into one, by the table on the right. */
   readonly shared: ReadonlyMap<TableReference, readonly (readonly [ResolvedColumn, ResolvedColumn])[]>;
+}
+
+/** Gives the columns unique names. As in SQLite, a second `key` becomes `key:1`. */
+function renamed(columns: Columns, names?: readonly string[]): DerivedColumn[] {
+  const counts = new Map<string, number>();
+  return columns.map((column, index) => {
+    let name = names?.[index] ?? column.name;
+    while (counts.has(name)) {
+      const stem = name.replace(/:\d+$/, '');
+      const count = (counts.get(stem) ?? 0) + 1;
+      counts.set(stem, count);
+      name = `${stem}:${count}`;
+    }
+    counts.set(name, 0);
+    return { type: 'derived', name, sources: [column] };
+  });
 }
 
 export class ResultColumns {
@@ -79,12 +97,7 @@ export class ResultColumns {
       // Only an invalid query refers to itself in its first SELECT.
       this.#ofQueries.set(query, []);
       const [first = [], ...others] = query.selects;
-      const names = this.#tree.queries.get(query);
-      const columns = this.ofSelect(first).map((column, index) => ({
-        type: 'derived' as const,
-        name: names?.[index] ?? column.name,
-        sources: [column],
-      }));
+      const columns = renamed(this.ofSelect(first).slice(0, MAX_WIDTH), this.#tree.queries.get(query));
       this.#ofQueries.set(query, columns);
       for (const items of others)
         for (const [index, column] of this.ofSelect(items).entries()) columns[index]?.sources.push(column);
@@ -130,16 +143,23 @@ export class ResultColumns {
     if (scope === undefined) return [];
     const { columns, shared } = this.join(scope.tables);
     if (qualifier === undefined) return columns;
-    const tables = this.tablesNamed(scope, qualifier) ?? [];
-    // Before a RIGHT or FULL join, `t.*` gives the merged values of the shared columns.
-    const pairs = [...shared].flatMap(([{ side }, all]) => (side === 'left' ? [] : this.visit(all)));
-    const replaced = new Set(pairs.map(([left]) => left));
-    return this.join(tables).columns.map((one) => (replaced.has(one) && this.find(columns, one.name)) || one);
+    return (this.tablesNamed(scope, qualifier) ?? []).flatMap((table) => {
+      // Before a RIGHT or FULL join, `t.*` gives the merged values of the shared columns.
+      const index = this.visit(scope.tables).indexOf(table);
+      const later = index < 0 ? [] : scope.tables.slice(index + 1);
+      const pairs = later.some(({ side }) => side !== 'left')
+        ? later.flatMap((one) => this.visit(shared.get(one) ?? []))
+        : [];
+      const names = new Set(pairs.map(([{ name }]) => name));
+      return this.visit(this.#ofTable(table)).map(
+        (one) => (names.has(one.name) && this.find(columns, one.name)) || one,
+      );
+    });
   }
 
   #ofTable(table: TableReference): Columns {
     return getOrCreate(this.#ofTables, table, (): Columns => {
-      if (table.members !== undefined) return this.#ofNestedJoin(table.members);
+      if (table.members !== undefined) return renamed(this.#ofNestedJoin(table.members));
       const query = this.#queries.get(table.queryStart);
       if (query !== undefined) return this.ofQuery(query);
       const topic = table.isFunction ? undefined : table.name;

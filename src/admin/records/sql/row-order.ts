@@ -1,5 +1,4 @@
 /** Finds out whether the order of a join's matches can affect more than the order of the result. If in doubt, it can. */
-
 import { type Aliases, findAliases } from './aliases.ts';
 import { parseSyntax } from './parser.ts';
 import { isOrderFreeAggregate, OTHER_AGGREGATE } from './simple-select.ts';

@@ -304,7 +304,6 @@ export function translate(
   const tree = parseSyntax(sql);
   const { render, kinds, joins } = new Translator(sql, tree, options);
   const result = { sql: render(tree.root), kinds: kinds.ofColumns(tree.root, options.columns), joins };
-  if (kinds.resolver.columns.isIncomplete)
-    throw new Error('its subqueries have too many columns; replace * with column names');
+  if (kinds.resolver.columns.isIncomplete) throw new Error('too many columns in its subqueries');
   return result;
 }

@@ -88,13 +88,9 @@ export class ValueKinds {
     );
   }
 
-  #ofAll(nodes: readonly SqlNode[]): ValueKind {
-    return merged(this.#ofEach(nodes));
-  }
-
-  #ofEach(sources: readonly ColumnSource[]): ValueKind[] {
+  #ofAll(sources: readonly ColumnSource[]): ValueKind {
     const values = sources.filter(({ type }) => type !== 'null' && type !== 'condition');
-    return values.map((value) => (value.type === 'base' ? defaultKind(value.name) : this.of(value)));
+    return merged(values.map((value) => (value.type === 'base' ? defaultKind(value.name) : this.of(value))));
   }
 
   #ofColumn(column: ResolvedColumn | undefined, name?: string): ValueKind {
@@ -102,9 +98,10 @@ export class ValueKinds {
     return getOrCreate(this.#ofColumns, column, () => {
       // In a recursive query, a column may be computed from itself.
       this.#ofColumns.set(column, defaultKind(column.name));
-      const kinds = this.#ofEach(this.resolver.sourcesOf(column));
-      // Keys and values keep their rules in a union with other text, such as a label.
-      return merged(kinds.includes('stored') ? kinds.filter((kind) => kind !== 'text') : kinds);
+      const sources = this.resolver.sourcesOf(column);
+      // Keys and values keep their rules in a union with a label, such as 'total'.
+      const kind = this.#ofAll(sources.filter(({ type }) => type !== 'string'));
+      return kind === 'stored' ? kind : this.#ofAll(sources);
     });
   }
 

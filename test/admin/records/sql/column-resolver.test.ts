@@ -31,6 +31,8 @@ it.each([
   "select offset from (select * from (select offset, key from t) union all select 9, 'total') where key = 'a'",
   "with c(o, k) as (select * from ((select key, offset o from t) join (select offset o from t) using (o)) j) select o from c where k = 'a'",
   "select offset from (select a.*, offset from (select 1 key) a right join t using (key)) where key = 'a'",
+  "with c(n, k, o) as (select * from (select 1 n) join (select 1 n, key n, offset from t) using (n)) select o from c where k = 'a'",
+  "select offset from (select b.*, offset from (select 1 key) join (select 1 key) b using (key) natural right join t) where key = 'a'",
 ])('finds the column in %s', (sql) => {
   expect(rows(sql)).toEqual([0, 1]);
 });
@@ -62,5 +64,5 @@ it('follows a long chain of queries, and rejects one that multiplies its columns
     `with q0 as (select ${items} from t), ${chain} select offset from q150 where key = 'a'`;
   expect(rows(sql('*'))).toEqual([0, 1]);
   const wide = `with q0 as (select ${Array(280).fill('*')} from t), ${chain} select 1`;
-  expect(() => rows(wide)).toThrow('too many columns; replace *');
+  expect(() => rows(wide)).toThrow('too many columns in its subqueries');
 });

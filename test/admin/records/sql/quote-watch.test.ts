@@ -33,6 +33,7 @@ it.each([
   'select 1 from users as u left join orders o on o.key is +u.key',
   'select 1 from users, orders where lower(users.key) = (orders.key) collate nocase',
   'select 1 from users join orders using (key)',
+  "select 1 from (select key from orders union all select 'user:' || key from users) where key = 'user:a'",
   "select 1 from users where key in (select column1 from (values ('a')))",
   "select 1 from users join ((select 'a' key) join (select 1)) using ('KEY')",
   "select 1 from users window where window.key like 'a%'",
