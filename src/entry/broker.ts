@@ -243,10 +243,8 @@ async function checkMisplacedConfigs(options: BrokerOptions): Promise<void> {
   const names: readonly string[] = [...OPTION_NAMES, 'connect', 'ui'];
   for (const [name, option] of Object.entries(options)) {
     if (names.includes(name)) continue;
-    const { brokerConfigsIn, enablesSecurity, securesTestCluster } = await import(
-      '../config/rules/misplaced-configs.ts'
-    );
-    if (securesTestCluster(name, option) && ![...overridesOf(options.properties)].some(enablesSecurity))
+    const { brokerConfigsIn, enablesSecurity, lacksProtection } = await import('../config/rules/misplaced-configs.ts');
+    if (lacksProtection(name, option, overridesOf(options.properties)))
       throw new ConfigError(
         `${name} is not an option of startBroker(), so the broker would be unprotected; use startCluster() from kts/testing`,
       );

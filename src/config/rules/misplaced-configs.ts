@@ -1,10 +1,11 @@
 /** Finds broker configs in an unknown option of the embedded broker. Such an option may also hold settings for clients. */
 import { isObject } from '../../base/is-object.ts';
 import { tryOr } from '../../base/try-or.ts';
+import type { Properties } from '../config-values.ts';
 import { BROKER_KEYS } from '../keys/broker-keys.ts';
 import { CONSUMER_KEYS, PRODUCER_KEYS } from '../keys/client-keys.ts';
 import { KTS_BROKER_KEYS } from '../keys/kts-keys.ts';
-import { keyOfVariable } from '../sources/environment.ts';
+import { keyOfVariable, listenerProtocols } from '../sources/environment.ts';
 import { rawProperties, unescapeValue } from '../sources/properties.ts';
 import { alwaysRestrictsAccess } from './access-restrictions.ts';
 
@@ -14,7 +15,8 @@ type Config = readonly [key: string, value: string];
 const OTHER_OWNERS = /producer|consumer|client|topic/i;
 const UNLISTED_KEYS = /^(?:listener\.name\.|super\.users$|allow\.everyone\.)/;
 /** Only these keys also count in camel case and snake case. A name such as `logDir` may belong to the program. */
-const SPECIFIC_TO_KAFKA = /^(?:sasl|advertised|listener\.security|auto\.create)\.|inter\.broker|class\.name$/;
+const SPECIFIC_TO_KAFKA =
+  /^(?:sasl|advertised|listener\.(?:security|name\.\w+)|auto\.create)\.|inter\.broker|class\.name$/;
 /** A longer text or list is data, such as the records of a test. */
 const MAX_TEXT_LENGTH = 256 << 10;
 const MAX_LIST_LENGTH = 10_000;
@@ -25,15 +27,15 @@ function isBrokerOnly(key: string): boolean {
 }
 
 function keyOf(name: string): string {
-  if (!/^\w+$/.test(name)) return name;
+  if (!/^[\w-]+$/.test(name)) return name;
   if (name.startsWith('KAFKA_')) return keyOfVariable(name.replace(/^KAFKA_(?:CFG_)?/, ''));
   const key = keyOfVariable(name.replace(/(?<=[a-z])(?=[A-Z])/g, '_'));
   return SPECIFIC_TO_KAFKA.test(key) ? key : name;
 }
 
 function configsInText(text: string): Config[] {
-  // A space also separates a key from its value, but a single line of that form is more likely a title.
-  if (text.length > MAX_TEXT_LENGTH || !/[=:\n]/.test(text)) return [];
+  // A space also separates a key from its value, but a single line of three or more words is more likely a title.
+  if (text.length > MAX_TEXT_LENGTH || !/^\s*[\w.-]+(?:\s*[=:]|\s+\S+$)|\n/.test(text)) return [];
   return rawProperties(text.trim())
     .filter(([key]) => isBrokerOnly(keyOf(key)))
     .map(([key, value]) => [keyOf(key), tryOr(() => unescapeValue(key, value), value).trim()]);
@@ -77,9 +79,14 @@ export function enablesSecurity([key, value]: Config): boolean {
   return listsProtocols && /\b(?:SSL|SASL)/i.test(protocols);
 }
 
-/** Whether this is a security option of `startCluster()`. An object under such a name is meant for a client. */
-export function securesTestCluster(name: string, option: unknown): boolean {
-  if (name === 'tls') return option === true || option === 'mutual';
-  if (name === 'sasl') return typeof option === 'string' && /^(?:plain|scram-)/i.test(option);
-  return name === 'acls' && Array.isArray(option);
+/**
+ * Whether this is a security option of `startCluster()` whose protection the properties lack. An object under such a name
+ * is meant for a client.
+ */
+export function lacksProtection(name: string, option: unknown, properties: Properties): boolean {
+  const protocols = [...listenerProtocols(properties).values()].join();
+  if (name === 'tls') return (option === true || option === 'mutual') && !protocols.includes('SSL');
+  if (name === 'acls') return Array.isArray(option) && !properties.get('authorizer.class.name');
+  const asksForSasl = option === true || (typeof option === 'string' && /^(?:plain|scram-)/i.test(option));
+  return name === 'sasl' && asksForSasl && !protocols.includes('SASL');
 }

@@ -54,8 +54,12 @@ describe('the package as a program uses it', () => {
     [{ config: [['ssl.client.auth', ' required']] }, 'move ssl.client.auth'],
     [{ security_inter_broker_protocol: 'SSL' }, 'move security.inter.broker.protocol'],
     [{ tls: true }, 'tls is not an option of startBroker(), so the broker would be unprotected'],
-    [{ sasl: 'plain' }, 'use startCluster()'],
-    [{ acls: [] }, 'use startCluster()'],
+    [{ sasl: 'plain', properties: { 'sasl.enabled.mechanisms': 'PLAIN' } }, 'use startCluster()'],
+    [{ acls: [], properties: { listeners: 'SSL://:0' } }, 'use startCluster()'],
+    // The properties have an authorizer, so the node itself checks it.
+    [{ acls: [], properties: { 'authorizer.class.name': 'A' } }, 'needs a Java plugin'],
+    [{ 'KAFKA_LISTENER_NAME_A_SCRAM-SHA-256_SASL_JAAS_CONFIG': 'x' }, 'move listener.name.a.scram-sha-256'],
+    [{ config: 'ssl.client.auth required' }, 'move ssl.client.auth'],
     // The worker's configs are left to Connect, so the later check of the properties fails.
     [{ connect: { 'ssl.client.auth': 'required' }, properties: { a: [] } }, 'property a must be'],
     // The node itself validates the number.
@@ -80,7 +84,7 @@ describe('the package as a program uses it', () => {
     [
       {
         brokers: 3,
-        title: 'authorizer.class.name is not set',
+        title: 'authorizer.class.name is not set: x',
         http: { maxConnections: 10, sslClientAuth: 'required' },
       },
       'use startCluster()',

@@ -25,7 +25,7 @@ type Columns = readonly ResolvedColumn[];
 const FUNCTION_COLUMNS = ['key', 'value', 'type', 'atom', 'id', 'parent', 'fullkey', 'path'];
 /** Limits the work for one statement, because nested queries with `*` can multiply the columns. */
 export const MAX_COLUMN_VISITS = 200_000;
-/** SQLite rejects a query with more columns. */
+/** SQLite rejects a query with more columns, so they need no names. */
 const MAX_WIDTH = 2_000;
 
 interface Join {
