@@ -57,7 +57,7 @@ const BUFFERS = /^test\/(?:admin\/records\/(?:sql|values)|network|object-store|p
 const EXCLUSIVE = /\/(?:clients|hostile|secured-clients|terminal)\.test\.ts$/;
 
 /** One test may start several JVMs while another file does the same. */
-const CONFORMANCE = { pool: 'forks', maxConcurrency: 3, testTimeout: 300_000, hookTimeout: 300_000 };
+const CONFORMANCE = { maxConcurrency: 3, testTimeout: 300_000, hookTimeout: 300_000 };
 
 const PROJECTS = {
   // These files share the modules of their worker, so they must not leave state behind in a module.
@@ -88,7 +88,9 @@ const groups = Map.groupBy(selectFiles(testFiles(), (options.mode ?? 'main') as 
 const needsPrograms = groups.has('conformance') || groups.has('exclusive');
 
 const COMMON = {
-  pool: 'threads',
+  // Threads would share their descriptors. A child process of one test holds copies of them while it starts, so another
+  // test could not bind a port that it has just closed.
+  pool: 'forks',
   // Node.js loads TypeScript itself. Vite's runner turns every import into a getter, which slows the engine down.
   experimental: { viteModuleRunner: false, nodeLoader: false },
   // Many tests wait for processes and timers.

@@ -19,8 +19,8 @@ let users = 0;
 /** Returns a new isolation that no other test uses, or undefined if the machine offers none. */
 export function isolation(): Isolation | undefined {
   if (process.platform === 'win32') return undefined;
-  const thread = Number(process.env.VITEST_POOL_ID ?? 0) % 100;
-  const user = 60_000 + (process.pid % 500) * 1_000 + thread * 10 + users++;
+  const worker = Number(process.env.VITEST_POOL_ID ?? 0) % 100;
+  const user = 60_000 + (process.pid % 500) * 1_000 + worker * 10 + users++;
   const isRoot = process.getuid?.() === 0;
   if (isRoot && spawnSync(process.execPath, [KTS, '--version'], { uid: user, gid: user }).status === 0) {
     return { user, wrapper: [] };
