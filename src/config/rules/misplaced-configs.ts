@@ -18,8 +18,8 @@ const UNLISTED_KEYS = /^(?:listener\.name\.|super\.users$|allow\.everyone\.)/;
 const SPECIFIC_TO_KAFKA =
   /^(?:sasl|advertised|listener\.(?:security|name\.\w+)|auto\.create)\.|inter\.broker|class\.name$/;
 /** A longer text or list is data, such as the records of a test. */
-const MAX_TEXT_LENGTH = 256 << 10;
-const MAX_LIST_LENGTH = 10_000;
+export const MAX_TEXT_LENGTH = 256 << 10;
+export const MAX_LIST_LENGTH = 10_000;
 
 function isBrokerOnly(key: string): boolean {
   if (PRODUCER_KEYS.has(key) || CONSUMER_KEYS.has(key)) return false;
@@ -84,9 +84,9 @@ export function enablesSecurity([key, value]: Config): boolean {
  * is meant for a client.
  */
 export function lacksProtection(name: string, option: unknown, properties: Properties): boolean {
-  const protocols = [...listenerProtocols(properties).values()].join();
-  if (name === 'tls') return (option === true || option === 'mutual') && !protocols.includes('SSL');
+  const uses = (protocol: string) => [...listenerProtocols(properties).values()].some((one) => one.includes(protocol));
+  if (name === 'tls') return (option === true || option === 'mutual') && !uses('SSL');
   if (name === 'acls') return Array.isArray(option) && !properties.get('authorizer.class.name');
   const asksForSasl = option === true || (typeof option === 'string' && /^(?:plain|scram-)/i.test(option));
-  return name === 'sasl' && asksForSasl && !protocols.includes('SASL');
+  return name === 'sasl' && asksForSasl && !uses('SASL');
 }
