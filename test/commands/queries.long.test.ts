@@ -178,8 +178,9 @@ describe('kts sql', () => {
     ['with c as (select 1) delete from t', 2, 'only SELECT'],
     ['/**/ --\rselect\npragma database_list', 2, 'only SELECT'],
     ['select 1; select 2', 2, 'more than one statement'],
+    [`select ${Array(2_001).fill(1)}`, 2, 'select only the columns that you need'],
     ['select * from nothing', 3, 'nothing'],
-  ])('rejects %s', async (query, code, message) => {
+  ])('rejects statement %#', async (query, code, message) => {
     const { exitCode, stderr } = await sql(query);
     expect([exitCode, stderr]).toEqual([code, expect.stringContaining(message)]);
   });

@@ -34,6 +34,7 @@ import { LINE_SLACK_BYTES } from '../../src/commands/console-producer/feed.ts';
 import { MAX_FILE_SERIES } from '../../src/commands/tail-source/metrics.ts';
 import { BROKER_KEYS } from '../../src/config/keys/broker-keys.ts';
 import { KTS_BROKER_KEYS, SET_ASIDE_BYTES, STALL_TIMEOUT } from '../../src/config/keys/kts-keys.ts';
+import * as misplaced from '../../src/config/rules/misplaced-configs.ts';
 import { MAX_BODY_BYTES as CONNECT_MAX_BODY_BYTES } from '../../src/connect/rest/request.ts';
 import { MAX_HEAP_MB as CONNECT_MAX_HEAP_MB } from '../../src/connect/worker/connect-thread.ts';
 import { MAX_NAME_LENGTH as MAX_CONNECTOR_NAME_LENGTH } from '../../src/connect/worker/connector-request.ts';
@@ -182,7 +183,7 @@ This page is generated from the constants in \`src\` by \`npx vitest run test/ti
 | Nesting of JSON that is indented | ${count(MAX_PRETTY_DEPTH)} levels | The value is printed as plain text. |
 | Filter of \`--where\` | ${count(MAX_FILTER_LENGTH)} characters, ${count(MAX_FILTER_DEPTH)} levels of nesting | The command exits with code 2. |
 | SQL statement | ${count(MAX_SQL_LENGTH)} characters, ${count(MAX_SQL_TOPICS)} topics | The command exits with code 2. |
-| Columns of a SQL statement, counted for each use and for each part of a union | ${count(MAX_COLUMN_VISITS)} | The command exits with code 2. |
+| Columns of a SQL statement, counted for each use and for each part of a union | ${count(MAX_COLUMN_VISITS)} | The query runs, and [columns of the same name share their comparison rules](records/queries.md#the-rest-of-sql). |
 | Records that a SQL query reads (\`--max-records\`) | All; in the dashboard ${count(sql.SHARED_QUERY_LIMITS.maxRecords)}, and ${size(sql.SHARED_QUERY_LIMITS.maxBytes)} of text | The query runs on the newest records, and \`sql\` warns and exits with code 6. |
 | Result of a SQL query (\`--max-rows\`) | ${count(sql.DEFAULT_QUERY_LIMITS.maxRows)} rows, and ${size(sql.MAX_RESULT_BYTES)} | The result is cut off, and \`sql\` warns and exits with code 6. |
 | Memory of a SQL query | ${size(sql.MAX_MEMORY_BYTES)} | The query is killed, and \`sql\` exits with code 2. This limit and the size of the result grow in proportion to a \`--max-rows\` or \`--max-records\` above ${count(sql.SHARED_QUERY_LIMITS.maxRecords)}. SQLite's own share is at most 1 GiB, or 2 GiB without temporary files. |
@@ -403,6 +404,7 @@ The avro, http, netcat and syslog sources apply these limits each on their own.
 | Limit | Value | When it is exceeded |
 |---|---|---|
 | Brokers of a test cluster | ${count(MAX_BROKERS)} | The cluster does not start. |
+| Text or list in an unknown option of \`startBroker()\` | ${size(misplaced.MAX_TEXT_LENGTH)}, ${count(misplaced.MAX_LIST_LENGTH)} items | It counts as the program's own data, and is not checked for misplaced broker configs. |
 | Entries in the request log, one for each request and one for each of its partitions | ${count(MAX_LOG_ENTRIES)} | The oldest are dropped, and a query that may have missed one fails. |
 | Request to the control API | ${size(MAX_CONTROL_BODY_BYTES)} | The request fails with status 413. |
 | Input records per second of a chaos run | ${count(MAX_CHAOS_RATE)} | The run does not start. |

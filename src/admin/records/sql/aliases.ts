@@ -1,23 +1,31 @@
 /** Lists the expressions that a name may refer to anywhere in a statement. */
 import { getOrCreate } from '../../../base/maps.ts';
-import { COLUMNS, columnName, columnValue, type SelectItem, type SqlNode, type SyntaxTree } from './syntax-tree.ts';
+import { columnValue, isTopicColumn, type SelectItem, type SqlNode, type SyntaxTree } from './syntax-tree.ts';
 
+/** Undefined stands for a column of a `*`. */
+export type Definition = SqlNode | undefined;
 export type Aliases = ReadonlyMap<string, readonly SqlNode[]>;
 
-const itemName = ({ value, alias }: SelectItem): string | undefined => alias ?? (value && columnName(value));
+const itemName = ({ value, alias }: SelectItem): string | undefined =>
+  alias ?? (value?.type === 'column' ? value.name : undefined);
 
-export function findAliases({ root, queries }: SyntaxTree): Aliases {
-  const aliases = new Map<string, SqlNode[]>();
+export function findDefinitions({ root, queries }: SyntaxTree): ReadonlyMap<string, readonly Definition[]> {
+  const definitions = new Map<string, Definition[]>();
   for (const [query, names] of queries) {
     const [first = []] = query.selects;
     for (const [index, name] of (names ?? first.map(itemName)).entries()) {
       // Within the outermost query, a topic's column takes precedence over an alias.
-      if (name === undefined || (query === root && COLUMNS.some((column) => column === name))) continue;
-      const values = query.selects.flatMap((items) => columnValue(items, index, (names ?? first).length) ?? []);
+      if (name === undefined || (query === root && isTopicColumn(name))) continue;
+      const values = query.selects.map((items) => columnValue(items, index, (names ?? first).length));
       // `select a` passes a name on without defining it.
-      const own = values.filter((value) => columnName(value) !== name);
-      getOrCreate(aliases, name, () => []).push(...own);
+      const own = values.filter((value) => value?.type !== 'column' || value.name !== name);
+      getOrCreate(definitions, name, () => []).push(...own);
     }
   }
-  return aliases;
+  return definitions;
+}
+
+export function findAliases(tree: SyntaxTree): Aliases {
+  const definitions = [...findDefinitions(tree)];
+  return new Map(definitions.map(([name, values]) => [name, values.filter((value) => value !== undefined)]));
 }

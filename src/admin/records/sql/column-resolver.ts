@@ -4,8 +4,8 @@ import { type Aliases, findAliases } from './aliases.ts';
 import { type ColumnSource, type ResolvedColumn, ResultColumns } from './result-columns.ts';
 import { type Scope, withMembers } from './scopes.ts';
 import {
-  COLUMNS,
   type ColumnNode,
+  isTopicColumn,
   type QueryNode,
   type SqlNode,
   type SyntaxTree,
@@ -81,7 +81,7 @@ export class ColumnResolver {
    * also sees the scopes in which it is used.
    */
   #guess(name: string): ResolvedColumn | undefined {
-    const isInTopics = COLUMNS.some((column) => column === name);
+    const isInTopics = isTopicColumn(name);
     if (!isInTopics && !this.aliases.get(name)?.length) return undefined;
     return getOrCreate(this.#guesses, name, (): ResolvedColumn => {
       const tables = isInTopics ? this.columns.scopes.all.flatMap((scope) => withMembers(scope.tables)) : [];

@@ -3,7 +3,7 @@ import type { Aliases } from './aliases.ts';
 import { equalsAsFields, type Translation } from './comparisons.ts';
 import type { JoinRewrite } from './join-indexes.ts';
 import { FieldKeys, roundedKey, sqliteKey } from './join-keys.ts';
-import { COLUMNS, type SqlNode } from './syntax-tree.ts';
+import { isTopicColumn, type SqlNode } from './syntax-tree.ts';
 import { is, tokenize } from './tokens.ts';
 
 /** The number of expressions that one operand may stand for. It also ends a cycle of aliases. */
@@ -13,7 +13,7 @@ export const TEXT_CAST = 'cast /* kts */';
 const RANDOM = /\brandom(?:blob)?\W*\(/i;
 
 const readsAlias = (node: SqlNode): boolean =>
-  node.type === 'column' ? !COLUMNS.some((name) => name === node.name) : node.children.some(readsAlias);
+  node.type === 'column' ? !isTopicColumn(node.name) : node.children.some(readsAlias);
 
 const readsRow = ({ type, children }: SqlNode): boolean =>
   type === 'column' || (type !== 'query' && children.some(readsRow));

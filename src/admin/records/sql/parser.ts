@@ -3,7 +3,7 @@
  * checks no syntax, and skips whatever is not an expression.
  */
 import type { NodeParts, QueryNode, SelectItem, SqlNode, SyntaxTree } from './syntax-tree.ts';
-import { is, type Token, tokenize } from './tokens.ts';
+import { is, opensQuery, type Token, tokenize } from './tokens.ts';
 
 const PATTERN_OPERATORS = ['like', 'glob', 'regexp', 'match'];
 /** From the loosest to the tightest. The prefix NOT lies between AND and the equality operators. */
@@ -199,7 +199,7 @@ class Parser {
       return node('between', low, operand());
     }
     if (text === 'in') {
-      if (!is(this.#peek(), '(') || this.#isAtSubquery()) return node('numeric', this.#operand());
+      if (!is(this.#peek(), '(') || opensQuery(this.#tokens, this.#at)) return node('numeric', this.#operand());
       if (this.#take('(', ')')) return node('numeric');
       this.#at++;
       const items = this.#expressions();
@@ -210,12 +210,8 @@ class Parser {
     return node(text === 'is' ? 'is' : '=', operand());
   }
 
-  #isAtSubquery(): boolean {
-    return is(this.#peek(), '(') && is(this.#peek(1), 'select', 'with', 'values');
-  }
-
   #operand(): SqlNode {
-    const isSubquery = this.#isAtSubquery();
+    const isSubquery = opensQuery(this.#tokens, this.#at);
     const token = this.#next();
     const { kind, text, start } = token;
     if (is(token, '(')) {

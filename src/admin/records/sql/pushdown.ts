@@ -16,7 +16,7 @@ import {
   wholeTextTest,
 } from '../values/compare.ts';
 import type { Statement } from './statement.ts';
-import { COLUMNS, ROW_IDS } from './syntax-tree.ts';
+import { isTopicColumn, ROW_IDS } from './syntax-tree.ts';
 import { is, type Token } from './tokens.ts';
 
 /** Both bounds are inclusive. */
@@ -42,7 +42,7 @@ const CLAUSES = ['group', 'having', 'order', 'limit', 'window'];
 /** A string keeps a leading quote. So does a quoted alias, which could look like a literal. */
 function partOf({ kind, text }: Token): string {
   if (kind === 'string') return `'${text}`;
-  return kind === 'name' && !COLUMNS.some((column) => column === text) ? `"${text}` : text;
+  return kind === 'name' && !isTopicColumn(text) ? `"${text}` : text;
 }
 
 /** Splits at `and`, except within parentheses and `between`. */

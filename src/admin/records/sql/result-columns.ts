@@ -1,7 +1,15 @@
 /** Lists the columns of a statement's tables, joins and queries, in SQLite's order. */
 import { getOrCreate } from '../../../base/maps.ts';
 import { findScopes, type Scope, type Scopes, type TableReference, withMembers } from './scopes.ts';
-import { COLUMNS, columnName, type QueryNode, type SelectItem, type SqlNode, type SyntaxTree } from './syntax-tree.ts';
+import {
+  COLUMNS,
+  columnName,
+  nameStem,
+  type QueryNode,
+  type SelectItem,
+  type SqlNode,
+  type SyntaxTree,
+} from './syntax-tree.ts';
 
 /** A column of a topic, or of a function such as `json_each`. */
 interface BaseColumn {
@@ -40,7 +48,7 @@ function renamed(columns: Columns, names?: readonly string[]): DerivedColumn[] {
   return columns.map((column, index) => {
     let name = names?.[index] ?? column.name;
     while (counts.has(name)) {
-      const stem = name.replace(/:\d+$/, '');
+      const stem = nameStem(name);
       const count = (counts.get(stem) ?? 0) + 1;
       counts.set(stem, count);
       name = `${stem}:${count}`;
@@ -50,9 +58,17 @@ function renamed(columns: Columns, names?: readonly string[]): DerivedColumn[] {
   });
 }
 
+/** Whether a SELECT has both a join in parentheses, and USING or NATURAL. */
+function sharesInNestedJoin({ tables }: Scope): boolean {
+  const all = withMembers(tables);
+  return all.length > tables.length && all.some(({ using }) => using === 'natural' || using.size > 0);
+}
+
 export class ResultColumns {
   readonly scopes: Scopes;
   #visits = 0;
+  /** Whether the statement has a rare kind of join for which SQLite has further rules. */
+  #hasIrregularJoin: boolean;
   readonly #tree: SyntaxTree;
   /** By their position. */
   readonly #queries: ReadonlyMap<number | undefined, QueryNode>;
@@ -65,14 +81,15 @@ export class ResultColumns {
   constructor(tree: SyntaxTree) {
     this.#tree = tree;
     this.scopes = findScopes(tree.tokens);
+    this.#hasIrregularJoin = this.scopes.all.some(sharesInNestedJoin);
     this.#queries = new Map(tree.queries.keys().map((query) => [query.start, query]));
     // Inner and earlier queries come first, which keeps the recursion shallow.
     for (const query of tree.queries.keys()) this.ofQuery(query);
   }
 
-  /** Whether columns have been left out because of the limit. */
+  /** Whether the statement is too large or unusual to trace. The results are then unreliable. */
   get isIncomplete(): boolean {
-    return this.#visits > MAX_COLUMN_VISITS;
+    return this.#hasIrregularJoin || this.#visits > MAX_COLUMN_VISITS;
   }
 
   /** Counts the columns against the limit. Beyond it, the result is empty. */
@@ -128,6 +145,8 @@ export class ResultColumns {
           const left = index < leftCount && (using === 'natural' || using.has(name)) ? columns[index] : undefined;
           if (left === undefined) columns.push(right);
           else {
+            // SQLite numbers the later repetitions of a name at random.
+            this.#hasIrregularJoin ||= nameStem(name) !== name;
             getOrCreate(shared, table, () => []).push([left, right]);
             columns[index] =
               side === 'full' ? { type: 'derived', name, sources: [left, right] } : { left, right }[side];
@@ -143,41 +162,24 @@ export class ResultColumns {
     if (scope === undefined) return [];
     const { columns, shared } = this.join(scope.tables);
     if (qualifier === undefined) return columns;
-    return (this.tablesNamed(scope, qualifier) ?? []).flatMap((table) => {
-      // Before a RIGHT or FULL join, `t.*` gives the merged values of the shared columns.
-      const index = this.visit(scope.tables).indexOf(table);
-      const later = index < 0 ? [] : scope.tables.slice(index + 1);
-      const pairs = later.some(({ side }) => side !== 'left')
-        ? later.flatMap((one) => this.visit(shared.get(one) ?? []))
-        : [];
-      const names = new Set(pairs.map(([{ name }]) => name));
-      return this.visit(this.#ofTable(table)).map(
-        (one) => (names.has(one.name) && this.find(columns, one.name)) || one,
-      );
-    });
+    const [table, namesake] = this.tablesNamed(scope, qualifier) ?? [];
+    this.#hasIrregularJoin ||= namesake !== undefined;
+    if (table === undefined) return [];
+    // Before a RIGHT or FULL join, `t.*` gives the merged values of the shared columns.
+    const later = this.visit(scope.tables).slice(scope.tables.indexOf(table) + 1);
+    const isMerged = later.some(({ side }) => side !== 'left');
+    const pairs = isMerged ? later.flatMap((one) => this.visit(shared.get(one) ?? [])) : [];
+    const names = new Set(pairs.map(([{ name }]) => name));
+    return this.#ofTable(table).map((one) => (names.has(one.name) && this.find(columns, one.name)) || one);
   }
 
   #ofTable(table: TableReference): Columns {
     return getOrCreate(this.#ofTables, table, (): Columns => {
-      if (table.members !== undefined) return renamed(this.#ofNestedJoin(table.members));
+      if (table.members !== undefined) return renamed(this.join(table.members).columns);
       const query = this.#queries.get(table.queryStart);
       if (query !== undefined) return this.ofQuery(query);
       const topic = table.isFunction ? undefined : table.name;
       return (table.isFunction ? FUNCTION_COLUMNS : COLUMNS).map((name) => ({ type: 'base', name, topic }));
-    });
-  }
-
-  /** In parentheses, the shared columns of a join come before those of the table on its left. */
-  #ofNestedJoin(members: readonly TableReference[]): Columns {
-    const { columns, shared } = this.join(members);
-    const listed = new Set<string>();
-    return members.flatMap((table, i) => {
-      const next = members[i + 1];
-      const all = next?.using === 'natural' ? shared.get(next)?.map(([{ name }]) => name) : next?.using;
-      const names = [...(all ?? [])].filter((name) => !listed.has(name));
-      for (const name of names) listed.add(name);
-      const own = this.visit(this.#ofTable(table)).filter(({ name }) => !listed.has(name));
-      return [...names.flatMap((name) => this.find(columns, name) ?? []), ...own];
     });
   }
 }

@@ -2,7 +2,7 @@
 import { type Aliases, findAliases } from './aliases.ts';
 import { parseSyntax } from './parser.ts';
 import { isOrderFreeAggregate, OTHER_AGGREGATE } from './simple-select.ts';
-import { COLUMNS, callsIn, type QueryNode, type SqlNode } from './syntax-tree.ts';
+import { callsIn, isTopicColumn, type QueryNode, type SqlNode } from './syntax-tree.ts';
 import { is, type Token } from './tokens.ts';
 
 /** `first` is the position of a subquery's first token. */
@@ -27,7 +27,7 @@ function picksRow(sql: string, tokens: readonly Token[], query: QueryNode, alias
   if (query.selects.length > 1 || (isScalar && isGrouped)) return true;
   const textOf = ({ start, end }: SqlNode) => sql.slice(start, end);
   // A column of a table or subquery takes precedence over an alias.
-  const isOnlyAlias = (name: string) => aliases.get(name)?.length === 1 && !COLUMNS.some((column) => column === name);
+  const isOnlyAlias = (name: string) => aliases.get(name)?.length === 1 && !isTopicColumn(name);
   const itemOf = (term: SqlNode) =>
     term.type === 'number'
       ? items[Number(term.text) - 1]

@@ -1,6 +1,6 @@
 /** Finds the tables of each SELECT, which the syntax tree omits. It takes one pass over the tokens. */
 import { ENDS_FROM } from './statement.ts';
-import { is, type Token } from './tokens.ts';
+import { is, opensQuery, type Token } from './tokens.ts';
 
 export interface TableReference {
   /** The name of a topic, a WITH query or a function. Undefined for a subquery or a join in parentheses. */
@@ -68,9 +68,6 @@ function combinationAfter(token: Token | undefined, mayBeGrouped: boolean): Scop
   if (is(token, 'intersect', 'except')) return 'filter';
   return is(token, 'union') || (mayBeGrouped && is(token, 'all')) ? 'merge' : undefined;
 }
-
-const opensQuery = (tokens: readonly Token[], i: number): boolean =>
-  is(tokens[i], '(') && is(tokens[i + 1], 'select', 'with', 'values');
 
 /** WINDOW is a keyword only where it defines a window. */
 function endsFrom(tokens: readonly Token[], i: number): boolean {

@@ -1,6 +1,6 @@
 /** Finds the work that can be saved in a SELECT from one topic that has no join, subquery or window function. */
 import type { Statement } from './statement.ts';
-import { COLUMNS, callsIn, fieldCall, type QueryNode, ROW_IDS, type SqlNode } from './syntax-tree.ts';
+import { callsIn, fieldCall, isTopicColumn, type QueryNode, ROW_IDS, type SqlNode } from './syntax-tree.ts';
 import { is, type Token } from './tokens.ts';
 
 const CLAUSES = ['from', 'where', 'group', 'having', 'order', 'limit'] as const;
@@ -53,17 +53,17 @@ export function ignoresRowOrder(statement: Statement, root: QueryNode): boolean 
   // With a collation, the first row decides how a group is spelled.
   if (clauses === undefined || statement.tokens.some((token) => is(token, 'collate'))) return false;
   const [items = []] = root.selects;
-  const isTopicColumn = (node: SqlNode) => node.type === 'column' && COLUMNS.some((name) => name === node.name);
+  const isOfTopic = (node: SqlNode) => node.type === 'column' && isTopicColumn(node.name);
   const resolved = (term: SqlNode) => {
     if (term.type === 'number') return items[Number(term.text) - 1]?.value;
-    return items.find(({ alias }) => term.type === 'column' && !isTopicColumn(term) && alias === term.name)?.value;
+    return items.find(({ alias }) => term.type === 'column' && !isOfTopic(term) && alias === term.name)?.value;
   };
   const textOf = ({ start, end }: SqlNode) => statement.sql.slice(start, end);
   const terms = root.children.filter((node) => isWithin(node, clauses.group));
   const keys = new Set(terms.map((term) => textOf(resolved(term) ?? term)));
   const isSameInAnyOrder = (node: SqlNode): boolean => {
     if (isOrderFreeAggregate(node)) return true;
-    return keys.has(textOf(node)) || (!isTopicColumn(node) && node.children.every(isSameInAnyOrder));
+    return keys.has(textOf(node)) || (!isOfTopic(node) && node.children.every(isSameInAnyOrder));
   };
   return root.children.every((node) => isWithin(node, clauses.where) || isSameInAnyOrder(node));
 }

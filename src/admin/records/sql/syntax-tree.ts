@@ -68,6 +68,15 @@ export interface SyntaxTree {
   readonly recursive: ReadonlySet<QueryNode>;
 }
 
+export function isTopicColumn(name: string): boolean {
+  return COLUMNS.some((column) => column === name);
+}
+
+/** Removes the number that SQLite adds to a repeated column name, as in `key:1`. */
+export function nameStem(name: string): string {
+  return name.replace(/:\d+$/, '');
+}
+
 export function withoutParentheses(node: SqlNode): SqlNode {
   return node.type === 'group' ? withoutParentheses(node.children[0] as SqlNode) : node;
 }

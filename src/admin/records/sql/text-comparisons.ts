@@ -244,7 +244,7 @@ function mayUseQuotes(tokens: readonly Token[], column: string): boolean {
 }
 
 /**
- * Returns the uses of the columns. A statement that is too large to analyze is assumed to compare a column with plain text
+ * Returns the uses of the columns. A statement that cannot be analyzed is assumed to compare a column with plain text
  * wherever it does not pass the column to `unquote`. Throws if the statement is invalid.
  */
 export function findTextComparisons(statement: Statement, columns: readonly TextColumn[]): Map<TextColumn, ColumnUse> {

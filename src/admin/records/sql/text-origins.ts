@@ -1,12 +1,12 @@
 /** Traces the text of an expression back to the `key` and `msg` columns whose JSON quotes it would keep. */
 import { isJsonString } from '../../../base/json-escapes.ts';
 import { getOrCreate } from '../../../base/maps.ts';
+import { ColumnKinds } from './column-kinds.ts';
 import type { ColumnResolver } from './column-resolver.ts';
 import type { ResolvedColumn } from './result-columns.ts';
 import type { Scope } from './scopes.ts';
 import { branchesOf, type QueryNode, type SqlNode, type SyntaxTree, withoutParentheses } from './syntax-tree.ts';
 import { is, type Token } from './tokens.ts';
-import { ValueKinds } from './value-kinds.ts';
 
 export interface TextColumn {
   readonly topic: string;
@@ -46,7 +46,7 @@ export function mergedRows(first: Row, second: Row): Row {
 }
 
 export class TextOrigins {
-  readonly kinds: ValueKinds;
+  readonly kinds: ColumnKinds;
   readonly #columns: readonly TextColumn[];
   readonly #resolver: ColumnResolver;
   readonly #tokens: readonly Token[];
@@ -56,14 +56,14 @@ export class TextOrigins {
   #hasWideRow = false;
 
   constructor(tree: SyntaxTree, columns: readonly TextColumn[]) {
-    this.kinds = new ValueKinds(tree);
+    this.kinds = new ColumnKinds(tree);
     this.#columns = columns;
     this.#resolver = this.kinds.resolver;
     this.#tokens = tree.tokens;
     this.#indexes = new Map(tree.tokens.map(({ start }, index) => [start, index]));
   }
 
-  /** Whether columns have been left out because of a limit. */
+  /** Whether some columns could not be traced. */
   get isIncomplete(): boolean {
     return this.#hasWideRow || this.#resolver.columns.isIncomplete;
   }

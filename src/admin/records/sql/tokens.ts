@@ -31,6 +31,11 @@ export function is(token: Token | undefined, ...texts: readonly string[]): boole
   return (token?.kind === 'word' || token?.kind === 'symbol') && texts.includes(token.text);
 }
 
+/** Returns whether the token at `index` is the opening parenthesis of a subquery. */
+export function opensQuery(tokens: readonly Token[], index: number): boolean {
+  return is(tokens[index], '(') && is(tokens[index + 1], 'select', 'with', 'values');
+}
+
 /** Comments and trailing semicolons are omitted. */
 export function tokenize(sql: string): Token[] {
   const tokens: Token[] = [];

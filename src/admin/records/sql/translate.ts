@@ -5,6 +5,7 @@
 
 import type { SqlValue } from '../../../runtime/sqlite/values.ts';
 import { SORT_CLASS, sortKey } from '../values/compare.ts';
+import { ColumnKinds } from './column-kinds.ts';
 import { Comparisons, type Translation } from './comparisons.ts';
 import { JoinRewrites, mayJoin, TEXT_CAST } from './join-rewrites.ts';
 import { fromSql } from './json-functions.ts';
@@ -20,7 +21,7 @@ import {
 } from './syntax-tree.ts';
 import { fieldColumn, type TableLayout, WEIGHT_COLUMN } from './table-layout.ts';
 import { is, tokenize } from './tokens.ts';
-import { holdsFields, type ValueKind, ValueKinds } from './value-kinds.ts';
+import { holdsFields, type ValueKind } from './value-kinds.ts';
 
 /** The name under which the caller must register `ExactSum`. */
 export const EXACT_SUM = 'kts_sum';
@@ -56,9 +57,8 @@ function unpacked(key: SqlValue): SqlValue {
 }
 
 class Translator {
-  readonly kinds: ValueKinds;
+  readonly kinds: ColumnKinds;
   readonly joins: JoinRewrites;
-  readonly #sql: string;
   readonly #tree: SyntaxTree;
   readonly #options: TranslateOptions;
   readonly #comparisons: Comparisons;
@@ -66,14 +66,13 @@ class Translator {
   readonly #measures: ReadonlyMap<SqlNode, Measure> | undefined;
   #hasBorrowedFrame: boolean | undefined;
 
-  constructor(sql: string, tree: SyntaxTree, options: TranslateOptions) {
-    this.#sql = sql;
+  constructor(tree: SyntaxTree, options: TranslateOptions) {
     this.#tree = tree;
     this.#options = options;
     this.#measures = options.layout.isMerged ? measuresOf(tree.tokens, tree.root) : undefined;
-    this.kinds = new ValueKinds(tree);
+    this.kinds = new ColumnKinds(tree);
     const translation = { ...options, kinds: this.kinds, render: this.render, cellOf: this.#cellOf };
-    this.joins = new JoinRewrites(sql, this.kinds.resolver.aliases, translation);
+    this.joins = new JoinRewrites(tree.sql, this.kinds.resolver.aliases, translation);
     this.#comparisons = new Comparisons(translation);
   }
 
@@ -101,10 +100,10 @@ class Translator {
   #splice(node: SqlNode, replace: (child: SqlNode) => string, start = node.start, end = node.end): string {
     let [text, at] = ['', start];
     for (const child of node.children.filter((one) => one.start >= start && one.end <= end)) {
-      text += this.#sql.slice(at, child.start) + replace(child);
+      text += this.#tree.sql.slice(at, child.start) + replace(child);
       at = child.end;
     }
-    return text + this.#sql.slice(at, end);
+    return text + this.#tree.sql.slice(at, end);
   }
 
   /** Removes the mark of a repeated time from a `date` that becomes part of another value. */
@@ -152,7 +151,7 @@ class Translator {
   }
 
   #source({ start, end }: SqlNode): string {
-    return this.#sql.slice(start, end);
+    return this.#tree.sql.slice(start, end);
   }
 
   /** Translates a comparison without its negation. */
@@ -167,7 +166,7 @@ class Translator {
       case 'in':
         return comparisons.list(subject, node.children.slice(1));
       case 'like': {
-        const operator = tokenize(this.#sql.slice(subject.end, first.start)).at(-1)?.text;
+        const operator = tokenize(this.#tree.sql.slice(subject.end, first.start)).at(-1)?.text;
         return comparisons.search(subject, `${operator} ${this.#splice(node, this.render, first.start)}`);
       }
       default:
@@ -302,8 +301,6 @@ export function translate(
   options: TranslateOptions,
 ): { readonly sql: string; readonly kinds: ValueKind[]; readonly joins: JoinRewrites } {
   const tree = parseSyntax(sql);
-  const { render, kinds, joins } = new Translator(sql, tree, options);
-  const result = { sql: render(tree.root), kinds: kinds.ofColumns(tree.root, options.columns), joins };
-  if (kinds.resolver.columns.isIncomplete) throw new Error('too many columns in its subqueries');
-  return result;
+  const { render, kinds, joins } = new Translator(tree, options);
+  return { sql: render(tree.root), kinds: kinds.ofColumns(tree.root, options.columns), joins };
 }

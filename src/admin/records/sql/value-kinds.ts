@@ -1,8 +1,6 @@
 /** Infers what the expressions of a statement hold, so that SQLite keeps the comparisons that it gets right. */
 import { getOrCreate } from '../../../base/maps.ts';
-import { ColumnResolver } from './column-resolver.ts';
-import type { ColumnSource, ResolvedColumn } from './result-columns.ts';
-import { branchesOf, type QueryNode, type SqlNode, type SyntaxTree } from './syntax-tree.ts';
+import { branchesOf, type ColumnNode, type QueryNode, type SqlNode } from './syntax-tree.ts';
 
 export type ValueKind =
   /** A result of `JSON()`. */
@@ -20,15 +18,6 @@ export type ValueKind =
   /** A value with a collation or a cast, a blob or a row. SQLite's rules apply to it. */
   | 'explicit';
 
-const COLUMNS: ReadonlyMap<string, ValueKind> = new Map([
-  ['partition', 'number'],
-  ['offset', 'number'],
-  ['timespan', 'timespan'],
-  ['date', 'date'],
-  ['key', 'stored'],
-  ['msg', 'stored'],
-  ['headers', 'text'],
-]);
 const NUMERIC_FUNCTIONS = new Set(
   `abs avg ceil ceiling count cume_dist dense_rank floor instr json_array_length julianday length ntile octet_length
    percent_rank random rank round row_number sign total unicode unixepoch`.split(/\s+/),
@@ -48,7 +37,7 @@ export function isWholeText(kind: ValueKind): boolean {
   return kind === 'stored' || kind === 'unquoted';
 }
 
-function merged(all: readonly ValueKind[]): ValueKind {
+export function merged(all: readonly ValueKind[]): ValueKind {
   const kinds = [...new Set(all)];
   if (kinds.length <= 1) return kinds[0] ?? 'explicit';
   if (kinds.includes('explicit')) return 'explicit';
@@ -63,46 +52,19 @@ function hasCollation({ type, children }: SqlNode): boolean {
   return type === 'collate' || (type !== 'query' && type !== 'condition' && children.some(hasCollation));
 }
 
-const defaultKind = (name = ''): ValueKind => COLUMNS.get(name) ?? 'mixed';
-
-export class ValueKinds {
-  readonly resolver: ColumnResolver;
-  readonly #ofColumns = new Map<ResolvedColumn, ValueKind>();
+/** Infers the kinds of expressions. A subclass supplies those of columns. */
+export abstract class ValueKinds {
   readonly #ofNodes = new Map<SqlNode, ValueKind>();
 
-  constructor(tree: SyntaxTree) {
-    this.resolver = new ColumnResolver(tree);
-  }
-
   of(node: SqlNode): ValueKind {
-    const kind = this.#ofNodes.get(node) ?? this.#infer(node);
-    this.#ofNodes.set(node, kind);
-    return kind;
+    return getOrCreate(this.#ofNodes, node, () => this.#infer(node));
   }
 
-  /** Returns the kinds of a query's result columns, given their names. */
-  ofColumns(query: QueryNode, names: readonly string[]): ValueKind[] {
-    const columns = this.resolver.columns.ofQuery(query);
-    return names.map((name, index) =>
-      this.#ofColumn(columns.length === names.length ? columns[index] : undefined, name),
-    );
-  }
+  /** Takes a column's name, or a subquery with one column. */
+  protected abstract ofReference(node: ColumnNode | QueryNode): ValueKind;
 
-  #ofAll(sources: readonly ColumnSource[]): ValueKind {
-    const values = sources.filter(({ type }) => type !== 'null' && type !== 'condition');
-    return merged(values.map((value) => (value.type === 'base' ? defaultKind(value.name) : this.of(value))));
-  }
-
-  #ofColumn(column: ResolvedColumn | undefined, name?: string): ValueKind {
-    if (column === undefined) return defaultKind(name);
-    return getOrCreate(this.#ofColumns, column, () => {
-      // In a recursive query, a column may be computed from itself.
-      this.#ofColumns.set(column, defaultKind(column.name));
-      const sources = this.resolver.sourcesOf(column);
-      // Keys and values keep their rules in a union with a label, such as 'total'.
-      const kind = this.#ofAll(sources.filter(({ type }) => type !== 'string'));
-      return kind === 'stored' ? kind : this.#ofAll(sources);
-    });
+  #ofAll(nodes: readonly SqlNode[]): ValueKind {
+    return merged(nodes.filter(({ type }) => type !== 'null' && type !== 'condition').map((node) => this.of(node)));
   }
 
   #infer(node: SqlNode): ValueKind {
@@ -110,12 +72,11 @@ export class ValueKinds {
     if (hasCollation(node)) return 'explicit';
     switch (node.type) {
       case 'column':
-        return this.#ofColumn(this.resolver.resolve(node), node.name);
+        return this.ofReference(node);
       case 'call':
         return this.#ofCall(node.name, children.slice(0, node.arity));
       case 'query':
-        if (node.selects.some((items) => items.length > 1)) return 'explicit';
-        return this.#ofColumn(this.resolver.columns.ofQuery(node)[0]);
+        return node.selects.some((items) => items.length > 1) ? 'explicit' : this.ofReference(node);
       case 'case':
         return this.#ofAll(branchesOf(node));
       case 'group':

@@ -1,4 +1,4 @@
-/** The name of a column never changes the result of a query. */
+/** Keys, values, times and fields keep their comparison rules in enclosing queries, whatever their names are. */
 import { expect, it } from 'vitest';
 import { Seeded } from '../../../../src/base/seeded.ts';
 import { NOW_MS, query } from './support.ts';
@@ -29,7 +29,11 @@ it.each([
   "with c as (select k = 'a' v) select offset from (select offset, key k from t) where (select v from c)",
   "select offset from (select offset, key k from t) window, (select 1 k) where window.k = 'a'",
   "select offset from (select * from (select offset, key from t) union all select 9, 'total') where key = 'a'",
-  "with c(o, k) as (select * from ((select key, offset o from t) join (select offset o from t) using (o)) j) select o from c where k = 'a'",
+  "select o from ((select key k, offset o from t) join (select offset o from t) using (o)) j where k = 'a'",
+  "select offset from (select 'x' key) full join t using (key) where key = 'a'",
+  "select offset from (select * from (select offset, key from t) union all select 9, lower('B')) where key = 'a'",
+  "select offset from (select * from t union all select 0, 9, 'k', 'm', 0, 'd', 'h') where timespan > '5m'",
+  "with r(o, key) as (select offset, key from t union select o, coalesce(key, null) from r) select o from r where key = 'a'",
   "select offset from (select a.*, offset from (select 1 key) a right join t using (key)) where key = 'a'",
   "with c(n, k, o) as (select * from (select 1 n) join (select 1 n, key n, offset from t) using (n)) select o from c where k = 'a'",
   "select offset from (select b.*, offset from (select 1 key) join (select 1 key) b using (key) natural right join t) where key = 'a'",
@@ -37,9 +41,34 @@ it.each([
   expect(rows(sql)).toEqual([0, 1]);
 });
 
+const FIELDS = "(select JSON(msg, 'n') n from t where offset < 2)";
+
+it.each([
+  `select * from (select trim(n) n from ${FIELDS}) order by n`,
+  `select * from (select trim(n) from ${FIELDS}) order by 1`,
+  `with v(x) as (select * from (select trim(n) m from ${FIELDS})) select x from v order by x`,
+  "select * from (values ('10'), ('9')) order by 1",
+  "select * from (values ('10'), ('9')) order by column1",
+  `select * from (select * from (select '9' m) union all select n from ${FIELDS} where n > 9) order by m`,
+  `select * from (select max(key, key) key from (select '9' key union select n from ${FIELDS} where n > 9)) order by key`,
+])('sorts by value in %s', (sql) => {
+  expect(rows(sql).map(Number)).toEqual([9, 10]);
+});
+
+it('sorts computed text with a name of its own as text', () => {
+  expect(rows(`select * from (select trim(n) m from ${FIELDS}) order by m`)).toEqual(['10', '9']);
+});
+
+it.each([
+  'select * from f union all select cast(5 as text)',
+  'select a.* from ((select 9 n) a, (select 1)) j full join f using (n)',
+])('compares the fields of %s', (table) => {
+  expect(rows(`with f as (select JSON(msg, 'n') n from t) select n from (${table}) where n > 9`)).toEqual(['10']);
+});
+
 it('gives the same result whether generated queries reuse names or not', () => {
   const random = new Seeded('names');
-  const value = () => random.pick(['key', 'unquote(key)', "JSON(msg, 'n')", 'timespan', 'offset', 'lower(key)']);
+  const value = () => random.pick(['key', 'unquote(key)', "JSON(msg, 'n')", 'timespan', 'offset']);
   const test = () => random.pick(["= 'a'", '> 9', '= true', "!= '4m'", "in (9, 'a')", 'is not null']);
   const table = (name: string) =>
     `(select offset o, ${value()} ${name} from ${random.pick(['t', '(select * from t)'])} where ${value()} ${test()})`;
@@ -47,7 +76,7 @@ it('gives the same result whether generated queries reuse names or not', () => {
   for (let round = 0; round < 60; round++) {
     const sql = random.pick([
       `select a.$1, b.$2 from ${table('$1')} a left join ${table('$2')} b using (o) where a.$1 ${test()} order by 2, o`,
-      `with a as ${table('$1')}, b as ${table('$2')} select * from a where $1 ${test()} union select * from b order by 2, 1`,
+      `with a as ${table('$1')}, b as ${table('$2')} select o, $1 from a where $1 ${test()} union select o, $2 from b order by 2, 1`,
       `select max($1) $2 from ${table('$1')} where o not in (select o from ${table('$2')} where $2 ${test()})`,
     ]);
     const expected = rows(sql.replaceAll('$', 'c'));
@@ -58,11 +87,12 @@ it('gives the same result whether generated queries reuse names or not', () => {
   expect(found).toBeGreaterThan(15);
 });
 
-it('follows a long chain of queries, and rejects one that multiplies its columns beyond the limit', () => {
+it('follows a long chain of queries, and goes by names beyond the limit', () => {
   const chain = Array.from({ length: 150 }, (_, i) => `q${i + 1} as (select * from q${i})`);
-  const sql = (items: string) =>
-    `with q0 as (select ${items} from t), ${chain} select offset from q150 where key = 'a'`;
-  expect(rows(sql('*'))).toEqual([0, 1]);
-  const wide = `with q0 as (select ${Array(280).fill('*')} from t), ${chain} select 1`;
-  expect(() => rows(wide)).toThrow('too many columns in its subqueries');
+  const select = "select offset from q150, (select 1 key) where q150.key = 'a'";
+  expect(rows(`with q0 as (select * from t), ${chain} ${select}`)).toEqual([0, 1]);
+  const wide = `with q0 as (select ${Array(280).fill('*')} from t), ${chain}`;
+  expect(rows(`${wide} select offset from t where key = 'a'`)).toEqual([0, 1]);
+  const values = `with a(k) as (values ${Array(2_000).fill('(1)')}) select ${Array(130).fill('k')} from a limit 1`;
+  expect(rows(values)).toEqual(Array(130).fill(1));
 });
