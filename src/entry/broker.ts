@@ -15,6 +15,7 @@ import { nodeRuntime } from '../runtime/node/node-runtime.ts';
 import { nodeProcesses } from '../runtime/process/processes.ts';
 import { emitWarning } from '../runtime/process/warnings.ts';
 import { canStartThreads, MARK_AS_EXTERNAL } from '../runtime/threads/thread.ts';
+import { embeddedProperties } from '../server/embedded-default.ts';
 import { type EmbeddedNode, makeTemporaryDataDirectory, startEmbeddedNode } from '../server/embedded-node.ts';
 
 /** The options of `startBroker`. */
@@ -244,7 +245,12 @@ async function checkMisplacedConfigs(options: BrokerOptions): Promise<void> {
   for (const [name, option] of Object.entries(options)) {
     if (names.includes(name)) continue;
     const { brokerConfigsIn, enablesSecurity, lacksProtection } = await import('../config/rules/misplaced-configs.ts');
-    if (lacksProtection(name, option, overridesOf(options.properties)))
+    const properties = embeddedProperties(
+      '',
+      { port: 0, controllerPort: 0, ipv6: false },
+      overridesOf(options.properties),
+    );
+    if (lacksProtection(name, option, properties))
       throw new ConfigError(
         `${name} is not an option of startBroker(), so the broker would be unprotected; use startCluster() from kts/testing`,
       );

@@ -68,6 +68,18 @@ describe('the package as a program uses it', () => {
     await expect(startBroker(options as object)).rejects.toThrow(message);
   });
 
+  it('accepts the sasl option if the properties protect the default listener', async () => {
+    const properties = {
+      'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+      'sasl.enabled.mechanisms': 'PLAIN',
+      'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+      'listener.name.plaintext.plain.sasl.jaas.config':
+        'org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b" user_a="b";',
+    };
+    await using broker = await startBroker({ sasl: true, properties } as object);
+    expect(broker.bootstrapServers).toMatch(/:\d+$/);
+  });
+
   it('ignores an unrelated option when it starts a broker', async () => {
     await using broker = await startBroker({
       retries: 3,
