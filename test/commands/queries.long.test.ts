@@ -178,17 +178,22 @@ describe('kts sql', () => {
     ['with c as (select 1) delete from t', 2, 'only SELECT'],
     ['/**/ --\rselect\npragma database_list', 2, 'only SELECT'],
     ['select 1; select 2', 2, 'more than one statement'],
-    [`select ${Array(2_001).fill(1)}`, 2, 'select only the columns that you need'],
     ['select * from nothing', 3, 'nothing'],
-  ])('rejects statement %#', async (query, code, message) => {
+  ])('rejects %s', async (query, code, message) => {
     const { exitCode, stderr } = await sql(query);
     expect([exitCode, stderr]).toEqual([code, expect.stringContaining(message)]);
+  });
+
+  it('gives advice for too many columns', async () => {
+    expect((await sql(`select ${Array(2_001).fill(1)}`)).stderr).toContain('select only the columns that you need');
   });
 
   it('finds the topics of joins and subqueries', () => {
     const query =
       'with c as (select * from a.b) select x, y from c, `D` join (select 1, 2 from e) on 1, json_each(msg)';
     expect(parseStatement(query).tables).toEqual(['a.b', 'D', 'e']);
+    const nested = 'select 1 from ((a-b, c) join (d) using (key, msg)), (values (1), (2)) where key in (msg, date)';
+    expect(parseStatement(nested).tables).toEqual(['a-b', 'c', 'd']);
   });
 
   it('skips records only where the result cannot change', () => {

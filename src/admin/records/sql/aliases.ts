@@ -2,15 +2,14 @@
 import { getOrCreate } from '../../../base/maps.ts';
 import { columnValue, isTopicColumn, type SelectItem, type SqlNode, type SyntaxTree } from './syntax-tree.ts';
 
-/** Undefined stands for a column of a `*`. */
-export type Definition = SqlNode | undefined;
-export type Aliases = ReadonlyMap<string, readonly SqlNode[]>;
+/** Undefined represents a column of a `*`. */
+export type Aliases = ReadonlyMap<string, readonly (SqlNode | undefined)[]>;
 
 const itemName = ({ value, alias }: SelectItem): string | undefined =>
   alias ?? (value?.type === 'column' ? value.name : undefined);
 
-export function findDefinitions({ root, queries }: SyntaxTree): ReadonlyMap<string, readonly Definition[]> {
-  const definitions = new Map<string, Definition[]>();
+export function findAliases({ root, queries }: SyntaxTree): Aliases {
+  const aliases = new Map<string, (SqlNode | undefined)[]>();
   for (const [query, names] of queries) {
     const [first = []] = query.selects;
     for (const [index, name] of (names ?? first.map(itemName)).entries()) {
@@ -19,13 +18,8 @@ export function findDefinitions({ root, queries }: SyntaxTree): ReadonlyMap<stri
       const values = query.selects.map((items) => columnValue(items, index, (names ?? first).length));
       // `select a` passes a name on without defining it.
       const own = values.filter((value) => value?.type !== 'column' || value.name !== name);
-      getOrCreate(definitions, name, () => []).push(...own);
+      getOrCreate(aliases, name, () => []).push(...own);
     }
   }
-  return definitions;
-}
-
-export function findAliases(tree: SyntaxTree): Aliases {
-  const definitions = [...findDefinitions(tree)];
-  return new Map(definitions.map(([name, values]) => [name, values.filter((value) => value !== undefined)]));
+  return aliases;
 }

@@ -3,7 +3,7 @@
  * does. Other columns share the rules of their name, so that `trim(price) as price` still sorts like the field `price`.
  */
 import { getOrCreate } from '../../../base/maps.ts';
-import { type Definition, findDefinitions } from './aliases.ts';
+import type { Aliases } from './aliases.ts';
 import { ColumnResolver } from './column-resolver.ts';
 import type { ColumnSource, ResolvedColumn } from './result-columns.ts';
 import { type ColumnNode, columnValue, nameStem, type QueryNode, type SyntaxTree } from './syntax-tree.ts';
@@ -23,37 +23,33 @@ const defaultKind = (name: string): ValueKind => TOPIC_KINDS.get(name) ?? 'mixed
 
 /** Ignores scopes: a name that has several definitions gets a kind that covers all of them. */
 class KindsByName extends ValueKinds {
-  readonly #definitions: ReadonlyMap<string, readonly Definition[]>;
+  readonly #aliases: Aliases;
   readonly #ofNames = new Map<string, ValueKind>();
 
-  constructor(tree: SyntaxTree) {
+  constructor(aliases: Aliases) {
     super();
-    this.#definitions = findDefinitions(tree);
+    this.#aliases = aliases;
   }
 
   ofColumns({ selects }: QueryNode, names: readonly string[]): ValueKind[] {
     return names.map((name, index) => {
       const values = selects.map((items) => columnValue(items, index, names.length));
-      return this.#ofDefinitions(values, this.#ofName(nameStem(name.toLowerCase())));
+      return this.ofAll(values, this.#ofName(nameStem(name.toLowerCase())));
     });
   }
 
   ofReference(node: ColumnNode | QueryNode): ValueKind {
     if (node.type === 'column') return this.#ofName(node.name);
-    return this.#ofDefinitions(node.selects.map(([item]) => item?.value));
-  }
-
-  #ofDefinitions(values: readonly Definition[], ofStar: ValueKind = 'mixed'): ValueKind {
-    return merged(values.filter((value) => value?.type !== 'null').map((value) => (value ? this.of(value) : ofStar)));
+    return this.ofAll(node.selects.map(([item]) => item?.value));
   }
 
   #ofName(name: string): ValueKind {
-    const values = this.#definitions.get(name) ?? [];
+    const values = this.#aliases.get(name) ?? [];
     if (values.length === 0) return defaultKind(name);
     return getOrCreate(this.#ofNames, name, () => {
       // A definition may refer to its own name, as `max(date) as date` does.
       this.#ofNames.set(name, defaultKind(name));
-      const kind = this.#ofDefinitions(values);
+      const kind = this.ofAll(values);
       return merged([kind, TOPIC_KINDS.get(name) ?? kind]);
     });
   }
@@ -67,7 +63,7 @@ export class ColumnKinds extends ValueKinds {
   constructor(tree: SyntaxTree) {
     super();
     this.resolver = new ColumnResolver(tree);
-    this.#byName = new KindsByName(tree);
+    this.#byName = new KindsByName(this.resolver.aliases);
   }
 
   /** Returns the kinds of a query's result columns, given their names. */

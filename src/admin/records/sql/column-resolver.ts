@@ -82,12 +82,13 @@ export class ColumnResolver {
    */
   #guess(name: string): ResolvedColumn | undefined {
     const isInTopics = isTopicColumn(name);
-    if (!isInTopics && !this.aliases.get(name)?.length) return undefined;
+    const values = this.aliases.get(name)?.filter((value) => value !== undefined) ?? [];
+    if (!isInTopics && values.length === 0) return undefined;
     return getOrCreate(this.#guesses, name, (): ResolvedColumn => {
       const tables = isInTopics ? this.columns.scopes.all.flatMap((scope) => withMembers(scope.tables)) : [];
       const topics = new Set(tables.flatMap((table) => (table.queryStart === undefined && table.name) || []));
       const ofTopics = [...topics].map((topic) => ({ type: 'base' as const, name, topic }));
-      return { type: 'derived', name, sources: [...ofTopics, ...(this.aliases.get(name) ?? [])] };
+      return { type: 'derived', name, sources: [...ofTopics, ...values] };
     });
   }
 }

@@ -93,6 +93,7 @@ export class JoinRewrites {
     for (const text of texts) {
       for (const { kind, text: name, start, end } of tokenize(text)) {
         for (const value of kind === 'string' ? [] : (this.#aliases.get(name) ?? [])) {
+          if (value === undefined) continue;
           if (texts.size === MAX_EXPANSIONS) return [...texts];
           // SQLite adds this collation, and uses only an index that has exactly the same expression.
           const collation = value.type === 'column' ? '' : ' collate binary';

@@ -137,7 +137,7 @@ export function planPushdown({ tokens, tables }: Statement, nowMs: number): Push
   const where = tokens.findIndex(isOuter('where'));
   const clause = tokens.findIndex(isOuter(...CLAUSES));
   const end = clause < 0 ? tokens.length : clause;
-  const hasJoin = tokens.slice(from, where < 0 ? end : where).some(isOuter(',', 'join'));
+  const hasJoin = tokens.slice(from, where < 0 ? end : where).some((token) => is(token, ',', 'join'));
   const hasSubquery = tokens.some((token, i) => i > 0 && is(token, 'select'));
   const conditions = where < 0 ? [] : tokens.slice(where + 1, end);
   if (tables.length !== 1 || hasJoin || hasSubquery || conditions.some(isOuter('or', 'case'))) return pushdown;

@@ -3,7 +3,7 @@
  * accepts and SQLite does not. SQLite does the actual parsing.
  */
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
-import { is, type Token, tokenize } from './tokens.ts';
+import { is, opensQuery, type Token, tokenize } from './tokens.ts';
 
 export const MAX_SQL_LENGTH = 16_384;
 export const MAX_TOPICS = 8;
@@ -44,10 +44,14 @@ function tablePositions(tokens: readonly Token[]): number[] {
     if (isFrom) inFrom.add(token.depth);
     else if (token.kind === 'word' && ENDS_FROM.has(token.text)) inFrom.delete(token.depth);
     else if (is(token, ')')) inFrom.delete(token.depth + 1);
-    const next = tokens[i + 1];
     const precedesTable = isFrom || is(token, 'join') || (is(token, ',') && inFrom.has(token.depth));
-    if (!precedesTable || next === undefined || next.kind === 'symbol') return [];
-    return defined.has(next.text) || is(tokens[i + 2], '(') ? [] : [i + 1];
+    if (!precedesTable) return [];
+    let at = i + 1;
+    // Parentheses may enclose a join.
+    for (; is(tokens[at], '(') && !opensQuery(tokens, at); at++) inFrom.add(token.depth + at - i);
+    const table = tokens[at];
+    if (table === undefined || table.kind === 'symbol') return [];
+    return defined.has(table.text) || is(tokens[at + 1], '(') ? [] : [at];
   });
 }
 

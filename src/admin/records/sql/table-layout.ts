@@ -1,11 +1,11 @@
 /** Decides which parts of the records a statement needs. Where it cannot be sure, it asks for more. */
 import { tryOr } from '../../../base/try-or.ts';
+import { ColumnKinds } from './column-kinds.ts';
 import { parseSyntax } from './parser.ts';
 import { ignoresRowOrder, type Measure, measuresOf } from './simple-select.ts';
 import type { Statement } from './statement.ts';
 import { COLUMNS, type Column, callsIn, fieldCall, type SqlNode, type SyntaxTree } from './syntax-tree.ts';
 import { is, type Token } from './tokens.ts';
-import { ValueKinds } from './value-kinds.ts';
 
 export interface StoredField {
   readonly path: string;
@@ -49,7 +49,7 @@ function comparesRowWithTable(tokens: readonly Token[]): boolean {
 
 /** Returns whether SQLite may build its own index for a column of a topic, which needs an equality with that column. */
 function mayIndexColumn(tokens: readonly Token[], tree: SyntaxTree): boolean {
-  const kinds = new ValueKinds(tree);
+  const kinds = new ColumnKinds(tree);
   const hasColumn = (node: SqlNode): boolean =>
     node.type === 'column'
       ? kinds.of(node) !== 'field'

@@ -216,8 +216,11 @@ class ComparisonFinder {
 
   #addComparison({ type }: SqlNode, left: SqlNode, right: SqlNode): void {
     // These comparisons follow the rules of filters, which ignore the quotes, or only test for null.
+    // `in (select …)` has the type `numeric`, and is left to SQLite.
     const ignoresQuotes = (a: SqlNode, b: SqlNode) =>
-      isLiteral(b) && (this.#origins.kinds.of(a) === 'stored' || (type === '=' && isDefaultOf(a, b)));
+      type !== 'numeric' &&
+      isLiteral(b) &&
+      (this.#origins.kinds.of(a) === 'stored' || (type === '=' && isDefaultOf(a, b)));
     if (right.type === 'null' || ignoresQuotes(left, right) || ignoresQuotes(right, left)) return;
     const [first, second] = [this.#origins.ofRow(left), this.#origins.ofRow(right)];
     this.#addRows(first, second);

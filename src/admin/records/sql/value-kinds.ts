@@ -63,8 +63,10 @@ export abstract class ValueKinds {
   /** Takes a column's name, or a subquery with one column. */
   protected abstract ofReference(node: ColumnNode | QueryNode): ValueKind;
 
-  #ofAll(nodes: readonly SqlNode[]): ValueKind {
-    return merged(nodes.filter(({ type }) => type !== 'null' && type !== 'condition').map((node) => this.of(node)));
+  /** An undefined value is a column of a `*`. */
+  protected ofAll(values: readonly (SqlNode | undefined)[], ofStar: ValueKind = 'mixed'): ValueKind {
+    const results = values.filter((value) => value?.type !== 'null' && value?.type !== 'condition');
+    return merged(results.map((value) => (value === undefined ? ofStar : this.of(value))));
   }
 
   #infer(node: SqlNode): ValueKind {
@@ -78,10 +80,10 @@ export abstract class ValueKinds {
       case 'query':
         return node.selects.some((items) => items.length > 1) ? 'explicit' : this.ofReference(node);
       case 'case':
-        return this.#ofAll(branchesOf(node));
+        return this.ofAll(branchesOf(node));
       case 'group':
       case 'sort':
-        return this.#ofAll(children);
+        return this.ofAll(children);
       case 'extraction':
         return 'mixed';
       case 'string':
@@ -98,10 +100,10 @@ export abstract class ValueKinds {
   #ofCall(name: string, args: readonly SqlNode[]): ValueKind {
     if (name === 'json') return 'field';
     if (name === 'json_extract' || name === 'jsonb_extract') return 'mixed';
-    if (name === 'unquote' && isWholeText(this.#ofAll(args))) return 'unquoted';
+    if (name === 'unquote' && isWholeText(this.ofAll(args))) return 'unquoted';
     if (NUMERIC_FUNCTIONS.has(name)) return 'number';
-    if (name === 'sum') return holdsFields(this.#ofAll(args)) ? 'mixed' : 'number';
-    if (SELECTING_FUNCTIONS.has(name)) return this.#ofAll(args);
-    return PASSING_FUNCTIONS.has(name) ? this.#ofAll(args.filter((_, index) => index !== 1)) : 'text';
+    if (name === 'sum') return holdsFields(this.ofAll(args)) ? 'mixed' : 'number';
+    if (SELECTING_FUNCTIONS.has(name)) return this.ofAll(args);
+    return PASSING_FUNCTIONS.has(name) ? this.ofAll(args.filter((_, index) => index !== 1)) : 'text';
   }
 }

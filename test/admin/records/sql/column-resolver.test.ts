@@ -32,7 +32,8 @@ it.each([
   "select o from ((select key k, offset o from t) join (select offset o from t) using (o)) j where k = 'a'",
   "select offset from (select 'x' key) full join t using (key) where key = 'a'",
   "select offset from (select * from (select offset, key from t) union all select 9, lower('B')) where key = 'a'",
-  "select offset from (select * from t union all select 0, 9, 'k', 'm', 0, 'd', 'h') where timespan > '5m'",
+  "select a.offset from (t a join t b on b.offset = 5) where a.key = 'a' and b.offset = 5",
+  "select offset from ((t), json_each('[1]')) where t.key = 'a'",
   "with r(o, key) as (select offset, key from t union select o, coalesce(key, null) from r) select o from r where key = 'a'",
   "select offset from (select a.*, offset from (select 1 key) a right join t using (key)) where key = 'a'",
   "with c(n, k, o) as (select * from (select 1 n) join (select 1 n, key n, offset from t) using (n)) select o from c where k = 'a'",
@@ -64,6 +65,16 @@ it.each([
   'select a.* from ((select 9 n) a, (select 1)) j full join f using (n)',
 ])('compares the fields of %s', (table) => {
   expect(rows(`with f as (select JSON(msg, 'n') n from t) select n from (${table}) where n > 9`)).toEqual(['10']);
+});
+
+it('keeps the rules of times in a union that starts with a *', () => {
+  const union = "(select * from t union all select 0, 9, 'k', 'm', 0, 'd', 'h')";
+  expect(() => rows(`select 1 from ${union} where timespan > 'soon'`)).toThrow('is not a time');
+  expect(query(`select date from ${union}`, RECORDS).dateOffsets).toHaveProperty('0');
+});
+
+it('goes by names if a function has other columns than json_each', () => {
+  expect(query('select * from pragma_page_size(), t', RECORDS).dateOffsets).toEqual({ 6: expect.any(Array) });
 });
 
 it('gives the same result whether generated queries reuse names or not', () => {

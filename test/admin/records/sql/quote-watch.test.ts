@@ -44,6 +44,7 @@ it.each([
   'select 1 from (select key from users) natural join (select key from orders)',
   "select 1 from orders where JSON(msg, 'id') in (select key from users)",
   'select 1 from users where key not in (select key from orders)',
+  "select 1 from orders where 'a' in (select key from users)",
   'select key from orders except select key from users',
   "select count(*) from users where key <> JSON(msg, 'id')",
   "with u as (select key as id from users) select 1 from u join orders on id = msg ->> 'id'",

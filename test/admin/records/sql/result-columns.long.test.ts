@@ -2,12 +2,14 @@
 import { expect, it } from 'vitest';
 import { ColumnResolver } from '../../../../src/admin/records/sql/column-resolver.ts';
 import { parseSyntax } from '../../../../src/admin/records/sql/parser.ts';
+import type { ColumnSource } from '../../../../src/admin/records/sql/result-columns.ts';
 import { Seeded } from '../../../../src/base/seeded.ts';
 import { tryOr } from '../../../../src/base/try-or.ts';
 import { TemporaryDatabase } from '../../../../src/runtime/sqlite/temporary-database.ts';
 
 const random = new Seeded('joins');
 const name = () => random.pick(['a', 'b', 'c']);
+const numberOf = (source: ColumnSource) => (source.type === 'number' ? BigInt(source.text) : undefined);
 let serial = 0;
 
 function table(depth: number, aliases: string[]): string {
@@ -45,7 +47,7 @@ it('finds the source of every value in generated joins, or reports that it canno
     const resolver = new ColumnResolver(tree);
     const sources = resolver.columns.ofQuery(tree.root).map((column) => resolver.sourcesOf(column));
     if (resolver.columns.isIncomplete) continue;
-    const candidates = sources.map((literals) => expect.toBeOneOf([null, ...literals.map(({ text }) => BigInt(text))]));
+    const candidates = sources.map((literals) => expect.toBeOneOf([null, ...literals.map(numberOf)]));
     for (const row of rows) expect(row, sql).toEqual(candidates);
     checked++;
   }
