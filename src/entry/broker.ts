@@ -9,13 +9,13 @@
 import '../runtime/process/check-node-version.ts';
 import { createLogger, type Logger, SILENT_LOGGER } from '../base/logger.ts';
 import { nearestWord } from '../base/nearest.ts';
+import type { BrokerConfig } from '../config/broker-config.ts';
 import { ConfigError } from '../config/config-error.ts';
 import { unsyncedFiles } from '../runtime/files/unsynced-files.ts';
 import { nodeRuntime } from '../runtime/node/node-runtime.ts';
 import { nodeProcesses } from '../runtime/process/processes.ts';
 import { emitWarning } from '../runtime/process/warnings.ts';
 import { canStartThreads, MARK_AS_EXTERNAL } from '../runtime/threads/thread.ts';
-import { embeddedProperties } from '../server/embedded-default.ts';
 import { type EmbeddedNode, makeTemporaryDataDirectory, startEmbeddedNode } from '../server/embedded-node.ts';
 
 /** The options of `startBroker`. */
@@ -75,7 +75,6 @@ export interface Broker extends AsyncDisposable {
  */
 export async function startBroker(options: BrokerOptions = {}): Promise<Broker> {
   checkNames(options);
-  await checkMisplacedConfigs(options);
   if (!canStartThreads()) {
     emitWarning(
       `a bundled broker cannot start threads, which log compaction and other features need; ${MARK_AS_EXTERNAL}`,
@@ -93,6 +92,7 @@ export async function startBroker(options: BrokerOptions = {}): Promise<Broker> 
       port: options.port ?? 0,
       controllerPort: 0,
       overrides,
+      checkConfig: (config) => checkMisplacedConfigs(options, config),
       runtime: {
         ...nodeRuntime,
         ...(options.dataDirectory === undefined && { files: unsyncedFiles(nodeRuntime.files) }),
@@ -240,17 +240,12 @@ function checkNames(options: BrokerOptions): void {
 }
 
 /** Reports broker configs outside `properties`, as in `{ config: { … } }`. A security config stops the start. */
-async function checkMisplacedConfigs(options: BrokerOptions): Promise<void> {
+async function checkMisplacedConfigs(options: BrokerOptions, config: BrokerConfig): Promise<void> {
   const names: readonly string[] = [...OPTION_NAMES, 'connect', 'ui'];
   for (const [name, option] of Object.entries(options)) {
     if (names.includes(name)) continue;
     const { brokerConfigsIn, enablesSecurity, lacksProtection } = await import('../config/rules/misplaced-configs.ts');
-    const properties = embeddedProperties(
-      '',
-      { port: 0, controllerPort: 0, ipv6: false },
-      overridesOf(options.properties),
-    );
-    if (lacksProtection(name, option, properties))
+    if (lacksProtection(name, option, config))
       throw new ConfigError(
         `${name} is not an option of startBroker(), so the broker would be unprotected; use startCluster() from kts/testing`,
       );

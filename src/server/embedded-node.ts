@@ -43,6 +43,8 @@ export interface EmbeddedNodeOptions {
   readonly whenAskedToStop?: Promise<unknown> | undefined;
   /** Receives the warnings about `overrides`, in addition to the logger. */
   readonly onConfigWarning?: ((warning: string) => void) | undefined;
+  /** Runs before anything is written. A rejection stops the start. */
+  readonly checkConfig?: (config: BrokerConfig) => Promise<void>;
   /** Replaces `startNode`, for a caller that can run added brokers. */
   readonly start?: typeof startNode;
   readonly intercept?: NodeOptions['intercept'];
@@ -67,6 +69,7 @@ export async function startEmbeddedNode(options: EmbeddedNodeOptions): Promise<E
   const defaults = embeddedProperties(dataDirectory, { port, controllerPort, ipv6 }, overrides);
   const world = { env: nodeProcesses.env, files: runtime.files };
   const config = BrokerConfig.from(options.configured?.(defaults) ?? resolveProviders(defaults, world));
+  await options.checkConfig?.(config);
   if (overrides !== undefined && overrides.size > 0) {
     const own = [...overrides].filter(([key]) => !(options.sharesOverrides && CONTROLLER_ONLY_KEYS.includes(key)));
     for (const warning of configReport(config, new Map(own)).warnings) {

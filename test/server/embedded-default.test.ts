@@ -35,7 +35,7 @@ describe('a node without a config file', () => {
   });
 });
 
-it('applies the SASL properties of its listener when a port is given', async () => {
+it.each([{}, { sasl: true }])('applies the SASL properties of its listener, given a port and %j', async (options) => {
   const port = await freePort();
   const properties = {
     'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
@@ -44,6 +44,6 @@ it('applies the SASL properties of its listener when a port is given', async () 
     'listener.name.plaintext.plain.sasl.jaas.config':
       'org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b" user_a="b";',
   };
-  await using broker = await startBroker({ properties, port });
+  await using broker = await startBroker({ ...options, properties, port });
   expect(broker.bootstrapServers).toContain(`:${port}`);
 });

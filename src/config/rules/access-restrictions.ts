@@ -129,13 +129,17 @@ const JAVA_RESTRICTIONS: Readonly<Record<string, JavaRestriction>> = {
   'zookeeper.sslQuorum': ZOOKEEPER_SWITCH,
 };
 
+/** Returns the value of `ssl.client.auth` that is in effect on a listener. */
+export function clientAuthOf(config: BrokerConfig, { listener, securityProtocol }: Endpoint): string {
+  if (!securityProtocol.endsWith('SSL')) return 'none';
+  const values = new ListenerValues(config.values.given, listener);
+  // As in Kafka, a SASL_SSL listener requests certificates only if the key has the listener's prefix.
+  const setting = securityProtocol === 'SSL' ? values.text('ssl.client.auth') : values.ofListener('ssl.client.auth');
+  return (setting ?? 'none').trim();
+}
+
 function onClientCertificates(config: BrokerConfig): boolean {
-  return config.listeners.some(({ listener, securityProtocol }) => {
-    const values = new ListenerValues(config.values.given, listener);
-    // As in Kafka, a SASL_SSL listener requests certificates only if the key has the listener's prefix.
-    const setting = securityProtocol === 'SSL' ? values.text('ssl.client.auth') : values.ofListener('ssl.client.auth');
-    return securityProtocol.endsWith('SSL') && (setting ?? 'none').trim() !== 'none';
-  });
+  return config.listeners.some((endpoint) => clientAuthOf(config, endpoint) !== 'none');
 }
 
 /** Whether the node has the feature that the key acts on. A key with a listener prefix concerns that listener only. */

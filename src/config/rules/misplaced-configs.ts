@@ -1,14 +1,13 @@
 /** Finds broker configs in an unknown option of the embedded broker. Such an option may also hold settings for clients. */
 import { isObject } from '../../base/is-object.ts';
 import { tryOr } from '../../base/try-or.ts';
-import type { Properties } from '../config-values.ts';
+import type { BrokerConfig } from '../broker-config.ts';
 import { BROKER_KEYS } from '../keys/broker-keys.ts';
 import { CONSUMER_KEYS, PRODUCER_KEYS } from '../keys/client-keys.ts';
 import { KTS_BROKER_KEYS } from '../keys/kts-keys.ts';
-import { splitList } from '../listeners.ts';
-import { keyOfVariable, listenerProtocols } from '../sources/environment.ts';
+import { keyOfVariable } from '../sources/environment.ts';
 import { rawProperties, unescapeValue } from '../sources/properties.ts';
-import { alwaysRestrictsAccess } from './access-restrictions.ts';
+import { alwaysRestrictsAccess, clientAuthOf } from './access-restrictions.ts';
 
 type Config = readonly [key: string, value: string];
 
@@ -37,7 +36,8 @@ function keyOf(name: string): string {
 function configsInText(text: string): Config[] {
   // A space also separates a key from its value, but a single line of three or more words is more likely a title,
   // unless it has a list of values.
-  if (text.length > MAX_TEXT_LENGTH || !/^\s*[\w.-]+(?:\s*[=:]|\s+\S+\s*(?:,|$))|\n/.test(text)) return [];
+  if (text.length > MAX_TEXT_LENGTH || !/^\s*[\w.-]+(?:\s*[=:]|\s+[^\s,]+(?:\s*,\s*[^\s,]+)*[\s,]*$)|\n/.test(text))
+    return [];
   return rawProperties(text.trim())
     .filter(([key]) => isBrokerOnly(keyOf(key)))
     .map(([key, value]) => [keyOf(key), tryOr(() => unescapeValue(key, value), value).trim()]);
@@ -81,27 +81,16 @@ export function enablesSecurity([key, value]: Config): boolean {
   return listsProtocols && /\b(?:SSL|SASL)/i.test(protocols);
 }
 
-/** Whether a listener for clients has the protection. */
-function protectsClients(protection: 'SSL' | 'SASL' | 'mutual', properties: Properties): boolean {
-  const controllers = splitList((properties.get('controller.listener.names') ?? '').toUpperCase());
-  return [...listenerProtocols(properties)].some(([listener, protocol]) => {
-    if (controllers.includes(listener)) return false;
-    if (protection !== 'mutual') return protocol.includes(protection);
-    // A SASL_SSL listener ignores the config without a prefix.
-    const shared = protocol === 'SSL' ? properties.get('ssl.client.auth') : undefined;
-    const clientAuth = properties.get(`listener.name.${listener.toLowerCase()}.ssl.client.auth`) ?? shared;
-    return protocol.includes('SSL') && clientAuth?.trim().toLowerCase() === 'required';
-  });
-}
-
 /**
- * Whether this is a security option of `startCluster()` whose protection the node's properties lack. An object under such
- * a name is meant for a client.
+ * Whether this is a security option of `startCluster()` whose protection the node lacks. An object under such a name is
+ * meant for a client.
  */
-export function lacksProtection(name: string, option: unknown, properties: Properties): boolean {
-  if (name === 'tls' && option === 'mutual') return !protectsClients('mutual', properties);
-  if (name === 'tls') return option === true && !protectsClients('SSL', properties);
-  if (name === 'acls') return Array.isArray(option) && !properties.get('authorizer.class.name')?.trim();
+export function lacksProtection(name: string, option: unknown, config: BrokerConfig): boolean {
+  const listeners = config.brokerListeners;
+  const uses = (protocol: string) => listeners.some(({ securityProtocol }) => securityProtocol.includes(protocol));
+  if (name === 'tls' && option === 'mutual') return !listeners.some((one) => clientAuthOf(config, one) === 'required');
+  if (name === 'tls') return option === true && !uses('SSL');
+  if (name === 'acls') return Array.isArray(option) && config['authorizer.class.name'] === '';
   const asksForSasl = option === true || (typeof option === 'string' && /^(?:plain|scram-)/i.test(option));
-  return name === 'sasl' && asksForSasl && !protectsClients('SASL', properties);
+  return name === 'sasl' && asksForSasl && !uses('SASL');
 }

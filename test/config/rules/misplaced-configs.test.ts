@@ -1,10 +1,12 @@
 import { expect, it } from 'vitest';
+import { BrokerConfig } from '../../../src/config/broker-config.ts';
 import {
   brokerConfigsIn,
   lacksProtection,
   MAX_LIST_LENGTH,
   MAX_TEXT_LENGTH,
 } from '../../../src/config/rules/misplaced-configs.ts';
+import { embeddedProperties } from '../../../src/server/embedded-default.ts';
 
 const LINE = 'num.partitions=3\n';
 
@@ -21,16 +23,25 @@ it.each(['ssl.client.auth required ', 'listeners SSL://a:1, B://b:2'])('finds th
   expect(brokerConfigsIn('config', text)).toHaveLength(1);
 });
 
+it('does not mistake a title with a comma for a config', () => {
+  expect(brokerConfigsIn('title', 'authorizer.class.name unset, so all is allowed')).toEqual([]);
+});
+
+const PREFIXED = { 'listener.name.plaintext.ssl.client.auth': 'required' };
+
 it.each([
-  ['tls', true, { listeners: 'SSL://:1' }, false],
-  ['tls', true, { listeners: 'PLAINTEXT://:1,SSL://:2', 'controller.listener.names': 'SSL' }, true],
-  ['tls', 'mutual', { listeners: 'SSL://:1' }, true],
-  ['tls', 'mutual', { listeners: 'SSL://:1', 'ssl.client.auth': 'required' }, false],
-  ['tls', 'mutual', { listeners: 'SASL_SSL://:1', 'ssl.client.auth': 'required' }, true],
-  ['tls', 'mutual', { listeners: 'SASL_SSL://:1', 'listener.name.sasl_ssl.ssl.client.auth': 'required' }, false],
-  ['tls', 'mutual', { listeners: 'PLAINTEXT://:1', 'listener.name.plaintext.ssl.client.auth': 'required' }, true],
-  ['sasl', true, { listeners: 'SSL://:1' }, true],
-  ['acls', [], { 'authorizer.class.name': ' ' }, true],
-])('checks %s: %j against %j', (name, option, properties, isLacking) => {
-  expect(lacksProtection(name, option, new Map(Object.entries(properties)))).toBe(isLacking);
+  ['tls', true, 'SSL', {}, false],
+  ['tls', true, 'PLAINTEXT', {}, true],
+  ['tls', 'mutual', 'SSL', {}, true],
+  ['tls', 'mutual', 'SSL', { 'ssl.client.auth': 'required' }, false],
+  ['tls', 'mutual', 'SASL_SSL', { 'ssl.client.auth': 'required' }, true],
+  ['tls', 'mutual', 'SASL_SSL', PREFIXED, false],
+  ['tls', 'mutual', 'PLAINTEXT', PREFIXED, true],
+  ['sasl', true, 'SSL', {}, true],
+  ['acls', [], 'SSL', { 'authorizer.class.name': ' ' }, true],
+])('checks %s: %j against a %s listener with %j', (name, option, protocol, properties, isLacking) => {
+  const overrides = new Map<string, string>(Object.entries(properties));
+  overrides.set('listener.security.protocol.map', `PLAINTEXT:${protocol},CONTROLLER:SSL`);
+  const config = BrokerConfig.from(embeddedProperties('/data', { port: 1, controllerPort: 2, ipv6: false }, overrides));
+  expect(lacksProtection(name, option, config)).toBe(isLacking);
 });

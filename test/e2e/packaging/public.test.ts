@@ -55,7 +55,10 @@ describe('the package as a program uses it', () => {
     [{ security_inter_broker_protocol: 'SSL' }, 'move security.inter.broker.protocol'],
     [{ tls: true }, 'tls is not an option of startBroker(), so the broker would be unprotected'],
     [{ sasl: 'plain', properties: { 'sasl.enabled.mechanisms': 'PLAIN' } }, 'use startCluster()'],
-    [{ acls: [], properties: { listeners: 'SSL://:0' } }, 'use startCluster()'],
+    [
+      { acls: [], properties: { 'listener.security.protocol.map': 'PLAINTEXT:SSL,CONTROLLER:SSL' } },
+      'use startCluster()',
+    ],
     // The properties have an authorizer, so the node itself checks it.
     [{ acls: [], properties: { 'authorizer.class.name': 'A' } }, 'needs a Java plugin'],
     [{ 'KAFKA_LISTENER_NAME_A_SCRAM-SHA-256_SASL_JAAS_CONFIG': 'x' }, 'move listener.name.a.scram-sha-256'],
@@ -66,18 +69,6 @@ describe('the package as a program uses it', () => {
     [{ properties: { 'num.partitions': 0 } }, 'num.partitions'],
   ])('rejects broker options %j', async (options, message) => {
     await expect(startBroker(options as object)).rejects.toThrow(message);
-  });
-
-  it('accepts the sasl option if the properties protect the default listener', async () => {
-    const properties = {
-      'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
-      'sasl.enabled.mechanisms': 'PLAIN',
-      'sasl.mechanism.inter.broker.protocol': 'PLAIN',
-      'listener.name.plaintext.plain.sasl.jaas.config':
-        'org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b" user_a="b";',
-    };
-    await using broker = await startBroker({ sasl: true, properties } as object);
-    expect(broker.bootstrapServers).toMatch(/:\d+$/);
   });
 
   it('ignores an unrelated option when it starts a broker', async () => {
