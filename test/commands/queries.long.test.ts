@@ -198,6 +198,8 @@ describe('kts sql', () => {
 
   it('skips records only where the result cannot change', () => {
     const plan = (rest: string, columns = '*') => planPushdown(parseStatement(`select ${columns} from t ${rest}`), 0);
+    const nested = parseStatement("select offset from (t join json_each('[4]') on value = offset) limit 1");
+    expect(planPushdown(nested, 0).limit).toBe(Number.POSITIVE_INFINITY);
     expect(plan('where offset between 5 and 9 and partition = 1 limit 3')).toMatchObject({
       offset: { min: 5, max: 9 },
       partitions: [1],

@@ -183,7 +183,7 @@ This page is generated from the constants in \`src\` by \`npx vitest run test/ti
 | Nesting of JSON that is indented | ${count(MAX_PRETTY_DEPTH)} levels | The value is printed as plain text. |
 | Filter of \`--where\` | ${count(MAX_FILTER_LENGTH)} characters, ${count(MAX_FILTER_DEPTH)} levels of nesting | The command exits with code 2. |
 | SQL statement | ${count(MAX_SQL_LENGTH)} characters, ${count(MAX_SQL_TOPICS)} topics | The command exits with code 2. |
-| Columns of a SQL statement, counted for each use and for each part of a union | ${count(MAX_COLUMN_VISITS)} | The query runs, and [columns of the same name share their comparison rules](records/queries.md#the-rest-of-sql). |
+| Columns of a SQL statement, counted for each use and for each part of a union | ${count(MAX_COLUMN_VISITS)} | The query runs, but [columns of the same name can lose their comparison rules](records/queries.md#the-rest-of-sql). |
 | Records that a SQL query reads (\`--max-records\`) | All; in the dashboard ${count(sql.SHARED_QUERY_LIMITS.maxRecords)}, and ${size(sql.SHARED_QUERY_LIMITS.maxBytes)} of text | The query runs on the newest records, and \`sql\` warns and exits with code 6. |
 | Result of a SQL query (\`--max-rows\`) | ${count(sql.DEFAULT_QUERY_LIMITS.maxRows)} rows, and ${size(sql.MAX_RESULT_BYTES)} | The result is cut off, and \`sql\` warns and exits with code 6. |
 | Memory of a SQL query | ${size(sql.MAX_MEMORY_BYTES)} | The query is killed, and \`sql\` exits with code 2. This limit and the size of the result grow in proportion to a \`--max-rows\` or \`--max-records\` above ${count(sql.SHARED_QUERY_LIMITS.maxRecords)}. SQLite's own share is at most 1 GiB, or 2 GiB without temporary files. |

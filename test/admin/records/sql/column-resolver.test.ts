@@ -33,6 +33,8 @@ it.each([
   "select offset from (select 'x' key) full join t using (key) where key = 'a'",
   "select offset from (select * from (select offset, key from t) union all select 9, lower('B')) where key = 'a'",
   "select a.offset from (t a join t b on b.offset = 5) where a.key = 'a' and b.offset = 5",
+  'with c(o) as (select * from (values (0), (1))) select offset from t join c on offset + 0 = o + 0 order by 1',
+  'with c(o) as (select * from (values (0), (1), (2))), d as (select o < 2 v) select o from c where (select v from d)',
   "select offset from ((t), json_each('[1]')) where t.key = 'a'",
   "with r(o, key) as (select offset, key from t union select o, coalesce(key, null) from r) select o from r where key = 'a'",
   "select offset from (select a.*, offset from (select 1 key) a right join t using (key)) where key = 'a'",
@@ -73,7 +75,7 @@ it('keeps the rules of times in a union that starts with a *', () => {
   expect(query(`select date from ${union}`, RECORDS).dateOffsets).toHaveProperty('0');
 });
 
-it('goes by names if a function has other columns than json_each', () => {
+it('resolves columns by name if those of a table function are unknown', () => {
   expect(query('select * from pragma_page_size(), t', RECORDS).dateOffsets).toEqual({ 6: expect.any(Array) });
 });
 
@@ -98,7 +100,7 @@ it('gives the same result whether generated queries reuse names or not', () => {
   expect(found).toBeGreaterThan(15);
 });
 
-it('follows a long chain of queries, and goes by names beyond the limit', () => {
+it('follows a long chain of queries, and resolves columns by name beyond the limit', () => {
   const chain = Array.from({ length: 150 }, (_, i) => `q${i + 1} as (select * from q${i})`);
   const select = "select offset from q150, (select 1 key) where q150.key = 'a'";
   expect(rows(`with q0 as (select * from t), ${chain} ${select}`)).toEqual([0, 1]);
