@@ -7,6 +7,7 @@
  * ```
  */
 import '../runtime/process/check-node-version.ts';
+import { isObject } from '../base/is-object.ts';
 import { createLogger, type Logger, SILENT_LOGGER } from '../base/logger.ts';
 import { nearestWord } from '../base/nearest.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
@@ -245,10 +246,7 @@ async function checkMisplacedConfigs(options: BrokerOptions, config: BrokerConfi
   for (const [name, option] of Object.entries(options)) {
     if (names.includes(name)) continue;
     const { brokerConfigsIn, enablesSecurity, lacksProtection } = await import('../config/rules/misplaced-configs.ts');
-    if (lacksProtection(name, option, config))
-      throw new ConfigError(
-        `${name} is not an option of startBroker(), so the broker would be unprotected; use startCluster() from kts/testing`,
-      );
+    if (lacksProtection(name, option, config)) reportMissingProtection(name, option);
     const configs = brokerConfigsIn(name, option).filter(([key]) => options.properties?.[key] === undefined);
     if (configs.length === 0) continue;
     const keys = configs.map(([key]) => key).join(', ');
@@ -256,6 +254,14 @@ async function checkMisplacedConfigs(options: BrokerOptions, config: BrokerConfi
     if (configs.some(enablesSecurity)) throw new ConfigError(message);
     emitWarning(message);
   }
+}
+
+/** An object gets only a warning, because it may hold the credentials of a client for another cluster. */
+function reportMissingProtection(name: string, option: unknown): void {
+  const problem = `${name} is not an option of startBroker()`;
+  const advice = 'use startCluster() from kts/testing';
+  if (!isObject(option)) throw new ConfigError(`${problem}, so the broker would be unprotected; ${advice}`);
+  emitWarning(`${problem} and does not protect the broker; remove it, or ${advice}`);
 }
 
 function overridesOf(properties: BrokerOptions['properties'] = {}): ReadonlyMap<string, string> {

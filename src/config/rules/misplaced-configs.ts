@@ -17,6 +17,7 @@ const UNLISTED_KEYS = /^(?:listener\.name\.|super\.users$|allow\.everyone\.)/;
 /** Only these keys also count in camel case and snake case. A name such as `logDir` may belong to the program. */
 const SPECIFIC_TO_KAFKA =
   /^(?:sasl|advertised|listener\.(?:security|name\.\w+)|auto\.create)\.|inter\.broker|class\.name$/;
+const SWITCHED_OFF = /^\s*(?:false|0|no|none|off|disabled?|plaintext)?\s*$/i;
 /** A longer text or list is data, such as the records of a test. */
 export const MAX_TEXT_LENGTH = 256 << 10;
 export const MAX_LIST_LENGTH = 10_000;
@@ -81,16 +82,13 @@ export function enablesSecurity([key, value]: Config): boolean {
   return listsProtocols && /\b(?:SSL|SASL)/i.test(protocols);
 }
 
-/**
- * Whether this is a security option of `startCluster()` whose protection the node lacks. An object under such a name is
- * meant for a client.
- */
+/** Whether this is a security option of `startCluster()` or of a client, and the node lacks that protection. */
 export function lacksProtection(name: string, option: unknown, config: BrokerConfig): boolean {
+  if (!option || (typeof option === 'string' && SWITCHED_OFF.test(option))) return false;
   const listeners = config.brokerListeners;
   const uses = (protocol: string) => listeners.some(({ securityProtocol }) => securityProtocol.includes(protocol));
-  if (name === 'tls' && option === 'mutual') return !listeners.some((one) => clientAuthOf(config, one) === 'required');
-  if (name === 'tls') return option === true && !uses('SSL');
-  if (name === 'acls') return Array.isArray(option) && config['authorizer.class.name'] === '';
-  const asksForSasl = option === true || (typeof option === 'string' && /^(?:plain|scram-)/i.test(option));
-  return name === 'sasl' && asksForSasl && !uses('SASL');
+  if (name === 'sasl') return !uses('SASL');
+  if (name === 'acls') return config['authorizer.class.name'] === '';
+  if (name !== 'tls' && name !== 'ssl') return false;
+  return option === 'mutual' ? !listeners.some((one) => clientAuthOf(config, one) === 'required') : !uses('SSL');
 }

@@ -37,7 +37,15 @@ it.each([
   ['tls', 'mutual', 'SASL_SSL', { 'ssl.client.auth': 'required' }, true],
   ['tls', 'mutual', 'SASL_SSL', PREFIXED, false],
   ['tls', 'mutual', 'PLAINTEXT', PREFIXED, true],
+  ['tls', 'true', 'PLAINTEXT', {}, true],
+  ['tls', 'False', 'PLAINTEXT', {}, false],
+  ['ssl', true, 'PLAINTEXT', {}, true],
+  ['ssl', { ca: 'x' }, 'SSL', {}, false],
   ['sasl', true, 'SSL', {}, true],
+  ['sasl', 'oauthbearer', 'SSL', {}, true],
+  ['sasl', 'none', 'SSL', {}, false],
+  ['sasl', null, 'SSL', {}, false],
+  ['acls', true, 'SSL', {}, true],
   ['acls', [], 'SSL', { 'authorizer.class.name': ' ' }, true],
 ])('checks %s: %j against a %s listener with %j', (name, option, protocol, properties, isLacking) => {
   const overrides = new Map<string, string>(Object.entries(properties));

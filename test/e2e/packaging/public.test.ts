@@ -75,7 +75,6 @@ describe('the package as a program uses it', () => {
     await using broker = await startBroker({
       retries: 3,
       tls: false,
-      sasl: { mechanism: 'plain' },
       config: { 'sasl.jaas.config': 'login' },
     } as object);
     expect(broker.bootstrapServers).toMatch(/:\d+$/);
@@ -93,6 +92,8 @@ describe('the package as a program uses it', () => {
       'use startCluster()',
     ],
     [{ config: 'listener.security.protocol.map=SSL\\:SSL' }, 'move listener.security.protocol.map'],
+    [{ sasl: { mechanism: 'plain' } }, 'sasl is not an option of startBroker() and does not protect the broker'],
+    [{ tls: { key: 'k', cert: 'c' } }, 'tls is not an option of startBroker() and does not protect the broker'],
     [{ authorizerClassName: false }, 'move authorizer.class.name'],
     [{ config: { 'num.partitions': 3 } }, 'move num.partitions to the properties option'],
   ])('warns that it ignores %j', async (options, advice) => {
