@@ -114,6 +114,10 @@ export class Auditor implements Observer {
     this.#storages.set(node, [node.host.process as SimProcess, storage]);
   }
 
+  onMetadataLoaded(): void {
+    for (const history of this.#histories.values()) history.mayBeKept ||= history.wasDisabled;
+  }
+
   onAppended(log: UnifiedLog, bytes: Buffer): void {
     const history = this.#historyOf(log);
     if (history === undefined) return;

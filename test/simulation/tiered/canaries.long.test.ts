@@ -1,5 +1,6 @@
 /** Planted bugs in tiered storage. */
 
+import { KeptSegments } from '../../../src/broker/tiered/kept-segments.ts';
 import { TieredPartition } from '../../../src/broker/tiered/tiered-partition.ts';
 import { UploadRemains } from '../../../src/broker/tiered/upload-remains.ts';
 import { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
@@ -87,6 +88,12 @@ const CANARIES: readonly Omit<Canary, 'tiered'>[] = [
     shape: 'one',
     says: /(the object|an unfinished upload of) .* remains/,
     plant: () => replace(UploadRemains.prototype, 'run', { value: async () => {} }),
+  },
+  {
+    name: 'a leader that keeps the segments although it has seen the request to delete them',
+    shape: 'one',
+    says: /the object .* remains/,
+    plant: () => replace(KeptSegments.prototype, 'isDisabledByUser', { value: async () => false }),
   },
 ];
 

@@ -67,6 +67,8 @@ export class History {
   uploadedEnd = 0;
   hadUncleanElection = false;
   wasDisabled = false;
+  /** Whether a broker may have missed the request to disable tiering. It then suspects a rollback, and keeps the segments. */
+  mayBeKept = false;
   readonly #epochs = new Map<number, Epoch>();
 
   constructor(topic: string, topicId: string, partition: number) {

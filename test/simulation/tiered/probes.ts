@@ -1,10 +1,13 @@
 /** Reports what logs and tiered storage do. The methods are wrapped once in this process, without support from product code. */
+import { KeptSegments } from '../../../src/broker/tiered/kept-segments.ts';
 import { TieredStorage } from '../../../src/broker/tiered/tiered-storage.ts';
 import { partitionLeaderEpochAt } from '../../../src/protocol/batch/batch.ts';
 import { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 
 export interface Observer {
   onStarted(storage: TieredStorage): void;
+  /** A broker has received its first cluster metadata, or has caught up from a snapshot. */
+  onMetadataLoaded(): void;
   /** Also called if the write has failed, because the batches may have reached the disk. */
   onAppended(log: UnifiedLog, bytes: Buffer): void;
   /** The log start offset or the local start offset has changed. */
@@ -35,6 +38,11 @@ function install(): void {
     const slice = read.call(this, partition, ...rest);
     if (slice.sizeInBytes > 0) observer?.onRemoteRead(partition.log);
     return slice;
+  };
+  const { onMetadataUpdate } = KeptSegments.prototype;
+  KeptSegments.prototype.onMetadataUpdate = function (delta, image) {
+    if (delta.base.offset < 0 || delta.isInferred) observer?.onMetadataLoaded();
+    onMetadataUpdate.call(this, delta, image);
   };
   const { appendAsLeader, restartAfterRemote } = UnifiedLog.prototype;
   UnifiedLog.prototype.appendAsLeader = function (bytes, leaderEpoch, ...rest) {

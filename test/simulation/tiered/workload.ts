@@ -18,6 +18,7 @@ import { Readers } from './readers.ts';
 import { Writers } from './writers.ts';
 
 const CHECK_INTERVAL_MS = 200;
+const KEEP_MARKER = /\.keep-before-\d+$/;
 
 export interface TieredWorkloadOptions {
   readonly cluster: Cluster;
@@ -127,9 +128,23 @@ export class TieredWorkload {
         );
       } while (histories().some(isUndone));
       await this.#context.pause(Math.max(0, untilMs + MAX_LATE_MS - this.#world.nowMs));
-      await this.#await(() => garbage(auditor, this.#store.bucket));
+      await this.#await(() => {
+        this.#releaseKeptSegments();
+        return garbage(auditor, this.#store.bucket);
+      });
       this.#pending = null;
     });
+  }
+
+  /** Removes the markers of kept segments, as the manual advises. A marker without a cause stays, and fails the run. */
+  #releaseKeptSegments(): void {
+    const { bucket } = this.#store;
+    const { auditor } = this.#context;
+    for (const key of bucket.objects.keys()) {
+      if (!KEEP_MARKER.test(key)) continue;
+      const history = auditor.historyOfKey(key.replace(KEEP_MARKER, '/'));
+      if (history?.mayBeKept && (auditor.exists(history) || auditor.isDeletionForgotten(history))) bucket.remove(key);
+    }
   }
 
   finish(): void {
