@@ -256,11 +256,12 @@ async function checkMisplacedConfigs(options: BrokerOptions, config: BrokerConfi
   }
 }
 
-/** An object gets only a warning, because it may hold the credentials of a client for another cluster. */
+/** kafkajs's `ssl` and any object get only a warning, because they may be meant for a client of another cluster. */
 function reportMissingProtection(name: string, option: unknown): void {
   const problem = `${name} is not an option of startBroker()`;
   const advice = 'use startCluster() from kts/testing';
-  if (!isObject(option)) throw new ConfigError(`${problem}, so the broker would be unprotected; ${advice}`);
+  if (name !== 'ssl' && !isObject(option))
+    throw new ConfigError(`${problem}, so the broker would be unprotected; ${advice}`);
   emitWarning(`${problem} and does not protect the broker; remove it, or ${advice}`);
 }
 

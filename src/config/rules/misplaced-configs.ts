@@ -88,7 +88,7 @@ export function lacksProtection(name: string, option: unknown, config: BrokerCon
   const listeners = config.brokerListeners;
   const uses = (protocol: string) => listeners.some(({ securityProtocol }) => securityProtocol.includes(protocol));
   if (name === 'sasl') return !uses('SASL');
-  if (name === 'acls') return config['authorizer.class.name'] === '';
+  if (name === 'acls') return typeof option !== 'string' && config['authorizer.class.name'] === '';
   if (name !== 'tls' && name !== 'ssl') return false;
   return option === 'mutual' ? !listeners.some((one) => clientAuthOf(config, one) === 'required') : !uses('SSL');
 }

@@ -94,6 +94,7 @@ describe('the package as a program uses it', () => {
     [{ config: 'listener.security.protocol.map=SSL\\:SSL' }, 'move listener.security.protocol.map'],
     [{ sasl: { mechanism: 'plain' } }, 'sasl is not an option of startBroker() and does not protect the broker'],
     [{ tls: { key: 'k', cert: 'c' } }, 'tls is not an option of startBroker() and does not protect the broker'],
+    [{ ssl: true }, 'ssl is not an option of startBroker() and does not protect the broker'],
     [{ authorizerClassName: false }, 'move authorizer.class.name'],
     [{ config: { 'num.partitions': 3 } }, 'move num.partitions to the properties option'],
   ])('warns that it ignores %j', async (options, advice) => {
