@@ -35,7 +35,7 @@ interface Move {
 }
 
 const CHUNK_BYTES = 1024 * 1024;
-/** The maximum number of chunks copied in the final step, which swaps the logs. */
+/** The maximum number of chunks copied or synced in the final step, which swaps the logs. */
 const LAST_CHUNKS = 16;
 /** How often the loop checks for work while all future logs are caught up or the quota is exceeded. */
 const IDLE_MS = 100;
@@ -125,9 +125,7 @@ export class DirectoryMoves {
     }
     this.#moves.delete(partition);
     try {
-      // A deletion that was acknowledged since the announcement must first be durable in the new directory too.
-      if (this.#catchUp(move) && move.future.start.durableOffset >= partition.log.start.durableOffset)
-        this.#switch(move);
+      if (this.#catchUp(move) && isDurableEnough(move.future, partition.log)) this.#switch(move);
       else this.#postpone(move);
     } catch (error) {
       this.#options.logger.error(`Failed to complete the move of ${partition.name}`, error);
@@ -268,6 +266,15 @@ export class DirectoryMoves {
     // epochs.
     future.writeEpochs().catch(() => {});
   }
+}
+
+/** Reports whether the final step can make the future log as durable as the current one without blocking for long. */
+function isDurableEnough(future: UnifiedLog, log: UnifiedLog): boolean {
+  // A deletion that was acknowledged since the announcement must first be durable in the new directory too.
+  if (future.start.durableOffset < log.start.durableOffset) return false;
+  const { recoveryPoint, logEndOffset, localStartOffset, sizeInBytes } = future;
+  const unsyncedShare = Math.min(1, (logEndOffset - recoveryPoint) / Math.max(1, logEndOffset - localStartOffset));
+  return recoveryPoint >= log.recoveryPoint || unsyncedShare * sizeInBytes <= LAST_CHUNKS * CHUNK_BYTES;
 }
 
 /**

@@ -2,10 +2,15 @@
  * Finds the state at which a follower continues when its leader has the records that it needs only in remote storage:
  * the end of a remote segment, with that segment's leader epochs and producer snapshot.
  */
+
+import { causeText } from '../../base/logger.ts';
+import { isMissingOrCorrupt } from '../../object-store/object-store.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { decodeEpochCheckpoint } from '../../storage/directories/checkpoint-file.ts';
 import type { RemoteStart } from '../../storage/log/open-log-options.ts';
+import { encodeDeletedBatches } from '../../storage/producers/deleted-batches.ts';
 import { decodeProducerSnapshot } from '../../storage/producers/producer-snapshot.ts';
+import { addRemoteBatches } from '../../storage/remote/remote-producers.ts';
 import { epochAt, type RemoteSegment } from '../../storage/remote/remote-segments.ts';
 import { INDEXES_OBJECT, objectKey, readIndex, readManifest } from '../../storage/remote/segment-objects.ts';
 import {
@@ -51,7 +56,7 @@ export async function findRemoteStart(tiered: TieredLog): Promise<RemoteStart | 
 }
 
 export async function stateAfter(
-  { context }: TieredLog,
+  { context, partition, segments }: TieredLog,
   segment: RemoteSegment,
 ): Promise<Omit<RemoteStart, 'logStartOffset'>> {
   const { store } = context;
@@ -62,9 +67,19 @@ export async function stateAfter(
   ]);
   const key = objectKey(segment, INDEXES_OBJECT);
   // The log would silently drop a corrupt snapshot.
-  decodeProducerSnapshot(snapshot, key);
+  const producers = decodeProducerSnapshot(snapshot, key);
   const earlier = decodeEpochCheckpoint(checkpoint.toString(), key).filter(
     ({ startOffset }) => startOffset < segment.startOffset,
   );
-  return { localStartOffset: segment.endOffset + 1, epochs: [...earlier, ...segment.epochs], snapshot };
+  const start = { localStartOffset: segment.endOffset + 1, epochs: [...earlier, ...segment.epochs] };
+  const warn = (message: string): void => context.logger.warn(`${partition.name}: ${message}`);
+  try {
+    await addRemoteBatches(context.files, segments, start, producers);
+  } catch (error) {
+    // A lost segment must not keep the replica out of the ISR.
+    if (!isMissingOrCorrupt(error)) throw error;
+    warn(`a retry of a batch before offset ${start.localStartOffset} may be written again: ${causeText(error)}`);
+  }
+  const extended = producers.filter(({ batches }) => batches.length > 1);
+  return { ...start, snapshot, recentBatches: encodeDeletedBatches(extended, start.localStartOffset, warn) };
 }

@@ -3,10 +3,15 @@
  * `-future` name until it has caught up. Then the current log is renamed away first, and the future log takes its name
  * last. Start-up could not determine which of two current logs is complete, whereas it promotes a future log that is
  * left on its own.
+ *
+ * Invariant: synced records stay durable, although a power failure may undo either rename. They are synced in the future
+ * log before the first rename. Later records count as synced only after the second rename is durable.
  */
+
 import { join } from 'node:path';
-import type { LogContext } from '../log/log-context.ts';
+import { isOutOfDescriptors, type LogContext } from '../log/log-context.ts';
 import { UnifiedLog } from '../log/unified-log.ts';
+import { inheritProducers } from '../producers/inherited-producers.ts';
 import type { LogDirectory } from './log-directory.ts';
 import type { LogRemoval } from './log-removal.ts';
 
@@ -84,7 +89,7 @@ export class FutureLogs {
   }
 
   /**
-   * Replaces `log` with its future log, which must have caught up. Returns false if a rename fails, in which case both
+   * Replaces `log` with its future log, which must have caught up. Returns false if a disk fails, in which case both
    * logs keep their names.
    */
   promote(log: UnifiedLog, future: UnifiedLog): boolean {
@@ -92,12 +97,17 @@ export class FutureLogs {
     const source = this.#current.directories.find(({ logs }) => logs.has(log));
     if (directory === undefined || source === undefined) return false;
     const { path } = log;
+    // This sync blocks, because a log that is flushed after every append would always be ahead of its copy.
+    const isLessDurable = future.recoveryPoint < log.recoveryPoint;
+    if (isLessDurable && !this.#change(directory, `flushing ${future.path}`, () => future.syncRecords())) return false;
+    inheritProducers(directory.context as LogContext, log, future);
     if (!this.#rename(source, log, this.#removal.markedPath(source, log, 'delete'))) return false;
     this.#logs.delete(future.name);
     if (!this.#rename(directory, future, join(directory.path, future.name))) {
       this.#rename(source, log, path);
       return false;
     }
+    log.handOverFlushes(future);
     this.#current.deleteLog(log);
     future.cleaning.takeOver(log.cleaning);
     this.#current.takeLog(future);
@@ -114,11 +124,16 @@ export class FutureLogs {
   }
 
   #rename(directory: LogDirectory, log: UnifiedLog, path: string): boolean {
+    return this.#change(directory, `renaming ${log.path}`, () => log.rename(path));
+  }
+
+  #change(directory: LogDirectory, action: string, change: () => void): boolean {
     try {
-      log.rename(path);
+      change();
       return true;
     } catch (error) {
-      this.#current.failDirectory(directory.path, `Error while renaming ${log.path}`, error);
+      if (isOutOfDescriptors(error)) throw error;
+      this.#current.failDirectory(directory.path, `Error while ${action}`, error);
       return false;
     }
   }

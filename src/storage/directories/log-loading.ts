@@ -125,11 +125,16 @@ export class LogLoading {
     };
   }
 
-  /** An interrupted move starts over, unless the node was killed in its final step and only the future log is left. */
+  /**
+   * An interrupted move starts over, unless the node was killed in its final step and only the future log is left. After a
+   * power failure, the partial copy of another move may be left too. Both are opened, and the metadata decides later.
+   */
   async #settleFutures(futures: readonly FoundDirectory[]): Promise<void> {
+    const promoted = new Map<string, LogDirectory>();
     for (const future of futures) {
       const name = partitionDirectory(future.topic, future.partition);
-      if (this.find(name) !== undefined) {
+      const isRival = promoted.has(name) && promoted.get(name) !== future.directory;
+      if (this.find(name) !== undefined && !isRival) {
         this.#owner.futures.noteInterrupted(name, future.directory.path);
         this.#discard(future);
       } else if (
@@ -138,6 +143,7 @@ export class LogLoading {
       ) {
         this.#logger.warn(`Found future log dir ${future.path}, whose current log is offline; it is kept`);
       } else {
+        promoted.set(name, future.directory);
         await openPromoted(this.#loadOf(future.directory, []), future);
       }
     }

@@ -70,6 +70,8 @@ export class LocalLog {
   /** Whether files were created or renamed since the directory was last synced. */
   #hasNewNames: boolean;
   #isNew: boolean;
+  /** Whether the directory was renamed since its parent was last synced. */
+  #isRenamed = false;
   /**
    * Whether the log was appended to, truncated or rebuilt since it was opened, in which case a clean close must sync
    * the indexes.
@@ -371,6 +373,19 @@ export class LocalLog {
     this.#recoveryPoint = Math.max(this.#recoveryPoint, mark.endOffset);
   }
 
+  /** Blocks until the records are durable. The indexes are not, so the recovery point stays. */
+  syncRecords(): void {
+    const { files } = this.#context;
+    for (const segment of this.#unflushedSegments()) segment.log.get().syncSync();
+    files.syncDirectorySync(this.#path);
+  }
+
+  /** Lowers the recovery point to at most `offset`. A flush that is already running does not advance it. */
+  limitRecoveryPoint(offset: number): void {
+    this.#truncations++;
+    this.#recoveryPoint = Math.min(this.#recoveryPoint, offset);
+  }
+
   /** Called for a closed log once its file system has been synced. */
   markSynced(): void {
     this.#unsyncedDeletions = 0;
@@ -391,6 +406,8 @@ export class LocalLog {
   rename(path: string): void {
     this.#context.files.renameSync(this.#path, path);
     this.#path = path;
+    this.#isRenamed = true;
+    this.#hasNewNames = true;
     // Update the paths, so that slices in pending responses can still be read.
     for (const segment of this.#segments) segment.moved(path);
   }
@@ -404,11 +421,10 @@ export class LocalLog {
   }
 
   #afterTruncation(): void {
-    this.#truncations++;
     this.#cleaning.truncated(this.#logEndOffset);
     // The truncation must be synced before later appends count as durable, or a crash could bring the truncated data
     // back.
-    this.#recoveryPoint = Math.min(this.#recoveryPoint, this.#active.baseOffset);
+    this.limitRecoveryPoint(this.#active.baseOffset);
   }
 
   /** Syncs the older segments first, with their indexes. The active segment's indexes are rebuilt after a crash. */
@@ -437,10 +453,11 @@ export class LocalLog {
     const deletions = this.#isDeleting ? 0 : this.#unsyncedDeletions;
     await syncDirectory(files, this.#path);
     this.#unsyncedDeletions -= deletions;
-    if (!this.#isNew) return;
-    await syncFile(files, join(this.#path, PARTITION_METADATA));
-    await syncDirectory(files, dirname(this.#path));
+    if (this.#isNew) await syncFile(files, join(this.#path, PARTITION_METADATA));
+    const path = this.#path;
+    if (this.#isNew || this.#isRenamed) await syncDirectory(files, dirname(path));
     this.#isNew = false;
+    if (path === this.#path) this.#isRenamed = false;
   }
 }
 

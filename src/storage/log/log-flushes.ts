@@ -24,6 +24,8 @@ const ALREADY_DURABLE = Promise.resolve();
 export class LogFlushes {
   /** The time of the last flush. It is monotonic, so that setting the wall clock back cannot delay a flush. */
   lastMs: number;
+  /** The flushes of the log that has replaced this one. They complete the flushes that closing this log has cut short. */
+  successor: LogFlushes | null = null;
   readonly #parts: FlushParts;
   readonly #epochFile: EpochFile;
   /** Created on first use. */
@@ -41,9 +43,18 @@ export class LogFlushes {
 
   flush(): Promise<void> {
     if (this.#parts.local.isDurable) return ALREADY_DURABLE;
-    const { context } = this.#parts;
-    this.#runs ??= new GroupCommit(() => context.pool.runFlush(context, () => watchSync(context, this.#flushNow())));
+    this.#runs ??= new GroupCommit(() => this.#run());
     return this.#runs.run();
+  }
+
+  async #run(): Promise<void> {
+    const { context } = this.#parts;
+    try {
+      await context.pool.runFlush(context, () => watchSync(context, this.#flushNow()));
+    } catch (error) {
+      if (this.successor === null) throw error;
+    }
+    if (this.successor !== null) await this.successor.flush();
   }
 
   async #flushNow(): Promise<void> {

@@ -53,4 +53,6 @@ export interface RemoteStart {
   readonly epochs: readonly EpochEntry[];
   /** The content of a producer snapshot. */
   readonly snapshot: Uint8Array;
+  /** The batches that the snapshot omits, as `encodeDeletedBatches` returns them. */
+  readonly recentBatches?: Uint8Array | null;
 }

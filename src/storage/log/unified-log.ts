@@ -6,6 +6,7 @@
  * batch is in the file; producer state is rolled back if a write batch fails. All methods except flush and close are
  * synchronous. Those that change the end of the log first wait for a thread that is still writing to it.
  */
+
 import { dirname } from 'node:path';
 import { MIGRATING_DIR, type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { type AppendOrigin, CLIENT_ORIGIN } from '../../protocol/batch/append-origin.ts';
@@ -14,6 +15,7 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { CleanedSegment } from '../cleaner/cleaner-job.ts';
 import { LogCleaning } from '../cleaner/log-cleaning.ts';
 import { TombstoneRemovals } from '../cleaner/tombstone-removals.ts';
+import { saveInheritedBatches } from '../producers/inherited-producers.ts';
 import { saveBeforeDeletion } from '../producers/producer-history.ts';
 import type { ProducerState } from '../producers/producer-state.ts';
 import { type LoadedLog, loadLog } from '../recovery/log-loader.ts';
@@ -424,6 +426,7 @@ export class UnifiedLog {
     this.truncateFullyAndStartAt(start.logStartOffset);
     this.#health.changing(`restoring ${this.name} from remote storage`, () => {
       this.#rolls.replaceSnapshot(start.localStartOffset, start.snapshot);
+      if (start.recentBatches) saveInheritedBatches(this.#context, this.path, start.recentBatches);
       this.#epochs.replace(start.epochs, start.logStartOffset, start.localStartOffset);
       this.#epochFile.writeSync();
       this.#local.truncateFullyAndStartAt(start.localStartOffset);
@@ -479,6 +482,17 @@ export class UnifiedLog {
   flush(): Promise<void> {
     this.writePending();
     return this.#flushes.flush();
+  }
+
+  /** Blocks until the written records are durable. After a disk error, the caller must take the directory offline. */
+  syncRecords(): void {
+    this.#local.syncRecords();
+  }
+
+  /** Called when a renamed copy replaces this log. The records that are not synced here need a new flush of the copy. */
+  handOverFlushes(copy: UnifiedLog): void {
+    copy.#local.limitRecoveryPoint(this.recoveryPoint);
+    this.#flushes.successor = copy.#flushes;
   }
 
   /** Whether `flush.messages` requires a flush before the last records count as written. */

@@ -7,7 +7,7 @@ import { causeText } from '../../base/logger.ts';
 import { childPath, PRODUCER_HISTORY } from '../file-names.ts';
 import { isDiskError, type LogContext } from '../log/log-context.ts';
 import { CorruptSnapshotError, decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.ts';
-import type { ProducerEntry, ProducerState } from './producer-state.ts';
+import { addOlderBatches, type ProducerEntry, type ProducerState } from './producer-state.ts';
 import { RecentBatches } from './recent-batches.ts';
 
 /** Bounds the time that a deletion or a restart spends on the file. */
@@ -27,7 +27,7 @@ export function encodeDeletedBatches(
   const affected = producers.filter(({ batches }) => (batches.first?.lastOffset ?? offset) < offset);
   if (affected.length > MAX_PRODUCERS) {
     warn(
-      `the producer history keeps only the latest ${MAX_PRODUCERS} of ${affected.length} producers; if one of the others retries a deleted batch (before offset ${offset}) after a restart, the batch may be written again`,
+      `the producer history keeps only the latest ${MAX_PRODUCERS} of ${affected.length} producers; if one of the others retries a deleted batch (before offset ${offset}), the batch may be written again`,
     );
   }
   const oldest = new Float64Array(affected.map(lastOffsetOf)).sort().at(-MAX_PRODUCERS) ?? -1;
@@ -51,10 +51,8 @@ export function restoreDeletedBatches(
   const path = childPath(directory, PRODUCER_HISTORY);
   try {
     if (files.statSync(path) === null) return;
-    for (const { producerId, epoch, batches } of decodeProducerSnapshot(files.readFileSync(path), path).reverse()) {
-      const entry = producers.get(producerId);
-      if (entry?.epoch === epoch && batches.last !== undefined) entry.batches.prepend(batches.last);
-    }
+    for (const saved of decodeProducerSnapshot(files.readFileSync(path), path).reverse())
+      addOlderBatches(producers.get(saved.producerId), saved);
   } catch (error) {
     if (!(error instanceof CorruptSnapshotError) && !isDiskError(error)) throw error;
     logger.warn(`${path} is ignored, so a retry of a deleted batch may be written again: ${causeText(error)}`);

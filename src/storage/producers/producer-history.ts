@@ -20,9 +20,9 @@ import { encodeDeletedBatches } from './deleted-batches.ts';
 import { ProducerState } from './producer-state.ts';
 
 /** More than clients commonly have in flight. */
-const TAIL_BYTES = 4 * 1024 * 1024;
+export const TAIL_BYTES = 4 * 1024 * 1024;
 /** Several times the default delivery timeout of the common clients. */
-const RETRY_WINDOW_MS = 15 * 60_000;
+export const RETRY_WINDOW_MS = 15 * 60_000;
 
 /** `producers` must hold exactly the state loaded from a snapshot at `snapshotOffset`. */
 export function restoreRecentBatches(

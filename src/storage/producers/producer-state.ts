@@ -306,6 +306,12 @@ export function isExpired(entry: ProducerEntry, nowMs: number, expirationMs: num
   return entry.currentTxnFirstOffset === NO_OFFSET && nowMs - entry.lastTimestamp >= expirationMs;
 }
 
+/** Adds the batches of `older` that lead up to the entry's own. */
+export function addOlderBatches(entry: ProducerEntry | undefined, older: ProducerEntry | undefined): void {
+  if (entry === undefined || entry.epoch !== older?.epoch) return;
+  for (const batch of older.batches.toArray().reverse()) entry.batches.prepend(batch);
+}
+
 function newEntry(producerId: number): ProducerEntry {
   return {
     producerId,

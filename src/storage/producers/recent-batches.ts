@@ -32,6 +32,12 @@ export class RecentBatches {
     return this.length === BATCHES_KEPT;
   }
 
+  /** Whether there is room left, and the sequence numbers show that the producer has written an older batch. */
+  get mayHaveOlder(): boolean {
+    const { first } = this;
+    return first !== undefined && !this.isFull && firstSequence(first) !== 0;
+  }
+
   get lastSequence(): number {
     const { numbers } = this;
     return numbers.length === 0 ? NO_SEQUENCE : (numbers[numbers.length - FIELDS] as number);

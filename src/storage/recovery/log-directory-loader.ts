@@ -130,7 +130,7 @@ function foundLog(
 export async function openPromoted(load: DirectoryLoad, future: FoundDirectory): Promise<void> {
   const name = partitionDirectory(future.topic, future.partition);
   const live = join(load.directory.path, name);
-  load.logger.warn(`${future.path} is the only directory of ${name}; it is renamed to ${live}`);
+  load.logger.warn(`${name} has no current log, so ${future.path} is renamed to ${live}`);
   load.files.renameSync(future.path, live);
   await openOrConvert(load, foundLog(name, future, true));
 }

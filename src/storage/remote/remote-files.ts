@@ -79,6 +79,15 @@ export class RemoteFiles {
     }
   }
 
+  /** Returns an offset from which the segment has at least `tailBytes` bytes left, or else its start offset. */
+  startOfTail(segment: RemoteSegment, tailBytes: number): Attempt<number> {
+    const position = segment.sizeInBytes - tailBytes;
+    if (position <= 0) return segment.startOffset;
+    const entry = this.#lastEntry(segment, 'offset', (bytes, at) => int32At(bytes, at + 4) <= position);
+    if (entry instanceof Promise) return entry;
+    return segment.startOffset + (entry === null ? 0 : int32At(entry, 0));
+  }
+
   #indexedPosition(segment: RemoteSegment, offset: number): Attempt<BatchPosition> {
     const isBefore = (bytes: Buffer, at: number): boolean => segment.startOffset + int32At(bytes, at) <= offset;
     const entry = this.#lastEntry(segment, 'offset', isBefore);

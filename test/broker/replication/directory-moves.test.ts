@@ -6,7 +6,7 @@ import { LOST_DIR, UNASSIGNED_DIR } from '../../../src/base/uuid.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import { FaultyFiles } from '../../storage/faulty-files.ts';
-import { readAll } from '../../storage/support.ts';
+import { batch, readAll } from '../../storage/support.ts';
 import {
   BrokerHarness,
   configRecord,
@@ -399,6 +399,89 @@ it('is completed at startup if the node was killed in the last step', async () =
   expect(fs.existsSync(future)).toBe(true);
   broker = await broker.restart('killed', { directories: 2 });
   expect([log().directory, log().logEndOffset]).toEqual([to, 2]);
+});
+
+it.each([2, 4])('recognizes retries of %i batches that were deleted before the move', async (deleted) => {
+  const append = (baseSequence: number) =>
+    log().appendAsLeader(
+      batch({ producerId: 7, producerEpoch: 0, baseSequence, timestamp: broker.time.nowMs() }),
+      log().latestEpoch,
+    );
+  for (let sequence = 0; sequence < 4; sequence++) append(sequence);
+  log().updateHighWatermark(4);
+  log().deleteRecordsBefore(deleted);
+  broker = await broker.restart('clean', { directories: 2 });
+  const to = other();
+  const before = broker.assigned.length;
+  await move(to);
+  await told(before + 1);
+  assign(to);
+  expect(log().directory).toBe(to);
+  expect(append(1)).toMatchObject({ duplicate: true, baseOffset: 1 });
+  broker = await broker.restart('killed', { directories: 2 });
+  expect(append(1)).toMatchObject({ duplicate: true, baseOffset: 1 });
+});
+
+it.each([
+  ['EIO', 1],
+  ['EMFILE', 2],
+])('keeps the log when the last sync fails with %s', async (code, liveDirectories) => {
+  const files = new FaultyFiles();
+  broker = await BrokerHarness.start({ directories: 2, files });
+  brokers.push(broker);
+  broker.withTopics({ t: { partitions: 1 } });
+  const [from, to] = [log().directory, other()];
+  const before = broker.assigned.length;
+  await move(to);
+  await told(before + 1);
+  broker.append('t', 'a');
+  await log().flush();
+  files.failWith({ operation: 'sync', path: /-future/, code });
+  assign(to);
+  expect(broker.logs.liveDirectories).toHaveLength(liveDirectories);
+  expect([log().directory, log().logEndOffset, namesIn(from)]).toEqual([from, 1, ['t-0']]);
+});
+
+it('chooses the assigned copy if a power failure has left two future logs', async () => {
+  broker.append('t', 'a');
+  const [from, to] = broker.directories as [string, string];
+  const future = `t-0.${'0'.repeat(32)}-future`;
+  fs.cpSync(join(from, 't-0'), join(from, future), { recursive: true });
+  broker.append('t', 'b');
+  assign(to);
+  broker.logs.abandon();
+  fs.renameSync(join(from, 't-0'), join(to, future));
+  broker = await broker.restart('killed', { directories: 2 });
+  broker.logs.renameStrays(() => idOf(to));
+  expect([namesIn(from), namesIn(to)]).toEqual([[expect.stringMatching(/-stray$/)], ['t-0']]);
+});
+
+it('completes a running flush in the new directory', async () => {
+  const to = other();
+  const before = broker.assigned.length;
+  await move(to);
+  await told(before + 1);
+  broker.append('t', 'a');
+  const flushed = log().flush();
+  assign(to);
+  await flushed;
+  expect([log().directory, log().recoveryPoint]).toEqual([to, 1]);
+});
+
+it('postpones the switch if it would have to sync many records', async () => {
+  const [from, to] = [log().directory, other()];
+  const before = broker.assigned.length;
+  await move(to);
+  await told(before + 1);
+  broker.append('t', ...Array.from({ length: 20 }, () => 'x'.repeat(1_000_000)));
+  await log().flush();
+  while (broker.logs.futures.get('t-0')?.logEndOffset !== 20) await turns();
+  assign(to);
+  expect(log().directory).toBe(from);
+  assign(from);
+  await told(before + 3);
+  assign(to);
+  expect([log().directory, log().recoveryPoint]).toEqual([to, 20]);
 });
 
 it('switches only when a deletion since the announcement is durable in the new directory', async () => {

@@ -3,6 +3,7 @@
  * every ISR. The cluster must recover without an operator, every acknowledged record and deletion must last, and every
  * replica must give a `read_committed` consumer the same state when it leads.
  */
+
 import type { Seeded } from '../../../src/base/seeded.ts';
 import { alterReassignments, alterReplicaLogDirs, electLeaders } from '../../../src/client/admin/partitions.ts';
 import { createTopics } from '../../../src/client/admin/topics.ts';
@@ -14,11 +15,11 @@ import { buildCluster, type Cluster } from '../shapes.ts';
 import { Watch } from '../watch.ts';
 import { Application, EVENTS, TABLE } from './application.ts';
 import { DAMAGES, Disks } from './disks.ts';
+import { Driver } from './driver.ts';
 
 const EPISODES = ['outage', 'shutdown', 'decline', 'absence', 'lostDisk', 'lostNode', 'move'] as const;
 export type Episode = (typeof EPISODES)[number];
 const EPISODES_PER_SEED = 3;
-const STEP_MS = 120_000;
 
 const COMPACTED = {
   'cleanup.policy': 'compact',
@@ -30,6 +31,7 @@ const COMPACTED = {
 
 class Scenario {
   readonly #world: World;
+  readonly #driver: Driver;
   readonly #random: Seeded;
   readonly #cluster: Cluster;
   readonly #watch: Watch;
@@ -51,6 +53,7 @@ class Scenario {
     const features = [`eligible.leader.replicas.version=${random.pick([0, 1, 1])}`];
     const shape = random.pick(['combined', 'separate'] as const);
     this.#world = world;
+    this.#driver = new Driver(world);
     this.#random = random;
     this.#watch = watch;
     this.#cluster = buildCluster(network, shape, random.fork('cluster'), properties, { features });
@@ -71,7 +74,7 @@ class Scenario {
     }
     this.#recover();
     const events = { name: EVENTS.topic, partitions: 1, replicationFactor: 3, configs: { 'segment.ms': '2000' } };
-    this.#call(
+    this.#driver.call(
       'create the topics',
       createTopics(client, [events, { ...events, name: TABLE.topic, configs: COMPACTED }]),
     );
@@ -79,7 +82,7 @@ class Scenario {
     for (let round = 0; round < EPISODES_PER_SEED; round++) {
       this.#awaitWrites();
       for (const node of brokers) this.#disks.copy(node);
-      this.#pass(this.#random.between(0, 4_000));
+      this.#driver.pass(this.#random.between(0, 4_000));
       this.#recover();
       const episode = this.#random.pick(episodes);
       this.#world.note(WORLD_OWNER, `episode ${episode}`);
@@ -92,7 +95,7 @@ class Scenario {
   readonly #episodes: Record<Episode, (intact: SimNode, second: SimNode, third: SimNode) => void> = {
     outage: (intact, ...others) => {
       const includesControllers = this.#random.chance(0.5);
-      this.#inEvent(() => {
+      this.#driver.inEvent(() => {
         for (const node of includesControllers ? this.#cluster.nodes : this.#cluster.brokers)
           node.crash(node === intact ? 'kill' : this.#random.pick(['kill', 'power']));
       });
@@ -108,7 +111,7 @@ class Scenario {
     decline: (intact, ...others) => {
       for (const node of others) {
         this.#stop(node);
-        this.#pass(this.#random.between(0, 3_000));
+        this.#driver.pass(this.#random.between(0, 3_000));
       }
       const isInSync = this.#isInSync(intact);
       this.#stop(intact, 'kill');
@@ -117,9 +120,11 @@ class Scenario {
     absence: (intact, second, absent) => {
       this.#stop(absent);
       const { nodeId } = absent.config;
-      this.#until('shrink the ISRs', () => this.#watch.isrs.every((isr) => isr.length === 2 && !isr.includes(nodeId)));
+      this.#driver.until('shrink the ISRs', () =>
+        this.#watch.isrs.every((isr) => isr.length === 2 && !isr.includes(nodeId)),
+      );
       this.#awaitWrites();
-      this.#pass(this.#random.between(2_000, 6_000));
+      this.#driver.pass(this.#random.between(2_000, 6_000));
       if (this.#random.chance(0.5)) return;
       for (const node of [intact, second]) this.#stop(node, 'kill');
       for (const node of [intact, second]) node.start();
@@ -131,39 +136,39 @@ class Scenario {
       this.#stop(damaged);
       this.#damage(damaged);
       damaged.start();
-      this.#until('start the broker', () => damaged.state === 'running');
+      this.#driver.until('start the broker', () => damaged.state === 'running');
       // Interrupt the copy.
-      this.#pass(this.#random.between(0, 40));
+      this.#driver.pass(this.#random.between(0, 40));
       if (this.#random.chance(0.6)) this.#stop(this.#random.pick([intact, second, damaged]), 'kill');
     },
     // The outdated node and the empty one return first, and may be a majority of the voters.
     lostNode: (intact, replaced, outdated) => {
       this.#stop(outdated);
       this.#awaitWrites();
-      this.#pass(1_000);
+      this.#driver.pass(1_000);
       const isInSync = this.#isInSync(intact);
       for (const node of [intact, replaced]) this.#stop(node, 'kill');
-      if (isInSync) this.#inEvent(() => this.#disks.damage(replaced, 'replaceAll'));
+      if (isInSync) this.#driver.inEvent(() => this.#disks.damage(replaced, 'replaceAll'));
       for (const node of [outdated, replaced]) node.start();
-      this.#pass(6_000);
+      this.#driver.pass(6_000);
     },
     move: ({ config }) => {
       const move = { ...this.#random.pick([EVENTS, TABLE]), brokerId: config.nodeId };
       const directory = this.#random.pick(config.logDirs);
-      this.#call('move a log', alterReplicaLogDirs(this.#application.client, [{ ...move, directory }]));
+      this.#driver.call('move a log', alterReplicaLogDirs(this.#application.client, [{ ...move, directory }]));
     },
   };
 
   #restartAfterDamage(damaged: readonly SimNode[]): void {
-    this.#pass(this.#random.pick([10, 4_000]));
+    this.#driver.pass(this.#random.pick([10, 4_000]));
     for (const node of damaged) if (this.#random.chance(0.75)) this.#damage(node);
     // A majority of the voters keep their metadata.
     if (damaged.length > 0 && this.#random.chance(0.3))
-      this.#inEvent(() => this.#disks.damage(this.#random.pick(damaged), 'replaceAll'));
+      this.#driver.inEvent(() => this.#disks.damage(this.#random.pick(damaged), 'replaceAll'));
     for (const node of this.#shuffled(this.#cluster.nodes)) {
       if (node.state !== 'down') continue;
       node.start();
-      this.#pass(this.#random.pick([0, 300, 4_000]));
+      this.#driver.pass(this.#random.pick([0, 300, 4_000]));
       if (this.#random.chance(0.15)) this.#stop(this.#random.pick(this.#cluster.nodes), 'kill');
     }
   }
@@ -174,7 +179,7 @@ class Scenario {
 
   #damage(node: SimNode): void {
     this.#damages++;
-    this.#inEvent(() => this.#disks.damage(node, this.#random.pick([...DAMAGES, 'replace', 'restore'])));
+    this.#driver.inEvent(() => this.#disks.damage(node, this.#random.pick([...DAMAGES, 'replace', 'restore'])));
   }
 
   #verifyEachReplica(): void {
@@ -185,20 +190,20 @@ class Scenario {
       const replicas = [leader, ...ids.filter((id) => id !== leader)];
       const places = [EVENTS, TABLE].map((place) => ({ ...place, replicas }));
       this.#recover();
-      this.#call('reorder the replicas', alterReassignments(client, places));
-      this.#call('elect the leaders', electLeaders(client, 'preferred', places));
-      this.#until('move the leaders', () =>
+      this.#driver.call('reorder the replicas', alterReassignments(client, places));
+      this.#driver.call('elect the leaders', electLeaders(client, 'preferred', places));
+      this.#driver.until('move the leaders', () =>
         places.every(({ topic }) => this.#watch.placementOf(topic, 0)?.leader === leader),
       );
-      this.#pass(1_000);
-      return this.#call(`read from broker ${leader}`, this.#application.verify());
+      this.#driver.pass(1_000);
+      return this.#driver.call(`read from broker ${leader}`, this.#application.verify());
     });
     if (new Set(states).size > 1) throw new Error(`the replicas differ: ${states.join(' and ')}`);
   }
 
   #stop(node: SimNode, how = this.#random.pick(['clean', 'kill', 'power'] as const)): void {
-    this.#inEvent(() => (how === 'clean' ? node.stop() : node.crash(how)));
-    this.#until(`stop ${node.name}`, () => node.state === 'down');
+    this.#driver.inEvent(() => (how === 'clean' ? node.stop() : node.crash(how)));
+    this.#driver.until(`stop ${node.name}`, () => node.state === 'down');
     if (this.#cluster.brokers.includes(node)) this.#disks.copy(node);
   }
 
@@ -206,45 +211,22 @@ class Scenario {
     const { nodes } = this.#cluster;
     for (const node of nodes) node.start();
     const isRunning = () => nodes.every(({ state }) => state === 'running');
-    this.#until('bring all replicas in sync', () => isRunning() && this.#watch.isrs.every((isr) => isr.length === 3));
+    this.#driver.until(
+      'bring all replicas in sync',
+      () => isRunning() && this.#watch.isrs.every((isr) => isr.length === 3),
+    );
   }
 
   #awaitWrites(): void {
     const { counts } = this.#application;
     const wanted = counts.acked + 5;
-    this.#until('acknowledge records', () => counts.acked >= wanted);
+    this.#driver.until('acknowledge records', () => counts.acked >= wanted);
   }
 
   #pauseWrites(): void {
     this.#application.isPaused = true;
-    this.#until('finish the writes', () => this.#application.isIdle);
-    this.#pass(2_000);
-  }
-
-  #call<Result>(goal: string, call: Promise<Result>): Result {
-    const results: Result[] = [];
-    call.then(
-      (result) => results.push(result),
-      (error: unknown) => this.#world.fail(`failed to ${goal}: ${error}`),
-    );
-    this.#until(goal, () => results.length > 0);
-    return results[0] as Result;
-  }
-
-  /** A crash takes effect at the end of an event. */
-  #inEvent(run: () => void): void {
-    this.#world.after(0, WORLD_OWNER, 'operator', run);
-    this.#pass(0);
-  }
-
-  #pass(ms: number): void {
-    this.#world.run(this.#world.nowMs + ms);
-  }
-
-  #until(goal: string, isReached: () => boolean): void {
-    const world = this.#world;
-    if (!world.run(world.nowMs + STEP_MS, isReached) || world.failure !== null)
-      throw new Error(`failed to ${goal} in time`);
+    this.#driver.until('finish the writes', () => this.#application.isIdle);
+    this.#driver.pass(2_000);
   }
 
   #shuffled(nodes: readonly SimNode[]): SimNode[] {
