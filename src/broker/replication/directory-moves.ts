@@ -35,7 +35,7 @@ interface Move {
 }
 
 const CHUNK_BYTES = 1024 * 1024;
-/** The maximum number of chunks copied or synced in the final step, which swaps the logs. */
+/** The maximum number of chunks copied in the final step, which swaps the logs. */
 const LAST_CHUNKS = 16;
 /** How often the loop checks for work while all future logs are caught up or the quota is exceeded. */
 const IDLE_MS = 100;
@@ -125,7 +125,9 @@ export class DirectoryMoves {
     }
     this.#moves.delete(partition);
     try {
-      if (this.#catchUp(move) && isDurableEnough(move.future, partition.log)) this.#switch(move);
+      // A deletion that was acknowledged since the announcement must first be durable in the new directory too.
+      if (this.#catchUp(move) && move.future.start.durableOffset >= partition.log.start.durableOffset)
+        this.#switch(move);
       else this.#postpone(move);
     } catch (error) {
       this.#options.logger.error(`Failed to complete the move of ${partition.name}`, error);
@@ -193,6 +195,8 @@ export class DirectoryMoves {
     if (partition.log.gapAt !== null) return false;
     try {
       const bytes = copyChunk(partition.log, future, this.#options.logger);
+      // This leaves little for the final step to sync. A disk error takes the directory offline, which ends the move.
+      if (bytes > 0 && move.hasCaughtUp) future.flush().catch(() => {});
       if (bytes > 0) this.#options.quota.record(bytes);
       else if (!move.isAnnounced) this.#announce(move);
       else return false;
@@ -266,15 +270,6 @@ export class DirectoryMoves {
     // epochs.
     future.writeEpochs().catch(() => {});
   }
-}
-
-/** Reports whether the final step can make the future log as durable as the current one without blocking for long. */
-function isDurableEnough(future: UnifiedLog, log: UnifiedLog): boolean {
-  // A deletion that was acknowledged since the announcement must first be durable in the new directory too.
-  if (future.start.durableOffset < log.start.durableOffset) return false;
-  const { recoveryPoint, logEndOffset, localStartOffset, sizeInBytes } = future;
-  const unsyncedShare = Math.min(1, (logEndOffset - recoveryPoint) / Math.max(1, logEndOffset - localStartOffset));
-  return recoveryPoint >= log.recoveryPoint || unsyncedShare * sizeInBytes <= LAST_CHUNKS * CHUNK_BYTES;
 }
 
 /**

@@ -90,15 +90,17 @@ export class FutureLogs {
 
   /**
    * Replaces `log` with its future log, which must have caught up. Returns false if a disk fails, in which case both
-   * logs keep their names.
+   * logs keep their names. Throws if file descriptors run out.
    */
   promote(log: UnifiedLog, future: UnifiedLog): boolean {
     const directory = this.#directoryOf(future);
     const source = this.#current.directories.find(({ logs }) => logs.has(log));
     if (directory === undefined || source === undefined) return false;
     const { path } = log;
+    // A truncation lowers the recovery point below records that were synced.
+    const durableEnd = log.isFlushDue ? log.logEndOffset : log.recoveryPoint;
     // This sync blocks, because a log that is flushed after every append would always be ahead of its copy.
-    const isLessDurable = future.recoveryPoint < log.recoveryPoint;
+    const isLessDurable = future.recoveryPoint < durableEnd;
     if (isLessDurable && !this.#change(directory, `flushing ${future.path}`, () => future.syncRecords())) return false;
     inheritProducers(directory.context as LogContext, log, future);
     if (!this.#rename(source, log, this.#removal.markedPath(source, log, 'delete'))) return false;

@@ -144,7 +144,10 @@ export class LogLoading {
         this.#logger.warn(`Found future log dir ${future.path}, whose current log is offline; it is kept`);
       } else {
         promoted.set(name, future.directory);
-        await openPromoted(this.#loadOf(future.directory, []), future);
+        await openPromoted(this.#loadOf(future.directory, []), future).catch((error: unknown) => {
+          if (!isRival) throw error;
+          this.#owner.failDirectory(future.directory.path, `Error while opening ${future.path}`, error);
+        });
       }
     }
   }

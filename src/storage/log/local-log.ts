@@ -54,7 +54,7 @@ export interface LocalLogOptions {
 /** The end of the log at the time a flush started. */
 export interface FlushMark {
   readonly endOffset: number;
-  readonly truncations: number;
+  readonly generation: number;
 }
 
 export class LocalLog {
@@ -77,7 +77,8 @@ export class LocalLog {
    * the indexes.
    */
   #hasChanged: boolean;
-  #truncations = 0;
+  /** Counts the calls of `limitRecoveryPoint`. */
+  #generation = 0;
   /** Created on first use. */
   #changing: Set<ThreadedWrite> | null = null;
   #isDeleting = false;
@@ -294,6 +295,8 @@ export class LocalLog {
     this.#discardFrom(last + 1);
     this.#active = this.#segments.at(-1) as LogSegment;
     this.#hasChanged = true;
+    // The owner removes later producer snapshots, which a power failure must not bring back.
+    this.#hasNewNames = true;
     this.#logEndOffset = this.#active.truncateTo(offset, this.#context.clock.nowMs(), syncs);
     this.#afterTruncation();
   }
@@ -345,7 +348,7 @@ export class LocalLog {
 
   /** Must be called before a flush first awaits anything. */
   flushMark(endOffset: number): FlushMark {
-    return { endOffset, truncations: this.#truncations };
+    return { endOffset, generation: this.#generation };
   }
 
   /** Writes the buffered index entries of rolled segments. This may fail on a full disk and can be retried. */
@@ -367,8 +370,8 @@ export class LocalLog {
       this.#hasNewNames ||= hasNewNames;
       throw error;
     }
-    // Data written after a concurrent truncation has not been synced.
-    if (this.#health.closed || mark.truncations !== this.#truncations) return;
+    // This flush does not cover a concurrent truncation or move.
+    if (this.#health.closed || mark.generation !== this.#generation) return;
     this.#health.assert(mark.endOffset <= this.#logEndOffset, 'the recovery point is within the log');
     this.#recoveryPoint = Math.max(this.#recoveryPoint, mark.endOffset);
   }
@@ -382,7 +385,7 @@ export class LocalLog {
 
   /** Lowers the recovery point to at most `offset`. A flush that is already running does not advance it. */
   limitRecoveryPoint(offset: number): void {
-    this.#truncations++;
+    this.#generation++;
     this.#recoveryPoint = Math.min(this.#recoveryPoint, offset);
   }
 

@@ -418,6 +418,9 @@ it.each([2, 4])('recognizes retries of %i batches that were deleted before the m
   assign(to);
   expect(log().directory).toBe(to);
   expect(append(1)).toMatchObject({ duplicate: true, baseOffset: 1 });
+  append(4);
+  log().truncateTo(deleted);
+  expect(append(deleted)).toMatchObject({ duplicate: false, baseOffset: deleted });
   broker = await broker.restart('killed', { directories: 2 });
   expect(append(1)).toMatchObject({ duplicate: true, baseOffset: 1 });
 });
@@ -468,20 +471,13 @@ it('completes a running flush in the new directory', async () => {
   expect([log().directory, log().recoveryPoint]).toEqual([to, 1]);
 });
 
-it('postpones the switch if it would have to sync many records', async () => {
-  const [from, to] = [log().directory, other()];
+it('syncs the copy in the background while it waits for the controller', async () => {
   const before = broker.assigned.length;
-  await move(to);
+  await move(other());
   await told(before + 1);
-  broker.append('t', ...Array.from({ length: 20 }, () => 'x'.repeat(1_000_000)));
-  await log().flush();
-  while (broker.logs.futures.get('t-0')?.logEndOffset !== 20) await turns();
-  assign(to);
-  expect(log().directory).toBe(from);
-  assign(from);
-  await told(before + 3);
-  assign(to);
-  expect([log().directory, log().recoveryPoint]).toEqual([to, 20]);
+  broker.append('t', 'a', 'b');
+  await turns();
+  await vi.waitFor(() => expect(broker.logs.futures.get('t-0')?.recoveryPoint).toBe(2), 30_000);
 });
 
 it('switches only when a deletion since the announcement is durable in the new directory', async () => {
