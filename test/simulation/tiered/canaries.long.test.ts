@@ -91,6 +91,7 @@ const CANARIES: readonly Omit<Canary, 'tiered'>[] = [
   },
   {
     name: 'a leader that keeps the segments although it has seen the request to delete them',
+    firstSeed: 14,
     shape: 'one',
     says: /the object .* remains/,
     plant: () => replace(KeptSegments.prototype, 'isDisabledByUser', { value: async () => false }),
