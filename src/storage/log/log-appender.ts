@@ -7,6 +7,8 @@
  */
 import type { AppendOrigin } from '../../protocol/batch/append-origin.ts';
 import { baseOffsetAt, batchSizeAt, maxTimestampAt, NO_TIMESTAMP } from '../../protocol/batch/batch.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { ProducerBatch } from '../producers/recent-batches.ts';
 import { assignOffsets, checkAssignedOffsets, checkBatchSizes } from './append-checks.ts';
 import type { AppendResult } from './append-result.ts';
@@ -82,8 +84,7 @@ export class LogAppender {
     const baseOffset = isAccepted ? writer.nextOffset : local.logEndOffset;
     const duplicate = this.#checkProducer(bytes, baseOffset, origin);
     if (duplicate !== null) {
-      this.#retries ??= new RetryCheck(this.#parts);
-      this.#retries.check(bytes, duplicate);
+      this.#retryCheck().check(bytes, duplicate);
       const { lastOffset, offsetDelta, timestamp } = duplicate;
       return this.#result(lastOffset - offsetDelta, lastOffset, timestamp, writer.completionOf(lastOffset), true);
     }
@@ -142,10 +143,21 @@ export class LogAppender {
 
   #checkProducer(bytes: Buffer, nextOffset: number, origin: AppendOrigin): ProducerBatch | null {
     for (let at = 0; at < bytes.length; at += batchSizeAt(bytes, at)) {
-      const duplicate = this.#parts.producers.check(bytes, at, nextOffset, origin);
-      if (duplicate !== null) return duplicate;
+      try {
+        const duplicate = this.#parts.producers.check(bytes, at, nextOffset, origin);
+        if (duplicate !== null) return duplicate;
+      } catch (error) {
+        if (error instanceof KafkaError && error.code === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)
+          this.#retryCheck().checkRejected(bytes, at);
+        throw error;
+      }
     }
     return null;
+  }
+
+  #retryCheck(): RetryCheck {
+    this.#retries ??= new RetryCheck(this.#parts);
+    return this.#retries;
   }
 
   /** `completion` is null if the records were written without one. */

@@ -74,6 +74,19 @@ export class RecentBatches {
       this.numbers = [lastSequence, lastOffset, offsetDelta, timestamp].concat(this.numbers);
   }
 
+  /** Returns the batches that end before `offset`. */
+  before(offset: number): RecentBatches {
+    const count = this.toArray().filter(({ lastOffset }) => lastOffset < offset).length;
+    return new RecentBatches(this.numbers.slice(0, count * FIELDS));
+  }
+
+  /** Whether the producer has already used this sequence number, in a batch that is not among these. */
+  hasForgotten(sequence: number): boolean {
+    // Sequence numbers wrap, so the nearer direction counts.
+    const isUsed = this.length > 0 && ((this.lastSequence - sequence) & 0x7fff_ffff) < 0x4000_0000;
+    return isUsed && !this.toArray().some((batch) => firstSequence(batch) === sequence);
+  }
+
   toArray(): ProducerBatch[] {
     return Array.from({ length: this.length }, (_, index) => this.#batch(index));
   }
