@@ -289,7 +289,7 @@ By default, a node limits neither the number of connections nor the rate of conn
 | Wait for a write to a hung disk (\`kts.log.dir.stall.timeout.ms\`) | ${seconds(brokerDefault(STALL_TIMEOUT))} | The directory's replicas leave the ISR. |
 | Truncated records that one log directory sets aside (\`kts.log.set.aside.bytes\`) | ${size(brokerDefault(SET_ASIDE_BYTES))} | Further records are truncated without a copy, and their offsets are logged. |
 | Reads of old records that wait for one log directory | ${count(MAX_WAITING_PREFETCHES)} | Further requests wait without reading and time out. |
-| Remote records that a rebuilt replica searches for the recent batches of producers | ${size(TAIL_BYTES)}, ${count(MAX_TAIL_SEGMENTS)} segments | Of the earlier batches, it knows only each producer's last. A retry of another gets OUT_OF_ORDER_SEQUENCE_NUMBER, and the client may write it again. |
+| Remote records that a rebuilt replica searches for the recent batches of producers | ${size(TAIL_BYTES)}, ${count(MAX_TAIL_SEGMENTS)} segments | Of the earlier batches, it knows only each producer's last. A retry of another gets OUT_OF_ORDER_SEQUENCE_NUMBER, and the client may write it again. The leader then [logs a warning](operate/durability.md#retries-that-a-leader-does-not-recognize). |
 | Partitions that requests open at once, just after a start | ${count(MAX_OPENED_PER_TURN)} | The others return NOT_LEADER_OR_FOLLOWER, and clients retry. |
 | Segment and index files that are open at once | ${count(MAX_POOL_SIZE)} | The least recently used are closed. A low \`ulimit -n\` reduces this limit, and so do connections. A connection that would leave too few descriptors is closed. |
 

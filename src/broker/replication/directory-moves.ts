@@ -32,6 +32,10 @@ interface Move {
   hasCaughtUp: boolean;
   /** The new directory has been reported to the controller. */
   isAnnounced: boolean;
+  /** The future log is being made durable, which precedes the report. */
+  isSyncing: boolean;
+  /** The future log has been truncated since that began, so its checkpoints and saved producers are out of date. */
+  isRewound: boolean;
 }
 
 const CHUNK_BYTES = 1024 * 1024;
@@ -64,7 +68,14 @@ export class DirectoryMoves {
     try {
       const future = logs.futures.create(partition.log, directory);
       partition.log.tombstones.future = future;
-      this.#moves.set(partition, { partition, future, hasCaughtUp: false, isAnnounced: false });
+      this.#moves.set(partition, {
+        partition,
+        future,
+        hasCaughtUp: false,
+        isAnnounced: false,
+        isSyncing: false,
+        isRewound: false,
+      });
     } catch (error) {
       logger.error(`Failed to create the log of ${partition.name} in ${directoryPath}`, error);
       return ErrorCode.KAFKA_STORAGE_ERROR;
@@ -125,9 +136,7 @@ export class DirectoryMoves {
     }
     this.#moves.delete(partition);
     try {
-      // A deletion that was acknowledged since the announcement must first be durable in the new directory too.
-      if (this.#catchUp(move) && move.future.start.durableOffset >= partition.log.start.durableOffset)
-        this.#switch(move);
+      if (this.#catchUp(move) && isDurable(move)) this.#switch(move);
       else this.#postpone(move);
     } catch (error) {
       this.#options.logger.error(`Failed to complete the move of ${partition.name}`, error);
@@ -194,11 +203,11 @@ export class DirectoryMoves {
     // Records lost in a crash must first be fetched from the leader, because the future log would not record the gap.
     if (partition.log.gapAt !== null) return false;
     try {
-      const bytes = copyChunk(partition.log, future, this.#options.logger);
+      const bytes = copyChunk(move, this.#options.logger);
       // This leaves little for the final step to sync. A disk error takes the directory offline, which ends the move.
       if (bytes > 0 && move.hasCaughtUp) future.flush().catch(() => {});
       if (bytes > 0) this.#options.quota.record(bytes);
-      else if (!move.isAnnounced) this.#announce(move);
+      else if (!move.isAnnounced && !move.isSyncing) this.#announce(move);
       else return false;
       return true;
     } catch (error) {
@@ -210,33 +219,39 @@ export class DirectoryMoves {
 
   /** Reports the new directory to the controller once everything copied so far is durable in it. */
   #announce(move: Move): void {
+    const { logs, logger, assignDirectory } = this.#options;
+    const { partition, future } = move;
     move.isAnnounced = true;
     move.hasCaughtUp = true;
-    const { partition, future } = move;
-    const { removedEnd } = partition.log.tombstones;
-    Promise.all([future.flush(), future.tombstones.record(removedEnd), future.start.checkpoint()]).then(
+    move.isSyncing = true;
+    move.isRewound = false;
+    logs.futures.sync(partition.log, future).then(
       () => {
-        if (this.#moves.get(partition) !== move) return;
-        this.#options.assignDirectory(future.topicId, partition.id, future.directoryId);
+        move.isSyncing = false;
+        // The move may have been cancelled or postponed meanwhile.
+        if (this.#moves.get(partition) === move && move.hasCaughtUp)
+          assignDirectory(future.topicId, partition.id, future.directoryId);
       },
-      () => {
+      (error: unknown) => {
         // The move may have been cancelled, which aborts its flush, and another one started.
-        if (this.#moves.get(partition) === move) this.abandon(partition);
+        if (this.#moves.get(partition) !== move || this.#stopped) return;
+        logger.error(`Failed to move the log of ${partition.name} to ${future.directory}`, error);
+        this.abandon(partition);
       },
     );
   }
 
   /** Copies the remaining records. Returns false if too much is left for one step, which blocks the broker. */
-  #catchUp({ partition, future }: Move): boolean {
-    partition.log.finishWrites();
+  #catchUp(move: Move): boolean {
+    move.partition.log.finishWrites();
     for (let chunk = 0; chunk < LAST_CHUNKS; chunk++) {
-      if (copyChunk(partition.log, future, this.#options.logger) === 0) return true;
+      if (copyChunk(move, this.#options.logger) === 0) return true;
     }
     return false;
   }
 
   /**
-   * Postpones the swap: the quota slowed the copy while the controller was unavailable, so it must catch up again. The
+   * Postpones the swap, because the copy has fallen behind or is not durable, and must be announced again. The
    * new directory is reported again only after the metadata names the current one. If both were reported together, the
    * controller would have no change to confirm.
    */
@@ -273,15 +288,25 @@ export class DirectoryMoves {
 }
 
 /**
+ * The metadata may name the new directory before the sync has ended, if an earlier move to it was cancelled. A deletion
+ * that was acknowledged since the sync must first be durable in the new directory too.
+ */
+function isDurable({ partition, future, isSyncing, isRewound }: Move): boolean {
+  return !isSyncing && !isRewound && future.start.durableOffset >= partition.log.start.durableOffset;
+}
+
+/**
  * Truncates the future log where it diverges, then copies a chunk. Returns the bytes copied, or 0 if it has caught up.
  */
-function copyChunk(from: UnifiedLog, to: UnifiedLog, logger: Logger): number {
+function copyChunk(move: Move, logger: Logger): number {
+  const [from, to] = [move.partition.log, move.future];
   const { epoch, endOffset } = { epoch: to.latestEpoch, endOffset: to.logEndOffset };
   const end = from.endOffsetForEpoch(epoch);
   if (end.endOffset >= 0 && (end.leaderEpoch < epoch || end.endOffset < endOffset)) {
     truncateFollower(to, commonOffset(to, { epoch: end.leaderEpoch, endOffset: end.endOffset }), { logger });
   }
   if (to.logEndOffset < from.localStartOffset || to.logEndOffset > from.logEndOffset) startOver(from, to);
+  if (to.logEndOffset !== endOffset) move.isRewound = true;
   const bytes = to.logEndOffset < from.logEndOffset ? appendChunk(from, to) : 0;
   // Records may be deleted even when there is nothing left to copy.
   to.updateHighWatermark(from.highWatermark);

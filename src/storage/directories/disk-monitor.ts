@@ -157,7 +157,7 @@ export class DiskMonitor {
     this.#whenCallEnds = null;
   }
 
-  /** Waits for work on this disk during a stop. Resolves with false if the disk stalls first. */
+  /** Waits for work on this disk. Resolves with false if the disk stalls first. */
   unlessStalled(work: Promise<unknown>, timers: Timers, timeoutMs: number): Promise<boolean> {
     return new Promise((resolve, reject) => {
       const check = (): void => {

@@ -5,20 +5,25 @@
  * left on its own.
  *
  * Invariant: synced records stay durable, although a power failure may undo either rename. They are synced in the future
- * log before the first rename. Later records count as synced only after the second rename is durable.
+ * log before the first rename. Later records count as synced only after the second rename is durable. A move completes
+ * only after the renames of earlier moves are durable, so start-up (interrupted-moves.ts) has to resolve only the last one.
  */
 
 import { join } from 'node:path';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 import { isOutOfDescriptors, type LogContext } from '../log/log-context.ts';
 import { UnifiedLog } from '../log/unified-log.ts';
-import { inheritProducers } from '../producers/inherited-producers.ts';
+import { inheritProducers, saveInheritedProducers } from '../producers/inherited-producers.ts';
+import type { DirectoryTasks } from './directory-tasks.ts';
 import type { LogDirectory } from './log-directory.ts';
+import type { LogManagerOptions } from './log-manager-options.ts';
 import type { LogRemoval } from './log-removal.ts';
 
 /** The LogManager operations on current logs and failed directories that FutureLogs needs. */
 export interface CurrentLogs {
   readonly directories: readonly LogDirectory[];
-  readonly tasks: { rewriteCheckpoints(): Promise<unknown> };
+  readonly tasks: Pick<DirectoryTasks, 'rewriteCheckpoints' | 'eachDirectory'>;
   deleteLog(log: UnifiedLog): void;
   takeLog(log: UnifiedLog): void;
   failDirectory(path: string, message: string, cause: unknown): void;
@@ -27,12 +32,14 @@ export interface CurrentLogs {
 export class FutureLogs {
   readonly #current: CurrentLogs;
   readonly #removal: LogRemoval;
+  readonly #options: LogManagerOptions;
   /** The future logs by partition name. */
   readonly #logs = new Map<string, UnifiedLog>();
   /** The target directories of moves that were interrupted by a shutdown. */
   readonly #interrupted = new Map<string, string>();
 
-  constructor(current: CurrentLogs, removal: LogRemoval) {
+  constructor(current: CurrentLogs, removal: LogRemoval, options: LogManagerOptions) {
+    this.#options = options;
     this.#current = current;
     this.#removal = removal;
   }
@@ -65,6 +72,28 @@ export class FutureLogs {
     return future;
   }
 
+  /**
+   * Makes a future log that has caught up durable, with its checkpoints and the renames of earlier moves. A disk that
+   * hangs is not waited for: if it returns with an outdated log, start-up finds that by the checkpointed recovery point.
+   */
+  async sync(log: UnifiedLog, future: UnifiedLog): Promise<void> {
+    const context = this.#directoryOf(future)?.context as LogContext;
+    const { timers, stallTimeoutMs = Number.POSITIVE_INFINITY } = this.#options;
+    await Promise.all([
+      future.flush(),
+      future.tombstones.record(log.tombstones.removedEnd),
+      saveInheritedProducers(context, log.producers, future),
+    ]);
+    const results = await Promise.all([
+      context.checkpointOffsets?.(),
+      this.#current.tasks.eachDirectory(async (directory) => {
+        await directory.disk.unlessStalled(directory.syncNames(), timers, stallTimeoutMs);
+      }),
+    ]);
+    if (results.includes(false))
+      throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, 'a disk is full, or there are too many open files');
+  }
+
   /** Cancels the move and deletes the future log. */
   drop(future: UnifiedLog): void {
     const directory = this.leave(future);
@@ -89,7 +118,7 @@ export class FutureLogs {
   }
 
   /**
-   * Replaces `log` with its future log, which must have caught up. Returns false if a disk fails, in which case both
+   * Replaces `log` with its future log, which must have caught up and been synced. Returns false if a disk fails, in which case both
    * logs keep their names. Throws if file descriptors run out.
    */
   promote(log: UnifiedLog, future: UnifiedLog): boolean {
@@ -102,7 +131,7 @@ export class FutureLogs {
     // This sync blocks, because a log that is flushed after every append would always be ahead of its copy.
     const isLessDurable = future.recoveryPoint < durableEnd;
     if (isLessDurable && !this.#change(directory, `flushing ${future.path}`, () => future.syncRecords())) return false;
-    inheritProducers(directory.context as LogContext, log, future);
+    inheritProducers(log.producers, future.producers);
     if (!this.#rename(source, log, this.#removal.markedPath(source, log, 'delete'))) return false;
     this.#logs.delete(future.name);
     if (!this.#rename(directory, future, join(directory.path, future.name))) {

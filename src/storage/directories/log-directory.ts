@@ -19,6 +19,7 @@ import { GroupCommit } from '../log/group-commit.ts';
 import { isOutOfSpace, type LogContext } from '../log/log-context.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
 import { hasTransactionIndexes, wasKafkaKilled } from '../recovery/transaction-index-mark.ts';
+import { syncDirectory } from '../sync-directory.ts';
 import { CorruptCheckpointError, type OffsetCheckpoint, readOffsetCheckpoint } from './checkpoint-file.ts';
 import { CheckpointWriter } from './checkpoint-writer.ts';
 import { type CleanShutdown, readCleanShutdownFile } from './clean-shutdown-file.ts';
@@ -87,6 +88,7 @@ export class LogDirectory {
   readonly #staleStarts = new Map<string, { readonly topicId: Uuid | undefined; readonly removal: number }>();
   #removals = 0;
   readonly #startWrites = new GroupCommit(() => this.#writeStartOffsets());
+  readonly #nameSyncs = new GroupCommit(() => this.disk.watchSync(syncDirectory(this.#files, this.path)));
   readonly #files: Files;
   readonly #logger: Logger;
   #lock: FileLock | null = null;
@@ -245,6 +247,11 @@ export class LogDirectory {
     if (!this.isWritable) return;
     for (const [name, { removal }] of this.#staleStarts) if (removal <= removals) this.#staleStarts.delete(name);
     for (const confirm of confirmations) confirm();
+  }
+
+  /** Makes the names of the partition directories durable. Concurrent calls share one sync. */
+  syncNames(): Promise<void> {
+    return this.#nameSyncs.run();
   }
 
   writeCleanerOffsets(): Promise<void> {

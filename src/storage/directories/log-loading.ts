@@ -5,22 +5,22 @@
 import { KtsError } from '../../base/kts-error.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
 import type { Uuid } from '../../base/uuid.ts';
-import { partitionDirectory } from '../file-names.ts';
 import { isOutOfDescriptors, type LogContext } from '../log/log-context.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
 import { indexWholeLog } from '../producers/aborted-transactions.ts';
 import {
   type DirectoryLoad,
   type FoundDirectory,
+  type FoundFuture,
   loadDirectory,
   openDeferred,
-  openPromoted,
 } from '../recovery/log-directory-loader.ts';
 import { writeIndexMark } from '../recovery/transaction-index-mark.ts';
 import { removeCleanShutdownFile } from './clean-shutdown-file.ts';
 import { DeferredLogs } from './deferred-logs.ts';
 import type { DirectoryTasks } from './directory-tasks.ts';
 import type { FutureLogs } from './future-logs.ts';
+import { type SettlingParts, settleFuture } from './interrupted-moves.ts';
 import type { FoundLog, LogDirectory } from './log-directory.ts';
 import type { LogManagerOptions } from './log-manager-options.ts';
 import type { LogRemoval } from './log-removal.ts';
@@ -83,7 +83,7 @@ export class LogLoading {
   async loadAll(): Promise<void> {
     const started = this.#options.clock.monotonicMs();
     this.#logger.info(`Loading logs from log dirs ArraySeq(${this.#options.directories.join(', ')})`);
-    const futures: FoundDirectory[] = [];
+    const futures: FoundFuture[] = [];
     for (const directory of this.#owner.liveDirectories) {
       try {
         await loadDirectory(this.#loadOf(directory, futures));
@@ -94,17 +94,18 @@ export class LogLoading {
         this.#owner.failDirectory(directory.path, `Error encountered while loading logs from ${directory.path}`, error);
       }
     }
+    // The checkpoints list the future logs only until they are rewritten.
+    await this.#settleFutures(futures);
     // An operator may have removed a log while the node was down.
     if (this.#owner.directories.some(({ hasCheckpoints }) => hasCheckpoints))
       await this.#owner.tasks.rewriteCheckpoints();
     this.#owner.checkAnyDirectoryIsLive();
-    await this.#settleFutures(futures);
     const took = Math.round(this.#options.clock.monotonicMs() - started);
     this.#logger.info(`Loaded ${this.#table.size + this.deferred.size} logs in ${took}ms`);
     this.#isLoaded = true;
   }
 
-  #loadOf(directory: LogDirectory, futures: FoundDirectory[]): DirectoryLoad {
+  #loadOf(directory: LogDirectory, futures: FoundFuture[]): DirectoryLoad {
     return {
       directory,
       files: this.#options.files,
@@ -125,29 +126,30 @@ export class LogLoading {
     };
   }
 
-  /**
-   * An interrupted move starts over, unless the node was killed in its final step and only the future log is left. After a
-   * power failure, the partial copy of another move may be left too. Both are opened, and the metadata decides later.
-   */
-  async #settleFutures(futures: readonly FoundDirectory[]): Promise<void> {
-    const promoted = new Map<string, LogDirectory>();
-    for (const future of futures) {
-      const name = partitionDirectory(future.topic, future.partition);
-      const isRival = promoted.has(name) && promoted.get(name) !== future.directory;
-      if (this.find(name) !== undefined && !isRival) {
-        this.#owner.futures.noteInterrupted(name, future.directory.path);
+  async #settleFutures(futures: readonly FoundFuture[]): Promise<void> {
+    const parts: SettlingParts = {
+      files: this.#options.files,
+      logger: this.#logger,
+      directories: this.#owner.directories,
+      table: this.#table,
+      logsOf: (name) => {
+        this.deferred.open(name);
+        return this.#table.copiesOf(name);
+      },
+      loadOf: (directory) => this.#loadOf(directory, []),
+      restart: (future) => {
+        this.#owner.futures.noteInterrupted(future.found.name, future.directory.path);
         this.#discard(future);
-      } else if (
-        this.#table.unusable.has(name) ||
-        this.#owner.liveDirectories.length < this.#owner.directories.length
-      ) {
-        this.#logger.warn(`Found future log dir ${future.path}, whose current log is offline; it is kept`);
-      } else {
-        promoted.set(name, future.directory);
-        await openPromoted(this.#loadOf(future.directory, []), future).catch((error: unknown) => {
-          if (!isRival) throw error;
-          this.#owner.failDirectory(future.directory.path, `Error while opening ${future.path}`, error);
-        });
+      },
+    };
+    // A power failure may have left the partial copy of a cancelled move beside the complete one.
+    for (const future of futures.toSorted((a, b) => (b.syncedEnd ?? 0) - (a.syncedEnd ?? 0))) {
+      if (future.directory.offline) continue;
+      try {
+        await settleFuture(parts, future);
+      } catch (error) {
+        if (error instanceof KtsError) throw error;
+        this.#owner.failDirectory(future.directory.path, `Error while opening ${future.path}`, error);
       }
     }
   }

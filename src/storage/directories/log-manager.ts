@@ -102,7 +102,7 @@ export class LogManager {
     this.#logger = options.logger.named('kafka.log.LogManager');
     this.#scheduler = new LogScheduler(options.timers);
     this.#removal = new LogRemoval(options, this.#scheduler, this.#logger);
-    this.futures = new FutureLogs(this, this.#removal);
+    this.futures = new FutureLogs(this, this.#removal, options);
     this.cleaner = this.#makeCleaner();
     this.directories = options.directories.map((path) => new LogDirectory(path, options, this.#logger));
     this.tasks = new DirectoryTasks({

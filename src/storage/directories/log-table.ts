@@ -49,6 +49,11 @@ export class LogTable {
     return this.#logs.get(name);
   }
 
+  /** Returns the current log with this name, and its duplicates. */
+  copiesOf(name: string): UnifiedLog[] {
+    return [this.#logs.get(name) ?? [], this.#duplicates.filter((log) => log.name === name)].flat();
+  }
+
   isCurrent(log: UnifiedLog): boolean {
     return this.#logs.get(log.name) === log;
   }

@@ -15,7 +15,7 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { CleanedSegment } from '../cleaner/cleaner-job.ts';
 import { LogCleaning } from '../cleaner/log-cleaning.ts';
 import { TombstoneRemovals } from '../cleaner/tombstone-removals.ts';
-import { saveInheritedBatches } from '../producers/inherited-producers.ts';
+import { childPath, PRODUCER_HISTORY } from '../file-names.ts';
 import { saveBeforeDeletion } from '../producers/producer-history.ts';
 import type { ProducerState } from '../producers/producer-state.ts';
 import { type LoadedLog, loadLog } from '../recovery/log-loader.ts';
@@ -426,7 +426,8 @@ export class UnifiedLog {
     this.truncateFullyAndStartAt(start.logStartOffset);
     this.#health.changing(`restoring ${this.name} from remote storage`, () => {
       this.#rolls.replaceSnapshot(start.localStartOffset, start.snapshot);
-      if (start.recentBatches) saveInheritedBatches(this.#context, this.path, start.recentBatches);
+      if (start.recentBatches)
+        this.#context.files.replaceFileSync(childPath(this.path, PRODUCER_HISTORY), start.recentBatches);
       this.#epochs.replace(start.epochs, start.logStartOffset, start.localStartOffset);
       this.#epochFile.writeSync();
       this.#local.truncateFullyAndStartAt(start.localStartOffset);

@@ -70,8 +70,7 @@ export function saveBeforeDeletion(
     // The records of a backfill have old timestamps.
     const wasWrittenRecently = isRecent((log.segments[count - 1] as LogSegment).lastModifiedMs);
     if (!wasWrittenRecently && !entries.some(({ lastTimestamp }) => isRecent(lastTimestamp))) return;
-    producers.loadOlderBatches?.();
-    producers.loadOlderBatches = null;
+    producers.completeBatches();
     const warn = (message: string) => logger.warn(`${log.path}: ${message}`);
     const bytes = encodeDeletedBatches(entries, (remaining[0] as LogSegment).baseOffset, warn);
     if (bytes !== null) log.writeOptionalFile(PRODUCER_HISTORY, bytes);

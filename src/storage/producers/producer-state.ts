@@ -80,6 +80,12 @@ export class ProducerState {
     return this.#entries.values();
   }
 
+  /** Runs `loadOlderBatches`, unless it has already succeeded. */
+  completeBatches(): void {
+    this.loadOlderBatches?.();
+    this.loadOlderBatches = null;
+  }
+
   /** Clears the state so that it can be rebuilt for a log that ends at `endOffset`. */
   clear(endOffset: number): void {
     this.#entries.clear();
@@ -236,8 +242,7 @@ export class ProducerState {
     if (epoch !== entry.epoch || addSequence(entry.batches.lastSequence, 1) === first) return null;
     const duplicate = entry.batches.find(first, last);
     if (duplicate !== null || this.loadOlderBatches === null || entry.batches.isFull) return duplicate;
-    this.loadOlderBatches();
-    this.loadOlderBatches = null;
+    this.completeBatches();
     return entry.batches.find(first, last);
   }
 

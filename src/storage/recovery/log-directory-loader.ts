@@ -45,7 +45,7 @@ export interface DirectoryLoad {
   readonly onNeverUsed: (found: FoundDirectory) => void;
   readonly onDeleted: (path: string) => void;
   /** Called for the future log of an unfinished move between directories. */
-  readonly onFuture: (found: FoundDirectory) => void;
+  readonly onFuture: (future: FoundFuture) => void;
 }
 
 export interface FoundDirectory {
@@ -53,6 +53,13 @@ export interface FoundDirectory {
   readonly path: string;
   readonly topic: string;
   readonly partition: number;
+}
+
+export interface FoundFuture extends FoundDirectory {
+  /** Its recovery point is 0, because the checkpoint may still describe the copy of an earlier, cancelled move. */
+  readonly found: FoundLog;
+  /** The recovery point in the checkpoint, if there is one. */
+  readonly syncedEnd: number | undefined;
 }
 
 const LOGS_PER_TURN = 32;
@@ -79,7 +86,7 @@ export async function loadDirectory(load: DirectoryLoad): Promise<void> {
     const path = childPath(directory.path, name);
     if (parsed.kind === 'delete') load.onDeleted(path);
     else if (parsed.kind === 'stray') logger.warn(`Found stray log dir ${path}; it is kept and not served`);
-    else if (parsed.kind === 'future') load.onFuture({ directory, path, ...parsed });
+    else if (parsed.kind === 'future') load.onFuture(foundFuture({ directory, path, ...parsed }, checkpoints));
     else {
       const found = foundLog(name, parsed, !clean, checkpoints);
       if (recoveryPoints.has(name) && mayDefer(load, found, path)) directory.deferred.set(name, found);
@@ -106,33 +113,41 @@ function foundLog(
   name: string,
   { topic, partition }: { readonly topic: string; readonly partition: number },
   needsRecovery: boolean,
-  checkpoints?: LoadedCheckpoints,
+  checkpoints: LoadedCheckpoints,
 ): FoundLog {
-  const logStartOffset = checkpoints?.logStartOffsets.get(name) ?? 0;
-  const cleanEnd = checkpoints?.cleanerOffsets.get(name);
+  const logStartOffset = checkpoints.logStartOffsets.get(name) ?? 0;
+  const cleanEnd = checkpoints.cleanerOffsets.get(name);
   return {
     name,
     topic,
     partition,
     needsRecovery,
-    recoveryPoint: checkpoints?.recoveryPoints.get(name) ?? 0,
+    recoveryPoint: checkpoints.recoveryPoints.get(name) ?? 0,
     logStartOffset,
-    highWatermark: checkpoints?.highWatermarks.get(name) ?? logStartOffset,
+    highWatermark: checkpoints.highWatermarks.get(name) ?? logStartOffset,
     segments: NO_SEGMENTS,
     cleaning: cleanEnd === undefined ? NEVER_CLEANED : { checkpoint: cleanEnd },
   };
 }
 
-/**
- * Promotes and opens a future log that was about to be renamed when the node was killed. It is recovered from the
- * beginning.
- */
-export async function openPromoted(load: DirectoryLoad, future: FoundDirectory): Promise<void> {
-  const name = partitionDirectory(future.topic, future.partition);
-  const live = join(load.directory.path, name);
-  load.logger.warn(`${name} has no current log, so ${future.path} is renamed to ${live}`);
-  load.files.renameSync(future.path, live);
-  await openOrConvert(load, foundLog(name, future, true));
+/** The checkpoints list a future log under its partition's name. */
+function foundFuture(at: FoundDirectory, checkpoints: LoadedCheckpoints): FoundFuture {
+  const name = partitionDirectory(at.topic, at.partition);
+  const found = { ...foundLog(name, at, true, checkpoints), recoveryPoint: 0, cleaning: NEVER_CLEANED };
+  return { ...at, found, syncedEnd: checkpoints.recoveryPoints.get(name) };
+}
+
+/** Recovers a future log without renaming or registering it. */
+export function openFuture(load: DirectoryLoad, { found, path }: FoundFuture): Promise<UnifiedLog> {
+  return openUpgraded(load.directory.context as LogContext, { ...openOptions(load, found), path });
+}
+
+/** Gives a future log its partition's name, and opens it. `reason` completes a sentence about the partition. */
+export async function openPromoted(load: DirectoryLoad, { found, path }: FoundFuture, reason: string): Promise<void> {
+  const live = join(load.directory.path, found.name);
+  load.logger.warn(`${found.name} ${reason}, so ${path} is renamed to ${live}`);
+  load.files.renameSync(path, live);
+  await openOrConvert(load, found);
 }
 
 /** Opens a deferred log. Returns null if it is broken, and throws if the disk has failed. */

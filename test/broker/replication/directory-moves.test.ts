@@ -3,7 +3,9 @@ import fs from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { LOST_DIR, UNASSIGNED_DIR } from '../../../src/base/uuid.ts';
+import { CLIENT_ORIGIN } from '../../../src/protocol/batch/append-origin.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import type { LogDirectory } from '../../../src/storage/directories/log-directory.ts';
 import { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import { FaultyFiles } from '../../storage/faulty-files.ts';
 import { batch, readAll } from '../../storage/support.ts';
@@ -61,6 +63,14 @@ function namesIn(path: string): string[] {
 /** Waits for the flush that precedes the assignment request. */
 async function told(count: number): Promise<void> {
   while (broker.assigned.length < count) await turns();
+}
+
+/** Starts a move and waits for its assignment request. Returns the number of earlier requests. */
+async function announce(path: string): Promise<number> {
+  const before = broker.assigned.length;
+  await move(path);
+  await told(before + 1);
+  return before;
 }
 
 it('copies the log, notifies the controller and switches when the metadata confirms it', async () => {
@@ -165,9 +175,7 @@ it('rejects unknown directories, offline directories and replicas that are not h
 it('is cancelled by a move to the current directory, and the controller is notified', async () => {
   broker.append('t', 'a');
   const [from, to] = [log().directory, other()];
-  const before = broker.assigned.length;
-  await move(to);
-  await told(before + 1);
+  await announce(to);
   expect(await move(from)).toBe(ErrorCode.NONE);
   expect(broker.logs.futures.get('t-0')).toBeNull();
   assign(to);
@@ -181,16 +189,19 @@ it('is cancelled by a move to the current directory, and the controller is notif
 
 it('follows a log that is truncated and rewritten', async () => {
   broker.append('t', 'a', 'b', 'c');
-  const to = other();
-  const before = broker.assigned.length;
-  await move(to);
-  await told(before + 1);
+  const [from, to] = [log().directory, other()];
+  const before = await announce(to);
   log().truncateTo(1);
   log().appendAsLeader(records({}, 'd'), 5);
   log().appendAsLeader(records({}, 'e'), 5);
   log().appendAsLeader(records({}, 'f'), 5);
   await turns();
   const shape = readAll(log()).map(({ baseOffset, partitionLeaderEpoch }) => [baseOffset, partitionLeaderEpoch]);
+  // The checkpoint of the copy describes the truncated records, so the copy is synced again.
+  assign(to);
+  expect(log().directory).toBe(from);
+  assign(from);
+  await told(before + 3);
   assign(to);
   expect(log().directory).toBe(to);
   expect(readAll(log()).map((one) => [one.baseOffset, one.partitionLeaderEpoch])).toEqual(shape);
@@ -200,9 +211,7 @@ it('starts mid-batch if the log does', async () => {
   for (let i = 0; i < 4; i++) broker.partition('t').append(records({}, 'a', 'b', 'c'), false);
   log().deleteRecordsBefore(4);
   const to = other();
-  const before = broker.assigned.length;
-  await move(to);
-  await told(before + 1);
+  await announce(to);
   assign(to);
   expect([log().directory, log().logStartOffset, log().logEndOffset]).toEqual([to, 4, 12]);
 });
@@ -210,9 +219,7 @@ it('starts mid-batch if the log does', async () => {
 it('does not restore records deleted after the copy caught up', async () => {
   broker.append('t', 'a', 'b', 'c');
   const to = other();
-  const before = broker.assigned.length;
-  await move(to);
-  await told(before + 1);
+  await announce(to);
   broker.partition('t').deleteRecordsBefore(2);
   assign(to);
   expect([log().directory, log().logStartOffset, log().logEndOffset]).toEqual([to, 2, 3]);
@@ -221,9 +228,7 @@ it('does not restore records deleted after the copy caught up', async () => {
 it('notifies the controller again when another assignment superseded the first', async () => {
   broker.append('t', 'a');
   const to = other();
-  const before = broker.assigned.length;
-  await move(to);
-  await told(before + 1);
+  const before = await announce(to);
   // The disk was full, so the replica left the ISR.
   broker.apply(partitionChange(topicId(0), 0, { directories: [LOST_DIR] }));
   await told(before + 3);
@@ -248,9 +253,7 @@ it('does not copy a whole log at once when the controller knows of the move from
 
 it('keeps copying in chunks when much was appended after notifying the controller', async () => {
   const [from, to] = [log().directory, other()];
-  const before = broker.assigned.length;
-  await move(to);
-  await told(before + 1);
+  const before = await announce(to);
   broker.moveQuota.isExceeded = true;
   broker.append('t', ...Array.from({ length: 20 }, () => 'x'.repeat(1_000_000)));
   assign(to);
@@ -298,9 +301,7 @@ it('ends and keeps the log when the destination disk fails in the last step', as
   brokers.push(broker);
   broker.withTopics({ t: { partitions: 1 } }).append('t', 'a');
   const [from, to] = [log().directory, other()];
-  const before = broker.assigned.length;
-  await move(to);
-  await told(before + 1);
+  const before = await announce(to);
   files.failWith({ operation: 'rename', path: /-future$/, code: 'EROFS' });
   assign(to);
   broker.append('t', 'b');
@@ -314,9 +315,7 @@ it('starts again after the source disk failed in the last step', async () => {
   brokers.push(broker);
   broker.withTopics({ t: { partitions: 1 } }).append('t', 'a');
   const to = other();
-  const before = broker.assigned.length;
-  await move(to);
-  await told(before + 1);
+  await announce(to);
   files.failWith({ operation: 'rename', path: /t-0$/, code: 'EIO' });
   assign(to);
   await turns();
@@ -328,9 +327,7 @@ it('starts again after the source disk failed in the last step', async () => {
 it('keeps the copy when the source disk fails', async () => {
   broker.append('t', 'a', 'b');
   const [from, to] = [log().directory, other()];
-  const before = broker.assigned.length;
-  await move(to);
-  await told(before + 1);
+  await announce(to);
   broker.logs.failDirectory(from, 'the disk is gone', new Error('EIO'));
   await turns();
   fs.rmSync(from, { recursive: true });
@@ -390,9 +387,7 @@ it.each(['clean', 'killed'] as const)('restarts after a shutdown (%s)', async (h
 it('is completed at startup if the node was killed in the last step', async () => {
   broker.append('t', 'a', 'b');
   const [from, to] = [log().directory, other()];
-  const before = broker.assigned.length;
-  await move(to);
-  await told(before + 1);
+  await announce(to);
   const future = broker.logs.futures.get('t-0')?.path as string;
   broker.logs.abandon();
   fs.renameSync(join(from, 't-0'), join(from, `t-0.${'0'.repeat(32)}-delete`));
@@ -412,9 +407,7 @@ it.each([2, 4])('recognizes retries of %i batches that were deleted before the m
   log().deleteRecordsBefore(deleted);
   broker = await broker.restart('clean', { directories: 2 });
   const to = other();
-  const before = broker.assigned.length;
-  await move(to);
-  await told(before + 1);
+  await announce(to);
   assign(to);
   expect(log().directory).toBe(to);
   expect(append(1)).toMatchObject({ duplicate: true, baseOffset: 1 });
@@ -434,9 +427,7 @@ it.each([
   brokers.push(broker);
   broker.withTopics({ t: { partitions: 1 } });
   const [from, to] = [log().directory, other()];
-  const before = broker.assigned.length;
-  await move(to);
-  await told(before + 1);
+  await announce(to);
   broker.append('t', 'a');
   await log().flush();
   files.failWith({ operation: 'sync', path: /-future/, code });
@@ -459,11 +450,56 @@ it('chooses the assigned copy if a power failure has left two future logs', asyn
   expect([namesIn(from), namesIn(to)]).toEqual([[expect.stringMatching(/-stray$/)], ['t-0']]);
 });
 
-it('completes a running flush in the new directory', async () => {
-  const to = other();
+it('does not switch before the renames of earlier moves are durable', async () => {
+  broker.append('t', 'a');
+  const [from, to] = [log().directory, other()];
+  const synced = Promise.withResolvers<void>();
+  const source = broker.logs.directories.find(({ path }) => path === from) as LogDirectory;
+  const sync = vi.spyOn(source, 'syncNames').mockReturnValueOnce(synced.promise);
   const before = broker.assigned.length;
   await move(to);
-  await told(before + 1);
+  while (sync.mock.calls.length === 0) await turns();
+  await turns();
+  expect(broker.assigned).toHaveLength(before);
+  // The metadata confirms an earlier move that was cancelled.
+  assign(to);
+  expect(log().directory).toBe(from);
+  synced.resolve();
+  assign(from);
+  await told(before + 2);
+  assign(to);
+  expect(log().directory).toBe(to);
+});
+
+it('reports a move that ends because its checkpoints do not fit on the disk', async () => {
+  const files = new FaultyFiles();
+  broker = await BrokerHarness.start({ directories: 2, files });
+  brokers.push(broker);
+  broker.withTopics({ t: { partitions: 1 } }).append('t', 'a');
+  files.failWith({ operation: 'replace', path: /recovery-point/, code: 'ENOSPC' });
+  await move(other());
+  while (broker.logs.futures.get('t-0') !== null) await turns();
+  expect(broker.logger.matching(/^ERROR Failed to move the log of t-0 .* a disk is full/)).toHaveLength(1);
+});
+
+it('recognizes the retries of an open transaction whose records were deleted before the move', async () => {
+  const append = () => {
+    const guard = log().producers.startVerification(7, 0, 0, false);
+    const bytes = batch({ producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional: true });
+    return log().appendAsLeader(bytes, log().latestEpoch, { ...CLIENT_ORIGIN, guard });
+  };
+  append();
+  log().updateHighWatermark(1);
+  log().deleteRecordsBefore(1);
+  const to = other();
+  await announce(to);
+  assign(to);
+  expect([log().directory, append().duplicate]).toEqual([to, true]);
+});
+
+it('completes a running flush in the new directory', async () => {
+  const to = other();
+  await announce(to);
   broker.append('t', 'a');
   const flushed = log().flush();
   assign(to);
@@ -472,9 +508,7 @@ it('completes a running flush in the new directory', async () => {
 });
 
 it('syncs the copy in the background while it waits for the controller', async () => {
-  const before = broker.assigned.length;
-  await move(other());
-  await told(before + 1);
+  await announce(other());
   broker.append('t', 'a', 'b');
   await turns();
   await vi.waitFor(() => expect(broker.logs.futures.get('t-0')?.recoveryPoint).toBe(2), 30_000);
@@ -483,9 +517,7 @@ it('syncs the copy in the background while it waits for the controller', async (
 it('switches only when a deletion since the announcement is durable in the new directory', async () => {
   broker.append('t', 'a', 'b');
   const [from, to] = [log().directory, other()];
-  const before = broker.assigned.length;
-  await move(to);
-  await told(before + 1);
+  const before = await announce(to);
   log().deleteRecordsBefore(1);
   await log().start.checkpoint();
   assign(to);

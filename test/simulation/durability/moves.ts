@@ -1,8 +1,9 @@
 /**
  * One broker syncs every record, and loses power while a partition keeps moving between its three log directories. Every
- * acknowledged record must last, and none may be written twice.
+ * acknowledged record and deletion must last, and no record may be written twice. One disk at a time may be slow, so that
+ * the renames of several moves reach the disks out of order.
  */
-import { alterReplicaLogDirs } from '../../../src/client/admin/partitions.ts';
+import { alterReplicaLogDirs, deleteRecords } from '../../../src/client/admin/partitions.ts';
 import { createTopics } from '../../../src/client/admin/topics.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
 import { boundOf, readRange } from '../../../src/mirror/read-range.ts';
@@ -50,22 +51,43 @@ function run(world: World): number {
   const write = () => producer.send({ ...PLACE, key: null, value: String(acked) }).then(() => acked++);
   const moveTo = (directory: string) => alterReplicaLogDirs(admin, [{ ...PLACE, brokerId: 1, directory }]);
   const move = () => moveTo(random.pick(node.config.logDirs)).catch(() => {});
-  const loops = Promise.all([repeat(random.pick([1, 50]), write), repeat(random.pick([50, 300]), move)]).catch(
-    (error: unknown) => world.fail(`a write failed: ${error}`),
-  );
+  let deletedEnd = 0;
+  const deleteOldest = async () => {
+    const results = await deleteRecords(admin, [{ ...PLACE, beforeOffset: Math.max(0, acked - 3) }]).catch(() => []);
+    for (const [, start] of results) if (typeof start === 'number') deletedEnd = Math.max(deletedEnd, start);
+  };
+  const loops = Promise.all([
+    repeat(random.pick([1, 50]), write),
+    repeat(random.pick([50, 300]), move),
+    random.chance(0.3) && repeat(2_000, deleteOldest),
+  ]).catch((error: unknown) => world.fail(`a write failed: ${error}`));
+  const crashSoon = (maxCalls: number) => {
+    const kind = random.pick(['power', 'power', 'kill'] as const);
+    node.host.disk.crashIn(1 + random.int(maxCalls), () => node.crash(kind));
+    if (node.state === 'down') driver.inEvent(() => node.start());
+    driver.until('crash', () => node.state === 'down');
+  };
 
   const directory = () =>
     node.config.logDirs.find((path) => node.host.process?.runtime.files.statSync(`${path}/${PLACE.topic}-0`));
   for (let round = 0; round < CRASHES; round++) {
     const before = acked;
     driver.until('acknowledge a record', () => acked > before);
-    const from = directory();
-    // Each request cancels the move before it, so none may finish in this time.
-    if (random.chance(0.7)) world.run(world.nowMs + 500, () => directory() !== from);
-    const kind = random.pick(['power', 'power', 'kill'] as const);
-    node.host.disk.crashIn(1 + random.int(random.pick([20, 200])), () => node.crash(kind));
-    driver.until('crash', () => node.state === 'down');
+    const slow = random.chance(0.5) ? directory() : undefined;
+    node.host.disk.syncMs = (path) => (slow !== undefined && path.startsWith(slow) ? 2_000 : 1);
+    for (let moves = random.int(4); moves > 0; moves--) {
+      const from = directory();
+      // Each request cancels the move before it, so none may finish in this time.
+      world.run(world.nowMs + 500, () => directory() !== from);
+    }
+    node.host.disk.syncMs = () => 1;
+    crashSoon(random.pick([3, 20, 200]));
+    // A start can be interrupted too.
+    if (random.chance(0.3)) crashSoon(60);
     node.start();
+    const wasDeleted = deletedEnd;
+    if (wasDeleted > 0 && driver.call('find the start', boundOf(admin, PLACE, 'start')) < wasDeleted)
+      throw new Error(`records before offset ${wasDeleted} are back after their deletion`);
   }
 
   isStopped = true;
@@ -75,9 +97,11 @@ function run(world: World): number {
   driver.until('finish the last move', () => directory() === last);
   const end = driver.call('find the end', boundOf(admin, PLACE, 'end'));
   const records = driver.call('read the records', Array.fromAsync(readRange(admin, PLACE, 0, end))).flat();
-  const wrong = records.findIndex(({ value }, index) => String(value) !== String(index));
-  if (wrong >= 0) throw new Error(`record ${records[wrong]?.value} is in the place of record ${wrong}`);
-  if (records.length !== acked) throw new Error(`the log has ${records.length} of ${acked} records`);
+  const wrong = records.find(({ value, offset }) => String(value) !== String(offset));
+  if (wrong !== undefined) throw new Error(`record ${wrong.value} is in the place of record ${wrong.offset}`);
+  const start = deletedEnd > 0 ? driver.call('find the start', boundOf(admin, PLACE, 'start')) : 0;
+  if (start + records.length !== acked)
+    throw new Error(`the log has ${records.length} of records ${start} to ${acked}`);
   return acked;
 }
 

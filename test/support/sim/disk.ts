@@ -118,7 +118,7 @@ export class Disk {
   /** Returns the error code with which an operation fails, if any. */
   fault: ((operation: DiskOperation, path: string) => string | null) | null = null;
   /** How long a sync takes. */
-  syncMs: () => number = () => 1;
+  syncMs: (path: string) => number = () => 1;
   /** The factor by which syncs are slowed down. */
   slowness = 1;
   /** How long a write to the file, or a read in the thread pool, takes. Null if they take no time. */

@@ -65,8 +65,8 @@ export class SimFiles implements Files {
     });
   }
 
-  get syncMs(): number {
-    return this.disk.syncMs() * this.disk.slowness;
+  syncMs(path: string): number {
+    return this.disk.syncMs(path) * this.disk.slowness;
   }
 
   get poolMs(): number {
@@ -256,7 +256,7 @@ export class SimFiles implements Files {
       if (found instanceof DiskDirectory ? found.changeCount > 0 : found?.isDirty) this.enter('sync', at);
       found?.sync();
     };
-    return { contains: () => true, sync: () => this.pooled('pool.syncfs', this.syncMs, () => syncTree(path)) };
+    return { contains: () => true, sync: () => this.pooled('pool.syncfs', this.syncMs(path), () => syncTree(path)) };
   }
 
   chmodSync(path: string): void {
@@ -454,7 +454,7 @@ class SimFileHandle implements FileHandle {
   async sync(): Promise<void> {
     if (this.#closed) throw fileError('EBADF', 'fdatasync', this.path);
     const mark = this.#file.startSync();
-    return this.#files.pooled('pool.sync', this.#files.syncMs, () => {
+    return this.#files.pooled('pool.sync', this.#files.syncMs(this.path), () => {
       try {
         this.#files.enter('sync', this.path);
       } catch (error) {
@@ -541,7 +541,7 @@ class SimDirectoryHandle implements FileHandle {
     // A real sync may or may not include later changes. Here it never does.
     const directory = this.#directory;
     const count = directory.changeCount;
-    return this.#files.pooled('pool.sync', this.#files.syncMs, () => {
+    return this.#files.pooled('pool.sync', this.#files.syncMs(this.path), () => {
       this.#files.enter('sync', this.path);
       directory.sync(Math.min(count, directory.changeCount));
     });
