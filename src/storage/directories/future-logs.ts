@@ -10,6 +10,7 @@
  */
 
 import { join } from 'node:path';
+import { tryOr } from '../../base/try-or.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { isOutOfDescriptors, type LogContext } from '../log/log-context.ts';
@@ -134,7 +135,10 @@ export class FutureLogs {
     inheritProducers(log.producers, future.producers);
     if (!this.#rename(source, log, this.#removal.markedPath(source, log, 'delete'))) return false;
     this.#logs.delete(future.name);
-    if (!this.#rename(directory, future, join(directory.path, future.name))) {
+    // The copy may acknowledge a deletion at once that the original, which a power failure can bring back, has not saved.
+    const hasUnsavedStart = log.start.durableOffset < log.logStartOffset;
+    const isRenamed = this.#rename(directory, future, join(directory.path, future.name));
+    if (!isRenamed || (hasUnsavedStart && !this.#syncNamesNow(directory))) {
       this.#rename(source, log, path);
       return false;
     }
@@ -156,6 +160,12 @@ export class FutureLogs {
 
   #rename(directory: LogDirectory, log: UnifiedLog, path: string): boolean {
     return this.#change(directory, `renaming ${log.path}`, () => log.rename(path));
+  }
+
+  /** Does not throw for a lack of descriptors, because the logs have already been renamed. */
+  #syncNamesNow(directory: LogDirectory): boolean {
+    const sync = () => this.#options.files.syncDirectorySync(directory.path);
+    return tryOr(() => this.#change(directory, `syncing ${directory.path}`, sync), true);
   }
 
   #change(directory: LogDirectory, action: string, change: () => void): boolean {

@@ -528,6 +528,23 @@ it('switches only when a deletion since the announcement is durable in the new d
   expect([log().directory, log().start.durableOffset]).toEqual([to, 1]);
 });
 
+it('syncs the rename only if the source has not saved its last deletion', async () => {
+  const files = new FaultyFiles();
+  broker = await BrokerHarness.start({ directories: 2, files });
+  brokers.push(broker);
+  broker.withTopics({ t: { partitions: 1 } }).append('t', 'a', 'b');
+  const sync = vi.spyOn(files, 'syncDirectorySync');
+  for (const deletedEnd of [0, 1]) {
+    const to = other();
+    log().deleteRecordsBefore(deletedEnd);
+    await announce(to);
+    vi.spyOn(log().start, 'durableOffset', 'get').mockReturnValue(0);
+    sync.mockClear();
+    assign(to);
+    expect([log().directory, sync.mock.calls.flat().includes(to)]).toEqual([to, deletedEnd > 0]);
+  }
+});
+
 it('creates a later replica in the directory that was last requested for it', async () => {
   await move(other(), 'u');
   await move(log().directory, 'u');
