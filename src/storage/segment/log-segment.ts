@@ -472,7 +472,12 @@ export class LogSegment {
   async sync(withIndexes: boolean): Promise<void> {
     if (!withIndexes) return this.log.get().sync();
     this.seal();
-    await Promise.all([this.log.get().sync(), ...this.#indexes.map((index) => index.get(this.#isNew).sync())]);
+    // An index that cannot be opened must not hide a failed sync of the records, or leave it unhandled.
+    const results = await Promise.allSettled([
+      this.log.get().sync(),
+      ...this.#indexes.map(async (index) => index.get(this.#isNew).sync()),
+    ]);
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
   }
 
   closeFiles(): void {
