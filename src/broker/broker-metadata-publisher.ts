@@ -301,6 +301,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
     const hosted = replicas.get(topic.name, state.partitionId);
     if (!state.replicas.includes(nodeId)) {
       if (hosted) this.#deletePartition(topic, state.partitionId, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+      logs.keptFutures.release({ topic: topic.name, partition: state.partitionId });
       return;
     }
     const partition = hosted ?? this.#host(image, topic, state);

@@ -13,6 +13,7 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Timers } from '../../runtime/runtime.ts';
 import type { LogManager } from '../../storage/directories/log-manager.ts';
 import type { UnifiedLog } from '../../storage/log/unified-log.ts';
+import { seedProducers } from '../../storage/producers/inherited-producers.ts';
 import type { Partition } from '../partition/partition.ts';
 import { appendFetched, commonOffset, truncateFollower } from '../partition/partition-follower.ts';
 import type { FollowerQuota } from './replica-fetcher.ts';
@@ -63,6 +64,7 @@ export class DirectoryMoves {
     if (directory.offline || partition.isClosed) return ErrorCode.KAFKA_STORAGE_ERROR;
     const move = this.#moves.get(partition);
     if (move?.future.directory === directoryPath) return ErrorCode.NONE;
+    if (move !== undefined) logger.info(`Cancelled the move of ${partition.name} to ${move.future.directory}`);
     this.abandon(partition);
     if (partition.log.directory === directoryPath) return ErrorCode.NONE;
     try {
@@ -111,7 +113,7 @@ export class DirectoryMoves {
       return;
     }
     logger.warn(`The disk of ${partition.log.path} has failed. Keeping the partial copy in ${future.path}`);
-    logs.futures.leave(future);
+    logs.futures.leave(future, partition.log.logStartOffset);
   }
 
   /** Cancels moves into a log directory that has failed. */
@@ -187,9 +189,9 @@ export class DirectoryMoves {
    * between steps. Returns false if there is nothing to do or the quota is exceeded.
    */
   #copyNext(): boolean {
+    const isThrottled = this.#options.quota.isExceeded;
     for (const [partition, move] of this.#moves) {
-      if (this.#options.quota.isExceeded) return false;
-      if (!this.#advance(move)) continue;
+      if (!this.#advance(move, isThrottled)) continue;
       // Move this entry to the end, so that the other moves go first.
       if (this.#moves.delete(partition)) this.#moves.set(partition, move);
       return true;
@@ -198,20 +200,26 @@ export class DirectoryMoves {
   }
 
   /** Returns true if there was work to do. */
-  #advance(move: Move): boolean {
+  #advance(move: Move, isThrottled: boolean): boolean {
     const { partition, future } = move;
     // Records lost in a crash must first be fetched from the leader, because the future log would not record the gap.
     if (partition.log.gapAt !== null) return false;
+    const { logger, quota } = this.#options;
+    if (isThrottled && future.logStartOffset >= partition.log.logStartOffset) return false;
     try {
-      const bytes = copyChunk(move, this.#options.logger);
+      // Deletions do not wait for the quota, because the copy replaces the log if the log's disk is lost.
+      const { logStartOffset } = future;
+      const bytes = copyChunk(move, logger, { appends: !isThrottled });
+      if (future.logStartOffset > logStartOffset) void future.start.checkpoint();
+      if (isThrottled) return false;
       // This leaves little for the final step to sync. A disk error takes the directory offline, which ends the move.
       if (bytes > 0 && move.hasCaughtUp) future.flush().catch(() => {});
-      if (bytes > 0) this.#options.quota.record(bytes);
+      if (bytes > 0) quota.record(bytes);
       else if (!move.isAnnounced && !move.isSyncing) this.#announce(move);
       else return false;
       return true;
     } catch (error) {
-      this.#options.logger.error(`Failed to move the log of ${partition.name} to ${future.directory}`, error);
+      logger.error(`Failed to move the log of ${partition.name} to ${future.directory}`, error);
       this.abandon(partition);
       return false;
     }
@@ -298,16 +306,20 @@ function isDurable({ partition, future, isSyncing, isRewound }: Move): boolean {
 /**
  * Truncates the future log where it diverges, then copies a chunk. Returns the bytes copied, or 0 if it has caught up.
  */
-function copyChunk(move: Move, logger: Logger): number {
+function copyChunk(move: Move, logger: Logger, { appends = true } = {}): number {
   const [from, to] = [move.partition.log, move.future];
+  const [first] = to.segments;
   const { epoch, endOffset } = { epoch: to.latestEpoch, endOffset: to.logEndOffset };
   const end = from.endOffsetForEpoch(epoch);
   if (end.endOffset >= 0 && (end.leaderEpoch < epoch || end.endOffset < endOffset)) {
     truncateFollower(to, commonOffset(to, { epoch: end.leaderEpoch, endOffset: end.endOffset }), { logger });
   }
   if (to.logEndOffset < from.localStartOffset || to.logEndOffset > from.logEndOffset) startOver(from, to);
-  if (to.logEndOffset !== endOffset) move.isRewound = true;
-  const bytes = to.logEndOffset < from.logEndOffset ? appendChunk(from, to) : 0;
+  const isRewound = to.logEndOffset !== endOffset;
+  const bytes = appends && to.logEndOffset < from.logEndOffset ? appendChunk(from, to) : 0;
+  // The append also starts the copy again if its first batch begins before the log start offset.
+  if (isRewound || to.segments[0] !== first) seedProducers(from.producers, to);
+  move.isRewound ||= isRewound;
   // Records may be deleted even when there is nothing left to copy.
   to.updateHighWatermark(from.highWatermark);
   if (from.logStartOffset > to.logStartOffset) to.deleteRecordsBefore(from.logStartOffset, 'leader offset increment');

@@ -49,8 +49,9 @@ export class FutureLogs {
     return this.#logs.get(name) ?? null;
   }
 
+  /** The first directory that is noted for a partition counts. */
   noteInterrupted(name: string, path: string): void {
-    this.#interrupted.set(name, path);
+    if (!this.#interrupted.has(name)) this.#interrupted.set(name, path);
   }
 
   /** Returns the directory to which the partition was being moved when the node stopped, and forgets it. */
@@ -74,8 +75,8 @@ export class FutureLogs {
   }
 
   /**
-   * Makes a future log that has caught up durable, with its checkpoints and the renames of earlier moves. A disk that
-   * hangs is not waited for: if it returns with an outdated log, start-up finds that by the checkpointed recovery point.
+   * Makes a future log that has caught up durable, with its checkpoints and the renames of earlier moves. Another disk
+   * that hangs is not waited for. If it returns with an outdated log, start-up finds that by the checkpointed recovery point.
    */
   async sync(log: UnifiedLog, future: UnifiedLog): Promise<void> {
     const context = this.#directoryOf(future)?.context as LogContext;
@@ -97,7 +98,7 @@ export class FutureLogs {
 
   /** Cancels the move and deletes the future log. */
   drop(future: UnifiedLog): void {
-    const directory = this.leave(future);
+    const directory = this.#close(future);
     if (directory === undefined) return;
     try {
       this.#removal.discard(directory, future.path, future);
@@ -108,8 +109,16 @@ export class FutureLogs {
     }
   }
 
-  /** Closes the future log and keeps its files. Returns their log directory if it is online. */
-  leave(future: UnifiedLog): LogDirectory | undefined {
+  /** Closes the future log and keeps it (see KeptFutures). `logStartOffset` is that of the current log. */
+  leave(future: UnifiedLog, logStartOffset: number): void {
+    const { name, path, topic, partition, topicId, recoveryPoint, highWatermark } = future;
+    const offsets = { recoveryPoint, highWatermark, logStartOffset, segments: [], cleaning: { checkpoint: null } };
+    this.#close(future)?.keptFutures.set(name, { name, path, topic, partition, topicId, ...offsets });
+    void this.#current.tasks.rewriteCheckpoints();
+  }
+
+  /** Returns the future log's directory if it is online. */
+  #close(future: UnifiedLog): LogDirectory | undefined {
     const directory = this.#directoryOf(future);
     if (directory === undefined) return undefined;
     this.#logs.delete(future.name);
@@ -119,8 +128,8 @@ export class FutureLogs {
   }
 
   /**
-   * Replaces `log` with its future log, which must have caught up and been synced. Returns false if a disk fails, in which case both
-   * logs keep their names. Throws if file descriptors run out.
+   * Replaces `log` with its future log, which must have caught up and been synced. Returns false if a disk fails, in which
+   * case `log` stays the current log. Throws if file descriptors run out.
    */
   promote(log: UnifiedLog, future: UnifiedLog): boolean {
     const directory = this.#directoryOf(future);

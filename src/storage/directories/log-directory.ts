@@ -57,6 +57,13 @@ export interface FoundLog extends CheckpointedLog {
   readonly needsRecovery: boolean;
 }
 
+/** See KeptFutures. */
+export interface KeptFuture extends CheckpointedLog {
+  readonly name: string;
+  readonly path: string;
+  readonly topicId: Uuid;
+}
+
 export class LogDirectory {
   readonly path: string;
   readonly disk: DiskMonitor;
@@ -69,6 +76,8 @@ export class LogDirectory {
   readonly unopened = new Map<string, FoundLog>();
   /** Logs that will be opened when they are needed, by name. Their checkpoint entries are preserved too. */
   readonly deferred = new Map<string, FoundLog>();
+  /** Future logs whose current log is offline, by name. Their checkpoint entries are preserved too. */
+  readonly keptFutures = new Map<string, KeptFuture>();
   /** Set once by the manager, right after construction. */
   context: LogContext | null = null;
   id: Uuid = MIGRATING_DIR;
@@ -119,7 +128,7 @@ export class LogDirectory {
         path: join(path, name),
         runtime,
         replaceFile,
-        logs: () => [...this.unopened.values(), ...this.logs, ...this.deferred.values()],
+        logs: () => [...this.unopened.values(), ...this.keptFutures.values(), ...this.logs, ...this.deferred.values()],
         offsetOf,
         mayWrite,
         isOptional: name === CLEANER_OFFSET_CHECKPOINT,

@@ -137,14 +137,13 @@ export class LogLoading {
         return this.#table.copiesOf(name);
       },
       loadOf: (directory) => this.#loadOf(directory, []),
-      restart: (future) => {
-        this.#owner.futures.noteInterrupted(future.found.name, future.directory.path);
-        this.#discard(future);
-      },
+      discard: (future) => this.#discard(future),
     };
     // A power failure may have left the partial copy of a cancelled move beside the complete one.
-    for (const future of futures.toSorted((a, b) => (b.syncedEnd ?? 0) - (a.syncedEnd ?? 0))) {
+    for (const future of futures.toSorted((a, b) => b.syncedEnd - a.syncedEnd)) {
       if (future.directory.offline) continue;
+      // The move starts over unless this copy is served.
+      this.#owner.futures.noteInterrupted(future.found.name, future.directory.path);
       try {
         await settleFuture(parts, future);
       } catch (error) {

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { Histogram } from '../../base/histogram.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import type { Logger } from '../../base/logger.ts';
-import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
+import { LOST_DIR, MIGRATING_DIR, UNASSIGNED_DIR, type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { overridesText } from '../../config/topic-config.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -29,6 +29,7 @@ import type { DeferredLogs } from './deferred-logs.ts';
 import { DirectoryTasks } from './directory-tasks.ts';
 import { FutureLogs } from './future-logs.ts';
 import { IsrCheckpoint } from './isr-checkpoint.ts';
+import { KeptFutures } from './kept-futures.ts';
 import { LogDirectory } from './log-directory.ts';
 import { LogLoading } from './log-loading.ts';
 import { DEFAULT_LOG_MANAGER_INTERVALS, type LogManagerOptions, type ProducerSettings } from './log-manager-options.ts';
@@ -71,6 +72,7 @@ export class LogManager {
   readonly #loading: LogLoading;
   /** Future logs of partitions that move between log directories. */
   readonly futures: FutureLogs;
+  readonly keptFutures: KeptFutures;
   /** Logs that are not open yet. `logs()` and the background tasks leave them out. */
   readonly deferred: DeferredLogs;
   readonly #scheduler: LogScheduler;
@@ -82,6 +84,8 @@ export class LogManager {
   #closing = false;
   #hasStarted = false;
   #firstFailure: unknown;
+  /** The directory ids that need no warning. */
+  readonly #reportedIds = new Set([UNASSIGNED_DIR, MIGRATING_DIR, LOST_DIR]);
 
   /** Locks the directories, loads or defers every log and removes the clean-shutdown markers. */
   static async open(options: LogManagerOptions): Promise<LogManager> {
@@ -103,6 +107,7 @@ export class LogManager {
     this.#scheduler = new LogScheduler(options.timers);
     this.#removal = new LogRemoval(options, this.#scheduler, this.#logger);
     this.futures = new FutureLogs(this, this.#removal, options);
+    this.keptFutures = new KeptFutures(this, this.#removal, this.#logger);
     this.cleaner = this.#makeCleaner();
     this.directories = options.directories.map((path) => new LogDirectory(path, options, this.#logger));
     this.tasks = new DirectoryTasks({
@@ -159,6 +164,7 @@ export class LogManager {
    */
   getOrCreateLog(request: LogRequest): UnifiedLog {
     const name = partitionDirectory(request.topic, request.partition);
+    this.keptFutures.check(request);
     const existing = this.#loading.find(name, request.topicId);
     if (existing !== undefined) {
       if (existing.topicId === request.topicId || existing.topicId === ZERO_UUID) {
@@ -189,6 +195,7 @@ export class LogManager {
       throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, text);
     }
     const directory = chooseDirectory(this.directories, name, request.directoryId, this.#options.files);
+    this.#warnOfMissingDirectory(name, request.directoryId);
     try {
       const log = UnifiedLog.open(directory.context as LogContext, {
         ...request,
@@ -315,6 +322,15 @@ export class LogManager {
     // A write that is still in a thread could corrupt the logs of the directory's next user.
     for (const directory of this.directories ?? [])
       if (!directory.offline || !directory.disk.mayBlock) directory.unlock();
+  }
+
+  /** An empty directory is formatted at start-up, so an unmounted disk looks like a replaced one. Warns once per disk. */
+  #warnOfMissingDirectory(name: string, id: Uuid = UNASSIGNED_DIR): void {
+    if (this.#reportedIds.has(id) || this.directories.some((directory) => directory.id === id)) return;
+    this.#reportedIds.add(id);
+    this.#logger.warn(
+      `${name} is assigned to the log directory with id ${id}, which this broker no longer has. All replicas of that directory start empty. If its disk is only not mounted, stop the broker and mount it before more records are written`,
+    );
   }
 
   #openDirectory(directory: LogDirectory): void {

@@ -50,12 +50,18 @@ export class LogRemoval {
       const path = join(directory.path, partitionDirectory(of.topic, of.partition));
       const stored = topicIdOfDirectory(this.#files, path);
       if (stored === null || stored === of.topicId) continue;
-      const aside = this.markedPath(directory, of, 'stray');
-      this.#files.renameSync(path, aside);
+      const aside = this.renameToStray(directory, path, of);
       this.#logger.warn(`${path} belongs to a different topic with the same name and is renamed to ${aside}`);
       return true;
     }
     return false;
+  }
+
+  /** Renames a partition directory that is not open, and returns its new path. */
+  renameToStray(directory: LogDirectory, path: string, of: NamedPartition): string {
+    const stray = this.markedPath(directory, of, 'stray');
+    this.#files.renameSync(path, stray);
+    return stray;
   }
 
   removeLater(path: string, delayMs: number): void {

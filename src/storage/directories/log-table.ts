@@ -5,7 +5,7 @@
 import { basename, join } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { Uuid } from '../../base/uuid.ts';
+import { MIGRATING_DIR, UNASSIGNED_DIR, type Uuid } from '../../base/uuid.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
 import type { LogDirectory } from './log-directory.ts';
 import type { LogRemoval } from './log-removal.ts';
@@ -140,13 +140,26 @@ export class LogTable {
   }
 }
 
-/** A replica that was assigned again while its disk was offline has two logs once that disk returns. */
+/**
+ * A replica has two logs if a power failure has undone a part of a move, or if it was assigned again while its disk was
+ * offline. The metadata names neither if the replica has been reported as lost since. If it has never named a directory,
+ * the second log has another origin, such as a manual copy.
+ */
 function chooseCopy(logs: readonly UnifiedLog[], assignedDirectory: AssignedDirectory): UnifiedLog {
   const [first, second] = logs as [UnifiedLog, ...UnifiedLog[]];
   if (second === undefined) return first;
-  const [chosen, other] = logs.filter((log) => log.directoryId === assignedDirectory(log));
-  if (chosen !== undefined && other === undefined) return chosen;
-  throw duplicateError(first, second.path);
+  const assigned = assignedDirectory(first);
+  if (assigned === UNASSIGNED_DIR || assigned === MIGRATING_DIR) throw duplicateError(first, second.path);
+  const named = logs.find(({ directoryId }) => directoryId === assigned);
+  return named ?? logs.reduce((best, log) => (isAhead(log, best) ? log : best));
+}
+
+/** Compares two logs of one replica by their last leader epochs, then by their ends, and then by their starts. */
+export function isAhead(log: UnifiedLog, other: UnifiedLog): boolean {
+  const lastEpochOf = ({ leaderEpochCache, logEndOffset }: UnifiedLog) => leaderEpochCache.epochFor(logEndOffset - 1);
+  const hasRecords = [log, other].every(({ logStartOffset, logEndOffset }) => logStartOffset < logEndOffset);
+  const epochs = hasRecords ? lastEpochOf(log) - lastEpochOf(other) : 0;
+  return (epochs || log.logEndOffset - other.logEndOffset || log.logStartOffset - other.logStartOffset) > 0;
 }
 
 function duplicateError({ name, path }: UnifiedLog, otherPath: string): KtsError {

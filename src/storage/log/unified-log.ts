@@ -492,7 +492,7 @@ export class UnifiedLog {
 
   /** Called when a renamed copy replaces this log. The records that are not synced here need a new flush of the copy. */
   handOverFlushes(copy: UnifiedLog): void {
-    copy.#local.limitRecoveryPoint(this.recoveryPoint);
+    copy.#local.limitRecoveryPoint(Math.max(this.recoveryPoint, (copy.segments[0] as LogSegment).baseOffset));
     this.#flushes.successor = copy.#flushes;
   }
 

@@ -1,7 +1,7 @@
 /**
  * `.kts_producer_history` holds the recent batches of producers whose segments were deleted, so that their retries are
  * still recognized after a restart. It has the format of a producer snapshot, with one entry for each batch, oldest
- * first. Like a snapshot, it is not synced, and its checksum detects a torn write.
+ * first. Retention does not sync it, and its checksum detects a torn write.
  */
 import { causeText } from '../../base/logger.ts';
 import { childPath, PRODUCER_HISTORY } from '../file-names.ts';

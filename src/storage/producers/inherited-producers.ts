@@ -12,6 +12,32 @@ import { snapshotPath } from './producer-loading.ts';
 import { encodeProducerSnapshot } from './producer-snapshot.ts';
 import { addOlderBatches, NO_OFFSET, type ProducerEntry, type ProducerState } from './producer-state.ts';
 
+interface Copy {
+  readonly path: string;
+  readonly segments: readonly { readonly baseOffset: number }[];
+  readonly producers: ProducerState;
+}
+
+/** Returns the producers with their batches before the copy's first segment. A truncation may remove later ones. */
+function producersBeforeCopy(original: ProducerState, { segments }: Copy): ProducerEntry[] {
+  const offset = segments[0]?.baseOffset ?? 0;
+  if (offset === 0) return [];
+  // An expired segment that cannot be read must not prevent a move away from its disk.
+  tryOr(() => original.completeBatches(), undefined);
+  return [...original.entries()]
+    .map((entry) => ({ ...entry, batches: entry.batches.before(offset), currentTxnFirstOffset: NO_OFFSET }))
+    .filter(({ batches }) => batches.length > 0);
+}
+
+/** Called before the copy rolls a segment, so that each of its snapshots includes the producers of deleted batches. */
+export function seedProducers(original: ProducerState, copy: Copy): void {
+  for (const entry of producersBeforeCopy(original, copy)) {
+    const known = copy.producers.get(entry.producerId);
+    if (known === undefined) copy.producers.putBack(entry.producerId, entry);
+    else addOlderBatches(known, entry);
+  }
+}
+
 /** Gives the copy the recent batches of the original. Both must have the same end, and no pending appends. */
 export function inheritProducers(original: ProducerState, copy: ProducerState): void {
   for (const { producerId, batches } of original.entries()) {
@@ -25,20 +51,12 @@ export function inheritProducers(original: ProducerState, copy: ProducerState): 
   }
 }
 
-/** Durably saves the batches before the copy's first segment for the next start. A truncation may remove later ones. */
-export async function saveInheritedProducers(
-  context: LogContext,
-  original: ProducerState,
-  { path, segments }: { readonly path: string; readonly segments: readonly { readonly baseOffset: number }[] },
-): Promise<void> {
+/** Durably saves the batches before the copy's first segment, for a start that has no later snapshot. */
+export async function saveInheritedProducers(context: LogContext, original: ProducerState, copy: Copy): Promise<void> {
   const { files, clock, logger } = context;
+  const { path, segments } = copy;
   const offset = segments[0]?.baseOffset ?? 0;
-  if (offset === 0 || original.size === 0) return;
-  // An expired segment that cannot be read must not prevent a move away from its disk.
-  tryOr(() => original.completeBatches(), undefined);
-  const entries = [...original.entries()]
-    .map((entry) => ({ ...entry, batches: entry.batches.before(offset), currentTxnFirstOffset: NO_OFFSET }))
-    .filter(({ batches }) => batches.length > 0);
+  const entries = producersBeforeCopy(original, copy);
   const oldestMs = clock.nowMs() - RETRY_WINDOW_MS;
   const history = encodeDeletedBatches(entries, offset, (message) => {
     if (entries.some(({ lastTimestamp }) => lastTimestamp > oldestMs)) logger.warn(`${path}: ${message}`);

@@ -58,8 +58,8 @@ export interface FoundDirectory {
 export interface FoundFuture extends FoundDirectory {
   /** Its recovery point is 0, because the checkpoint may still describe the copy of an earlier, cancelled move. */
   readonly found: FoundLog;
-  /** The recovery point in the checkpoint, if there is one. */
-  readonly syncedEnd: number | undefined;
+  /** The recovery point in the checkpoint, or 0 if it is unknown. */
+  readonly syncedEnd: number;
 }
 
 const LOGS_PER_TURN = 32;
@@ -134,20 +134,24 @@ function foundLog(
 function foundFuture(at: FoundDirectory, checkpoints: LoadedCheckpoints): FoundFuture {
   const name = partitionDirectory(at.topic, at.partition);
   const found = { ...foundLog(name, at, true, checkpoints), recoveryPoint: 0, cleaning: NEVER_CLEANED };
-  return { ...at, found, syncedEnd: checkpoints.recoveryPoints.get(name) };
+  return { ...at, found, syncedEnd: checkpoints.recoveryPoints.get(name) ?? 0 };
 }
 
 /** Recovers a future log without renaming or registering it. */
 export function openFuture(load: DirectoryLoad, { found, path }: FoundFuture): Promise<UnifiedLog> {
-  return openUpgraded(load.directory.context as LogContext, { ...openOptions(load, found), path });
+  return openUpgraded(load.directory.context as LogContext, { ...futureOptions(load, found), path });
 }
 
-/** Gives a future log its partition's name, and opens it. `reason` completes a sentence about the partition. */
-export async function openPromoted(load: DirectoryLoad, { found, path }: FoundFuture, reason: string): Promise<void> {
-  const live = join(load.directory.path, found.name);
-  load.logger.warn(`${found.name} ${reason}, so ${path} is renamed to ${live}`);
-  load.files.renameSync(path, live);
-  await openOrConvert(load, found);
+/** Gives a future log its partition's name, and opens it. */
+export async function openPromoted(load: DirectoryLoad, { found, path }: FoundFuture): Promise<void> {
+  const options = futureOptions(load, found);
+  load.files.renameSync(path, options.path);
+  await openOrConvert(load, found, options);
+}
+
+/** A copy begins wherever its source did, so the offsets before its first segment are not a gap. */
+function futureOptions(load: DirectoryLoad, found: FoundLog): OpenLogOptions {
+  return { ...openOptions(load, found), startsAnywhere: true };
 }
 
 /** Opens a deferred log. Returns null if it is broken, and throws if the disk has failed. */
@@ -163,8 +167,7 @@ export function openDeferred(load: DirectoryLoad, found: FoundLog): UnifiedLog |
   return log;
 }
 
-async function openOrConvert(load: DirectoryLoad, found: FoundLog): Promise<void> {
-  const options = openOptions(load, found);
+async function openOrConvert(load: DirectoryLoad, found: FoundLog, options = openOptions(load, found)): Promise<void> {
   if (!resolveDuplicate(load, found, options.path)) return;
   let log: UnifiedLog;
   try {

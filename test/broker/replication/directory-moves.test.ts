@@ -1,7 +1,5 @@
-/** Replica moves between log directories, using real logs. */
-import fs from 'node:fs';
-import { join, resolve } from 'node:path';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { resolve } from 'node:path';
+import { expect, it, vi } from 'vitest';
 import { LOST_DIR, UNASSIGNED_DIR } from '../../../src/base/uuid.ts';
 import { CLIENT_ORIGIN } from '../../../src/protocol/batch/append-origin.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
@@ -9,69 +7,24 @@ import type { LogDirectory } from '../../../src/storage/directories/log-director
 import { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import { FaultyFiles } from '../../storage/faulty-files.ts';
 import { batch, readAll } from '../../storage/support.ts';
+import { configRecord, DIRECTORY_IDS, partitionChange, records, topicId, topicRecords, turn } from '../harness.ts';
 import {
-  BrokerHarness,
-  configRecord,
-  DIRECTORY_IDS,
-  partitionChange,
-  records,
-  topicId,
-  topicRecords,
-  turn,
-} from '../harness.ts';
+  announce,
+  assign,
+  broker,
+  idOf,
+  log,
+  move,
+  namesIn,
+  other,
+  start,
+  told,
+  turns,
+  useBroker,
+  values,
+} from './moving-broker.ts';
 
-let broker: BrokerHarness;
-const brokers: BrokerHarness[] = [];
-
-beforeEach(async () => {
-  broker = await BrokerHarness.start({ directories: 2 });
-  brokers.push(broker);
-  broker.withTopics({ t: { partitions: 1 } });
-});
-
-afterEach(() => {
-  for (const one of brokers.splice(0)) one.remove();
-});
-
-const log = () => broker.partition('t').log;
-const other = (): string => broker.directories.find((path) => path !== log().directory) as string;
-const idOf = (path: string): string => DIRECTORY_IDS[broker.directories.indexOf(path)] as string;
-const values = () => readAll(log()).map(({ baseOffset }) => baseOffset);
-
-async function move(path: string, name = 't'): Promise<number> {
-  const answer = await broker.ask(34, 2, { dirs: [{ path, topics: [{ name, partitions: [0] }] }] }).answer;
-  return answer.results[0].partitions[0].errorCode;
-}
-
-async function turns(): Promise<void> {
-  for (let i = 0; i < 10; i++) {
-    broker.time.advance(100);
-    await turn();
-    await turn();
-  }
-}
-
-/** The controller accepts the broker's directory assignment. */
-function assign(path: string): void {
-  broker.apply(partitionChange(topicId(0), 0, { directories: [idOf(path)] }));
-}
-
-function namesIn(path: string): string[] {
-  return fs.readdirSync(path).filter((name) => name.startsWith('t-0'));
-}
-
-/** Waits for the flush that precedes the assignment request. */
-async function told(count: number): Promise<void> {
-  while (broker.assigned.length < count) await turns();
-}
-
-/** Starts a move and waits for its assignment request. Returns the number of earlier requests. */
-async function announce(path: string): Promise<number> {
-  const before = broker.assigned.length;
-  await move(path);
-  await told(before + 1);
-  return before;
-}
+useBroker();
 
 it('copies the log, notifies the controller and switches when the metadata confirms it', async () => {
   broker.append('t', ...Array.from({ length: 30 }, () => 'x'.repeat(100_000)));
@@ -286,55 +239,6 @@ it('ends when its topic is deleted', async () => {
   }, 30_000);
 });
 
-it('ends and keeps the log when the destination disk fails', async () => {
-  broker.append('t', 'a');
-  const from = log().directory;
-  await move(other());
-  broker.logs.failDirectory(other(), 'the disk is gone', new Error('EIO'));
-  broker.append('t', 'b');
-  expect([log().directory, log().logEndOffset, broker.logs.futures.get('t-0')]).toEqual([from, 2, null]);
-});
-
-it('ends and keeps the log when the destination disk fails in the last step', async () => {
-  const files = new FaultyFiles();
-  broker = await BrokerHarness.start({ directories: 2, files });
-  brokers.push(broker);
-  broker.withTopics({ t: { partitions: 1 } }).append('t', 'a');
-  const [from, to] = [log().directory, other()];
-  const before = await announce(to);
-  files.failWith({ operation: 'rename', path: /-future$/, code: 'EROFS' });
-  assign(to);
-  broker.append('t', 'b');
-  expect([log().directory, log().logEndOffset, namesIn(from)]).toEqual([from, 2, ['t-0']]);
-  expect(broker.assigned.slice(before).map(([, , id]) => id)).toEqual([idOf(to), idOf(from)]);
-});
-
-it('starts again after the source disk failed in the last step', async () => {
-  const files = new FaultyFiles();
-  broker = await BrokerHarness.start({ directories: 2, files });
-  brokers.push(broker);
-  broker.withTopics({ t: { partitions: 1 } }).append('t', 'a');
-  const to = other();
-  await announce(to);
-  files.failWith({ operation: 'rename', path: /t-0$/, code: 'EIO' });
-  assign(to);
-  await turns();
-  expect(namesIn(to)).toEqual([expect.stringMatching(/-future$/)]);
-  broker = await broker.restart('killed', { directories: 2 });
-  expect(log().logEndOffset).toBe(1);
-});
-
-it('keeps the copy when the source disk fails', async () => {
-  broker.append('t', 'a', 'b');
-  const [from, to] = [log().directory, other()];
-  await announce(to);
-  broker.logs.failDirectory(from, 'the disk is gone', new Error('EIO'));
-  await turns();
-  fs.rmSync(from, { recursive: true });
-  broker = await broker.restart('killed', { directories: 2 });
-  expect([log().directory, log().logEndOffset]).toEqual([to, 2]);
-});
-
 it('can be cancelled while the copy is syncing', async () => {
   broker.apply(configRecord(2, 't', 'flush.messages', '1'));
   broker.append('t', ...Array.from({ length: 30 }, () => 'x'.repeat(100_000)));
@@ -367,89 +271,6 @@ it('continues when the flush of a cancelled attempt fails', async () => {
   expect(broker.logs.futures.get('t-0')?.directory).toBe(to);
 });
 
-it.each(['clean', 'killed'] as const)('restarts after a shutdown (%s)', async (how) => {
-  broker.append('t', 'a', 'b');
-  const to = other();
-  broker.moveQuota.isExceeded = true;
-  await move(to);
-  broker = await broker.restart(how, { directories: 2 });
-  const before = broker.assigned.length;
-  await told(before + 1);
-  expect(broker.assigned.at(-1)).toEqual([topicId(0), 0, idOf(to)]);
-  assign(to);
-  expect([log().directory, log().logEndOffset]).toEqual([to, 2]);
-  await vi.waitFor(async () => {
-    await turns();
-    expect(namesIn(to)).toEqual(['t-0']);
-  }, 30_000);
-});
-
-it('is completed at startup if the node was killed in the last step', async () => {
-  broker.append('t', 'a', 'b');
-  const [from, to] = [log().directory, other()];
-  await announce(to);
-  const future = broker.logs.futures.get('t-0')?.path as string;
-  broker.logs.abandon();
-  fs.renameSync(join(from, 't-0'), join(from, `t-0.${'0'.repeat(32)}-delete`));
-  expect(fs.existsSync(future)).toBe(true);
-  broker = await broker.restart('killed', { directories: 2 });
-  expect([log().directory, log().logEndOffset]).toEqual([to, 2]);
-});
-
-it.each([2, 4])('recognizes retries of %i batches that were deleted before the move', async (deleted) => {
-  const append = (baseSequence: number) =>
-    log().appendAsLeader(
-      batch({ producerId: 7, producerEpoch: 0, baseSequence, timestamp: broker.time.nowMs() }),
-      log().latestEpoch,
-    );
-  for (let sequence = 0; sequence < 4; sequence++) append(sequence);
-  log().updateHighWatermark(4);
-  log().deleteRecordsBefore(deleted);
-  broker = await broker.restart('clean', { directories: 2 });
-  const to = other();
-  await announce(to);
-  assign(to);
-  expect(log().directory).toBe(to);
-  expect(append(1)).toMatchObject({ duplicate: true, baseOffset: 1 });
-  append(4);
-  log().truncateTo(deleted);
-  expect(append(deleted)).toMatchObject({ duplicate: false, baseOffset: deleted });
-  broker = await broker.restart('killed', { directories: 2 });
-  expect(append(1)).toMatchObject({ duplicate: true, baseOffset: 1 });
-});
-
-it.each([
-  ['EIO', 1],
-  ['EMFILE', 2],
-])('keeps the log when the last sync fails with %s', async (code, liveDirectories) => {
-  const files = new FaultyFiles();
-  broker = await BrokerHarness.start({ directories: 2, files });
-  brokers.push(broker);
-  broker.withTopics({ t: { partitions: 1 } });
-  const [from, to] = [log().directory, other()];
-  await announce(to);
-  broker.append('t', 'a');
-  await log().flush();
-  files.failWith({ operation: 'sync', path: /-future/, code });
-  assign(to);
-  expect(broker.logs.liveDirectories).toHaveLength(liveDirectories);
-  expect([log().directory, log().logEndOffset, namesIn(from)]).toEqual([from, 1, ['t-0']]);
-});
-
-it('chooses the assigned copy if a power failure has left two future logs', async () => {
-  broker.append('t', 'a');
-  const [from, to] = broker.directories as [string, string];
-  const future = `t-0.${'0'.repeat(32)}-future`;
-  fs.cpSync(join(from, 't-0'), join(from, future), { recursive: true });
-  broker.append('t', 'b');
-  assign(to);
-  broker.logs.abandon();
-  fs.renameSync(join(from, 't-0'), join(to, future));
-  broker = await broker.restart('killed', { directories: 2 });
-  broker.logs.renameStrays(() => idOf(to));
-  expect([namesIn(from), namesIn(to)]).toEqual([[expect.stringMatching(/-stray$/)], ['t-0']]);
-});
-
 it('does not switch before the renames of earlier moves are durable', async () => {
   broker.append('t', 'a');
   const [from, to] = [log().directory, other()];
@@ -469,17 +290,6 @@ it('does not switch before the renames of earlier moves are durable', async () =
   await told(before + 2);
   assign(to);
   expect(log().directory).toBe(to);
-});
-
-it('reports a move that ends because its checkpoints do not fit on the disk', async () => {
-  const files = new FaultyFiles();
-  broker = await BrokerHarness.start({ directories: 2, files });
-  brokers.push(broker);
-  broker.withTopics({ t: { partitions: 1 } }).append('t', 'a');
-  files.failWith({ operation: 'replace', path: /recovery-point/, code: 'ENOSPC' });
-  await move(other());
-  while (broker.logs.futures.get('t-0') !== null) await turns();
-  expect(broker.logger.matching(/^ERROR Failed to move the log of t-0 .* a disk is full/)).toHaveLength(1);
 });
 
 it('recognizes the retries of an open transaction whose records were deleted before the move', async () => {
@@ -530,9 +340,8 @@ it('switches only when a deletion since the announcement is durable in the new d
 
 it('syncs the rename only if the source has not saved its last deletion', async () => {
   const files = new FaultyFiles();
-  broker = await BrokerHarness.start({ directories: 2, files });
-  brokers.push(broker);
-  broker.withTopics({ t: { partitions: 1 } }).append('t', 'a', 'b');
+  await start({ files });
+  broker.append('t', 'a', 'b');
   const sync = vi.spyOn(files, 'syncDirectorySync');
   for (const deletedEnd of [0, 1]) {
     const to = other();
@@ -541,7 +350,7 @@ it('syncs the rename only if the source has not saved its last deletion', async 
     vi.spyOn(log().start, 'durableOffset', 'get').mockReturnValue(0);
     sync.mockClear();
     assign(to);
-    expect([log().directory, sync.mock.calls.flat().includes(to)]).toEqual([to, deletedEnd > 0]);
+    expect([log().directory, sync.mock.calls.flat<unknown[]>().includes(to)]).toEqual([to, deletedEnd > 0]);
   }
 });
 
@@ -562,8 +371,6 @@ it.each([
 });
 
 it('accepts a relative directory in its relative and its absolute form', async () => {
-  broker = await BrokerHarness.start({ directories: 2, hasRelativePaths: true });
-  brokers.push(broker);
-  broker.withTopics({ t: { partitions: 1 } });
+  await start({ hasRelativePaths: true });
   expect([await move(resolve(other())), await move(other())]).toEqual([ErrorCode.NONE, ErrorCode.NONE]);
 });

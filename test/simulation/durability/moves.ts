@@ -1,7 +1,7 @@
 /**
  * One broker syncs every record, and loses power while a partition keeps moving between its three log directories. Every
  * acknowledged record and deletion must last, and no record may be written twice. One disk at a time may be slow, so that
- * the renames of several moves reach the disks out of order.
+ * the renames of several moves reach the disks out of order, or may fail and return.
  */
 import { alterReplicaLogDirs, deleteRecords } from '../../../src/client/admin/partitions.ts';
 import { createTopics } from '../../../src/client/admin/topics.ts';
@@ -67,6 +67,18 @@ function run(world: World): number {
     if (node.state === 'down') driver.inEvent(() => node.start());
     driver.until('crash', () => node.state === 'down');
   };
+  /** A disk fails, may stay offline for one start, and then returns. */
+  const failDisk = () => {
+    const failed = random.pick(node.config.logDirs);
+    let callsLeft = random.int(100);
+    node.host.disk.fault = (_, path) => (path.startsWith(failed) && callsLeft-- <= 0 ? 'EIO' : null);
+    for (let processes = 1 + random.int(2); processes > 0; processes--) {
+      driver.inEvent(() => node.start());
+      driver.pass(random.between(10, 1_000));
+      driver.inEvent(() => node.crash(random.pick(['power', 'kill'] as const)));
+    }
+    node.host.disk.fault = null;
+  };
 
   const directory = () =>
     node.config.logDirs.find((path) => node.host.process?.runtime.files.statSync(`${path}/${PLACE.topic}-0`));
@@ -81,7 +93,8 @@ function run(world: World): number {
       world.run(world.nowMs + 500, () => directory() !== from);
     }
     node.host.disk.syncMs = () => 1;
-    crashSoon(random.pick([3, 20, 200]));
+    if (random.chance(0.3)) failDisk();
+    else crashSoon(random.pick([3, 20, 200]));
     // A start can be interrupted too.
     if (random.chance(0.3)) crashSoon(60);
     node.start();

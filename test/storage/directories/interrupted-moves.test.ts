@@ -1,6 +1,7 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, expect, it, vi } from 'vitest';
+import { LOST_DIR, UNASSIGNED_DIR } from '../../../src/base/uuid.ts';
 import type { LogDirectory } from '../../../src/storage/directories/log-directory.ts';
 import type { LogManager } from '../../../src/storage/directories/log-manager.ts';
 import type { LogManagerOptions } from '../../../src/storage/directories/log-manager-options.ts';
@@ -74,7 +75,7 @@ it.each([
   ['a later start', [0, 0], [0, 0], 1],
 ])('serves the assigned copy if it has %s, and keeps the outdated log', async (_, current, copy, deletedInCopy) => {
   await interruptMove(current, copy, { deletedInCopy });
-  expect((await restart()).logger.matching(/^WARN t-0 has an outdated log in /)).toHaveLength(1);
+  expect((await restart()).logger.matching(/^WARN The copy in .* is newer than /)).toHaveLength(1);
   // This start was killed before it had the metadata.
   const { manager } = await restart();
   expect(served(manager, DIR_B)).toEqual([b, deletedInCopy, copy.length]);
@@ -83,8 +84,72 @@ it.each([
 
 it('keeps a longer copy as stray if the metadata does not name its directory', async () => {
   await interruptMove([0], [0, 0]);
-  expect(served((await restart()).manager, DIR_A)).toEqual([a, 0, 1]);
-  expect(kindsIn(b)).toEqual(['stray']);
+  const { manager } = await restart();
+  expect(served(manager, DIR_A)).toEqual([a, 0, 1]);
+  expect([kindsIn(b), manager.futures.takeInterrupted('t-0')]).toEqual([['stray'], b]);
+});
+
+it('serves the longer copy if the replica was reported as lost while the outdated log was offline', async () => {
+  await interruptMove([0], [0, 0, 0]);
+  await (await restart(withoutDirectory(a))).manager.shutdown();
+  expect(served((await restart()).manager, LOST_DIR)).toEqual([b, 0, 3]);
+});
+
+it('compares the copy with an outdated log that was shut down cleanly long ago', async () => {
+  await interruptMove([0], [0, 0]);
+  managers.at(-1)?.abandon();
+  await (await restart({ directories: [a] })).manager.shutdown();
+  expect(served((await restart()).manager, DIR_B)).toEqual([b, 0, 2]);
+});
+
+it('keeps the copy if the original was restored from an older backup after a clean shutdown', async () => {
+  const { manager, log } = await interruptMove([0], [0, 0]);
+  fs.cpSync(log.path, `${a}.backup`, { recursive: true });
+  append(log, [0, 0]);
+  await manager.shutdown();
+  fs.rmSync(log.path, { recursive: true });
+  fs.renameSync(`${a}.backup`, log.path);
+  expect(served((await restart()).manager, DIR_B)).toEqual([b, 0, 2]);
+});
+
+it('promotes only the copy that was synced further, if the source was already renamed', async () => {
+  await interruptMove([0], [0, 0]);
+  managers.at(-1)?.abandon();
+  fs.renameSync(join(a, 't-0'), join(a, `t-0.${'0'.repeat(32)}-future`));
+  expect(served((await restart()).manager, DIR_B)).toEqual([b, 0, 2]);
+  expect(kindsIn(a)).toEqual(['delete']);
+});
+
+it('keeps the directory online if it is too full to recover the copy', async () => {
+  await interruptMove([0], [0]);
+  const files = new FaultyFiles();
+  files.failWith({ operation: 'open', path: /-future.*\.log$/, code: 'ENOSPC' });
+  const { manager, failures, logger } = await restart({ files });
+  expect([failures, served(manager, DIR_B), kindsIn(b)]).toEqual([[], [a, 0, 1], ['future']]);
+  expect(logger.matching(/^WARN Found future log dir .* kept and not served/)).toHaveLength(1);
+});
+
+it.each(['is assigned again', 'was removed from the broker'])('starts empty if the replica %s', async (how) => {
+  await interruptMove([0], [0]);
+  const { manager } = await restart(withoutDirectory(a));
+  const isRemoved = how.includes('removed');
+  if (isRemoved) manager.keptFutures.release({ topic: 't', partition: 0 });
+  const log = manager.getOrCreateLog(request('t', 0, { directoryId: isRemoved ? DIR_B : UNASSIGNED_DIR }));
+  expect([log.logEndOffset, kindsIn(b).sort()]).toEqual([0, ['current', 'stray']]);
+});
+
+it('does not wait for another disk that hangs', async () => {
+  const { manager, timers } = await restart({ stallTimeoutMs: 1000 });
+  const [source, target] = manager.directories as [LogDirectory, LogDirectory];
+  const log = manager.getOrCreateLog(request('t', 0, { directoryId: DIR_A }));
+  const hung = source.disk.watchSync(new Promise<void>(() => {}));
+  vi.spyOn(source, 'syncNames').mockReturnValue(hung);
+  const synced = vi.fn();
+  void manager.futures.sync(log, manager.futures.create(log, target)).then(synced);
+  await vi.waitFor(() => {
+    timers.advance(3000);
+    expect(synced).toHaveBeenCalled();
+  }, 30_000);
 });
 
 it("applies the current log's last deletion to a longer copy", async () => {
@@ -132,7 +197,7 @@ it('creates no empty log in the assigned directory while the source directory is
   await interruptMove([0, 0, 0], [0, 0]);
   const { manager } = await restart(withoutDirectory(a));
   expect(manager.liveDirectories).toHaveLength(1);
-  expect(() => manager.getOrCreateLog(request('t', 0, { directoryId: DIR_B }))).toThrow(/move to .* was interrupted/);
+  expect(() => manager.getOrCreateLog(request('t', 0, { directoryId: DIR_B }))).toThrow(/move was interrupted/);
   expect(kindsIn(b)).toEqual(['future']);
   expect(served((await restart()).manager, DIR_B)).toEqual([a, 0, 3]);
 });

@@ -5,6 +5,7 @@ import { AssertionFailure } from '../../../src/base/assert.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { encodePartitionMetadata } from '../../../src/storage/log/partition-metadata.ts';
 import type { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
+import type { LogSegment } from '../../../src/storage/segment/log-segment.ts';
 import { FaultyFiles } from '../faulty-files.ts';
 import { batch, logConfig, readAll, TOPIC_ID } from '../support.ts';
 import { a, b, DIR_A, DIR_B, open, request, useDirectories } from './managers.ts';
@@ -111,6 +112,29 @@ describe('LogManager', () => {
 
     const { manager } = await open({ directories: [a] });
     expect(manager.getLog('t', 0)?.gaps).toMatchObject({ mayBeShortened: true, first: gapAt });
+    manager.abandon();
+  });
+
+  it('warns once when replicas of a directory that is gone start empty', async () => {
+    const { manager, logger } = await open({ directories: [a] });
+    for (const [partition, directoryId] of [DIR_A, undefined, DIR_B, DIR_B].entries())
+      manager.getOrCreateLog(request('t', partition, { directoryId }));
+    expect(logger.matching(/^WARN/)).toEqual([expect.stringMatching(/^WARN t-2 is assigned .* start empty/)]);
+    manager.abandon();
+  });
+
+  it('takes a directory offline if a sync fails while an index cannot be opened', async () => {
+    const files = new FaultyFiles();
+    const { manager, failures } = await open({ files });
+    const log = manager.getOrCreateLog(request('t'));
+    log.appendAsLeader(batch(), 0);
+    log.roll();
+    vi.spyOn((log.segments[0] as LogSegment).timeIndex, 'sync').mockImplementation(() => {
+      throw Object.assign(new Error('too many open files'), { code: 'EMFILE' });
+    });
+    files.failWith({ operation: 'sync', path: /0\.log$/, code: 'EIO', times: 1 });
+    await expect(log.flush()).rejects.toThrow(/Error while flushing/);
+    expect(failures.map(({ path }) => path)).toEqual([log.directory]);
     manager.abandon();
   });
 
