@@ -75,8 +75,8 @@ async function compareWithCurrent(
  * recovery point has been checkpointed, and a clean shutdown of both directories does not interrupt its last step.
  */
 function mayBeOutdated({ directories }: SettlingParts, log: UnifiedLog, future: FoundFuture): boolean {
-  if (log.gaps.mayBeShortened) return true;
+  if (log.gaps.mayBeShortened || future.syncedEnd > log.logEndOffset) return true;
   const involved = directories.filter((directory) => directory === future.directory || directory.logs.has(log));
   if (involved.every(({ cleanShutdown }) => cleanShutdown !== null)) return false;
-  return future.syncedEnd === 0 || future.syncedEnd >= log.logEndOffset;
+  return future.syncedEnd === 0 || future.syncedEnd === log.logEndOffset;
 }

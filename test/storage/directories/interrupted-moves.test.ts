@@ -112,6 +112,11 @@ it('keeps the copy if the original was restored from an older backup after a cle
   expect(served((await restart()).manager, DIR_B)).toEqual([b, 0, 2]);
 });
 
+it('keeps a copy that was synced beyond the original, also after a clean shutdown', async () => {
+  await (await interruptMove([0], [0, 0])).manager.shutdown();
+  expect(served((await restart()).manager, DIR_B)).toEqual([b, 0, 2]);
+});
+
 it('promotes only the copy that was synced further, if the source was already renamed', async () => {
   await interruptMove([0], [0, 0]);
   managers.at(-1)?.abandon();
