@@ -4,13 +4,13 @@
  * last. Start-up could not determine which of two current logs is complete, whereas it promotes a future log that is
  * left on its own.
  *
- * Invariant: synced records stay durable, although a power failure may undo either rename. They are synced in the future
- * log before the first rename. Later records count as synced only after the second rename is durable. A move completes
- * only after the renames of earlier moves are durable, so start-up (interrupted-moves.ts) has to resolve only the last one.
+ * Invariant: synced records and acknowledged deletions stay durable, although a power failure may undo either rename. They
+ * are synced in the future log before the first rename. Later ones count as synced only after the first rename is durable,
+ * because the old log would otherwise be served if the new one's disk is offline. A move completes only after the renames
+ * of earlier moves are durable, so start-up (interrupted-moves.ts) has to resolve only the last one.
  */
 
 import { join } from 'node:path';
-import { tryOr } from '../../base/try-or.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { isOutOfDescriptors, type LogContext } from '../log/log-context.ts';
@@ -75,23 +75,17 @@ export class FutureLogs {
   }
 
   /**
-   * Makes a future log that has caught up durable, with its checkpoints and the renames of earlier moves. Another disk
-   * that hangs is not waited for. If it returns with an outdated log, start-up finds that by the checkpointed recovery point.
+   * Makes a future log that has caught up durable, with its checkpoints and the renames of earlier moves. If a disk hangs
+   * or fails, and returns with an outdated log, start-up finds that by the checkpointed recovery point.
    */
   async sync(log: UnifiedLog, future: UnifiedLog): Promise<void> {
     const context = this.#directoryOf(future)?.context as LogContext;
-    const { timers, stallTimeoutMs = Number.POSITIVE_INFINITY } = this.#options;
     await Promise.all([
       future.flush(),
       future.tombstones.record(log.tombstones.removedEnd),
       saveInheritedProducers(context, log.producers, future),
     ]);
-    const results = await Promise.all([
-      context.checkpointOffsets?.(),
-      this.#current.tasks.eachDirectory(async (directory) => {
-        await directory.disk.unlessStalled(directory.syncNames(), timers, stallTimeoutMs);
-      }),
-    ]);
+    const results = await Promise.all([context.checkpointOffsets?.(), this.#syncNames()]);
     if (results.includes(false))
       throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, 'a disk is full, or there are too many open files');
   }
@@ -144,14 +138,11 @@ export class FutureLogs {
     inheritProducers(log.producers, future.producers);
     if (!this.#rename(source, log, this.#removal.markedPath(source, log, 'delete'))) return false;
     this.#logs.delete(future.name);
-    // The copy may acknowledge a deletion at once that the original, which a power failure can bring back, has not saved.
-    const hasUnsavedStart = log.start.durableOffset < log.logStartOffset;
-    const isRenamed = this.#rename(directory, future, join(directory.path, future.name));
-    if (!isRenamed || (hasUnsavedStart && !this.#syncNamesNow(directory))) {
+    if (!this.#rename(directory, future, join(directory.path, future.name))) {
       this.#rename(source, log, path);
       return false;
     }
-    log.handOverFlushes(future);
+    log.handOver(future, this.#syncNames(source.path));
     this.#current.deleteLog(log);
     future.cleaning.takeOver(log.cleaning);
     this.#current.takeLog(future);
@@ -171,10 +162,12 @@ export class FutureLogs {
     return this.#change(directory, `renaming ${log.path}`, () => log.rename(path));
   }
 
-  /** Does not throw for a lack of descriptors, because the logs have already been renamed. */
-  #syncNamesNow(directory: LogDirectory): boolean {
-    const sync = () => this.#options.files.syncDirectorySync(directory.path);
-    return tryOr(() => this.#change(directory, `syncing ${directory.path}`, sync), true);
+  /** Syncs the names in one log directory, or in all. A disk that hangs is not waited for. */
+  #syncNames(path?: string): Promise<boolean> {
+    const { timers, stallTimeoutMs = Number.POSITIVE_INFINITY } = this.#options;
+    return this.#current.tasks.eachDirectory(async (directory) => {
+      await directory.disk.unlessStalled(directory.syncNames(), timers, stallTimeoutMs);
+    }, path);
   }
 
   #change(directory: LogDirectory, action: string, change: () => void): boolean {

@@ -96,6 +96,8 @@ export class LogLoading {
     }
     // The checkpoints list the future logs only until they are rewritten.
     await this.#settleFutures(futures);
+    // After a kill, the renames of a completed move may not be durable yet.
+    if (this.#owner.directories.length > 1) await this.#owner.tasks.eachDirectory((directory) => directory.syncNames());
     // An operator may have removed a log while the node was down.
     if (this.#owner.directories.some(({ hasCheckpoints }) => hasCheckpoints))
       await this.#owner.tasks.rewriteCheckpoints();

@@ -24,10 +24,12 @@ const ALREADY_DURABLE = Promise.resolve();
 export class LogFlushes {
   /** The time of the last flush. It is monotonic, so that setting the wall clock back cannot delay a flush. */
   lastMs: number;
-  /** The flushes of the log that has replaced this one. They complete the flushes that closing this log has cut short. */
-  successor: LogFlushes | null = null;
   readonly #parts: FlushParts;
   readonly #epochFile: EpochFile;
+  /** The flushes of the log that has replaced this one. They complete the flushes that closing this log has cut short. */
+  #successor: LogFlushes | null = null;
+  /** Resolves when no crash can bring back the log that this one has replaced. */
+  #whenPredecessorGone: Promise<unknown> | null = null;
   /** Created on first use. */
   #runs: GroupCommit | null = null;
 
@@ -47,14 +49,22 @@ export class LogFlushes {
     return this.#runs.run();
   }
 
+  /** `whenGone` must not reject. */
+  handOver(successor: LogFlushes, whenGone: Promise<unknown>): void {
+    this.#successor = successor;
+    successor.#whenPredecessorGone = whenGone;
+  }
+
   async #run(): Promise<void> {
     const { context } = this.#parts;
+    // This waits for another disk, so it must not count as a sync of this one.
+    if (this.#whenPredecessorGone !== null) await this.#whenPredecessorGone;
     try {
       await context.pool.runFlush(context, () => watchSync(context, this.#flushNow()));
     } catch (error) {
-      if (this.successor === null) throw error;
+      if (this.#successor === null) throw error;
     }
-    if (this.successor !== null) await this.successor.flush();
+    if (this.#successor !== null) await this.#successor.flush();
   }
 
   async #flushNow(): Promise<void> {

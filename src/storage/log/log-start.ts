@@ -14,6 +14,7 @@ export class LogStart {
   #offset: number;
   #durableOffset: number;
   #tieredCheckpoint: number;
+  #limit: { readonly offset: number; readonly lifted: Promise<void> } | null = null;
 
   constructor(context: LogContext, log: { readonly config: LogConfig }, loaded: LoadedLog) {
     this.#context = context;
@@ -30,7 +31,8 @@ export class LogStart {
 
   /** No crash brings back the records below this offset. */
   get durableOffset(): number {
-    return this.#context.checkpointStarts === undefined ? this.#offset : this.#durableOffset;
+    if (this.#context.checkpointStarts === undefined) return this.#offset;
+    return Math.min(this.#durableOffset, this.#limit?.offset ?? this.#durableOffset);
   }
 
   /** The start of a tiered log in the checkpoint. Other logs are not listed if their first segment implies their start. */
@@ -48,7 +50,17 @@ export class LogStart {
 
   /** Returns null if the start is durable. Otherwise `durableOffset` shows afterwards whether the write has succeeded. */
   checkpoint(): Promise<unknown> | null {
-    return this.#durableOffset < this.#offset ? (this.#context.checkpointStarts?.() ?? null) : null;
+    const writing = this.#durableOffset < this.#offset ? (this.#context.checkpointStarts?.() ?? null) : null;
+    const limit = this.#limit;
+    return limit !== null && limit.offset < this.#offset ? Promise.all([limit.lifted, writing]) : writing;
+  }
+
+  /** Until `until` resolves, a crash may bring back another copy of the log, which starts at `offset`. */
+  limitDurableOffset(offset: number, until: Promise<unknown>): void {
+    const lifted = until.then(() => {
+      this.#limit = null;
+    });
+    this.#limit = { offset, lifted };
   }
 
   /** Called before the checkpoint is written. Returns the function to call afterwards, or null if nothing has changed. */

@@ -16,25 +16,24 @@ import type { CleanedSegment } from '../cleaner/cleaner-job.ts';
 import { LogCleaning } from '../cleaner/log-cleaning.ts';
 import { TombstoneRemovals } from '../cleaner/tombstone-removals.ts';
 import { childPath, PRODUCER_HISTORY } from '../file-names.ts';
-import { saveBeforeDeletion } from '../producers/producer-history.ts';
 import type { ProducerState } from '../producers/producer-state.ts';
 import { type LoadedLog, loadLog } from '../recovery/log-loader.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
-import { findAborted, floorSegment, type ReadOptions } from '../segment/segment-read.ts';
+import { findAborted, type ReadOptions } from '../segment/segment-read.ts';
 import type { AbortedTransaction } from '../segment/transaction-index.ts';
 import type { AppendResult } from './append-result.ts';
+import { applyRetention } from './apply-retention.ts';
 import { EpochFile } from './epoch-file.ts';
 import { EMPTY_SLICE, type FetchSlice } from './fetch-slice.ts';
 import type { EpochEndOffset, LeaderEpochCache } from './leader-epoch-cache.ts';
 import { LocalLog } from './local-log.ts';
 import { LogAppender, type WriteListener } from './log-appender.ts';
 import { LogClosing, type UnsyncedLog } from './log-closing.ts';
-import { isOffloading, type LogConfig } from './log-config.ts';
+import type { LogConfig } from './log-config.ts';
 import type { LogContext } from './log-context.ts';
 import { LogFlushes } from './log-flushes.ts';
 import { LogGaps } from './log-gaps.ts';
 import { LogHealth } from './log-health.ts';
-import { planRetention } from './log-retention.ts';
 import { LogRolls } from './log-rolls.ts';
 import { LogStart } from './log-start.ts';
 import { findOffsetByTimestamp, findOffsetOfMaxTimestamp, type TimestampedOffset } from './offset-by-timestamp.ts';
@@ -360,7 +359,8 @@ export class UnifiedLog {
     }
     this.#health.check();
     if (offset > this.logStartOffset) {
-      this.#startAt(offset);
+      this.start.advanceTo(offset);
+      this.gaps.keepWithin(offset);
       this.#context.setAside?.prune(this);
       this.#context.logger.info(`Incremented log start offset of ${this.name} to ${offset} due to ${reason}`);
     }
@@ -442,35 +442,8 @@ export class UnifiedLog {
 
   /** Deletes the segments that are past retention or below the log start offset, and returns their number. */
   deleteOldSegments(): number {
-    this.writePending();
-    if (this.#health.closed || this.#health.failure !== null || this.#local.isDeleting) return 0;
-    const plan = this.#health.reading(() => planRetention(this, this.#context.clock.nowMs()));
-    return this.#health.changing(`deleting old segments of ${this.name}`, () => {
-      // The log must always have an active segment. If it cannot roll now, it keeps the last existing segment.
-      if (plan.mustRoll && this.#appender.isEmpty) {
-        const threaded = this.#appender.switchToThread();
-        if (threaded !== null) threaded.startRoll();
-        else this.#health.tryWithSpace(() => this.roll());
-      }
-      if (this.#health.failure !== null) return 0;
-      const expired = Math.min(plan.count, this.segments.length - 1);
-      if (expired <= 0) return 0;
-      const first = (this.segments[expired] as LogSegment).baseOffset;
-      const releasedEnd = this.config.isTiered ? Math.max(this.offloadedEnd, this.start.tieredCheckpoint) : first;
-      const count = Math.min(expired, floorSegment(this.segments, releasedEnd));
-      for (const line of plan.lines.slice(0, count)) this.#context.logger.info(line);
-      if (count > 0) {
-        saveBeforeDeletion(this.#local, count, this.#producers, this.#context);
-        this.#local.deleteOldest(count);
-      }
-      if (isOffloading(this.config)) this.gaps.keepWithin(first);
-      else if (first > this.logStartOffset) {
-        this.#startAt(first);
-        this.updateHighWatermark(this.#highWatermark);
-        this.#context.logger.info(`Incremented log start offset of ${this.name} to ${first} due to segment deletion`);
-      }
-      return count;
-    });
+    const parts = { context: this.#context, local: this.#local, health: this.#health, appender: this.#appender };
+    return applyRetention(this, parts);
   }
 
   /** Seals the active segment and starts a new one at the log end offset, or at `atOffset` after a gap. */
@@ -490,10 +463,11 @@ export class UnifiedLog {
     this.#local.syncRecords();
   }
 
-  /** Called when a renamed copy replaces this log. The records that are not synced here need a new flush of the copy. */
-  handOverFlushes(copy: UnifiedLog): void {
+  /** Called when a renamed copy replaces this log. What is not durable here is durable there only after `whenGone`. */
+  handOver(copy: UnifiedLog, whenGone: Promise<unknown>): void {
     copy.#local.limitRecoveryPoint(Math.max(this.recoveryPoint, (copy.segments[0] as LogSegment).baseOffset));
-    this.#flushes.successor = copy.#flushes;
+    copy.start.limitDurableOffset(this.start.durableOffset, whenGone);
+    this.#flushes.handOver(copy.#flushes, whenGone);
   }
 
   /** Whether `flush.messages` requires a flush before the last records count as written. */
@@ -570,11 +544,6 @@ export class UnifiedLog {
     if (replaced.some((segment, i) => this.segments[index + i] !== segment)) return false;
     this.#health.changing(`replacing segments of ${this.name}`, () => this.#local.replaceSegments(index, cleaned));
     return true;
-  }
-
-  #startAt(offset: number): void {
-    this.start.advanceTo(offset);
-    this.gaps.keepWithin(offset);
   }
 
   #afterTruncation(): void {

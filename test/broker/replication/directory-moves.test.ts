@@ -5,7 +5,6 @@ import { CLIENT_ORIGIN } from '../../../src/protocol/batch/append-origin.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import type { LogDirectory } from '../../../src/storage/directories/log-directory.ts';
 import { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
-import { FaultyFiles } from '../../storage/faulty-files.ts';
 import { batch, readAll } from '../../storage/support.ts';
 import { configRecord, DIRECTORY_IDS, partitionChange, records, topicId, topicRecords, turn } from '../harness.ts';
 import {
@@ -338,20 +337,23 @@ it('switches only when a deletion since the announcement is durable in the new d
   expect([log().directory, log().start.durableOffset]).toEqual([to, 1]);
 });
 
-it('syncs the rename only if the source has not saved its last deletion', async () => {
-  const files = new FaultyFiles();
-  await start({ files });
-  broker.append('t', 'a', 'b');
-  const sync = vi.spyOn(files, 'syncDirectorySync');
-  for (const deletedEnd of [0, 1]) {
-    const to = other();
-    log().deleteRecordsBefore(deletedEnd);
-    await announce(to);
-    vi.spyOn(log().start, 'durableOffset', 'get').mockReturnValue(0);
-    sync.mockClear();
-    assign(to);
-    expect([log().directory, sync.mock.calls.flat<unknown[]>().includes(to)]).toEqual([to, deletedEnd > 0]);
-  }
+it("acknowledges no flush or deletion before the source's rename is durable", async () => {
+  broker.append('t', 'a');
+  const [from, to] = [log().directory, other()];
+  await announce(to);
+  const synced = Promise.withResolvers<void>();
+  const source = broker.logs.directories.find(({ path }) => path === from) as LogDirectory;
+  vi.spyOn(source, 'syncNames').mockReturnValue(synced.promise);
+  assign(to);
+  broker.append('t', 'b');
+  log().deleteRecordsBefore(1);
+  const done = Promise.all([log().flush(), log().start.checkpoint()]);
+  await broker.logs.tasks.checkpointOffsets();
+  await turns();
+  expect([log().directory, log().recoveryPoint, log().start.durableOffset]).toEqual([to, 0, 0]);
+  synced.resolve();
+  await done;
+  expect([log().recoveryPoint, log().start.durableOffset]).toEqual([2, 1]);
 });
 
 it('creates a later replica in the directory that was last requested for it', async () => {
