@@ -48,11 +48,11 @@ const LONGEST = [
 ].map((name) => `/${name}.test.ts`);
 
 /** Tests in these folders check which modules and handles a thread has, or change prototypes and globals. */
-const ISOLATED = /^test\/(?:bin|e2e|kafkajs|simulation|testing)\//;
+const ISOLATED = /^test\/(?:addons\/(?:kafkajs|testing)|bin|e2e|simulation)\//;
 /** A long test that changes a prototype or the environment gets a worker of its own. */
 const CHANGES_GLOBALS = /\.prototype\b|stubEnv|process\.env\[.*\] = /;
 /** Tests in these folders allocate large buffers, which trigger garbage collections. Those are cheap in a small heap. */
-const BUFFERS = /^test\/(?:admin\/records\/(?:sql|values)|network|object-store|protocol|runtime|storage)\//;
+const BUFFERS = /^test\/(?:addons\/sql|admin\/records\/values|network|object-store|protocol|runtime|storage)\//;
 /** These conformance tests use all cores, measure memory, or compare a terminal's screen. */
 const EXCLUSIVE = /\/(?:clients|hostile|secured-clients|terminal)\.test\.ts$/;
 

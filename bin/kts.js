@@ -23,7 +23,7 @@ var SIGNALS = { SIGHUP: 1, SIGINT: 2, SIGTERM: 15, SIGBREAK: 21 };
 // npm forwards a signal that the terminal has already delivered. The two arrive within a few milliseconds.
 var SAME_SIGNAL_MS = 500;
 
-/** Applies the rule for stdout in src/console/output.ts to stderr. Strict mode never uses colours. */
+/** Applies the rule for stdout in src/cli/output.ts to stderr. Strict mode never uses colours. */
 function hasColour() {
   var env = process.env;
   return process.stderr.isTTY && !env.KTS_STRICT && !env.NO_COLOR && !env.CI && env.TERM !== 'dumb';

@@ -21,11 +21,7 @@ import { buildTypes } from './build/types.ts';
 
 const ENTRIES = ['client', 'kafkajs', 'schemas'];
 /** The workers of `queryTopics`, of file writes and of Kerberos. */
-const WORKERS = [
-  'admin/records/sql/query-worker.ts',
-  'runtime/node/write-worker.ts',
-  'runtime/node/gssapi/gssapi-worker.ts',
-];
+const WORKERS = ['addons/sql/query-worker.ts', 'runtime/node/write-worker.ts', 'runtime/node/gssapi/gssapi-worker.ts'];
 const ALIAS = path.join(ROOT, 'examples', 'kafkajs-alias');
 
 const main = readJson('package.json');

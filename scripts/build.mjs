@@ -17,12 +17,12 @@ import { buildTypes } from './build/types.ts';
 
 const flags = new Set(process.argv.slice(2));
 
-/** Bundles the browser code of the dashboard or the lab, which src/web/server/assets.ts serves. */
+/** Bundles the browser code of the dashboard or the lab, which src/addons/dashboard/server/assets.ts serves. */
 async function buildBrowserCode(part) {
   const { metafile } = await build({
     absWorkingDir: ROOT,
-    entryPoints: [`src/${part}/ui/app.tsx`, 'src/web/ui/icon.svg'],
-    outdir: `dist/${part}`,
+    entryPoints: [`src/addons/${part}/ui/app.tsx`, 'src/addons/dashboard/ui/icon.svg'],
+    outdir: `dist/addons/${part}`,
     entryNames: '[name]',
     bundle: true,
     format: 'esm',
@@ -57,7 +57,7 @@ const written = await Promise.all([
   buildLibrary(),
   buildCommonJs(),
   copySqlite(DIST),
-  ...['web', 'lab'].map(buildBrowserCode),
+  ...['dashboard', 'lab'].map(buildBrowserCode),
 ]);
 if (!flags.has('--clean')) removeOlder(written.flat());
 if (flags.has('--types'))

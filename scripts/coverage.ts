@@ -8,7 +8,7 @@ import path from 'node:path';
 import { parseAst } from 'rolldown/parseAst';
 import type { ESTree } from 'rolldown/utils';
 
-const FOLDERS = ['admin', 'connect', 'mirror', 'sources'];
+const FOLDERS = ['admin', 'addons/connect', 'addons/mirror', 'addons/backup', 'addons/collector'];
 const TESTS = [
   `test/{${FOLDERS}}/**/*.test.ts`,
   'test/commands/{acls,apply,backup,balance,configs,connectors,copy,flume-ng,lag}/*.test.ts',
@@ -16,7 +16,7 @@ const TESTS = [
   'test/commands/{cluster-inspection,incomplete-reads,previews,queries,reading-records,record-files,small-admin-tools}.*ts',
 ];
 /** Child processes are not measured. */
-const EXCLUDED = ['test/connect/worker/processes.long.test.ts'];
+const EXCLUDED = ['test/addons/connect/worker/processes.long.test.ts'];
 const REPORT = 'coverage/coverage-final.json';
 
 interface Location {

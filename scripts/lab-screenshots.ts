@@ -1,7 +1,7 @@
 /** Regenerates docs/images/lab by playing the lessons of a live lab. */
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LESSONS } from '../src/lab/lessons/catalog.ts';
+import { LESSONS } from '../src/addons/lab/lessons/catalog.ts';
 import { openLab, playStep, startLesson } from '../test/e2e/browser/lab/support.ts';
 
 /** The number of steps after which each lesson's picture is taken. */

@@ -2,8 +2,8 @@
 import path from 'node:path';
 import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { startSite } from '../test/addons/dashboard/server/access/support.ts';
 import { navigate, openDashboard } from '../test/e2e/browser/support.ts';
-import { startSite } from '../test/web/server/access/support.ts';
 import { startShop } from './screenshots/shop.ts';
 
 const VIEWPORT = { width: 1400, height: 940 };

@@ -2,8 +2,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import process from 'node:process';
+import { encodeKey, encodeVersion } from '../../src/addons/registry/store/records.ts';
 import { connect } from '../../src/entry/client.ts';
-import { encodeKey, encodeVersion } from '../../src/registry/store/records.ts';
 import { type Broker, KTS_BIN } from '../harness/broker.ts';
 import { cleanEnvironment, residentMegabytes } from '../harness/programs.ts';
 import type { Readings, SharedLoad } from '../harness/session.ts';

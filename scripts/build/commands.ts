@@ -18,12 +18,16 @@ const QUICK: Readonly<Record<string, readonly string[]>> = {
   console: ['console-producer', 'console-consumer'],
 };
 /** These workers run the same code as `kts ui`, `kts schema-registry` and `kts connect`, so they share its chunks. */
-const SERVICE_WORKERS = ['web/server/dashboard-worker', 'registry/registry-worker', 'connect/worker/connect-worker'];
+const SERVICE_WORKERS = [
+  'addons/dashboard/server/dashboard-worker',
+  'addons/registry/registry-worker',
+  'addons/connect/worker/connect-worker',
+];
 /** A node's start counts as much as the other frequent scenarios together, which would otherwise split its chunks. */
 const NODE_START_WEIGHT = 4;
 
 const TABLE = path.join(SOURCE, 'commands', 'table.ts');
-const PAGES = path.join(SOURCE, 'console', 'oclif', 'pages.ts');
+const PAGES = path.join(SOURCE, 'cli', 'oclif', 'pages.ts');
 const FILTER = path.join(SOURCE, 'admin', 'records', 'filter', 'filter.ts');
 const NOT_BUNDLED = "Promise.reject(new Error('$1 is not in this bundle'))";
 
@@ -33,7 +37,7 @@ const workerFile = (name: string): string => path.join(SOURCE, `${name}.ts`);
 /** Renders the help pages at build time, because the renderer takes longer to load than most commands take to run. */
 async function renderPages(): Promise<Pages> {
   process.env['FORCE_COLOR'] = '1';
-  const { drawPages } = await import('../../src/console/oclif/draw-page.ts');
+  const { drawPages } = await import('../../src/cli/oclif/draw-page.ts');
   const { ALL_TABLES } = await import('../../src/commands/all-options.ts');
   return drawPages(ALL_TABLES);
 }

@@ -7,6 +7,6 @@ import { writeFile } from './files.ts';
 
 /** Returns the file that it has written. */
 export async function copySqlite(outdir: string): Promise<string> {
-  const file = path.join(outdir, 'admin', 'records', 'sql', COMPRESSED_BINARY);
+  const file = path.join(outdir, 'addons', 'sql', COMPRESSED_BINARY);
   return writeFile(file, await promisify(zlib.brotliCompress)(readSqliteBinary()));
 }

@@ -1,9 +1,7 @@
-/** The library's record filter and SQL. Few programs need them, so their code is loaded on first use. */
+/** The library's record filter. Few programs need it, so its code is loaded on first use. */
 import { KtsError } from '../base/kts-error.ts';
 import type { ConsumerRecord } from '../client/consumer/record.ts';
 import { nodeRuntime } from '../runtime/node/node-runtime.ts';
-import type { AdminClient } from './admin-client.ts';
-import type { QueryLimits, QueryResult } from './records/sql/query.ts';
 
 /** Tests a consumed record whose key and value are bytes or strings. */
 export type RecordPredicate = (record: ConsumerRecord<Uint8Array | string, Uint8Array | string>) => boolean;
@@ -16,12 +14,6 @@ type CompiledRecordFilter = RecordPredicate & {
    */
   readonly quotedParts?: readonly ('key' | 'value')[];
 };
-
-/** The options of `queryTopics`. By default a query reads all records and returns at most 5,000 rows. */
-export interface QueryTopicsOptions extends Partial<QueryLimits> {
-  /** Cancels the query. */
-  readonly signal?: AbortSignal;
-}
 
 function bytesOf(data: Uint8Array | string | null): Buffer | null {
   if (data === null || Buffer.isBuffer(data)) return data;
@@ -46,26 +38,4 @@ export async function compileRecordFilter(text: string): Promise<CompiledRecordF
     return matches(record, partition, topic);
   };
   return Object.assign(predicate, { quotedParts });
-}
-
-/**
- * Runs a SELECT statement over the committed records of topics, as `kts sql` does. If a limit makes the result
- * incomplete, `isTruncated` or the `stoppedBy` of a topic is set. The `gaps` of a topic list the records that could not
- * be read, such as those of an offline partition or behind an open transaction.
- */
-export async function queryTopics(
-  { cluster }: AdminClient,
-  sql: string,
-  options: QueryTopicsOptions = {},
-): Promise<QueryResult> {
-  const { parseStatement } = await import('./records/sql/statement.ts');
-  const { DEFAULT_QUERY_LIMITS, runQuery } = await import('./records/sql/query.ts');
-  const limit = (name: keyof QueryLimits) => {
-    const value = options[name] ?? DEFAULT_QUERY_LIMITS[name];
-    if (value === DEFAULT_QUERY_LIMITS[name] || (Number.isInteger(value) && value >= 1 && value < 2 ** 31))
-      return value;
-    throw new KtsError(`${name} must be an integer from 1 to ${2 ** 31 - 1}, not ${String(value)}`);
-  };
-  const limits = { maxRows: limit('maxRows'), maxRecords: limit('maxRecords'), timeoutMs: limit('timeoutMs') };
-  return runQuery(cluster, parseStatement(sql), { ...options, ...limits });
 }

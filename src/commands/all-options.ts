@@ -1,6 +1,6 @@
 /** All option tables, for help and completion, which need them without running a command. */
 
-import type { ToolTable } from '../console/options/table.ts';
+import type { ToolTable } from '../cli/options/table.ts';
 import { aclsTable } from './acls/options.ts';
 import { applyTable } from './apply/options.ts';
 import { backupTable } from './backup/options.ts';

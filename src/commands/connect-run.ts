@@ -1,13 +1,14 @@
 /** Runs a Connect worker until it is stopped, for `kts connect` and for Kafka's two scripts. */
+
+import { type WorkerMode, workerConfig } from '../addons/connect/worker/config.ts';
+import type { NewConnector } from '../addons/connect/worker/connector-request.ts';
+import { strayErrorText } from '../addons/connect/worker/failure-text.ts';
+import { startWorker, type WorkerOptions } from '../addons/connect/worker/worker.ts';
 import { createLogger } from '../base/logger.ts';
-import { type WorkerMode, workerConfig } from '../connect/worker/config.ts';
-import type { NewConnector } from '../connect/worker/connector-request.ts';
-import { strayErrorText } from '../connect/worker/failure-text.ts';
-import { startWorker, type WorkerOptions } from '../connect/worker/worker.ts';
-import type { CommandContext } from '../console/command.ts';
-import { reportingStart } from '../console/nodes/reporting-start.ts';
-import { asCommandError } from '../console/one-line-failure.ts';
-import type { ParsedOptions } from '../console/parser/parsed-options.ts';
+import type { CommandContext } from '../cli/command.ts';
+import { reportingStart } from '../cli/nodes/reporting-start.ts';
+import { asCommandError } from '../cli/one-line-failure.ts';
+import type { ParsedOptions } from '../cli/parser/parsed-options.ts';
 import { catchStrayErrors } from '../runtime/process/stray-errors.ts';
 
 /** Java's worker logs this line when it is ready, and scripts wait for it. */
@@ -24,7 +25,7 @@ export interface WorkerCommand {
 }
 
 async function background(context: CommandContext, options: ParsedOptions, command: WorkerCommand): Promise<void> {
-  const { forwardedArguments, startService } = await import('../console/nodes/background-start.ts');
+  const { forwardedArguments, startService } = await import('../cli/nodes/background-start.ts');
   const args = [command.word, ...forwardedArguments(options)];
   await startService(context, { name: NAME, args, argv0: 'kts', outputName: command.outputName });
 }

@@ -1,7 +1,7 @@
 /** Formats the state of running mirrors in Prometheus' text format. An unknown lag has no sample. */
 
-import type { Mirror } from '../mirror/mirror.ts';
-import { PROBLEM_KINDS } from '../mirror/problems.ts';
+import type { Mirror } from '../addons/mirror/mirror.ts';
+import { PROBLEM_KINDS } from '../addons/mirror/problems.ts';
 import { metricFamily, metricLabels } from './serve-metrics.ts';
 
 type Labels = Readonly<Record<string, string>>;

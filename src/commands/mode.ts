@@ -1,5 +1,5 @@
 /** Selects the mode of a command. */
-import type { CommandContext } from '../console/command.ts';
+import type { CommandContext } from '../cli/command.ts';
 
 /** These commands replace no other program, so strict mode has nothing to reproduce. */
 const WITHOUT_STRICT_MODE: ReadonlySet<string | undefined> = new Set([

@@ -1,12 +1,12 @@
 /** Reports the failure of a command in the current mode. Only a failure loads this file. */
 import { wideCharacterHint } from '../base/wide-characters.ts';
-import type { CommandClass, CommandContext } from '../console/command.ts';
-import { CommandError } from '../console/command-error.ts';
-import { withAddressSource } from '../console/errors/address-source.ts';
-import { toCommandError } from '../console/errors/to-command-error.ts';
-import type { ToolTable } from '../console/options/table.ts';
-import { OptionError } from '../console/parser/option-error.ts';
-import { redactArguments } from '../console/redact-secrets.ts';
+import type { CommandClass, CommandContext } from '../cli/command.ts';
+import { CommandError } from '../cli/command-error.ts';
+import { withAddressSource } from '../cli/errors/address-source.ts';
+import { toCommandError } from '../cli/errors/to-command-error.ts';
+import type { ToolTable } from '../cli/options/table.ts';
+import { OptionError } from '../cli/parser/option-error.ts';
+import { redactArguments } from '../cli/redact-secrets.ts';
 
 function withExitCode(error: CommandError, exitCode: number | undefined): CommandError {
   if (exitCode === undefined) return error;
@@ -48,7 +48,7 @@ async function printCurrentEquivalent(
   { output }: CommandContext,
 ): Promise<void> {
   if (!(cause instanceof OptionError) || cause.kind !== 'unknown') return;
-  const { hasZookeeper, withoutZookeeper } = await import('../zookeeper/zookeeper-option.ts');
+  const { hasZookeeper, withoutZookeeper } = await import('../addons/zookeeper/zookeeper-option.ts');
   if (hasZookeeper(argv)) output.err(`kts: use instead: ${withoutZookeeper(`kafka-${table.name}.sh`, argv)}\n`);
 }
 
@@ -61,7 +61,7 @@ async function withSuggestion(
   const known = withExitCode(error, errorExitCode);
   const isParserError = table.parser === 'joptsimple' && error.cause instanceof OptionError;
   if (error.stage !== 'usage' || argv.length === 0 || isParserError) return known;
-  const { suggestArguments } = await import('../console/errors/suggest-command.ts');
+  const { suggestArguments } = await import('../cli/errors/suggest-command.ts');
   const suggestion = suggestArguments(table, argv);
   const page = `kts ${table.name} --help`;
   const subcommand = table.subcommands.find(({ name }) => name === argv[0])?.name;

@@ -5,16 +5,16 @@
 
 import { EXIT } from '../base/kts-error.ts';
 import { KAFKA_VERSION } from '../base/versions.ts';
-import type { AddressSource, CommandClass, CommandContext } from '../console/command.ts';
-import { defaultModeNames, type OptionRow, type ToolTable } from '../console/options/table.ts';
-import { isClosedPipe } from '../console/output.ts';
-import { parseJoptsimple } from '../console/parser/joptsimple.ts';
-import type { TranslatedArguments } from '../console/parser/legacy-options.ts';
-import { OptionError } from '../console/parser/option-error.ts';
-import type { ParsedOptions } from '../console/parser/parsed-options.ts';
-import { resolvePositionals } from '../console/parser/positionals.ts';
-import type { MayRun } from '../console/plugins/hooks.ts';
-import { markUntrusted, withTerminalEscaping } from '../console/terminal-output.ts';
+import type { AddressSource, CommandClass, CommandContext } from '../cli/command.ts';
+import { defaultModeNames, type OptionRow, type ToolTable } from '../cli/options/table.ts';
+import { isClosedPipe } from '../cli/output.ts';
+import { parseJoptsimple } from '../cli/parser/joptsimple.ts';
+import type { TranslatedArguments } from '../cli/parser/legacy-options.ts';
+import { OptionError } from '../cli/parser/option-error.ts';
+import type { ParsedOptions } from '../cli/parser/parsed-options.ts';
+import { resolvePositionals } from '../cli/parser/positionals.ts';
+import type { MayRun } from '../cli/plugins/hooks.ts';
+import { markUntrusted, withTerminalEscaping } from '../cli/terminal-output.ts';
 
 /** The exit code that a shell reports for a closed pipe: 128 + SIGPIPE. */
 const STRICT_PIPE_EXIT = 141;
@@ -25,7 +25,7 @@ async function parse(table: ToolTable, argv: readonly string[], context: Command
   // Loaded lazily, because server-start does not need argparse4j.
   const options =
     table.parser === 'argparse4j'
-      ? (await import('../console/parser/argparse4j.ts')).parseArgparse4j(accepted, argv, isStrict)
+      ? (await import('../cli/parser/argparse4j.ts')).parseArgparse4j(accepted, argv, isStrict)
       : parseJoptsimple(accepted.options, argv, isStrict);
   return options.expand('json', 'output', 'json').expand('from-beginning', 'from', 'earliest').withArgumentOptions();
 }
@@ -42,8 +42,8 @@ async function translateLegacyOptions(
   argv: readonly string[],
   context: CommandContext,
 ): Promise<TranslatedArguments | undefined> {
-  const { translateOptions } = await import('../console/parser/legacy-options.ts');
-  const { hasZookeeper, translateZookeeperOption } = await import('../zookeeper/zookeeper-option.ts');
+  const { translateOptions } = await import('../cli/parser/legacy-options.ts');
+  const { hasZookeeper, translateZookeeperOption } = await import('../addons/zookeeper/zookeeper-option.ts');
   if (hasZookeeper(argv)) return translateZookeeperOption(table, argv, context);
   return translateOptions(table, argv, context.mode === 'strict');
 }
@@ -82,11 +82,11 @@ function withoutKtsOptions(table: ToolTable): ToolTable {
 /** Prints the oclif help page in default mode. Strict mode prints a plain page on the same stream as Kafka's tool. */
 async function printHelp(table: ToolTable, context: CommandContext, subcommand?: string): Promise<number> {
   if (context.mode === 'default') {
-    const { showHelp } = await import('../console/oclif/show-help.ts');
+    const { showHelp } = await import('../cli/oclif/show-help.ts');
     await showHelp(context, subcommand === undefined ? [table.name] : [table.name, subcommand], async () => [table]);
     return 0;
   }
-  const { commandHelp } = await import('../console/strict-help.ts');
+  const { commandHelp } = await import('../cli/strict-help.ts');
   const text = commandHelp(table);
   // Kafka's tools with joptsimple print their usage on stderr and exit with 1; those with argparse4j print it on stdout
   // and exit with 0.
@@ -103,7 +103,7 @@ async function printHelp(table: ToolTable, context: CommandContext, subcommand?:
 const LONG_DASH = /(?:^| )[\u2010-\u2015\u2212]/;
 
 async function withPlainDashes(table: ToolTable, argv: readonly string[], context: CommandContext): Promise<string[]> {
-  const { withoutLongDashes } = await import('../console/parser/long-dashes.ts');
+  const { withoutLongDashes } = await import('../cli/parser/long-dashes.ts');
   return withoutLongDashes(table, argv, context);
 }
 
@@ -125,7 +125,7 @@ async function runParsed(
   const { options, beside } = await parseArguments(table, commandClass.withNames?.(argv, context) ?? argv, context);
   if (options.has('help')) return printHelp(table, context, options.subcommand);
   if (options.has('version')) {
-    const { versionText } = await import('../console/version-text.ts');
+    const { versionText } = await import('../cli/version-text.ts');
     context.output.out(
       context.mode === 'strict' ? `${KAFKA_VERSION}${table.strictVersionNote ?? ''}\n` : versionText(),
     );
@@ -141,10 +141,10 @@ async function runParsed(
   };
   const run = async (given: CommandContext): Promise<number> => {
     if (context.mode === 'strict' || !options.has('dry-run')) return execute(given);
-    return (await import('../console/connection/permission-notice.ts')).withPermissionNotice(given, execute);
+    return (await import('../cli/connection/permission-notice.ts')).withPermissionNotice(given, execute);
   };
   if (!options.has('debug')) return run(context);
-  return (await import('../console/debug/debug-log.ts')).withDebugLog(context, run);
+  return (await import('../cli/debug/debug-log.ts')).withDebugLog(context, run);
 }
 
 async function runWithOptions(
@@ -157,7 +157,7 @@ async function runWithOptions(
     ['output', 'fields', 'watch'].some((name) => options.has(name)) ||
     context.output.outIsTerminal;
   if (context.mode === 'default' && isShown) {
-    const { runShown } = await import('../console/show/run-shown.ts');
+    const { runShown } = await import('../cli/show/run-shown.ts');
     return runShown(commandClass, options, context);
   }
   const command = new commandClass(context, options);

@@ -1,10 +1,10 @@
 /** Connects the built-in commands to oclif: oclif can run them, and they run the hooks of the installed plugins. */
 import type { Interfaces } from '@oclif/core';
-import type { CommandContext, StopReason } from '../console/command.ts';
-import { hostOutput } from '../console/oclif/host-output.ts';
-import type { BuiltInCommands } from '../console/oclif/tool-command.ts';
-import { HookedRun } from '../console/plugins/hooks.ts';
-import { loadHooks } from '../console/plugins/load.ts';
+import type { CommandContext, StopReason } from '../cli/command.ts';
+import { hostOutput } from '../cli/oclif/host-output.ts';
+import type { BuiltInCommands } from '../cli/oclif/tool-command.ts';
+import { HookedRun } from '../cli/plugins/hooks.ts';
+import { loadHooks } from '../cli/plugins/load.ts';
 import { ALL_TABLES } from './all-options.ts';
 import { modeOf } from './mode.ts';
 import { runCommand } from './run-command.ts';

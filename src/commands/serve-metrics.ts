@@ -1,7 +1,7 @@
 /** Serves the metrics of a long-running command in Prometheus' text format, at the address of its --metrics option. */
 import { causeText } from '../base/logger.ts';
 import { familyHeader, labelValue, PROMETHEUS_TYPE } from '../base/prometheus-text.ts';
-import { CommandError, usageError } from '../console/command-error.ts';
+import { CommandError, usageError } from '../cli/command-error.ts';
 import { startMetricsServer } from '../http/metrics-server.ts';
 import type { ListenerHandle } from '../runtime/runtime.ts';
 

@@ -1,13 +1,13 @@
 /** Applies the options that `kts schema-registry` and `kts connect` share to the service's properties. */
 import { resolve } from 'node:path';
 import { addressText, withoutBrackets } from '../base/address-text.ts';
+import type { CommandContext } from '../cli/command.ts';
+import { checkPort, usageError } from '../cli/command-error.ts';
+import { bootstrapOf, clientProperties, withProviders } from '../cli/connection/target.ts';
+import { parsePairs } from '../cli/files/properties-file.ts';
+import { readText } from '../cli/files/text-file.ts';
+import type { ParsedOptions } from '../cli/parser/parsed-options.ts';
 import { splitList } from '../config/listeners.ts';
-import type { CommandContext } from '../console/command.ts';
-import { checkPort, usageError } from '../console/command-error.ts';
-import { bootstrapOf, clientProperties, withProviders } from '../console/connection/target.ts';
-import { parsePairs } from '../console/files/properties-file.ts';
-import { readText } from '../console/files/text-file.ts';
-import type { ParsedOptions } from '../console/parser/parsed-options.ts';
 import { nodeProcesses } from '../runtime/process/processes.ts';
 
 type Properties = Map<string, string>;

@@ -1,5 +1,5 @@
 /** Maps each command name to a function that imports only that command. */
-import type { CommandClass } from '../console/command.ts';
+import type { CommandClass } from '../cli/command.ts';
 
 type Load = () => Promise<{ readonly default: CommandClass }>;
 

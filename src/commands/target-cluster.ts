@@ -1,15 +1,15 @@
 /** Connects to the target cluster that --to-bootstrap-server, --to-command-config or --to-profile selects. */
 
+import type { CommandContext } from '../cli/command.ts';
+import { usageError } from '../cli/command-error.ts';
+import { connect } from '../cli/connection/connect.ts';
+import { profileNamed } from '../cli/connection/profiles.ts';
+import { profileProperties, profileServers } from '../cli/connection/target.ts';
+import { readPropertiesFile } from '../cli/files/properties-file.ts';
+import type { ParsedOptions } from '../cli/parser/parsed-options.ts';
+import { producerPlan } from '../cli/producer/producer-settings.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import type { ProducerSettings } from '../client/producer/settings.ts';
-import type { CommandContext } from '../console/command.ts';
-import { usageError } from '../console/command-error.ts';
-import { connect } from '../console/connection/connect.ts';
-import { profileNamed } from '../console/connection/profiles.ts';
-import { profileProperties, profileServers } from '../console/connection/target.ts';
-import { readPropertiesFile } from '../console/files/properties-file.ts';
-import type { ParsedOptions } from '../console/parser/parsed-options.ts';
-import { producerPlan } from '../console/producer/producer-settings.ts';
 
 export interface TargetCluster {
   readonly cluster: ClusterClient;

@@ -164,7 +164,7 @@ async function startSchemaRegistry(
   if (schemaRegistry === false) return undefined;
   const given =
     typeof schemaRegistry === 'object' ? schemaRegistry : { port: schemaRegistry === true ? 0 : schemaRegistry };
-  const { startRegistryThread } = await import('../registry/registry-thread.ts');
+  const { startRegistryThread } = await import('../addons/registry/registry-thread.ts');
   const { nodeRegistryProperties } = await import('../server/registry-target.ts');
   const properties = nodeRegistryProperties(node, overridesOf({ port: 0, ...given }));
   const thread = startRegistryThread({ properties, env: {} }, nodeRuntime.timers, log);
@@ -177,7 +177,7 @@ async function startConnect(
 ): Promise<Service | undefined> {
   if (connect === undefined || connect === false) return undefined;
   const given = typeof connect === 'object' ? connect : { 'rest.port': connect === true ? 0 : connect };
-  const { startConnectThread } = await import('../connect/worker/connect-thread.ts');
+  const { startConnectThread } = await import('../addons/connect/worker/connect-thread.ts');
   const { nodeConnectProperties } = await import('../server/connect-target.ts');
   const properties = nodeConnectProperties(node, overridesOf({ 'rest.port': 0, ...given }));
   const thread = startConnectThread({ properties, env: { ...nodeProcesses.env } }, nodeRuntime.timers, log);
@@ -193,7 +193,7 @@ async function startUi(
   if (ui === false) return undefined;
   const port = ui === true ? 0 : ui;
   if (!Number.isInteger(port) || port < 0 || port > 65_535) throw new ConfigError('ui must be a boolean or a port');
-  const { startDashboardThread } = await import('../web/server/dashboard-thread.ts');
+  const { startDashboardThread } = await import('../addons/dashboard/server/dashboard-thread.ts');
   const { dashboardTarget } = await import('../server/dashboard-target.ts');
   const target = dashboardTarget(node, { env: nodeProcesses.env, files: nodeRuntime.files }, overridesOf(uiProperties));
   const thread = startDashboardThread(

@@ -17,6 +17,66 @@
 
 import '../runtime/process/check-node-version.ts';
 
+export { backUp, listBackups, pruneBackups, restoreBackup, verifyBackups } from '../addons/backup/functions.ts';
+export { listTieredTopics, restoreTieredTopics } from '../addons/backup/tiered/functions.ts';
+export type {
+  RestoredTieredPartition,
+  StoredTieredTopic,
+  TieredRestoreOptions,
+  TieredRestoreResult,
+} from '../addons/backup/tiered/types.ts';
+export type {
+  BackupListing,
+  BackupOptions,
+  BackupResult,
+  BackupRunOptions,
+  BackupSelection,
+  BackupSummary,
+  ListedBackup,
+  PruneOptions,
+  PruneResult,
+  RestoredTopic,
+  RestoreOptions,
+  RestoreResult,
+} from '../addons/backup/types.ts';
+export type {
+  Collector,
+  CollectorOptions,
+  CollectorStatus,
+  Delivery,
+  DirectoryGroup,
+  FileGroup,
+  FileStatus,
+  GlobGroup,
+  LineContext,
+  LongLinePolicy,
+  Route,
+  RoutedRecord,
+} from '../addons/collector/tail/options.ts';
+export { type TailFilesOptions, tailFiles } from '../addons/collector/tail/tail-files.ts';
+export type { Diagnosis, Finding } from '../addons/diagnosis/finding.ts';
+export { diagnoseCluster } from '../addons/diagnosis/functions.ts';
+export type { DiagnoseOptions } from '../addons/diagnosis/observe.ts';
+export { addSilence, endSilence, listSilences } from '../addons/diagnosis/silences/functions.ts';
+export type { Silence } from '../addons/diagnosis/silences/silence.ts';
+export type { SilenceOptions } from '../addons/diagnosis/silences/store.ts';
+export {
+  type CutOverMirrorOptions,
+  cutOverMirror,
+  describeMirror,
+  type MirrorCutover,
+  type MirrorNameOptions,
+  type MirrorStatus,
+  type MirrorVerification,
+  type RunningMirror,
+  type StartMirrorOptions,
+  startMirror,
+  type TranslatedOffset,
+  translateMirrorOffsets,
+  verifyMirror,
+} from '../addons/mirror/functions.ts';
+export { type QueryTopicsOptions, queryTopics } from '../addons/sql/functions.ts';
+export type { QueryResult } from '../addons/sql/query.ts';
 export {
   type AclAdditions,
   type AclRemovals,
@@ -72,11 +132,6 @@ export type {
   SignalRequest,
   SnapshotProgress,
 } from '../admin/connectors/types.ts';
-export type { Diagnosis, Finding } from '../admin/diagnosis/finding.ts';
-export type { DiagnoseOptions } from '../admin/diagnosis/observe.ts';
-export { addSilence, endSilence, listSilences } from '../admin/diagnosis/silences/functions.ts';
-export type { Silence } from '../admin/diagnosis/silences/silence.ts';
-export type { SilenceOptions } from '../admin/diagnosis/silences/store.ts';
 export { type GroupLag, groupLag, type PartitionLag } from '../admin/groups/groups.ts';
 export {
   type ExpectedOffset,
@@ -103,8 +158,6 @@ export type { ReassignmentStep } from '../admin/reassignment/steps.ts';
 export { clearThrottles } from '../admin/reassignment/throttles.ts';
 export {
   compileRecordFilter,
-  type QueryTopicsOptions,
-  queryTopics,
   type RecordPredicate,
 } from '../admin/record-functions.ts';
 export { describeDeadLetters, executeReplay, planReplay } from '../admin/records/dead-letters/functions.ts';
@@ -117,7 +170,6 @@ export type {
   ReplayPlan,
   ReplayResult,
 } from '../admin/records/dead-letters/types.ts';
-export type { QueryResult } from '../admin/records/sql/query.ts';
 export type { FenceOptions, TransactionStart } from '../admin/terminate-transaction.ts';
 export type { TieredPartition } from '../admin/tiered/tiered-partition.ts';
 export type { TieredStorageOptions } from '../admin/tiered/tiered-storage.ts';
@@ -245,62 +297,9 @@ export type {
 } from '../client/worker/settings.ts';
 export type { Worker } from '../client/worker/worker.ts';
 export { ConfigError } from '../config/config-error.ts';
-export { backUp, listBackups, pruneBackups, restoreBackup, verifyBackups } from '../mirror/backup/functions.ts';
-export type {
-  BackupListing,
-  BackupOptions,
-  BackupResult,
-  BackupRunOptions,
-  BackupSelection,
-  BackupSummary,
-  ListedBackup,
-  PruneOptions,
-  PruneResult,
-  RestoredTopic,
-  RestoreOptions,
-  RestoreResult,
-} from '../mirror/backup/types.ts';
-export { diagnoseCluster } from '../mirror/diagnose-cluster.ts';
-export {
-  type CutOverMirrorOptions,
-  cutOverMirror,
-  describeMirror,
-  type MirrorCutover,
-  type MirrorNameOptions,
-  type MirrorStatus,
-  type MirrorVerification,
-  type RunningMirror,
-  type StartMirrorOptions,
-  startMirror,
-  type TranslatedOffset,
-  translateMirrorOffsets,
-  verifyMirror,
-} from '../mirror/functions.ts';
-export { listTieredTopics, restoreTieredTopics } from '../mirror/tiered/functions.ts';
-export type {
-  RestoredTieredPartition,
-  StoredTieredTopic,
-  TieredRestoreOptions,
-  TieredRestoreResult,
-} from '../mirror/tiered/types.ts';
 export { AuthenticationError } from '../protocol/authentication-error.ts';
 export { ErrorCode } from '../protocol/error-codes.ts';
 export { KafkaError } from '../protocol/kafka-error.ts';
-export type {
-  Collector,
-  CollectorOptions,
-  CollectorStatus,
-  Delivery,
-  DirectoryGroup,
-  FileGroup,
-  FileStatus,
-  GlobGroup,
-  LineContext,
-  LongLinePolicy,
-  Route,
-  RoutedRecord,
-} from '../sources/tail/options.ts';
-export { type TailFilesOptions, tailFiles } from '../sources/tail/tail-files.ts';
 export {
   type Cancelled,
   DamagedBatchError,

@@ -13,14 +13,21 @@
  * See docs/guides/integrate/connect-plugins.md.
  */
 
-export { decimalPlainText, parseDecimal } from '../connect/data/decimal.ts';
-export { fieldValue, structOf } from '../connect/data/fields.ts';
-export type * from '../connect/data/record.ts';
-export type { ArraySchema, Field, MapSchema, PrimitiveSchema, Schema, StructSchema } from '../connect/data/schema.ts';
-export { decimalSchema, OPTIONAL, REQUIRED, structSchema } from '../connect/data/schema-builders.ts';
-export type { Value } from '../connect/data/value.ts';
-export { Decimal, Struct } from '../connect/data/value.ts';
-export { getBoolean, getList, getNumber, getString } from '../connect/plugin/config.ts';
+export { decimalPlainText, parseDecimal } from '../addons/connect/data/decimal.ts';
+export { fieldValue, structOf } from '../addons/connect/data/fields.ts';
+export type * from '../addons/connect/data/record.ts';
+export type {
+  ArraySchema,
+  Field,
+  MapSchema,
+  PrimitiveSchema,
+  Schema,
+  StructSchema,
+} from '../addons/connect/data/schema.ts';
+export { decimalSchema, OPTIONAL, REQUIRED, structSchema } from '../addons/connect/data/schema-builders.ts';
+export type { Value } from '../addons/connect/data/value.ts';
+export { Decimal, Struct } from '../addons/connect/data/value.ts';
+export { getBoolean, getList, getNumber, getString } from '../addons/connect/plugin/config.ts';
 export type {
   ConfigKey,
   ConfigProblem,
@@ -42,5 +49,5 @@ export type {
   SourceTask,
   Transform,
   TransformPlugin,
-} from '../connect/plugin/plugin.ts';
-export { RetriableError } from '../connect/plugin/plugin.ts';
+} from '../addons/connect/plugin/plugin.ts';
+export { RetriableError } from '../addons/connect/plugin/plugin.ts';

@@ -2,10 +2,10 @@
 import '../runtime/process/check-node-version.ts';
 import { join } from 'node:path';
 import type { Config } from '@oclif/core';
+import { PAGE_COLUMNS } from '../cli/oclif/pages.ts';
+import { commandClasses } from '../cli/oclif/tool-command.ts';
+import { PluginHelp } from '../cli/plugins/help.ts';
 import { builtInCommands } from '../commands/run-with-plugins.ts';
-import { PAGE_COLUMNS } from '../console/oclif/pages.ts';
-import { commandClasses } from '../console/oclif/tool-command.ts';
-import { PluginHelp } from '../console/plugins/help.ts';
 import { installedPackages } from '../runtime/modules/installed-files.ts';
 import { hostIo } from '../runtime/modules/plugin-host.ts';
 import { setKtsScript } from '../runtime/process/executable.ts';

@@ -16,8 +16,8 @@
  */
 import '../runtime/process/check-node-version.ts';
 import type { Interfaces } from '@oclif/core';
-import { DEFAULT_MODE_CONNECT_MS } from '../console/command.ts';
-import { pluginClientProperties, pluginFlags, warn } from '../console/plugins/connection.ts';
+import { DEFAULT_MODE_CONNECT_MS } from '../cli/command.ts';
+import { pluginClientProperties, pluginFlags, warn } from '../cli/plugins/connection.ts';
 import { Client } from './client.ts';
 
 /** The parsed values of `connectionFlags`. */

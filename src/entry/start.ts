@@ -5,18 +5,18 @@
  */
 import type { ReadStream, WriteStream } from 'node:tty';
 import { EXIT, KtsError } from '../base/kts-error.ts';
+import type { CommandContext, StopReason, Terminal } from '../cli/command.ts';
+import { findLocalNode, runForeignCommand, withContainerService } from '../cli/image/container-start.ts';
+import { type Input, openInput } from '../cli/input.ts';
+import { needsRecord, recordServer } from '../cli/nodes/server-record.ts';
+import type { ToolTable } from '../cli/options/table.ts';
+import { DescriptorOutput, isClosedPipe } from '../cli/output.ts';
+import { mayHaveHooks } from '../cli/plugins/directory.ts';
+import type { Plugins } from '../cli/plugins/plugins.ts';
+import { versionText } from '../cli/version-text.ts';
 import { modeOf } from '../commands/mode.ts';
 import { runCommand } from '../commands/run-command.ts';
 import { COMMANDS } from '../commands/table.ts';
-import type { CommandContext, StopReason, Terminal } from '../console/command.ts';
-import { findLocalNode, runForeignCommand, withContainerService } from '../console/image/container-start.ts';
-import { type Input, openInput } from '../console/input.ts';
-import { needsRecord, recordServer } from '../console/nodes/server-record.ts';
-import type { ToolTable } from '../console/options/table.ts';
-import { DescriptorOutput, isClosedPipe } from '../console/output.ts';
-import { mayHaveHooks } from '../console/plugins/directory.ts';
-import type { Plugins } from '../console/plugins/plugins.ts';
-import { versionText } from '../console/version-text.ts';
 import { nodeRuntime } from '../runtime/node/node-runtime.ts';
 import { nodeProcesses } from '../runtime/process/processes.ts';
 import { readKeys, takeScreen } from '../runtime/terminal/full-screen.ts';
@@ -49,7 +49,7 @@ async function allTables(): Promise<readonly ToolTable[]> {
 }
 
 async function loadPlugins(context: CommandContext): Promise<Plugins | undefined> {
-  const { installedPlugins } = await import('../console/plugins/installed.ts');
+  const { installedPlugins } = await import('../cli/plugins/installed.ts');
   return installedPlugins(context, isKnown, async () => {
     const { builtInCommands } = await import('../commands/run-with-plugins.ts');
     return builtInCommands(async () => context);
@@ -74,10 +74,10 @@ async function runHooked(name: string, argv: readonly string[], context: Command
 
 async function unknownCommand(words: readonly string[], plugins?: Plugins): Promise<KtsError> {
   plugins?.reportProblems();
-  const { javaProgram } = await import('../console/java-programs.ts');
+  const { javaProgram } = await import('../cli/java-programs.ts');
   const program = javaProgram(words[0] as string);
   if (program !== undefined) return new KtsError(program.why, { hint: program.instead, exitCode: EXIT.usage });
-  const { suggestCommand } = await import('../console/errors/suggest-command.ts');
+  const { suggestCommand } = await import('../cli/errors/suggest-command.ts');
   const suggestion = suggestCommand([...(await allTables()), ...(plugins?.tables ?? [])], words);
   return new KtsError(`unknown command '${words[0]}'`, {
     hint: suggestion === undefined ? 'kts --help lists the commands' : `did you mean: ${suggestion}`,
@@ -114,7 +114,7 @@ async function runOtherName(
     openStreams(io);
     return isHelp ? plugins.showHelp(words) : plugins.run(words);
   }
-  const command = (await import('../console/oclif/aliases.ts')).ALIASES.get(name);
+  const command = (await import('../cli/oclif/aliases.ts')).ALIASES.get(name);
   if (command === undefined) throw await unknownCommand(isHelp ? [name] : words, plugins);
   return start([...(isHelp ? ['help'] : []), ...command, ...rest], io);
 }
@@ -137,7 +137,7 @@ async function withoutCommand(
     return runOtherName([name, ...rest.slice(isHelp ? 1 : 0)], isHelp, context, io);
   }
   await checkHelpArguments(rest);
-  const { showHelp } = await import('../console/oclif/show-help.ts');
+  const { showHelp } = await import('../cli/oclif/show-help.ts');
   await showHelp(context, rest.slice(0, 2), allTables);
   // Plugins load after the page is printed, so that they cannot prevent it.
   if (name === undefined) (await loadPlugins(context))?.showOverview();
@@ -168,12 +168,12 @@ async function commandOfClass(
   javaClass: string,
   remaining: readonly string[],
 ): Promise<readonly [string, ...string[]]> {
-  const { commandOfOldClass, toolOfClass } = await import('../console/java-classes.ts');
+  const { commandOfOldClass, toolOfClass } = await import('../cli/java-classes.ts');
   const tool = toolOfClass(javaClass);
   if (tool !== undefined && Object.hasOwn(COMMANDS, tool)) return [tool];
   const old = commandOfOldClass(javaClass, remaining);
   if (old !== undefined) return old;
-  const { javaProgram } = await import('../console/java-programs.ts');
+  const { javaProgram } = await import('../cli/java-programs.ts');
   // The name is a script or a file rather than a class, or a Java program that has its own explanation.
   const isOther = /\.(?:sh|bat|properties)$/.test(javaClass) || javaProgram(javaClass) !== undefined;
   if (isOther) throw await unknownCommand([javaClass, ...remaining]);
@@ -221,7 +221,7 @@ export async function start(argv: readonly string[], io: StartIo): Promise<numbe
   if ((selected !== argv || hasHooks) && io.startWithAllCommands !== undefined) return io.startWithAllCommands();
   const context = await createContext(typed, argv, io);
   if (argv.some((word) => MAY_BE_SECRET.test(word))) {
-    const { redactArgv } = await import('../console/redact-argv.ts');
+    const { redactArgv } = await import('../cli/redact-argv.ts');
     redactArgv(argv);
   }
   const ended = typed === undefined || isKnown(typed) ? undefined : await runForeignCommand(typed, remaining, io.env);

@@ -10,12 +10,12 @@
  * See docs/guides/develop/testing.md.
  */
 import '../runtime/process/check-node-version.ts';
+import type { ClusterOptions } from '../addons/testing/api/cluster-types.ts';
+import { clusterOptions } from '../addons/testing/api/input-schemas.ts';
+import { parse } from '../addons/testing/api/parse.ts';
+import { TestCluster } from '../addons/testing/api/test-cluster.ts';
+import { Cluster } from '../addons/testing/cluster.ts';
 import { nodeRuntime } from '../runtime/node/node-runtime.ts';
-import type { ClusterOptions } from '../testing/api/cluster-types.ts';
-import { clusterOptions } from '../testing/api/input-schemas.ts';
-import { parse } from '../testing/api/parse.ts';
-import { TestCluster } from '../testing/api/test-cluster.ts';
-import { Cluster } from '../testing/cluster.ts';
 
 export type {
   ChaosEvent,
@@ -25,10 +25,10 @@ export type {
   ChaosProperty,
   ChaosRecord,
   ChaosReport,
-} from '../testing/api/chaos-types.ts';
-export type * from '../testing/api/cluster-types.ts';
-export type * from '../testing/api/request-types.ts';
-export type { Fault, TestCluster } from '../testing/api/test-cluster.ts';
+} from '../addons/testing/api/chaos-types.ts';
+export type * from '../addons/testing/api/cluster-types.ts';
+export type * from '../addons/testing/api/request-types.ts';
+export type { Fault, TestCluster } from '../addons/testing/api/test-cluster.ts';
 
 /** Starts a cluster for a test. Resolves once its brokers serve clients, and its topics and records exist. */
 export async function startCluster(options: ClusterOptions = {}): Promise<TestCluster> {

@@ -11,9 +11,9 @@ import { ClusterClient } from '../../src/client/cluster/cluster-client.ts';
 import { Coordinators } from '../../src/client/cluster/coordinator.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 import { Deadline } from '../../src/runtime/scheduling/deadline.ts';
+import { eventually, sharedCluster, TIMEOUT_MS } from '../addons/testing/support/shared-cluster.ts';
 import { runTool } from '../support/run-tool.ts';
 import { skippingRuntime } from '../support/skipping-runtime.ts';
-import { eventually, sharedCluster, TIMEOUT_MS } from '../testing/support/shared-cluster.ts';
 
 const { cluster } = await sharedCluster({ topics: { orders: { partitions: 1, records: ['a', 'b'] } } });
 const { bootstrapServers } = cluster;

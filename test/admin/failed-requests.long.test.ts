@@ -14,9 +14,9 @@ import { ClusterClient } from '../../src/client/cluster/cluster-client.ts';
 import { Coordinators } from '../../src/client/cluster/coordinator.ts';
 import { Producer } from '../../src/client/producer/producer.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
-import { LogDirectory } from '../sources/tail/log-directory.ts';
+import { LogDirectory } from '../addons/collector/tail/log-directory.ts';
+import { eventually, sharedCluster, valuesOf } from '../addons/testing/support/shared-cluster.ts';
 import { runTool } from '../support/run-tool.ts';
-import { eventually, sharedCluster, valuesOf } from '../testing/support/shared-cluster.ts';
 
 const { cluster } = await sharedCluster({ topics: { orders: { partitions: 1, records: ['a', 'b'] } } });
 const kts = (line: string, stdin = '') =>

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
+import { tidyOldProperties } from '../../src/addons/zookeeper/config/copied-properties.ts';
 import { BrokerConfig } from '../../src/config/broker-config.ts';
 import { parseProperties } from '../../src/config/sources/properties.ts';
-import { tidyOldProperties } from '../../src/zookeeper/config/copied-properties.ts';
 import { runTool } from '../support/run-tool.ts';
 
 const HINT = "'：' is a full-width character; type ':' instead";

@@ -1,7 +1,7 @@
 /** The groups of console-consumer: the one it is given, and the one it makes up. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { EXIT } from '../../src/base/kts-error.ts';
-import type { StopReason } from '../../src/console/command.ts';
+import type { StopReason } from '../../src/cli/command.ts';
 import { type Broker, startBroker } from '../../src/entry/broker.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 import { runTool } from '../support/run-tool.ts';

@@ -3,13 +3,13 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { startDashboard } from '../../src/addons/dashboard/server/dashboard.ts';
 import { RecordBrowser } from '../../src/admin/records/browser.ts';
 import { LogBoundsLookup } from '../../src/admin/records/log-bounds.ts';
-import type { StopReason } from '../../src/console/command.ts';
+import type { StopReason } from '../../src/cli/command.ts';
 import { type Broker, startBroker } from '../../src/entry/broker.ts';
 import { type Client, connect } from '../../src/entry/client.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
-import { startDashboard } from '../../src/web/server/dashboard.ts';
 import { runTool, type ToolOptions } from '../support/run-tool.ts';
 
 let broker: Broker;

@@ -1,6 +1,6 @@
 /** The performance tools in default mode. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { StopReason } from '../../src/console/command.ts';
+import type { StopReason } from '../../src/cli/command.ts';
 import { Home } from '../server/node-harness.ts';
 import { runTool, type ToolOptions } from '../support/run-tool.ts';
 

@@ -3,10 +3,10 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { checkProperties, connect } from '../../src/cli/connection/connect.ts';
 import { commitOffsets } from '../../src/client/admin/committed-offsets.ts';
 import { Coordinators } from '../../src/client/cluster/coordinator.ts';
 import { ALL_TABLES } from '../../src/commands/all-options.ts';
-import { checkProperties, connect } from '../../src/console/connection/connect.ts';
 import { startCluster } from '../../src/entry/testing.ts';
 import { api } from '../../src/network/api.ts';
 import {

@@ -1,10 +1,10 @@
 /** `--where`, `kts sql` and paged searches against the embedded broker. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { planPushdown } from '../../src/addons/sql/pushdown.ts';
+import { parseStatement } from '../../src/addons/sql/statement.ts';
 import { RecordBrowser } from '../../src/admin/records/browser.ts';
 import { compileFilter } from '../../src/admin/records/filter/filter.ts';
 import { findMessagePage, spansOf } from '../../src/admin/records/message-page.ts';
-import { planPushdown } from '../../src/admin/records/sql/pushdown.ts';
-import { parseStatement } from '../../src/admin/records/sql/statement.ts';
 import { type Broker, startBroker } from '../../src/entry/broker.ts';
 import { type Client, connect, describeDeadLetters, planReplay } from '../../src/entry/client.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';

@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { StopReason } from '../../src/console/command.ts';
+import type { StopReason } from '../../src/cli/command.ts';
 import { Home } from '../server/node-harness.ts';
 import { runTool, type ToolOptions, type ToolRun } from '../support/run-tool.ts';
 

@@ -1,9 +1,9 @@
 /** Submits a connector's config through the command line, the library and the dashboard. */
 import { afterAll } from 'vitest';
+import { startDashboard } from '../../src/addons/dashboard/server/dashboard.ts';
 import type { Broker } from '../../src/entry/broker.ts';
 import { createConnectorAdmin } from '../../src/entry/client.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
-import { startDashboard } from '../../src/web/server/dashboard.ts';
 import { runTool } from '../support/run-tool.ts';
 
 /** Returns the config's problems, or an empty string. */

@@ -1,10 +1,10 @@
 /** Java's date patterns: the cases of src/base/java, through Connect, the performance tests and Flume's parser. */
 import { expect, it } from 'vitest';
+import { DataError } from '../../src/addons/connect/data/data-error.ts';
 import { jodaParser } from '../../src/base/java/date-parser.ts';
 import { instantOf, LOCAL_ZONE } from '../../src/base/time-zone.ts';
-import { DataError } from '../../src/connect/data/data-error.ts';
-import { javaDate } from '../../src/console/perf/java-date.ts';
-import { createTransform, recordWith } from '../connect/support/data-plugins.ts';
+import { javaDate } from '../../src/cli/perf/java-date.ts';
+import { createTransform, recordWith } from '../addons/connect/support/data-plugins.ts';
 
 const TIME = Date.UTC(2026, 11, 27, 0, 4, 5, 67);
 const local = (wallMs: number) => instantOf(wallMs, LOCAL_ZONE);

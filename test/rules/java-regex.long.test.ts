@@ -1,13 +1,13 @@
 /** Every setting that takes a Java regex for a whole name reads it the same way. */
 
 import { afterAll, expect, it } from 'vitest';
+import { nameFilter } from '../../src/addons/connect/connectors/postgres/config/name-patterns.ts';
+import { topicMatcher } from '../../src/addons/connect/transforms/topic-regex.ts';
+import { matcher } from '../../src/addons/mirror/settings.ts';
 import { parseMaskOption } from '../../src/commands/ui/mask-rules.ts';
 import { resolveProviders } from '../../src/config/sources/config-providers.ts';
-import { nameFilter } from '../../src/connect/connectors/postgres/config/name-patterns.ts';
-import { topicMatcher } from '../../src/connect/transforms/topic-regex.ts';
 import { startBroker } from '../../src/entry/broker.ts';
 import { backUp, createAdmin } from '../../src/entry/client.ts';
-import { matcher } from '../../src/mirror/settings.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 import { temporaryFolder } from '../support/connect-worker.ts';
 import { runTool } from '../support/run-tool.ts';

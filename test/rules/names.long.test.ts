@@ -1,13 +1,13 @@
 /** A pattern selects the same names on the command line, in the library and in the dashboard. */
 import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { startDashboard } from '../../src/addons/dashboard/server/dashboard.ts';
+import { Mirror } from '../../src/addons/mirror/mirror.ts';
+import { DEFAULT_INTERVALS } from '../../src/addons/mirror/settings.ts';
 import { matchesPattern } from '../../src/base/name-pattern.ts';
 import { parseMaskOption } from '../../src/commands/ui/mask-rules.ts';
 import { startBroker } from '../../src/entry/broker.ts';
 import { backUp, createAdmin, restoreBackup, startMirror } from '../../src/entry/client.ts';
-import { Mirror } from '../../src/mirror/mirror.ts';
-import { DEFAULT_INTERVALS } from '../../src/mirror/settings.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
-import { startDashboard } from '../../src/web/server/dashboard.ts';
 import { temporaryFolder } from '../support/connect-worker.ts';
 import { runTool } from '../support/run-tool.ts';
 

@@ -3,8 +3,8 @@ import { expect, it, onTestFinished } from 'vitest';
 import { isSecretKey } from '../../src/config/keys/secret-keys.ts';
 import { startBroker } from '../../src/entry/broker.ts';
 import { createConnectorAdmin } from '../../src/entry/client.ts';
+import { startChangeApi } from '../addons/dashboard/server/changes/support.ts';
 import { FAILED_CONNECTOR, startStubWorker } from '../support/stub-worker.ts';
-import { startChangeApi } from '../web/server/changes/support.ts';
 
 const KEYS = {
   certain: [

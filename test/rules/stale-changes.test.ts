@@ -1,16 +1,16 @@
 /** A change stops if the state that it was decided for has changed: in the dashboard, in commands and in the library. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Action, Cause } from '../../src/admin/diagnosis/finding.ts';
-import { setConfig } from '../../src/admin/diagnosis/repair-command.ts';
-import { repairOf } from '../../src/admin/diagnosis/repair-terms.ts';
+import type { Action, Cause } from '../../src/addons/diagnosis/finding.ts';
+import { setConfig } from '../../src/addons/diagnosis/repair-command.ts';
+import { repairOf } from '../../src/addons/diagnosis/repair-terms.ts';
 import { terminateTransaction } from '../../src/admin/terminate-transaction.ts';
 import { Coordinators } from '../../src/client/cluster/coordinator.ts';
 import { type Broker, startBroker } from '../../src/entry/broker.ts';
 import { type Client, connect, describeTransaction, fenceProducer, StateChangedError } from '../../src/entry/client.ts';
+import { type ChangeApi, startChangeApi } from '../addons/dashboard/server/changes/support.ts';
 import { agreeAfter } from '../support/agree-after.ts';
 import { runTool } from '../support/run-tool.ts';
 import { FAILED_CONNECTOR, startStubWorker } from '../support/stub-worker.ts';
-import { type ChangeApi, startChangeApi } from '../web/server/changes/support.ts';
 
 const STALE = { status: 409, code: 'STATE_CHANGED' };
 const STOPPED = { exitCode: 4, stderr: expect.stringContaining('has changed') };

@@ -4,28 +4,28 @@
  */
 
 import { afterAll, afterEach, describe, expect, it, onTestFinished } from 'vitest';
+import { preparePositionTopic } from '../../src/addons/collector/tail/position-topic.ts';
+import { OffsetTopic } from '../../src/addons/connect/tasks/offsets/offset-topic.ts';
+import { SourceOffsets } from '../../src/addons/connect/tasks/offsets/source-offsets.ts';
+import type { TaskHost } from '../../src/addons/connect/tasks/task.ts';
+import { prepareInternalTopic } from '../../src/addons/connect/worker/state/internal-topics.ts';
+import type { Flow } from '../../src/addons/mirror/mirror-maker/flow.ts';
+import { positionRecord } from '../../src/addons/mirror/mirror-maker/records.ts';
+import { readPositions } from '../../src/addons/mirror/mirror-maker/takeover.ts';
+import { createStateTopic, stateTopicOf } from '../../src/addons/mirror/state/state-topic.ts';
+import { prepareTopic } from '../../src/addons/registry/store/topic.ts';
 import { readCommitted, stateEnds } from '../../src/admin/state-topic/read.ts';
 import { SILENT_LOGGER } from '../../src/base/logger.ts';
 import { Admin } from '../../src/client/admin/admin.ts';
 import { describeConfigs, ResourceType } from '../../src/client/admin/configs.ts';
 import { ClusterClient } from '../../src/client/cluster/cluster-client.ts';
 import { readUserZnodes, USER_ZNODES_TOPIC, writeUserZnodes } from '../../src/commands/zk-cli/user-znodes.ts';
-import { OffsetTopic } from '../../src/connect/tasks/offsets/offset-topic.ts';
-import { SourceOffsets } from '../../src/connect/tasks/offsets/source-offsets.ts';
-import type { TaskHost } from '../../src/connect/tasks/task.ts';
-import { prepareInternalTopic } from '../../src/connect/worker/state/internal-topics.ts';
 import { startBroker } from '../../src/entry/broker.ts';
 import { createAdmin, describeMirror, startMirror } from '../../src/entry/client.ts';
 import { startCluster } from '../../src/entry/testing.ts';
-import type { Flow } from '../../src/mirror/mirror-maker/flow.ts';
-import { positionRecord } from '../../src/mirror/mirror-maker/records.ts';
-import { readPositions } from '../../src/mirror/mirror-maker/takeover.ts';
-import { createStateTopic, stateTopicOf } from '../../src/mirror/state/state-topic.ts';
-import { prepareTopic } from '../../src/registry/store/topic.ts';
 import { nodeRuntime as runtime } from '../../src/runtime/node/node-runtime.ts';
-import { preparePositionTopic } from '../../src/sources/tail/position-topic.ts';
+import { startChangeApi } from '../addons/dashboard/server/changes/support.ts';
 import { runTool } from '../support/run-tool.ts';
-import { startChangeApi } from '../web/server/changes/support.ts';
 
 const cluster = await startCluster({ brokers: 3, timeoutMs: 60_000 });
 const { bootstrapServers } = cluster;

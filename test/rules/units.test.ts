@@ -9,9 +9,9 @@ import { startBroker } from '../../src/entry/broker.ts';
 import { alterEntityConfigs, backUp, connect, restoreBackup } from '../../src/entry/client.ts';
 import { Kafka, logLevel } from '../../src/entry/kafkajs.ts';
 import { startCluster } from '../../src/entry/testing.ts';
+import { startChangeApi } from '../addons/dashboard/server/changes/support.ts';
 import { temporaryFolder } from '../support/connect-worker.ts';
 import { runTool } from '../support/run-tool.ts';
-import { startChangeApi } from '../web/server/changes/support.ts';
 
 const TOPIC_CONFIGS = [
   ['retention.bytes', '10GB', '10000000000'],

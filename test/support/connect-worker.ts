@@ -6,9 +6,9 @@ import os from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
 import { expect, onTestFailed, onTestFinished } from 'vitest';
+import { withWorkerDefaults, workerConfig } from '../../src/addons/connect/worker/config.ts';
+import { startWorker } from '../../src/addons/connect/worker/worker.ts';
 import { createLogger } from '../../src/base/logger.ts';
-import { withWorkerDefaults, workerConfig } from '../../src/connect/worker/config.ts';
-import { startWorker } from '../../src/connect/worker/worker.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 import { KTS_VARIABLES } from './kts-source.ts';
 

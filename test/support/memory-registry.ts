@@ -1,14 +1,14 @@
 /** A schema registry whose topic is a list in memory. It serves the real REST API, and needs no broker. */
 import { onTestFinished } from 'vitest';
+import { createApp } from '../../src/addons/registry/http/app.ts';
+import { Registration } from '../../src/addons/registry/registration.ts';
+import { SchemaParser } from '../../src/addons/registry/schema-parser.ts';
+import type { LogRecord } from '../../src/addons/registry/store/records.ts';
+import type { Change, SchemaLog } from '../../src/addons/registry/store/schema-log.ts';
+import { RegistryState } from '../../src/addons/registry/store/state.ts';
 import { LOGIN_LIMITS } from '../../src/http/basic-login.ts';
 import { LoginThrottle } from '../../src/http/login-throttle.ts';
 import { serveHttp } from '../../src/http/server.ts';
-import { createApp } from '../../src/registry/http/app.ts';
-import { Registration } from '../../src/registry/registration.ts';
-import { SchemaParser } from '../../src/registry/schema-parser.ts';
-import type { LogRecord } from '../../src/registry/store/records.ts';
-import type { Change, SchemaLog } from '../../src/registry/store/schema-log.ts';
-import { RegistryState } from '../../src/registry/store/state.ts';
 import { nodeRuntime as runtime } from '../../src/runtime/node/node-runtime.ts';
 import { RegistryClient } from '../../src/schemas/registry-client.ts';
 import { callRegistry, type TestRegistry } from './schema-registry.ts';

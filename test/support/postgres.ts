@@ -8,7 +8,7 @@ import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { findPostgres } from '../../scripts/foreign-programs.ts';
-import { Database, type DatabaseOptions, type Row } from '../../src/connect/connectors/database/database.ts';
+import { Database, type DatabaseOptions, type Row } from '../../src/addons/connect/connectors/database/database.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 import { freePort } from './free-port.ts';
 

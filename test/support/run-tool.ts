@@ -1,10 +1,10 @@
 /** Runs commands in this process with input and output in memory, and builds command contexts for unit tests. */
 import { KtsError } from '../../src/base/kts-error.ts';
+import type { CommandContext, StopReason } from '../../src/cli/command.ts';
+import type { Input } from '../../src/cli/input.ts';
+import type { Output } from '../../src/cli/output.ts';
 import { runCommand } from '../../src/commands/run-command.ts';
 import { COMMANDS } from '../../src/commands/table.ts';
-import type { CommandContext, StopReason } from '../../src/console/command.ts';
-import type { Input } from '../../src/console/input.ts';
-import type { Output } from '../../src/console/output.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 import type { Files, Runtime, TimerHandle } from '../../src/runtime/runtime.ts';
 

@@ -1,6 +1,6 @@
 /** Starts schema registries in the test's process, and sends them raw requests. */
-import { registryConfig } from '../../src/registry/config.ts';
-import { type RunningRegistry, startRegistry } from '../../src/registry/registry.ts';
+import { registryConfig } from '../../src/addons/registry/config.ts';
+import { type RunningRegistry, startRegistry } from '../../src/addons/registry/registry.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 // The registry loads a format during its first write. On a busy machine, compiling it could exceed the write timeout.
 import '../../src/schemas/avro/avro-schema.ts';

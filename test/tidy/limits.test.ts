@@ -1,16 +1,79 @@
 /** docs/reference/limits.md is generated from the constants that enforce the limits. Run with `-u` to regenerate it. */
 
 import { expect, it } from 'vitest';
+import { MAX_EXEC_LINE_BYTES } from '../../src/addons/collector/flume/sources/exec.ts';
+import {
+  MAX_NETWORK_LINE_LENGTH,
+  MAX_REQUEST_EVENTS,
+  MAX_SOURCE_CONNECTIONS,
+  MAX_SOURCE_PENDING_BYTES,
+  MAX_SOURCE_REQUEST_BYTES,
+} from '../../src/addons/collector/flume/sources/network.ts';
+import { PARTIAL_LINE_TIMEOUT_MS } from '../../src/addons/collector/tail/container-lines.ts';
+import { MAX_JOINED_BYTES } from '../../src/addons/collector/tail/container-reader.ts';
+import { MAX_OPEN_FILES } from '../../src/addons/collector/tail/open-files.ts';
+import { MAX_BODY_BYTES as CONNECT_MAX_BODY_BYTES } from '../../src/addons/connect/rest/request.ts';
+import { MAX_HEAP_MB as CONNECT_MAX_HEAP_MB } from '../../src/addons/connect/worker/connect-thread.ts';
+import { MAX_NAME_LENGTH as MAX_CONNECTOR_NAME_LENGTH } from '../../src/addons/connect/worker/connector-request.ts';
+import { STORE_TIMEOUT_MS as CONNECT_STORE_TIMEOUT_MS } from '../../src/addons/connect/worker/state/state-log.ts';
+import { MAX_ACCOUNTS, MAX_ROLES } from '../../src/addons/dashboard/server/access/accounts.ts';
+import { MAX_AUDIT_ENTRIES, MAX_AUDIT_TEXT_LENGTH } from '../../src/addons/dashboard/server/access/audit-log.ts';
+import { SIGN_IN_LIMITS } from '../../src/addons/dashboard/server/access/authenticator.ts';
+import { MAX_API_TOKENS, MAX_SESSIONS_PER_USER } from '../../src/addons/dashboard/server/access/credentials.ts';
+import { MAX_PASSWORD_LENGTH, MAX_WAITING_HASHES } from '../../src/addons/dashboard/server/access/passwords.ts';
+import { TIMEOUT_MS as CHANNEL_TIMEOUT_MS } from '../../src/addons/dashboard/server/alerts/channels.ts';
+import { MAX_UNDELIVERED } from '../../src/addons/dashboard/server/alerts/delivery-store.ts';
+import { MAX_ALERTS_PER_RULE, MAX_EVENTS } from '../../src/addons/dashboard/server/alerts/monitor.ts';
+import { MAX_LIST_BYTES } from '../../src/addons/dashboard/server/alerts/notification.ts';
+import { MAX_QUEUED } from '../../src/addons/dashboard/server/alerts/outbox.ts';
+import { MAX_ROWS as MAX_ALERT_ROWS } from '../../src/addons/dashboard/server/alerts/store.ts';
+import { MAX_HEAP_MB } from '../../src/addons/dashboard/server/dashboard-thread.ts';
+import { MAX_BODY_BYTES, MAX_SIGN_IN_BYTES } from '../../src/addons/dashboard/server/handle-route.ts';
+import { MAX_REGEX_TIME_MS } from '../../src/addons/dashboard/server/messages/bounded-filter.ts';
+import {
+  MAX_KEPT_REPLAYS,
+  MAX_RUNNING_REPLAYS,
+  STOP_WAIT_MS as REPLAY_STOP_WAIT_MS,
+} from '../../src/addons/dashboard/server/messages/replay-jobs.ts';
+import { MAX_REPLAY_SELECTION } from '../../src/addons/dashboard/server/messages/replay-request.ts';
+import {
+  MAX_SAMPLED_PARTITIONS,
+  SAMPLED_OFFSETS_PER_PARTITION,
+} from '../../src/addons/dashboard/server/messages/schemas-in-use.ts';
+import { MAX_PAGE_SIZE } from '../../src/addons/dashboard/server/paging.ts';
+import { REPLAY_PREVIEW_MS } from '../../src/addons/dashboard/server/routes/replays.ts';
+import {
+  MAX_BYTES as MAX_HISTORY_BYTES,
+  MAX_RATE_SERIES,
+  MAX_SERIES_PER_KIND,
+} from '../../src/addons/dashboard/server/stored-history.ts';
+import { MAX_FINDINGS } from '../../src/addons/diagnosis/diagnoser.ts';
+import { HISTORY_RECORDS } from '../../src/addons/diagnosis/groups/history.ts';
+import { MAX_SUSPECTS } from '../../src/addons/diagnosis/lookups.ts';
+import { MAX_FETCHES } from '../../src/addons/diagnosis/record-lookups.ts';
+import { MAX_STATUS_RECORDS } from '../../src/addons/diagnosis/services/lookups.ts';
+import { MAX_SILENCE_DAYS, MAX_SILENCES } from '../../src/addons/diagnosis/silences/store.ts';
+import { MAX_MATCH_MS } from '../../src/addons/mirror/inspect/status.ts';
+import { MAX_SEARCHED_OFFSETS } from '../../src/addons/mirror/mirror-maker/inherited-offsets.ts';
+import { MAX_CLUSTERS } from '../../src/addons/mirror/mirror-maker/plan.ts';
+import { MAX_STATUS_PROBLEMS } from '../../src/addons/mirror/run/session.ts';
+import { MAX_BODY_BYTES as REGISTRY_MAX_BODY_BYTES } from '../../src/addons/registry/http/http-request.ts';
+import { MAX_SUBJECT_LENGTH } from '../../src/addons/registry/http/request.ts';
+import { MAX_LISTED_BYTES, MAX_LISTED_SCHEMAS } from '../../src/addons/registry/http/routes.ts';
+import { MAX_CONNECTIONS as REGISTRY_MAX_CONNECTIONS } from '../../src/addons/registry/registry.ts';
+import { MAX_HEAP_MB as REGISTRY_MAX_HEAP_MB } from '../../src/addons/registry/registry-thread.ts';
+import { WRITE_TIMEOUT_MS as REGISTRY_WRITE_TIMEOUT_MS } from '../../src/addons/registry/store/schema-log.ts';
+import { MAX_WORK_MS } from '../../src/addons/registry/work-limit.ts';
+import * as sql from '../../src/addons/sql/query.ts';
+import { MAX_COLUMN_VISITS } from '../../src/addons/sql/result-columns.ts';
+import { MAX_SQL_LENGTH, MAX_TOPICS as MAX_SQL_TOPICS } from '../../src/addons/sql/statement.ts';
+import { MAX_BROKERS, MAX_CHAOS_RATE } from '../../src/addons/testing/api/input-schemas.ts';
+import { MAX_CONTROL_BODY_BYTES } from '../../src/addons/testing/control/server.ts';
+import { MAX_LOG_ENTRIES } from '../../src/addons/testing/requests/request-log.ts';
 import * as clusterFile from '../../src/admin/apply/yaml-events.ts';
 import * as yamlTree from '../../src/admin/apply/yaml-tree.ts';
 import { MAX_PLACES } from '../../src/admin/completeness/gap-summary.ts';
 import { ELECTION_MS, FAILOVER_MS } from '../../src/admin/completeness/offset-lookup.ts';
-import { MAX_FINDINGS } from '../../src/admin/diagnosis/diagnoser.ts';
-import { HISTORY_RECORDS } from '../../src/admin/diagnosis/groups/history.ts';
-import { MAX_SUSPECTS } from '../../src/admin/diagnosis/lookups.ts';
-import { MAX_FETCHES } from '../../src/admin/diagnosis/record-lookups.ts';
-import { MAX_STATUS_RECORDS } from '../../src/admin/diagnosis/services/lookups.ts';
-import { MAX_SILENCE_DAYS, MAX_SILENCES } from '../../src/admin/diagnosis/silences/store.ts';
 import { MAX_ORIGINAL_TOPICS } from '../../src/admin/records/copy/replay-preview.ts';
 import { MAX_IMPORT_LINE_BYTES } from '../../src/admin/records/export-format.ts';
 import { MAX_DEPTH as MAX_FILTER_DEPTH, MAX_FILTER_LENGTH } from '../../src/admin/records/filter/parse.ts';
@@ -18,15 +81,17 @@ import { MAX_REPORTED_LINES } from '../../src/admin/records/import/importer.ts';
 import { MAX_IMPORT_DEPTH } from '../../src/admin/records/import/record-lines.ts';
 import { MAX_HELD_BYTES as NEWEST_RECORDS_MAX_HELD_BYTES } from '../../src/admin/records/newest-records.ts';
 import { MAX_FAILED_SCHEMA_REQUESTS, MAX_SERVER_ERRORS } from '../../src/admin/records/schema-decoder.ts';
-import * as sql from '../../src/admin/records/sql/query.ts';
-import { MAX_COLUMN_VISITS } from '../../src/admin/records/sql/result-columns.ts';
-import { MAX_SQL_LENGTH, MAX_TOPICS as MAX_SQL_TOPICS } from '../../src/admin/records/sql/statement.ts';
 import { LARGEST as FRAME_POOL_BYTES } from '../../src/base/frame-pool.ts';
 import { MAX_OPENED_PER_TURN } from '../../src/broker/partition/deferred-partitions.ts';
 import {
   MAX_HELD_BYTES as CLIENT_METRICS_MANAGER_MAX_HELD_BYTES,
   MAX_INSTANCES,
 } from '../../src/broker/telemetry/client-metrics-manager.ts';
+import { MAX_JSON_DEPTH } from '../../src/cli/files/json-scanner.ts';
+import { MAX_CONFIG_KEYS, MAX_PROPERTIES_BYTES } from '../../src/cli/files/properties-file.ts';
+import { MAX_TEXT_FILE_BYTES } from '../../src/cli/files/text-file.ts';
+import { MAX_SHELL_LINE_BYTES } from '../../src/cli/input-lines.ts';
+import { MAX_PRETTY_DEPTH, MAX_PRETTY_LENGTH } from '../../src/cli/records/pretty-json.ts';
 import { DEFAULT_PRODUCER_SETTINGS } from '../../src/client/producer/settings.ts';
 import { MAX_ABORTED_BYTES } from '../../src/client/record-times.ts';
 import { DEFAULT_WORKER_SETTINGS } from '../../src/client/worker/settings.ts';
@@ -35,15 +100,6 @@ import { MAX_FILE_SERIES } from '../../src/commands/tail-source/metrics.ts';
 import { BROKER_KEYS } from '../../src/config/keys/broker-keys.ts';
 import { KTS_BROKER_KEYS, SET_ASIDE_BYTES, STALL_TIMEOUT } from '../../src/config/keys/kts-keys.ts';
 import * as misplaced from '../../src/config/rules/misplaced-configs.ts';
-import { MAX_BODY_BYTES as CONNECT_MAX_BODY_BYTES } from '../../src/connect/rest/request.ts';
-import { MAX_HEAP_MB as CONNECT_MAX_HEAP_MB } from '../../src/connect/worker/connect-thread.ts';
-import { MAX_NAME_LENGTH as MAX_CONNECTOR_NAME_LENGTH } from '../../src/connect/worker/connector-request.ts';
-import { STORE_TIMEOUT_MS as CONNECT_STORE_TIMEOUT_MS } from '../../src/connect/worker/state/state-log.ts';
-import { MAX_JSON_DEPTH } from '../../src/console/files/json-scanner.ts';
-import { MAX_CONFIG_KEYS, MAX_PROPERTIES_BYTES } from '../../src/console/files/properties-file.ts';
-import { MAX_TEXT_FILE_BYTES } from '../../src/console/files/text-file.ts';
-import { MAX_SHELL_LINE_BYTES } from '../../src/console/input-lines.ts';
-import { MAX_PRETTY_DEPTH, MAX_PRETTY_LENGTH } from '../../src/console/records/pretty-json.ts';
 import { MAX_RECORDS_PER_USER_OPERATION } from '../../src/controller/operation.ts';
 import { TIME_LIMIT_MS as TOPIC_PATTERNS_TIME_LIMIT_MS } from '../../src/coordinator/group/consumer/topic-patterns.ts';
 import {
@@ -52,10 +108,6 @@ import {
 } from '../../src/coordinator/group/streams/topology-descriptions.ts';
 import { MAX_WRONG_PASSWORDS } from '../../src/http/basic-login.ts';
 import { MAX_CONNECTIONS } from '../../src/http/metrics-server.ts';
-import { MAX_MATCH_MS } from '../../src/mirror/inspect/status.ts';
-import { MAX_SEARCHED_OFFSETS } from '../../src/mirror/mirror-maker/inherited-offsets.ts';
-import { MAX_CLUSTERS } from '../../src/mirror/mirror-maker/plan.ts';
-import { MAX_STATUS_PROBLEMS } from '../../src/mirror/run/session.ts';
 import { MAX_WAITING as CONNECTION_RATES_MAX_WAITING } from '../../src/network/quotas/connection-rates.ts';
 import { MAX_WAITING as CONNECTION_LIMITS_MAX_WAITING } from '../../src/network/server/connection-limits.ts';
 import {
@@ -70,13 +122,6 @@ import { DEFAULT_MAX_DECOMPRESSED_BYTES } from '../../src/protocol/batch/record.
 import { MAX_ELEMENTS, MAX_STRING_BYTES } from '../../src/protocol/compiler/reader.ts';
 import { MAX_DECOMPRESSED_BYTES } from '../../src/protocol/otlp/reader.ts';
 import { MAX_TOPIC_NAME_LENGTH } from '../../src/protocol/topic-name.ts';
-import { MAX_BODY_BYTES as REGISTRY_MAX_BODY_BYTES } from '../../src/registry/http/http-request.ts';
-import { MAX_SUBJECT_LENGTH } from '../../src/registry/http/request.ts';
-import { MAX_LISTED_BYTES, MAX_LISTED_SCHEMAS } from '../../src/registry/http/routes.ts';
-import { MAX_CONNECTIONS as REGISTRY_MAX_CONNECTIONS } from '../../src/registry/registry.ts';
-import { MAX_HEAP_MB as REGISTRY_MAX_HEAP_MB } from '../../src/registry/registry-thread.ts';
-import { WRITE_TIMEOUT_MS as REGISTRY_WRITE_TIMEOUT_MS } from '../../src/registry/store/schema-log.ts';
-import { MAX_WORK_MS } from '../../src/registry/work-limit.ts';
 import { MAX_EXPANDED_LENGTH } from '../../src/runtime/linear-regex.ts';
 import { MAX_BYTES as HTTP_CLIENT_MAX_BYTES, MAX_REDIRECTS } from '../../src/runtime/net/http-client.ts';
 import { MIN_READ_AHEAD_BYTES } from '../../src/runtime/node/network-threads/messages.ts';
@@ -91,54 +136,12 @@ import { MAX_ITERATIONS as SCRAM_MAX_ITERATIONS } from '../../src/security/sasl/
 import { MAX_DEPTH } from '../../src/security/tls/der.ts';
 import { MAX_ITERATIONS as PASSWORD_ENCRYPTION_MAX_ITERATIONS } from '../../src/security/tls/password-encryption.ts';
 import { MAX_SERIES } from '../../src/server/metrics/client-series.ts';
-import { MAX_EXEC_LINE_BYTES } from '../../src/sources/flume/sources/exec.ts';
-import {
-  MAX_NETWORK_LINE_LENGTH,
-  MAX_REQUEST_EVENTS,
-  MAX_SOURCE_CONNECTIONS,
-  MAX_SOURCE_PENDING_BYTES,
-  MAX_SOURCE_REQUEST_BYTES,
-} from '../../src/sources/flume/sources/network.ts';
-import { PARTIAL_LINE_TIMEOUT_MS } from '../../src/sources/tail/container-lines.ts';
-import { MAX_JOINED_BYTES } from '../../src/sources/tail/container-reader.ts';
-import { MAX_OPEN_FILES } from '../../src/sources/tail/open-files.ts';
 import { MAX_WAITING_PREFETCHES } from '../../src/storage/directories/cold-reads.ts';
 import { MAX_QUEUED_BYTES as DISK_MAX_QUEUED_BYTES } from '../../src/storage/directories/disk-monitor.ts';
 import { MAX_POOL_SIZE } from '../../src/storage/file-pool.ts';
 import { BACKLOG_BYTES } from '../../src/storage/log/threaded-writer.ts';
 import { TAIL_BYTES } from '../../src/storage/producers/producer-history.ts';
 import { MAX_TAIL_SEGMENTS } from '../../src/storage/remote/remote-producers.ts';
-import { MAX_BROKERS, MAX_CHAOS_RATE } from '../../src/testing/api/input-schemas.ts';
-import { MAX_CONTROL_BODY_BYTES } from '../../src/testing/control/server.ts';
-import { MAX_LOG_ENTRIES } from '../../src/testing/requests/request-log.ts';
-import { MAX_ACCOUNTS, MAX_ROLES } from '../../src/web/server/access/accounts.ts';
-import { MAX_AUDIT_ENTRIES, MAX_AUDIT_TEXT_LENGTH } from '../../src/web/server/access/audit-log.ts';
-import { SIGN_IN_LIMITS } from '../../src/web/server/access/authenticator.ts';
-import { MAX_API_TOKENS, MAX_SESSIONS_PER_USER } from '../../src/web/server/access/credentials.ts';
-import { MAX_PASSWORD_LENGTH, MAX_WAITING_HASHES } from '../../src/web/server/access/passwords.ts';
-import { TIMEOUT_MS as CHANNEL_TIMEOUT_MS } from '../../src/web/server/alerts/channels.ts';
-import { MAX_UNDELIVERED } from '../../src/web/server/alerts/delivery-store.ts';
-import { MAX_ALERTS_PER_RULE, MAX_EVENTS } from '../../src/web/server/alerts/monitor.ts';
-import { MAX_LIST_BYTES } from '../../src/web/server/alerts/notification.ts';
-import { MAX_QUEUED } from '../../src/web/server/alerts/outbox.ts';
-import { MAX_ROWS as MAX_ALERT_ROWS } from '../../src/web/server/alerts/store.ts';
-import { MAX_HEAP_MB } from '../../src/web/server/dashboard-thread.ts';
-import { MAX_BODY_BYTES, MAX_SIGN_IN_BYTES } from '../../src/web/server/handle-route.ts';
-import { MAX_REGEX_TIME_MS } from '../../src/web/server/messages/bounded-filter.ts';
-import {
-  MAX_KEPT_REPLAYS,
-  MAX_RUNNING_REPLAYS,
-  STOP_WAIT_MS as REPLAY_STOP_WAIT_MS,
-} from '../../src/web/server/messages/replay-jobs.ts';
-import { MAX_REPLAY_SELECTION } from '../../src/web/server/messages/replay-request.ts';
-import { MAX_SAMPLED_PARTITIONS, SAMPLED_OFFSETS_PER_PARTITION } from '../../src/web/server/messages/schemas-in-use.ts';
-import { MAX_PAGE_SIZE } from '../../src/web/server/paging.ts';
-import { REPLAY_PREVIEW_MS } from '../../src/web/server/routes/replays.ts';
-import {
-  MAX_BYTES as MAX_HISTORY_BYTES,
-  MAX_RATE_SERIES,
-  MAX_SERIES_PER_KIND,
-} from '../../src/web/server/stored-history.ts';
 
 const count = (value: number) => value.toLocaleString('en-US');
 const seconds = (ms: number) => `${count(ms / 1000)} s`;

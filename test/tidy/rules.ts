@@ -8,6 +8,26 @@ const LOWER = ['base', 'runtime', 'protocol', 'config'] as const;
 const SPEAKING = [...LOWER, 'security', 'network'] as const;
 const ENGINE = ['storage', 'raft', 'metadata', 'controller', 'coordinator', 'broker', 'server'] as const;
 
+/** What an ordinary Kafka client may import. */
+const CLIENT = [...SPEAKING, 'client', 'admin', 'schemas'] as const;
+
+/** Folder of src/addons -> folders it may import. Only `commands`, `entry` and other add-ons may import an add-on. */
+const ADDONS: Readonly<Record<string, readonly string[]>> = {
+  sql: CLIENT,
+  mirror: CLIENT,
+  // Restores read the segments of tiered storage.
+  backup: [...CLIENT, 'mirror', 'object-store', 'storage'],
+  diagnosis: [...CLIENT, 'mirror', 'backup'],
+  collector: [...CLIENT, 'http'],
+  registry: [...CLIENT, 'http'],
+  connect: [...CLIENT, 'http', 'collector'],
+  kafkajs: CLIENT,
+  dashboard: [...CLIENT, 'http', 'diagnosis', 'mirror', 'sql'],
+  zookeeper: [...CLIENT, 'cli', 'storage', 'raft', 'server'],
+  testing: [...CLIENT, ...ENGINE, 'http', 'registry'],
+  lab: [...CLIENT, ...ENGINE, 'http', 'testing', 'dashboard'],
+};
+
 /** Folder of src -> folders it may import. A folder may always import itself. */
 export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   base: [],
@@ -17,44 +37,21 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   security: LOWER,
   http: ['base', 'runtime', 'security'],
   network: [...LOWER, 'security'],
-  handlers: [...SPEAKING, 'metadata'],
+  'shared-handlers': [...SPEAKING, 'metadata'],
   'object-store': ['base', 'runtime'],
   storage: [...LOWER, 'object-store'],
   raft: LOWER,
   metadata: LOWER,
   controller: [...LOWER, 'security', 'metadata', 'raft'],
   coordinator: [...LOWER, 'metadata'],
-  broker: [...SPEAKING, 'handlers', 'object-store', 'storage', 'metadata', 'coordinator'],
-  server: [...SPEAKING, ...ENGINE, 'http', 'handlers', 'object-store'],
+  broker: [...SPEAKING, 'shared-handlers', 'object-store', 'storage', 'metadata', 'coordinator'],
+  server: [...SPEAKING, ...ENGINE, 'http', 'shared-handlers', 'object-store'],
   client: [...SPEAKING],
   schemas: SPEAKING,
   admin: [...SPEAKING, 'client', 'schemas'],
-  mirror: [...SPEAKING, 'client', 'admin', 'schemas', 'object-store', 'storage'],
-  sources: [...SPEAKING, 'http', 'client', 'admin'],
-  registry: [...SPEAKING, 'http', 'client', 'admin', 'schemas'],
-  connect: [...SPEAKING, 'http', 'client', 'admin', 'schemas', 'sources'],
-  kafkajs: [...SPEAKING, 'client', 'admin'],
-  web: [...SPEAKING, 'http', 'client', 'admin', 'schemas', 'mirror'],
-  console: [...SPEAKING, 'client', 'admin', 'schemas'],
-  zookeeper: [...SPEAKING, 'client', 'admin', 'console', 'storage', 'raft', 'server'],
-  testing: [...SPEAKING, ...ENGINE, 'http', 'client', 'admin', 'registry'],
-  lab: [...SPEAKING, ...ENGINE, 'http', 'client', 'admin', 'testing', 'web'],
-  commands: [
-    ...SPEAKING,
-    'http',
-    'client',
-    'admin',
-    'schemas',
-    'sources',
-    'mirror',
-    'registry',
-    'connect',
-    'web',
-    'console',
-    'zookeeper',
-    'testing',
-    'lab',
-  ],
+  cli: CLIENT,
+  commands: [...CLIENT, 'http', 'cli', ...Object.keys(ADDONS)],
+  ...ADDONS,
 };
 
 /** Folders from which only types may be imported. Metadata implements raft's listener interface. */
@@ -62,22 +59,22 @@ export const TYPES_OF: Readonly<Record<string, readonly string[]>> = { metadata:
 
 /** Additional imports allowed for a subfolder. Request handlers need the network's row types. */
 export const BEYOND: Readonly<Record<string, readonly string[]>> = {
-  'src/controller/handlers/': ['network', 'handlers'],
+  'src/controller/handlers/': ['network', 'shared-handlers'],
   // The metadata shell shows the image that these two read from files.
   'src/commands/metadata-shell/': ['metadata', 'raft'],
 };
 
 /** The folders that each file in src/entry may import. */
 export const TOP_FILES: Readonly<Record<string, readonly string[]>> = {
-  'start.ts': [...LOWER, 'console', 'commands'],
-  'client.ts': [...SPEAKING, 'client', 'admin', 'sources', 'mirror'],
-  'broker.ts': [...SPEAKING, 'admin', 'server', 'web', 'registry', 'connect'],
+  'start.ts': [...LOWER, 'cli', 'commands'],
+  'client.ts': [...SPEAKING, 'client', 'admin', 'collector', 'mirror', 'backup', 'diagnosis', 'sql'],
+  'broker.ts': [...SPEAKING, 'admin', 'server', 'dashboard', 'registry', 'connect'],
   'kafkajs.ts': ['runtime'],
   'kafkajs-api.ts': ['base', 'kafkajs'],
   'schemas.ts': ['runtime', 'schemas'],
   'testing.ts': ['runtime', 'testing'],
-  'oclif.ts': ['runtime', 'console', 'commands'],
-  'plugin.ts': ['runtime', 'console'],
+  'oclif.ts': ['runtime', 'cli', 'commands'],
+  'plugin.ts': ['runtime', 'cli'],
   'connect.ts': ['connect'],
   'deprecated.ts': ['client', 'admin'],
   'index.ts': [],
@@ -107,10 +104,10 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   // consumer-groups validates regexes as the brokers would.
   re2js: ['runtime', 'coordinator', 'commands'],
   // Imported by module, because the whole package takes 50% longer to load.
-  '@oclif/core/command': ['console'],
-  '@oclif/core/config': ['console'],
-  '@oclif/core/flags': ['console'],
-  '@oclif/core/help': ['console'],
+  '@oclif/core/command': ['cli'],
+  '@oclif/core/config': ['cli'],
+  '@oclif/core/flags': ['cli'],
+  '@oclif/core/help': ['cli'],
   '@peculiar/asn1-cms': ['commands'],
   '@peculiar/asn1-pfx': ['commands'],
   '@peculiar/asn1-rsa': ['commands'],
@@ -123,27 +120,27 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   aws4fetch: ['object-store'],
   '@rgrove/parse-xml': ['object-store'],
   diff: ['schemas'],
-  hono: ['web'],
-  'hono/cookie': ['web'],
-  'hono/html': ['web'],
-  '@hono/node-server': ['web'],
-  '@hono/zod-openapi': ['web'],
-  zod: ['web', 'testing', 'lab'],
-  'openid-client': ['web'],
+  hono: ['dashboard'],
+  'hono/cookie': ['dashboard'],
+  'hono/html': ['dashboard'],
+  '@hono/node-server': ['dashboard'],
+  '@hono/zod-openapi': ['dashboard'],
+  zod: ['dashboard', 'testing', 'lab'],
+  'openid-client': ['dashboard'],
   nodemailer: ['runtime'],
   pg: ['connect'],
   // Bundled into the dashboard's browser code.
-  preact: ['web', 'lab'],
-  'preact/hooks': ['web', 'lab'],
-  uplot: ['web'],
-  'uplot/dist/uPlot.min.css': ['web'],
+  preact: ['dashboard', 'lab'],
+  'preact/hooks': ['dashboard', 'lab'],
+  uplot: ['dashboard'],
+  'uplot/dist/uPlot.min.css': ['dashboard'],
   'js-yaml': ['admin'],
   '@msgpack/msgpack': ['admin'],
   '@bufbuild/protobuf': ['schemas'],
   '@bufbuild/protobuf/reflect': ['schemas'],
   '@bufbuild/protobuf/wkt': ['schemas'],
-  chalk: ['console', 'commands'],
-  ora: ['console', 'commands'],
+  chalk: ['cli', 'commands'],
+  ora: ['cli', 'commands'],
 };
 
 /** Built-in modules without I/O. All others may be imported only in src/runtime. */
@@ -162,9 +159,9 @@ export const PURE_NODE_MODULES: ReadonlySet<string> = new Set([
  * is loaded with `require` on first use.
  */
 export const DOORS: Readonly<Record<string, readonly string[]>> = {
-  'src/console/input.ts': ['node:fs'],
-  'src/console/consumer/bulk-output.ts': ['node:fs'],
-  'src/console/show/grid.ts': ['node:module'],
+  'src/cli/input.ts': ['node:fs'],
+  'src/cli/consumer/bulk-output.ts': ['node:fs'],
+  'src/cli/show/grid.ts': ['node:module'],
 };
 
 export interface Ban {
@@ -204,7 +201,7 @@ export const BANS: readonly Ban[] = [
   },
   {
     pattern: /(?<![.\w#])console\.(?:log|error|warn|info|debug|trace|table)\b/,
-    instead: 'the logger of src/base, or the output object of src/console',
+    instead: 'the logger of src/base, or the output object of src/cli',
     home: [],
   },
   {
@@ -222,7 +219,7 @@ export const DATA_FILES: readonly RegExp[] = [
   /^src\/protocol\/messages\//,
   /^src\/protocol\/records\//,
   /^src\/config\/.*keys.*\.ts$/,
-  /^src\/console\/options\//,
+  /^src\/cli\/options\//,
   /^src\/commands\/[\w-]+\/options\.ts$/,
   /\/(?:fixtures|golden|facts)\//,
 ];
@@ -234,7 +231,7 @@ export const LONG_FILES: Readonly<Record<string, number>> = {};
 export const NOT_AT_START: readonly RegExp[] = [
   /^(?:@oclif\/core.*|@peculiar\/.*|chalk|ora)$/,
   /^node:(?:crypto|zlib|sqlite|child_process|worker_threads|tls|http|https)$/,
-  /^src\/(?:client|network|protocol\/messages|storage|server|broker|controller|zookeeper)\//,
+  /^src\/(?:client|network|protocol\/messages|storage|server|broker|controller|addons\/zookeeper)\//,
 ];
 
 /** Paths and hosts of a particular machine. The patterns are split so that this file does not match them. */

@@ -19,7 +19,7 @@ import {
   TOP_FILES,
   TYPES_OF,
 } from './rules.ts';
-import { blank, folderOf, importsOf, listFiles, ROOT, readSource, type SourceFile } from './tree.ts';
+import { blank, folderOf, importsOf, isInAddon, listFiles, ROOT, readSource, type SourceFile } from './tree.ts';
 
 const isTypeScript = (file: string) => /\.tsx?$/.test(file);
 const sources = listFiles('src').filter(isTypeScript).map(readSource);
@@ -55,6 +55,16 @@ describe('layers', () => {
         }
       }
     }
+    expect(wrong).toEqual([]);
+  });
+
+  it('only commands, entry points and other add-ons import an add-on', () => {
+    const core = sources.filter(({ path }) => !isInAddon(path) && !['commands', 'entry'].includes(folderOf(path)));
+    const wrong = core.flatMap(({ path, imports }) =>
+      imports
+        .filter(({ target }) => isInAddon(target ?? ''))
+        .map(({ line, target }) => `${path}:${line} imports ${target}`),
+    );
     expect(wrong).toEqual([]);
   });
 
@@ -107,7 +117,7 @@ describe('layers', () => {
 
 describe('ZooKeeper support', () => {
   it('costs a KRaft node only the detection', () => {
-    const loaded = byPath.get('src/zookeeper/detect.ts')?.imports.filter(({ kind }) => kind === 'value');
+    const loaded = byPath.get('src/addons/zookeeper/detect.ts')?.imports.filter(({ kind }) => kind === 'value');
     expect(loaded).toEqual([]);
   });
 });
@@ -139,7 +149,7 @@ describe('bans', () => {
     const wrong: string[] = [];
     for (const file of sources) {
       // Browser code has no Runtime.
-      if (/^src\/(web|lab)\/ui\//.test(file.path)) continue;
+      if (/^src\/addons\/(dashboard|lab)\/ui\//.test(file.path)) continue;
       for (const ban of BANS) {
         if (ban.home.some((home) => file.path.startsWith(`src/${home}`))) continue;
         file.code.split('\n').forEach((line, index) => {

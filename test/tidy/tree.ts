@@ -82,7 +82,9 @@ export function readSource(file: string): SourceFile {
   return { path: file, text, code: blank(text), imports: importsOf(file, text) };
 }
 
-/** 'storage' for src/storage/segment.ts, 'start.ts' for src/entry/start.ts. */
+export const isInAddon = (file: string): boolean => file.startsWith('src/addons/');
+
+/** 'storage' for src/storage/segment.ts, and 'sql' for src/addons/sql/query.ts. */
 export function folderOf(file: string): string {
-  return file.split('/')[1] as string;
+  return file.split('/')[isInAddon(file) ? 2 : 1] as string;
 }

@@ -13,11 +13,10 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import { explainUnlistedGroup } from '../completeness/coordinator-listing.ts';
 import type { Gap } from '../completeness/gap.ts';
 import { exact, type Measured, measured, sumOf } from '../completeness/measured.ts';
-import { SILENCES_TOPIC } from '../diagnosis/silences/silence.ts';
 import type { GroupDelay } from '../groups/group-delays.ts';
 import { type RemoteState, remoteFigure } from '../tiered/tiered-partition.ts';
 import { TieredWatch } from '../tiered/tiered-watch.ts';
-import { isInternalTopic, REMOTE_METADATA_TOPIC } from '../topics/internal-topic.ts';
+import { isInternalTopic, REMOTE_METADATA_TOPIC, SILENCES_TOPIC } from '../topics/internal-topic.ts';
 import {
   type ClusterSample,
   ClusterSampler,

@@ -1,7 +1,10 @@
-/** Brokers depend on the metadata topic of tiered storage, but do not mark it as internal and do not protect it. */
+/** Topics that belong to a program instead of a user, although the brokers do not mark them as internal. */
 
-/** Also defined beside its record schemas, which most commands must not load. */
+/** The metadata of tiered storage. Also defined beside its record schemas, which most commands must not load. */
 export const REMOTE_METADATA_TOPIC = '__remote_log_metadata';
+
+/** MirrorMaker skips names with two leading underscores, so the silences stay in their cluster. */
+export const SILENCES_TOPIC: string = '__kts-silences';
 
 export function isInternalTopic({
   name,
@@ -12,3 +15,7 @@ export function isInternalTopic({
 }): boolean {
   return isInternal || name === REMOTE_METADATA_TOPIC;
 }
+
+/** Matches the repartition topics of Kafka Streams, including the two of a foreign-key join. */
+export const isRepartitionTopic = (topic: string): boolean =>
+  /-repartition$|-subscription-(?:registration|response)(?:-\d+)?-topic$/i.test(topic);

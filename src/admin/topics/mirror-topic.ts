@@ -1,4 +1,4 @@
-/** What a diagnosis knows about the state topic of a mirror, whose format belongs to `mirror/state`. */
+/** What a diagnosis knows about the state topic of a mirror, whose format belongs to `addons/mirror/state`. */
 
 export const MIRROR_TOPIC_PREFIX: string = '_kts-mirror.';
 

@@ -3,8 +3,8 @@
  * handlers/transaction.
  */
 
-import { saslRows } from '../../handlers/sasl.ts';
 import type { ApiRow } from '../../network/server/handler.ts';
+import { saslRows } from '../../shared-handlers/sasl.ts';
 import type { BrokerServices } from '../services.ts';
 import { alterReplicaLogDirsRow } from './alter-replica-log-dirs.ts';
 import { clientQuotaRows } from './client-quotas.ts';

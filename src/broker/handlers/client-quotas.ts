@@ -1,7 +1,6 @@
 /** Client quotas: the broker describes them from its metadata and forwards changes to the controller. */
 
 import { mapInSteps, type PureSteps } from '../../base/steps.ts';
-import { ALTER_CLIENT_QUOTAS } from '../../handlers/controller-apis.ts';
 import { clientQuotasByEntity, type EntityQuotas, type QuotaEntityPart } from '../../metadata/client-quotas.ts';
 import type { VerbatimRecords } from '../../metadata/image.ts';
 import { type ApiRow, apiRow, SlicedResponse } from '../../network/server/handler.ts';
@@ -14,6 +13,7 @@ import {
 } from '../../protocol/messages/describe-client-quotas.ts';
 import type { Encodable } from '../../protocol/schema.ts';
 import { Operation } from '../../security/authorizer/acl.ts';
+import { ALTER_CLIENT_QUOTAS } from '../../shared-handlers/controller-apis.ts';
 import type { BrokerServices } from '../services.ts';
 import { forwardedRow } from './forwarded.ts';
 

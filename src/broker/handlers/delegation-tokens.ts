@@ -1,13 +1,13 @@
 /** Delegation tokens: the broker describes them from its metadata and forwards changes to the controller. */
 
-import { authorizeOwner, requireOwnCredentials, tokenRows } from '../../handlers/delegation-tokens.ts';
-import { describeDelegationTokenRow } from '../../handlers/describe-delegation-token.ts';
 import type { ApiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { createDelegationTokenResponse } from '../../protocol/messages/create-delegation-token.ts';
 import { expireDelegationTokenResponse } from '../../protocol/messages/expire-delegation-token.ts';
 import { renewDelegationTokenResponse } from '../../protocol/messages/renew-delegation-token.ts';
 import { rejectTokenRequest } from '../../security/tokens/delegation-token.ts';
+import { authorizeOwner, requireOwnCredentials, tokenRows } from '../../shared-handlers/delegation-tokens.ts';
+import { describeDelegationTokenRow } from '../../shared-handlers/describe-delegation-token.ts';
 import type { BrokerServices } from '../services.ts';
 
 function changeRows({ controller, authorization }: BrokerServices): ApiRow[] {

@@ -16,13 +16,13 @@ import {
   SLOW_DISKS_KEY,
   TIME_KEY,
 } from '../../config/status-keys.ts';
-import { describeConfigsRow as sharedRow } from '../../handlers/describe-configs.ts';
 import { describeResources } from '../../metadata/describe-resources.ts';
 import { ConfigResourceType } from '../../metadata/image.ts';
 import { clientLoad } from '../../network/server/client-load.ts';
 import type { ApiRow, RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { CLUSTER_NAME, Operation, ResourceType } from '../../security/authorizer/acl.ts';
+import { describeConfigsRow as sharedRow } from '../../shared-handlers/describe-configs.ts';
 import type { BrokerServices } from '../services.ts';
 
 const UNKNOWN_SOURCE = 0;

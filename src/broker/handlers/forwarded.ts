@@ -3,13 +3,6 @@
  * the controller's response to the client (KIP-590).
  */
 
-import { createAclsRow, deleteAclsRow, describeAclsRow } from '../../handlers/acls.ts';
-import {
-  CREATE_PARTITIONS,
-  ELECT_LEADERS,
-  type ForwardedApi,
-  LIST_PARTITION_REASSIGNMENTS,
-} from '../../handlers/controller-apis.ts';
 import { storedAcls } from '../../metadata/acls.ts';
 import { type ApiRow, apiRow, type HandlerResult, type RequestContext } from '../../network/server/handler.ts';
 import { addRaftVoterRequest, addRaftVoterResponse } from '../../protocol/messages/add-raft-voter.ts';
@@ -30,6 +23,13 @@ import {
 } from '../../protocol/messages/unregister-controller.ts';
 import { updateFeaturesRequest, updateFeaturesResponse } from '../../protocol/messages/update-features.ts';
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts';
+import { createAclsRow, deleteAclsRow, describeAclsRow } from '../../shared-handlers/acls.ts';
+import {
+  CREATE_PARTITIONS,
+  ELECT_LEADERS,
+  type ForwardedApi,
+  LIST_PARTITION_REASSIGNMENTS,
+} from '../../shared-handlers/controller-apis.ts';
 import type { BrokerServices } from '../services.ts';
 
 export function forwardedRow<Req extends Message, Res extends Message>(

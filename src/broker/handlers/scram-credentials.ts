@@ -1,7 +1,8 @@
 /** SCRAM credentials: the broker describes them from its metadata and forwards changes to the controller. */
-import { ALTER_USER_SCRAM_CREDENTIALS } from '../../handlers/controller-apis.ts';
-import { describeScramCredentialsRow } from '../../handlers/describe-scram-credentials.ts';
+
 import type { ApiRow } from '../../network/server/handler.ts';
+import { ALTER_USER_SCRAM_CREDENTIALS } from '../../shared-handlers/controller-apis.ts';
+import { describeScramCredentialsRow } from '../../shared-handlers/describe-scram-credentials.ts';
 import type { BrokerServices } from '../services.ts';
 import { forwardedRow } from './forwarded.ts';
 

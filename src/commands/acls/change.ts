@@ -1,11 +1,11 @@
 /** The output of `acls --add` and `--remove`, and the confirmation before anything is removed. */
 import { type AddedAcls, filtersOf, findAcls, type ResourceAcls, removeAcls } from '../../admin/acls.ts';
 import type { AdminClient } from '../../admin/admin-client.ts';
+import { entriesText, entryText, resourceText } from '../../cli/acls/acl-arguments.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
+import { readLine } from '../../cli/prompt.ts';
 import type { Acl } from '../../client/admin/acls.ts';
-import { entriesText, entryText, resourceText } from '../../console/acls/acl-arguments.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
-import { readLine } from '../../console/prompt.ts';
 
 export interface RemoveResult {
   readonly removed: readonly Acl[];

@@ -1,7 +1,7 @@
 /** Validates the combination of `acls` options, in the same order as Kafka's tool. */
-import type { CommandContext } from '../../console/command.ts';
-import { conflictText, usageError } from '../../console/command-error.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { conflictText, usageError } from '../../cli/command-error.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 
 const ACTIONS = ['add', 'remove', 'list'] as const;
 type AclsAction = (typeof ACTIONS)[number];

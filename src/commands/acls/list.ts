@@ -2,8 +2,8 @@
 
 import { aclsByResource, findAcls, type ResourceAcls } from '../../admin/acls.ts';
 import type { AdminClient } from '../../admin/admin-client.ts';
-import { entriesText, principalsOf, resourcesOf, resourceText } from '../../console/acls/acl-arguments.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { entriesText, principalsOf, resourcesOf, resourceText } from '../../cli/acls/acl-arguments.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 
 export interface ListedRules {
   /** The principal whose rules are listed; undefined for all. */

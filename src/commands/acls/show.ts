@@ -6,7 +6,7 @@ import {
   type PartiallyAddedAcls,
   type ResourceAcls,
 } from '../../admin/acls.ts';
-import type { Cell, Mark, Sheet, Shown } from '../../console/show/shown.ts';
+import type { Cell, Mark, Sheet, Shown } from '../../cli/show/shown.ts';
 import type { RemoveResult } from './change.ts';
 import type { ListedRules } from './list.ts';
 

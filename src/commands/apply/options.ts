@@ -9,7 +9,7 @@ import {
   tool,
   VERSION,
   value,
-} from '../../console/options/table.ts';
+} from '../../cli/options/table.ts';
 
 export const applyTable = tool({
   name: 'apply',

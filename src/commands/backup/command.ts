@@ -1,16 +1,16 @@
 /** `kts backup`: adds a backup to a directory, and lists, verifies and removes the backups there. */
 
+import { listBackupsIn } from '../../addons/backup/inspect.ts';
+import { rangesOf } from '../../addons/backup/store/manifest.ts';
+import type { BackupSummary, ListedBackup, PruneOptions } from '../../addons/backup/types.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { counted, countText } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
-import { Command } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { connectRegistry } from '../../console/connection/registry.ts';
-import { durationOption } from '../../console/parser/duration-option.ts';
-import type { Column, Shown } from '../../console/show/shown.ts';
-import { listBackupsIn } from '../../mirror/backup/inspect.ts';
-import { rangesOf } from '../../mirror/backup/store/manifest.ts';
-import type { BackupSummary, ListedBackup, PruneOptions } from '../../mirror/backup/types.ts';
+import { Command } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { connectRegistry } from '../../cli/connection/registry.ts';
+import { durationOption } from '../../cli/parser/duration-option.ts';
+import type { Column, Shown } from '../../cli/show/shown.ts';
 import { directoryOf, report, runWithCluster } from '../backup-run.ts';
 import { backupTable } from './options.ts';
 
@@ -57,7 +57,7 @@ export default class BackupCommand extends Command<Result> {
     const { options } = this;
     const fullEveryMs = options.has('full-every') ? durationOption(options, 'full-every', { minMs: 1 }) : undefined;
     const own = { full: options.has('full'), fullEveryMs };
-    const { createBackup } = await import('../../mirror/backup/create/create.ts');
+    const { createBackup } = await import('../../addons/backup/create/create.ts');
     const result = await runWithCluster(this, 'kts-backup', async (cluster, options) =>
       createBackup(cluster, await connectRegistry(this.context), { ...options, ...own }),
     );
@@ -94,7 +94,7 @@ export default class BackupCommand extends Command<Result> {
     if (keep === undefined)
       throw usageError('missing --keep', 'add the number of full backups to keep, such as --keep 4');
     const allowLoss = options.value('allow-loss')?.split(',') as PruneOptions['allowLoss'];
-    const { pruneBackupsIn } = await import('../../mirror/backup/prune.ts');
+    const { pruneBackupsIn } = await import('../../addons/backup/prune.ts');
     const result = await pruneBackupsIn(context.runtime, { directory, keep, allowLoss, dryRun });
     const { removed, kept, bytes, warnings } = result;
     for (const line of warnings) report(this, `warning: ${line}`);

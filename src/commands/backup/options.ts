@@ -1,5 +1,5 @@
 /** The options of `kts backup`. */
-import { SELECTION } from '../../console/options/backups.ts';
+import { SELECTION } from '../../cli/options/backups.ts';
 import {
   BOOTSTRAP,
   COMMAND_CONFIG,
@@ -13,7 +13,7 @@ import {
   type Subcommand,
   tool,
   value,
-} from '../../console/options/table.ts';
+} from '../../cli/options/table.ts';
 
 const ktsOnly = true;
 const DIRECTORY = {

@@ -2,9 +2,9 @@
 import { BALANCE_PLAN_VERSION, type BalanceMove } from '../../admin/reassignment/balance-plan.ts';
 import { planFault } from '../../admin/reassignment/plan.ts';
 import { tryJson } from '../../base/try-json.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { readText } from '../../console/files/text-file.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { readText } from '../../cli/files/text-file.ts';
 
 function isMove(move: Partial<BalanceMove> | null): move is BalanceMove {
   const isIdList = (ids: unknown) => Array.isArray(ids) && ids.every(Number.isInteger);

@@ -1,8 +1,8 @@
 /** Gives the errors of `kts balance` the hints that only the command can give. */
 import { OngoingReassignmentError } from '../../admin/reassignment/balance-plan.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import { CommandError } from '../../console/command-error.ts';
-import { aclHint } from '../../console/errors/acl-hint.ts';
+import { CommandError } from '../../cli/command-error.ts';
+import { aclHint } from '../../cli/errors/acl-hint.ts';
 
 const ONGOING =
   'kts reassign-partitions --list shows it; if its run was killed, kts balance --cancel cancels it and removes the throttle';

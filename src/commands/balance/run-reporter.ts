@@ -1,9 +1,9 @@
 /** Reports on stderr how a balance run advances and what it waits for. */
 import { counted, countText } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { lineStart } from '../../console/output.ts';
-import { canSpin } from '../../console/progress.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { lineStart } from '../../cli/output.ts';
+import { canSpin } from '../../cli/progress.ts';
 
 /** How often a run without a spinner prints its progress. */
 const PROGRESS_MS = 60_000;

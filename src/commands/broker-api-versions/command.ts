@@ -2,13 +2,13 @@
 
 import { type BrokerApis, brokerApis } from '../../admin/cluster/broker-apis.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { apiLines, shownApis } from '../../cli/cluster/api-listing.ts';
+import { Command, type StrictFailure } from '../../cli/command.ts';
+import { CommandError } from '../../cli/command-error.ts';
+import { connectAdmin } from '../../cli/connection/connect.ts';
+import { bootstrapOf } from '../../cli/connection/target.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
-import { apiLines, shownApis } from '../../console/cluster/api-listing.ts';
-import { Command, type StrictFailure } from '../../console/command.ts';
-import { CommandError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connection/connect.ts';
-import { bootstrapOf } from '../../console/connection/target.ts';
-import type { Shown } from '../../console/show/shown.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { brokerApiVersionsTable } from './options.ts';
 

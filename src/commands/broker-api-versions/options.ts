@@ -1,5 +1,5 @@
 /** `broker-api-versions`: the options of kafka-broker-api-versions.sh. */
-import { BOOTSTRAP, COMMAND_CONFIG, HELP, OUTPUT, tool, VERSION, WATCH } from '../../console/options/table.ts';
+import { BOOTSTRAP, COMMAND_CONFIG, HELP, OUTPUT, tool, VERSION, WATCH } from '../../cli/options/table.ts';
 
 export const brokerApiVersionsTable = tool({
   name: 'broker-api-versions',

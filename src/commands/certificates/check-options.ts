@@ -1,6 +1,6 @@
 /** Validates the host names, user names and validity period given to `kts certificates create`. */
 import { isAddress } from '../../base/ip-address.ts';
-import { usageError } from '../../console/command-error.ts';
+import { usageError } from '../../cli/command-error.ts';
 
 const RESERVED = ['authority', 'nodes'];
 /** A user name must be a valid folder name, and need no escaping in any notation for distinguished names. */

@@ -1,9 +1,9 @@
 /** `kts certificates` creates and inspects TLS certificates without keytool or openssl. */
 import { resolve } from 'node:path';
 import { EXIT } from '../../base/kts-error.ts';
-import { Command } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
-import type { Shown } from '../../console/show/shown.ts';
+import { Command } from '../../cli/command.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import type { IssuedCertificate } from './folder.ts';
 import type { CertificateInfo } from './inspect.ts';

@@ -1,5 +1,5 @@
 /** The options of `certificates`, a kts command that replaces keytool and openssl. */
-import { OUTPUT, SHORT_HELP, tool, value } from '../../console/options/table.ts';
+import { OUTPUT, SHORT_HELP, tool, value } from '../../cli/options/table.ts';
 
 const KTS_ONLY = { ktsOnly: true } as const;
 

@@ -1,21 +1,21 @@
 /** `kts chaos`: runs a program against a test cluster while faults strike, and checks its output. */
 import { dirname } from 'node:path';
+import type { ChaosOptions, ChaosReport } from '../../addons/testing/api/chaos-types.ts';
+import { chaosOptions } from '../../addons/testing/api/input-schemas.ts';
+import { parse } from '../../addons/testing/api/parse.ts';
+import { eventText } from '../../addons/testing/chaos/report.ts';
+import { newSeed, runChaos } from '../../addons/testing/chaos/run.ts';
+import { CHAOS_TIMEOUT_MS } from '../../addons/testing/chaos/stage.ts';
+import { Cluster, DEFAULT_TIMEOUT_MS } from '../../addons/testing/cluster.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
 import { shellQuoted } from '../../base/shell-words.ts';
-import { Command, type CommandContext, type StopReason } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { lossyOutput } from '../../console/lossy-output.ts';
-import { durationOption } from '../../console/parser/duration-option.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { stopExitCode } from '../../console/stop-exit-code.ts';
-import type { ChaosOptions, ChaosReport } from '../../testing/api/chaos-types.ts';
-import { chaosOptions } from '../../testing/api/input-schemas.ts';
-import { parse } from '../../testing/api/parse.ts';
-import { eventText } from '../../testing/chaos/report.ts';
-import { newSeed, runChaos } from '../../testing/chaos/run.ts';
-import { CHAOS_TIMEOUT_MS } from '../../testing/chaos/stage.ts';
-import { Cluster, DEFAULT_TIMEOUT_MS } from '../../testing/cluster.ts';
+import { Command, type CommandContext, type StopReason } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { lossyOutput } from '../../cli/lossy-output.ts';
+import { durationOption } from '../../cli/parser/duration-option.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { stopExitCode } from '../../cli/stop-exit-code.ts';
 import { readClusterOptions } from '../cluster-options-file.ts';
 import { chaosTable } from './options.ts';
 

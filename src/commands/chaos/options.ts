@@ -1,5 +1,5 @@
 /** The options of `kts chaos`. */
-import { flag, HELP, tool, VERSION, value } from '../../console/options/table.ts';
+import { flag, HELP, tool, VERSION, value } from '../../cli/options/table.ts';
 
 export const chaosTable = tool({
   name: 'chaos',

@@ -1,7 +1,7 @@
 /** Validates the option combinations of `client-metrics`, in the same order as Kafka's tool. */
-import type { CommandContext } from '../../console/command.ts';
-import { optionConflict, usageError } from '../../console/command-error.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { optionConflict, usageError } from '../../cli/command-error.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 
 const ACTIONS = ['alter', 'clients', 'delete', 'describe', 'list'] as const;
 export type MetricsAction = (typeof ACTIONS)[number];

@@ -9,9 +9,9 @@ import { EXIT } from '../../base/kts-error.ts';
 import { countText } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
 import { compareNames } from '../../base/sorted.ts';
-import { CommandError } from '../../console/command-error.ts';
-import { fitTable } from '../../console/show/fit-table.ts';
-import type { Cell, Column, Mark, Sheet, Shown } from '../../console/show/shown.ts';
+import { CommandError } from '../../cli/command-error.ts';
+import { fitTable } from '../../cli/show/fit-table.ts';
+import type { Cell, Column, Mark, Sheet, Shown } from '../../cli/show/shown.ts';
 import type { MetricPoint } from '../../protocol/otlp/reader.ts';
 
 const KAFKA = 'org.apache.kafka.';

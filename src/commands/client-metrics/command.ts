@@ -9,11 +9,11 @@ import {
 } from '../../admin/configs/metrics-subscriptions.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { randomUuid } from '../../base/uuid.ts';
-import { Command, type StrictFailure } from '../../console/command.ts';
-import { CommandError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connection/connect.ts';
-import { adminToolFailure } from '../../console/errors/admin-tool-failure.ts';
-import type { Shown } from '../../console/show/shown.ts';
+import { Command, type StrictFailure } from '../../cli/command.ts';
+import { CommandError } from '../../cli/command-error.ts';
+import { connectAdmin } from '../../cli/connection/connect.ts';
+import { adminToolFailure } from '../../cli/errors/admin-tool-failure.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import { checkMetricsOptions, nameOf } from './check-options.ts';
 import { clientMetricsTable } from './options.ts';
 

@@ -11,7 +11,7 @@ import {
   VERSION,
   value,
   WATCH,
-} from '../../console/options/table.ts';
+} from '../../cli/options/table.ts';
 
 const list = (name: string, metavar: string, help: string): OptionRow => value(name, metavar, help, { many: true });
 

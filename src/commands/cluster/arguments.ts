@@ -1,10 +1,10 @@
 /** Reads the options that several subcommands of `kts cluster` share. */
 import { join, resolve } from 'node:path';
-import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { defaultDataDirectory } from '../../console/data-directory.ts';
-import { durationOption } from '../../console/parser/duration-option.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { defaultDataDirectory } from '../../cli/data-directory.ts';
+import { durationOption } from '../../cli/parser/duration-option.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { chosenNodes, type LocalNode, type NodeRoles } from './layout.ts';
 

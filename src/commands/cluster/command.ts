@@ -1,12 +1,12 @@
 /** `kts cluster`: kafka-cluster.sh, plus subcommands that run a multi-node cluster locally or on several hosts. */
 
+import { Command, type StrictFailure } from '../../cli/command.ts';
+import { type CommandError, withException } from '../../cli/command-error.ts';
+import { timeoutText } from '../../cli/errors/java-exceptions.ts';
+import { reportGaps } from '../../cli/errors/report-gaps.ts';
+import { OptionError } from '../../cli/parser/option-error.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
-import { Command, type StrictFailure } from '../../console/command.ts';
-import { type CommandError, withException } from '../../console/command-error.ts';
-import { timeoutText } from '../../console/errors/java-exceptions.ts';
-import { reportGaps } from '../../console/errors/report-gaps.ts';
-import { OptionError } from '../../console/parser/option-error.ts';
-import type { Shown } from '../../console/show/shown.ts';
 import { errorRow } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { apiVersions, clusterId, listEndpoints, unregister } from './kafka-cluster.ts';

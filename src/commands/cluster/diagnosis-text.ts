@@ -1,10 +1,10 @@
 /** Words a diagnosis for the terminal. */
 
-import { type Style, wordAdvice, wordCause } from '../../admin/diagnosis/area-text.ts';
-import { ENGLISH } from '../../admin/diagnosis/english.ts';
-import type { Check, Diagnosis, Finding, Repair, SkippedCheck, Symptom } from '../../admin/diagnosis/finding.ts';
-import { CONDITIONS } from '../../admin/diagnosis/groups/text.ts';
-import { partitionsText, someOf } from '../../admin/diagnosis/phrases.ts';
+import { type Style, wordAdvice, wordCause } from '../../addons/diagnosis/area-text.ts';
+import { ENGLISH } from '../../addons/diagnosis/english.ts';
+import type { Check, Diagnosis, Finding, Repair, SkippedCheck, Symptom } from '../../addons/diagnosis/finding.ts';
+import { CONDITIONS } from '../../addons/diagnosis/groups/text.ts';
+import { partitionsText, someOf } from '../../addons/diagnosis/phrases.ts';
 import { spanText } from '../../base/duration.ts';
 import { counted, plural } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';

@@ -1,19 +1,19 @@
 /** `cluster doctor` for a cluster that is given by its address. It diagnoses the cluster through the Kafka protocol. */
 
+import type { Diagnosis } from '../../addons/diagnosis/finding.ts';
+import { DEFAULT_DURATION_MS, observeCluster } from '../../addons/diagnosis/observe.ts';
+import { serviceReaders } from '../../addons/diagnosis/services/readers.ts';
 import { ConnectorAdmin } from '../../admin/connectors/connector-admin.ts';
-import type { Diagnosis } from '../../admin/diagnosis/finding.ts';
-import { DEFAULT_DURATION_MS, observeCluster } from '../../admin/diagnosis/observe.ts';
 import { spanText } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connection/connect.ts';
-import { connectOptions } from '../../console/connection/connect-cluster.ts';
-import { printGaps } from '../../console/errors/report-gaps.ts';
-import { durationOption } from '../../console/parser/duration-option.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import type { Sheet } from '../../console/show/shown.ts';
-import { serviceReaders } from '../../mirror/service-readers.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { connectAdmin } from '../../cli/connection/connect.ts';
+import { connectOptions } from '../../cli/connection/connect-cluster.ts';
+import { printGaps } from '../../cli/errors/report-gaps.ts';
+import { durationOption } from '../../cli/parser/duration-option.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import type { Sheet } from '../../cli/show/shown.ts';
 import { causeText, diagnosisLines } from './diagnosis-text.ts';
 import type { ClusterResult } from './node-commands.ts';
 

@@ -1,5 +1,5 @@
 /** The result of `--dry-run` for the subcommands that start and stop nodes. */
-import type { Shown } from '../../console/show/shown.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 
 export interface PlannedStep {
   readonly action: 'create' | 'start' | 'stop' | 'kill' | 'restart' | 'delete';

@@ -5,6 +5,15 @@
 
 import { apisOf, type BrokerApis, brokerApis } from '../../admin/cluster/broker-apis.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { apiLines, shownApis } from '../../cli/cluster/api-listing.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
+import { checkProperties, connect } from '../../cli/connection/connect.ts';
+import { activeController } from '../../cli/connection/connect-either.ts';
+import { bootstrapOf, clientProperties } from '../../cli/connection/target.ts';
+import { exitCodeOf } from '../../cli/errors/exit-code.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import {
   type ClusterDescription,
   type DescribeClusterOptions,
@@ -13,15 +22,6 @@ import {
 } from '../../client/admin/cluster.ts';
 import { unregisterBroker, unregisterController } from '../../client/admin/nodes.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { apiLines, shownApis } from '../../console/cluster/api-listing.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
-import { checkProperties, connect } from '../../console/connection/connect.ts';
-import { activeController } from '../../console/connection/connect-either.ts';
-import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
-import { exitCodeOf } from '../../console/errors/exit-code.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import type { Shown } from '../../console/show/shown.ts';
 import { addressText } from '../../network/address.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { hasErrorCode, KafkaError } from '../../protocol/kafka-error.ts';

@@ -1,10 +1,10 @@
 /** Routes the subcommands that manage nodes to the local cluster, or to the hosts of an inventory. */
 
 import type { Gap } from '../../admin/completeness/gap.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { namesCluster } from '../../console/options/global-options.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import type { Shown } from '../../console/show/shown.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { namesCluster } from '../../cli/options/global-options.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import { rolesOf, timeoutMsOf } from './arguments.ts';
 import { stepsResult } from './dry-run.ts';
 import { localFleet, selectFleet } from './fleet/select-cluster.ts';

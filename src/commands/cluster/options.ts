@@ -17,7 +17,7 @@ import {
   tool,
   value,
   WATCH,
-} from '../../console/options/table.ts';
+} from '../../cli/options/table.ts';
 
 const CONNECTION: readonly OptionRow[] = [
   SHORT_HELP,

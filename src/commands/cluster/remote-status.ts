@@ -1,11 +1,11 @@
 /** `cluster status` for a cluster that is given by its address. Its nodes are those that the cluster reports. */
 import { brokerApis } from '../../admin/cluster/broker-apis.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { connectAdmin } from '../../cli/connection/connect.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import { type ClusterDescription, describeCluster } from '../../client/admin/cluster.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connection/connect.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { addressText } from '../../network/address.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { hasErrorCode } from '../../protocol/kafka-error.ts';

@@ -1,22 +1,22 @@
 /** `cluster silence`, `cluster unsilence` and `cluster silences`. */
-import { sumsUpTopics } from '../../admin/diagnosis/headlines.ts';
-import type { Silence } from '../../admin/diagnosis/silences/silence.ts';
+import { sumsUpTopics } from '../../addons/diagnosis/headlines.ts';
+import type { Silence } from '../../addons/diagnosis/silences/silence.ts';
 import {
   deleteSilence,
   maintenanceId,
   readSilences,
   type SilenceOptions,
   saveSilence,
-} from '../../admin/diagnosis/silences/store.ts';
-import { targetWarning } from '../../admin/diagnosis/silences/target-warning.ts';
+} from '../../addons/diagnosis/silences/store.ts';
+import { targetWarning } from '../../addons/diagnosis/silences/target-warning.ts';
 import { parseDateTime } from '../../admin/records/time.ts';
 import { printable } from '../../base/printable.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { connectAdmin } from '../../cli/connection/connect.ts';
+import { durationOption } from '../../cli/parser/duration-option.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connection/connect.ts';
-import { durationOption } from '../../console/parser/duration-option.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { userName } from '../../runtime/process/user-name.ts';
 import type { ClusterResult } from './node-commands.ts';
 

@@ -3,6 +3,7 @@
 import { causeOfError, type Gap } from '../../admin/completeness/gap.ts';
 import { summarizeGaps } from '../../admin/completeness/gap-summary.ts';
 import { addedBrokerIds, brokerIdsOfNode } from '../../base/broker-hosts.ts';
+import type { Cell, Mark, Shown } from '../../cli/show/shown.ts';
 import {
   type ClusterDescription,
   describeCluster,
@@ -11,7 +12,6 @@ import {
 } from '../../client/admin/cluster.ts';
 import { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { ClientSettings } from '../../client/settings.ts';
-import type { Cell, Mark, Shown } from '../../console/show/shown.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { hasErrorCode } from '../../protocol/kafka-error.ts';
 import type { Runtime } from '../../runtime/runtime.ts';

@@ -5,15 +5,15 @@
 
 import { ENTITY_TYPES, type EntityType } from '../../admin/configs/config-entities.ts';
 import { printable } from '../../base/printable.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { readProfiles } from '../../cli/connection/profiles.ts';
+import { bootstrapOf } from '../../cli/connection/target.ts';
+import { ALIASES } from '../../cli/oclif/aliases.ts';
+import { defaultModeNames, type OptionRow, type ToolTable } from '../../cli/options/table.ts';
+import { ParsedOptions, plainName } from '../../cli/parser/parsed-options.ts';
 import { listGroups } from '../../client/admin/groups.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { readProfiles } from '../../console/connection/profiles.ts';
-import { bootstrapOf } from '../../console/connection/target.ts';
-import { ALIASES } from '../../console/oclif/aliases.ts';
-import { defaultModeNames, type OptionRow, type ToolTable } from '../../console/options/table.ts';
-import { ParsedOptions, plainName } from '../../console/parser/parsed-options.ts';
 import { ALL_TABLES, tableOf } from '../all-options.ts';
 
 const TIMEOUT_MS = 800;
@@ -256,7 +256,7 @@ export async function candidates(context: CommandContext, words: readonly string
 }
 
 async function pluginTables(context: CommandContext): Promise<readonly ToolTable[]> {
-  const { installedPlugins } = await import('../../console/plugins/installed.ts');
+  const { installedPlugins } = await import('../../cli/plugins/installed.ts');
   const isBuiltIn = (name: string) => tableOf(name) !== undefined || name === 'help' || name === 'version';
   return (await installedPlugins(context, isBuiltIn))?.tables ?? [];
 }

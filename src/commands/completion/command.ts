@@ -1,6 +1,6 @@
 /** `kts completion`: the completion scripts for shells, and the candidates that they request. */
-import { Command } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
+import { Command } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
 import { completionTable } from './options.ts';
 import { SCRIPTS } from './scripts.ts';
 

@@ -11,8 +11,8 @@ import type { Entities } from '../../admin/configs/config-entities.ts';
 import { IP_QUOTAS, QUOTAS } from '../../admin/configs/known-configs.ts';
 import { inSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
 import { SCRAM_MECHANISMS } from '../../client/admin/scram.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
 import { MAX_ITERATIONS } from '../../security/sasl/scram.ts';
 import { noSuchBroker } from './describe.ts';
 

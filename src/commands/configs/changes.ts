@@ -5,14 +5,14 @@
 
 import type { ConfigChanges } from '../../admin/configs/config-changes.ts';
 import { expandUnits } from '../../base/config-units.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { readPropertiesFile } from '../../cli/files/properties-file.ts';
+import { readText } from '../../cli/files/text-file.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { COMMA, NOT_IN_BRACKETS, redactPairs } from '../../cli/redact-secrets.ts';
 import { HIDDEN } from '../../config/keys/secret-keys.ts';
 import { parseProperties } from '../../config/sources/properties.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { readPropertiesFile } from '../../console/files/properties-file.ts';
-import { readText } from '../../console/files/text-file.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { COMMA, NOT_IN_BRACKETS, redactPairs } from '../../console/redact-secrets.ts';
 
 const EQUALS = new RegExp(`\\s*=\\s*${NOT_IN_BRACKETS}`);
 

@@ -2,10 +2,10 @@
 import { ENTITY_TYPES, type Entities } from '../../admin/configs/config-entities.ts';
 import { javaInteger } from '../../base/java/parse-number.ts';
 import { nearestWord } from '../../base/nearest.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { type CommandError, conflictText, usageError } from '../../console/command-error.ts';
-import { defaultTopic } from '../../console/connection/profiles.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { type CommandError, conflictText, usageError } from '../../cli/command-error.ts';
+import { defaultTopic } from '../../cli/connection/profiles.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import { isResolvable } from '../../runtime/net/host-names.ts';
 import { entityNames, entityTypes, hasEntityFlags, isEntityType } from './entities.ts';
 

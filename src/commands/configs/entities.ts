@@ -2,7 +2,7 @@
  * Reads the selected entities from pairs of --entity-type and --entity-name, or from shorthand options such as --topic.
  */
 import { ENTITY_TYPES, type EntityType } from '../../admin/configs/config-entities.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 
 const FLAGS: readonly (readonly [option: string, type: EntityType])[] = [
   ['topic', 'topics'],

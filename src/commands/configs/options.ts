@@ -11,7 +11,7 @@ import {
   VERSION,
   value,
   WATCH,
-} from '../../console/options/table.ts';
+} from '../../cli/options/table.ts';
 
 const PRECONDITION = { ktsOnly: true, onlyWith: ['alter'] } as const;
 

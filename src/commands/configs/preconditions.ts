@@ -1,7 +1,7 @@
 /** The `--if-…` options of `configs --alter`. */
 import type { TopicPreconditions } from '../../admin/configs/preconditions.ts';
-import { usageError } from '../../console/command-error.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { usageError } from '../../cli/command-error.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import type { ConfigsTask } from './check-options.ts';
 
 export function preconditionsOf({ types: [type] }: ConfigsTask, options: ParsedOptions): TopicPreconditions {

@@ -1,7 +1,7 @@
 /** Configs, quotas and credentials as data, tables and CSV. */
 import type { EntityConfigs } from '../../admin/configs/configs.ts';
+import type { Cell, Mark, Sheet, Shown } from '../../cli/show/shown.ts';
 import { type ConfigEntry, ConfigSource } from '../../client/admin/configs.ts';
-import type { Cell, Mark, Sheet, Shown } from '../../console/show/shown.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { type DescribeConfigsResult, quotaEntityText, SOURCE_NAMES } from './describe.ts';
 import { singular } from './entities.ts';

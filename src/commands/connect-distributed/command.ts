@@ -1,9 +1,9 @@
 /** `connect-distributed.sh`: runs a distributed Connect worker from its file, without the defaults of `kts connect`. */
-import { Command } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { readPropertiesFile } from '../../console/files/properties-file.ts';
-import { CONNECT_DISTRIBUTED_CLASS } from '../../console/java-classes.ts';
-import { oneLineFailure } from '../../console/one-line-failure.ts';
+import { Command } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { readPropertiesFile } from '../../cli/files/properties-file.ts';
+import { CONNECT_DISTRIBUTED_CLASS } from '../../cli/java-classes.ts';
+import { oneLineFailure } from '../../cli/one-line-failure.ts';
 import { runWorker } from '../connect-run.ts';
 import { connectDistributedTable } from './options.ts';
 

@@ -1,14 +1,20 @@
 /** `connect-standalone.sh`: runs a worker that keeps its connectors in memory, and starts it with the given files. */
+
+import {
+  flatConfig,
+  type NewConnector,
+  newConnector,
+  parseObject,
+} from '../../addons/connect/worker/connector-request.ts';
 import { isJsonDefinition } from '../../admin/connectors/definition.ts';
 import { isObject } from '../../base/is-object.ts';
 import { KtsError } from '../../base/kts-error.ts';
-import { flatConfig, type NewConnector, newConnector, parseObject } from '../../connect/worker/connector-request.ts';
-import { Command } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
-import { readPropertiesFile } from '../../console/files/properties-file.ts';
-import { readText } from '../../console/files/text-file.ts';
-import { CONNECT_STANDALONE_CLASS } from '../../console/java-classes.ts';
-import { oneLineFailure } from '../../console/one-line-failure.ts';
+import { Command } from '../../cli/command.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
+import { readPropertiesFile } from '../../cli/files/properties-file.ts';
+import { readText } from '../../cli/files/text-file.ts';
+import { CONNECT_STANDALONE_CLASS } from '../../cli/java-classes.ts';
+import { oneLineFailure } from '../../cli/one-line-failure.ts';
 import { runWorker } from '../connect-run.ts';
 import { connectStandaloneTable } from './options.ts';
 

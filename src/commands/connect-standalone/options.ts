@@ -1,5 +1,5 @@
 /** The options of Kafka's connect-standalone.sh. */
-import { flag, HELP, tool } from '../../console/options/table.ts';
+import { flag, HELP, tool } from '../../cli/options/table.ts';
 
 export const connectStandaloneTable = tool({
   name: 'connect-standalone',

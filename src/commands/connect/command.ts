@@ -1,12 +1,12 @@
 /** `kts connect`: runs a distributed Connect worker, which needs no configuration file. */
 import { resolve } from 'node:path';
+import { HTTPS_PREFIX } from '../../addons/connect/rest/config.ts';
+import { withWorkerDefaults } from '../../addons/connect/worker/config.ts';
+import { Command } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { parsePairs, readPropertiesFile } from '../../cli/files/properties-file.ts';
+import { oneLineFailure } from '../../cli/one-line-failure.ts';
 import { connectProperties, defaultConnectListener } from '../../config/sources/connect-environment.ts';
-import { HTTPS_PREFIX } from '../../connect/rest/config.ts';
-import { withWorkerDefaults } from '../../connect/worker/config.ts';
-import { Command } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { parsePairs, readPropertiesFile } from '../../console/files/properties-file.ts';
-import { oneLineFailure } from '../../console/one-line-failure.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { USERS_FILE } from '../../security/http-service.ts';
 import { runWorker } from '../connect-run.ts';

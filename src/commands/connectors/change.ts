@@ -7,10 +7,10 @@ import { problemText } from '../../admin/connectors/plan.ts';
 import type { ConnectorTarget } from '../../admin/connectors/types.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
-import { parseJson } from '../../console/files/json-file.ts';
-import { warnAboutLiterals } from '../../console/files/properties-file.ts';
-import { readText } from '../../console/files/text-file.ts';
-import { canPrompt, confirm } from '../../console/prompt.ts';
+import { parseJson } from '../../cli/files/json-file.ts';
+import { warnAboutLiterals } from '../../cli/files/properties-file.ts';
+import { readText } from '../../cli/files/text-file.ts';
+import { canPrompt, confirm } from '../../cli/prompt.ts';
 import { type Invocation, type Result, wordOf } from './invocation.ts';
 
 export async function save({ context, options, admin }: Invocation, action: 'create' | 'update'): Promise<Result> {

@@ -1,8 +1,8 @@
 /** `kts connectors`: manages the connectors of any Kafka Connect cluster through its REST API. */
 import { EXIT } from '../../base/kts-error.ts';
-import { Command } from '../../console/command.ts';
-import { openConnectors } from '../../console/connection/connect-cluster.ts';
-import type { Shown } from '../../console/show/shown.ts';
+import { Command } from '../../cli/command.ts';
+import { openConnectors } from '../../cli/connection/connect-cluster.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import { remove, resetOffsets, restart, save, setState } from './change.ts';
 import { config, describe, list, plugins } from './inspect.ts';
 import type { Invocation, Result } from './invocation.ts';

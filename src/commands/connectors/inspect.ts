@@ -9,7 +9,7 @@ import type {
 } from '../../admin/connectors/types.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
-import type { Cell, Column, Mark, Sheet } from '../../console/show/shown.ts';
+import type { Cell, Column, Mark, Sheet } from '../../cli/show/shown.ts';
 import { type Invocation, type Result, wordOf } from './invocation.ts';
 
 const MARKS: Readonly<Record<string, Mark>> = { running: 'good', failed: 'bad', paused: 'dim', stopped: 'dim' };

@@ -1,9 +1,9 @@
 /** The input and the result of a subcommand of `kts connectors`. */
 import type { ConnectorAdmin } from '../../admin/connectors/connector-admin.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import type { Shown } from '../../console/show/shown.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 
 export interface Invocation {
   readonly context: CommandContext;

@@ -11,7 +11,7 @@ import {
   tool,
   value,
   WATCH,
-} from '../../console/options/table.ts';
+} from '../../cli/options/table.ts';
 
 const KTS_ONLY = { ktsOnly: true } as const;
 const CONNECTION = [

@@ -5,7 +5,7 @@ import type { ConnectorInstance, SignalRequest } from '../../admin/connectors/ty
 import { parsePeriod, UNIT_MS } from '../../base/duration.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
-import { optionConflict, usageError } from '../../console/command-error.ts';
+import { optionConflict, usageError } from '../../cli/command-error.ts';
 import { confirmLoss, perform } from './change.ts';
 import { reportWarnings } from './inspect.ts';
 import { type Invocation, type Result, wordOf } from './invocation.ts';

@@ -1,12 +1,12 @@
 /** Validates the options that select records for console-consumer. Strict mode uses the messages of Kafka's tool. */
 
 import type { Range } from '../../admin/records/range.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { defaultTopic } from '../../cli/connection/profiles.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { patternOf } from '../../cli/topics/select.ts';
 import type { StartOffset } from '../../client/consumer/fetch/fetcher.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { defaultTopic } from '../../console/connection/profiles.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { patternOf } from '../../console/topics/select.ts';
 
 export interface ConsumePlan {
   /** In default mode, both `topic` and `include` may be undefined. The user is then prompted for a topic. */
@@ -77,6 +77,6 @@ async function rangeOf(context: CommandContext, options: ParsedOptions): Promise
         : `use --from instead of --${other}`;
     throw usageError(`--${options.has('from') ? 'from' : 'to'} cannot be combined with --${other}`, hint);
   }
-  const { parseRangeOptions } = await import('../../console/records/range-options.ts');
+  const { parseRangeOptions } = await import('../../cli/records/range-options.ts');
   return parseRangeOptions(options, context.runtime.clock.nowMs());
 }

@@ -8,25 +8,25 @@ import type { ResolvedRange } from '../../admin/records/range.ts';
 import { unreadableGaps } from '../../admin/records/stall-watch.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
+import { Command, STOP_MS, type StrictFailure } from '../../cli/command.ts';
+import { type CommandError, uncaughtText, withException } from '../../cli/command-error.ts';
+import { connect } from '../../cli/connection/connect.ts';
+import { bootstrapOf } from '../../cli/connection/target.ts';
+import { BulkOutput } from '../../cli/consumer/bulk-output.ts';
+import { type ConsumeOptions, consumeTo } from '../../cli/consumer/consume.ts';
+import { consumerOptionNames, formatterOptions, planConsumer } from '../../cli/consumer/consumer-settings.ts';
+import { makeFormatter } from '../../cli/consumer/formatter.ts';
+import { PrintedOffsets } from '../../cli/consumer/printed-offsets.ts';
+import type { RecordFormat } from '../../cli/consumer/record-formats.ts';
+import { printGaps, reportGaps } from '../../cli/errors/report-gaps.ts';
+import { isClosedPipe } from '../../cli/output.ts';
+import { startProgress } from '../../cli/progress.ts';
+import { patternQuoteCheck, whereFilter } from '../../cli/records/selection-options.ts';
+import { confluentType } from '../../cli/schemas/confluent-classes.ts';
+import { recordDecoder } from '../../cli/schemas/decoding.ts';
+import { stopExitCode } from '../../cli/stop-exit-code.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
-import { Command, STOP_MS, type StrictFailure } from '../../console/command.ts';
-import { type CommandError, uncaughtText, withException } from '../../console/command-error.ts';
-import { connect } from '../../console/connection/connect.ts';
-import { bootstrapOf } from '../../console/connection/target.ts';
-import { BulkOutput } from '../../console/consumer/bulk-output.ts';
-import { type ConsumeOptions, consumeTo } from '../../console/consumer/consume.ts';
-import { consumerOptionNames, formatterOptions, planConsumer } from '../../console/consumer/consumer-settings.ts';
-import { makeFormatter } from '../../console/consumer/formatter.ts';
-import { PrintedOffsets } from '../../console/consumer/printed-offsets.ts';
-import type { RecordFormat } from '../../console/consumer/record-formats.ts';
-import { printGaps, reportGaps } from '../../console/errors/report-gaps.ts';
-import { isClosedPipe } from '../../console/output.ts';
-import { startProgress } from '../../console/progress.ts';
-import { patternQuoteCheck, whereFilter } from '../../console/records/selection-options.ts';
-import { confluentType } from '../../console/schemas/confluent-classes.ts';
-import { recordDecoder } from '../../console/schemas/decoding.ts';
-import { stopExitCode } from '../../console/stop-exit-code.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { type ConsumePlan, planConsume } from './check-options.ts';
 import { formatterDecoder, withDecoder } from './decoding.ts';
@@ -81,7 +81,7 @@ export default class ConsoleConsumer extends Command<void> {
   async #withTopic(cluster: ClusterClient, plan: ConsumePlan): Promise<ConsumePlan> {
     if (plan.topic !== undefined || plan.include !== undefined) return plan;
     try {
-      const { topicToRead } = await import('../../console/topics/ask.ts');
+      const { topicToRead } = await import('../../cli/topics/ask.ts');
       return { ...plan, topic: await topicToRead(this.context, cluster) };
     } catch (error) {
       cluster.close();
@@ -106,7 +106,7 @@ export default class ConsoleConsumer extends Command<void> {
     const output = new BulkOutput(context.output);
     const accepts = await this.#filter();
     if (!this.strict && (context.output.outIsTerminal || options.has('format') || options.has('pretty'))) {
-      const { makeTextFormat } = await import('../../console/consumer/output-option.ts');
+      const { makeTextFormat } = await import('../../cli/consumer/output-option.ts');
       const selected = await makeTextFormat(context, options, output);
       if (selected !== undefined) {
         const callbacks = withDecoder({ accepts, formatter: selected.format }, await recordDecoder(context, options));
@@ -114,7 +114,7 @@ export default class ConsoleConsumer extends Command<void> {
       }
     }
     if (options.has('output') || options.has('fields')) {
-      const { makeRecordFormat } = await import('../../console/consumer/output-option.ts');
+      const { makeRecordFormat } = await import('../../cli/consumer/output-option.ts');
       const selected = await makeRecordFormat(context, options, output);
       if (selected !== undefined) {
         const callbacks = withDecoder({ accepts, formatter: selected.format }, await recordDecoder(context, options));

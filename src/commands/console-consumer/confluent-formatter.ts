@@ -1,9 +1,9 @@
 /** Confluent's Avro, Protobuf and JSON Schema formatters: the default formatter, applied to decoded records. */
 import type { RecordDecoder, RecordView } from '../../admin/records/record-view.ts';
-import type { CommandContext } from '../../console/command.ts';
-import type { FormatterOptions } from '../../console/consumer/formatter.ts';
-import { booleanProperty, confluentRegistry, subjectOf } from '../../console/schemas/confluent-properties.ts';
-import { commandDecoder } from '../../console/schemas/decoder.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import type { FormatterOptions } from '../../cli/consumer/formatter.ts';
+import { booleanProperty, confluentRegistry, subjectOf } from '../../cli/schemas/confluent-properties.ts';
+import { commandDecoder } from '../../cli/schemas/decoder.ts';
 import { loadReaderSchema, type ReaderSchema } from '../../schemas/reader-schemas.ts';
 import type { SchemaSelector } from '../../schemas/schema-cache.ts';
 

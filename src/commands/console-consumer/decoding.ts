@@ -1,12 +1,12 @@
 /** Applies a schema decoder to the records of console-consumer. */
 import { decoding, type RecordDecoder } from '../../admin/records/record-view.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import type { ConsumeOptions } from '../../console/consumer/consume.ts';
-import type { FormatterOptions, PrintedRecord } from '../../console/consumer/formatter.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { confluentType } from '../../console/schemas/confluent-classes.ts';
-import { recordDecoder } from '../../console/schemas/decoding.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import type { ConsumeOptions } from '../../cli/consumer/consume.ts';
+import type { FormatterOptions, PrintedRecord } from '../../cli/consumer/formatter.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { confluentType } from '../../cli/schemas/confluent-classes.ts';
+import { recordDecoder } from '../../cli/schemas/decoding.ts';
 
 type Callbacks = Pick<ConsumeOptions, 'formatter' | 'accepts' | 'prepare'>;
 

@@ -1,7 +1,7 @@
 /** The options of kafka-console-consumer.sh. */
-import { FORMATTER_OPTIONS, LAYOUT_OPTIONS, RECORD_OUTPUT, WHERE } from '../../console/options/records.ts';
-import { DECODING } from '../../console/options/schemas.ts';
-import { BOOTSTRAP, flag, HELP, sameAs, tool, VERSION, value } from '../../console/options/table.ts';
+import { FORMATTER_OPTIONS, LAYOUT_OPTIONS, RECORD_OUTPUT, WHERE } from '../../cli/options/records.ts';
+import { DECODING } from '../../cli/options/schemas.ts';
+import { BOOTSTRAP, flag, HELP, sameAs, tool, VERSION, value } from '../../cli/options/table.ts';
 
 export const consoleConsumerTable = tool({
   name: 'console-consumer',

@@ -1,6 +1,9 @@
 /** Positions the consumer: it subscribes to a group, is assigned one partition, or is assigned a range. */
 
 import type { Range, ResolvedRange } from '../../admin/records/range.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { checkPartition } from '../../cli/topics/check-partition.ts';
+import { noSuchTopic } from '../../cli/topics/select.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { Consumer } from '../../client/consumer/consumer.ts';
 import type { StartOffset } from '../../client/consumer/fetch/fetcher.ts';
@@ -8,9 +11,6 @@ import type { RebalanceListener } from '../../client/consumer/record.ts';
 import { toKafkaError } from '../../client/error-text.ts';
 import { listOffsets, OffsetSpec, partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import { isUnreachable } from '../../client/unreachable-error.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { checkPartition } from '../../console/topics/check-partition.ts';
-import { noSuchTopic } from '../../console/topics/select.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ConsumePlan } from './check-options.ts';
 
@@ -86,7 +86,7 @@ async function startRange(
   range: Range,
 ): Promise<ResolvedRange> {
   const { planRange } = await import('../../admin/records/range.ts');
-  const { warnIfBeyondEnd } = await import('../../console/records/range-options.ts');
+  const { warnIfBeyondEnd } = await import('../../cli/records/range-options.ts');
   const partitions =
     plan.include === undefined
       ? await rangePartitions(context, consumer, plan)

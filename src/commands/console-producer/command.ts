@@ -1,24 +1,24 @@
 /** `kts console-producer`, the equivalent of kafka-console-producer.sh. */
 
 import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { Command, type CommandContext, type StopReason, type StrictFailure } from '../../cli/command.ts';
+import { CommandError, missingText, usageError, withException } from '../../cli/command-error.ts';
+import { connect } from '../../cli/connection/connect.ts';
+import { defaultTopic } from '../../cli/connection/profiles.ts';
+import { bootstrapOf } from '../../cli/connection/target.ts';
+import { exitCodeOf } from '../../cli/errors/exit-code.ts';
+import { javaText } from '../../cli/errors/java-exceptions.ts';
+import { parsePairs, readPropertiesFile } from '../../cli/files/properties-file.ts';
+import type { Input } from '../../cli/input.ts';
+import { OptionError } from '../../cli/parser/option-error.ts';
+import { awaitTopic } from '../../cli/producer/await-topic.ts';
+import { planProducer, producerOptionNames } from '../../cli/producer/producer-settings.ts';
+import { confluentType } from '../../cli/schemas/confluent-classes.ts';
+import { stopExitCode } from '../../cli/stop-exit-code.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { toKafkaError } from '../../client/error-text.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
-import { Command, type CommandContext, type StopReason, type StrictFailure } from '../../console/command.ts';
-import { CommandError, missingText, usageError, withException } from '../../console/command-error.ts';
-import { connect } from '../../console/connection/connect.ts';
-import { defaultTopic } from '../../console/connection/profiles.ts';
-import { bootstrapOf } from '../../console/connection/target.ts';
-import { exitCodeOf } from '../../console/errors/exit-code.ts';
-import { javaText } from '../../console/errors/java-exceptions.ts';
-import { parsePairs, readPropertiesFile } from '../../console/files/properties-file.ts';
-import type { Input } from '../../console/input.ts';
-import { OptionError } from '../../console/parser/option-error.ts';
-import { awaitTopic } from '../../console/producer/await-topic.ts';
-import { planProducer, producerOptionNames } from '../../console/producer/producer-settings.ts';
-import { confluentType } from '../../console/schemas/confluent-classes.ts';
-import { stopExitCode } from '../../console/stop-exit-code.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { linesInBackground } from './background-lines.ts';
@@ -144,7 +144,7 @@ export default class ConsoleProducer extends Command<LineDelivery | undefined> {
   }
 
   async #promptForTopic(cluster: ClusterClient): Promise<string> {
-    const { askForTopic } = await import('../../console/topics/ask.ts');
+    const { askForTopic } = await import('../../cli/topics/ask.ts');
     const hint = 'kts console-producer TOPIC';
     return askForTopic(this.context, cluster, { question: 'Topic to write to:', hint });
   }

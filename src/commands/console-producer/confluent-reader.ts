@@ -1,14 +1,9 @@
 /** The properties of Confluent's Avro, Protobuf and JSON Schema readers, which select the schemas of a producer. */
 import { tryJson } from '../../base/try-json.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { readText } from '../../console/files/text-file.ts';
-import {
-  booleanProperty,
-  confluentRegistry,
-  simpleName,
-  subjectOf,
-} from '../../console/schemas/confluent-properties.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { readText } from '../../cli/files/text-file.ts';
+import { booleanProperty, confluentRegistry, simpleName, subjectOf } from '../../cli/schemas/confluent-properties.ts';
 import { quoted, SchemaDataError } from '../../schemas/errors.ts';
 import { ensureSchema, findSchema, RecordEncoder, registeredEncoder } from '../../schemas/record-encoder.ts';
 import type { RegistrySchema } from '../../schemas/registry-api.ts';

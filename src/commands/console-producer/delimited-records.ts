@@ -1,8 +1,8 @@
 /** Splits the input into records for `--delimiter` and `--whole`. Lines have their own, faster path in `feed.ts`. */
-import { usageError } from '../../console/command-error.ts';
-import type { Input } from '../../console/input.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { unescapeBytes } from '../../console/records/escapes.ts';
+import { usageError } from '../../cli/command-error.ts';
+import type { Input } from '../../cli/input.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { unescapeBytes } from '../../cli/records/escapes.ts';
 
 const CHUNK_BYTES = 1 << 20;
 

@@ -4,14 +4,14 @@
  */
 import { KtsError } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { lineStart } from '../../cli/output.ts';
+import { startProgress } from '../../cli/progress.ts';
 import { toKafkaError } from '../../client/error-text.ts';
 import { batchSizeBound } from '../../client/producer/batch-writer.ts';
 import type { BulkWriter } from '../../client/producer/bulk-writer.ts';
 import type { Producer } from '../../client/producer/producer.ts';
 import type { BulkResult } from '../../client/producer/record.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { lineStart } from '../../console/output.ts';
-import { startProgress } from '../../console/progress.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';

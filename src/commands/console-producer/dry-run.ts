@@ -1,11 +1,11 @@
 /** `console-producer --dry-run`: reads and parses the lines as usual, and prints what would be sent. */
 import { KtsError } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { CommandError } from '../../cli/command-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { BulkWriter } from '../../client/producer/bulk-writer.ts';
 import { DEFAULT_PRODUCER_SETTINGS, type ProducerSettings } from '../../client/producer/settings.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { CommandError } from '../../console/command-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { type FeedOptions, feedLines } from './feed.ts';
 

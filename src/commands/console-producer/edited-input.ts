@@ -1,5 +1,5 @@
 /** The lines of a terminal, read through a prompt with line editing and history. */
-import { CUT_LINE_BYTES, cutLineError, type Input } from '../../console/input.ts';
+import { CUT_LINE_BYTES, cutLineError, type Input } from '../../cli/input.ts';
 import { BytePrompt } from '../../runtime/terminal/byte-prompt.ts';
 
 const CHUNK_BYTES = 1 << 16;

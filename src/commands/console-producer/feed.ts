@@ -5,9 +5,9 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { Newlines } from '../../base/newlines.ts';
+import type { Input } from '../../cli/input.ts';
 import type { BulkWriter } from '../../client/producer/bulk-writer.ts';
 import { PASS_THROUGH } from '../../client/producer/line-encoder.ts';
-import type { Input } from '../../console/input.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { nextTurn } from '../../runtime/scheduling/deadline.ts';
 import type { Chunk, Chunks } from '../../runtime/terminal/background-reader.ts';

@@ -1,7 +1,8 @@
 /** The `--key`, `--key-separator` and `--header` options of console-producer. */
+
+import { usageError } from '../../cli/command-error.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import type { EncodedHeader } from '../../client/producer/batch-writer.ts';
-import { usageError } from '../../console/command-error.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import type { FixedFields } from './line-parser.ts';
 
 /** As in kcat, a header without `=` has a null value. */

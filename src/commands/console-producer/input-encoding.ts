@@ -5,8 +5,8 @@
  */
 import { EXIT } from '../../base/kts-error.ts';
 import { looksLikeUtf16, textMark } from '../../base/text-encoding.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { CommandError } from '../../console/command-error.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { CommandError } from '../../cli/command-error.ts';
 
 /** Binary records may start with the same two bytes as a UTF-16 mark, so look for UTF-16 text as well. */
 function hasLinesOf(encoding: string, bytes: Buffer): boolean {

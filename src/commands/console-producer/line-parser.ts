@@ -5,8 +5,8 @@
 import { excerpt } from '../../base/excerpt.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { tryOr } from '../../base/try-or.ts';
+import { CommandError } from '../../cli/command-error.ts';
 import type { EncodedHeader } from '../../client/producer/batch-writer.ts';
-import { CommandError } from '../../console/command-error.ts';
 import type { Bytes } from '../../protocol/batch/record-encoding.ts';
 
 export interface LineParserSettings {

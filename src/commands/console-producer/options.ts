@@ -1,6 +1,6 @@
 /** The options of kafka-console-producer.sh. */
-import { ENCODING } from '../../console/options/schemas.ts';
-import { BOOTSTRAP, DRY_RUN, flag, HELP, maybe, sameAs, tool, VERSION, value } from '../../console/options/table.ts';
+import { ENCODING } from '../../cli/options/schemas.ts';
+import { BOOTSTRAP, DRY_RUN, flag, HELP, maybe, sameAs, tool, VERSION, value } from '../../cli/options/table.ts';
 
 export const consoleProducerTable = tool({
   name: 'console-producer',

@@ -1,13 +1,13 @@
 /** Encodes the JSON keys and values of input lines with their schemas. */
 import { isUtf8 } from 'node:buffer';
 import { EXIT } from '../../base/kts-error.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { confluentType } from '../../cli/schemas/confluent-classes.ts';
+import { booleanProperty } from '../../cli/schemas/confluent-properties.ts';
+import { optionEncoders } from '../../cli/schemas/encoder.ts';
 import type { EncodedHeader } from '../../client/producer/batch-writer.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { confluentType } from '../../console/schemas/confluent-classes.ts';
-import { booleanProperty } from '../../console/schemas/confluent-properties.ts';
-import { optionEncoders } from '../../console/schemas/encoder.ts';
 import type { Bytes } from '../../protocol/batch/record-encoding.ts';
 import { SchemaDataError } from '../../schemas/errors.ts';
 import type { SchemaPart } from '../../schemas/wire-format.ts';

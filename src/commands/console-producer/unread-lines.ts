@@ -1,6 +1,6 @@
 /** Counts the lines that remain in the input after sending has ended, without waiting for more input. */
 
-import type { Input } from '../../console/input.ts';
+import type { Input } from '../../cli/input.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
 

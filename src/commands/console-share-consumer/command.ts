@@ -1,22 +1,23 @@
 /** `kts console-share-consumer`, the equivalent of kafka-console-share-consumer.sh. */
+
+import { Command, STOP_MS, type StrictFailure } from '../../cli/command.ts';
+import { type CommandError, usageError, withException } from '../../cli/command-error.ts';
+import { connect } from '../../cli/connection/connect.ts';
+import { requiredTopic } from '../../cli/connection/profiles.ts';
+import { bootstrapOf } from '../../cli/connection/target.ts';
+import { BulkOutput } from '../../cli/consumer/bulk-output.ts';
+import { formatterOptions, groupOf } from '../../cli/consumer/consumer-settings.ts';
+import { makeFormatter } from '../../cli/consumer/formatter.ts';
+import { failureText } from '../../cli/errors/java-exceptions.ts';
+import { missingFeature } from '../../cli/errors/missing-feature.ts';
+import { isClosedPipe } from '../../cli/output.ts';
+import { gatherProperties, resolveRenamedOption } from '../../cli/parser/property-options.ts';
+import { StopRequest } from '../../cli/perf/stop-request.ts';
+import { shareConsumerPlan } from '../../cli/share-consumer/share-consumer-plan.ts';
+import { setStartPosition } from '../../cli/share-consumer/start-position.ts';
 import { WakeupError } from '../../client/consumer/wakeup-error.ts';
 import type { AcknowledgeType } from '../../client/share-consumer/acknowledgements.ts';
 import { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
-import { Command, STOP_MS, type StrictFailure } from '../../console/command.ts';
-import { type CommandError, usageError, withException } from '../../console/command-error.ts';
-import { connect } from '../../console/connection/connect.ts';
-import { requiredTopic } from '../../console/connection/profiles.ts';
-import { bootstrapOf } from '../../console/connection/target.ts';
-import { BulkOutput } from '../../console/consumer/bulk-output.ts';
-import { formatterOptions, groupOf } from '../../console/consumer/consumer-settings.ts';
-import { makeFormatter } from '../../console/consumer/formatter.ts';
-import { failureText } from '../../console/errors/java-exceptions.ts';
-import { missingFeature } from '../../console/errors/missing-feature.ts';
-import { isClosedPipe } from '../../console/output.ts';
-import { gatherProperties, resolveRenamedOption } from '../../console/parser/property-options.ts';
-import { StopRequest } from '../../console/perf/stop-request.ts';
-import { shareConsumerPlan } from '../../console/share-consumer/share-consumer-plan.ts';
-import { setStartPosition } from '../../console/share-consumer/start-position.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { consoleShareConsumerTable } from './options.ts';
 import { type PollLoopOptions, pollAndPrint } from './poll-loop.ts';
@@ -108,7 +109,7 @@ export default class ConsoleShareConsumer extends Command {
     const { context, options } = this;
     const output = new BulkOutput(context.output);
     if (options.has('output') || options.has('fields')) {
-      const { makeRecordFormat } = await import('../../console/consumer/output-option.ts');
+      const { makeRecordFormat } = await import('../../cli/consumer/output-option.ts');
       const selected = await makeRecordFormat(context, options, output);
       if (selected !== undefined) return { output, format: selected.format, bufferedFormat: selected };
     }

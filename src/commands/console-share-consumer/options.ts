@@ -1,6 +1,6 @@
 /** The options of kafka-console-share-consumer.sh. */
-import { FORMATTER_OPTIONS, RECORD_FIELDS, RECORD_OUTPUT } from '../../console/options/records.ts';
-import { BOOTSTRAP, flag, HELP, sameAs, tool, VERSION, value } from '../../console/options/table.ts';
+import { FORMATTER_OPTIONS, RECORD_FIELDS, RECORD_OUTPUT } from '../../cli/options/records.ts';
+import { BOOTSTRAP, flag, HELP, sameAs, tool, VERSION, value } from '../../cli/options/table.ts';
 
 export const consoleShareConsumerTable = tool({
   name: 'console-share-consumer',

@@ -1,12 +1,13 @@
 /** The poll loop of console-share-consumer. Each record is acknowledged after it has been printed. */
+
+import type { CommandContext } from '../../cli/command.ts';
+import { CommandError } from '../../cli/command-error.ts';
+import type { BulkOutput } from '../../cli/consumer/bulk-output.ts';
+import type { FormatRecord, PrintedRecord } from '../../cli/consumer/formatter.ts';
+import type { RecordFormat } from '../../cli/consumer/record-formats.ts';
 import type { AcknowledgeType } from '../../client/share-consumer/acknowledgements.ts';
 import type { ShareRecord } from '../../client/share-consumer/record.ts';
 import type { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { CommandError } from '../../console/command-error.ts';
-import type { BulkOutput } from '../../console/consumer/bulk-output.ts';
-import type { FormatRecord, PrintedRecord } from '../../console/consumer/formatter.ts';
-import type { RecordFormat } from '../../console/consumer/record-formats.ts';
 
 /** The longest single poll, and so the longest delay before a closed pipe is noticed. */
 const WAIT_MS = 500;

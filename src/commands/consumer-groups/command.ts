@@ -10,21 +10,21 @@ import {
   listConsumerGroups,
 } from '../../admin/groups/groups.ts';
 import { counted } from '../../base/plural.ts';
+import { Command, type StrictFailure } from '../../cli/command.ts';
+import { CommandError, MISSING_BOOTSTRAP } from '../../cli/command-error.ts';
+import { connectAdmin } from '../../cli/connection/connect.ts';
+import { javaText } from '../../cli/errors/java-exceptions.ts';
+import { partialFailure } from '../../cli/errors/partial-failure.ts';
+import { reportGaps } from '../../cli/errors/report-gaps.ts';
+import { checkGroupsOptions, groupsOf } from '../../cli/groups/check-options.ts';
+import { deleteOffsetsText, deleteText } from '../../cli/groups/delete.ts';
+import { type DescribeGroupsResult, describeGroups, describeGroupsText } from '../../cli/groups/describe.ts';
+import { failureHint, requireGroup } from '../../cli/groups/group-error.ts';
+import { parseTopicArgument, type ResetResult, resetOffsets, resetText } from '../../cli/groups/reset.ts';
+import { groupsFailure } from '../../cli/groups/strict-failure.ts';
+import { startProgress } from '../../cli/progress.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
-import { Command, type StrictFailure } from '../../console/command.ts';
-import { CommandError, MISSING_BOOTSTRAP } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connection/connect.ts';
-import { javaText } from '../../console/errors/java-exceptions.ts';
-import { partialFailure } from '../../console/errors/partial-failure.ts';
-import { reportGaps } from '../../console/errors/report-gaps.ts';
-import { checkGroupsOptions, groupsOf } from '../../console/groups/check-options.ts';
-import { deleteOffsetsText, deleteText } from '../../console/groups/delete.ts';
-import { type DescribeGroupsResult, describeGroups, describeGroupsText } from '../../console/groups/describe.ts';
-import { failureHint, requireGroup } from '../../console/groups/group-error.ts';
-import { parseTopicArgument, type ResetResult, resetOffsets, resetText } from '../../console/groups/reset.ts';
-import { groupsFailure } from '../../console/groups/strict-failure.ts';
-import { startProgress } from '../../console/progress.ts';
-import type { Shown } from '../../console/show/shown.ts';
 import { type ListResult, list, listText } from './list.ts';
 import { consumerGroupsTable } from './options.ts';
 
@@ -119,7 +119,7 @@ export default class ConsumerGroups extends Command<GroupsResult> {
   }
 
   override async show(result: GroupsResult): Promise<Shown | undefined> {
-    const show = await import('../../console/groups/show.ts');
+    const show = await import('../../cli/groups/show.ts');
     const { listed, described, reset, deleted, deletedOffsets } = result;
     if (listed !== undefined) return show.showList(listed.groups, listed.showState || listed.showType);
     if (described !== undefined) return show.showDescribed(described);

@@ -1,10 +1,10 @@
 /** `consumer-groups --list`, with filters by state and type. */
 import type { Gap } from '../../admin/completeness/gap.ts';
 import { type GroupsClient, listConsumerGroups } from '../../admin/groups/groups.ts';
+import { usageError } from '../../cli/command-error.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { longest } from '../../cli/show/longest.ts';
 import type { ListedGroup } from '../../client/admin/groups.ts';
-import { usageError } from '../../console/command-error.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { longest } from '../../console/show/longest.ts';
 
 const STATES = ['PreparingRebalance', 'Stable', 'Reconciling', 'Dead', 'Assigning', 'CompletingRebalance', 'Empty'];
 const TYPES = ['Consumer', 'Classic'];

@@ -1,6 +1,6 @@
 /** `consumer-groups`: the options of kafka-consumer-groups.sh. */
-import { COMMON_OPTIONS, RESET_TARGETS, STATE } from '../../console/options/groups.ts';
-import { flag, maybe, tool, value } from '../../console/options/table.ts';
+import { COMMON_OPTIONS, RESET_TARGETS, STATE } from '../../cli/options/groups.ts';
+import { flag, maybe, tool, value } from '../../cli/options/table.ts';
 
 export const consumerGroupsTable = tool({
   name: 'consumer-groups',

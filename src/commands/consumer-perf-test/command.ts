@@ -1,26 +1,26 @@
 /** `kts consumer-perf-test`: kafka-consumer-perf-test.sh. */
 
 import { counted } from '../../base/plural.ts';
+import type { StrictFailure } from '../../cli/command.ts';
+import { type CommandError, usageError, withException } from '../../cli/command-error.ts';
+import { checkConsumerProperties, connect } from '../../cli/connection/connect.ts';
+import { defaultTopic } from '../../cli/connection/profiles.ts';
+import { bootstrapOf } from '../../cli/connection/target.ts';
+import { failureText } from '../../cli/errors/java-exceptions.ts';
+import { clientCounters } from '../../cli/perf/client-counters.ts';
+import { checkDateFormat, datePattern } from '../../cli/perf/java-date.ts';
+import { PerfCommand } from '../../cli/perf/perf-command.ts';
+import { perfProperties } from '../../cli/perf/perf-properties.ts';
+import { type ReadPlan, readLoad, wantedRecords } from '../../cli/perf/read-load.ts';
+import { type ReadSpan, readHeader, readLine } from '../../cli/perf/read-stats.ts';
+import { readSheet } from '../../cli/perf/sheets.ts';
+import { StopRequest } from '../../cli/perf/stop-request.ts';
+import { awaitTopic } from '../../cli/producer/await-topic.ts';
+import { startProgress } from '../../cli/progress.ts';
+import type { Shown } from '../../cli/show/shown.ts';
+import { patternOf } from '../../cli/topics/select.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
 import type { ConsumerSettings } from '../../client/consumer/settings.ts';
-import type { StrictFailure } from '../../console/command.ts';
-import { type CommandError, usageError, withException } from '../../console/command-error.ts';
-import { checkConsumerProperties, connect } from '../../console/connection/connect.ts';
-import { defaultTopic } from '../../console/connection/profiles.ts';
-import { bootstrapOf } from '../../console/connection/target.ts';
-import { failureText } from '../../console/errors/java-exceptions.ts';
-import { clientCounters } from '../../console/perf/client-counters.ts';
-import { checkDateFormat, datePattern } from '../../console/perf/java-date.ts';
-import { PerfCommand } from '../../console/perf/perf-command.ts';
-import { perfProperties } from '../../console/perf/perf-properties.ts';
-import { type ReadPlan, readLoad, wantedRecords } from '../../console/perf/read-load.ts';
-import { type ReadSpan, readHeader, readLine } from '../../console/perf/read-stats.ts';
-import { readSheet } from '../../console/perf/sheets.ts';
-import { StopRequest } from '../../console/perf/stop-request.ts';
-import { awaitTopic } from '../../console/producer/await-topic.ts';
-import { startProgress } from '../../console/progress.ts';
-import type { Shown } from '../../console/show/shown.ts';
-import { patternOf } from '../../console/topics/select.ts';
 import { consumerPerfTestTable } from './options.ts';
 
 const CLIENT_ID = 'perf-consumer-client';

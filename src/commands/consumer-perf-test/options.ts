@@ -10,7 +10,7 @@ import {
   tool,
   VERSION,
   value,
-} from '../../console/options/table.ts';
+} from '../../cli/options/table.ts';
 
 export const consumerPerfTestTable = tool({
   name: 'consumer-perf-test',

@@ -1,6 +1,6 @@
 /** The options of `kts dead-letters`. */
-import { DECODER_OPTIONS, FROM, PARTITION, TO, WHERE } from '../../console/options/records.ts';
-import { DECODING } from '../../console/options/schemas.ts';
+import { DECODER_OPTIONS, FROM, PARTITION, TO, WHERE } from '../../cli/options/records.ts';
+import { DECODING } from '../../cli/options/schemas.ts';
 import {
   argumentOption,
   BOOTSTRAP,
@@ -13,7 +13,7 @@ import {
   tool,
   VERSION,
   value,
-} from '../../console/options/table.ts';
+} from '../../cli/options/table.ts';
 
 const ONCE = { once: true, ktsOnly: true } as const;
 

@@ -1,6 +1,6 @@
 /** The tables of `kts dead-letters`. */
 import type { DeadLetter, DeadLetterGroup, Failure } from '../../admin/records/dead-letters/types.ts';
-import type { Column, Sheet } from '../../console/show/shown.ts';
+import type { Column, Sheet } from '../../cli/show/shown.ts';
 
 const ORIGINAL_TOPIC: Column = { head: 'ORIGINAL-TOPIC', key: 'originalTopic' };
 const ERROR: Column = { head: 'ERROR', key: 'error' };

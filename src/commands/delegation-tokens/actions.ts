@@ -1,4 +1,8 @@
 /** The request for each `delegation-tokens` action, and the text that Kafka's tool prints before and after it. */
+
+import { principalsOf } from '../../cli/acls/acl-arguments.ts';
+import { usageError } from '../../cli/command-error.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import {
   createToken,
   type DelegationToken,
@@ -10,9 +14,6 @@ import {
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { toKafkaError } from '../../client/error-text.ts';
 import { HIDDEN } from '../../config/keys/secret-keys.ts';
-import { principalsOf } from '../../console/acls/acl-arguments.ts';
-import { usageError } from '../../console/command-error.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { TokenAction } from './check-options.ts';
 import { minuteText, tokensText, zonedMinuteText } from './show.ts';

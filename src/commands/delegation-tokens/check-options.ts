@@ -1,7 +1,7 @@
 /** Validates the combination of `delegation-tokens` options, in the same order as Kafka's tool. */
-import type { CommandContext } from '../../console/command.ts';
-import { missingText, optionConflict, usageError } from '../../console/command-error.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { missingText, optionConflict, usageError } from '../../cli/command-error.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 
 const ACTIONS = ['create', 'renew', 'expire', 'describe'] as const;
 export type TokenAction = (typeof ACTIONS)[number];

@@ -1,11 +1,11 @@
 /** `kts delegation-tokens`, the equivalent of kafka-delegation-tokens.sh. */
 
-import { Command, type StrictFailure } from '../../console/command.ts';
-import type { CommandError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connection/connect.ts';
-import { failureText } from '../../console/errors/java-exceptions.ts';
-import { showsTimeZones } from '../../console/show/format.ts';
-import type { Shown } from '../../console/show/shown.ts';
+import { Command, type StrictFailure } from '../../cli/command.ts';
+import type { CommandError } from '../../cli/command-error.ts';
+import { connectAdmin } from '../../cli/connection/connect.ts';
+import { failureText } from '../../cli/errors/java-exceptions.ts';
+import { showsTimeZones } from '../../cli/show/format.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import { type TokenResult, tokenOperation } from './actions.ts';
 import { checkTokenOptions } from './check-options.ts';
 import { delegationTokensTable } from './options.ts';

@@ -10,7 +10,7 @@ import {
   tool,
   VERSION,
   WATCH,
-} from '../../console/options/table.ts';
+} from '../../cli/options/table.ts';
 
 export const delegationTokensTable = tool({
   name: 'delegation-tokens',

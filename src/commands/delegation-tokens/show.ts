@@ -2,8 +2,8 @@
 
 import { dateFormatter } from '../../base/java/date-format.ts';
 import { zonedTimeText } from '../../base/time-zone.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import type { DelegationToken, Principal } from '../../client/admin/tokens.ts';
-import type { Shown } from '../../console/show/shown.ts';
 
 const WIDTHS = [15, 30, 15, 15, 25, 15, 15, 15] as const;
 const HEADS = ['TOKENID', 'HMAC', 'OWNER', 'REQUESTER', 'RENEWERS', 'ISSUEDATE', 'EXPIRYDATE', 'MAXDATE'];

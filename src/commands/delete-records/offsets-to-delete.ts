@@ -1,9 +1,8 @@
 /** Reads the offsets for `delete-records`: Kafka's JSON format or, in default mode, the output of `get-offsets`. */
 import { eachOnce, partitionText } from '../../admin/topics/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
-import type { RecordsToDelete } from '../../client/admin/partitions.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
 import {
   asArray,
   asInteger,
@@ -14,8 +13,9 @@ import {
   fileError,
   inFile,
   parseJson,
-} from '../../console/files/json-file.ts';
-import { readText } from '../../console/files/text-file.ts';
+} from '../../cli/files/json-file.ts';
+import { readText } from '../../cli/files/text-file.ts';
+import type { RecordsToDelete } from '../../client/admin/partitions.ts';
 
 const VERSION = 1;
 const LINE = /^(?<topic>[^:\s]+):(?<partition>\d+):(?<offset>-?\d+)$/;

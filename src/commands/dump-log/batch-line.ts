@@ -1,6 +1,6 @@
 /** Prints the line that Kafka's tool prints for a batch, in every message format. */
 
-import type { LogBatch } from '../../console/dump/log-file.ts';
+import type { LogBatch } from '../../cli/dump/log-file.ts';
 import {
   attributesAt,
   BASE_TIMESTAMP_AT,

@@ -1,6 +1,6 @@
 /** Reads the offsets of segments, and of batches in any message format. */
 import { basename } from 'node:path';
-import type { LogBatch } from '../../console/dump/log-file.ts';
+import type { LogBatch } from '../../cli/dump/log-file.ts';
 import { int64At, lastOffsetAt, MAGIC_V2, magicAt } from '../../protocol/batch/batch.ts';
 
 export function lastOffsetOf({ bytes, at }: LogBatch): number {

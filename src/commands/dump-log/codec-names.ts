@@ -1,6 +1,6 @@
 /** Compression codec names as Kafka's tools print them. */
 
-import { javaError } from '../../console/dump/java-error.ts';
+import { javaError } from '../../cli/dump/java-error.ts';
 import { CODEC, codecName } from '../../protocol/compression/compression.ts';
 
 /** Throws if the codec id is unknown. */

@@ -1,10 +1,10 @@
 /** `kts dump-log`: kafka-dump-log.sh. It prints the files in log directories and needs no broker. */
 import { EXIT } from '../../base/kts-error.ts';
-import { Command, type StrictFailure } from '../../console/command.ts';
-import { type CommandError, missingText, usageError } from '../../console/command-error.ts';
-import { defaultDataDirectory } from '../../console/data-directory.ts';
-import { uncaught } from '../../console/dump/java-error.ts';
-import { formatOf } from '../../console/show/format.ts';
+import { Command, type StrictFailure } from '../../cli/command.ts';
+import { type CommandError, missingText, usageError } from '../../cli/command-error.ts';
+import { defaultDataDirectory } from '../../cli/data-directory.ts';
+import { uncaught } from '../../cli/dump/java-error.ts';
+import { formatOf } from '../../cli/show/format.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { decoderOf, hasDecoderOption } from './decoder.ts';
 import { type DumpEnvironment, DumpFiles } from './dump-files.ts';

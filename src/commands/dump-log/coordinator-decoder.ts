@@ -4,7 +4,7 @@
  */
 
 import { bodyJson, type Schemas, schemasOf, versionOf } from '../../admin/records/coordinator-records.ts';
-import { javaError } from '../../console/dump/java-error.ts';
+import { javaError } from '../../cli/dump/java-error.ts';
 import { decodePrefix } from '../../protocol/codec.ts';
 import { messageJson } from '../../protocol/message-json.ts';
 import { consumerProtocolAssignment, consumerProtocolSubscription } from '../../protocol/messages/consumer-protocol.ts';

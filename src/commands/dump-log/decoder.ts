@@ -1,9 +1,9 @@
 /** Chooses how record keys and values are decoded: with the decoder for an internal topic, or with decoder classes. */
 
 import { javaUtf8Text } from '../../base/java/utf8.ts';
-import { usageError } from '../../console/command-error.ts';
-import { javaError } from '../../console/dump/java-error.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { javaError } from '../../cli/dump/java-error.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 
 type Decode = (bytes: Buffer) => string;
 

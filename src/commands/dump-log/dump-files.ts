@@ -1,7 +1,7 @@
 /** Prints files in the format of Kafka's tool. The file extension determines the file type. */
 import { basename, dirname, isAbsolute, join } from 'node:path';
-import { javaError } from '../../console/dump/java-error.ts';
-import { LogFile } from '../../console/dump/log-file.ts';
+import { javaError } from '../../cli/dump/java-error.ts';
+import { LogFile } from '../../cli/dump/log-file.ts';
 import type { FileHandle, Files } from '../../runtime/runtime.ts';
 import type { Decoder } from './decoder.ts';
 import { type IndexFile, printOffsetIndex, printTimeIndex } from './index-text.ts';

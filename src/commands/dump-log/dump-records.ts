@@ -2,7 +2,7 @@
 
 import { dirname } from 'node:path';
 import type { Filter } from '../../admin/records/filter/filter.ts';
-import { type LogBatch, LogFile, NoBatchError } from '../../console/dump/log-file.ts';
+import { type LogBatch, LogFile, NoBatchError } from '../../cli/dump/log-file.ts';
 import { baseOffsetAt, isControlAt, MAGIC_V2, magicAt } from '../../protocol/batch/batch.ts';
 import { RecordCursor } from '../../protocol/batch/record.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';

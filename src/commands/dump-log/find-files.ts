@@ -1,7 +1,7 @@
 /** Finds the log segments for an argument, which is a file, a partition directory, a log directory or a topic name. */
 import { basename, dirname, join } from 'node:path';
 import { EXIT } from '../../base/kts-error.ts';
-import { CommandError } from '../../console/command-error.ts';
+import { CommandError } from '../../cli/command-error.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import { withReadErrors } from './read-error.ts';
 

@@ -1,7 +1,7 @@
 /** Prints offset and time indexes in the format of Kafka's tool, and verifies them against their segment. */
 
-import { javaError } from '../../console/dump/java-error.ts';
-import { type LogBatch, type LogFile, recordsText } from '../../console/dump/log-file.ts';
+import { javaError } from '../../cli/dump/java-error.ts';
+import { type LogBatch, type LogFile, recordsText } from '../../cli/dump/log-file.ts';
 import { int32At, int64At, MAGIC_V2, magicAt } from '../../protocol/batch/batch.ts';
 import { RecordCursor } from '../../protocol/batch/record.ts';
 import { lastOffsetOf } from './batch-offsets.ts';

@@ -1,6 +1,6 @@
 /** Prints messages in the legacy formats v0 and v1, which old log directories may still contain. */
 
-import type { LogBatch } from '../../console/dump/log-file.ts';
+import type { LogBatch } from '../../cli/dump/log-file.ts';
 import { isOldIntact, oldCrcAt } from '../../protocol/batch/batch.ts';
 import { type OldHeader, oldHeaderAt, oldMessageAt, oldRecords } from '../../protocol/batch/old-messages.ts';
 import { knownCodec } from './codec-names.ts';

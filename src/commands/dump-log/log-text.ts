@@ -1,7 +1,7 @@
 /** Prints a segment or a snapshot in the format of Kafka's tool: one line per batch, and optionally one per record. */
 
-import { javaError } from '../../console/dump/java-error.ts';
-import type { LogBatch, LogFile } from '../../console/dump/log-file.ts';
+import { javaError } from '../../cli/dump/java-error.ts';
+import type { LogBatch, LogFile } from '../../cli/dump/log-file.ts';
 import {
   addSequence,
   baseOffsetAt,

@@ -1,6 +1,6 @@
 /** `dump-log`: the options of kafka-dump-log.sh. */
-import { RECORD_FIELDS, WHERE } from '../../console/options/records.ts';
-import { flag, HELP, maybe, tool, VERSION, value } from '../../console/options/table.ts';
+import { RECORD_FIELDS, WHERE } from '../../cli/options/records.ts';
+import { flag, HELP, maybe, tool, VERSION, value } from '../../cli/options/table.ts';
 
 const STRING_DECODER = 'org.apache.kafka.tools.api.StringDecoder';
 

@@ -1,6 +1,6 @@
 /** Prints producer snapshots and transaction indexes in the format of Kafka's tool. */
 
-import { javaError } from '../../console/dump/java-error.ts';
+import { javaError } from '../../cli/dump/java-error.ts';
 import { crc32c } from '../../protocol/batch/crc32c.ts';
 import { decodeMessage } from '../../protocol/codec.ts';
 import { abortedTxn, producerSnapshot } from '../../protocol/records/storage-files.ts';

@@ -1,6 +1,6 @@
 /** Converts file system errors that occur while reading files. */
 import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { javaError } from '../../console/dump/java-error.ts';
+import { javaError } from '../../cli/dump/java-error.ts';
 
 /** Calls `read`, and converts file system errors to errors that have a message for each mode. */
 export function withReadErrors<T>(path: string, read: () => T): T {

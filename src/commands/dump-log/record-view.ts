@@ -5,15 +5,10 @@
 
 import { recordData } from '../../admin/records/record-view.ts';
 import { tryJson } from '../../base/try-json.ts';
-import type { BulkOutput } from '../../console/consumer/bulk-output.ts';
-import {
-  type RecordFormat,
-  recordFormat,
-  type TableSettings,
-  textWriter,
-} from '../../console/consumer/record-formats.ts';
-import type { Format } from '../../console/show/shown.ts';
-import { yamlText } from '../../console/show/yaml.ts';
+import type { BulkOutput } from '../../cli/consumer/bulk-output.ts';
+import { type RecordFormat, recordFormat, type TableSettings, textWriter } from '../../cli/consumer/record-formats.ts';
+import type { Format } from '../../cli/show/shown.ts';
+import { yamlText } from '../../cli/show/yaml.ts';
 import type { RecordHeader } from '../../protocol/batch/record.ts';
 import type { RecordText, StoredRecord } from './decoder.ts';
 import type { StoredPartition } from './find-files.ts';

@@ -1,8 +1,8 @@
 /** Shows batches, index entries and producers as rows. They are parsed from the `name: value` pairs of Kafka's tool. */
 import { csvLine } from '../../base/csv.ts';
-import type { Cell, Format } from '../../console/show/shown.ts';
-import { drawTable, type TableOptions } from '../../console/show/table.ts';
-import { yamlText } from '../../console/show/yaml.ts';
+import type { Cell, Format } from '../../cli/show/shown.ts';
+import { drawTable, type TableOptions } from '../../cli/show/table.ts';
+import { yamlText } from '../../cli/show/yaml.ts';
 
 /** The number of rows to buffer before drawing them with common column widths. */
 const ROWS_PER_CHUNK = 500;

@@ -6,9 +6,9 @@
 import type { Bound } from '../../admin/records/range.ts';
 import { grepTest, type PartTest } from '../../admin/records/search.ts';
 import type { QuoteCheck } from '../../base/quote-check.ts';
-import { type LogBatch, LogFile, NoBatchError } from '../../console/dump/log-file.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { parseBoundOption } from '../../console/records/range-options.ts';
+import { type LogBatch, LogFile, NoBatchError } from '../../cli/dump/log-file.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { parseBoundOption } from '../../cli/records/range-options.ts';
 import { lastOffsetAt, MAGIC_V2, magicAt, maxTimestampAt } from '../../protocol/batch/batch.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import { firstOffsetOf, lastOffsetOf } from './batch-offsets.ts';

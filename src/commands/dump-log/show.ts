@@ -1,14 +1,14 @@
 /** Shows files in default mode: the records of logs and snapshots, and the entries of all other files as rows. */
 
-import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { BulkOutput } from '../../console/consumer/bulk-output.ts';
-import { draw } from '../../console/output.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { fieldFormat } from '../../console/records/field-format.ts';
-import { patternQuoteCheck, whereFilter } from '../../console/records/selection-options.ts';
-import { paints } from '../../console/show/paint.ts';
-import type { Format } from '../../console/show/shown.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { BulkOutput } from '../../cli/consumer/bulk-output.ts';
+import { draw } from '../../cli/output.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { fieldFormat } from '../../cli/records/field-format.ts';
+import { patternQuoteCheck, whereFilter } from '../../cli/records/selection-options.ts';
+import { paints } from '../../cli/show/paint.ts';
+import type { Format } from '../../cli/show/shown.ts';
 import { decoderOf, decoderOfTopic, hasDecoderOption } from './decoder.ts';
 import { type DumpEnvironment, DumpFiles } from './dump-files.ts';
 import { dumpRecords } from './dump-records.ts';

@@ -1,5 +1,5 @@
 /** `e2e-latency`: the options of kafka-e2e-latency.sh. */
-import { BOOTSTRAP, DRY_RUN, HELP, maybe, OUTPUT, sameAs, tool, VERSION, value } from '../../console/options/table.ts';
+import { BOOTSTRAP, DRY_RUN, HELP, maybe, OUTPUT, sameAs, tool, VERSION, value } from '../../cli/options/table.ts';
 
 const BYTES = { type: 'int32', default: '0' } as const;
 

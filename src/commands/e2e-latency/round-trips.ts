@@ -1,11 +1,12 @@
 /** Sends a record, waits until a consumer receives it, and verifies that it is the same record. */
+
+import { CommandError } from '../../cli/command-error.ts';
+import type { RandomNumbers } from '../../cli/perf/random-numbers.ts';
 import type { Consumer } from '../../client/consumer/consumer.ts';
 import type { ConsumerRecord } from '../../client/consumer/record.ts';
 import { partitionKey } from '../../client/offsets.ts';
 import type { Producer } from '../../client/producer/producer.ts';
 import type { Header, ProducerRecord } from '../../client/producer/record.ts';
-import { CommandError } from '../../console/command-error.ts';
-import type { RandomNumbers } from '../../console/perf/random-numbers.ts';
 
 /** Sizes are in bytes. A header value size of -1 means null. */
 export interface RecordShape {

@@ -3,13 +3,13 @@
  * line, so there is no pid file that could become stale.
  */
 import { basename, join, resolve } from 'node:path';
+import { failureWithHint } from '../../addons/zookeeper/strict-failure.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import { Command } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
+import { Command } from '../../cli/command.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
 import { kill, ownProcesses, startDetached, terminate } from '../../runtime/node/node-children.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
-import { failureWithHint } from '../../zookeeper/strict-failure.ts';
 import { efakTable } from './options.ts';
 
 const ACTIONS = ['start', 'stop', 'restart', 'status'];

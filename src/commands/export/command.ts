@@ -2,11 +2,11 @@
 import { describeTopicSettings, ExportWriter } from '../../admin/records/export-format.ts';
 import type { TopicSettings } from '../../admin/records/topic-settings.ts';
 import { counted } from '../../base/plural.ts';
-import { Command } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
-import { BulkOutput } from '../../console/consumer/bulk-output.ts';
-import { type RecordReader, topicArguments, withRecordReader } from '../../console/records/record-reader.ts';
-import { noRecordsNotice } from '../../console/records/selection-options.ts';
+import { Command } from '../../cli/command.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
+import { BulkOutput } from '../../cli/consumer/bulk-output.ts';
+import { type RecordReader, topicArguments, withRecordReader } from '../../cli/records/record-reader.ts';
+import { noRecordsNotice } from '../../cli/records/selection-options.ts';
 import { ExportFile, type ExportSource } from './export-file.ts';
 import { exportTable } from './options.ts';
 

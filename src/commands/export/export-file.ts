@@ -3,8 +3,8 @@
  * renamed when it is complete, so that a failed export leaves the previous file intact.
  */
 import { gzipSync, zstdCompressSync } from 'node:zlib';
-import type { BulkOutput } from '../../console/consumer/bulk-output.ts';
-import type { Output } from '../../console/output.ts';
+import type { BulkOutput } from '../../cli/consumer/bulk-output.ts';
+import type { Output } from '../../cli/output.ts';
 import type { FileHandle, Files } from '../../runtime/runtime.ts';
 
 /** The amount of data that is compressed as one gzip member or zstd frame. Both formats allow concatenation. */

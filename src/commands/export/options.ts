@@ -1,7 +1,7 @@
 /** The options of `kts export`. */
-import { FROM, PARTITION, TO, TOPIC_PATTERNS, WHERE } from '../../console/options/records.ts';
-import { SCHEMA_SOURCES } from '../../console/options/schemas.ts';
-import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, tool, VERSION, value } from '../../console/options/table.ts';
+import { FROM, PARTITION, TO, TOPIC_PATTERNS, WHERE } from '../../cli/options/records.ts';
+import { SCHEMA_SOURCES } from '../../cli/options/schemas.ts';
+import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, tool, VERSION, value } from '../../cli/options/table.ts';
 
 /** The options that apply only to an export from a cluster. */
 export const CLUSTER_OPTIONS = [

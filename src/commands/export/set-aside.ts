@@ -1,8 +1,8 @@
 /** `export --set-aside`: reads the records that replicas had to truncate from a broker's disk, without a connection. */
 import { ExportWriter } from '../../admin/records/export-format.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import type { Command } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
+import type { Command } from '../../cli/command.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
 import { findSetAside, readSetAside } from '../../storage/set-aside/read-set-aside.ts';
 import type { ExportSource } from './export-file.ts';
 import { CLUSTER_OPTIONS } from './options.ts';

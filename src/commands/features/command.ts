@@ -7,17 +7,17 @@ import {
   featureLevels,
 } from '../../admin/cluster/feature-levels.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { requireNode } from '../../cli/cluster/require-node.ts';
+import { Command, type StrictFailure } from '../../cli/command.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
+import { connectEither } from '../../cli/connection/connect-either.ts';
+import { exitCodeOf } from '../../cli/errors/exit-code.ts';
+import { javaText, timeoutText } from '../../cli/errors/java-exceptions.ts';
+import { OptionError } from '../../cli/parser/option-error.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import type { FeatureUpdate } from '../../client/admin/cluster.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
-import { requireNode } from '../../console/cluster/require-node.ts';
-import { Command, type StrictFailure } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
-import { connectEither } from '../../console/connection/connect-either.ts';
-import { exitCodeOf } from '../../console/errors/exit-code.ts';
-import { javaText, timeoutText } from '../../console/errors/java-exceptions.ts';
-import { OptionError } from '../../console/parser/option-error.ts';
-import type { Shown } from '../../console/show/shown.ts';
 import {
   defaultFeatureLevel,
   METADATA_VERSION,

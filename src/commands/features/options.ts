@@ -1,6 +1,6 @@
 /** `features`: the options of kafka-features.sh. */
-import { IN_FRONT, ONE_BOOTSTRAP, withConnection } from '../../console/options/global-options.ts';
-import { DRY_RUN, flag, OUTPUT, SHORT_HELP, SUMMARY_OUTPUT, tool, value, WATCH } from '../../console/options/table.ts';
+import { IN_FRONT, ONE_BOOTSTRAP, withConnection } from '../../cli/options/global-options.ts';
+import { DRY_RUN, flag, OUTPUT, SHORT_HELP, SUMMARY_OUTPUT, tool, value, WATCH } from '../../cli/options/table.ts';
 
 const FEATURE = value('--feature', 'NAME=LEVEL', 'a feature and its level; may be repeated', { many: true });
 const METADATA = value('--metadata', 'VERSION', 'the metadata.version, such as 4.3-IV0', { deprecated: true });

@@ -1,21 +1,21 @@
 /** `kts flume-ng agent`: runs a Flume agent file until it is stopped, and restarts the agent when the file changes. */
 import { dirname, resolve } from 'node:path';
+import { describeFlow, startAgent } from '../../addons/collector/flume/agent.ts';
+import { readAgentFile } from '../../addons/collector/flume/agent-file.ts';
+import type { AgentHost } from '../../addons/collector/flume/components.ts';
+import { type AgentPlan, planAgent } from '../../addons/collector/flume/plan.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { causeText } from '../../base/logger.ts';
 import { printable } from '../../base/printable.ts';
+import { Command, type StopReason } from '../../cli/command.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
+import { asCommandError, oneLineFailure } from '../../cli/one-line-failure.ts';
+import { serviceLogger } from '../../cli/service-logger.ts';
+import { SIGNAL_EXIT, stopExitCode } from '../../cli/stop-exit-code.ts';
+import { versionText } from '../../cli/version-text.ts';
 import { systemProperties } from '../../config/sources/java-options.ts';
-import { Command, type StopReason } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
-import { asCommandError, oneLineFailure } from '../../console/one-line-failure.ts';
-import { serviceLogger } from '../../console/service-logger.ts';
-import { SIGNAL_EXIT, stopExitCode } from '../../console/stop-exit-code.ts';
-import { versionText } from '../../console/version-text.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
-import { describeFlow, startAgent } from '../../sources/flume/agent.ts';
-import { readAgentFile } from '../../sources/flume/agent-file.ts';
-import type { AgentHost } from '../../sources/flume/components.ts';
-import { type AgentPlan, planAgent } from '../../sources/flume/plan.ts';
 import { flumeNgTable } from './options.ts';
 
 const EXAMPLE = 'for example: flume-ng agent -n a1 -f agent.conf';

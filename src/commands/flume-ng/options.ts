@@ -1,5 +1,5 @@
 /** The options of `kts flume-ng`, which follow those of Flume's script. */
-import { flag, HELP, tool, VERSION, value } from '../../console/options/table.ts';
+import { flag, HELP, tool, VERSION, value } from '../../cli/options/table.ts';
 
 export const flumeNgTable = tool({
   name: 'flume-ng',

@@ -1,5 +1,5 @@
 /** The options of `kts generate`. */
-import { ENCODING } from '../../console/options/schemas.ts';
+import { ENCODING } from '../../cli/options/schemas.ts';
 import {
   BOOTSTRAP,
   COMMAND_CONFIG,
@@ -9,7 +9,7 @@ import {
   tool,
   VERSION,
   value,
-} from '../../console/options/table.ts';
+} from '../../cli/options/table.ts';
 
 export const generateTable = tool({
   name: 'generate',

@@ -1,13 +1,13 @@
 /** Generates the keys and values of `kts generate`, from templates, schemas or both. */
 import { DATE_TIME_FORMS, parseTime } from '../../admin/records/time.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { connectRegistry } from '../../cli/connection/registry.ts';
+import { readText } from '../../cli/files/text-file.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { RandomNumbers } from '../../cli/perf/random-numbers.ts';
+import { optionEncoders } from '../../cli/schemas/encoder.ts';
 import type { EncodedHeader } from '../../client/producer/batch-writer.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { connectRegistry } from '../../console/connection/registry.ts';
-import { readText } from '../../console/files/text-file.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { RandomNumbers } from '../../console/perf/random-numbers.ts';
-import { optionEncoders } from '../../console/schemas/encoder.ts';
 import { SchemaDataError } from '../../schemas/errors.ts';
 import type { RecordEncoder } from '../../schemas/record-encoder.ts';
 import { ifFound } from '../../schemas/registry-client.ts';

@@ -1,5 +1,5 @@
 /** Templates of sample records: text with placeholders such as `{{int 1 100}}`. */
-import { usageError } from '../../console/command-error.ts';
+import { usageError } from '../../cli/command-error.ts';
 import { quoted, suggestion } from '../../schemas/errors.ts';
 import type { Sampler } from '../../schemas/sampler.ts';
 

@@ -1,8 +1,9 @@
 /** Builds the partition filter from the options of kafka-get-offsets.sh. */
+
+import { CommandError, usageError } from '../../cli/command-error.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { patternOf } from '../../cli/topics/select.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { patternOf } from '../../console/topics/select.ts';
 
 type PartitionPredicate = (one: TopicPartition) => boolean;
 

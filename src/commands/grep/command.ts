@@ -2,13 +2,13 @@
 
 import type { RecordFilter } from '../../admin/records/scan.ts';
 import { combinedPattern, ignoringCase } from '../../admin/records/search.ts';
+import { Command } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import type { RecordFormat } from '../../cli/consumer/record-formats.ts';
+import { chooseFormat } from '../../cli/records/line-format.ts';
+import { type RecordReader, topicArguments, withRecordReader } from '../../cli/records/record-reader.ts';
+import { patternQuoteCheck } from '../../cli/records/selection-options.ts';
 import { type RecordPart, RecordSearch } from '../../client/consumer/record-search.ts';
-import { Command } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import type { RecordFormat } from '../../console/consumer/record-formats.ts';
-import { chooseFormat } from '../../console/records/line-format.ts';
-import { type RecordReader, topicArguments, withRecordReader } from '../../console/records/record-reader.ts';
-import { patternQuoteCheck } from '../../console/records/selection-options.ts';
 import { type ContextSizes, GrepContext } from './grep-context.ts';
 import { grepTable } from './options.ts';
 

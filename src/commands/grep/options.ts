@@ -12,9 +12,9 @@ import {
   TOPIC_PATTERNS,
   VALUES,
   WHERE,
-} from '../../console/options/records.ts';
-import { DECODING } from '../../console/options/schemas.ts';
-import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, tool, VERSION, value } from '../../console/options/table.ts';
+} from '../../cli/options/records.ts';
+import { DECODING } from '../../cli/options/schemas.ts';
+import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, tool, VERSION, value } from '../../cli/options/table.ts';
 
 const count = (name: string, short: string, help: string) =>
   value(name, 'N', help, { short, type: 'int32', ktsOnly: true });

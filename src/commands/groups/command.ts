@@ -2,14 +2,14 @@
 
 import { type AnyGroupFilter, GROUP_TYPES, type GroupType, listAllGroups } from '../../admin/groups/all-groups.ts';
 import { inSetOrder } from '../../base/java/order.ts';
+import { Command, type StrictFailure } from '../../cli/command.ts';
+import { type CommandError, usageError } from '../../cli/command-error.ts';
+import { connectAdmin } from '../../cli/connection/connect.ts';
+import { adminToolFailure } from '../../cli/errors/admin-tool-failure.ts';
+import { reportGaps } from '../../cli/errors/report-gaps.ts';
+import { longest } from '../../cli/show/longest.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import type { ListedGroup } from '../../client/admin/groups.ts';
-import { Command, type StrictFailure } from '../../console/command.ts';
-import { type CommandError, usageError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connection/connect.ts';
-import { adminToolFailure } from '../../console/errors/admin-tool-failure.ts';
-import { reportGaps } from '../../console/errors/report-gaps.ts';
-import { longest } from '../../console/show/longest.ts';
-import type { Shown } from '../../console/show/shown.ts';
 import { groupsTable } from './options.ts';
 
 const MISSING = 'Missing required option(s) [bootstrap-server]';

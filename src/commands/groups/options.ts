@@ -1,15 +1,5 @@
 /** `groups`: the options of kafka-groups.sh. */
-import {
-  BOOTSTRAP,
-  COMMAND_CONFIG,
-  flag,
-  HELP,
-  OUTPUT,
-  tool,
-  VERSION,
-  value,
-  WATCH,
-} from '../../console/options/table.ts';
+import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, OUTPUT, tool, VERSION, value, WATCH } from '../../cli/options/table.ts';
 
 export const groupsTable = tool({
   name: 'groups',

@@ -1,8 +1,8 @@
 /** The inputs of `kts import`: regular files, pipes and standard input. */
 import type { Chunks } from '../../admin/records/import/decompress.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { CommandError } from '../../console/command-error.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { CommandError } from '../../cli/command-error.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import { readSpecialFile } from '../../runtime/terminal/special-file.ts';
 

@@ -1,11 +1,12 @@
 /** `kts jps`: lists kts processes as if they were Java programs, for scripts that use jps to find a broker. */
+
+import { Command } from '../../cli/command.ts';
+import { logDirectory } from '../../cli/data-directory.ts';
+import { classOfTool } from '../../cli/java-classes.ts';
+import { type KtsProcess, ktsProcesses } from '../../cli/nodes/kts-processes.ts';
+import { SHIM_MARK } from '../../cli/shim-files.ts';
 import { HIDDEN, isSecretKey } from '../../config/keys/secret-keys.ts';
 import { javaOptions } from '../../config/sources/java-options.ts';
-import { Command } from '../../console/command.ts';
-import { logDirectory } from '../../console/data-directory.ts';
-import { classOfTool } from '../../console/java-classes.ts';
-import { type KtsProcess, ktsProcesses } from '../../console/nodes/kts-processes.ts';
-import { SHIM_MARK } from '../../console/shim-files.ts';
 import { environmentOf, findProgram, ownProcesses, runProgram } from '../../runtime/node/node-children.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { jpsTable } from './options.ts';

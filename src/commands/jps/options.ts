@@ -1,5 +1,5 @@
 /** The options of `jps`, through which scripts that look for Java processes find kts. */
-import { HELP, tool, VERSION } from '../../console/options/table.ts';
+import { HELP, tool, VERSION } from '../../cli/options/table.ts';
 
 export const jpsTable = tool({
   name: 'jps',

@@ -1,8 +1,9 @@
 /** `kts lab`: runs a temporary cluster and the page that shows its inside, until the user stops it. */
+
+import { type LabServer, serveLab } from '../../addons/lab/server/server.ts';
 import { KtsError } from '../../base/kts-error.ts';
-import { Command } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { type LabServer, serveLab } from '../../lab/server/server.ts';
+import { Command } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
 import { isFree } from '../../runtime/net/free-address.ts';
 import { openBrowser } from '../../runtime/process/open-browser.ts';
 import { labTable } from './options.ts';

@@ -1,15 +1,5 @@
 /** The options of `kts lag`. */
-import {
-  BOOTSTRAP,
-  COMMAND_CONFIG,
-  flag,
-  HELP,
-  OUTPUT,
-  tool,
-  VERSION,
-  value,
-  WATCH,
-} from '../../console/options/table.ts';
+import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, OUTPUT, tool, VERSION, value, WATCH } from '../../cli/options/table.ts';
 
 export const lagTable = tool({
   name: 'lag',

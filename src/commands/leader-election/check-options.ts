@@ -1,9 +1,9 @@
 /** Validates the option combinations of `leader-election`, in the same order as Kafka's tool. */
 import type { ElectionKind } from '../../admin/topics/elections.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
-import { OptionError } from '../../console/parser/option-error.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
+import { OptionError } from '../../cli/parser/option-error.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 
 const SCOPES = ['topic', 'all-topic-partitions', 'path-to-json-file'] as const;
 

@@ -2,9 +2,8 @@
 import type { ElectionKind, ElectionResult } from '../../admin/topics/elections.ts';
 import { eachOnce, partitionText } from '../../admin/topics/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
-import type { TopicPartition } from '../../client/offsets.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { CommandError } from '../../console/command-error.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { CommandError } from '../../cli/command-error.ts';
 import {
   asArray,
   asInteger,
@@ -14,9 +13,10 @@ import {
   fileError,
   inFile,
   parseJson,
-} from '../../console/files/json-file.ts';
-import { readText } from '../../console/files/text-file.ts';
-import type { Sheet, Shown } from '../../console/show/shown.ts';
+} from '../../cli/files/json-file.ts';
+import { readText } from '../../cli/files/text-file.ts';
+import type { Sheet, Shown } from '../../cli/show/shown.ts';
+import type { TopicPartition } from '../../client/offsets.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 

@@ -4,15 +4,15 @@ import { type LogDirectories, logDirectories } from '../../admin/cluster/log-dir
 import { rejectHiddenTopic } from '../../admin/topics/hidden-topic.ts';
 import { numbersInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { Command, type StrictFailure } from '../../cli/command.ts';
+import { CommandError, missingText, usageError } from '../../cli/command-error.ts';
+import { connectAdmin } from '../../cli/connection/connect.ts';
+import { failureText } from '../../cli/errors/java-exceptions.ts';
+import { reportGaps } from '../../cli/errors/report-gaps.ts';
+import type { Shown } from '../../cli/show/shown.ts';
+import { noSuchTopic } from '../../cli/topics/select.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { Command, type StrictFailure } from '../../console/command.ts';
-import { CommandError, missingText, usageError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connection/connect.ts';
-import { failureText } from '../../console/errors/java-exceptions.ts';
-import { reportGaps } from '../../console/errors/report-gaps.ts';
-import type { Shown } from '../../console/show/shown.ts';
-import { noSuchTopic } from '../../console/topics/select.ts';
 import { logDirsTable } from './options.ts';
 import { directoriesJson, showDirectories } from './show.ts';
 

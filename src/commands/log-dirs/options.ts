@@ -1,15 +1,5 @@
 /** `log-dirs`: the options of kafka-log-dirs.sh. */
-import {
-  BOOTSTRAP,
-  COMMAND_CONFIG,
-  flag,
-  HELP,
-  OUTPUT,
-  tool,
-  VERSION,
-  value,
-  WATCH,
-} from '../../console/options/table.ts';
+import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, OUTPUT, tool, VERSION, value, WATCH } from '../../cli/options/table.ts';
 
 export const logDirsTable = tool({
   name: 'log-dirs',

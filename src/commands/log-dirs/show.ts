@@ -5,9 +5,9 @@ import { partitionsInSetOrder } from '../../base/java/order.ts';
 import { plural } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
 import { compareNames } from '../../base/sorted.ts';
+import type { Cell, Column, Sheet, Shown } from '../../cli/show/shown.ts';
 import type { LogDirectory } from '../../client/admin/cluster.ts';
 import { errorText } from '../../client/error-text.ts';
-import type { Cell, Column, Sheet, Shown } from '../../console/show/shown.ts';
 import { errorRow } from '../../protocol/error-codes.ts';
 
 /** Returns a single line, with the fields in the same order as Kafka's tool. */

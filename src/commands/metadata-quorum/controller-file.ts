@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { addressText } from '../../base/address-text.ts';
 import { javaInteger } from '../../base/java/parse-number.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { CommandError } from '../../cli/command-error.ts';
+import { readPropertiesFile } from '../../cli/files/properties-file.ts';
 import type { ControllerEndpoint, Voter } from '../../client/admin/nodes.ts';
 import { BrokerConfig, resolveEndpoint } from '../../config/broker-config.ts';
 import { parseProperties } from '../../config/sources/properties.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { CommandError } from '../../console/command-error.ts';
-import { readPropertiesFile } from '../../console/files/properties-file.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 
 export interface ControllerOfFile {

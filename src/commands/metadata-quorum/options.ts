@@ -1,6 +1,6 @@
 /** `metadata-quorum`: the options of kafka-metadata-quorum.sh. */
-import { IN_FRONT, ONE_BOOTSTRAP, withConnection } from '../../console/options/global-options.ts';
-import { DRY_RUN, flag, OUTPUT, SHORT_HELP, SUMMARY_OUTPUT, tool, value, WATCH } from '../../console/options/table.ts';
+import { IN_FRONT, ONE_BOOTSTRAP, withConnection } from '../../cli/options/global-options.ts';
+import { DRY_RUN, flag, OUTPUT, SHORT_HELP, SUMMARY_OUTPUT, tool, value, WATCH } from '../../cli/options/table.ts';
 
 export const metadataQuorumTable = tool({
   name: 'metadata-quorum',

@@ -2,9 +2,9 @@
 import type { QuorumReplica, QuorumStatus } from '../../admin/cluster/quorum.ts';
 import { addressText } from '../../base/address-text.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
-import type { CommandError } from '../../console/command-error.ts';
-import type { Shown } from '../../console/show/shown.ts';
-import { tabbedTable } from '../../console/show/tabbed-table.ts';
+import type { CommandError } from '../../cli/command-error.ts';
+import type { Shown } from '../../cli/show/shown.ts';
+import { tabbedTable } from '../../cli/show/tabbed-table.ts';
 
 export interface QuorumResult {
   readonly lines: readonly string[];

@@ -1,13 +1,13 @@
 /** `kts metadata-shell`: kafka-metadata-shell.sh. It reads metadata from files or from a running quorum. */
 
 import { EXIT } from '../../base/kts-error.ts';
-import { Command, type StrictFailure } from '../../console/command.ts';
-import { type CommandError, usageError } from '../../console/command-error.ts';
-import { defaultDataDirectory } from '../../console/data-directory.ts';
-import { inputLines } from '../../console/input-lines.ts';
-import { namesCluster } from '../../console/options/global-options.ts';
-import { formatOf } from '../../console/show/format.ts';
-import type { Format } from '../../console/show/shown.ts';
+import { Command, type StrictFailure } from '../../cli/command.ts';
+import { type CommandError, usageError } from '../../cli/command-error.ts';
+import { defaultDataDirectory } from '../../cli/data-directory.ts';
+import { inputLines } from '../../cli/input-lines.ts';
+import { namesCluster } from '../../cli/options/global-options.ts';
+import { formatOf } from '../../cli/show/format.ts';
+import type { Format } from '../../cli/show/shown.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { MetadataShell } from './metadata-shell.ts';
@@ -54,7 +54,7 @@ export default class MetadataShellCommand extends Command<void> {
     const { lineData } = await import('./node-data.ts');
     const data = lineData(metadataTree(await this.#image()), options.words);
     if (formatOf(context, options, FORMATS) === 'json') this.print(JSON.stringify(data, null, 2));
-    else context.output.out((await import('../../console/show/yaml.ts')).yamlText(data));
+    else context.output.out((await import('../../cli/show/yaml.ts')).yamlText(data));
   }
 
   async #image(): Promise<MetadataImage> {
@@ -69,7 +69,7 @@ export default class MetadataShellCommand extends Command<void> {
         'remove one of them',
       );
     const { fetchImage } = await import('./fetch-image.ts');
-    const { connectController } = await import('../../console/connection/connect-either.ts');
+    const { connectController } = await import('../../cli/connection/connect-either.ts');
     const leader = await connectController(context, options);
     try {
       return await fetchImage(leader);

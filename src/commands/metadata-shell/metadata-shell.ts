@@ -2,7 +2,7 @@
  * The metadata shell: runs commands against a tree of nodes. A command that fails prints a message and does not end the
  * shell.
  */
-import { OptionError } from '../../console/parser/option-error.ts';
+import { OptionError } from '../../cli/parser/option-error.ts';
 import { linesOf, type MetadataNode } from './node.ts';
 import { absolutePath, completePath, type FoundNode, findNodes } from './paths.ts';
 import {

@@ -2,7 +2,7 @@
  * Returns the results of metadata shell commands as data: a directory becomes an object, and a file becomes its text.
  */
 import { EXIT } from '../../base/kts-error.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
 import type { MetadataNode } from './node.ts';
 import { findNodes } from './paths.ts';
 import { parseShellLine, SHELL_COMMANDS } from './shell-commands.ts';

@@ -1,5 +1,5 @@
 /** `metadata-shell`: the options of kafka-metadata-shell.sh. */
-import { SHORT_HELP, tool, value } from '../../console/options/table.ts';
+import { SHORT_HELP, tool, value } from '../../cli/options/table.ts';
 
 export const metadataShellTable = tool({
   name: 'metadata-shell',

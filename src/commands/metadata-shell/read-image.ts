@@ -1,8 +1,8 @@
 /** Builds a metadata image from files. The files are only read, so their node may be running. */
 import { basename, dirname, join } from 'node:path';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { javaError } from '../../console/dump/java-error.ts';
-import { LogFile } from '../../console/dump/log-file.ts';
+import { javaError } from '../../cli/dump/java-error.ts';
+import { LogFile } from '../../cli/dump/log-file.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { ImageBuilder } from '../../metadata/image-builder.ts';
 import {

@@ -1,5 +1,5 @@
 /** The commands of the metadata shell, their arguments, and the help generated from them. */
-import { OptionError } from '../../console/parser/option-error.ts';
+import { OptionError } from '../../cli/parser/option-error.ts';
 
 export interface ShellCommand {
   readonly name: string;

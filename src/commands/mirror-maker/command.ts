@@ -1,17 +1,18 @@
 /** `kts mirror-maker`: runs the flows and heartbeats of an mm2.properties file until it is stopped or all flows are cut over. */
+
+import { type FlowPlan, type MirrorMakerPlan, planMirrorMaker } from '../../addons/mirror/mirror-maker/plan.ts';
+import { targetTopicOf } from '../../addons/mirror/mirror-maker/policy.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
-import { Command } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { withProviders } from '../../console/connection/target.ts';
-import { readPropertiesFile } from '../../console/files/properties-file.ts';
-import { MIRROR_MAKER_CLASS } from '../../console/java-classes.ts';
-import { reportingStart } from '../../console/nodes/reporting-start.ts';
-import { asCommandError, oneLineFailure } from '../../console/one-line-failure.ts';
-import { serviceLogger } from '../../console/service-logger.ts';
-import { stopExitCode } from '../../console/stop-exit-code.ts';
-import { type FlowPlan, type MirrorMakerPlan, planMirrorMaker } from '../../mirror/mirror-maker/plan.ts';
-import { targetTopicOf } from '../../mirror/mirror-maker/policy.ts';
+import { Command } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { withProviders } from '../../cli/connection/target.ts';
+import { readPropertiesFile } from '../../cli/files/properties-file.ts';
+import { MIRROR_MAKER_CLASS } from '../../cli/java-classes.ts';
+import { reportingStart } from '../../cli/nodes/reporting-start.ts';
+import { asCommandError, oneLineFailure } from '../../cli/one-line-failure.ts';
+import { serviceLogger } from '../../cli/service-logger.ts';
+import { stopExitCode } from '../../cli/stop-exit-code.ts';
 import { Flows } from './flows.ts';
 import { mirrorMakerTable } from './options.ts';
 
@@ -90,7 +91,7 @@ export default class MirrorMaker extends Command<void> {
   /** Runs this command again as a detached process. */
   async #background(path: string): Promise<void> {
     const { context, options } = this;
-    const { startService } = await import('../../console/nodes/background-start.ts');
+    const { startService } = await import('../../cli/nodes/background-start.ts');
     const given = ['clusters', 'append', 'resume', 'metrics'].flatMap((name) =>
       options.has(name) ? [`--${name}`, ...options.values(name)] : [],
     );

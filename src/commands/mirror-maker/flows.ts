@@ -1,18 +1,19 @@
 /** The clients, flows and heartbeats of one process. The process fails only if no flow can start. */
+
+import { FlowRunner } from '../../addons/mirror/mirror-maker/flow-runner.ts';
+import { emitHeartbeats } from '../../addons/mirror/mirror-maker/heartbeats.ts';
+import type { MirrorMakerPlan } from '../../addons/mirror/mirror-maker/plan.ts';
+import { reasonOf, WARNING } from '../../addons/mirror/problems.ts';
+import type { MirrorOptions } from '../../addons/mirror/settings.ts';
 import { addressText } from '../../base/address-text.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { Logger } from '../../base/logger.ts';
 import { counted } from '../../base/plural.ts';
+import type { CommandContext, StopReason } from '../../cli/command.ts';
+import { connect } from '../../cli/connection/connect.ts';
+import { type ProducerPlan, producerPlan } from '../../cli/producer/producer-settings.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { waitAtMost } from '../../client/wait-at-most.ts';
-import type { CommandContext, StopReason } from '../../console/command.ts';
-import { connect } from '../../console/connection/connect.ts';
-import { type ProducerPlan, producerPlan } from '../../console/producer/producer-settings.ts';
-import { FlowRunner } from '../../mirror/mirror-maker/flow-runner.ts';
-import { emitHeartbeats } from '../../mirror/mirror-maker/heartbeats.ts';
-import type { MirrorMakerPlan } from '../../mirror/mirror-maker/plan.ts';
-import { reasonOf, WARNING } from '../../mirror/problems.ts';
-import type { MirrorOptions } from '../../mirror/settings.ts';
 import { metricsText } from '../mirror-metrics.ts';
 
 /** How long a stop waits for the last commits. */

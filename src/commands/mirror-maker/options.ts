@@ -1,5 +1,5 @@
 /** The options of `kts mirror-maker`, which follow those of Kafka's connect-mirror-maker.sh. */
-import { flag, HELP, tool, value } from '../../console/options/table.ts';
+import { flag, HELP, tool, value } from '../../cli/options/table.ts';
 
 export const mirrorMakerTable = tool({
   name: 'mirror-maker',

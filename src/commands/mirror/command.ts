@@ -1,9 +1,10 @@
 /** `kts mirror`: runs a mirror between two clusters, reports on it, and ends it. */
+
+import { Command } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { connectAdmin } from '../../cli/connection/connect.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { Command } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connection/connect.ts';
-import type { Shown } from '../../console/show/shown.ts';
 import { connectTarget } from '../target-cluster.ts';
 import { status, verify } from './inspect.ts';
 import type { Result } from './invocation.ts';

@@ -1,9 +1,5 @@
 /** `--dry-run` for `kts mirror run` and `kts mirror cutover`. Both only read. */
 
-import { isInternalTopic } from '../../admin/topics/internal-topic.ts';
-import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { counted } from '../../base/plural.ts';
-import { printable } from '../../base/printable.ts';
 import {
   type MirrorOptions,
   matcher,
@@ -11,9 +7,13 @@ import {
   skippedByDefault,
   topicSelector,
   wildcardsOf,
-} from '../../mirror/settings.ts';
-import { StateReader, stateTopicOf } from '../../mirror/state/state-topic.ts';
-import { viewTopics } from '../../mirror/view-topics.ts';
+} from '../../addons/mirror/settings.ts';
+import { StateReader, stateTopicOf } from '../../addons/mirror/state/state-topic.ts';
+import { viewTopics } from '../../addons/mirror/view-topics.ts';
+import { isInternalTopic } from '../../admin/topics/internal-topic.ts';
+import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { counted } from '../../base/plural.ts';
+import { printable } from '../../base/printable.ts';
 import { type Invocation, type Result, report } from './invocation.ts';
 
 export async function previewRun(invocation: Invocation, options: MirrorOptions): Promise<Result> {

@@ -1,11 +1,12 @@
 /** `kts mirror status` and `kts mirror verify`. */
+
+import { type MirrorStatus, mirrorStatus } from '../../addons/mirror/inspect/status.ts';
+import { verifyMirror } from '../../addons/mirror/inspect/verify.ts';
 import { spanText } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { counted, countText, plural } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
-import type { Column } from '../../console/show/shown.ts';
-import { type MirrorStatus, mirrorStatus } from '../../mirror/inspect/status.ts';
-import { verifyMirror } from '../../mirror/inspect/verify.ts';
+import type { Column } from '../../cli/show/shown.ts';
 import { type Invocation, type Result, report } from './invocation.ts';
 
 const PLACE: readonly Column[] = [

@@ -1,9 +1,9 @@
 /** What the subcommands of `kts mirror` receive and return. */
 import { printable } from '../../base/printable.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import type { CommandContext } from '../../console/command.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import type { Shown } from '../../console/show/shown.ts';
 import type { TargetCluster } from '../target-cluster.ts';
 
 export interface Invocation {

@@ -1,10 +1,11 @@
 /** `kts mirror offsets`: reads offsets from arguments or from Spark's JSON, and prints them in the same form. */
+
+import { type SourceOffset, type Translation, translateOffsets } from '../../addons/mirror/inspect/translate.ts';
 import { isObject } from '../../base/is-object.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import { usageError } from '../../console/command-error.ts';
-import { parseJson } from '../../console/files/json-file.ts';
-import { readText } from '../../console/files/text-file.ts';
-import { type SourceOffset, type Translation, translateOffsets } from '../../mirror/inspect/translate.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { parseJson } from '../../cli/files/json-file.ts';
+import { readText } from '../../cli/files/text-file.ts';
 import { type Invocation, type Result, report } from './invocation.ts';
 
 function fromWord(word: string): SourceOffset {

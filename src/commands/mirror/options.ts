@@ -15,7 +15,7 @@ import {
   tool,
   value,
   WATCH,
-} from '../../console/options/table.ts';
+} from '../../cli/options/table.ts';
 
 const ktsOnly = true;
 const SOURCE = [

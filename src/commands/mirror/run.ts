@@ -1,16 +1,17 @@
 /** `kts mirror run` and `kts mirror cutover`. */
+
+import { cutOver } from '../../addons/mirror/cutover.ts';
+import { Mirror } from '../../addons/mirror/mirror.ts';
+import { DEFAULT_INTERVALS, type MirrorOptions, type Selection, selectionOf } from '../../addons/mirror/settings.ts';
 import { addressText } from '../../base/address-text.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
-import type { StopReason } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { connectRegistry, optionsOf } from '../../console/connection/registry.ts';
-import { durationOption } from '../../console/parser/duration-option.ts';
-import { stopExitCode } from '../../console/stop-exit-code.ts';
-import { cutOver } from '../../mirror/cutover.ts';
-import { Mirror } from '../../mirror/mirror.ts';
-import { DEFAULT_INTERVALS, type MirrorOptions, type Selection, selectionOf } from '../../mirror/settings.ts';
+import type { StopReason } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { connectRegistry, optionsOf } from '../../cli/connection/registry.ts';
+import { durationOption } from '../../cli/parser/duration-option.ts';
+import { stopExitCode } from '../../cli/stop-exit-code.ts';
 import type { ListenerHandle } from '../../runtime/runtime.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
 import { previewCutover, previewRun } from './dry-run.ts';

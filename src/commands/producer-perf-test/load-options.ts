@@ -1,8 +1,8 @@
 /** Builds the load of producer-perf-test from its options, and rejects the same values as Kafka's tool. */
-import type { CommandContext } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { RandomNumbers } from '../../console/perf/random-numbers.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { RandomNumbers } from '../../cli/perf/random-numbers.ts';
 import { anyOf, keysOf, lettersOf, type NextBytes, numbers } from './payloads.ts';
 import type { Load } from './send-load.ts';
 

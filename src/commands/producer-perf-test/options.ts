@@ -1,5 +1,5 @@
 /** `producer-perf-test`: the options of kafka-producer-perf-test.sh (argparse4j, without subcommands). */
-import { BROKERS, DRY_RUN, flag, OUTPUT, SHORT_HELP, sameAs, tool, value } from '../../console/options/table.ts';
+import { BROKERS, DRY_RUN, flag, OUTPUT, SHORT_HELP, sameAs, tool, value } from '../../cli/options/table.ts';
 
 const PAIR = 'KEY=VALUE';
 

@@ -1,5 +1,5 @@
 /** The keys and values that producer-perf-test sends. They are views into prepared buffers, valid until the next call. */
-import type { RandomNumbers } from '../../console/perf/random-numbers.ts';
+import type { RandomNumbers } from '../../cli/perf/random-numbers.ts';
 import type { Bytes } from '../../protocol/batch/record-encoding.ts';
 
 export type NextBytes = (index: number) => Bytes | null;

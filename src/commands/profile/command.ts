@@ -3,17 +3,17 @@
 import { dirname, resolve } from 'node:path';
 import { nearestWord } from '../../base/nearest.ts';
 import { printable } from '../../base/printable.ts';
-import { Command } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
+import { Command } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
 import {
   type Profile,
   type ProfilesFile,
   profileNamed,
   profilesPath,
   readProfiles,
-} from '../../console/connection/profiles.ts';
-import { redactUrls, redactValue } from '../../console/redact-secrets.ts';
-import type { Shown } from '../../console/show/shown.ts';
+} from '../../cli/connection/profiles.ts';
+import { redactUrls, redactValue } from '../../cli/redact-secrets.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import { writePrivateFile } from '../../runtime/files/private-files.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { profileTable } from './options.ts';

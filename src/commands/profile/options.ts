@@ -1,5 +1,5 @@
 /** The options of `profile`, which has no Kafka equivalent. */
-import { CONNECT_URL, DRY_RUN, HELP, OUTPUT, tool, VERSION, value } from '../../console/options/table.ts';
+import { CONNECT_URL, DRY_RUN, HELP, OUTPUT, tool, VERSION, value } from '../../cli/options/table.ts';
 
 const own = { ktsOnly: true } as const;
 

@@ -5,14 +5,14 @@
 
 import { nodeIdOf } from '../../base/broker-hosts.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { Command } from '../../cli/command.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
+import { checkProperties, connect } from '../../cli/connection/connect.ts';
+import { bootstrapOf, clientProperties } from '../../cli/connection/target.ts';
+import { durationOption } from '../../cli/parser/duration-option.ts';
+import { startProgress } from '../../cli/progress.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { Command } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
-import { checkProperties, connect } from '../../console/connection/connect.ts';
-import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
-import { durationOption } from '../../console/parser/duration-option.ts';
-import { startProgress } from '../../console/progress.ts';
-import type { Shown } from '../../console/show/shown.ts';
 import { type Address, parseAddresses } from '../../network/address.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
 import { describeController, EndpointType } from '../../network/client/describe-controller.ts';
@@ -182,7 +182,7 @@ export default class Ready extends Command<Error | undefined> {
   async #ownListener(): Promise<OwnListener | undefined> {
     const { context, options } = this;
     if ((await bootstrapOf(context, options, '')) !== context.localNode?.address) return undefined;
-    const { healthCheckListener, ownAddedBrokers } = await import('../../console/image/node-address.ts');
+    const { healthCheckListener, ownAddedBrokers } = await import('../../cli/image/node-address.ts');
     const { channelWith, localNodeCredentials } = await import('../../admin/cluster/node-credentials.ts');
     const target = healthCheckListener(context.env, context.runtime.files);
     const addedIds = ownAddedBrokers(target.properties);

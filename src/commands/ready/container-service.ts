@@ -1,16 +1,17 @@
 /** The health check of a container that runs a service other than a Kafka node. */
+
+import { readZooConfig } from '../../addons/zookeeper/config/zoo-config.ts';
+import { IMAGE_ZOO_CONFIG } from '../../addons/zookeeper/config/zoo-environment.ts';
 import { addressText } from '../../base/address-text.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import { CommandError } from '../../console/command-error.ts';
-import { connectAddress, isConnectContainer } from '../../console/image/connect-container.ts';
-import { consolePort, replacedConsole } from '../../console/image/dashboard-container.ts';
-import { isRegistryContainer, registryAddress } from '../../console/image/registry-container.ts';
+import { CommandError } from '../../cli/command-error.ts';
+import { connectAddress, isConnectContainer } from '../../cli/image/connect-container.ts';
+import { consolePort, replacedConsole } from '../../cli/image/dashboard-container.ts';
+import { isRegistryContainer, registryAddress } from '../../cli/image/registry-container.ts';
 import type { Address } from '../../network/address.ts';
 import { httpRequest } from '../../runtime/net/http-client.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
-import { readZooConfig } from '../../zookeeper/config/zoo-config.ts';
-import { IMAGE_ZOO_CONFIG } from '../../zookeeper/config/zoo-environment.ts';
 
 const POLL_MS = 100;
 

@@ -8,7 +8,7 @@ import {
   tool,
   VERSION,
   value,
-} from '../../console/options/table.ts';
+} from '../../cli/options/table.ts';
 
 export const readyTable = tool({
   name: 'ready',

@@ -7,9 +7,9 @@ import { type CancelResult, cancelReassignment } from '../../admin/reassignment/
 import { partitionText } from '../../admin/topics/partition-list.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { plural } from '../../base/plural.ts';
+import { CommandError } from '../../cli/command-error.ts';
 import type { ReplicaMove } from '../../client/admin/partitions.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
-import { CommandError } from '../../console/command-error.ts';
 import { readPlan } from './plan.ts';
 import { checkMoves, clear, isDryRun, rejectionLines, type Session, stepOptions, TERSE } from './session.ts';
 

@@ -1,7 +1,7 @@
 /** Validates the option combinations of `reassign-partitions`, in the same order as Kafka's tool. */
-import type { CommandContext } from '../../console/command.ts';
-import { CommandError, missingText, usageError } from '../../console/command-error.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { CommandError, missingText, usageError } from '../../cli/command-error.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 
 const ACTIONS = ['generate', 'execute', 'verify', 'cancel', 'list'] as const;
 export type ReassignAction = (typeof ACTIONS)[number];

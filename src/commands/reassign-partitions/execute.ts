@@ -7,8 +7,8 @@ import { inOrder, partitionText } from '../../admin/topics/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { plural } from '../../base/plural.ts';
+import { CommandError } from '../../cli/command-error.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
-import { CommandError } from '../../console/command-error.ts';
 import { planError, readPlan } from './plan.ts';
 import {
   brokersHint,

@@ -6,7 +6,7 @@ import { hostCount } from '../../base/broker-hosts.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { placementError } from '../../base/placement.ts';
 import { plural } from '../../base/plural.ts';
-import { CommandError } from '../../console/command-error.ts';
+import { CommandError } from '../../cli/command-error.ts';
 import { checkTopics, parseBrokers, readTopics } from './plan.ts';
 import { brokersHint, type Session, unknownTopic } from './session.ts';
 

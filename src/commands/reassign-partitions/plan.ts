@@ -11,9 +11,8 @@ import { ANY_DIRECTORY, PLAN_VERSION } from '../../admin/reassignment/plan-file.
 import { partitionText } from '../../admin/topics/partition-list.ts';
 import { inSetOrder, numbersInSetOrder, partitionsInSetOrder } from '../../base/java/order.ts';
 import { javaInteger } from '../../base/java/parse-number.ts';
-import type { ReplicaMove } from '../../client/admin/partitions.ts';
-import type { CommandContext } from '../../console/command.ts';
-import type { CommandError } from '../../console/command-error.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import type { CommandError } from '../../cli/command-error.ts';
 import {
   asArray,
   asInteger,
@@ -24,8 +23,9 @@ import {
   fileError,
   inFile,
   parseJson,
-} from '../../console/files/json-file.ts';
-import { readText } from '../../console/files/text-file.ts';
+} from '../../cli/files/json-file.ts';
+import { readText } from '../../cli/files/text-file.ts';
+import type { ReplicaMove } from '../../client/admin/partitions.ts';
 import { TOPIC_NAME_HINT, topicNameProblem } from '../../protocol/topic-name.ts';
 
 function checkVersion(object: Readonly<Record<string, unknown>>): void {

@@ -13,11 +13,11 @@ import { partitionText } from '../../admin/topics/partition-list.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { plural } from '../../base/plural.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { CommandError } from '../../cli/command-error.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import type { ReplicaMove } from '../../client/admin/partitions.ts';
 import { listTopics } from '../../client/admin/topics.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { CommandError } from '../../console/command-error.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 
 /** Kafka's tool prints this exception's message without the "Error: " prefix. */
 export const TERSE = 'org.apache.kafka.tools.TerseException';

@@ -2,8 +2,8 @@
 
 import { type PlanFile, toPlanFilePartitions } from '../../admin/reassignment/plan-file.ts';
 import { partitionText } from '../../admin/topics/partition-list.ts';
+import type { Cell, Mark, Sheet, Shown } from '../../cli/show/shown.ts';
 import type { OngoingReassignment } from '../../client/admin/partitions.ts';
-import type { Cell, Mark, Sheet, Shown } from '../../console/show/shown.ts';
 import type { Cancellation } from './cancel.ts';
 import type { Execution } from './execute.ts';
 import type { ProposalFiles } from './generate.ts';

@@ -11,7 +11,7 @@ import {
   reassignmentProgress,
 } from '../../admin/reassignment/progress.ts';
 import { partitionText } from '../../admin/topics/partition-list.ts';
-import { CommandError } from '../../console/command-error.ts';
+import { CommandError } from '../../cli/command-error.ts';
 import { readPlan } from './plan.ts';
 import { clear, isDryRun, type Session, stepOptions } from './session.ts';
 

@@ -6,15 +6,15 @@ import { ReplicaVerification, type Round } from '../../admin/topics/replica-veri
 import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { zonedTimeText } from '../../base/time-zone.ts';
+import { Command, type StrictFailure } from '../../cli/command.ts';
+import { CommandError, missingText } from '../../cli/command-error.ts';
+import { checkProperties, connect } from '../../cli/connection/connect.ts';
+import { bootstrapOf, clientProperties } from '../../cli/connection/target.ts';
+import { failureText } from '../../cli/errors/java-exceptions.ts';
+import { showsTimeZones } from '../../cli/show/format.ts';
+import { stopExitCode } from '../../cli/stop-exit-code.ts';
+import { patternOf } from '../../cli/topics/select.ts';
 import { OffsetSpec } from '../../client/offsets.ts';
-import { Command, type StrictFailure } from '../../console/command.ts';
-import { CommandError, missingText } from '../../console/command-error.ts';
-import { checkProperties, connect } from '../../console/connection/connect.ts';
-import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
-import { failureText } from '../../console/errors/java-exceptions.ts';
-import { showsTimeZones } from '../../console/show/format.ts';
-import { stopExitCode } from '../../console/stop-exit-code.ts';
-import { patternOf } from '../../console/topics/select.ts';
 import { replicaVerificationTable } from './options.ts';
 
 const MISSING = missingText('broker-list');

@@ -1,5 +1,5 @@
 /** `replica-verification`: the options of kafka-replica-verification.sh. */
-import { BROKERS, COMMAND_CONFIG, flag, HELP, tool, VERSION, value } from '../../console/options/table.ts';
+import { BROKERS, COMMAND_CONFIG, flag, HELP, tool, VERSION, value } from '../../cli/options/table.ts';
 
 export const replicaVerificationTable = tool({
   name: 'replica-verification',

@@ -1,6 +1,6 @@
 /** The tables of `kts replicas`. A value that was not reported is `unknown`, and one that does not exist is `-`. */
 import type { PartitionReplicas, Replica } from '../../admin/replicas/describe-replicas.ts';
-import type { Cell, Mark, Sheet } from '../../console/show/shown.ts';
+import type { Cell, Mark, Sheet } from '../../cli/show/shown.ts';
 
 const UNKNOWN = 'unknown';
 

@@ -1,10 +1,11 @@
 /** `kts restore`: restores topics and group offsets from the directory of `kts backup`. */
+
+import { restore } from '../../addons/backup/restore/restore.ts';
+import type { RestoreResult } from '../../addons/backup/types.ts';
 import { counted } from '../../base/plural.ts';
-import { Command } from '../../console/command.ts';
-import { connectRegistry } from '../../console/connection/registry.ts';
-import type { Shown } from '../../console/show/shown.ts';
-import { restore } from '../../mirror/backup/restore/restore.ts';
-import type { RestoreResult } from '../../mirror/backup/types.ts';
+import { Command } from '../../cli/command.ts';
+import { connectRegistry } from '../../cli/connection/registry.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import { runWithCluster } from '../backup-run.ts';
 import { pairsOption, timeOption } from '../restore-options.ts';
 import { restoreTable } from './options.ts';

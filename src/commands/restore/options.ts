@@ -1,5 +1,5 @@
 /** The options of `kts restore`. */
-import { SELECTION } from '../../console/options/backups.ts';
+import { SELECTION } from '../../cli/options/backups.ts';
 import {
   BOOTSTRAP,
   COMMAND_CONFIG,
@@ -11,7 +11,7 @@ import {
   tool,
   VERSION,
   value,
-} from '../../console/options/table.ts';
+} from '../../cli/options/table.ts';
 
 const ktsOnly = true;
 

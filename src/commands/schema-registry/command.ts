@@ -1,10 +1,11 @@
 /** `kts schema-registry`: runs a schema registry until it is stopped. It also serves as `schema-registry-start`. */
-import { Command } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { reportingStart } from '../../console/nodes/reporting-start.ts';
-import { oneLineFailure } from '../../console/one-line-failure.ts';
-import { registryConfig } from '../../registry/config.ts';
-import { startRegistry } from '../../registry/registry.ts';
+
+import { registryConfig } from '../../addons/registry/config.ts';
+import { startRegistry } from '../../addons/registry/registry.ts';
+import { Command } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { reportingStart } from '../../cli/nodes/reporting-start.ts';
+import { oneLineFailure } from '../../cli/one-line-failure.ts';
 import { schemaRegistryTable } from './options.ts';
 import { propertiesOf } from './properties.ts';
 
@@ -48,7 +49,7 @@ export default class SchemaRegistry extends Command<void> {
   /** Runs this command again as a detached process. */
   async #background(): Promise<void> {
     const { context, options } = this;
-    const { forwardedArguments, startService } = await import('../../console/nodes/background-start.ts');
+    const { forwardedArguments, startService } = await import('../../cli/nodes/background-start.ts');
     const args = ['schema-registry', ...forwardedArguments(options)];
     await startService(context, { name: NAME, args, argv0: 'kts', outputName: 'schema-registry.out' });
   }

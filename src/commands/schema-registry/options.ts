@@ -1,6 +1,6 @@
 /** The options of `kts schema-registry`. */
-import { SERVICE_HOST, SERVICE_OPTIONS } from '../../console/options/services.ts';
-import { tool, value } from '../../console/options/table.ts';
+import { SERVICE_HOST, SERVICE_OPTIONS } from '../../cli/options/services.ts';
+import { tool, value } from '../../cli/options/table.ts';
 
 const KTS_ONLY = { ktsOnly: true } as const;
 

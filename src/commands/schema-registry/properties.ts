@@ -1,9 +1,10 @@
 /** Builds the registry's properties from a file or the environment, and the options, which take precedence. */
+
+import { defaultListener } from '../../addons/registry/config.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { parsePairs, readPropertiesFile } from '../../cli/files/properties-file.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import { registryProperties } from '../../config/sources/registry-environment.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { parsePairs, readPropertiesFile } from '../../console/files/properties-file.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { defaultListener } from '../../registry/config.ts';
 import { USERS_FILE } from '../../security/http-service.ts';
 import { applyConnection, applyListener, usersFileOf } from '../service-options.ts';
 

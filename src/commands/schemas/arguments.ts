@@ -1,10 +1,10 @@
 /** Reads the versions, references and schema files that the arguments of `kts schemas` name. */
 import { ownVersion } from '../../admin/schemas/subjects.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { readText } from '../../console/files/text-file.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { detectSchemaType } from '../../console/schemas/schema-file.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { readText } from '../../cli/files/text-file.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { detectSchemaType } from '../../cli/schemas/schema-file.ts';
 import { type RegistrySchema, referencedSubject, type SchemaReference } from '../../schemas/registry-api.ts';
 import type { RegistryClient } from '../../schemas/registry-client.ts';
 import { SCHEMA_TYPES, type SchemaType } from '../../schemas/schema.ts';

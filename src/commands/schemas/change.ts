@@ -12,9 +12,9 @@ import {
 import { EXIT } from '../../base/kts-error.ts';
 import { plural } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
-import { readText } from '../../console/files/text-file.ts';
-import { canPrompt, confirm } from '../../console/prompt.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
+import { readText } from '../../cli/files/text-file.ts';
+import { canPrompt, confirm } from '../../cli/prompt.ts';
 import { COMPATIBILITY_LEVELS, COMPATIBILITY_POLICIES, type RegistrySchema } from '../../schemas/registry-api.ts';
 import { type Invocation, parseVersion, readSchema, wordsOf } from './arguments.ts';
 import { plainResult, type Result } from './result.ts';

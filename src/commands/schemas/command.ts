@@ -1,10 +1,10 @@
 /** `kts schemas`: manages the subjects of any registry that serves Confluent's REST API. */
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
-import { Command } from '../../console/command.ts';
-import { connectRegistry } from '../../console/connection/registry.ts';
-import { draw } from '../../console/output.ts';
-import type { Shown } from '../../console/show/shown.ts';
+import { Command } from '../../cli/command.ts';
+import { connectRegistry } from '../../cli/connection/registry.ts';
+import { draw } from '../../cli/output.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import { RegistryError, RegistryErrorCode } from '../../schemas/registry-api.ts';
 import type { RegistryClient } from '../../schemas/registry-client.ts';
 import type { Invocation } from './arguments.ts';

@@ -2,9 +2,9 @@
 import { mapRequests, ownVersion, summarizeSubjects } from '../../admin/schemas/subjects.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
-import { usageError } from '../../console/command-error.ts';
-import { paints } from '../../console/show/paint.ts';
-import type { Column } from '../../console/show/shown.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { paints } from '../../cli/show/paint.ts';
+import type { Column } from '../../cli/show/shown.ts';
 import type { RegistrySchema } from '../../schemas/registry-api.ts';
 import { parseSchema } from '../../schemas/schema.ts';
 import { type DiffLine, diffSchemas, readableSchema } from '../../schemas/schema-diff.ts';

@@ -1,5 +1,5 @@
 /** The result of a subcommand of `kts schemas`. */
-import type { Shown } from '../../console/show/shown.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 
 export interface Result {
   /** The text output. */

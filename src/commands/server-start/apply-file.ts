@@ -2,7 +2,7 @@
 import { applyAtStart, type StartOptions } from '../../admin/apply/at-start.ts';
 import { readClusterFile } from '../../admin/apply/read-file.ts';
 import type { StartedNode } from '../../admin/cluster/connect-as-node.ts';
-import type { CommandContext } from '../../console/command.ts';
+import type { CommandContext } from '../../cli/command.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { RunningNode } from '../../server/node.ts';
 import { ignoringErrors } from './log-output.ts';

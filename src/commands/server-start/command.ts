@@ -1,8 +1,17 @@
 /** `kts server-start`: acts as kafka-server-start.sh if a file is given, and otherwise runs a single local broker. */
 
 import { join } from 'node:path';
+import { oldBrokerFile } from '../../addons/zookeeper/detect.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { causeText, createLogger, type Logger, logTimestamp } from '../../base/logger.ts';
+import { Command, type StopReason, type StrictFailure } from '../../cli/command.ts';
+import { type CommandError, checkPort, usageError } from '../../cli/command-error.ts';
+import { defaultDataDirectory, logDirectory } from '../../cli/data-directory.ts';
+import { parsePairs, readProperties, readPropertiesFile } from '../../cli/files/properties-file.ts';
+import { NODE_CLASS } from '../../cli/java-classes.ts';
+import { reportingStart } from '../../cli/nodes/reporting-start.ts';
+import type { ToolTable } from '../../cli/options/table.ts';
+import { stopExitCode } from '../../cli/stop-exit-code.ts';
 import { BrokerConfig } from '../../config/broker-config.ts';
 import { configReport, printableValue } from '../../config/config-report.ts';
 import { CONNECT_PORT, SCHEMA_REGISTRY_PORT, UI_PORT } from '../../config/keys/kts-keys.ts';
@@ -11,19 +20,10 @@ import { resolveProviders } from '../../config/sources/config-providers.ts';
 import { readJaasText } from '../../config/sources/jaas-file.ts';
 import { ignoredJavaOptions, JAAS_FILE_PROPERTY, nodeSystemProperties } from '../../config/sources/java-options.ts';
 import { formatProperties } from '../../config/sources/properties.ts';
-import { Command, type StopReason, type StrictFailure } from '../../console/command.ts';
-import { type CommandError, checkPort, usageError } from '../../console/command-error.ts';
-import { defaultDataDirectory, logDirectory } from '../../console/data-directory.ts';
-import { parsePairs, readProperties, readPropertiesFile } from '../../console/files/properties-file.ts';
-import { NODE_CLASS } from '../../console/java-classes.ts';
-import { reportingStart } from '../../console/nodes/reporting-start.ts';
-import type { ToolTable } from '../../console/options/table.ts';
-import { stopExitCode } from '../../console/stop-exit-code.ts';
 import { LogFile } from '../../runtime/files/log-file.ts';
 import { killIfBlockedAtExit } from '../../runtime/process/blocked-exit.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import type { NodeOptions, RunningNode } from '../../server/node.ts';
-import { oldBrokerFile } from '../../zookeeper/detect.ts';
 import type { StartupFile } from './apply-file.ts';
 import { DefaultNode } from './default-node.ts';
 import { ADDED_BROKER_VARIABLE, type LogStyle } from './host/messages.ts';
@@ -401,7 +401,7 @@ export default class ServerStart extends Command<void> {
   /** Restarts this command as a detached process that scripts can recognise as a broker. */
   async #background(file: string | undefined): Promise<void> {
     const { context, options } = this;
-    const { startInBackground } = await import('../../console/nodes/background-start.ts');
+    const { startInBackground } = await import('../../cli/nodes/background-start.ts');
     // In default mode, report an unreadable file now instead of only in the background node's log.
     if (!this.strict && file !== undefined) await readProperties(context, file);
     const directory = logDirectory(context.env, nodeProcesses.homeDirectory);

@@ -2,15 +2,16 @@
  * Starts a Connect worker beside a node. An invalid configuration stops the start before the node runs. Any later
  * failure, such as a port that is in use, is a notice and never a failure of the node.
  */
+
+import { startConnectThread } from '../../addons/connect/worker/connect-thread.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { causeText } from '../../base/logger.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { causeWithHint } from '../../cli/nodes/reporting-start.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { CONNECT_PORT } from '../../config/keys/kts-keys.ts';
 import { connectProperties } from '../../config/sources/connect-environment.ts';
 import { serviceEnvironment } from '../../config/sources/java-options.ts';
-import { startConnectThread } from '../../connect/worker/connect-thread.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { causeWithHint } from '../../console/nodes/reporting-start.ts';
 import type { ServiceThread } from '../../runtime/threads/service-thread.ts';
 import { nodeConnectProperties } from '../../server/connect-target.ts';
 import type { RunningNode } from '../../server/node.ts';
@@ -20,7 +21,7 @@ import { ignoringErrors } from './log-output.ts';
 export async function checkConnectVariables({ env, runtime }: CommandContext): Promise<void> {
   const given = connectProperties(env);
   if (given.size === 0) return;
-  const { withWorkerDefaults, workerConfig } = await import('../../connect/worker/config.ts');
+  const { withWorkerDefaults, workerConfig } = await import('../../addons/connect/worker/config.ts');
   // The node's address is not known yet, and no connection is made.
   const properties = withWorkerDefaults(new Map([['bootstrap.servers', 'localhost:9092'], ...given]));
   const context = { env: serviceEnvironment(env), files: runtime.files };

@@ -1,6 +1,10 @@
 /** The part of `server-start` that applies the variables of a container to the default node. */
+
+import { withController } from '../../addons/zookeeper/detect.ts';
 import { addressText } from '../../base/address-text.ts';
 import { KtsError } from '../../base/kts-error.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { mountedConfig } from '../../cli/image/mounted-config.ts';
 import { BrokerConfig } from '../../config/broker-config.ts';
 import { configReport, printableValue } from '../../config/config-report.ts';
 import type { Properties } from '../../config/config-values.ts';
@@ -8,10 +12,7 @@ import { resolveProviders } from '../../config/sources/config-providers.ts';
 import { hasCommands, withCommandValues } from '../../config/sources/container-commands.ts';
 import { overDefaults } from '../../config/sources/container-defaults.ts';
 import { type ContainerConfig, clusterIdOf, containerConfig } from '../../config/sources/container-environment.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { mountedConfig } from '../../console/image/mounted-config.ts';
 import type { EmbeddedNode, EmbeddedNodeOptions } from '../../server/embedded-node.ts';
-import { withController } from '../../zookeeper/detect.ts';
 import { imageDataDirectory } from './image-data-directory.ts';
 
 interface CommandLine {
@@ -54,7 +55,7 @@ export class ContainerNode {
   /** In the image, makes the node a broker of the controllers that replace its ZooKeeper service, if there are any. */
   async joinEnsemble(dataDirectory: string): Promise<void> {
     if (this.#zookeeperConfig === undefined || !this.#context.env['KTS_CONTAINER']) return;
-    const { joinEnsemble } = await import('../../zookeeper/join-ensemble.ts');
+    const { joinEnsemble } = await import('../../addons/zookeeper/join-ensemble.ts');
     const joined = await joinEnsemble(this.#context, this.#zookeeperConfig, { ...this.#commandLine, dataDirectory });
     if (!('note' in joined)) {
       this.config = joined;

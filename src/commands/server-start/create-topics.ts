@@ -1,9 +1,9 @@
 /** Creates the topics that KAFKA_CREATE_TOPICS lists. */
 import { type LocalListener, localNodeSecurity } from '../../admin/cluster/node-credentials.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { connect } from '../../cli/connection/connect.ts';
 import { Admin } from '../../client/admin/admin.ts';
 import type { TopicToCreate } from '../../config/sources/container-environment.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { connect } from '../../console/connection/connect.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { hasErrorCode, KafkaError } from '../../protocol/kafka-error.ts';
 import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';

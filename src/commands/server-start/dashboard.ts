@@ -1,16 +1,16 @@
 /** Starts the dashboard beside a running node. A dashboard that cannot start is a notice, never a failure of the node. */
 import { join } from 'node:path';
+import { startDashboardThread } from '../../addons/dashboard/server/dashboard-thread.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { causeText } from '../../base/logger.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { defaultDataDirectory } from '../../cli/data-directory.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { UI_PORT } from '../../config/keys/kts-keys.ts';
 import { serviceEnvironment } from '../../config/sources/java-options.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { defaultDataDirectory } from '../../console/data-directory.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { dashboardTarget } from '../../server/dashboard-target.ts';
 import type { RunningNode } from '../../server/node.ts';
-import { startDashboardThread } from '../../web/server/dashboard-thread.ts';
 import { ignoringErrors } from './log-output.ts';
 
 const DEFAULT_PORT = 8048;

@@ -6,7 +6,7 @@
  * a terminal can be closed, and a disk can be full.
  */
 
-import type { Output } from '../../console/output.ts';
+import type { Output } from '../../cli/output.ts';
 import type { LogFile } from '../../runtime/files/log-file.ts';
 import { EndOfTurn } from '../../runtime/scheduling/end-of-turn.ts';
 

@@ -1,5 +1,5 @@
 /** The options of `kts server-start`. */
-import { flag, tool, VERSION, value } from '../../console/options/table.ts';
+import { flag, tool, VERSION, value } from '../../cli/options/table.ts';
 
 export const serverStartTable = tool({
   name: 'server-start',

@@ -2,14 +2,15 @@
  * Starts the schema registry beside a node. An invalid configuration stops the start before the node runs. Any later
  * failure, such as a port that is in use, is a notice and never a failure of the node.
  */
+
+import { startRegistryThread } from '../../addons/registry/registry-thread.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { causeText } from '../../base/logger.ts';
+import type { CommandContext } from '../../cli/command.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { SCHEMA_REGISTRY_PORT } from '../../config/keys/kts-keys.ts';
 import { serviceEnvironment } from '../../config/sources/java-options.ts';
 import { registryProperties } from '../../config/sources/registry-environment.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { startRegistryThread } from '../../registry/registry-thread.ts';
 import type { ServiceThread } from '../../runtime/threads/service-thread.ts';
 import type { RunningNode } from '../../server/node.ts';
 import { nodeRegistryProperties } from '../../server/registry-target.ts';
@@ -25,7 +26,7 @@ export interface NodeRegistry {
 export async function checkRegistryVariables({ env, runtime }: CommandContext): Promise<void> {
   const given = registryProperties(env);
   if (given.size === 0) return;
-  const { registryConfig } = await import('../../registry/config.ts');
+  const { registryConfig } = await import('../../addons/registry/config.ts');
   // The node's address is not known yet, and no connection is made.
   const properties = new Map([['kafkastore.bootstrap.servers', 'localhost:9092'], ...given]);
   await registryConfig(properties, serviceEnvironment(env), runtime.files).catch((error: unknown) => {

@@ -2,17 +2,18 @@
  * `server-start --supervised`: a test cluster for programs in other languages. Like `startCluster()`, it ignores the
  * `KAFKA_*` variables, which are meant for the program's own clients.
  */
+
+import type { ClusterOptions } from '../../addons/testing/api/cluster-types.ts';
+import { Cluster, type ClusterHost } from '../../addons/testing/cluster.ts';
+import { serveControl } from '../../addons/testing/control/server.ts';
+import type { TestNodes } from '../../addons/testing/nodes/test-nodes.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import type { EmbeddedNode } from '../../server/embedded-node.ts';
 import type { RunningNode } from '../../server/node.ts';
-import type { ClusterOptions } from '../../testing/api/cluster-types.ts';
-import { Cluster, type ClusterHost } from '../../testing/cluster.ts';
-import { serveControl } from '../../testing/control/server.ts';
-import type { TestNodes } from '../../testing/nodes/test-nodes.ts';
 import type { StartupFile } from './apply-file.ts';
 import { ignoringErrors } from './log-output.ts';
 

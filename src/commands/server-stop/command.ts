@@ -2,8 +2,8 @@
 
 import { resolve } from 'node:path';
 import { EXIT } from '../../base/kts-error.ts';
-import { Command, type StrictFailure } from '../../console/command.ts';
-import { CommandError } from '../../console/command-error.ts';
+import { Command, type StrictFailure } from '../../cli/command.ts';
+import { CommandError } from '../../cli/command-error.ts';
 import {
   hostNodeIdOf,
   type KtsProcess,
@@ -12,8 +12,8 @@ import {
   nodeArguments,
   propertiesArgumentOf,
   propertiesPathOf,
-} from '../../console/nodes/kts-processes.ts';
-import type { Shown } from '../../console/show/shown.ts';
+} from '../../cli/nodes/kts-processes.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import { nodeFollowedFiles } from '../../runtime/files/followed-files.ts';
 import { ownProcesses, terminate } from '../../runtime/node/node-children.ts';
 import { serverStopTable } from './options.ts';

@@ -1,5 +1,5 @@
 /** The options of `kts server-stop`. */
-import { DRY_RUN, HELP, SUMMARY_OUTPUT, tool, VERSION, value } from '../../console/options/table.ts';
+import { DRY_RUN, HELP, SUMMARY_OUTPUT, tool, VERSION, value } from '../../cli/options/table.ts';
 
 export const serverStopTable = tool({
   name: 'server-stop',

@@ -1,24 +1,25 @@
 /** `kts share-consumer-perf-test`: kafka-share-consumer-perf-test.sh. */
+
+import type { StrictFailure } from '../../cli/command.ts';
+import { type CommandError, missingText, usageError, withException } from '../../cli/command-error.ts';
+import { connect } from '../../cli/connection/connect.ts';
+import { requiredTopic } from '../../cli/connection/profiles.ts';
+import { bootstrapOf } from '../../cli/connection/target.ts';
+import { failureText } from '../../cli/errors/java-exceptions.ts';
+import { missingFeature } from '../../cli/errors/missing-feature.ts';
+import { clientCounters } from '../../cli/perf/client-counters.ts';
+import { checkDateFormat, datePattern } from '../../cli/perf/java-date.ts';
+import { PerfCommand } from '../../cli/perf/perf-command.ts';
+import { perfProperties } from '../../cli/perf/perf-properties.ts';
+import { wantedRecords } from '../../cli/perf/read-load.ts';
+import { sharedSheet } from '../../cli/perf/sheets.ts';
+import { StopRequest } from '../../cli/perf/stop-request.ts';
+import { shareConsumerPlan } from '../../cli/share-consumer/share-consumer-plan.ts';
+import { setStartPosition } from '../../cli/share-consumer/start-position.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { WakeupError } from '../../client/consumer/wakeup-error.ts';
 import { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
-import type { StrictFailure } from '../../console/command.ts';
-import { type CommandError, missingText, usageError, withException } from '../../console/command-error.ts';
-import { connect } from '../../console/connection/connect.ts';
-import { requiredTopic } from '../../console/connection/profiles.ts';
-import { bootstrapOf } from '../../console/connection/target.ts';
-import { failureText } from '../../console/errors/java-exceptions.ts';
-import { missingFeature } from '../../console/errors/missing-feature.ts';
-import { clientCounters } from '../../console/perf/client-counters.ts';
-import { checkDateFormat, datePattern } from '../../console/perf/java-date.ts';
-import { PerfCommand } from '../../console/perf/perf-command.ts';
-import { perfProperties } from '../../console/perf/perf-properties.ts';
-import { wantedRecords } from '../../console/perf/read-load.ts';
-import { sharedSheet } from '../../console/perf/sheets.ts';
-import { StopRequest } from '../../console/perf/stop-request.ts';
-import { shareConsumerPlan } from '../../console/share-consumer/share-consumer-plan.ts';
-import { setStartPosition } from '../../console/share-consumer/start-position.ts';
-import type { Shown } from '../../console/show/shown.ts';
 import { shareConsumerPerfTestTable } from './options.ts';
 import { readShared, SHARED_HEADER, type SharedPlan, type SharedRead, sharedLine } from './read-shared.ts';
 

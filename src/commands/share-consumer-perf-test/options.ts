@@ -1,5 +1,5 @@
 /** `share-consumer-perf-test`: the options of kafka-share-consumer-perf-test.sh. */
-import { BOOTSTRAP, flag, HELP, maybe, OUTPUT, sameAs, tool, VERSION, value } from '../../console/options/table.ts';
+import { BOOTSTRAP, flag, HELP, maybe, OUTPUT, sameAs, tool, VERSION, value } from '../../cli/options/table.ts';
 
 const INT32 = { type: 'int32' } as const;
 

@@ -1,8 +1,9 @@
 /** Reads with several members of a share group, and counts their records. */
+
+import { javaDate } from '../../cli/perf/java-date.ts';
+import { type ReadSpan, ratesOf } from '../../cli/perf/read-stats.ts';
+import type { StopRequest } from '../../cli/perf/stop-request.ts';
 import type { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
-import { javaDate } from '../../console/perf/java-date.ts';
-import { type ReadSpan, ratesOf } from '../../console/perf/read-stats.ts';
-import type { StopRequest } from '../../console/perf/stop-request.ts';
 
 const WAIT_MS = 100;
 

@@ -2,20 +2,20 @@
 
 import type { GroupsClient } from '../../admin/groups/groups.ts';
 import { deleteShareGroups, resetShareGroup, SHARE_GROUPS } from '../../admin/groups/share-groups.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { CommandError } from '../../cli/command-error.ts';
+import { partialFailure } from '../../cli/errors/partial-failure.ts';
+import { groupsOf } from '../../cli/groups/check-options.ts';
+import { columns } from '../../cli/groups/columns.ts';
+import { deleteText } from '../../cli/groups/delete.ts';
+import { failureHint, withDenials } from '../../cli/groups/group-error.ts';
+import { previewDeletion } from '../../cli/groups/preview-deletion.ts';
+import { resetOffsets, resetText } from '../../cli/groups/reset.ts';
+import type { GroupActionResult } from '../../cli/groups/result.ts';
+import { showReset } from '../../cli/groups/show.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import { deleteShareGroupOffsets, shareGroupOffsets } from '../../client/admin/share-groups.ts';
 import { toKafkaError } from '../../client/error-text.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { CommandError } from '../../console/command-error.ts';
-import { partialFailure } from '../../console/errors/partial-failure.ts';
-import { groupsOf } from '../../console/groups/check-options.ts';
-import { columns } from '../../console/groups/columns.ts';
-import { deleteText } from '../../console/groups/delete.ts';
-import { failureHint, withDenials } from '../../console/groups/group-error.ts';
-import { previewDeletion } from '../../console/groups/preview-deletion.ts';
-import { resetOffsets, resetText } from '../../console/groups/reset.ts';
-import type { GroupActionResult } from '../../console/groups/result.ts';
-import { showReset } from '../../console/groups/show.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 
 const HINT = 'kts share-groups --describe shows the group';

@@ -1,9 +1,9 @@
 /** Validates the option combinations of `share-groups`, in the same order as Kafka's tool. */
-import type { CommandContext } from '../../console/command.ts';
-import { type CommandError, MISSING_BOOTSTRAP, optionConflict, usageError } from '../../console/command-error.ts';
-import { checkDescribe, checkExecution, type GroupAction, onlyAction } from '../../console/groups/action-checks.ts';
-import { groupsOf, rejectConflicts, rejectExtraGroups } from '../../console/groups/check-options.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { type CommandError, MISSING_BOOTSTRAP, optionConflict, usageError } from '../../cli/command-error.ts';
+import { checkDescribe, checkExecution, type GroupAction, onlyAction } from '../../cli/groups/action-checks.ts';
+import { groupsOf, rejectConflicts, rejectExtraGroups } from '../../cli/groups/check-options.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 
 const PARTS = ['members', 'offsets', 'state'];
 const NO_ACTION =

@@ -1,6 +1,6 @@
 /** `share-groups`: the options of kafka-share-groups.sh. */
-import { COMMON_OPTIONS, RESET_TARGETS, STATE } from '../../console/options/groups.ts';
-import { flag, tool, value } from '../../console/options/table.ts';
+import { COMMON_OPTIONS, RESET_TARGETS, STATE } from '../../cli/options/groups.ts';
+import { flag, tool, value } from '../../cli/options/table.ts';
 
 export const shareGroupsTable = tool({
   name: 'share-groups',

@@ -1,9 +1,9 @@
 /** Formats share groups in the columns of kafka-share-groups.sh, and as data. */
 import type { ShareGroup } from '../../admin/groups/share-groups.ts';
+import { type PartTable, partSheet, partText } from '../../cli/groups/columns.ts';
+import { assignmentText } from '../../cli/groups/describe.ts';
+import type { Cell, Shown } from '../../cli/show/shown.ts';
 import type { ShareGroupMember } from '../../client/admin/share-groups.ts';
-import { type PartTable, partSheet, partText } from '../../console/groups/columns.ts';
-import { assignmentText } from '../../console/groups/describe.ts';
-import type { Cell, Shown } from '../../console/show/shown.ts';
 
 export type ShareGroupPart = 'offsets' | 'members' | 'state';
 

@@ -1,7 +1,7 @@
 /** Generates the twins of the shims for cmd.exe and PowerShell. Kafka's own scripts for Windows end in `.bat`. */
-import { FLUME_CLASS, PREFERRED_ELECTION_CLASS } from '../../console/java-classes.ts';
-import { CONFLUENT_SCRIPTS } from '../../console/schemas/confluent-classes.ts';
-import { SHIM_MARK, type ShimFile, type ShimPaths } from '../../console/shim-files.ts';
+import { FLUME_CLASS, PREFERRED_ELECTION_CLASS } from '../../cli/java-classes.ts';
+import { CONFLUENT_SCRIPTS } from '../../cli/schemas/confluent-classes.ts';
+import { SHIM_MARK, type ShimFile, type ShimPaths } from '../../cli/shim-files.ts';
 
 /** The scripts that are not named `kafka-COMMAND`, with the arguments that they pass to kts before their own. */
 const OTHER_SCRIPTS: Readonly<Record<string, string>> = {

@@ -2,10 +2,10 @@
 import { dirname, join, resolve } from 'node:path';
 import { EXIT } from '../../base/kts-error.ts';
 import { singleQuoted } from '../../base/shell-words.ts';
-import { Command } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
-import { classOfTool } from '../../console/java-classes.ts';
-import { SHIM_MARK, type ShimFile, shimFiles } from '../../console/shim-files.ts';
+import { Command } from '../../cli/command.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
+import { classOfTool } from '../../cli/java-classes.ts';
+import { SHIM_MARK, type ShimFile, shimFiles } from '../../cli/shim-files.ts';
 import { findProgram, linkProgram, programPaths } from '../../runtime/node/node-children.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { ALL_TABLES } from '../all-options.ts';

@@ -1,5 +1,5 @@
 /** The sample files for Kafka Connect. Their names, keys and values are those that Kafka's quickstart relies on. */
-import type { ShimFile } from '../../console/shim-files.ts';
+import type { ShimFile } from '../../cli/shim-files.ts';
 
 const WORKER = `# Some brokers of the cluster, as HOST:PORT,HOST:PORT.
 bootstrap.servers=localhost:9092

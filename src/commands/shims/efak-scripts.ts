@@ -1,5 +1,5 @@
 /** Generates EFAK's start script, under its own name and under the name that tutorials give it. */
-import { FOLDER, ktsCommand, type ShimPaths, scriptHead } from '../../console/shim-files.ts';
+import { FOLDER, ktsCommand, type ShimPaths, scriptHead } from '../../cli/shim-files.ts';
 
 /** Without KE_HOME, the configuration is in `../conf` relative to the script. */
 export function efakScripts(paths: ShimPaths): [name: string, text: string][] {

@@ -1,5 +1,5 @@
 /** The options of `shims`, which has no Kafka equivalent. */
-import { flag, HELP, tool, VERSION } from '../../console/options/table.ts';
+import { flag, HELP, tool, VERSION } from '../../cli/options/table.ts';
 
 export const shimsTable = tool({
   name: 'shims',

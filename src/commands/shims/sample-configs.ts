@@ -2,7 +2,7 @@
  * The sample files of a Kafka home. Their names, keys and values follow Kafka 3.x and ZooKeeper, because tutorials say
  * which lines of those files to edit.
  */
-import type { ShimFile } from '../../console/shim-files.ts';
+import type { ShimFile } from '../../cli/shim-files.ts';
 import { CONNECT_CONFIGS } from './connect-configs.ts';
 
 const ADVERTISED = `# The address that clients and other brokers connect to. The default is this machine's host name.`;

@@ -1,13 +1,7 @@
 /** Generates the ZooKeeper-era scripts: zkServer.sh, zkCli.sh and zookeeper-*.sh. */
-import {
-  FOLDER,
-  ktsCommand,
-  nodeScript,
-  type OtherScripts,
-  type ShimPaths,
-  scriptHead,
-} from '../../console/shim-files.ts';
-import { ENSEMBLE_CLASS } from '../../zookeeper/ensemble-processes.ts';
+
+import { ENSEMBLE_CLASS } from '../../addons/zookeeper/ensemble-processes.ts';
+import { FOLDER, ktsCommand, nodeScript, type OtherScripts, type ShimPaths, scriptHead } from '../../cli/shim-files.ts';
 
 const SERVER_START = 'zookeeper-server-start';
 

@@ -1,20 +1,20 @@
 /** `kts sql`: runs a SELECT statement over the records of topics. */
 
-import type { QueryProgress, TopicCoverage } from '../../admin/records/sql/load-table.ts';
-import { DEFAULT_QUERY_LIMITS, type QueryLimits, type QueryResult, runQuery } from '../../admin/records/sql/query.ts';
-import { parseStatement } from '../../admin/records/sql/statement.ts';
+import type { QueryProgress, TopicCoverage } from '../../addons/sql/load-table.ts';
+import { DEFAULT_QUERY_LIMITS, type QueryLimits, type QueryResult, runQuery } from '../../addons/sql/query.ts';
+import { parseStatement } from '../../addons/sql/statement.ts';
 import { NoMatchingTopicError } from '../../admin/records/topic-selection.ts';
 import { parseSpan } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
-import { Command } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connection/connect.ts';
-import { reportGaps } from '../../console/errors/report-gaps.ts';
-import { startProgress } from '../../console/progress.ts';
-import { DECODING_HINT, KEY_DECODING_HINT, recordDecoder } from '../../console/schemas/decoding.ts';
-import type { Shown } from '../../console/show/shown.ts';
-import { noSuchTopic } from '../../console/topics/select.ts';
+import { Command } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { connectAdmin } from '../../cli/connection/connect.ts';
+import { reportGaps } from '../../cli/errors/report-gaps.ts';
+import { startProgress } from '../../cli/progress.ts';
+import { DECODING_HINT, KEY_DECODING_HINT, recordDecoder } from '../../cli/schemas/decoding.ts';
+import type { Shown } from '../../cli/show/shown.ts';
+import { noSuchTopic } from '../../cli/topics/select.ts';
 import { sqlTable } from './options.ts';
 
 const MAX_TIME_MS = 86_400_000;

@@ -1,6 +1,6 @@
 /** The options of `kts sql`. */
-import { DECODING } from '../../console/options/schemas.ts';
-import { BOOTSTRAP, COMMAND_CONFIG, HELP, OUTPUT, tool, VERSION, value, WATCH } from '../../console/options/table.ts';
+import { DECODING } from '../../cli/options/schemas.ts';
+import { BOOTSTRAP, COMMAND_CONFIG, HELP, OUTPUT, tool, VERSION, value, WATCH } from '../../cli/options/table.ts';
 
 export const sqlTable = tool({
   name: 'sql',

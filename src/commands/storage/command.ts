@@ -2,11 +2,11 @@
 
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { randomUuid } from '../../base/uuid.ts';
-import { Command, type StrictFailure } from '../../console/command.ts';
-import { CommandError, uncaughtText, usageError } from '../../console/command-error.ts';
-import { readProperties, warnAboutLiterals } from '../../console/files/properties-file.ts';
-import { startProgress } from '../../console/progress.ts';
-import type { Shown } from '../../console/show/shown.ts';
+import { Command, type StrictFailure } from '../../cli/command.ts';
+import { CommandError, uncaughtText, usageError } from '../../cli/command-error.ts';
+import { readProperties, warnAboutLiterals } from '../../cli/files/properties-file.ts';
+import { startProgress } from '../../cli/progress.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import { storageTable } from './options.ts';
 

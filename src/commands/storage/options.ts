@@ -1,5 +1,5 @@
 /** The options of `kts storage`, which follow the subcommands of kafka-storage.sh (argparse4j). */
-import { DRY_RUN, flag, OUTPUT, SHORT_HELP, tool, value } from '../../console/options/table.ts';
+import { DRY_RUN, flag, OUTPUT, SHORT_HELP, tool, value } from '../../cli/options/table.ts';
 
 const CONFIG = value('--config', 'FILE', "the node's server.properties", { short: '-c', required: true, type: 'file' });
 const RELEASE = value('--release-version', 'VERSION', 'use the feature levels of this release', { short: '-r' });

@@ -1,13 +1,13 @@
 /** `kts streams-application-reset`: kafka-streams-application-reset.sh. */
 import { EXIT } from '../../base/kts-error.ts';
+import { Command, type StrictFailure } from '../../cli/command.ts';
+import { type CommandError, optionConflict, usageError } from '../../cli/command-error.ts';
+import { checkProperties, connect } from '../../cli/connection/connect.ts';
+import { bootstrapOf, clientProperties } from '../../cli/connection/target.ts';
+import { failureText } from '../../cli/errors/java-exceptions.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
-import { Command, type StrictFailure } from '../../console/command.ts';
-import { type CommandError, optionConflict, usageError } from '../../console/command-error.ts';
-import { checkProperties, connect } from '../../console/connection/connect.ts';
-import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
-import { failureText } from '../../console/errors/java-exceptions.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { streamsApplicationResetTable } from './options.ts';
 import { checkMembers, deleteInternalTopics, resetTopics, topicNames } from './reset.ts';
 

@@ -1,7 +1,7 @@
 /** `streams-application-reset`: the options of kafka-streams-application-reset.sh. */
 
-import { RESET_POSITIONS } from '../../console/options/groups.ts';
-import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, sameAs, tool, VERSION, value } from '../../console/options/table.ts';
+import { RESET_POSITIONS } from '../../cli/options/groups.ts';
+import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, sameAs, tool, VERSION, value } from '../../cli/options/table.ts';
 
 export const streamsApplicationResetTable = tool({
   name: 'streams-application-reset',

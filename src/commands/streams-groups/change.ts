@@ -17,28 +17,28 @@ import {
 import { partitionText } from '../../admin/topics/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import { commitOffsets } from '../../client/admin/committed-offsets.ts';
-import { describeStreamsGroup } from '../../client/admin/streams-groups.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
-import { javaText } from '../../console/errors/java-exceptions.ts';
-import { partialFailure } from '../../console/errors/partial-failure.ts';
-import { columns } from '../../console/groups/columns.ts';
-import { deleteOffsetsText, deleteText } from '../../console/groups/delete.ts';
-import { failureHint, withDenials } from '../../console/groups/group-error.ts';
-import { missingGroup } from '../../console/groups/missing-group.ts';
-import { type NewOffset, readOffsetsFile } from '../../console/groups/offsets-file.ts';
-import { previewDeletion } from '../../console/groups/preview-deletion.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
+import { javaText } from '../../cli/errors/java-exceptions.ts';
+import { partialFailure } from '../../cli/errors/partial-failure.ts';
+import { columns } from '../../cli/groups/columns.ts';
+import { deleteOffsetsText, deleteText } from '../../cli/groups/delete.ts';
+import { failureHint, withDenials } from '../../cli/groups/group-error.ts';
+import { missingGroup } from '../../cli/groups/missing-group.ts';
+import { type NewOffset, readOffsetsFile } from '../../cli/groups/offsets-file.ts';
+import { previewDeletion } from '../../cli/groups/preview-deletion.ts';
 import {
   expectedOffsetOf,
   parseTopicArgument,
   rejectMissingGroup,
   targetOf,
   warnIfReadAsUtc,
-} from '../../console/groups/reset.ts';
-import type { GroupActionResult } from '../../console/groups/result.ts';
-import { showReset } from '../../console/groups/show.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+} from '../../cli/groups/reset.ts';
+import type { GroupActionResult } from '../../cli/groups/result.ts';
+import { showReset } from '../../cli/groups/show.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { commitOffsets } from '../../client/admin/committed-offsets.ts';
+import { describeStreamsGroup } from '../../client/admin/streams-groups.ts';
 
 const HINT = 'kts streams-groups --describe shows the group';
 const NO_SCOPE = 'One of the reset scopes should be defined: --all-input-topics, --input-topic.';

@@ -1,15 +1,15 @@
 /** Validates the option combinations of `streams-groups`, in the same order as Kafka's tool. */
-import type { CommandContext } from '../../console/command.ts';
-import { type CommandError, MISSING_BOOTSTRAP, optionConflict, usageError } from '../../console/command-error.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { type CommandError, MISSING_BOOTSTRAP, optionConflict, usageError } from '../../cli/command-error.ts';
 import {
   checkDescribe,
   checkExecution,
   type GroupAction,
   ONE_GROUP,
   onlyAction,
-} from '../../console/groups/action-checks.ts';
-import { groupsOf, RESET_SCENARIOS, rejectConflicts, rejectExtraGroups } from '../../console/groups/check-options.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+} from '../../cli/groups/action-checks.ts';
+import { groupsOf, RESET_SCENARIOS, rejectConflicts, rejectExtraGroups } from '../../cli/groups/check-options.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 
 const PARTS = ['members', 'offsets', 'state', 'topology'];
 const NO_ACTION =

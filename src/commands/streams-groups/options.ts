@@ -1,6 +1,6 @@
 /** `streams-groups`: the options of kafka-streams-groups.sh. */
-import { COMMON_OPTIONS, RESET_TARGETS, STATE } from '../../console/options/groups.ts';
-import { flag, tool, value } from '../../console/options/table.ts';
+import { COMMON_OPTIONS, RESET_TARGETS, STATE } from '../../cli/options/groups.ts';
+import { flag, tool, value } from '../../cli/options/table.ts';
 
 export const streamsGroupsTable = tool({
   name: 'streams-groups',

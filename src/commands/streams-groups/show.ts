@@ -1,9 +1,9 @@
 /** Formats streams groups in the columns of kafka-streams-groups.sh, and as data. */
 import type { StreamsLag } from '../../admin/groups/streams-groups.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
+import { type PartTable, partSheet, partText } from '../../cli/groups/columns.ts';
+import type { Cell, Shown } from '../../cli/show/shown.ts';
 import type { StreamsGroupDescription, StreamsMember, StreamsTasks } from '../../client/admin/streams-group-types.ts';
-import { type PartTable, partSheet, partText } from '../../console/groups/columns.ts';
-import type { Cell, Shown } from '../../console/show/shown.ts';
 
 export type StreamsPart = 'offsets' | 'members' | 'state';
 

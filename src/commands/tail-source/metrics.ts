@@ -1,5 +1,5 @@
 /** Formats a collector's status in Prometheus' text format. */
-import type { CollectorStatus } from '../../sources/tail/options.ts';
+import type { CollectorStatus } from '../../addons/collector/tail/options.ts';
 import { metricFamily, metricLabels } from '../serve-metrics.ts';
 
 /** Only the files with the largest lag get their own series. */

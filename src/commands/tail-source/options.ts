@@ -1,5 +1,5 @@
 /** The options of `kts tail-source`. */
-import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, OUTPUT, tool, VERSION, value } from '../../console/options/table.ts';
+import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, OUTPUT, tool, VERSION, value } from '../../cli/options/table.ts';
 
 const ktsOnly = true;
 

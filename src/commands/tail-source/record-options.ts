@@ -1,8 +1,8 @@
 /** Builds the route for --key, --key-regex and --header. */
 import { basename } from 'node:path';
-import { usageError } from '../../console/command-error.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import type { LineContext, Route } from '../../sources/tail/options.ts';
+import type { LineContext, Route } from '../../addons/collector/tail/options.ts';
+import { usageError } from '../../cli/command-error.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 
 type Template = (context: LineContext) => string | Buffer;
 

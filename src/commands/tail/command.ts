@@ -1,9 +1,9 @@
 /** `kts tail`: prints the newest records of topics, and optionally follows them. */
-import { Command } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { chooseFormat } from '../../console/records/line-format.ts';
-import { topicArguments, withRecordReader } from '../../console/records/record-reader.ts';
-import { noRecordsNotice } from '../../console/records/selection-options.ts';
+import { Command } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { chooseFormat } from '../../cli/records/line-format.ts';
+import { topicArguments, withRecordReader } from '../../cli/records/record-reader.ts';
+import { noRecordsNotice } from '../../cli/records/selection-options.ts';
 import { tailTable } from './options.ts';
 
 export default class Tail extends Command<void> {

@@ -13,9 +13,9 @@ import {
   TOPIC_PATTERNS,
   VALUES,
   WHERE,
-} from '../../console/options/records.ts';
-import { DECODING } from '../../console/options/schemas.ts';
-import { BOOTSTRAP, COMMAND_CONFIG, HELP, tool, VERSION, value } from '../../console/options/table.ts';
+} from '../../cli/options/records.ts';
+import { DECODING } from '../../cli/options/schemas.ts';
+import { BOOTSTRAP, COMMAND_CONFIG, HELP, tool, VERSION, value } from '../../cli/options/table.ts';
 
 export const tailTable = tool({
   name: 'tail',

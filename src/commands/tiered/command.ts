@@ -1,13 +1,14 @@
 /** `kts tiered`: lists and restores the topics in the store of a lost cluster's tiered storage. */
+
+import { listStoredTopics } from '../../addons/backup/tiered/catalog.ts';
+import { restoreTiered } from '../../addons/backup/tiered/restore.ts';
+import type { RestoredTieredPartition } from '../../addons/backup/tiered/types.ts';
 import { counted } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
 import { sizeText } from '../../base/size-text.ts';
-import { Command } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import type { Column, Shown } from '../../console/show/shown.ts';
-import { listStoredTopics } from '../../mirror/tiered/catalog.ts';
-import { restoreTiered } from '../../mirror/tiered/restore.ts';
-import type { RestoredTieredPartition } from '../../mirror/tiered/types.ts';
+import { Command } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import type { Column, Shown } from '../../cli/show/shown.ts';
 import { runWithCluster } from '../backup-run.ts';
 import { pairsOption, timeOption } from '../restore-options.ts';
 import { tieredTable } from './options.ts';

@@ -9,7 +9,7 @@ import {
   SUMMARY_OUTPUT,
   tool,
   value,
-} from '../../console/options/table.ts';
+} from '../../cli/options/table.ts';
 
 const ktsOnly = true;
 const MANY = { ktsOnly, many: true } as const;

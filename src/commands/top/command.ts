@@ -5,13 +5,13 @@
 
 import { ActivityWatch, type ClusterActivity } from '../../admin/cluster/cluster-activity.ts';
 import { isCopyGroup } from '../../admin/records/copy/progress.ts';
-import { Command } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { checkProperties, connect } from '../../console/connection/connect.ts';
-import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
-import { reportFigureGaps } from '../../console/errors/report-gaps.ts';
-import type { Shown } from '../../console/show/shown.ts';
-import { SIGNAL_EXIT, stopExitCode } from '../../console/stop-exit-code.ts';
+import { Command } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { checkProperties, connect } from '../../cli/connection/connect.ts';
+import { bootstrapOf, clientProperties } from '../../cli/connection/target.ts';
+import { reportFigureGaps } from '../../cli/errors/report-gaps.ts';
+import type { Shown } from '../../cli/show/shown.ts';
+import { SIGNAL_EXIT, stopExitCode } from '../../cli/stop-exit-code.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
 import { topTable } from './options.ts';
 import { activityData, brokerSheet, groupSheet, topicSheet } from './sheets.ts';

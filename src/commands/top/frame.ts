@@ -8,10 +8,10 @@ import { lowerBound } from '../../admin/completeness/measured.ts';
 import { countText, plural } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
 import { sizeText } from '../../base/size-text.ts';
-import { fitTable, shortened } from '../../console/show/fit-table.ts';
-import { measuredText } from '../../console/show/measured-text.ts';
-import type { Paint } from '../../console/show/paint.ts';
-import type { Sheet } from '../../console/show/shown.ts';
+import { fitTable, shortened } from '../../cli/show/fit-table.ts';
+import { measuredText } from '../../cli/show/measured-text.ts';
+import type { Paint } from '../../cli/show/paint.ts';
+import type { Sheet } from '../../cli/show/shown.ts';
 import { brokerSheet, groupSheet, type Order, topicSheet } from './sheets.ts';
 
 export const SECTIONS = ['topics', 'groups', 'brokers'] as const;

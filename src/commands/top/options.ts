@@ -1,5 +1,5 @@
 /** The options of `kts top`. */
-import { BOOTSTRAP, COMMAND_CONFIG, HELP, OUTPUT, tool, VERSION, value, WATCH } from '../../console/options/table.ts';
+import { BOOTSTRAP, COMMAND_CONFIG, HELP, OUTPUT, tool, VERSION, value, WATCH } from '../../cli/options/table.ts';
 
 export const topTable = tool({
   name: 'top',

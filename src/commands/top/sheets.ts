@@ -9,9 +9,9 @@ import { spanText } from '../../base/duration.ts';
 import { countText } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
 import { compareNames } from '../../base/sorted.ts';
-import { delayData, measuredText } from '../../console/show/measured-text.ts';
-import { growthText } from '../../console/show/quantity.ts';
-import type { Cell, Column, Mark, Sheet } from '../../console/show/shown.ts';
+import { delayData, measuredText } from '../../cli/show/measured-text.ts';
+import { growthText } from '../../cli/show/quantity.ts';
+import type { Cell, Column, Mark, Sheet } from '../../cli/show/shown.ts';
 
 export const ORDERS = ['messages', 'bytes', 'size', 'name'] as const;
 export type Order = (typeof ORDERS)[number];

@@ -1,10 +1,10 @@
 /** Validates the option combinations of `topics` in the same order as Kafka's tool. */
 
 import { shellQuoted } from '../../base/shell-words.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { conflictText, missingText, usageError } from '../../console/command-error.ts';
-import { defaultTopic } from '../../console/connection/profiles.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { conflictText, missingText, usageError } from '../../cli/command-error.ts';
+import { defaultTopic } from '../../cli/connection/profiles.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 
 const ACTIONS = ['list', 'describe', 'create', 'alter', 'empty', 'delete'] as const;
 export type TopicsAction = (typeof ACTIONS)[number];

@@ -6,17 +6,17 @@ import { findLeaderWaits } from '../../admin/topics/leader-waits.ts';
 import { partitionText } from '../../admin/topics/partition-list.ts';
 import { AddressError } from '../../base/address-error.ts';
 import { leaderWaitTexts } from '../../base/leader-wait.ts';
+import { Command, type StrictFailure } from '../../cli/command.ts';
+import type { CommandError } from '../../cli/command-error.ts';
+import { connectAdmin } from '../../cli/connection/connect.ts';
+import { reportFigureGaps, reportGaps } from '../../cli/errors/report-gaps.ts';
+import { formatOf } from '../../cli/show/format.ts';
+import type { Shown } from '../../cli/show/shown.ts';
+import { matching, selectNamedTopics, selectTopics } from '../../cli/topics/select.ts';
+import { noteRemoteRecords, protectRemoteMetadata } from '../../cli/topics/tiered.ts';
 import { type ListedTopic, listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
-import { Command, type StrictFailure } from '../../console/command.ts';
-import type { CommandError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connection/connect.ts';
-import { reportFigureGaps, reportGaps } from '../../console/errors/report-gaps.ts';
-import { formatOf } from '../../console/show/format.ts';
-import type { Shown } from '../../console/show/shown.ts';
-import { matching, selectNamedTopics, selectTopics } from '../../console/topics/select.ts';
-import { noteRemoteRecords, protectRemoteMetadata } from '../../console/topics/tiered.ts';
 import { hasCollisionChars } from '../../protocol/topic-name.ts';
 import { alter, COLLISION_WARNING, create, remove } from './change.ts';
 import { checkTopicsOptions, isKtsAction, type TopicsAction, topicsOf } from './check-options.ts';
@@ -109,7 +109,7 @@ export default class Topics extends Command<TopicsResult> {
 
   /** Prompts for the topic. Only default mode gets here, because strict mode has already rejected a missing name. */
   async #ask(cluster: ClusterClient, action: ChangeAction): Promise<string> {
-    const { askForNewTopic, askForTopic } = await import('../../console/topics/ask.ts');
+    const { askForNewTopic, askForTopic } = await import('../../cli/topics/ask.ts');
     const question = `Topic to ${action}:`;
     if (action === 'create') return askForNewTopic(this.context, question);
     const hint = `kts topics --${action} NAME`;

@@ -1,6 +1,6 @@
 /** Asks for confirmation on a terminal: for topics that the user did not name, and for changes with a preview. */
-import type { Command, CommandContext } from '../../console/command.ts';
-import { canPrompt, confirm, type StateReader } from '../../console/prompt.ts';
+import type { Command, CommandContext } from '../../cli/command.ts';
+import { canPrompt, confirm, type StateReader } from '../../cli/prompt.ts';
 
 /** Returns without a prompt in strict mode, in scripts, and if `pattern` spells out every name. Throws if the user declines. */
 export async function confirmMatches(

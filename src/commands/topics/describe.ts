@@ -14,12 +14,12 @@ import {
 import { inJavaOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
+import { CommandError } from '../../cli/command-error.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { noSuchTopic, selectTopics } from '../../cli/topics/select.ts';
 import { type ConfigEntry, ConfigSource } from '../../client/admin/configs.ts';
 import { describeTopicById, describeTopics, listTopics, type TopicDescription } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { CommandError } from '../../console/command-error.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { noSuchTopic, selectTopics } from '../../console/topics/select.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { FILTERS } from './check-options.ts';

@@ -11,10 +11,10 @@ import { findUnread, readCommits } from '../../admin/warnings/retention-loss.ts'
 import { namesText } from '../../admin/warnings/warning.ts';
 import { counted } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
+import type { Command, CommandContext } from '../../cli/command.ts';
+import { partialFailure } from '../../cli/errors/partial-failure.ts';
+import { noteRemoteRecords } from '../../cli/topics/tiered.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import type { Command, CommandContext } from '../../console/command.ts';
-import { partialFailure } from '../../console/errors/partial-failure.ts';
-import { noteRemoteRecords } from '../../console/topics/tiered.ts';
 import { confirmPreview, type PreviewedChange } from './confirm.ts';
 
 type Partitions = readonly EmptiedPartition[];

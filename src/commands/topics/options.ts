@@ -10,7 +10,7 @@ import {
   VERSION,
   value,
   WATCH,
-} from '../../console/options/table.ts';
+} from '../../cli/options/table.ts';
 
 export const topicsTable = tool({
   name: 'topics',

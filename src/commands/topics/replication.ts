@@ -10,13 +10,13 @@ import { namesOf, namesText } from '../../admin/warnings/warning.ts';
 import { counted } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
 import { StateChangedError } from '../../base/state-changed.ts';
+import type { Command, CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { partialFailure } from '../../cli/errors/partial-failure.ts';
+import { reportWarnings } from '../../cli/errors/report-warnings.ts';
 import { configValues, ResourceType } from '../../client/admin/configs.ts';
 import { alterReassignments } from '../../client/admin/partitions.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import type { Command, CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { partialFailure } from '../../console/errors/partial-failure.ts';
-import { reportWarnings } from '../../console/errors/report-warnings.ts';
 import { confirmPreview, type PreviewedChange } from './confirm.ts';
 
 const MIN_ISR = 'min.insync.replicas';

@@ -5,8 +5,8 @@ import { remoteFigure, remoteLogOf, type TieredPartition } from '../../admin/tie
 import { spanText } from '../../base/duration.ts';
 import { counted } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
-import { measuredText } from '../../console/show/measured-text.ts';
-import type { Cell, Column, Sheet } from '../../console/show/shown.ts';
+import { measuredText } from '../../cli/show/measured-text.ts';
+import type { Cell, Column, Sheet } from '../../cli/show/shown.ts';
 
 const COLUMNS: readonly Column[] = [
   { head: 'START', key: 'start_offset', right: true },

@@ -4,7 +4,7 @@ import type { TieredPartition } from '../../admin/tiered/tiered-partition.ts';
 import { isInternalTopic } from '../../admin/topics/internal-topic.ts';
 import { partitionText } from '../../admin/topics/partition-list.ts';
 import { replicationFactor, type TopicStatus } from '../../admin/topics/topics.ts';
-import type { Cell, Mark, Sheet, Shown } from '../../console/show/shown.ts';
+import type { Cell, Mark, Sheet, Shown } from '../../cli/show/shown.ts';
 import { type DescribeResult, overridesOf } from './describe.ts';
 import { tieredData, withTieredColumns } from './show-tiered.ts';
 

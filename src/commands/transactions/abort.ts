@@ -6,10 +6,10 @@ import { fenceProducerIf, requireOpenAt, type TransactionStart } from '../../adm
 import { partitionText } from '../../admin/topics/partition-list.ts';
 import { type TransactionsClient, transactionAt } from '../../admin/transactions.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import { abortTransaction, type TransactionToAbort } from '../../client/admin/transactions.ts';
 import { OffsetSpec, requireOffsets } from '../../client/offsets.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { partitionOf, transactionOf } from './describe.ts';
 import { withFailureMessage } from './errors.ts';
 

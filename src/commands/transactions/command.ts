@@ -1,10 +1,11 @@
 /** `kts transactions`: kafka-transactions.sh. */
+
+import { Command, type StrictFailure } from '../../cli/command.ts';
+import type { CommandError } from '../../cli/command-error.ts';
+import { connectAdmin } from '../../cli/connection/connect.ts';
+import { OptionError } from '../../cli/parser/option-error.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
-import { Command, type StrictFailure } from '../../console/command.ts';
-import type { CommandError } from '../../console/command-error.ts';
-import { connectAdmin } from '../../console/connection/connect.ts';
-import { OptionError } from '../../console/parser/option-error.ts';
-import type { Shown } from '../../console/show/shown.ts';
 import { runAbort } from './abort.ts';
 import { describe } from './describe.ts';
 import { transactionsTable } from './options.ts';

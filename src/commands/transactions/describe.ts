@@ -5,6 +5,11 @@
 import { partitionText } from '../../admin/topics/partition-list.ts';
 import { findHangingTransactions, listAllTransactions, type TransactionsClient } from '../../admin/transactions.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { requireNode } from '../../cli/cluster/require-node.ts';
+import type { Command } from '../../cli/command.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
+import { reportGaps } from '../../cli/errors/report-gaps.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import {
   describeProducers,
   describeTransaction,
@@ -13,11 +18,6 @@ import {
 } from '../../client/admin/transactions.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
-import { requireNode } from '../../console/cluster/require-node.ts';
-import type { Command } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
-import { reportGaps } from '../../console/errors/report-gaps.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { hasErrorCode, KafkaError } from '../../protocol/kafka-error.ts';
 import { withFailureMessage } from './errors.ts';

@@ -1,10 +1,10 @@
 /** Converts failed transaction requests to errors that have a message for each mode. */
 
 import { KtsError } from '../../base/kts-error.ts';
+import { CommandError } from '../../cli/command-error.ts';
+import { exitCodeOf } from '../../cli/errors/exit-code.ts';
+import { missingFeature } from '../../cli/errors/missing-feature.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
-import { CommandError } from '../../console/command-error.ts';
-import { exitCodeOf } from '../../console/errors/exit-code.ts';
-import { missingFeature } from '../../console/errors/missing-feature.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 

@@ -13,7 +13,7 @@ import {
   tool,
   value,
   WATCH,
-} from '../../console/options/table.ts';
+} from '../../cli/options/table.ts';
 
 const CONNECTION: readonly OptionRow[] = [BROKERS, COMMAND_CONFIG];
 const ID = "the producer's transactional.id";

@@ -1,9 +1,9 @@
 /** Formats transactions and producers in the columns of kafka-transactions.sh, and as data. */
 import { partitionText } from '../../admin/topics/partition-list.ts';
 import type { OpenTransaction } from '../../admin/transactions.ts';
+import type { Cell, Shown } from '../../cli/show/shown.ts';
+import { tabbedTable } from '../../cli/show/tabbed-table.ts';
 import type { ListedTransaction, ProducerState, TransactionDescription } from '../../client/admin/transactions.ts';
-import type { Cell, Shown } from '../../console/show/shown.ts';
-import { tabbedTable } from '../../console/show/tabbed-table.ts';
 
 const MINUTE_MS = 60_000;
 

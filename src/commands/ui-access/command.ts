@@ -1,19 +1,25 @@
 /** `kts ui-access`: edits the dashboard's access file. A running dashboard sees each change at its next request. */
+
+import { type AccessStore, accessFileOf, openAccessStore } from '../../addons/dashboard/server/access/access-store.ts';
+import type { Password } from '../../addons/dashboard/server/access/accounts.ts';
+import { auditedFields } from '../../addons/dashboard/server/access/audit-trail.ts';
+import { randomSecret } from '../../addons/dashboard/server/access/credentials.ts';
+import { checkNewPassword } from '../../addons/dashboard/server/access/passwords.ts';
+import {
+  nameSchema,
+  roleNamesSchema,
+  roleSchema,
+  tokenDaysSchema,
+} from '../../addons/dashboard/server/access/schemas.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { printable } from '../../base/printable.ts';
-import { Command } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { defaultDashboardFile } from '../../console/data-directory.ts';
-import { readText } from '../../console/files/text-file.ts';
-import type { Shown } from '../../console/show/shown.ts';
+import { Command } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { defaultDashboardFile } from '../../cli/data-directory.ts';
+import { readText } from '../../cli/files/text-file.ts';
+import type { Shown } from '../../cli/show/shown.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
-import { type AccessStore, accessFileOf, openAccessStore } from '../../web/server/access/access-store.ts';
-import type { Password } from '../../web/server/access/accounts.ts';
-import { auditedFields } from '../../web/server/access/audit-trail.ts';
-import { randomSecret } from '../../web/server/access/credentials.ts';
-import { checkNewPassword } from '../../web/server/access/passwords.ts';
-import { nameSchema, roleNamesSchema, roleSchema, tokenDaysSchema } from '../../web/server/access/schemas.ts';
 import { accessListing, auditListing } from './listings.ts';
 import { uiAccessTable } from './options.ts';
 

@@ -1,6 +1,7 @@
 /** The output of `kts ui-access list` and `kts ui-access audit`. */
-import type { Column, Shown } from '../../console/show/shown.ts';
-import type { AccessStore } from '../../web/server/access/access-store.ts';
+
+import type { AccessStore } from '../../addons/dashboard/server/access/access-store.ts';
+import type { Column, Shown } from '../../cli/show/shown.ts';
 
 function columns(...keys: string[]): Column[] {
   return keys.map((key) => ({ key, head: key.replaceAll('_', ' ').toUpperCase() }));

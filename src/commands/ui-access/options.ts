@@ -1,5 +1,5 @@
 /** The options of `kts ui-access`. */
-import { HELP, OUTPUT, tool, VERSION, value } from '../../console/options/table.ts';
+import { HELP, OUTPUT, tool, VERSION, value } from '../../cli/options/table.ts';
 
 const many = { ktsOnly: true, many: true } as const;
 

@@ -1,16 +1,17 @@
 /** Reads the options of `kts ui` that decide who can reach the dashboard. */
-import { nearestWord } from '../../base/nearest.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { readProperties } from '../../console/files/properties-file.ts';
-import { readText } from '../../console/files/text-file.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
+
 import {
   type AccessOptions,
   accessOptionsFromEnvironment,
   type OidcOptions,
   withoutLineBreak,
-} from '../../web/server/access-options.ts';
+} from '../../addons/dashboard/server/access-options.ts';
+import { nearestWord } from '../../base/nearest.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { readProperties } from '../../cli/files/properties-file.ts';
+import { readText } from '../../cli/files/text-file.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 
 const OIDC_KEYS = ['issuer', 'client.id', 'client.secret', 'scopes', 'name.claim', 'roles.claim'];
 const ROLE_PREFIX = 'role.';

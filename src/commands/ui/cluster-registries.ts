@@ -1,8 +1,9 @@
 /** Assigns the URLs of `--schema-registry`, `--connect-url` and `--backup`, given as `[CLUSTER=]URL`, to the clusters that `--cluster` names. */
-import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { optionsOf } from '../../console/connection/registry.ts';
-import type { ClusterOptions } from '../../web/server/cluster.ts';
+
+import type { ClusterOptions } from '../../addons/dashboard/server/cluster.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { optionsOf } from '../../cli/connection/registry.ts';
 
 const PORTS = { 'schema-registry': 8081, 'connect-url': 8083 };
 

@@ -1,19 +1,20 @@
 /** `kts ui`: runs the web dashboard for one or more clusters until it is stopped. */
-import { Command } from '../../console/command.ts';
-import { checkPort, usageError } from '../../console/command-error.ts';
-import { checkProperties } from '../../console/connection/connect.ts';
-import { connectOptions, profileConnectOptions } from '../../console/connection/connect-cluster.ts';
-import { profileNamed, selectedProfile } from '../../console/connection/profiles.ts';
-import { profileRegistryOptions, registryOptions } from '../../console/connection/registry.ts';
-import { bootstrapOf, clientProperties, profileProperties, profileServers } from '../../console/connection/target.ts';
-import { defaultDashboardFile } from '../../console/data-directory.ts';
-import { readProperties } from '../../console/files/properties-file.ts';
-import { replacedConsole } from '../../console/image/dashboard-container.ts';
+
+import type { ClusterOptions } from '../../addons/dashboard/server/cluster.ts';
+import { type DashboardOptions, startDashboard } from '../../addons/dashboard/server/dashboard.ts';
+import type { StorageOptions } from '../../addons/dashboard/server/storage.ts';
+import { Command } from '../../cli/command.ts';
+import { checkPort, usageError } from '../../cli/command-error.ts';
+import { checkProperties } from '../../cli/connection/connect.ts';
+import { connectOptions, profileConnectOptions } from '../../cli/connection/connect-cluster.ts';
+import { profileNamed, selectedProfile } from '../../cli/connection/profiles.ts';
+import { profileRegistryOptions, registryOptions } from '../../cli/connection/registry.ts';
+import { bootstrapOf, clientProperties, profileProperties, profileServers } from '../../cli/connection/target.ts';
+import { defaultDashboardFile } from '../../cli/data-directory.ts';
+import { readProperties } from '../../cli/files/properties-file.ts';
+import { replacedConsole } from '../../cli/image/dashboard-container.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { registryClientOptions } from '../../schemas/registry-properties.ts';
-import type { ClusterOptions } from '../../web/server/cluster.ts';
-import { type DashboardOptions, startDashboard } from '../../web/server/dashboard.ts';
-import type { StorageOptions } from '../../web/server/storage.ts';
 import { readAccessOptions } from './access.ts';
 import { parseUrls, withBackups, withConnectUrls, withRegistries } from './cluster-registries.ts';
 import { brokerFinder, type ImportedCluster, type ImportedSetup, withImportedOptions } from './imported-setup.ts';

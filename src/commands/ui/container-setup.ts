@@ -3,11 +3,11 @@
  * there, so it always requires signing in, even if the replaced console did not.
  */
 import { join } from 'node:path';
-import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import { readProperties } from '../../console/files/properties-file.ts';
-import { consolePort, EFAK_CONFIG_FILE, type ReplacedConsole } from '../../console/image/dashboard-container.ts';
-import { withoutLineBreak } from '../../web/server/access-options.ts';
+import { withoutLineBreak } from '../../addons/dashboard/server/access-options.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import { readProperties } from '../../cli/files/properties-file.ts';
+import { consolePort, EFAK_CONFIG_FILE, type ReplacedConsole } from '../../cli/image/dashboard-container.ts';
 import { efakSetup } from './efak-config.ts';
 import {
   type ImportedCluster,

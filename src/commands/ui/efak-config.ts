@@ -1,6 +1,7 @@
 /** Reads EFAK's system-config.properties. Keys may have the prefix `efak.` or the older `kafka.eagle.`. */
-import { usageError } from '../../console/command-error.ts';
-import type { ClusterPolicy } from '../../web/server/cluster-policy.ts';
+
+import type { ClusterPolicy } from '../../addons/dashboard/server/cluster-policy.ts';
+import { usageError } from '../../cli/command-error.ts';
 import {
   type ImportedCluster,
   type ImportedSetup,

@@ -1,11 +1,12 @@
 /** The dashboard's settings as read from the configuration of EFAK, kafka-manager or kafka-ui. */
+
+import type { ClusterPolicy } from '../../addons/dashboard/server/cluster-policy.ts';
+import type { DashboardOptions } from '../../addons/dashboard/server/dashboard.ts';
+import { joinAddresses, parseZookeeperConnect } from '../../addons/zookeeper/addresses.ts';
 import type { ConnectorAdminOptions } from '../../admin/connectors/types.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { usageError } from '../../console/command-error.ts';
+import { usageError } from '../../cli/command-error.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
-import type { ClusterPolicy } from '../../web/server/cluster-policy.ts';
-import type { DashboardOptions } from '../../web/server/dashboard.ts';
-import { joinAddresses, parseZookeeperConnect } from '../../zookeeper/addresses.ts';
 
 export interface ImportedCluster {
   readonly name: string;
@@ -72,7 +73,7 @@ export function brokerFinder(
 ): () => Promise<string> {
   let logged = '';
   return async () => {
-    const { ensembleView } = await import('../../zookeeper/ensemble-view.ts');
+    const { ensembleView } = await import('../../addons/zookeeper/ensemble-view.ts');
     const view = await ensembleView(parseZookeeperConnect(servers).servers, runtime);
     if (view !== null && view.brokers.length > 0) return joinAddresses(view.brokers);
     const [problem, hint] =

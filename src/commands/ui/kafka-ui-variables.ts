@@ -1,6 +1,7 @@
 /** Reads the variables of kafka-ui (Provectus and Kafbat). As in Spring, most underscores in a name are optional. */
-import { usageError } from '../../console/command-error.ts';
-import { withoutLineBreak } from '../../web/server/access-options.ts';
+
+import { withoutLineBreak } from '../../addons/dashboard/server/access-options.ts';
+import { usageError } from '../../cli/command-error.ts';
 import {
   type ImportedCluster,
   type ImportedSetup,

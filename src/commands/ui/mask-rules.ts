@@ -1,9 +1,10 @@
 /** Builds the rules for masking messages from `--mask`, `--mask-except` and kafka-ui's variables. */
+
+import type { FieldPath, FieldSelector, MaskRule } from '../../addons/dashboard/server/messages/masking.ts';
 import { parsePath } from '../../admin/records/json-path.ts';
 import { expandWildcards, hasRegexSyntax } from '../../base/name-pattern.ts';
-import { usageError } from '../../console/command-error.ts';
+import { usageError } from '../../cli/command-error.ts';
 import { compileLinearRegex } from '../../runtime/linear-regex.ts';
-import type { FieldPath, FieldSelector, MaskRule } from '../../web/server/messages/masking.ts';
 
 const EXAMPLE = "for example --mask 'orders-.*=email,payment.card'";
 const EXCEPT_EXAMPLE = "for example --mask-except 'orders-.*=id,status,address.country'";

@@ -1,5 +1,5 @@
 /** The options of `kts ui`. */
-import { FRAMING, PROTO_PATH } from '../../console/options/schemas.ts';
+import { FRAMING, PROTO_PATH } from '../../cli/options/schemas.ts';
 import {
   BOOTSTRAP,
   COMMAND_CONFIG,
@@ -10,7 +10,7 @@ import {
   tool,
   VERSION,
   value,
-} from '../../console/options/table.ts';
+} from '../../cli/options/table.ts';
 
 export const MAX_HISTORY_DAYS = 90;
 const FILE = { ktsOnly: true, type: 'file' } as const;

@@ -1,12 +1,13 @@
 /** Reads the schema files that `--key-schema` and `--value-schema` assign to topics. */
+
+import type { ClusterOptions } from '../../addons/dashboard/server/cluster.ts';
 import type { LocalSchema } from '../../admin/records/schema-decoder.ts';
-import type { CommandContext } from '../../console/command.ts';
-import { usageError } from '../../console/command-error.ts';
-import type { ParsedOptions } from '../../console/parser/parsed-options.ts';
-import { framingOption, rejectSchemaOptions } from '../../console/schemas/framing.ts';
-import { readSchemaFile } from '../../console/schemas/schema-file.ts';
+import type { CommandContext } from '../../cli/command.ts';
+import { usageError } from '../../cli/command-error.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { framingOption, rejectSchemaOptions } from '../../cli/schemas/framing.ts';
+import { readSchemaFile } from '../../cli/schemas/schema-file.ts';
 import type { SchemaPart } from '../../schemas/wire-format.ts';
-import type { ClusterOptions } from '../../web/server/cluster.ts';
 import { topicMatcher } from './mask-rules.ts';
 
 type Lookup = (topic: string) => LocalSchema | undefined;

@@ -1,14 +1,15 @@
 /** `kts verifiable-consumer`: kafka-verifiable-consumer.sh. Its output is meant to be parsed by programs. */
+
+import { Command, type StrictFailure } from '../../cli/command.ts';
+import { CommandError } from '../../cli/command-error.ts';
+import { checkConsumerProperties, connect } from '../../cli/connection/connect.ts';
+import { requiredTopic } from '../../cli/connection/profiles.ts';
+import { bootstrapOf } from '../../cli/connection/target.ts';
+import { StopRequest } from '../../cli/perf/stop-request.ts';
+import { type ReadEventsPlan, readEvents } from '../../cli/verifiable/consume-events.ts';
+import { reportConsumerFailure, runConsumerLifecycle } from '../../cli/verifiable/consumer-lifecycle.ts';
+import { Events, verifiableFailure, verifiableProperties } from '../../cli/verifiable/events.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
-import { Command, type StrictFailure } from '../../console/command.ts';
-import { CommandError } from '../../console/command-error.ts';
-import { checkConsumerProperties, connect } from '../../console/connection/connect.ts';
-import { requiredTopic } from '../../console/connection/profiles.ts';
-import { bootstrapOf } from '../../console/connection/target.ts';
-import { StopRequest } from '../../console/perf/stop-request.ts';
-import { type ReadEventsPlan, readEvents } from '../../console/verifiable/consume-events.ts';
-import { reportConsumerFailure, runConsumerLifecycle } from '../../console/verifiable/consumer-lifecycle.ts';
-import { Events, verifiableFailure, verifiableProperties } from '../../console/verifiable/events.ts';
 import { verifiableConsumerTable } from './options.ts';
 
 const remoteAssignor = (name: string): [string, string] => ['group.remote.assignor', name];

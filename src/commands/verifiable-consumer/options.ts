@@ -1,5 +1,5 @@
 /** `verifiable-consumer`: the options of kafka-verifiable-consumer.sh (argparse4j, without subcommands). */
-import { BOOTSTRAP, flag, SHORT_HELP, sameAs, tool, value } from '../../console/options/table.ts';
+import { BOOTSTRAP, flag, SHORT_HELP, sameAs, tool, value } from '../../cli/options/table.ts';
 
 const NUMBER = { type: 'int32' } as const;
 

@@ -2,16 +2,16 @@
 
 import { javaDoubleText } from '../../base/java/double.ts';
 import { EXIT } from '../../base/kts-error.ts';
+import { Command, type StrictFailure } from '../../cli/command.ts';
+import { type CommandError, usageError } from '../../cli/command-error.ts';
+import { connect } from '../../cli/connection/connect.ts';
+import { requiredTopic } from '../../cli/connection/profiles.ts';
+import { bootstrapOf } from '../../cli/connection/target.ts';
+import { LoadPreview } from '../../cli/perf/load-preview.ts';
+import { StopRequest } from '../../cli/perf/stop-request.ts';
+import { producerPlan } from '../../cli/producer/producer-settings.ts';
+import { Events, verifiableFailure, verifiableProperties } from '../../cli/verifiable/events.ts';
 import { Producer } from '../../client/producer/producer.ts';
-import { Command, type StrictFailure } from '../../console/command.ts';
-import { type CommandError, usageError } from '../../console/command-error.ts';
-import { connect } from '../../console/connection/connect.ts';
-import { requiredTopic } from '../../console/connection/profiles.ts';
-import { bootstrapOf } from '../../console/connection/target.ts';
-import { LoadPreview } from '../../console/perf/load-preview.ts';
-import { StopRequest } from '../../console/perf/stop-request.ts';
-import { producerPlan } from '../../console/producer/producer-settings.ts';
-import { Events, verifiableFailure, verifiableProperties } from '../../console/verifiable/events.ts';
 import { verifiableProducerTable } from './options.ts';
 import { NumberSender, type NumbersPlan } from './send-numbers.ts';
 

@@ -1,5 +1,5 @@
 /** `verifiable-producer`: the options of kafka-verifiable-producer.sh (argparse4j, without subcommands). */
-import { BROKERS, DRY_RUN, SHORT_HELP, sameAs, tool, value } from '../../console/options/table.ts';
+import { BROKERS, DRY_RUN, SHORT_HELP, sameAs, tool, value } from '../../cli/options/table.ts';
 
 const NUMBER = { type: 'int32' } as const;
 

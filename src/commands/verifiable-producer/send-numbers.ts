@@ -1,8 +1,9 @@
 /** Sends increasing numbers and prints the result of each. */
+
+import { javaClass } from '../../cli/errors/java-exceptions.ts';
+import type { StopRequest } from '../../cli/perf/stop-request.ts';
+import type { Events } from '../../cli/verifiable/events.ts';
 import type { Producer } from '../../client/producer/producer.ts';
-import { javaClass } from '../../console/errors/java-exceptions.ts';
-import type { StopRequest } from '../../console/perf/stop-request.ts';
-import type { Events } from '../../console/verifiable/events.ts';
 import { nextTurn } from '../../runtime/scheduling/deadline.ts';
 
 /** The maximum number of records in flight, which bounds memory use. */

@@ -1,19 +1,20 @@
 /**
  * `kts verifiable-share-consumer`: kafka-verifiable-share-consumer.sh. Its output is meant to be parsed by programs.
  */
+
+import { Command, type StrictFailure } from '../../cli/command.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
+import { connect } from '../../cli/connection/connect.ts';
+import { requiredTopic } from '../../cli/connection/profiles.ts';
+import { bootstrapOf, clientProperties } from '../../cli/connection/target.ts';
+import { StopRequest } from '../../cli/perf/stop-request.ts';
+import { shareConsumerPlan } from '../../cli/share-consumer/share-consumer-plan.ts';
+import { setStartPosition } from '../../cli/share-consumer/start-position.ts';
+import { reportConsumerFailure, runConsumerLifecycle } from '../../cli/verifiable/consumer-lifecycle.ts';
+import { Events, verifiableFailure } from '../../cli/verifiable/events.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { AcknowledgeType } from '../../client/share-consumer/acknowledgements.ts';
 import { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
-import { Command, type StrictFailure } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
-import { connect } from '../../console/connection/connect.ts';
-import { requiredTopic } from '../../console/connection/profiles.ts';
-import { bootstrapOf, clientProperties } from '../../console/connection/target.ts';
-import { StopRequest } from '../../console/perf/stop-request.ts';
-import { shareConsumerPlan } from '../../console/share-consumer/share-consumer-plan.ts';
-import { setStartPosition } from '../../console/share-consumer/start-position.ts';
-import { reportConsumerFailure, runConsumerLifecycle } from '../../console/verifiable/consumer-lifecycle.ts';
-import { Events, verifiableFailure } from '../../console/verifiable/events.ts';
 import { verifiableShareConsumerTable } from './options.ts';
 import { ShareEvents, type ShareEventsPlan } from './share-events.ts';
 

@@ -1,5 +1,5 @@
 /** `verifiable-share-consumer`: the options of kafka-verifiable-share-consumer.sh (argparse4j, without subcommands). */
-import { BOOTSTRAP, flag, SHORT_HELP, sameAs, tool, value } from '../../console/options/table.ts';
+import { BOOTSTRAP, flag, SHORT_HELP, sameAs, tool, value } from '../../cli/options/table.ts';
 
 export const verifiableShareConsumerTable = tool({
   name: 'verifiable-share-consumer',

@@ -1,10 +1,11 @@
 /** Reads as a member of a share group, and prints each poll and each acknowledgement. */
+
+import type { StopRequest } from '../../cli/perf/stop-request.ts';
+import { recordFields } from '../../cli/verifiable/consume-events.ts';
+import type { Events } from '../../cli/verifiable/events.ts';
 import type { AcknowledgedOffsets, AcknowledgeType } from '../../client/share-consumer/acknowledgements.ts';
 import type { ShareRecord } from '../../client/share-consumer/record.ts';
 import type { ShareConsumer } from '../../client/share-consumer/share-consumer.ts';
-import type { StopRequest } from '../../console/perf/stop-request.ts';
-import { recordFields } from '../../console/verifiable/consume-events.ts';
-import type { Events } from '../../console/verifiable/events.ts';
 
 const POLL_MS = 5_000;
 

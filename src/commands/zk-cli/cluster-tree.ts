@@ -2,6 +2,8 @@
  * Presents the cluster metadata as the tree that Kafka kept in ZooKeeper, with the same paths and JSON. The tree is
  * read from the brokers for every command.
  */
+
+import type { EnsembleView } from '../../addons/zookeeper/ensemble-view.ts';
 import { addressText } from '../../base/address-text.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import type { ClusterNode } from '../../client/admin/cluster.ts';
@@ -9,7 +11,6 @@ import { ConfigSource, ResourceType } from '../../client/admin/configs.ts';
 import type { OngoingReassignment } from '../../client/admin/partitions.ts';
 import type { TopicDescription } from '../../client/admin/topics.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import type { EnsembleView } from '../../zookeeper/ensemble-view.ts';
 import { USER_ZNODES_TOPIC } from './user-znodes.ts';
 import { addZnode, createZnode, ROOT, type Tree } from './znode.ts';
 

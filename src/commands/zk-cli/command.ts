@@ -1,17 +1,17 @@
 /** `kts zk-cli`: zkCli.sh and zookeeper-shell.sh, which browse the cluster metadata as a ZooKeeper tree. */
 
+import { joinAddresses, zookeeperServers } from '../../addons/zookeeper/addresses.ts';
+import { type EnsembleView, ensembleView } from '../../addons/zookeeper/ensemble-view.ts';
+import { failureWithHint } from '../../addons/zookeeper/strict-failure.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { Command } from '../../cli/command.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
+import { connect } from '../../cli/connection/connect.ts';
+import { inputLines } from '../../cli/input-lines.ts';
 import { Admin } from '../../client/admin/admin.ts';
 import { completions, DEPRECATED, splitLine, ZkShell } from '../../commands/zk-cli/zk-shell.ts';
-import { Command } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
-import { connect } from '../../console/connection/connect.ts';
-import { inputLines } from '../../console/input-lines.ts';
 import type { Address } from '../../network/address.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { joinAddresses, zookeeperServers } from '../../zookeeper/addresses.ts';
-import { type EnsembleView, ensembleView } from '../../zookeeper/ensemble-view.ts';
-import { failureWithHint } from '../../zookeeper/strict-failure.ts';
 import { zkCliTable } from './options.ts';
 import { ShellError } from './shell-errors.ts';
 

@@ -1,5 +1,5 @@
 /** The options of `kts zk-cli`. */
-import { HELP, tool, VERSION } from '../../console/options/table.ts';
+import { HELP, tool, VERSION } from '../../cli/options/table.ts';
 
 export const zkCliTable = tool({
   name: 'zk-cli',

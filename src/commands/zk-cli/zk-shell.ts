@@ -3,11 +3,11 @@
  * lines to print, or throws a ShellError.
  */
 
+import type { EnsembleView } from '../../addons/zookeeper/ensemble-view.ts';
 import { DATE_TO_STRING, dateFormatter } from '../../base/java/date-format.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Clock } from '../../runtime/runtime.ts';
-import type { EnsembleView } from '../../zookeeper/ensemble-view.ts';
 import { clusterTree, isClusterPath, needsBroker } from './cluster-tree.ts';
 import { missingNode, rejectClusterPath, ShellError, unknownCommand } from './shell-errors.ts';
 import { readUserZnodes, writeUserZnodes } from './user-znodes.ts';

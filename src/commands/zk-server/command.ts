@@ -1,12 +1,12 @@
 /** `kts zk-server`: zkServer.sh, which manages the controller that replaces one member of a ZooKeeper ensemble. */
 import { resolve } from 'node:path';
+import { failureWithHint } from '../../addons/zookeeper/strict-failure.ts';
+import { Command } from '../../cli/command.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
+import { logDirectory } from '../../cli/data-directory.ts';
+import { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import { EnsembleMember, LOOPBACK, zooConfigPath } from '../../commands/zk-server/ensemble-member.ts';
-import { Command } from '../../console/command.ts';
-import { CommandError, usageError } from '../../console/command-error.ts';
-import { logDirectory } from '../../console/data-directory.ts';
-import { ParsedOptions } from '../../console/parser/parsed-options.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
-import { failureWithHint } from '../../zookeeper/strict-failure.ts';
 import { zkServerTable } from './options.ts';
 
 const ACTIONS = ['start', 'start-foreground', 'stop', 'restart', 'status', 'version'];
@@ -24,7 +24,7 @@ export default class ZkServer extends Command<void> {
     }
     if (extra !== undefined) throw usageError(`unexpected argument '${extra}'`, 'specify only one file');
     if (action === 'version') {
-      const { versionText } = await import('../../console/version-text.ts');
+      const { versionText } = await import('../../cli/version-text.ts');
       this.context.output.out(versionText());
       return;
     }

@@ -3,14 +3,14 @@
  * only while that pid belongs to a kts controller.
  */
 import { dirname, join, resolve } from 'node:path';
-import { causeWithHint } from '../../console/nodes/reporting-start.ts';
+import { readZooConfig } from '../../addons/zookeeper/config/zoo-config.ts';
+import { ENSEMBLE_CLASS, ensembleMembers } from '../../addons/zookeeper/ensemble-processes.ts';
+import { isFromKts, sendFourLetterWord } from '../../addons/zookeeper/four-letter-client.ts';
+import { causeWithHint } from '../../cli/nodes/reporting-start.ts';
 import { kill, ownProcesses, terminate } from '../../runtime/node/node-children.ts';
 import { WatchedStart } from '../../runtime/node/watched-start.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
-import { readZooConfig } from '../../zookeeper/config/zoo-config.ts';
-import { ENSEMBLE_CLASS, ensembleMembers } from '../../zookeeper/ensemble-processes.ts';
-import { isFromKts, sendFourLetterWord } from '../../zookeeper/four-letter-client.ts';
 
 export type MemberMode = 'leader' | 'follower' | 'standalone';
 

@@ -1,10 +1,11 @@
 /** `kts zookeeper-server-start`: starts a controller from a ZooKeeper configuration file. */
+
+import { ENSEMBLE_CLASS } from '../../addons/zookeeper/ensemble-processes.ts';
 import type { Logger } from '../../base/logger.ts';
+import { usageError } from '../../cli/command-error.ts';
+import type { ToolTable } from '../../cli/options/table.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
-import { usageError } from '../../console/command-error.ts';
-import type { ToolTable } from '../../console/options/table.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
-import { ENSEMBLE_CLASS } from '../../zookeeper/ensemble-processes.ts';
 import ServerStart from '../server-start/command.ts';
 import { zookeeperServerStartTable } from './options.ts';
 
@@ -21,7 +22,7 @@ export default class ZookeeperServerStart extends ServerStart {
     const { env, runtime } = this.context;
     if (this.strict || !env['KTS_CONTAINER'])
       throw usageError('missing configuration file', 'specify a zoo.cfg', USAGE);
-    const { IMAGE_ZOO_CONFIG, writeZooFiles } = await import('../../zookeeper/config/zoo-environment.ts');
+    const { IMAGE_ZOO_CONFIG, writeZooFiles } = await import('../../addons/zookeeper/config/zoo-environment.ts');
     try {
       writeZooFiles(env, runtime.files);
     } catch (error) {
@@ -35,7 +36,7 @@ export default class ZookeeperServerStart extends ServerStart {
     overrides: ReadonlyMap<string, string>,
     logger: Logger,
   ): Promise<BrokerConfig> {
-    const { prepareEnsembleMember } = await import('../../zookeeper/prepare-node.ts');
+    const { prepareEnsembleMember } = await import('../../addons/zookeeper/prepare-node.ts');
     return prepareEnsembleMember(
       { path: file, overrides, hostname: nodeProcesses.hostname },
       this.context.runtime,
@@ -44,7 +45,7 @@ export default class ZookeeperServerStart extends ServerStart {
   }
 
   protected override async noteOf(path: string): Promise<string> {
-    const { readZooConfig } = await import('../../zookeeper/config/zoo-config.ts');
+    const { readZooConfig } = await import('../../addons/zookeeper/config/zoo-config.ts');
     return readZooConfig({ path, hostname: nodeProcesses.hostname }, this.context.runtime.files).note;
   }
 }

@@ -1,5 +1,5 @@
 /** The options of `kts zookeeper-server-start`. */
-import { flag, tool, VERSION, value } from '../../console/options/table.ts';
+import { flag, tool, VERSION, value } from '../../cli/options/table.ts';
 
 export const zookeeperServerStartTable = tool({
   name: 'zookeeper-server-start',

@@ -1,9 +1,10 @@
 /** `kts zookeeper-server-stop`: stops this user's controllers that replace ZooKeeper. */
+
+import { ensembleMembers } from '../../addons/zookeeper/ensemble-processes.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import { Command, type StrictFailure } from '../../console/command.ts';
-import { CommandError } from '../../console/command-error.ts';
+import { Command, type StrictFailure } from '../../cli/command.ts';
+import { CommandError } from '../../cli/command-error.ts';
 import { ownProcesses, terminate } from '../../runtime/node/node-children.ts';
-import { ensembleMembers } from '../../zookeeper/ensemble-processes.ts';
 import { zookeeperServerStopTable } from './options.ts';
 
 export default class ZookeeperServerStop extends Command<readonly number[]> {

@@ -1,5 +1,5 @@
 /** The options of `kts zookeeper-server-stop`. */
-import { HELP, tool, VERSION } from '../../console/options/table.ts';
+import { HELP, tool, VERSION } from '../../cli/options/table.ts';
 
 export const zookeeperServerStopTable = tool({
   name: 'zookeeper-server-stop',

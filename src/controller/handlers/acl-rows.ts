@@ -1,11 +1,11 @@
 /** ACLs: CreateAcls, DeleteAcls, DescribeAcls. */
 
-import { createAclsRow, deleteAclsRow, describeAclsRow } from '../../handlers/acls.ts';
 import { storedAcls } from '../../metadata/acls.ts';
 import type { ApiRow, RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { Operation } from '../../security/authorizer/acl.ts';
+import { createAclsRow, deleteAclsRow, describeAclsRow } from '../../shared-handlers/acls.ts';
 import { createAcls, deleteAcls } from '../acls/change-acls.ts';
 import type { ControllerDeps } from './deps.ts';
 

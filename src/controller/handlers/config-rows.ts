@@ -1,6 +1,5 @@
 /** Configs and features: AlterConfigs, IncrementalAlterConfigs, DescribeConfigs, UpdateFeatures. */
 import { alterLoggersOf } from '../../config/broker-loggers.ts';
-import { describeConfigsRow } from '../../handlers/describe-configs.ts';
 import { describeResources } from '../../metadata/describe-resources.ts';
 import { ConfigResourceType } from '../../metadata/image.ts';
 import { MERGED_REPORTS, REPORT_TYPE } from '../../metadata/reported-settings.ts';
@@ -22,6 +21,7 @@ import { CLUSTER_NAME, Operation, ResourceType } from '../../security/authorizer
 import type { Authorization } from '../../security/authorizer/authorization.ts';
 import { configAuthorizationError } from '../../security/authorizer/config-permissions.ts';
 import { denialMessage } from '../../security/authorizer/denial-messages.ts';
+import { describeConfigsRow } from '../../shared-handlers/describe-configs.ts';
 import { alterConfigs, incrementalAlterConfigs } from '../configs/alter-configs.ts';
 import { reportSettings } from '../configs/report-settings.ts';
 import { featureUpdates, updateFeatures } from '../features/update-features.ts';

@@ -1,7 +1,7 @@
 /** The API table of the controller listener. The dispatcher handles ApiVersions itself. */
 
-import { saslRows } from '../../handlers/sasl.ts';
 import type { ApiRow } from '../../network/server/handler.ts';
+import { saslRows } from '../../shared-handlers/sasl.ts';
 import { aclRows } from './acl-rows.ts';
 import { brokerRows } from './broker-rows.ts';
 import { withClusterAuthorization } from './cluster-authorization.ts';

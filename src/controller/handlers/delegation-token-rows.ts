@@ -1,16 +1,16 @@
 /** Delegation tokens: the active controller creates, renews and expires them. Any node describes them. */
 
+import type { ApiRow, RequestContext } from '../../network/server/handler.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { rejectTokenRequest } from '../../security/tokens/delegation-token.ts';
 import {
   authorizeOwner,
   requesterFields,
   requireOwnCredentials,
   tokenOwner,
   tokenRows,
-} from '../../handlers/delegation-tokens.ts';
-import { describeDelegationTokenRow } from '../../handlers/describe-delegation-token.ts';
-import type { ApiRow, RequestContext } from '../../network/server/handler.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
-import { rejectTokenRequest } from '../../security/tokens/delegation-token.ts';
+} from '../../shared-handlers/delegation-tokens.ts';
+import { describeDelegationTokenRow } from '../../shared-handlers/describe-delegation-token.ts';
 import { createToken, expireToken, renewToken, type TokenChange } from '../tokens/delegation-tokens.ts';
 import type { ControllerDeps } from './deps.ts';
 import { isForwarded } from './envelope.ts';

@@ -1,5 +1,5 @@
 /** Partitions and their leaders: AlterPartition, AssignReplicasToDirs, ElectLeaders, reassignments. */
-import { ELECT_LEADERS, LIST_PARTITION_REASSIGNMENTS } from '../../handlers/controller-apis.ts';
+
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { alterPartitionRequest, alterPartitionResponse } from '../../protocol/messages/alter-partition.ts';
@@ -11,6 +11,7 @@ import {
   assignReplicasToDirsRequest,
   assignReplicasToDirsResponse,
 } from '../../protocol/messages/assign-replicas-to-dirs.ts';
+import { ELECT_LEADERS, LIST_PARTITION_REASSIGNMENTS } from '../../shared-handlers/controller-apis.ts';
 import { alterPartition } from '../partitions/alter-partition.ts';
 import { assignReplicasToDirs } from '../partitions/assign-directories.ts';
 import { electLeaders } from '../partitions/elections.ts';

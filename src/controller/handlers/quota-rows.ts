@@ -1,8 +1,9 @@
 /** Client quotas: AlterClientQuotas. Brokers serve DescribeClientQuotas themselves. */
-import { ALTER_CLIENT_QUOTAS } from '../../handlers/controller-apis.ts';
+
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import type { AlterClientQuotasRequest } from '../../protocol/messages/alter-client-quotas.ts';
 import { isResolvable } from '../../runtime/net/host-names.ts';
+import { ALTER_CLIENT_QUOTAS } from '../../shared-handlers/controller-apis.ts';
 import { alterClientQuotas } from '../quotas/alter-client-quotas.ts';
 import type { ControllerDeps } from './deps.ts';
 

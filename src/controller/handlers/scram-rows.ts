@@ -1,7 +1,8 @@
 /** SCRAM credentials: AlterUserScramCredentials and DescribeUserScramCredentials. */
-import { ALTER_USER_SCRAM_CREDENTIALS } from '../../handlers/controller-apis.ts';
-import { describeScramCredentialsRow } from '../../handlers/describe-scram-credentials.ts';
+
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
+import { ALTER_USER_SCRAM_CREDENTIALS } from '../../shared-handlers/controller-apis.ts';
+import { describeScramCredentialsRow } from '../../shared-handlers/describe-scram-credentials.ts';
 import { alterScramCredentials } from '../users/scram-credentials.ts';
 import type { ControllerDeps } from './deps.ts';
 

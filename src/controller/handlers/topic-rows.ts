@@ -1,6 +1,5 @@
 /** Topics: CreateTopics, DeleteTopics, CreatePartitions. */
 
-import { CREATE_PARTITIONS } from '../../handlers/controller-apis.ts';
 import { mutationQuota } from '../../network/quotas/mutation-quota.ts';
 import { type ApiRow, apiRow, type RequestContext } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -14,6 +13,7 @@ import { deleteTopicsRequest, deleteTopicsResponse } from '../../protocol/messag
 import { CLUSTER_NAME, Operation, ResourceType } from '../../security/authorizer/acl.ts';
 import { allowedTopics } from '../../security/authorizer/allowed-topics.ts';
 import { type Authorization, type AuthorizedNames, EVERY_NAME } from '../../security/authorizer/authorization.ts';
+import { CREATE_PARTITIONS } from '../../shared-handlers/controller-apis.ts';
 import { createPartitions } from '../topics/change-topics.ts';
 import { type CreatedTopic, createTopics, failedTopic } from '../topics/create-topics.ts';
 import { deleteTopicsHandler } from './delete-topics.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { type Traffic, TrafficMeter } from '../../../src/admin/cluster/traffic.ts';
 import { exact, unknown } from '../../../src/admin/completeness/measured.ts';
-import { broker, type Contents, OFFLINE, snapshot, topic } from '../../web/server/samples.ts';
-import { reader } from '../../web/server/traffic-samples.ts';
+import { broker, type Contents, OFFLINE, snapshot, topic } from '../../addons/dashboard/server/samples.ts';
+import { reader } from '../../addons/dashboard/server/traffic-samples.ts';
 
 const UNKNOWN = unknown([]);
 const topics = [topic('t'), topic('u')];

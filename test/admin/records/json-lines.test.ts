@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { ExportWriter } from '../../../src/admin/records/export-format.ts';
 import { recordData } from '../../../src/admin/records/record-view.ts';
 import { Seeded } from '../../../src/base/seeded.ts';
-import { BulkOutput } from '../../../src/console/consumer/bulk-output.ts';
+import { BulkOutput } from '../../../src/cli/consumer/bulk-output.ts';
 import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
 import { forEachRecord } from '../../../src/protocol/batch/record.ts';
 import { generatedBytes } from './generated-json.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseBoundOption } from '../../../src/console/records/range-options.ts';
+import { parseBoundOption } from '../../../src/cli/records/range-options.ts';
 
 const NOW = Date.parse('2026-01-31T12:00:00Z');
 

@@ -1,11 +1,11 @@
 import { deepStrictEqual, strictEqual } from 'node:assert';
 import { encode } from '@msgpack/msgpack';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { cellReader } from '../../../src/addons/sql/field-cell.ts';
 import { decode, decodedText } from '../../../src/admin/records/decode.ts';
 import { fieldPath, JsonIndex } from '../../../src/admin/records/json-index.ts';
 import { JsonDocument, valuesAt } from '../../../src/admin/records/json-path.ts';
 import { RecordFields } from '../../../src/admin/records/record-fields.ts';
-import { cellReader } from '../../../src/admin/records/sql/field-cell.ts';
 import { Seeded } from '../../../src/base/seeded.ts';
 import { generatedBytes } from './generated-json.ts';
 

@@ -1,21 +1,21 @@
 /** The diagnosis and the readers while remote storage fails or is slow. */
 
 import { describe, expect, it, vi } from 'vitest';
+import { diagnoseCluster } from '../../../src/addons/diagnosis/functions.ts';
+import { nextRecord } from '../../../src/addons/diagnosis/record-lookups.ts';
+import { loadTable } from '../../../src/addons/sql/load-table.ts';
+import { planPushdown } from '../../../src/addons/sql/pushdown.ts';
+import { parseStatement } from '../../../src/addons/sql/statement.ts';
+import { planLayout } from '../../../src/addons/sql/table-layout.ts';
 import { exact } from '../../../src/admin/completeness/measured.ts';
 import { lookUpOffsets } from '../../../src/admin/completeness/offset-lookup.ts';
-import { nextRecord } from '../../../src/admin/diagnosis/record-lookups.ts';
 import { RecordBrowser } from '../../../src/admin/records/browser.ts';
-import { loadTable } from '../../../src/admin/records/sql/load-table.ts';
-import { planPushdown } from '../../../src/admin/records/sql/pushdown.ts';
-import { parseStatement } from '../../../src/admin/records/sql/statement.ts';
-import { planLayout } from '../../../src/admin/records/sql/table-layout.ts';
 import { topicOffsets } from '../../../src/admin/topics/topic-offsets.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import { timesOfRecords } from '../../../src/client/record-times.ts';
-import { diagnoseCluster } from '../../../src/mirror/diagnose-cluster.ts';
 import { ErrorCode, errorName } from '../../../src/protocol/error-codes.ts';
 import { SegmentState } from '../../../src/protocol/records/remote-log-events.ts';
-import { always, reader, setUp, topicOf } from '../diagnosis/support.ts';
+import { always, reader, setUp, topicOf } from '../../addons/diagnosis/support.ts';
 import { offloaded, type TieredCluster } from './support.ts';
 
 const HOUR_MS = 3_600_000;

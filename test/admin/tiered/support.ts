@@ -17,7 +17,7 @@ import { AdminCluster } from '../support/admin-cluster.ts';
 // Loaded here, because the manual clock would run on while the code under test imports them.
 await Promise.all([
   import('../../../src/admin/tiered/tiered-storage.ts'),
-  import('../../../src/admin/diagnosis/observe.ts'),
+  import('../../../src/addons/diagnosis/observe.ts'),
 ]);
 
 const METADATA_PARTITIONS = 5;

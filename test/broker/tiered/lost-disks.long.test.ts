@@ -2,9 +2,9 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { readRange } from '../../../src/addons/mirror/read-range.ts';
 import { OrphanCleanup } from '../../../src/broker/tiered/orphan-cleanup.ts';
 import type { Client } from '../../../src/entry/client.ts';
-import { readRange } from '../../../src/mirror/read-range.ts';
 import { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import { type Member, TestCluster } from '../../server/cluster-harness.ts';
 import { offloaded, offsetAt, QUICK_TASKS, TIERED, WAIT } from './tiered-home.ts';

@@ -3,9 +3,9 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { remoteReadError } from '../../../src/admin/diagnosis/record-lookups.ts';
+import { diagnoseCluster } from '../../../src/addons/diagnosis/functions.ts';
+import { remoteReadError } from '../../../src/addons/diagnosis/record-lookups.ts';
 import { ResourceType } from '../../../src/client/admin/configs.ts';
-import { diagnoseCluster } from '../../../src/mirror/diagnose-cluster.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { nodeFiles } from '../../../src/runtime/node/node-files.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';

@@ -4,8 +4,8 @@ import os from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { startCluster } from '../../../src/entry/testing.ts';
+import { eventually, TIMEOUT_MS, valuesOf } from '../../addons/testing/support/shared-cluster.ts';
 import { runTool, withoutDelays } from '../../support/run-tool.ts';
-import { eventually, TIMEOUT_MS, valuesOf } from '../../testing/support/shared-cluster.ts';
 
 const COMMON = { sasl: 'plain', users: ['reader'], schemaRegistry: true, timeoutMs: TIMEOUT_MS } as const;
 const [source, target] = await Promise.all([

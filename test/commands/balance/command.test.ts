@@ -1,4 +1,4 @@
-/** `kts balance` without moves that copy data. test/web/server/changes/balance.long.test.ts runs it on several nodes. */
+/** `kts balance` without moves that copy data. test/addons/dashboard/server/changes/balance.long.test.ts runs it on several nodes. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import Balance from '../../../src/commands/balance/command.ts';
 import { withRemedy } from '../../../src/commands/balance/remedy.ts';

@@ -1,8 +1,8 @@
 import { userInfo } from 'node:os';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { Diagnoser } from '../../../src/addons/diagnosis/diagnoser.ts';
+import { parseFindingId } from '../../../src/addons/diagnosis/headlines.ts';
 import { SnapshotBuilder } from '../../../src/admin/cluster/snapshot.ts';
-import { Diagnoser } from '../../../src/admin/diagnosis/diagnoser.ts';
-import { parseFindingId } from '../../../src/admin/diagnosis/headlines.ts';
 import { diagnosisLines } from '../../../src/commands/cluster/diagnosis-text.ts';
 import { type Client, connect, diagnoseCluster } from '../../../src/entry/client.ts';
 import { startCluster } from '../../../src/entry/testing.ts';

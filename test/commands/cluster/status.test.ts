@@ -1,9 +1,9 @@
 /** Derives a node's state from its process and the cluster's responses, and lists the APIs of all brokers. */
 import { expect, it } from 'vitest';
+import { shownApis } from '../../../src/cli/cluster/api-listing.ts';
+import { csvText } from '../../../src/cli/show/csv.ts';
+import type { Sheet } from '../../../src/cli/show/shown.ts';
 import { type ClusterReport, stateOf, statusOf } from '../../../src/commands/cluster/status.ts';
-import { shownApis } from '../../../src/console/cluster/api-listing.ts';
-import { csvText } from '../../../src/console/show/csv.ts';
-import type { Sheet } from '../../../src/console/show/shown.ts';
 
 const NOW_MS = 100_000;
 const node = { id: 4, roles: 'both', file: '/4/server.properties' } as Parameters<typeof stateOf>[0];

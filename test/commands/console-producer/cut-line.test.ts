@@ -2,9 +2,9 @@
 import { Readable } from 'node:stream';
 import type { ReadStream } from 'node:tty';
 import { afterAll, expect, it } from 'vitest';
+import { streamInput } from '../../../src/cli/input.ts';
 import ConsoleProducer from '../../../src/commands/console-producer/command.ts';
 import { runCommand } from '../../../src/commands/run-command.ts';
-import { streamInput } from '../../../src/console/input.ts';
 import { startBroker } from '../../../src/entry/broker.ts';
 import { commandContext, runTool, withoutDelays } from '../../support/run-tool.ts';
 

@@ -1,11 +1,11 @@
 /** console-producer counts every unacknowledged record as undelivered, however the command ends. */
 import { beforeEach, describe, expect, it } from 'vitest';
+import type { Input } from '../../../src/cli/input.ts';
 import type { BulkWriter } from '../../../src/client/producer/bulk-writer.ts';
 import type { Producer } from '../../../src/client/producer/producer.ts';
 import type { BulkResult } from '../../../src/client/producer/record.ts';
 import { LineDelivery } from '../../../src/commands/console-producer/delivery.ts';
 import { unreadLines } from '../../../src/commands/console-producer/unread-lines.ts';
-import type { Input } from '../../../src/console/input.ts';
 import { ManualTime } from '../../support/manual-time.ts';
 import { commandContext, MemoryOutput } from '../../support/run-tool.ts';
 

@@ -1,6 +1,6 @@
 import { beforeAll, expect, it, vi } from 'vitest';
+import { readStandardInput } from '../../../src/cli/files/text-file.ts';
 import { EditedInput } from '../../../src/commands/console-producer/edited-input.ts';
-import { readStandardInput } from '../../../src/console/files/text-file.ts';
 import { commandContext } from '../../support/run-tool.ts';
 
 beforeAll(() => {

@@ -6,6 +6,7 @@ import path from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { Seeded } from '../../../src/base/seeded.ts';
+import type { Input } from '../../../src/cli/input.ts';
 import { BatchWriter } from '../../../src/client/producer/batch-writer.ts';
 import type { BulkWriter } from '../../../src/client/producer/bulk-writer.ts';
 import { LineEncoder, PASS_THROUGH } from '../../../src/client/producer/line-encoder.ts';
@@ -17,7 +18,6 @@ import {
   type LineParserSettings,
   lineParserSettings,
 } from '../../../src/commands/console-producer/line-parser.ts';
-import type { Input } from '../../../src/console/input.ts';
 import { BATCH_HEADER_BYTES } from '../../../src/protocol/batch/batch.ts';
 import { readRecords } from '../../../src/protocol/batch/record.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';

@@ -1,5 +1,6 @@
 /** `copy` and `export` of a topic from which compaction or a deletion removes records before they are read. */
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
+import { startDashboard } from '../../../src/addons/dashboard/server/dashboard.ts';
 import { RecordBrowser } from '../../../src/admin/records/browser.ts';
 import { CompactionWatch } from '../../../src/admin/records/compaction-watch.ts';
 import { copiedOf, readProgress } from '../../../src/admin/records/copy/progress.ts';
@@ -12,7 +13,6 @@ import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { type Client, connect } from '../../../src/entry/client.ts';
 import { startCluster } from '../../../src/entry/testing.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
-import { startDashboard } from '../../../src/web/server/dashboard.ts';
 import { runTool } from '../../support/run-tool.ts';
 
 const EAGER = { 'cleanup.policy': 'compact', 'segment.ms': '1', 'min.cleanable.dirty.ratio': '0' };

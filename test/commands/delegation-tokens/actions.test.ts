@@ -1,10 +1,10 @@
 /** Delegation tokens need a SASL listener, so the brokers' responses are faked here. */
 import { expect, it } from 'vitest';
+import { parseJoptsimple } from '../../../src/cli/parser/joptsimple.ts';
 import type { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { tokenOperation } from '../../../src/commands/delegation-tokens/actions.ts';
 import { delegationTokensTable } from '../../../src/commands/delegation-tokens/options.ts';
 import { minuteText } from '../../../src/commands/delegation-tokens/show.ts';
-import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 
 const ISSUED = Date.UTC(2026, 0, 31, 12);

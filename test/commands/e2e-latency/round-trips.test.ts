@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { RandomNumbers } from '../../../src/cli/perf/random-numbers.ts';
 import type { Consumer } from '../../../src/client/consumer/consumer.ts';
 import type { Producer } from '../../../src/client/producer/producer.ts';
 import { RoundTrips } from '../../../src/commands/e2e-latency/round-trips.ts';
-import { RandomNumbers } from '../../../src/console/perf/random-numbers.ts';
 import { connect } from '../../../src/entry/client.ts';
 import { Home } from '../../server/node-harness.ts';
 

@@ -6,8 +6,8 @@ import path from 'node:path';
 import process from 'node:process';
 import { expect, it, onTestFinished } from 'vitest';
 import { startBroker } from '../../../src/entry/broker.ts';
+import { Caller } from '../../addons/dashboard/server/access/support.ts';
 import { KTS_VARIABLES } from '../../support/kts-source.ts';
-import { Caller } from '../../web/server/access/support.ts';
 
 const KTS = path.resolve(import.meta.dirname, '../../../bin/kts.js');
 

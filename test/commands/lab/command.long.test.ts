@@ -6,8 +6,8 @@ import os from 'node:os';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { LabState } from '../../../src/addons/lab/api-types.ts';
 import { shellWords } from '../../../src/base/shell-words.ts';
-import type { LabState } from '../../../src/lab/api-types.ts';
 import { runTool } from '../../support/run-tool.ts';
 
 const KTS = path.join(import.meta.dirname, '../../../bin/kts.js');

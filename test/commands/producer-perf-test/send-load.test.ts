@@ -3,10 +3,10 @@ import process from 'node:process';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
+import { StopRequest } from '../../../src/cli/perf/stop-request.ts';
 import type { BulkWriter } from '../../../src/client/producer/bulk-writer.ts';
 import { numbers } from '../../../src/commands/producer-perf-test/payloads.ts';
 import { sendLoad } from '../../../src/commands/producer-perf-test/send-load.ts';
-import { StopRequest } from '../../../src/console/perf/stop-request.ts';
 import type { Timers } from '../../../src/runtime/runtime.ts';
 
 describe('sendLoad', () => {

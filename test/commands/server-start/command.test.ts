@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { StopReason } from '../../../src/console/command.ts';
+import type { StopReason } from '../../../src/cli/command.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import type { ListenerHandle, Runtime } from '../../../src/runtime/runtime.ts';
 import { freePort } from '../../support/free-port.ts';

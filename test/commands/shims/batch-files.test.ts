@@ -1,9 +1,9 @@
 /** The shims for cmd.exe. The `wine` platform check runs them. */
 import { expect, it } from 'vitest';
+import { shimFiles } from '../../../src/cli/shim-files.ts';
 import { batchFiles } from '../../../src/commands/shims/batch-files.ts';
 import { efakScripts } from '../../../src/commands/shims/efak-scripts.ts';
 import { zookeeperScripts } from '../../../src/commands/shims/zookeeper-scripts.ts';
-import { shimFiles } from '../../../src/console/shim-files.ts';
 
 const PATHS = { node: 'C:\\Program Files\\node.exe', args: ['C:\\100%\\kts.js'], java: 'java', env: {} };
 const TOOLS = ['topics', 'server-start', 'leader-election'];

@@ -5,14 +5,14 @@ import os from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { validateConnector } from '../../../src/addons/connect/tasks/validate.ts';
+import { workerConfig } from '../../../src/addons/connect/worker/config.ts';
 import { SAMPLE_CONFIGS } from '../../../src/commands/shims/sample-configs.ts';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
 import { configReport } from '../../../src/config/config-report.ts';
 import { parseProperties } from '../../../src/config/sources/properties.ts';
-import { validateConnector } from '../../../src/connect/tasks/validate.ts';
-import { workerConfig } from '../../../src/connect/worker/config.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
-import { testHost } from '../../connect/tasks/support/host.ts';
+import { testHost } from '../../addons/connect/tasks/support/host.ts';
 import { KTS_VARIABLES } from '../../support/kts-source.ts';
 import { KTS } from '../../support/process-isolation.ts';
 

@@ -1,10 +1,10 @@
 /** Resets and deletions of streams groups, with mocked plans. */
 import { expect, it, vi } from 'vitest';
 import type { KeptTopic } from '../../../src/admin/groups/streams-groups.ts';
+import type { CommandContext } from '../../../src/cli/command.ts';
+import { parseJoptsimple } from '../../../src/cli/parser/joptsimple.ts';
 import { removeStreamsGroups, resetStreamsGroups } from '../../../src/commands/streams-groups/change.ts';
 import { streamsGroupsTable } from '../../../src/commands/streams-groups/options.ts';
-import type { CommandContext } from '../../../src/console/command.ts';
-import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
 import { commandContext } from '../../support/run-tool.ts';

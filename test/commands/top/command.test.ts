@@ -3,8 +3,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ActivityWatch } from '../../../src/admin/cluster/cluster-activity.ts';
 import { exact, exactValue, unknown } from '../../../src/admin/completeness/measured.ts';
+import type { StopReason } from '../../../src/cli/command.ts';
 import { LiveTop } from '../../../src/commands/top/live.ts';
-import type { StopReason } from '../../../src/console/command.ts';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { type Client, connect } from '../../../src/entry/client.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';

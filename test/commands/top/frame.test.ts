@@ -3,10 +3,10 @@
 import { describe, expect, it } from 'vitest';
 import type { ClusterActivity } from '../../../src/admin/cluster/cluster-activity.ts';
 import { exact, sumOf, unknown } from '../../../src/admin/completeness/measured.ts';
+import { fitTable, shortened } from '../../../src/cli/show/fit-table.ts';
+import { displayWidth } from '../../../src/cli/show/width.ts';
 import { distributeLines, renderFrame, type View } from '../../../src/commands/top/frame.ts';
 import { topicSheet } from '../../../src/commands/top/sheets.ts';
-import { fitTable, shortened } from '../../../src/console/show/fit-table.ts';
-import { displayWidth } from '../../../src/console/show/width.ts';
 
 const plain = (_: unknown, text: string) => text;
 const VIEW: View = { section: undefined, order: 'messages', isPaused: false, error: undefined, time: '12:00:00' };

@@ -1,8 +1,8 @@
 /** `topics --describe` during a reassignment, and for topics that do not exist. */
 import { expect, it } from 'vitest';
+import { parseJoptsimple } from '../../../src/cli/parser/joptsimple.ts';
 import { describe, describeText } from '../../../src/commands/topics/describe.ts';
 import { topicsTable } from '../../../src/commands/topics/options.ts';
-import { parseJoptsimple } from '../../../src/console/parser/joptsimple.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { AdminCluster } from '../../admin/support/admin-cluster.ts';
 

@@ -1,7 +1,7 @@
 /** Replays a recorded run of a Kafka tool in strict mode, and reports where the results differ. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { StopReason } from '../../../src/console/command.ts';
+import type { StopReason } from '../../../src/cli/command.ts';
 import { runTool, type ToolOptions, type ToolRun } from '../../support/run-tool.ts';
 import {
   compareLines,

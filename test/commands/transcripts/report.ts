@@ -2,7 +2,7 @@
  * `npm run transcripts`: replays all recorded runs of Kafka's tools in both modes. It reports how many match in strict
  * mode, each difference with its reason, and what default mode prints for the runs that fail.
  */
-import type { StopReason } from '../../../src/console/command.ts';
+import type { StopReason } from '../../../src/cli/command.ts';
 import type { ToolRun } from '../../support/run-tool.ts';
 import type { TranscriptCase } from '../../support/transcripts.ts';
 import { DIFFERENT, DIFFERENT_BY_BROKER, ELSEWHERE, TIMING_DEPENDENT } from './known-differences.ts';

@@ -20,7 +20,7 @@ const TOOLS = new Set(['topics', 'leader-election', 'reassign-partitions']);
 
 /** Runs that are not replayed, with the reason. */
 const ELSEWHERE: Readonly<Record<string, string>> = {
-  'reassign-legacy-zookeeper': "Kafka's message followed by a hint: test/console/parser/legacy-options.test.ts",
+  'reassign-legacy-zookeeper': "Kafka's message followed by a hint: test/cli/parser/legacy-options.test.ts",
   'back-election-all': 'which partitions need an election depends on the run; tested below',
   'back-describe-rf3': 'the placement of the added partition and the ISR order are random',
   'back-describe-after-election': 'the ISR order is random',

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { replacedConsole } from '../../../src/cli/image/dashboard-container.ts';
 import { kafkaUiSetup } from '../../../src/commands/ui/kafka-ui-variables.ts';
-import { replacedConsole } from '../../../src/console/image/dashboard-container.ts';
 
 const CLUSTER = { KAFKA_CLUSTERS_0_BOOTSTRAPSERVERS: 'k:9092' };
 

@@ -1,11 +1,11 @@
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { startDashboard } from '../../../src/addons/dashboard/server/dashboard.ts';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { connect } from '../../../src/entry/client.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
-import { startDashboard } from '../../../src/web/server/dashboard.ts';
-import { startProvider } from '../../web/server/access/provider.ts';
-import { startSite } from '../../web/server/access/support.ts';
+import { startProvider } from '../../addons/dashboard/server/access/provider.ts';
+import { startSite } from '../../addons/dashboard/server/access/support.ts';
 import { expectAccessible, type OpenDashboard, openDashboard } from './support.ts';
 
 let broker: Broker;

@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { startDashboard } from '../../../src/addons/dashboard/server/dashboard.ts';
 import { startBroker } from '../../../src/entry/broker.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
-import { startDashboard } from '../../../src/web/server/dashboard.ts';
-import { startReceiver } from '../../web/server/alerts/receiver.ts';
+import { startReceiver } from '../../addons/dashboard/server/alerts/receiver.ts';
 import { expectAccessible, openDashboard } from './support.ts';
 
 it('sets up a channel and a rule, silences the alert, and deletes both', { timeout: 180_000 }, async () => {

@@ -1,8 +1,8 @@
 /** Balancing, draining and the warnings of previews, in a browser and against three real nodes. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { type Dashboard, startDashboard } from '../../../src/addons/dashboard/server/dashboard.ts';
 import { type Client, connect } from '../../../src/entry/client.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
-import { type Dashboard, startDashboard } from '../../../src/web/server/dashboard.ts';
 import { runTool } from '../../support/run-tool.ts';
 import { TestCluster } from '../cluster/support/nodes.ts';
 import { expectAccessible, type OpenDashboard, openDashboard } from './support.ts';

@@ -1,7 +1,7 @@
 /** The pages of a cluster with an offline partition. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { type Dashboard, startDashboard } from '../../../src/addons/dashboard/server/dashboard.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
-import { type Dashboard, startDashboard } from '../../../src/web/server/dashboard.ts';
 import { type Degraded, startDegraded } from '../degraded/states.ts';
 import { expectAccessible, navigate, openDashboard } from './support.ts';
 

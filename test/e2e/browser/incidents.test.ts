@@ -2,9 +2,9 @@
 import process from 'node:process';
 import type { Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { type Dashboard, startDashboard } from '../../../src/addons/dashboard/server/dashboard.ts';
 import { type Client, connect } from '../../../src/entry/client.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
-import { type Dashboard, startDashboard } from '../../../src/web/server/dashboard.ts';
 import { KTS_SOURCE } from '../../support/kts-source.ts';
 import { runTool } from '../../support/run-tool.ts';
 import { TestCluster } from '../cluster/support/nodes.ts';

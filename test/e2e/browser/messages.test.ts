@@ -1,9 +1,9 @@
 /** The message browser, the produce dialog and the SQL page, in a browser and against a real node. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { type Dashboard, startDashboard } from '../../../src/addons/dashboard/server/dashboard.ts';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { type Client, connect } from '../../../src/entry/client.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
-import { type Dashboard, startDashboard } from '../../../src/web/server/dashboard.ts';
 import { expectAccessible, type OpenDashboard, openDashboard } from './support.ts';
 
 let broker: Broker;

@@ -1,7 +1,7 @@
 /** The pages of a mirror, in a browser and with a real mirror between two clusters. */
 import { expect, it } from 'vitest';
-import { twoClusters } from '../../mirror/support/two-clusters.ts';
-import { startSite } from '../../web/server/access/support.ts';
+import { startSite } from '../../addons/dashboard/server/access/support.ts';
+import { twoClusters } from '../../addons/mirror/support/two-clusters.ts';
 import { expectAccessible, openDashboard } from './support.ts';
 
 const { source, target, start } = await twoClusters({});

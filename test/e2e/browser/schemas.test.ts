@@ -1,9 +1,9 @@
 /** Producing with a schema and managing schemas, in a browser and against a real node and registry. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { type Dashboard, startDashboard } from '../../../src/addons/dashboard/server/dashboard.ts';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { type Client, connect } from '../../../src/entry/client.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
-import { type Dashboard, startDashboard } from '../../../src/web/server/dashboard.ts';
 import { freePort } from '../../support/free-port.ts';
 import { avroRecord, startTestRegistry, type TestRegistry } from '../../support/schema-registry.ts';
 import { expectAccessible, navigate, type OpenDashboard, openDashboard } from './support.ts';

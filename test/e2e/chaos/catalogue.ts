@@ -1,7 +1,7 @@
 /** The applications that measure `kts chaos`: mistakes from public reports, their correct twins, and the kts worker. */
 import path from 'node:path';
-import type { MISTAKES } from '../../../src/testing/chaos/mistakes.ts';
-import type { Kind } from '../../../src/testing/chaos/verdict.ts';
+import type { MISTAKES } from '../../../src/addons/testing/chaos/mistakes.ts';
+import type { Kind } from '../../../src/addons/testing/chaos/verdict.ts';
 
 /** What has happened to records, or the likely mistake of a failure that is not about single records. */
 type Finding = Kind | keyof typeof MISTAKES;

@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
-import type { ChaosFinding, ChaosReport } from '../../../src/testing/api/chaos-types.ts';
-import { MISTAKES } from '../../../src/testing/chaos/mistakes.ts';
+import type { ChaosFinding, ChaosReport } from '../../../src/addons/testing/api/chaos-types.ts';
+import { MISTAKES } from '../../../src/addons/testing/chaos/mistakes.ts';
 import type { Application } from './catalogue.ts';
 
 const BIN = path.resolve(import.meta.dirname, '../../../bin/kts.js');

@@ -5,13 +5,13 @@
 import path from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { fetchConnect, fetchConnectPlugin } from '../../../scripts/foreign-programs.ts';
+import { CONVERTER_ENTRIES } from '../../../src/addons/connect/converters/converter-entries.ts';
+import { REQUIRED } from '../../../src/addons/connect/data/schema-builders.ts';
+import type { Properties } from '../../../src/addons/connect/plugin/plugin.ts';
+import { TRANSFORM_ENTRIES } from '../../../src/addons/connect/transforms/transform-entries.ts';
 import { KtsError } from '../../../src/base/kts-error.ts';
 import { Seeded } from '../../../src/base/seeded.ts';
-import { CONVERTER_ENTRIES } from '../../../src/connect/converters/converter-entries.ts';
-import { REQUIRED } from '../../../src/connect/data/schema-builders.ts';
-import type { Properties } from '../../../src/connect/plugin/plugin.ts';
-import { TRANSFORM_ENTRIES } from '../../../src/connect/transforms/transform-entries.ts';
-import { createConverter, createPredicate, createTransform } from '../../connect/support/data-plugins.ts';
+import { createConverter, createPredicate, createTransform } from '../../addons/connect/support/data-plugins.ts';
 import {
   configOf,
   FLAG,

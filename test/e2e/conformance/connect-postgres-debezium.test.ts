@@ -5,9 +5,9 @@
 import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFailed } from 'vitest';
+import type { SourcePosition } from '../../../src/addons/connect/data/record.ts';
 import { isObject } from '../../../src/base/is-object.ts';
 import { Seeded } from '../../../src/base/seeded.ts';
-import type { SourcePosition } from '../../../src/connect/data/record.ts';
 import { type ReadRecord, startCluster, type TestCluster } from '../../../src/entry/testing.ts';
 import { quickWorker, restApi, startTestWorker } from '../../support/connect-worker.ts';
 import { HAS_POSTGRES, Postgres } from '../../support/postgres.ts';

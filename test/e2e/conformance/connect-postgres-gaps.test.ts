@@ -1,10 +1,10 @@
 /** While the PostgreSQL source has no warning, replaying its topics gives the selected tables. */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { postgresSource } from '../../../src/addons/connect/connectors/postgres/postgres-source.ts';
+import type { SourcePosition } from '../../../src/addons/connect/data/record.ts';
+import { parseConfig } from '../../../src/addons/connect/plugin/config.ts';
+import { type Properties, RetriableError } from '../../../src/addons/connect/plugin/plugin.ts';
 import { SILENT_LOGGER } from '../../../src/base/logger.ts';
-import { postgresSource } from '../../../src/connect/connectors/postgres/postgres-source.ts';
-import type { SourcePosition } from '../../../src/connect/data/record.ts';
-import { parseConfig } from '../../../src/connect/plugin/config.ts';
-import { type Properties, RetriableError } from '../../../src/connect/plugin/plugin.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { HAS_POSTGRES, Postgres } from '../../support/postgres.ts';
 import { briefly, createDatabase, isLast, stopped, TABLE } from './support/captured-database.ts';

@@ -1,10 +1,10 @@
 /** The PostgreSQL source against a real server: the keys, values and schemas of rows. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { jsonConverter } from '../../../src/addons/connect/converters/json/json-converter.ts';
+import type { SourceRecord } from '../../../src/addons/connect/data/record.ts';
+import { parseConfig } from '../../../src/addons/connect/plugin/config.ts';
+import type { Properties } from '../../../src/addons/connect/plugin/plugin.ts';
 import { SILENT_LOGGER } from '../../../src/base/logger.ts';
-import { jsonConverter } from '../../../src/connect/converters/json/json-converter.ts';
-import type { SourceRecord } from '../../../src/connect/data/record.ts';
-import { parseConfig } from '../../../src/connect/plugin/config.ts';
-import type { Properties } from '../../../src/connect/plugin/plugin.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { HAS_POSTGRES, Postgres } from '../../support/postgres.ts';
 import { briefly, createDatabase, isLast, stopped, summaries, TABLE } from './support/captured-database.ts';

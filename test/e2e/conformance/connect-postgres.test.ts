@@ -1,11 +1,11 @@
 /** The PostgreSQL source against a real server: resuming, the slot, the publication, and failures. */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { postgresSource } from '../../../src/addons/connect/connectors/postgres/postgres-source.ts';
+import type { SourcePosition, SourceRecord } from '../../../src/addons/connect/data/record.ts';
+import { valueText } from '../../../src/addons/connect/data/value-text.ts';
+import { parseConfig } from '../../../src/addons/connect/plugin/config.ts';
+import { type Properties, RetriableError } from '../../../src/addons/connect/plugin/plugin.ts';
 import { SILENT_LOGGER } from '../../../src/base/logger.ts';
-import { postgresSource } from '../../../src/connect/connectors/postgres/postgres-source.ts';
-import type { SourcePosition, SourceRecord } from '../../../src/connect/data/record.ts';
-import { valueText } from '../../../src/connect/data/value-text.ts';
-import { parseConfig } from '../../../src/connect/plugin/config.ts';
-import { type Properties, RetriableError } from '../../../src/connect/plugin/plugin.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { certificate, certificatePath } from '../../support/certificates/certificates.ts';
 import { HAS_POSTGRES, Postgres } from '../../support/postgres.ts';

@@ -1,8 +1,8 @@
 /** Checks the schemas and records of the Avro, Protobuf and JSON Schema converters with Python's libraries. */
 import { describe, expect, it } from 'vitest';
-import type { Properties } from '../../../src/connect/plugin/plugin.ts';
-import { changeEvent, comparable } from '../../connect/support/change-events.ts';
-import { createConverter } from '../../connect/support/data-plugins.ts';
+import type { Properties } from '../../../src/addons/connect/plugin/plugin.ts';
+import { changeEvent, comparable } from '../../addons/connect/support/change-events.ts';
+import { createConverter } from '../../addons/connect/support/data-plugins.ts';
 import { startMemoryRegistry } from '../../support/memory-registry.ts';
 import { oraclePath, oracleResults, SCHEMA_PYTHON } from './support/oracle.ts';
 

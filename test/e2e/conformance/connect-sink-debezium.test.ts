@@ -4,16 +4,16 @@
  */
 import process from 'node:process';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { simpleHeaderConverter } from '../../../src/addons/connect/converters/header-converter.ts';
+import { jsonConverter } from '../../../src/addons/connect/converters/json/json-converter.ts';
+import type { SinkRecord } from '../../../src/addons/connect/data/record.ts';
+import { parseConfig } from '../../../src/addons/connect/plugin/config.ts';
 import { SILENT_LOGGER } from '../../../src/base/logger.ts';
 import { Seeded } from '../../../src/base/seeded.ts';
-import { simpleHeaderConverter } from '../../../src/connect/converters/header-converter.ts';
-import { jsonConverter } from '../../../src/connect/converters/json/json-converter.ts';
-import type { SinkRecord } from '../../../src/connect/data/record.ts';
-import { parseConfig } from '../../../src/connect/plugin/config.ts';
 import { startBroker } from '../../../src/entry/broker.ts';
 import { connect } from '../../../src/entry/client.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
-import { COPY } from '../../connect/connectors/jdbc/support/records.ts';
+import { COPY } from '../../addons/connect/connectors/jdbc/support/records.ts';
 import { HAS_POSTGRES, Postgres } from '../../support/postgres.ts';
 import { startJavaConnect } from './support/java-connect.ts';
 import { startSink } from './support/jdbc-sink.ts';

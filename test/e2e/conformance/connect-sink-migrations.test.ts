@@ -1,7 +1,7 @@
 /** Migrations from source to sink. The source reads the changes only after the catalog has its final state. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { SourceRecord } from '../../../src/connect/data/record.ts';
-import { COPY, record } from '../../connect/connectors/jdbc/support/records.ts';
+import type { SourceRecord } from '../../../src/addons/connect/data/record.ts';
+import { COPY, record } from '../../addons/connect/connectors/jdbc/support/records.ts';
 import { HAS_POSTGRES, Postgres } from '../../support/postgres.ts';
 import { createDatabase } from './support/captured-database.ts';
 import { startSink } from './support/jdbc-sink.ts';

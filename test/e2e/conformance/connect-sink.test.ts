@@ -1,11 +1,11 @@
 /** The JDBC sink on a real PostgreSQL. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { Flavor } from '../../../src/addons/connect/connectors/jdbc/sink-settings.ts';
+import type { Schema } from '../../../src/addons/connect/data/schema.ts';
+import { decimalSchema, OPTIONAL, REQUIRED } from '../../../src/addons/connect/data/schema-builders.ts';
+import { Decimal, type Value } from '../../../src/addons/connect/data/value.ts';
+import { type Properties, RetriableError } from '../../../src/addons/connect/plugin/plugin.ts';
 import { Seeded } from '../../../src/base/seeded.ts';
-import type { Flavor } from '../../../src/connect/connectors/jdbc/sink-settings.ts';
-import type { Schema } from '../../../src/connect/data/schema.ts';
-import { decimalSchema, OPTIONAL, REQUIRED } from '../../../src/connect/data/schema-builders.ts';
-import { Decimal, type Value } from '../../../src/connect/data/value.ts';
-import { type Properties, RetriableError } from '../../../src/connect/plugin/plugin.ts';
 import { startBroker } from '../../../src/entry/broker.ts';
 import { connect } from '../../../src/entry/client.ts';
 import {
@@ -18,7 +18,7 @@ import {
   struct,
   tombstone,
   withOldKey,
-} from '../../connect/connectors/jdbc/support/records.ts';
+} from '../../addons/connect/connectors/jdbc/support/records.ts';
 import { certificate } from '../../support/certificates/certificates.ts';
 import { quickWorker, startTestWorker, WAIT } from '../../support/connect-worker.ts';
 import { HAS_POSTGRES, Postgres } from '../../support/postgres.ts';

@@ -4,8 +4,8 @@ import fs from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
 import { expect, it, onTestFailed, onTestFinished, vi } from 'vitest';
+import { withWorkerDefaults } from '../../../src/addons/connect/worker/config.ts';
 import { isObject } from '../../../src/base/is-object.ts';
-import { withWorkerDefaults } from '../../../src/connect/worker/config.ts';
 import { startBroker } from '../../../src/entry/broker.ts';
 import {
   KTS,

@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { expect, it, onTestFailed, onTestFinished } from 'vitest';
 import { fetchMirrorMaker } from '../../../scripts/foreign-programs.ts';
 import { listTopics } from '../../../src/client/admin/topics.ts';
-import { twoClusters } from '../../mirror/support/two-clusters.ts';
+import { twoClusters } from '../../addons/mirror/support/two-clusters.ts';
 import { KTS_SOURCE } from '../../support/kts-source.ts';
 import { KAFKA_JARS } from './support/tools.ts';
 

@@ -4,8 +4,8 @@
  */
 import path from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { boundOf, readRange } from '../../../src/addons/mirror/read-range.ts';
 import { connect } from '../../../src/entry/client.ts';
-import { boundOf, readRange } from '../../../src/mirror/read-range.ts';
 import { Application, classPathOf } from './support/application.ts';
 import { PROGRESS_MS } from './support/application-drill.ts';
 import { type Home, kts, makeHome, startNode } from './support/node.ts';

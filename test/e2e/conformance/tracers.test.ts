@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { NPM_BEFORE } from '../../../scripts/foreign-programs.ts';
 import { type Broker, connect, startBroker } from '../../../src/entry/index.ts';
-import { QUICK_BROKER } from '../../kafkajs/support/libraries.ts';
+import { QUICK_BROKER } from '../../addons/kafkajs/support/libraries.ts';
 import { startSpanCollector } from './support/span-collector.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../../..');

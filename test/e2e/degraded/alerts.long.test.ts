@@ -1,8 +1,8 @@
 /** A lag alert of a real dashboard, while the partition that has the lag goes offline and returns. */
 import { expect, it, onTestFinished } from 'vitest';
+import { startDashboard } from '../../../src/addons/dashboard/server/dashboard.ts';
 import { connect } from '../../../src/entry/client.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
-import { startDashboard } from '../../../src/web/server/dashboard.ts';
 import { startDegraded, until } from './states.ts';
 
 it('keeps firing while the lag is unknown, and resolves when the group has caught up', async () => {

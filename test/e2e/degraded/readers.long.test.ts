@@ -5,8 +5,8 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, type ExpectStatic, it, vi } from 'vitest';
+import { type Dashboard, startDashboard } from '../../../src/addons/dashboard/server/dashboard.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
-import { type Dashboard, startDashboard } from '../../../src/web/server/dashboard.ts';
 import { runTool } from '../../support/run-tool.ts';
 import { COMMAND_ROWS } from './command-rows.ts';
 import { ROUTE_ROWS, type RouteRow } from './route-rows.ts';

@@ -3,7 +3,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { StopReason } from '../../../src/console/command.ts';
+import type { StopReason } from '../../../src/cli/command.ts';
 import { connect } from '../../../src/entry/client.ts';
 import { runTool, type ToolOptions } from '../../support/run-tool.ts';
 import { type Degraded, startDegraded, until } from './states.ts';

@@ -1,8 +1,8 @@
 /** A new command or route needs a row in the table of readers.long.test.ts, or a reason why it has none. */
 import { expect, it } from 'vitest';
+import { ROUTES } from '../../../src/addons/dashboard/server/features.ts';
 import { tableOf } from '../../../src/commands/all-options.ts';
 import { COMMANDS } from '../../../src/commands/table.ts';
-import { ROUTES } from '../../../src/web/server/features.ts';
 import { COMMAND_ROWS, OTHER_COMMANDS } from './command-rows.ts';
 import { OTHER_ROUTES, ROUTE_ROWS } from './route-rows.ts';
 

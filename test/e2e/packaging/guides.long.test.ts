@@ -7,7 +7,7 @@ import path from 'node:path';
 import process from 'node:process';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { startBroker } from '../../../src/entry/index.ts';
-import { notesOf } from '../../console/reference-pages.ts';
+import { notesOf } from '../../cli/reference-pages.ts';
 import { freePort, freePortsInARow } from '../../support/free-port.ts';
 import {
   commandsOf,

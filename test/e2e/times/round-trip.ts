@@ -4,14 +4,14 @@
  */
 import { join } from 'node:path';
 import process from 'node:process';
+import { renderNotification } from '../../../src/addons/dashboard/server/alerts/notification.ts';
+import { startDashboard } from '../../../src/addons/dashboard/server/dashboard.ts';
+import type { StopReason } from '../../../src/cli/command.ts';
+import { targetOf } from '../../../src/cli/groups/reset.ts';
+import type { ParsedOptions } from '../../../src/cli/parser/parsed-options.ts';
 import { showTokens } from '../../../src/commands/delegation-tokens/show.ts';
-import type { StopReason } from '../../../src/console/command.ts';
-import { targetOf } from '../../../src/console/groups/reset.ts';
-import type { ParsedOptions } from '../../../src/console/parser/parsed-options.ts';
 import { startBroker } from '../../../src/entry/broker.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
-import { renderNotification } from '../../../src/web/server/alerts/notification.ts';
-import { startDashboard } from '../../../src/web/server/dashboard.ts';
 import { runTool, type ToolOptions } from '../../support/run-tool.ts';
 
 export interface Trip {
@@ -56,7 +56,7 @@ function atTime(ms: number, line: string): Promise<string> {
 
 Object.defineProperty(globalThis, 'localStorage', { value: { getItem: () => 'en' } });
 // The browser's modules are type-checked with the DOM's types, so this import must not be resolved statically.
-const { formatTime } = await import(String(new URL('../../../src/web/ui/format.ts', import.meta.url)));
+const { formatTime } = await import(String(new URL('../../../src/addons/dashboard/ui/format.ts', import.meta.url)));
 const principal = { principalType: 'User', principalName: 'a' };
 const token = { tokenId: 'id', hmac: Buffer.alloc(1), owner: principal, requester: principal, renewers: [] };
 const recordAt = (ms: number) => `--from ${timestamps.indexOf(ms)} --to ${timestamps.indexOf(ms) + 1}`;

@@ -1,6 +1,6 @@
 /** Fixed seeds of the backups' simulation. `node test/simulation/backup/run.ts 1 500` runs more. */
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { PartitionScan } from '../../../src/mirror/backup/restore/partition-scan.ts';
+import { PartitionScan } from '../../../src/addons/backup/restore/partition-scan.ts';
 import { outside } from '../../support/sim/outside.ts';
 import { runBackupSeed } from './scenario.ts';
 

@@ -3,6 +3,12 @@
  * operations, and must keep every backup that it has reported. The restore is killed repeatedly, and must end with the
  * source's committed records once and in order, and with every group before the same record.
  */
+
+import { createBackup } from '../../../src/addons/backup/create/create.ts';
+import { listBackupsIn } from '../../../src/addons/backup/inspect.ts';
+import { pruneBackupsIn } from '../../../src/addons/backup/prune.ts';
+import { restore } from '../../../src/addons/backup/restore/restore.ts';
+import { boundOf, readRange } from '../../../src/addons/mirror/read-range.ts';
 import { KtsError } from '../../../src/base/kts-error.ts';
 import { commitOffsets, fetchOffsets } from '../../../src/client/admin/committed-offsets.ts';
 import { createTopics } from '../../../src/client/admin/topics.ts';
@@ -10,11 +16,6 @@ import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { Coordinators } from '../../../src/client/cluster/coordinator.ts';
 import { partitionKey } from '../../../src/client/offsets.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
-import { createBackup } from '../../../src/mirror/backup/create/create.ts';
-import { listBackupsIn } from '../../../src/mirror/backup/inspect.ts';
-import { pruneBackupsIn } from '../../../src/mirror/backup/prune.ts';
-import { restore } from '../../../src/mirror/backup/restore/restore.ts';
-import { boundOf, readRange } from '../../../src/mirror/read-range.ts';
 import type { SimHost } from '../../support/sim/sim-host.ts';
 import { SimNetwork } from '../../support/sim/sim-network.ts';
 import { type Trace, WORLD_OWNER, World } from '../../support/sim/world.ts';

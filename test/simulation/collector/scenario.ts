@@ -3,11 +3,11 @@
  * network fails and the disk fills up. Afterwards the topic must hold each log's lines exactly once and in order.
  */
 import { gunzipSync } from 'node:zlib';
+import { startCollector } from '../../../src/addons/collector/tail/collector.ts';
+import type { Collector, Delivery } from '../../../src/addons/collector/tail/options.ts';
 import { createTopics } from '../../../src/client/admin/topics.ts';
 import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
-import { startCollector } from '../../../src/sources/tail/collector.ts';
-import type { Collector, Delivery } from '../../../src/sources/tail/options.ts';
 import type { SimHost } from '../../support/sim/sim-host.ts';
 import { SimLogs } from '../../support/sim/sim-logs.ts';
 import { SimNetwork } from '../../support/sim/sim-network.ts';

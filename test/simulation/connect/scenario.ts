@@ -4,21 +4,22 @@
  * least once. Without transactions, the source discards the numbers that are reported as committed, like a replication slot,
  * so a report that precedes the acknowledgement loses them.
  */
-import { SILENT_LOGGER } from '../../../src/base/logger.ts';
-import { createTopics } from '../../../src/client/admin/topics.ts';
-import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
+
 import {
   type Plugin,
   type Properties,
   RetriableError,
   type SinkConnector,
   type SourceConnector,
-} from '../../../src/connect/plugin/plugin.ts';
-import { PluginRegistry } from '../../../src/connect/plugin/registry.ts';
-import { openOffsetTopic } from '../../../src/connect/tasks/offsets/offset-topic.ts';
-import { startTask } from '../../../src/connect/tasks/run-task.ts';
-import type { RunningTask } from '../../../src/connect/tasks/task.ts';
-import { boundOf, readRange } from '../../../src/mirror/read-range.ts';
+} from '../../../src/addons/connect/plugin/plugin.ts';
+import { PluginRegistry } from '../../../src/addons/connect/plugin/registry.ts';
+import { openOffsetTopic } from '../../../src/addons/connect/tasks/offsets/offset-topic.ts';
+import { startTask } from '../../../src/addons/connect/tasks/run-task.ts';
+import type { RunningTask } from '../../../src/addons/connect/tasks/task.ts';
+import { boundOf, readRange } from '../../../src/addons/mirror/read-range.ts';
+import { SILENT_LOGGER } from '../../../src/base/logger.ts';
+import { createTopics } from '../../../src/client/admin/topics.ts';
+import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { pause } from '../../../src/runtime/scheduling/deadline.ts';
 import type { SimHost } from '../../support/sim/sim-host.ts';
 import { SimNetwork } from '../../support/sim/sim-network.ts';

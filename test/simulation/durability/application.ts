@@ -2,11 +2,12 @@
  * The clients of the durability simulation, and their record of what was acknowledged. They append to one topic and delete
  * its oldest records, and they write and delete the keys of a compacted topic, with and without transactions.
  */
+
+import { boundOf, readRange } from '../../../src/addons/mirror/read-range.ts';
 import type { Seeded } from '../../../src/base/seeded.ts';
 import { deleteRecords } from '../../../src/client/admin/partitions.ts';
 import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
-import { boundOf, readRange } from '../../../src/mirror/read-range.ts';
 import type { Runtime } from '../../../src/runtime/runtime.ts';
 import { pause } from '../../../src/runtime/scheduling/deadline.ts';
 import { LibraryClient } from '../transactions/library-client.ts';

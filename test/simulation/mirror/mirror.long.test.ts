@@ -1,6 +1,6 @@
 /** Fixed seeds of the mirror's simulation. `node test/simulation/mirror/run.ts 1 500` runs more. */
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { MirroredPartition } from '../../../src/mirror/state/mirrored-partition.ts';
+import { MirroredPartition } from '../../../src/addons/mirror/state/mirrored-partition.ts';
 import { outside } from '../../support/sim/outside.ts';
 import { runMirrorSeed } from './scenario.ts';
 

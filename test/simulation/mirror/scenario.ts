@@ -3,6 +3,12 @@
  * network. After a cutover the target must have the source's committed records once and in order, and every group must
  * continue with the same record.
  */
+
+import { cutOver } from '../../../src/addons/mirror/cutover.ts';
+import { verifyMirror } from '../../../src/addons/mirror/inspect/verify.ts';
+import { Mirror } from '../../../src/addons/mirror/mirror.ts';
+import { boundOf, readRange } from '../../../src/addons/mirror/read-range.ts';
+import { EVERYTHING } from '../../../src/addons/mirror/settings.ts';
 import { commitOffsets, fetchOffsets } from '../../../src/client/admin/committed-offsets.ts';
 import { createPartitions, createTopics } from '../../../src/client/admin/topics.ts';
 import { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
@@ -10,11 +16,6 @@ import { Coordinators } from '../../../src/client/cluster/coordinator.ts';
 import type { ConsumerRecord } from '../../../src/client/consumer/record.ts';
 import { partitionKey, type TopicPartition } from '../../../src/client/offsets.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
-import { cutOver } from '../../../src/mirror/cutover.ts';
-import { verifyMirror } from '../../../src/mirror/inspect/verify.ts';
-import { Mirror } from '../../../src/mirror/mirror.ts';
-import { boundOf, readRange } from '../../../src/mirror/read-range.ts';
-import { EVERYTHING } from '../../../src/mirror/settings.ts';
 import { pause } from '../../../src/runtime/scheduling/deadline.ts';
 import type { SimHost } from '../../support/sim/sim-host.ts';
 import { SimNetwork } from '../../support/sim/sim-network.ts';

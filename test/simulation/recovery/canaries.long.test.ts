@@ -1,14 +1,14 @@
 /** Removes each protection of backups and mirrors in turn, and expects the recovery simulation to find the fault. */
 import { expect, it, onTestFinished } from 'vitest';
+import { SourceState } from '../../../src/addons/backup/create/cluster-state.ts';
+import { PartitionRead } from '../../../src/addons/backup/create/partition-read.ts';
+import { Cut } from '../../../src/addons/backup/moment/cut.ts';
+import { Timeline } from '../../../src/addons/backup/moment/timeline.ts';
+import { PartitionCopy } from '../../../src/addons/mirror/run/partition-copy.ts';
+import { StateQueue } from '../../../src/addons/mirror/run/state-queue.ts';
+import { EVERYTHING } from '../../../src/addons/mirror/settings.ts';
+import { Barriers } from '../../../src/addons/mirror/sync/barriers.ts';
 import { filterConfigs, RULES } from '../../../src/admin/target-topics/rules.ts';
-import { SourceState } from '../../../src/mirror/backup/create/cluster-state.ts';
-import { PartitionRead } from '../../../src/mirror/backup/create/partition-read.ts';
-import { Cut } from '../../../src/mirror/backup/moment/cut.ts';
-import { Timeline } from '../../../src/mirror/backup/moment/timeline.ts';
-import { PartitionCopy } from '../../../src/mirror/run/partition-copy.ts';
-import { StateQueue } from '../../../src/mirror/run/state-queue.ts';
-import { EVERYTHING } from '../../../src/mirror/settings.ts';
-import { Barriers } from '../../../src/mirror/sync/barriers.ts';
 import { outside } from '../../support/sim/outside.ts';
 import { replace } from '../planted-bug.ts';
 import type { Trait } from './plan.ts';

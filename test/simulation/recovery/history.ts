@@ -1,10 +1,11 @@
 /** The life of the source: the application, the backups and the mirror run under the plan's faults until the source is lost. */
+
+import { createBackup } from '../../../src/addons/backup/create/create.ts';
+import { pruneBackupsIn } from '../../../src/addons/backup/prune.ts';
+import { Mirror } from '../../../src/addons/mirror/mirror.ts';
+import { EVERYTHING } from '../../../src/addons/mirror/settings.ts';
 import { type Acl, createAcls, deleteAcls } from '../../../src/client/admin/acls.ts';
 import type { ClusterClient } from '../../../src/client/cluster/cluster-client.ts';
-import { createBackup } from '../../../src/mirror/backup/create/create.ts';
-import { pruneBackupsIn } from '../../../src/mirror/backup/prune.ts';
-import { Mirror } from '../../../src/mirror/mirror.ts';
-import { EVERYTHING } from '../../../src/mirror/settings.ts';
 import { pause } from '../../../src/runtime/scheduling/deadline.ts';
 import type { SimProcess } from '../../support/sim/sim-process.ts';
 import { WORLD_OWNER } from '../../support/sim/world.ts';

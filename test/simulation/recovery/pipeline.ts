@@ -3,6 +3,8 @@
  * them in a store, and replaces a full cart with an invoice and a tombstone. However the tasks interleave, every order
  * ends in exactly one cart or invoice.
  */
+
+import { boundOf, readRange } from '../../../src/addons/mirror/read-range.ts';
 import type { Seeded } from '../../../src/base/seeded.ts';
 import { fetchOffsets } from '../../../src/client/admin/committed-offsets.ts';
 import { deleteRecords } from '../../../src/client/admin/partitions.ts';
@@ -11,7 +13,6 @@ import { Coordinators } from '../../../src/client/cluster/coordinator.ts';
 import type { ConsumerRecord } from '../../../src/client/consumer/record.ts';
 import type { TopicPartition } from '../../../src/client/offsets.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
-import { boundOf, readRange } from '../../../src/mirror/read-range.ts';
 import { pause } from '../../../src/runtime/scheduling/deadline.ts';
 import { BILLING_GROUP, CHANGELOG, INVOICES, ORDERS, PARTITIONS, type Plan, REPARTITION } from './plan.ts';
 

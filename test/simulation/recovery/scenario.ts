@@ -3,9 +3,9 @@
  * finishes on each kind of copy. Its result must be right, unless kts has named the topic or group that is at fault.
  * A history without disturbances must raise no alarm.
  */
-import { listBackupsIn } from '../../../src/mirror/backup/inspect.ts';
-import { restore } from '../../../src/mirror/backup/restore/restore.ts';
-import { mirrorStatus } from '../../../src/mirror/inspect/status.ts';
+import { listBackupsIn } from '../../../src/addons/backup/inspect.ts';
+import { restore } from '../../../src/addons/backup/restore/restore.ts';
+import { mirrorStatus } from '../../../src/addons/mirror/inspect/status.ts';
 import { type Trace, World } from '../../support/sim/world.ts';
 import type { Cluster } from '../shapes.ts';
 import { audit, isNamedIn, type Loss, type Moment } from './audit.ts';

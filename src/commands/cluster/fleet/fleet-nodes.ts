@@ -1,7 +1,7 @@
 /** Starts and stops the nodes of a multi-host cluster concurrently, in the order that the quorum requires. */
 import { EXIT } from '../../../base/kts-error.ts';
 import { mapConcurrently } from '../../../base/map-concurrently.ts';
-import type { CommandContext } from '../../../console/command.ts';
+import type { CommandContext } from '../../../cli/command.ts';
 import { hasBroker, hasController } from '../layout.ts';
 import { stopOrder } from '../local/node-processes.ts';
 import { failureHint, runOnHost } from './host-shell.ts';

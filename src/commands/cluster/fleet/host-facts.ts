@@ -4,8 +4,8 @@
 
 import { withoutBrackets } from '../../../base/address-text.ts';
 import { shellQuoted } from '../../../base/shell-words.ts';
+import type { CommandContext } from '../../../cli/command.ts';
 import { parseProperties } from '../../../config/sources/properties.ts';
-import type { CommandContext } from '../../../console/command.ts';
 import { runOnHost } from './host-shell.ts';
 import type { FleetNode } from './inventory.ts';
 import { pidScript } from './node-scripts.ts';

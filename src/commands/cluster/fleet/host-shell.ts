@@ -10,7 +10,7 @@
 import { EXIT } from '../../../base/kts-error.ts';
 import { randomHex } from '../../../base/random-hex.ts';
 import { shellQuoted } from '../../../base/shell-words.ts';
-import type { CommandContext } from '../../../console/command.ts';
+import type { CommandContext } from '../../../cli/command.ts';
 import { programPaths } from '../../../runtime/node/node-children.ts';
 import { runLineProgram } from '../../../runtime/process/line-program.ts';
 import { type FleetNode, LOCAL_HOST } from './inventory.ts';

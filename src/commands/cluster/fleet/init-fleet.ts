@@ -6,7 +6,7 @@ import { posix } from 'node:path';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { mapConcurrently } from '../../../base/map-concurrently.ts';
 import { shellQuoted } from '../../../base/shell-words.ts';
-import type { CommandContext } from '../../../console/command.ts';
+import type { CommandContext } from '../../../cli/command.ts';
 import { hasController, propertiesText } from '../layout.ts';
 import { outcomeLine, unreachedOutcome } from './fleet-nodes.ts';
 import { failureHint, runOnHost } from './host-shell.ts';

@@ -1,7 +1,7 @@
 /** Plans a new multi-host cluster: its nodes, their properties, and the arguments for formatting their directories. */
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
-import { usageError } from '../../../console/command-error.ts';
+import { usageError } from '../../../cli/command-error.ts';
 import { initialControllers, type NodeRoles, propertiesOf } from '../layout.ts';
 import type { Fleet, FleetNode } from './inventory.ts';
 

@@ -2,9 +2,9 @@
 import { dirname, join, resolve } from 'node:path';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { decodeText } from '../../../base/text-encoding.ts';
-import type { CommandContext } from '../../../console/command.ts';
-import { profilesPath } from '../../../console/connection/profiles.ts';
-import type { ParsedOptions } from '../../../console/parser/parsed-options.ts';
+import type { CommandContext } from '../../../cli/command.ts';
+import { profilesPath } from '../../../cli/connection/profiles.ts';
+import type { ParsedOptions } from '../../../cli/parser/parsed-options.ts';
 import { nodeProcesses } from '../../../runtime/process/processes.ts';
 import type { LocalNode } from '../layout.ts';
 import { type Fleet, LOCAL_HOST, parseFleet } from './inventory.ts';

@@ -1,9 +1,9 @@
 /** Creates a local cluster: chooses ports, formats the data directories and writes the properties files. */
 import { KtsError } from '../../../base/kts-error.ts';
 import { randomUuid } from '../../../base/uuid.ts';
+import type { CommandContext } from '../../../cli/command.ts';
 import { BrokerConfig } from '../../../config/broker-config.ts';
 import { resolveProviders } from '../../../config/sources/config-providers.ts';
-import type { CommandContext } from '../../../console/command.ts';
 import { writePrivateFile } from '../../../runtime/files/private-files.ts';
 import { isFree } from '../../../runtime/net/free-address.ts';
 import type { Runtime } from '../../../runtime/runtime.ts';

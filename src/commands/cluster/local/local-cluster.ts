@@ -1,10 +1,10 @@
 /** `kts cluster start`, `stop` and `status` for a cluster whose nodes all run on this machine. */
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
-import type { CommandContext } from '../../../console/command.ts';
-import { usageError } from '../../../console/command-error.ts';
-import { parsePairs } from '../../../console/files/properties-file.ts';
-import type { ParsedOptions } from '../../../console/parser/parsed-options.ts';
-import { startProgress } from '../../../console/progress.ts';
+import type { CommandContext } from '../../../cli/command.ts';
+import { usageError } from '../../../cli/command-error.ts';
+import { parsePairs } from '../../../cli/files/properties-file.ts';
+import type { ParsedOptions } from '../../../cli/parser/parsed-options.ts';
+import { startProgress } from '../../../cli/progress.ts';
 import { pause } from '../../../runtime/scheduling/deadline.ts';
 import { directoryOf, rolesOf, selectedNodes, timeoutMsOf } from '../arguments.ts';
 import type { PlannedStep } from '../dry-run.ts';

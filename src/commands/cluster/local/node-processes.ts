@@ -3,8 +3,8 @@
  * order.
  */
 import { dirname, join, resolve } from 'node:path';
-import { NODE_CLASS } from '../../../console/java-classes.ts';
-import { ktsNodes } from '../../../console/nodes/kts-processes.ts';
+import { NODE_CLASS } from '../../../cli/java-classes.ts';
+import { ktsNodes } from '../../../cli/nodes/kts-processes.ts';
 import {
   kill,
   ownProcesses,

@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, expect, it, onTestFinished, vi } from 'vitest';
+import { skippedByDefault, topicSelector } from '../../../../src/addons/mirror/settings.ts';
 import { EXIT } from '../../../../src/base/kts-error.ts';
 import { toKafkaError } from '../../../../src/client/error-text.ts';
 import { Producer } from '../../../../src/client/producer/producer.ts';
@@ -17,12 +18,11 @@ import {
   queryTopics,
   StateChangedError,
 } from '../../../../src/entry/client.ts';
-import { skippedByDefault, topicSelector } from '../../../../src/mirror/settings.ts';
 import { RecordCursor } from '../../../../src/protocol/batch/record.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { startSite } from '../../../addons/dashboard/server/access/support.ts';
 import { read } from '../../../client/support/topics.ts';
 import { runTool } from '../../../support/run-tool.ts';
-import { startSite } from '../../../web/server/access/support.ts';
 
 const CARD = '4000123412341234';
 const broker = await startBroker({

@@ -3,8 +3,8 @@
 import { describe, expect, it, vi } from 'vitest';
 import { compileFilter } from '../../../../src/admin/records/filter/filter.ts';
 import { buildBatch } from '../../../../src/protocol/batch/batch-builder.ts';
+import { NOW_MS, query, type TestRecord } from '../../../addons/sql/support.ts';
 import { fc } from '../../../support/fast-check.ts';
-import { NOW_MS, query, type TestRecord } from '../sql/support.ts';
 
 const bytesOf = (text: string | null | undefined) => (text == null ? null : Buffer.from(text));
 

@@ -4,7 +4,7 @@ import path from 'node:path';
 import kafkajs, { type Admin } from 'kafkajs';
 import type { Locator, Page } from 'playwright-core';
 import { expect, vi } from 'vitest';
-import type { LabState } from '../../../../src/lab/api-types.ts';
+import type { LabState } from '../../../../src/addons/lab/api-types.ts';
 import { runTool } from '../../../support/run-tool.ts';
 
 async function stateOf(page: Page, broker?: number, partition = 0): Promise<LabState> {

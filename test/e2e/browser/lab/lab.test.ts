@@ -3,7 +3,7 @@ import process from 'node:process';
 import kafkajs from 'kafkajs';
 import type { Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
-import { LESSONS } from '../../../../src/lab/lessons/catalog.ts';
+import { LESSONS } from '../../../../src/addons/lab/lessons/catalog.ts';
 import { expectAccessible } from '../support.ts';
 import { expectViewToBeTrue } from './evidence.ts';
 import { idle, type OpenLab, openLab, playStep, press, startLesson } from './support.ts';

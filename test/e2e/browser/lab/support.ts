@@ -1,6 +1,6 @@
 /** Starts a lab, and uses its page as a learner does. */
 import type { BrowserContextOptions, Locator, Page } from 'playwright-core';
-import { serveLab } from '../../../../src/lab/server/server.ts';
+import { serveLab } from '../../../../src/addons/lab/server/server.ts';
 import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
 import { type OpenDashboard, openDashboard } from '../support.ts';
 

@@ -1,13 +1,13 @@
 /** Generates the cases that kts and Java both run. */
 
+import { structOf } from '../../../../src/addons/connect/data/fields.ts';
+import type { SinkRecord, TypedValue } from '../../../../src/addons/connect/data/record.ts';
+import type { Schema } from '../../../../src/addons/connect/data/schema.ts';
+import { OPTIONAL, REQUIRED, structSchema } from '../../../../src/addons/connect/data/schema-builders.ts';
+import type { Value } from '../../../../src/addons/connect/data/value.ts';
+import type { Properties } from '../../../../src/addons/connect/plugin/plugin.ts';
 import { dateFormatter } from '../../../../src/base/java/date-format.ts';
 import type { Seeded } from '../../../../src/base/seeded.ts';
-import { structOf } from '../../../../src/connect/data/fields.ts';
-import type { SinkRecord, TypedValue } from '../../../../src/connect/data/record.ts';
-import type { Schema } from '../../../../src/connect/data/schema.ts';
-import { OPTIONAL, REQUIRED, structSchema } from '../../../../src/connect/data/schema-builders.ts';
-import type { Value } from '../../../../src/connect/data/value.ts';
-import type { Properties } from '../../../../src/connect/plugin/plugin.ts';
 import {
   epochMs,
   FIELD_NAMES,
@@ -17,7 +17,7 @@ import {
   schemalessMap,
   schemalessValue,
   some,
-} from '../../../connect/support/generated-data.ts';
+} from '../../../addons/connect/support/generated-data.ts';
 
 export interface RecordCase {
   readonly className: string;

@@ -2,10 +2,10 @@
  * The form in which kts and DataOracle.java exchange Connect data. It shares no code with JsonConverter. A scalar is
  * text with its kind in front, and a float is given by its bits.
  */
-import type { ConnectRecord, TypedValue } from '../../../../src/connect/data/record.ts';
-import type { Schema } from '../../../../src/connect/data/schema.ts';
-import { Decimal, Struct, type Value } from '../../../../src/connect/data/value.ts';
-import { entrySchema, itemSchema, keySchema } from '../../../../src/connect/data/value-text.ts';
+import type { ConnectRecord, TypedValue } from '../../../../src/addons/connect/data/record.ts';
+import type { Schema } from '../../../../src/addons/connect/data/schema.ts';
+import { Decimal, Struct, type Value } from '../../../../src/addons/connect/data/value.ts';
+import { entrySchema, itemSchema, keySchema } from '../../../../src/addons/connect/data/value-text.ts';
 
 function floatBits(value: number): string {
   return Number.isNaN(value)

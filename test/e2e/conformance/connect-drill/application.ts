@@ -1,8 +1,8 @@
 /** One seed's database. It draws the writes and events, and records which reports they justify. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Database, Row } from '../../../../src/addons/connect/connectors/database/database.ts';
+import { RetriableError } from '../../../../src/addons/connect/plugin/plugin.ts';
 import { Seeded } from '../../../../src/base/seeded.ts';
-import type { Database, Row } from '../../../../src/connect/connectors/database/database.ts';
-import { RetriableError } from '../../../../src/connect/plugin/plugin.ts';
 import { type Deployment, until } from './deployment.ts';
 import { type DrillEvent, gaps, HARMFUL, HARMLESS, type Publication, REPAIRABLE, SNAPSHOT } from './events.ts';
 import { insert, randomChanges, randomEnd, SCHEMA, TABLES } from './workload.ts';

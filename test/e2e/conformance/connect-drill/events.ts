@@ -1,5 +1,5 @@
 /** What can happen to a seed's database, and which reports each event justifies. */
-import { CAUSES, type Cause } from '../../../../src/connect/connectors/postgres/gaps/causes.ts';
+import { CAUSES, type Cause } from '../../../../src/addons/connect/connectors/postgres/gaps/causes.ts';
 import { insert } from './workload.ts';
 
 /** The publication has all tables, a list that the connector maintains, or a list that the connector cannot change. */

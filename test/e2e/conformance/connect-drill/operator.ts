@@ -1,6 +1,6 @@
 /** Runs a seed's two connectors, and intervenes only as their statuses advise. */
 import type { ConnectorInstance } from '../../../../src/admin/connectors/types.ts';
-import { COPY } from '../../../connect/connectors/jdbc/support/records.ts';
+import { COPY } from '../../../addons/connect/connectors/jdbc/support/records.ts';
 import { runTool } from '../../../support/run-tool.ts';
 import type { Application } from './application.ts';
 import { type Deployment, until } from './deployment.ts';

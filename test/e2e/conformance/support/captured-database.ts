@@ -1,7 +1,7 @@
 /** A database of its own for each test of the PostgreSQL source. */
 import { expect } from 'vitest';
-import type { SourcePosition, SourceRecord } from '../../../../src/connect/data/record.ts';
-import type { Properties } from '../../../../src/connect/plugin/plugin.ts';
+import type { SourcePosition, SourceRecord } from '../../../../src/addons/connect/data/record.ts';
+import type { Properties } from '../../../../src/addons/connect/plugin/plugin.ts';
 import type { Postgres } from '../../../support/postgres.ts';
 import { sourceConfig, startSource, summary, valueAtPath } from './postgres-source.ts';
 

@@ -1,12 +1,12 @@
 /** Runs a task of the JDBC sink without a worker. */
 import { onTestFinished } from 'vitest';
+import { confluentJdbcSink, debeziumJdbcSink } from '../../../../src/addons/connect/connectors/jdbc/jdbc-sink.ts';
+import type { Flavor } from '../../../../src/addons/connect/connectors/jdbc/sink-settings.ts';
+import type { SinkRecord } from '../../../../src/addons/connect/data/record.ts';
+import { parseConfig } from '../../../../src/addons/connect/plugin/config.ts';
+import type { HeldRecords, HoldingContext } from '../../../../src/addons/connect/plugin/held-records.ts';
+import type { Properties } from '../../../../src/addons/connect/plugin/plugin.ts';
 import { SILENT_LOGGER } from '../../../../src/base/logger.ts';
-import { confluentJdbcSink, debeziumJdbcSink } from '../../../../src/connect/connectors/jdbc/jdbc-sink.ts';
-import type { Flavor } from '../../../../src/connect/connectors/jdbc/sink-settings.ts';
-import type { SinkRecord } from '../../../../src/connect/data/record.ts';
-import { parseConfig } from '../../../../src/connect/plugin/config.ts';
-import type { HeldRecords, HoldingContext } from '../../../../src/connect/plugin/held-records.ts';
-import type { Properties } from '../../../../src/connect/plugin/plugin.ts';
 import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
 
 export interface TestSink {

@@ -3,10 +3,10 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { startDashboard } from '../../../../src/addons/dashboard/server/dashboard.ts';
 import { startBroker } from '../../../../src/entry/broker.ts';
 import type { Client } from '../../../../src/entry/client.ts';
 import { nodeRuntime as runtime } from '../../../../src/runtime/node/node-runtime.ts';
-import { startDashboard } from '../../../../src/web/server/dashboard.ts';
 import { runTool, type ToolOptions } from '../../../support/run-tool.ts';
 
 interface OldCluster {
@@ -98,7 +98,10 @@ export function inspectionChecks(old: () => OldCluster): void {
     const clusters = [{ name: 'old', settings: { bootstrapServers: old().bootstrap } }];
     const dashboard = await startDashboard({ runtime, clusters, port: 0, token });
     onTestFinished(() => dashboard.close());
-    const table = fs.readFileSync(new URL('../../../web/server/route-permissions.txt', import.meta.url), 'utf8');
+    const table = fs.readFileSync(
+      new URL('../../../addons/dashboard/server/route-permissions.txt', import.meta.url),
+      'utf8',
+    );
     const routes = table.match(/(?<=^\/clusters\/:cluster\/)\S+(?= GET)/gm) ?? [];
     const names: Record<string, string> = { ':broker': '1', ':group': 'seen-app', ':topic': 'seen' };
     const failures: string[] = [];

@@ -1,14 +1,14 @@
 /** Runs the PostgreSQL source's task without a worker, so that a test decides what Kafka has acknowledged. */
 import { onTestFinished } from 'vitest';
+import { postgresSource } from '../../../../src/addons/connect/connectors/postgres/postgres-source.ts';
+import { fieldIndex } from '../../../../src/addons/connect/data/fields.ts';
+import type { SourcePosition, SourceRecord } from '../../../../src/addons/connect/data/record.ts';
+import { Struct, type Value } from '../../../../src/addons/connect/data/value.ts';
+import { valueText } from '../../../../src/addons/connect/data/value-text.ts';
+import type { ClusterAccess } from '../../../../src/addons/connect/plugin/cluster-access.ts';
+import { parseConfig } from '../../../../src/addons/connect/plugin/config.ts';
+import type { Properties } from '../../../../src/addons/connect/plugin/plugin.ts';
 import { SILENT_LOGGER } from '../../../../src/base/logger.ts';
-import { postgresSource } from '../../../../src/connect/connectors/postgres/postgres-source.ts';
-import { fieldIndex } from '../../../../src/connect/data/fields.ts';
-import type { SourcePosition, SourceRecord } from '../../../../src/connect/data/record.ts';
-import { Struct, type Value } from '../../../../src/connect/data/value.ts';
-import { valueText } from '../../../../src/connect/data/value-text.ts';
-import type { ClusterAccess } from '../../../../src/connect/plugin/cluster-access.ts';
-import { parseConfig } from '../../../../src/connect/plugin/config.ts';
-import type { Properties } from '../../../../src/connect/plugin/plugin.ts';
 import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
 import type { Postgres } from '../../../support/postgres.ts';
 

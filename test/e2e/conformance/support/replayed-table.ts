@@ -1,12 +1,12 @@
 /** Runs the PostgreSQL source's task, and replays the records of the table `t` as a sink would. */
 import { onTestFinished } from 'vitest';
+import { postgresSource } from '../../../../src/addons/connect/connectors/postgres/postgres-source.ts';
+import type { SourcePosition, SourceRecord } from '../../../../src/addons/connect/data/record.ts';
+import { Struct, type Value } from '../../../../src/addons/connect/data/value.ts';
+import { valueText } from '../../../../src/addons/connect/data/value-text.ts';
+import { parseConfig } from '../../../../src/addons/connect/plugin/config.ts';
+import type { Properties, SnapshotProgress, SourceTask } from '../../../../src/addons/connect/plugin/plugin.ts';
 import { SILENT_LOGGER } from '../../../../src/base/logger.ts';
-import { postgresSource } from '../../../../src/connect/connectors/postgres/postgres-source.ts';
-import type { SourcePosition, SourceRecord } from '../../../../src/connect/data/record.ts';
-import { Struct, type Value } from '../../../../src/connect/data/value.ts';
-import { valueText } from '../../../../src/connect/data/value-text.ts';
-import { parseConfig } from '../../../../src/connect/plugin/config.ts';
-import type { Properties, SnapshotProgress, SourceTask } from '../../../../src/connect/plugin/plugin.ts';
 import { nodeRuntime } from '../../../../src/runtime/node/node-runtime.ts';
 import { valueAtPath } from './postgres-source.ts';
 

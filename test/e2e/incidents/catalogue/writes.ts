@@ -1,5 +1,5 @@
 /** Producers that write the wrong thing, and their healthy twins. The catalogue and the tests of the rules share them. */
-import type { Finding, Severity } from '../../../../src/admin/diagnosis/finding.ts';
+import type { Finding, Severity } from '../../../../src/addons/diagnosis/finding.ts';
 
 interface Message {
   key: string | null;

@@ -4,8 +4,8 @@
  */
 
 import { EXIT } from '../../../../src/base/kts-error.ts';
+import type { OptionRow } from '../../../../src/cli/options/table.ts';
 import { ALL_TABLES } from '../../../../src/commands/all-options.ts';
-import type { OptionRow } from '../../../../src/console/options/table.ts';
 import * as broker from '../../../../src/entry/broker.ts';
 import * as client from '../../../../src/entry/client.ts';
 import * as index from '../../../../src/entry/index.ts';

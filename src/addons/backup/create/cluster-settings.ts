@@ -1,0 +1,107 @@
+/** Reads the settings that belong to no topic: quotas, group configs, dynamic broker configs and the SCRAM users' names. */
+import { causeOfError } from '../../../admin/completeness/gap.ts';
+import { mapConcurrently } from '../../../base/map-concurrently.ts';
+import { ConfigSource, describeConfigs, listConfigResources, ResourceType } from '../../../client/admin/configs.ts';
+import { describeClientQuotas, QUOTA_ENTITIES } from '../../../client/admin/quotas.ts';
+import { describeScramCredentials } from '../../../client/admin/scram.ts';
+import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
+import { reasonOf } from '../../mirror/problems.ts';
+import { groupSelector } from '../../mirror/settings.ts';
+import type { Run } from '../run.ts';
+import type { Manifest, Omission, Setting } from '../store/manifest.ts';
+
+const LABELS = { quota: 'quotas', group: 'group configs', broker: 'dynamic broker configs', user: 'SCRAM users' };
+/** The errors of a broker that lacks the feature. */
+const UNSUPPORTED = ['UNSUPPORTED_VERSION', 'INVALID_REQUEST'];
+
+function ifUnsupported(error: unknown): undefined {
+  if (!UNSUPPORTED.includes(causeOfError(error).errorName ?? '')) throw error;
+}
+
+export async function readQuotas(cluster: ClusterClient): Promise<Setting[]> {
+  const lists = await mapConcurrently(QUOTA_ENTITIES, (types) =>
+    describeClientQuotas(
+      cluster,
+      types.map((type) => ({ type })),
+    ).catch(ifUnsupported),
+  );
+  return lists
+    .flatMap((list) => list ?? [])
+    .map(({ entity, values }) => ({
+      kind: 'quota',
+      name: entity
+        .map(({ type, name }) => (name === null ? `the default ${type}` : `${type} ${name}`))
+        .sort()
+        .join(' and '),
+      entity,
+      values: Object.fromEntries([...values].map(([key, value]) => [key, String(value)])),
+    }));
+}
+
+/** The broker with the empty name holds the cluster's defaults. */
+export async function readConfigs(
+  cluster: ClusterClient,
+  kind: 'group' | 'broker',
+  names: readonly string[],
+): Promise<Setting[]> {
+  const described = await describeConfigs(
+    cluster,
+    names.map((name) => ({ type: ResourceType[kind], name })),
+  );
+  return described.flatMap(({ resource: { name }, entries }) => {
+    const ofBroker = name === '' ? ConfigSource.dynamicDefaultBroker : ConfigSource.dynamicBroker;
+    // A controller sets this default itself (KIP-966).
+    const own = entries
+      .filter((one) => one.name !== 'min.insync.replicas' || one.value !== '1')
+      .filter(({ source }) => source === (kind === 'group' ? ConfigSource.group : ofBroker));
+    return own.length === 0 ? [] : { kind, name, values: Object.fromEntries(own.map((one) => [one.name, one.value])) };
+  });
+}
+
+export async function readUsers(cluster: ClusterClient): Promise<Setting[]> {
+  return (await describeScramCredentials(cluster, [])).map(({ user }) => ({ kind: 'user', name: user, values: {} }));
+}
+
+/** Managed services deny most of these requests, so a failure makes a backup incomplete only if settings drop out. */
+export async function readSettings(cluster: ClusterClient, run: Run, groups: readonly string[], previous?: Manifest) {
+  const readers = {
+    quota: () => readQuotas(cluster),
+    group: async () => {
+      // Kafka 4.0 has group configs, but cannot list them.
+      const listed = await listConfigResources(cluster, [ResourceType.group]).catch(ifUnsupported);
+      return readConfigs(
+        cluster,
+        'group',
+        listed?.map(({ name }) => name).filter(groupSelector(run.selection)) ?? groups,
+      );
+    },
+    broker: () => readConfigs(cluster, 'broker', ['', ...cluster.metadata.brokers.map(({ id }) => String(id))]),
+    user: () => readUsers(cluster),
+  };
+  const omissions: Omission[] = [];
+  const failures = new Map<string, string>();
+  const lists = await Promise.all(
+    Object.values(readers).map((read) =>
+      read()
+        .catch(ifUnsupported)
+        .catch((error: Error) => causeOfError(error) && error),
+    ),
+  );
+  const settings = Object.entries(LABELS).flatMap(([kind, label], index) => {
+    const list = lists[index] ?? [];
+    if (!(list instanceof Error)) return list;
+    if (previous?.settings?.some((one) => one.kind === kind))
+      omissions.push({ kind: 'settings', text: `the ${label} were not read: ${reasonOf(list)}` });
+    else failures.set(label, reasonOf(list));
+    return [];
+  });
+  const [reason] = failures.values();
+  if (reason !== undefined) run.warn(`the backup has no ${[...failures.keys()].join(', ')}: ${reason}`);
+  const known = new Set(previous?.settings?.flatMap(({ kind, name }) => (kind === 'user' ? name : [])));
+  run.warnOf(
+    settings.flatMap(({ kind, name }) => (kind === 'user' && !known.has(name) ? name : [])),
+    'user',
+    (names) => `brokers do not export SCRAM credentials, so keep the passwords of ${names} elsewhere`,
+  );
+  return { settings, omissions, unread: [...failures.keys()] };
+}

@@ -1,0 +1,158 @@
+/** Reads everything that a backup stores apart from records. A part that cannot be read becomes a gap or an omission. */
+
+import { listFromCoordinators } from '../../../admin/completeness/coordinator-listing.ts';
+import { causeOfError, type Gap } from '../../../admin/completeness/gap.ts';
+import { describeTopicConfigs, portableConfigs } from '../../../admin/records/topic-settings.ts';
+import { filterConfigs, sourceConfigs } from '../../../admin/target-topics/rules.ts';
+import { KtsError } from '../../../base/kts-error.ts';
+import { mapConcurrently } from '../../../base/map-concurrently.ts';
+import { type Acl, describeAcls } from '../../../client/admin/acls.ts';
+import { fetchOffsets } from '../../../client/admin/committed-offsets.ts';
+import { listGroups } from '../../../client/admin/groups.ts';
+import { shareGroupOffsets } from '../../../client/admin/share-groups.ts';
+import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
+import { Coordinators } from '../../../client/cluster/coordinator.ts';
+import type { TopicView } from '../../../client/cluster/metadata.ts';
+import { toKafkaError } from '../../../client/error-text.ts';
+import { KafkaError } from '../../../protocol/kafka-error.ts';
+import type { RegistryClient } from '../../../schemas/registry-client.ts';
+import { reasonOf } from '../../mirror/problems.ts';
+import { groupSelector } from '../../mirror/settings.ts';
+import { aclSelector } from '../../mirror/sync/acls.ts';
+import { valueIn, wantedConfigs } from '../../mirror/sync/configs.ts';
+import type { Run } from '../run.ts';
+import { type GroupEntry, isClusterAcl, type Manifest, type Omission, type TopicEntry } from '../store/manifest.ts';
+
+/** A console consumer invents such an id, and by default commits nothing under it. */
+const CONSOLE_GROUP = /^console-consumer-\d+$/;
+
+export interface SourceTopic extends Omit<TopicEntry, 'partitions'> {
+  readonly partitionCount: number;
+  /** How long compaction keeps a tombstone. Infinite without compaction, and 0 if the policy is unknown. */
+  readonly tombstoneMs: number;
+}
+
+/** Records after a start offset may have been acknowledged, and are delivered again after a restore. */
+async function readShareGroup(
+  coordinators: Coordinators,
+  id: string,
+  topics: ReadonlySet<string>,
+): Promise<GroupEntry> {
+  const starts = await shareGroupOffsets(coordinators, id, ({ topic }, code) => {
+    if (topics.has(topic)) throw toKafkaError(code);
+  });
+  const offsets = starts.flatMap(({ topic, partition, offset }) =>
+    offset !== undefined && topics.has(topic) ? [[topic, partition, offset, ''] as const] : [],
+  );
+  return { id, isShare: true, offsets };
+}
+
+export class SourceState {
+  readonly gaps: Gap[] = [];
+  readonly omissions: Omission[] = [];
+  readonly #cluster: ClusterClient;
+  readonly #run: Run;
+
+  constructor(cluster: ClusterClient, run: Run) {
+    this.#cluster = cluster;
+    this.#run = run;
+  }
+
+  #omit(what: string, error: unknown, topic?: string): undefined {
+    if (!(error instanceof KafkaError || error instanceof KtsError)) throw error;
+    this.omissions.push({ text: `${what} were not read: ${reasonOf(error)}`, ...(topic && { topic }) });
+  }
+
+  /** A topic whose configs cannot be read keeps those of `previous`, its entry in the previous backup. */
+  async topic({ name, id, partitions }: TopicView, previous: TopicEntry | undefined): Promise<SourceTopic> {
+    const entries = await describeTopicConfigs(this.#cluster, name).catch((error: unknown) =>
+      this.#omit(`the configs of ${name}`, error, name),
+    );
+    const kept = entries === undefined && previous?.id === id ? previous : undefined;
+    const configs = entries === undefined ? (kept?.configs ?? {}) : wantedConfigs(entries, true);
+    const local = Object.entries(portableConfigs(entries ?? [])).filter(([key]) => !(key in configs));
+    const tombstoneMs = configs['cleanup.policy']?.includes('compact')
+      ? Number(valueIn(entries ?? [], 'delete.retention.ms') ?? 0)
+      : entries === undefined
+        ? 0
+        : Number.POSITIVE_INFINITY;
+    // A partition has additional replicas while it is being reassigned.
+    const replicationFactor = Math.min(...new Set(partitions.map(({ replicas }) => replicas.length || 1)));
+    const localConfigs = kept?.localConfigs ?? Object.fromEntries(local);
+    const inherited =
+      kept?.inherited ?? filterConfigs(sourceConfigs(entries ?? []).inherited, (key) => !(key in configs));
+    return {
+      name,
+      id,
+      replicationFactor,
+      configs,
+      localConfigs,
+      inherited,
+      partitionCount: partitions.length,
+      tombstoneMs,
+    };
+  }
+
+  async groups(topics: ReadonlySet<string>, previous: Manifest | undefined): Promise<GroupEntry[]> {
+    const cluster = this.#cluster;
+    const { selection } = this.#run;
+    const isSelected = groupSelector(selection);
+    const kept = `backup ${previous?.id} has the previous offsets`;
+    const deselected = previous?.groups.flatMap(({ id }) => (isSelected(id) ? [] : id)) ?? [];
+    this.#run.warnOf(deselected, 'group', (names) => `this backup does not select ${names}; ${kept}`);
+    if (selection.groups.length === 0) return [];
+    const listing = await listFromCoordinators(cluster, 'groups', {}, (silence) => listGroups(cluster, {}, silence));
+    this.gaps.push(...listing.gaps);
+    const selected = listing.found.filter(({ id }) => isSelected(id));
+    const ids = new Set(listing.found.map(({ id }) => id));
+    this.#run.warnOfSkipped(
+      [...ids].filter((id) => !CONSOLE_GROUP.test(id)),
+      'group',
+    );
+    for (const pattern of listing.gaps.length === 0 ? this.#run.unmatchedGroups([...ids]) : [])
+      this.#run.warn(`no group that the client may describe matches '${pattern}'`);
+    // A listing omits a group that the client may no longer describe, but a request for its offsets is denied.
+    const known = [
+      ...(previous?.groups.map(({ id }) => id) ?? []),
+      ...(previous?.gaps.flatMap(({ group }) => group ?? []) ?? []),
+    ];
+    const unlisted = new Set(known.filter((id) => listing.gaps.length === 0 && isSelected(id) && !ids.has(id)));
+    const shareIds = new Set(selected.flatMap(({ id, type }) => (type === 'Share' ? id : [])));
+    const coordinators = new Coordinators(cluster);
+    const groups = await mapConcurrently(
+      [...selected.map(({ id }) => id), ...unlisted].sort(),
+      async (id): Promise<GroupEntry> => {
+        this.#run.throwIfStopped();
+        try {
+          if (shareIds.has(id)) return await readShareGroup(coordinators, id, topics);
+          const committed = [...(await fetchOffsets(cluster, coordinators, id)).values()];
+          const wanted = committed.filter(({ topic }) => topics.has(topic));
+          return { id, offsets: wanted.map((one) => [one.topic, one.partition, one.offset, one.metadata]) };
+        } catch (error) {
+          const cause = causeOfError(error);
+          if (cause.errorName === 'GROUP_ID_NOT_FOUND') return { id, offsets: [] };
+          unlisted.delete(id);
+          this.gaps.push({ what: 'offsets', group: id, ...cause });
+          return { id, offsets: [] };
+        }
+      },
+    );
+    this.#run.warnOf([...unlisted], 'group', (names) => `the cluster no longer lists ${names}; ${kept}`);
+    return groups.filter(({ offsets }) => offsets.length > 0);
+  }
+
+  async acls(): Promise<Acl[] | undefined> {
+    const all = await describeAcls(this.#cluster).catch((error: unknown) => this.#omit('the ACLs', error));
+    const isSelected = aclSelector(this.#run.selection);
+    return all?.filter((acl) => isClusterAcl(acl) || isSelected(acl));
+  }
+
+  /** Returns the text that `kts schemas export` would write. */
+  async schemas(registry: RegistryClient): Promise<string | undefined> {
+    const { exportSchemas } = await import('../../../admin/schemas/export.ts');
+    return exportSchemas(registry).then(
+      (file) => `${JSON.stringify(file)}\n`,
+      (error: unknown) => this.#omit('the schemas', error),
+    );
+  }
+}

@@ -1,0 +1,124 @@
+/** Makes one backup. The schemas are read after the records, so that no record refers to a schema that is too new. */
+
+import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { randomUuid } from '../../../base/uuid.ts';
+import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
+import type { TopicView } from '../../../client/cluster/metadata.ts';
+import type { RegistryClient } from '../../../schemas/registry-client.ts';
+import { groupSelector, topicSelector } from '../../mirror/settings.ts';
+import { viewTopics } from '../../mirror/view-topics.ts';
+import { summaryOf } from '../inspect.ts';
+import { Run } from '../run.ts';
+import type { BackupStore } from '../store/backup-store.ts';
+import { type Manifest, sha256 } from '../store/manifest.ts';
+import { withBackups } from '../store/open.ts';
+import { RecordsWriter } from '../store/records-file.ts';
+import type { BackupOptions, BackupResult } from '../types.ts';
+import { readSettings } from './cluster-settings.ts';
+import { formerGroupsOf } from './former-groups.ts';
+import { type History, readHistory } from './history.ts';
+import { checkTopics, warnOfAcls, warnOfSchemas } from './left-out.ts';
+import { Snapshot } from './snapshot.ts';
+
+interface Job {
+  readonly cluster: ClusterClient;
+  readonly registry: RegistryClient | undefined;
+  readonly options: BackupOptions;
+  readonly run: Run;
+  readonly history: History;
+}
+
+async function write(job: Job, all: ReadonlyMap<string, TopicView>, writer: RecordsWriter) {
+  const { cluster, registry, options, run, history } = job;
+  const { index, base, previous, clusterId } = history;
+  const snapshot = await new Snapshot(cluster, run, history, writer).take(all);
+  const { state, views, atMs, topics, groups, moment, count } = snapshot;
+  const hidden = await checkTopics(cluster, run, views, previous);
+  const kept = `backup ${previous?.id} has the previous records`;
+  run.warnOf(
+    snapshot.truncated,
+    'partition',
+    (names) => `the log of ${names} was truncated or replaced, and is read again; ${kept}`,
+  );
+  run.warnOf(
+    snapshot.open,
+    'partition',
+    (names) => `the backup of ${names} ends at an open transaction; the next backup continues there`,
+  );
+  run.warnOf(
+    moment.behind,
+    'group',
+    (names) =>
+      `after a restore, ${names} may repeat work, because not all commits could be read from __consumer_offsets; allow Read on that topic, or stop the application during the backup`,
+  );
+  if (!options.acls) await warnOfAcls(cluster, run, previous);
+  if (registry === undefined) await warnOfSchemas(cluster, run, views, previous);
+  const acls = options.acls ? await state.acls() : undefined;
+  const schemas = registry && (await state.schemas(registry));
+  const whole =
+    options.topics === undefined || options.topics.some((one) => one === '*' || one === '.*')
+      ? await readSettings(
+          cluster,
+          run,
+          groups.map(({ id }) => id),
+          previous,
+        )
+      : undefined;
+  const manifest: Manifest = {
+    ...{ id: index.last, full: base?.full ?? index.last, previous: base?.checksum ?? null, clusterId, atMs },
+    records: { salt: writer.salt, bytes: writer.bytes, count },
+    schemas: schemas === undefined ? null : { sha256: sha256(schemas), bytes: Buffer.byteLength(schemas) },
+    ...{ gaps: state.gaps, omissions: [...state.omissions, ...hidden, ...(whole?.omissions ?? [])] },
+    ...{ topics, groups, moment, acls: acls ?? null, settings: whole?.settings, unreadSettings: whole?.unread },
+    formerGroups: formerGroupsOf(snapshot, run, previous),
+  };
+  return { manifest, schemas };
+}
+
+async function createIn(
+  store: BackupStore,
+  cluster: ClusterClient,
+  registry: RegistryClient | undefined,
+  options: BackupOptions,
+): Promise<BackupResult> {
+  const run = new Run(options);
+  const isSelected = topicSelector(run.selection);
+  groupSelector(run.selection);
+  const all = await viewTopics(cluster, isSelected, () => run.throwIfStopped());
+  const views = [...all.values()].filter(({ name, isInternal }) => !isInternal && isSelected(name));
+  const names = views.map(({ name }) => name);
+  const unmatched = run.unmatched(names).map((pattern) => `no topic that the client may describe matches '${pattern}'`);
+  // An empty backup would look like a success, and in time replace the useful ones.
+  if (views.length === 0) {
+    const hint = 'see kts topics --list';
+    throw new KtsError(unmatched[0] ?? 'the cluster lists no topic to back up', { hint, exitCode: EXIT.notFound });
+  }
+  const work = async (): Promise<BackupResult> => {
+    const history = await readHistory(store, cluster, run, options);
+    for (const line of unmatched) run.warn(line);
+    const salt = randomUuid((size) => cluster.runtime.random.bytes(size));
+    const draft = store.draft(history.index, salt);
+    try {
+      const writer = new RecordsWriter(draft.records, salt);
+      const { manifest, schemas } = await write({ cluster, registry, options, run, history }, all, writer);
+      run.throwIfStopped();
+      await draft.commit(manifest, schemas, (line) => run.warn(line));
+      return { ...summaryOf(store, manifest), warnings: run.warnings };
+    } catch (error) {
+      // The next backup removes what remains.
+      await draft.discard().catch(() => {});
+      throw error;
+    }
+  };
+  return store.asWriter(work);
+}
+
+export function createBackup(
+  cluster: ClusterClient,
+  registry: RegistryClient | undefined,
+  options: BackupOptions,
+): Promise<BackupResult> {
+  return withBackups(cluster.runtime, options.directory, 'write', (store) =>
+    createIn(store, cluster, registry, options),
+  );
+}

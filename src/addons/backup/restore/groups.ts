@@ -1,0 +1,122 @@
+/** Commits the translated offsets of a restore. A group's own offsets are replaced only on request, and never with members. */
+
+import { gapError } from '../../../admin/completeness/gap-summary.ts';
+import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { mapConcurrently } from '../../../base/map-concurrently.ts';
+import { throwFirstError } from '../../../base/throw-first.ts';
+import { type CommittedOffset, commitOffsets, fetchOffsets } from '../../../client/admin/committed-offsets.ts';
+import { alterShareGroupOffsets, shareGroupOffsets } from '../../../client/admin/share-groups.ts';
+import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
+import { Coordinators } from '../../../client/cluster/coordinator.ts';
+import { partitionKey } from '../../../client/offsets.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { KafkaError } from '../../../protocol/kafka-error.ts';
+import { hasMembers, listGroupStates } from '../../mirror/list-groups.ts';
+import { needing, reasonOf } from '../../mirror/problems.ts';
+import { named } from '../run.ts';
+import type { GroupEntry } from '../store/manifest.ts';
+import type { ScannedTopic } from './scan.ts';
+
+interface GroupCommit extends Omit<GroupEntry, 'offsets'> {
+  readonly offsets: readonly CommittedOffset[];
+}
+
+const LEAVE_OUT = 'leave groups out with --exclude-group or --no-groups';
+
+export class GroupRestore {
+  readonly #cluster: ClusterClient;
+  readonly #coordinators: Coordinators;
+  /** The offsets may be replaced until `checkOffsets` is called. */
+  entries: readonly GroupEntry[];
+  readonly #overwrites: boolean;
+  #existing: ReadonlySet<string> = new Set();
+
+  constructor(cluster: ClusterClient, groups: readonly GroupEntry[], overwrites: boolean) {
+    this.#cluster = cluster;
+    this.#coordinators = new Coordinators(cluster);
+    this.entries = groups;
+    this.#overwrites = overwrites;
+  }
+
+  async checkMembers(): Promise<void> {
+    if (this.entries.length === 0) return;
+    const { found, gaps } = await listGroupStates(this.#cluster);
+    if (gaps[0] !== undefined) {
+      const { message, exitCode } = gapError(gaps[0]);
+      throw new KtsError(message, { hint: 'nothing was changed; try again later, or add --no-groups', exitCode });
+    }
+    const ids = new Set(this.entries.map(({ id }) => id));
+    this.#existing = ids.intersection(new Set(found.map(({ id }) => id)));
+    const active = found.filter((group) => ids.has(group.id) && hasMembers(group)).map(({ id }) => id);
+    if (active.length === 0) return;
+    const hint = `stop the consumers, or ${LEAVE_OUT}`;
+    const message = `cannot restore offsets while there are members in ${named(active, 'group')}`;
+    throw new KtsError(message, { hint, exitCode: EXIT.refused });
+  }
+
+  #translate(topics: readonly ScannedTopic[]): GroupCommit[] {
+    const bySource = new Map(topics.map((topic) => [topic.source.name, topic]));
+    return this.entries.map(({ offsets, ...group }) => ({
+      ...group,
+      offsets: offsets.flatMap(([source, partition, offset, metadata]) => {
+        const one = bySource.get(source)?.partitions[partition];
+        // The source's leader epoch means nothing in the target.
+        return one
+          ? [{ topic: one.topic.name, partition, offset: one.scan.translate(offset), leaderEpoch: -1, metadata }]
+          : [];
+      }),
+    }));
+  }
+
+  async #shareOffsets(id: string) {
+    const offsets = await shareGroupOffsets(this.#coordinators, id).catch((error: unknown) => {
+      if (error instanceof KafkaError && error.code === ErrorCode.GROUP_ID_NOT_FOUND) return [];
+      throw error;
+    });
+    return new Map(offsets.map((one) => [partitionKey(one.topic, one.partition), one]));
+  }
+
+  async #hasOwnOffsets({ id, offsets, isShare }: GroupCommit): Promise<boolean> {
+    if (this.#overwrites) return false;
+    const current = isShare
+      ? await this.#shareOffsets(id)
+      : await fetchOffsets(this.#cluster, this.#coordinators, id, { partitions: offsets });
+    return offsets.some(
+      ({ topic, partition, offset }) => (current.get(partitionKey(topic, partition))?.offset ?? offset) !== offset,
+    );
+  }
+
+  /** Call it after `checkMembers`. */
+  async checkOffsets(topics: readonly ScannedTopic[]): Promise<void> {
+    const commits = this.#translate(topics).filter(({ id }) => this.#existing.has(id));
+    const own = await mapConcurrently(commits, async (one) => {
+      const names = named([...new Set(one.offsets.map(({ topic }) => topic))], 'topic');
+      return (await needing('target', `Describe on group ${one.id} or ${names}`, this.#hasOwnOffsets(one)))
+        ? [one.id]
+        : [];
+    });
+    if (own.flat().length === 0) return;
+    const hint = `replace them with --overwrite-offsets, or ${LEAVE_OUT}`;
+    const message = `the cluster has other offsets of ${named(own.flat(), 'group')} in the topics to restore`;
+    throw new KtsError(message, { hint, exitCode: EXIT.refused });
+  }
+
+  /** Returns the reason by the id of each group that has not got its offsets. */
+  async commit(topics: readonly ScannedTopic[]): Promise<Map<string, string>> {
+    const failures = new Map<string, string>();
+    await mapConcurrently(this.#translate(topics), async (commit) => {
+      try {
+        if (await this.#hasOwnOffsets(commit)) failures.set(commit.id, 'it has committed others during the restore');
+        else if (commit.isShare) await alterShareGroupOffsets(this.#coordinators, commit.id, commit.offsets);
+        else {
+          const outcomes = await commitOffsets(this.#coordinators, commit.id, commit.offsets);
+          throwFirstError(outcomes.values().map(({ error }) => error));
+        }
+      } catch (error) {
+        if (!(error instanceof KafkaError)) throw error;
+        failures.set(commit.id, error.code === ErrorCode.UNKNOWN_MEMBER_ID ? 'it has members' : reasonOf(error));
+      }
+    });
+    return failures;
+  }
+}

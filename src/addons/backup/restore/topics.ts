@@ -1,0 +1,123 @@
+/** Checks that the topics of a restore can be created or continued, and that they accept the records. */
+import { maxReplicationFactor } from '../../../base/broker-hosts.ts';
+import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { mapConcurrently } from '../../../base/map-concurrently.ts';
+import { appendTo } from '../../../base/maps.ts';
+import { counted } from '../../../base/plural.ts';
+import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
+import { partitionKey } from '../../../client/offsets.ts';
+import { findBounds, firstRecord, offsetIn } from '../../mirror/read-range.ts';
+import { viewTopics } from '../../mirror/view-topics.ts';
+import { named, type Run } from '../run.ts';
+import type { RestoreOptions } from '../types.ts';
+import { fingerprintOf } from './partition-scan.ts';
+import { limitOf, type ScannedTopic, sourceKey, type TargetTopic } from './scan.ts';
+import type { NamedTopic } from './selection.ts';
+
+const MIN_ISR = 'min.insync.replicas';
+const TIERED = 'remote.storage.enable';
+const KEEP_TIERED = `, so all records will be on the brokers' disks; if the cluster has tiered storage, add --config ${TIERED}=true --config local.retention.ms=MS`;
+export const ELSEWHERE: string = 'restore under another name with --rename or --prefix';
+
+export const refusal = (message: string, hint: string): KtsError =>
+  new KtsError(message, { hint, exitCode: EXIT.refused });
+
+/** Tiered storage and vendors' features may not exist in the target, and too few replicas would reject all writes. */
+function fitsTarget([key, value]: readonly [string, string], replicationFactor: number): boolean {
+  return key === MIN_ISR ? Number(value) <= replicationFactor : key === 'unclean.leader.election.enable';
+}
+
+/** Throws if a topic exists and may not be continued. */
+export async function inspectTopics(
+  cluster: ClusterClient,
+  topics: readonly NamedTopic[],
+  run: Run,
+  options: RestoreOptions,
+): Promise<TargetTopic[]> {
+  const views = await viewTopics(cluster);
+  const existing = topics.filter(({ name }) => views.has(name));
+  if (existing.length > 0 && !options.resume) {
+    const names = existing.map(({ name }) => name);
+    const hint = `select other topics with --topic or --exclude-topic, ${ELSEWHERE}, delete the existing topics, or continue an interrupted restore with --resume`;
+    throw refusal(`the cluster already has ${named(names, 'topic')}`, hint);
+  }
+  const places = existing.flatMap(({ name, source }) => {
+    const count = views.get(name)?.partitions.length ?? 0;
+    if (count === source.partitions.length)
+      return source.partitions.map((_, partition) => ({ topic: name, partition }));
+    const message = `${name} has ${counted(count, 'partition')}, but ${source.partitions.length} in the backup`;
+    throw refusal(message, `delete the topic, or ${ELSEWHERE}`);
+  });
+  const ends = await findBounds(cluster, places, 'end');
+  const hosts = maxReplicationFactor(cluster.metadata.brokers);
+  const dropped = new Map<string, string[]>();
+  const targets = topics.map(({ name, source }): TargetTopic => {
+    const view = views.get(name);
+    const replicationFactor =
+      view?.partitions[0]?.replicas.length ?? options.replicationFactor ?? Math.min(source.replicationFactor, hosts);
+    const local = Object.entries(source.localConfigs).filter((entry) => fitsTarget(entry, replicationFactor));
+    const configs = { ...source.configs, ...Object.fromEntries(local), ...options.configs };
+    for (const key of Object.keys(source.localConfigs)) if (!(key in configs)) appendTo(dropped, key, name);
+    const present = view && source.partitions.map((_, partition) => offsetIn(ends, { topic: name, partition }));
+    return { name, source, replicationFactor, configs, present };
+  });
+  const reduced = targets.filter(
+    (topic) => options.replicationFactor === undefined && topic.replicationFactor < topic.source.replicationFactor,
+  );
+  run.warnOf(
+    reduced.map(({ name }) => name),
+    'topic',
+    (names) =>
+      `the replication factor of ${names} is lower than in the backup; the cluster has ${counted(hosts, hosts < cluster.metadata.brokers.length ? 'running host' : 'running broker')}, and kts reassign-partitions adds replicas later`,
+  );
+  const hasTiered = topics.some(({ source }) => source.localConfigs[TIERED] === 'true');
+  for (const [key, owners] of dropped) {
+    const advice = key === TIERED && hasTiered ? KEEP_TIERED : '';
+    run.warnOf(
+      owners,
+      'topic',
+      (names) => `${key} of ${names} may not suit this cluster, and is not restored${advice}`,
+    );
+  }
+  return targets;
+}
+
+/**
+ * Throws unless each existing partition ends with the record that the restore puts at that offset. A record that is
+ * missing, repeated or foreign would have shifted it.
+ */
+export async function checkPresentRecords(cluster: ClusterClient, topics: readonly ScannedTopic[]): Promise<void> {
+  const started = topics.flatMap(({ partitions }) => partitions.filter(({ present }) => present > 0));
+  await mapConcurrently(started, async ({ topic: { name }, partition, present, scan }) => {
+    const last = await firstRecord(cluster, { topic: name, partition }, present - 1, present);
+    // Retention may have emptied a partition that was finished.
+    if (last === undefined ? present === scan.records : fingerprintOf(last) === scan.lastPresent?.fingerprint) return;
+    throw refusal(
+      `the records in ${partitionKey(name, partition)} are not the first records of this restore`,
+      `repeat the options and the --backup of the interrupted restore, delete the topic, or ${ELSEWHERE}`,
+    );
+  });
+}
+
+/** Throws for records that no temporary config can admit, and warns of those that the final configs would not. */
+export function checkRecords(topics: readonly ScannedTopic[], run: Run): void {
+  for (const one of topics.flatMap(({ partitions }) => partitions)) {
+    if (one.scan.keyless === undefined) continue;
+    const message = `the record at offset ${one.scan.keyless} of ${sourceKey(one)} has no key, which a compacted topic rejects`;
+    throw refusal(message, 'restore that topic with --config cleanup.policy=delete');
+  }
+  const warn = (count: (topic: ScannedTopic) => number, line: (records: string, names: string) => string) => {
+    const names = topics.filter((topic) => count(topic) > 0).map(({ name }) => name);
+    const records = topics.reduce((sum, topic) => sum + count(topic), 0);
+    run.warnOf(names, 'topic', (text) => line(counted(records, 'record'), text));
+  };
+  warn(
+    ({ partitions }) => partitions.reduce((sum, { scan }) => sum + scan.stragglers, 0),
+    (records, names) =>
+      `the timestamps of ${names} are out of order, so the cut also leaves out ${records} before that time`,
+  );
+  warn(
+    (topic) => Number(topic.neededBytes > limitOf(topic)),
+    (_, names) => `max.message.bytes of ${names} is raised during the restore, because a record is larger`,
+  );
+}

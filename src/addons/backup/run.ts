@@ -1,0 +1,83 @@
+/** What a backup and a restore share while they run: the selection, the warnings and the request to stop. */
+import { namesOf, namesText } from '../../admin/warnings/warning.ts';
+import { KtsError } from '../../base/kts-error.ts';
+import {
+  ambiguityWarnings,
+  EVERYTHING,
+  groupSelector,
+  type Selection,
+  selectionOf,
+  skippedByDefault,
+  topicSelector,
+} from '../mirror/settings.ts';
+import type { BackupRunOptions } from './types.ts';
+
+/** `topic orders`, or `12 topics (a, b, …)`. */
+export function named(names: readonly string[], noun: string): string {
+  return namesText(namesOf(names), noun);
+}
+
+export class Run {
+  readonly selection: Selection;
+  readonly warnings: string[] = [];
+  readonly #options: BackupRunOptions;
+  #records = 0;
+
+  constructor(options: BackupRunOptions) {
+    this.selection = selectionOf(options);
+    this.#options = options;
+    for (const line of ambiguityWarnings(this.selection)) this.warn(line);
+  }
+
+  get records(): number {
+    return this.#records;
+  }
+
+  /** Returns the given topic patterns that match none of these names. */
+  unmatched(names: readonly string[]): string[] {
+    return (this.#options.topics ?? []).filter(
+      (pattern) => !names.some(topicSelector({ ...EVERYTHING, topics: [pattern] })),
+    );
+  }
+
+  unmatchedGroups(ids: readonly string[]): string[] {
+    return (this.#options.groups ?? []).filter(
+      (pattern) => !ids.some(groupSelector({ ...EVERYTHING, groups: [pattern] })),
+    );
+  }
+
+  warn(line: string): void {
+    if (this.warnings.includes(line)) return;
+    this.warnings.push(line);
+    this.#options.onWarning?.(line);
+  }
+
+  /** Warns once for all names, if there are any. */
+  warnOf(names: readonly string[], noun: string, line: (names: string) => string): void {
+    if (names.length > 0) this.warn(line(named(names, noun)));
+  }
+
+  /** Warns of the names that the user's patterns select, but that are left out by default. */
+  warnOfSkipped(names: readonly string[], noun: 'topic' | 'group'): void {
+    const skipped = skippedByDefault(this.selection, `${noun}s`, names);
+    this.warnOf(
+      skipped,
+      noun,
+      (text) => `the backup leaves out ${text} by default; see --${noun} and --exclude-${noun}`,
+    );
+  }
+
+  addRecords(count: number): void {
+    this.#records += count;
+    this.#options.onProgress?.(this.#records);
+  }
+
+  get signal(): AbortSignal | undefined {
+    return this.#options.signal;
+  }
+
+  throwIfStopped(): void {
+    const { signal } = this;
+    if (signal?.aborted) throw new KtsError('stopped', { cause: signal.reason });
+  }
+}

@@ -1,0 +1,178 @@
+/**
+ * Restores topics from the objects of tiered storage alone, as an ordinary producer. All records are checked before the
+ * first write. A partition is filled from offset 0 without gaps, so its end offset shows where to resume.
+ */
+import { expandConfigs } from '../../../base/config-units.ts';
+import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { mapConcurrently } from '../../../base/map-concurrently.ts';
+import { counted } from '../../../base/plural.ts';
+import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
+import { partitionKey, type TopicPartition } from '../../../client/offsets.ts';
+import { isUnreachable } from '../../../client/unreachable-error.ts';
+import { type ObjectStore, ObjectStoreError } from '../../../object-store/object-store.ts';
+import { KafkaError } from '../../../protocol/kafka-error.ts';
+import { reasonOf } from '../../mirror/problems.ts';
+import { findBounds, offsetIn } from '../../mirror/read-range.ts';
+import { viewTopics } from '../../mirror/view-topics.ts';
+import { withRestoreWriter } from '../restore-writer.ts';
+import { Run } from '../run.ts';
+import { findTopics, withStore } from './catalog.ts';
+import { readCommittedBatches, type ScannedLog, scanLog } from './committed-records.ts';
+import { selectTopics } from './selection.ts';
+import { openStoredLog } from './stored-log.ts';
+import {
+  findProgress,
+  inspectTargets,
+  maxBatchBytesOf,
+  type Progress,
+  prepareTopic,
+  type TargetTopic,
+  wantedConfigs,
+  warnOfConfigs,
+} from './target-topics.ts';
+import type { TieredRestoreOptions, TieredRestoreResult } from './types.ts';
+
+const CONCURRENT_SCANS = 4;
+
+interface PlannedPartition extends TopicPartition, Progress {
+  readonly target: TargetTopic;
+  readonly scan: ScannedLog;
+}
+
+class TieredRestore {
+  readonly #cluster: ClusterClient;
+  readonly #options: TieredRestoreOptions;
+  readonly #run: Run;
+  readonly #missing: string[] = [];
+
+  constructor(cluster: ClusterClient, options: TieredRestoreOptions) {
+    this.#cluster = cluster;
+    this.#options = { ...options, configs: expandConfigs(options.configs) };
+    this.#run = new Run({ ...options, directory: options.store });
+  }
+
+  async from(store: ObjectStore): Promise<TieredRestoreResult> {
+    const planned = await this.#plan(store);
+    for (const { target, partition, scan } of planned)
+      for (const line of scan.missing) this.#missing.push(`${partitionKey(target.source.name, partition)}: ${line}`);
+    this.#warnOfLimits(planned);
+    this.#run.throwIfStopped();
+    if (this.#options.dryRun) await this.#prepareTopics(planned);
+    else await this.#write(planned).catch((error: unknown) => Promise.reject(this.#interruption(error)));
+    const partitions = planned.map(({ topic, partition, target, scan }) => {
+      const { records, firstOffset, lastOffset, newestMs } = scan;
+      return { topic, source: target.source.name, partition, records, firstOffset, lastOffset, newestMs };
+    });
+    const resumedRecords = planned.reduce((sum, { present }) => sum + present, 0);
+    return { partitions, resumedRecords, missing: this.#missing, warnings: this.#run.warnings };
+  }
+
+  async #plan(store: ObjectStore): Promise<PlannedPartition[]> {
+    const [cluster, options, run] = [this.#cluster, this.#options, this.#run];
+    const stored = await findTopics(store, () => run.throwIfStopped());
+    const existing = await viewTopics(cluster);
+    const targets = inspectTargets(selectTopics(stored, existing, options, run), existing, options);
+    // The scan can take hours, so the cluster validates the options first.
+    await mapConcurrently(targets, (one) =>
+      prepareTopic(cluster, one, wantedConfigs(0, options), { ...options, dryRun: true }),
+    );
+    const places = targets.flatMap((target) =>
+      Array.from({ length: target.partitions }, (_, partition) => ({ target, topic: target.name, partition })),
+    );
+    const plan = async (place: (typeof places)[number]): Promise<PlannedPartition> => {
+      const listed = place.target.source.segments[place.partition] ?? [];
+      const scan = await scanLog(await openStoredLog(store, listed, options.uploadedBeforeMs, run), run);
+      const progress = place.target.exists
+        ? await findProgress(cluster, place, scan, run)
+        : { present: 0, resumeOffset: 0 };
+      return { ...place, scan, ...progress };
+    };
+    const planned = await mapConcurrently(places, plan, CONCURRENT_SCANS);
+    if (planned.some(({ scan }) => scan.log.segments.length > 0)) return planned;
+    const [unreadable] = planned.flatMap(({ scan }) => scan.log.unreadable);
+    if (unreadable !== undefined)
+      throw new KtsError(unreadable, { hint: "read the store with Kafka and Aiven's plugin" });
+    const hint = 'choose a later time; kts tiered list shows the last uploads';
+    throw new KtsError('--uploaded-before leaves no segment to restore', { hint, exitCode: EXIT.notFound });
+  }
+
+  #warnOfLimits(planned: readonly PlannedPartition[]): void {
+    const run = this.#run;
+    run.warn(
+      'tiered storage has no group offsets, topic configs, ACLs, schemas or untiered topics, and no records after the last upload of each partition, so a transaction across partitions may be incomplete',
+    );
+    run.warn('records that kts delete-records had removed are restored if their segment is still in the store');
+    if (this.#options.partitions === undefined)
+      run.warn(
+        'the store does not record partition counts; if a topic had more partitions, add them before producers start',
+      );
+    const renumbered = planned
+      .filter(({ scan }) => scan.records > 0 && scan.records - 1 !== scan.lastOffset)
+      .map(({ topic, partition }) => partitionKey(topic, partition));
+    run.warnOf(
+      renumbered,
+      'partition',
+      (names) => `the offsets of ${names} differ from the original ones; position consumers by time`,
+    );
+    warnOfConfigs(this.#options, run);
+  }
+
+  async #prepareTopics(planned: readonly PlannedPartition[]): Promise<void> {
+    await mapConcurrently([...Map.groupBy(planned, ({ target }) => target)], async ([target, partitions]) => {
+      const maxBatchBytes = partitions.reduce((most, { scan }) => Math.max(most, scan.maxBatchBytes), 0);
+      const wanted = wantedConfigs(maxBatchBytes, this.#options);
+      for (const { text, isRisk } of await prepareTopic(this.#cluster, target, wanted, this.#options)) {
+        if (isRisk) this.#missing.push(text);
+        else this.#run.warn(text);
+      }
+    });
+  }
+
+  async #write(planned: readonly PlannedPartition[]): Promise<void> {
+    await this.#prepareTopics(planned);
+    await withRestoreWriter(this.#cluster, this.#run, async (writer) => {
+      for (const [topic, partitions] of Map.groupBy(planned, ({ topic }) => topic)) {
+        const ends = partitions.map(({ present }) => present);
+        const forwarder = await writer.open(topic, ends, await maxBatchBytesOf(this.#cluster, topic));
+        for (const { partition, scan, present, resumeOffset } of partitions) {
+          if (present === scan.records) continue;
+          const range = { partition, start: resumeOffset, end: Number.POSITIVE_INFINITY };
+          for await (const { bytes, at, nextOffset } of readCommittedBatches(scan, this.#run)) {
+            writer.throwIfFailed();
+            if (nextOffset > resumeOffset) await forwarder.forward(bytes, at, range);
+          }
+        }
+        forwarder.flush();
+      }
+    });
+    await this.#checkBounds(planned);
+  }
+
+  /** The target may have lost acknowledged records in an unclean election, or to its retention. */
+  async #checkBounds(planned: readonly PlannedPartition[]): Promise<void> {
+    const places = planned.map(({ topic, partition }) => ({ topic, partition }));
+    const starts = await findBounds(this.#cluster, places, 'start');
+    const ends = await findBounds(this.#cluster, places, 'end');
+    for (const one of planned) {
+      const [key, start, end] = [partitionKey(one.topic, one.partition), offsetIn(starts, one), offsetIn(ends, one)];
+      if (end < one.scan.records) throw new KtsError(`${key} ends at offset ${end} instead of ${one.scan.records}`);
+      if (start > 0)
+        this.#missing.push(`the cluster has already deleted ${counted(start, 'restored record')} of ${key}`);
+    }
+  }
+
+  #interruption(cause: unknown): unknown {
+    const isExpected = cause instanceof KtsError || cause instanceof KafkaError || cause instanceof ObjectStoreError;
+    if (!isExpected && !isUnreachable(cause)) return cause;
+    const message = `the restore is incomplete after ${counted(this.#run.records, 'record')}: ${reasonOf(cause)}`;
+    return new KtsError(message, {
+      hint: 'continue by running the same command with --resume',
+      exitCode: EXIT.partial,
+      cause,
+    });
+  }
+}
+
+export function restoreTiered(cluster: ClusterClient, options: TieredRestoreOptions): Promise<TieredRestoreResult> {
+  return withStore(cluster.runtime, options.store, (store) => new TieredRestore(cluster, options).from(store));
+}

@@ -1,0 +1,79 @@
+/** Selects the stored topics of a restore, and names their copies. It never guesses among topics with the same name. */
+import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import type { TopicView } from '../../../client/cluster/metadata.ts';
+import { TOPIC_NAME_HINT, topicNameProblem, unifyCollisionChars } from '../../../protocol/topic-name.ts';
+import { matcher } from '../../mirror/settings.ts';
+import { named, type Run } from '../run.ts';
+import type { ListedTopic } from './catalog.ts';
+import type { TieredRestoreOptions } from './types.ts';
+
+export interface SelectedTopic {
+  /** The name in the target. */
+  readonly name: string;
+  readonly source: ListedTopic;
+}
+
+const usage = (message: string, hint: string) => new KtsError(message, { hint, exitCode: EXIT.usage });
+const notFound = (what: string) =>
+  new KtsError(`the store has no ${what}`, { hint: 'kts tiered list shows its topics', exitCode: EXIT.notFound });
+
+/** Each folder belongs to another cluster. */
+function withoutFolders(stored: readonly ListedTopic[], run: Run): ListedTopic[] {
+  const own = stored.filter(({ folder }) => folder === '');
+  const folders = [...new Set(stored.flatMap(({ folder }) => folder || []))];
+  const hint = "add a cluster's folder to the URL";
+  if (own.length === 0) throw usage(`the store has topics only in ${named(folders, 'folder')}`, hint);
+  run.warnOf(folders, 'folder', (names) => `the topics in ${names} are left out; to restore them, ${hint}`);
+  return own;
+}
+
+function matching(stored: readonly ListedTopic[], options: TieredRestoreOptions): ListedTopic[] {
+  const { topics = ['.*'], excludeTopics = [], topicIds = [] } = options;
+  const names = stored.map(({ name }) => name);
+  const unmatched = topics.find((pattern) => !names.some(matcher([pattern], true)));
+  if (unmatched !== undefined) throw notFound(`topic that matches '${unmatched}'`);
+  const [isIncluded, isExcluded] = [matcher(topics, true), matcher(excludeTopics, true)];
+  const matched = stored.filter(({ name }) => isIncluded(name) && !isExcluded(name));
+  if (matched.length === 0) throw usage('all topics of the store are excluded', 'check --exclude-topic');
+  const unknown = topicIds.find((id) => !matched.some(({ topicId }) => topicId === id));
+  if (unknown !== undefined) throw notFound(`selected topic with the id '${unknown}'`);
+  return [...Map.groupBy(matched, ({ name }) => name)].flatMap(([name, all]) => {
+    const chosen = all.length === 1 ? all : all.filter(({ topicId }) => topicIds.includes(topicId));
+    if (chosen.length === 1) return chosen;
+    throw usage(
+      `the store has ${all.length} topics named ${name}, with the ids ${all.map(({ topicId }) => topicId).join(', ')}`,
+      'choose one with --topic-id; kts tiered list shows their last uploads',
+    );
+  });
+}
+
+export function selectTopics(
+  stored: readonly ListedTopic[],
+  existing: ReadonlyMap<string, TopicView>,
+  options: TieredRestoreOptions,
+  run: Run,
+): SelectedTopic[] {
+  const renamed = new Map(Object.entries(options.rename ?? {}));
+  const nameOf = ({ name }: ListedTopic): string => renamed.get(name) ?? (options.prefix ?? '') + name;
+  const own = withoutFolders(stored, run);
+  // The copies of an earlier attempt may be tiered into the same store.
+  const isCopy = (topic: ListedTopic): boolean =>
+    existing.get(topic.name)?.id === topic.topicId &&
+    own.some((other) => other !== topic && nameOf(other) === topic.name);
+  const sources = matching(
+    own.filter((topic) => !isCopy(topic)),
+    options,
+  );
+  const unused = renamed.keys().find((old) => !sources.some(({ name }) => name === old));
+  if (unused !== undefined) throw notFound(`selected topic '${unused}' to rename`);
+  const taken = new Set<string>();
+  return sources.map((source) => {
+    const name = nameOf(source);
+    if (topicNameProblem(name) !== null) throw usage(`invalid topic name '${name}'`, TOPIC_NAME_HINT);
+    if (taken.has(unifyCollisionChars(name))) throw usage(`two topics would be named ${name}`, 'rename one of them');
+    taken.add(unifyCollisionChars(name));
+    const needed = source.segments.length;
+    if ((options.partitions ?? needed) >= needed) return { name, source };
+    throw usage(`--partitions ${options.partitions} is too low for ${source.name}`, `use at least ${needed}`);
+  });
+}

@@ -1,0 +1,101 @@
+/**
+ * The compacted topic to which positions are committed, in the same transaction as the lines. Collectors share it. The
+ * key is `collector/epoch/file`, and the value is JSON with the file's state.
+ */
+import { prepareStateTopic } from '../../../admin/state-topic/prepare.ts';
+import { fetchReplicas } from '../../../client/admin/replica-fetch.ts';
+import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
+import { toKafkaError } from '../../../client/error-text.ts';
+import { OffsetSpec, partitionKey, requireOffsets } from '../../../client/offsets.ts';
+import { forEachBatch, isControlAt, nextOffsetAt, producerIdAt } from '../../../protocol/batch/batch.ts';
+import { readEndTxnMarker } from '../../../protocol/batch/control-batch.ts';
+import { forEachRecord } from '../../../protocol/batch/record.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { CommittedState } from './position-store.ts';
+
+const VERSION = 1;
+const FETCH_BYTES = 1 << 20;
+/** Every start reads the topic, and compaction never touches the active segment. */
+const SEGMENT_BYTES = 16 << 20;
+
+export interface PositionRecord extends CommittedState {
+  /** Identifies the process that wrote the record. */
+  readonly run: string;
+}
+
+export function encodePosition(record: PositionRecord): string {
+  return JSON.stringify({ version: VERSION, ...record });
+}
+
+export async function preparePositionTopic(
+  cluster: ClusterClient,
+  name: string,
+  warn: (message: string) => void,
+): Promise<void> {
+  const preferredConfigs = (replicas: number) => ({
+    'segment.bytes': String(SEGMENT_BYTES),
+    // With fewer brokers online than its default replication factor, a cluster may require more in-sync replicas.
+    'min.insync.replicas': String(Math.max(1, replicas - 1)),
+  });
+  await prepareStateTopic(cluster, { name, partitions: 1, preferredConfigs, content: 'file positions', warn });
+}
+
+/**
+ * Returns a collector's committed records by key. Its own transactions must have ended. A read_committed consumer
+ * would also wait for the open transaction of any other collector that has crashed, so this reads the markers itself.
+ */
+export async function readPositions(
+  cluster: ClusterClient,
+  topic: string,
+  id: string,
+): Promise<Map<string, PositionRecord>> {
+  const prefix = `${id}/`;
+  const values = new Map<string, string>();
+  const uncommitted = new Map<number, [string, string | undefined][]>();
+  await forEachBatchOf(cluster, topic, (bytes, at) => {
+    const producerId = producerIdAt(bytes, at);
+    const records = uncommitted.get(producerId) ?? [];
+    if (isControlAt(bytes, at)) {
+      uncommitted.delete(producerId);
+      if (records.length === 0 || !readEndTxnMarker(bytes, at)?.isCommit) return;
+      for (const [key, value] of records) {
+        if (value === undefined) values.delete(key);
+        else values.set(key, value);
+      }
+      return;
+    }
+    forEachRecord(bytes, at, (record) => {
+      const key = record.key?.toString();
+      if (key?.startsWith(prefix)) records.push([key, record.value?.toString()]);
+    });
+    if (records.length > 0) uncommitted.set(producerId, records);
+  });
+  return new Map([...values].map(([key, value]) => [key, JSON.parse(value) as PositionRecord]));
+}
+
+async function forEachBatchOf(
+  cluster: ClusterClient,
+  topic: string,
+  visit: (bytes: Uint8Array, at: number) => void,
+): Promise<void> {
+  const partition = 0;
+  const key = partitionKey(topic, partition);
+  const offsetAt = async (timestamp: number) =>
+    (await requireOffsets(cluster, [{ topic, partition, timestamp }])).get(key)?.offset ?? 0;
+  let offset = await offsetAt(OffsetSpec.earliest);
+  const end = await offsetAt(OffsetSpec.latest);
+  while (offset < end) {
+    const node = cluster.metadata.partition(topic, partition)?.leader ?? -1;
+    if (node < 0) throw toKafkaError(ErrorCode.LEADER_NOT_AVAILABLE);
+    const wanted = [{ topic, partition, offset }];
+    const fetched = (
+      await fetchReplicas(cluster, wanted, { node, maxBytes: FETCH_BYTES, maxWaitMs: 500, asConsumer: true })
+    ).get(key);
+    const before = offset;
+    forEachBatch(fetched?.records ?? new Uint8Array(), (bytes, at) => {
+      if (nextOffsetAt(bytes, at) > offset) visit(bytes, at);
+      offset = Math.max(offset, nextOffsetAt(bytes, at));
+    });
+    if (offset === before) throw toKafkaError(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  }
+}

@@ -1,0 +1,118 @@
+/**
+ * Runs steps in an open transaction, after creating and extending their tables. The catalog is read each time, so a
+ * change to a table needs no restart.
+ */
+import type { Logger } from '../../../../base/logger.ts';
+import { counted } from '../../../../base/plural.ts';
+import { DataError } from '../../data/data-error.ts';
+import type { Database } from '../database/database.ts';
+import { shownTable, type TableName } from './names.ts';
+import type { Target } from './plan-changes.ts';
+import type { Step } from './plan-steps.ts';
+import { KEY_NAMES, type SinkSettings } from './sink-settings.ts';
+import { planStatements } from './statements.ts';
+import { alterTableSql, createTableSql, type Table, type TableColumn } from './table-definition.ts';
+import { SEND_WHOLE_ROWS } from './toast-placeholder.ts';
+
+/** `current_schemas(false)` omits pg_catalog, so a topic that is named like a system table does not reach it. */
+const READ_TABLE = `
+  WITH RECURSIVE found AS (
+    SELECT c.oid, n.nspname FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+    WHERE c.relname = $2 AND c.relkind IN ('r', 'p', 'v', 'f')
+      AND (n.nspname = $1 OR $1 IS NULL AND n.nspname = ANY (current_schemas(false)))
+    ORDER BY array_position(current_schemas(false), n.nspname) LIMIT 1
+  ), typed AS (
+    SELECT attname, atttypid AS type, atttypmod AS modifier, 0 AS depth, false AS is_item FROM pg_attribute
+    WHERE attrelid = (SELECT oid FROM found) AND attnum > 0 AND NOT attisdropped
+    UNION ALL
+    SELECT attname, CASE typtype WHEN 'd' THEN typbasetype ELSE typelem END,
+      CASE typtype WHEN 'd' THEN typtypmod ELSE modifier END, depth + 1, is_item OR typtype <> 'd'
+    FROM typed JOIN pg_type t ON t.oid = type WHERE typtype = 'd' OR typcategory = 'A'
+  )
+  SELECT nspname, attname, format_type(type, -1), format_type(type, modifier), is_item, scale(0::money::numeric)
+  FROM found LEFT JOIN typed ON true ORDER BY depth`;
+
+export interface Session {
+  readonly database: Database;
+  readonly settings: SinkSettings;
+  readonly logger: Logger;
+}
+
+async function readTable(database: Database, { schema, name }: TableName): Promise<Table | null> {
+  const rows = await database.query(READ_TABLE, [schema, name]);
+  const foundSchema = rows[0]?.[0];
+  if (!foundSchema) return null;
+  const columns = new Map<string, TableColumn>();
+  // Each further row of a column resolves a domain or an array.
+  for (const [, column, type, fullType, isItem, moneyScale] of rows) {
+    if (!column || !type || !fullType) continue;
+    const outer = isItem === 't' ? columns.get(column) : undefined;
+    columns.set(column, { type: outer?.type ?? type, itemType: type === 'money' ? `money(${moneyScale})` : fullType });
+  }
+  return { schema: foundSchema, name, columns };
+}
+
+/** Returns the statement that the table needs before the target can be written, if any. */
+async function planDefinition(session: Session, target: Target, table: Table | null): Promise<string | null> {
+  const { database, settings } = session;
+  if (table !== null) return alterTableSql(table, target.layout, settings);
+  if (!settings.createsTables) {
+    throw new Error(
+      `table ${shownTable(target.table)} does not exist; create it, or set ${KEY_NAMES[settings.flavor].create}`,
+    );
+  }
+  // These have no row to derive the columns from, and nothing to remove.
+  if (['delete', 'truncate'].includes(target.operation)) return null;
+  const schema = target.table.schema ?? (await database.query('SELECT current_schema()'))[0]?.[0];
+  if (schema) return createTableSql(schema, target.table.name, target.layout, settings);
+  throw new Error(`no schema of the search path exists for table ${shownTable(target.table)}; create the schema`);
+}
+
+async function prepareTable(session: Session, target: Target, known: Table | null): Promise<Table | null> {
+  const { database, logger } = session;
+  if ((await planDefinition(session, target, known)) === null) return known;
+  // Another task may be making the same change.
+  await database.query("SELECT pg_advisory_xact_lock(hashtext('kts sink'), hashtext($1))", [target.table.name]);
+  const definition = await planDefinition(session, target, await readTable(database, target.table));
+  if (definition !== null) {
+    await database.query(definition);
+    logger.info(`${known === null ? 'Creating' : 'Adding columns to'} table ${shownTable(target.table)}`);
+  }
+  return readTable(database, target.table);
+}
+
+/**
+ * A replay repeats the updates of rows that the sink has since removed. An error would then fail the task after an ordinary
+ * crash, so a missing row is an error only if the sink never removes rows.
+ */
+function missingRowsWarning(settings: SinkSettings, table: Table, count: number): string {
+  const reason = `the TOAST placeholder, and table ${shownTable(table)} has no such row`;
+  if (!settings.deletes && !settings.truncates) throw new DataError(`the update holds ${reason}; ${SEND_WHOLE_ROWS}`);
+  return (
+    `Skipped ${counted(count, 'update')} with ${reason}. After a restart, this is expected for deleted rows; ` +
+    `otherwise ${SEND_WHOLE_ROWS}`
+  );
+}
+
+/** Returns the warnings to log once the transaction has committed. */
+export async function applySteps(session: Session, steps: readonly Step[]): Promise<string[]> {
+  const warnings: string[] = [];
+  const { database, settings } = session;
+  const tables = new Map<string, Table | null>();
+  // PostgreSQL cannot alter a table that has pending trigger events, so all definitions come first.
+  for (const target of new Set(steps.map((step) => step.target))) {
+    const known = tables.get(target.tableId) ?? (await readTable(database, target.table));
+    tables.set(target.tableId, await prepareTable(session, target, known));
+  }
+  for (const step of steps) {
+    const table = tables.get(step.target.tableId);
+    if (!table) continue;
+    for (const { text, parameters, returnsMissing, rejection } of planStatements(step, table, settings)) {
+      const rows = await database.query(text, parameters);
+      if (rows.length === 0) continue;
+      if (rejection !== undefined) throw new DataError(rejection);
+      if (returnsMissing) warnings.push(missingRowsWarning(settings, table, rows.length));
+    }
+  }
+  return warnings;
+}

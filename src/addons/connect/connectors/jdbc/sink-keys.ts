@@ -1,0 +1,145 @@
+/** The config keys of Debezium's and Confluent's JDBC sinks. Each is supported, ignored because it cannot change the data, or rejected. */
+import { namedZone } from '../../../../base/time-zone.ts';
+import { atLeast } from '../../plugin/config.ts';
+import { choiceKey } from '../../plugin/config-keys.ts';
+import type { ConfigKey } from '../../plugin/plugin.ts';
+
+function key(
+  name: string,
+  type: ConfigKey['type'],
+  defaultValue: string | null,
+  documentation: string,
+  check?: ConfigKey['check'],
+): ConfigKey {
+  return { name, type, defaultValue, documentation, ...(check && { check }) };
+}
+
+function ignored(reason: string, ...names: readonly string[]): ConfigKey[] {
+  return names.map((name) => key(name, 'string', null, `Ignored: ${reason}.`));
+}
+
+/** A key that may only be empty or have a value that selects the default behaviour. */
+function restricted(name: string, allowed: RegExp, reason: string): ConfigKey {
+  const check = (value: string): string | undefined => (value === '' || allowed.test(value) ? undefined : reason);
+  return key(name, 'string', null, `Only the default is supported: ${reason}.`, check);
+}
+
+const UTC_NAME = /^(?:Z|(?:Etc\/)?(?:UTC|GMT)|[+-]00:?00)$/;
+const DEFAULT_STRATEGY = /^io\.debezium\.[a-z.]+\.Default(?:Table|Collection|Column)NamingStrategy$/;
+const RENAME_INSTEAD = 'kts cannot load Java classes; rename with the RegexRouter or ReplaceField transform';
+const UTC_ONLY = 'kts writes times as the records have them; remove the key';
+const TOPIC_FORMAT = `\${topic}`;
+
+const COMMON_KEYS: readonly ConfigKey[] = [
+  // A password, because the URL may contain one.
+  { name: 'connection.url', type: 'password', documentation: 'The URL, as in jdbc:postgresql://HOST:PORT/DATABASE.' },
+  key('connection.password', 'password', null, 'The password of the database user.'),
+  choiceKey('insert.mode', ['insert', 'upsert', 'update'], 'The statement that writes a record.'),
+  key('delete.enabled', 'boolean', 'false', 'Whether a delete event or a tombstone deletes the row.'),
+  key(
+    'kts.constraint.wait.ms',
+    'int',
+    '30000',
+    'How long a record that violates a foreign key or a deferred constraint waits for other rows.',
+    atLeast(0),
+  ),
+  key('kts.allow.rounding', 'boolean', 'false', 'Whether a value may be rounded to the precision of its column.'),
+  key(
+    'unavailable.value.placeholder',
+    'string',
+    '__debezium_unavailable_value',
+    'The value that the source sends for an unchanged TOAST column. The sink leaves such a column as it is.',
+    (value) => (/^(?:hex:(?:[\da-fA-F]{2})+$|(?!hex:).)/s.test(value) ? undefined : 'Expected text, or hex: and bytes'),
+  ),
+];
+
+export const DEBEZIUM_KEYS: readonly ConfigKey[] = [
+  ...COMMON_KEYS,
+  key('connection.username', 'string', null, 'The database user.'),
+  choiceKey(
+    'primary.key.mode',
+    ['none', 'kafka', 'record_key', 'record_value', 'record_header'],
+    'The part of a record that holds the primary key.',
+  ),
+  key('primary.key.fields', 'list', '', 'The fields of the primary key. By default, all fields of that part.'),
+  key('truncate.enabled', 'boolean', 'false', 'Whether a truncate event empties the table.'),
+  choiceKey('schema.evolution', ['none', 'basic', 'validate-only'], 'With basic, the sink adds tables and columns.'),
+  key('collection.name.format', 'string', null, `The table name, with ${TOPIC_FORMAT} or \${source.FIELD}.`),
+  key('table.name.format', 'string', TOPIC_FORMAT, 'The earlier name of collection.name.format.'),
+  key('quote.identifiers', 'boolean', 'false', 'Whether table and column names keep their case.'),
+  key('field.include.list', 'list', '', 'The fields to write, each as FIELD or TOPIC:FIELD.'),
+  key('field.exclude.list', 'list', '', 'The fields to leave out, each as FIELD or TOPIC:FIELD.'),
+  key('batch.size', 'int', '500', 'The maximum number of rows in a statement.', atLeast(0)),
+  key('use.reduction.buffer', 'boolean', 'false', 'Whether consecutive upserts of a row in a batch become one.'),
+  choiceKey(
+    'keyed.message.batch.mode',
+    ['passthrough', 'deduplication'],
+    'deduplication acts as use.reduction.buffer.',
+  ),
+  key('flush.max.retries', 'int', '5', 'How often a batch is retried before the task restarts.', atLeast(0)),
+  key('flush.retry.delay.ms', 'int', '1000', 'The pause before a retry.', atLeast(0)),
+  ...ignored(
+    'a task has one connection, and always reconnects',
+    ...['connection.provider', 'connection.pool.min_size', 'connection.pool.max_size', 'connection.pool.timeout'],
+    ...['connection.pool.acquire_increment', 'connection.restart.on.errors'],
+  ),
+  ...ignored('it tunes the Java implementation', 'dialect.postgres.unnest.insert.enabled', 'enable.sces'),
+  ...ignored('it is for another database', 'dialect.sqlserver.identity.insert', 'dialect.starrocks.catalog.name'),
+  ...ignored('the sink rejects PostGIS values', 'dialect.postgres.postgis.schema'),
+  ...['collection', 'table', 'column'].map((of) =>
+    restricted(`${of}.naming.strategy`, DEFAULT_STRATEGY, RENAME_INSTEAD),
+  ),
+  ...['use.time.zone', 'database.time_zone'].map((name) => restricted(name, UTC_NAME, UTC_ONLY)),
+  restricted('collection.table.format', /^\$\{table\}$/, 'use collection.name.format'),
+  restricted(
+    'cloud.events.schema.name.pattern',
+    /^\.\*CloudEvents\\\.Envelope\$$/,
+    "CloudEvents are not supported; send Debezium's own envelope",
+  ),
+  restricted('openlineage.integration.enabled', /^false$/i, 'kts does not report to OpenLineage; remove the key'),
+];
+
+/** Debezium passes every `hibernate.` key to Hibernate. These affect only its pool, its log and its choice of dialect. */
+export const IGNORED_HIBERNATE_KEY = /^hibernate\.(?:(?:c3p0|agroal|hikari)\..*|dialect|show_sql|format_sql)$/;
+
+export const CONFLUENT_KEYS: readonly ConfigKey[] = [
+  ...COMMON_KEYS,
+  key('connection.user', 'string', null, 'The database user.'),
+  choiceKey(
+    'pk.mode',
+    ['none', 'kafka', 'record_key', 'record_value'],
+    'The part of a record that holds the primary key.',
+  ),
+  key('pk.fields', 'list', '', 'The fields of the primary key. By default, all fields of that part.'),
+  key('auto.create', 'boolean', 'false', 'Whether the sink creates a missing table.'),
+  key('auto.evolve', 'boolean', 'false', 'Whether the sink adds missing columns.'),
+  key('table.name.format', 'string', TOPIC_FORMAT, `The table name, with ${TOPIC_FORMAT} for the topic.`),
+  choiceKey('quote.sql.identifiers', ['always', 'never'], 'With never, table and column names become lower case.'),
+  key('fields.whitelist', 'list', '', 'The value fields to write besides the primary key. By default, all.'),
+  key('string.output.value.column.name', 'string', 'record_value', 'The column for a value that is a plain string.'),
+  key('replace.null.with.default', 'boolean', 'false', "Whether a null field is written as its schema's default."),
+  key('db.timezone', 'string', 'UTC', "The time zone in which Connect's times and timestamps are written.", (value) =>
+    UTC_NAME.test(value) || namedZone(value) ? undefined : 'Expected a time zone such as Europe/Paris',
+  ),
+  choiceKey('date.timezone', ['DB_TIMEZONE', 'UTC'], "The time zone in which Connect's dates are written."),
+  key('batch.size', 'int', '3000', 'The maximum number of rows in a statement.', atLeast(0)),
+  key('max.retries', 'int', '10', 'How often a batch is retried before the task restarts.', atLeast(0)),
+  key('retry.backoff.ms', 'int', '3000', 'The pause before a retry.', atLeast(0)),
+  key('trim.sensitive.log', 'boolean', 'false', "Whether errors omit PostgreSQL's message, which may quote a value."),
+  ...ignored('a failed connection is retried like a failed batch', 'connection.attempts', 'connection.backoff.ms'),
+  ...ignored('the sink writes to tables, partitioned tables and views', 'table.types'),
+  ...ignored('it is for another database', 'mssql.use.merge.holdlock'),
+  ...ignored('it applies to timestamp.fields.list', 'timestamp.precision.mode'),
+  restricted('dialect.name', /^PostgreSqlDatabaseDialect$/, "kts writes only to PostgreSQL; run Java's Kafka Connect"),
+  restricted('timestamp.fields.list', /^$/, 'convert these fields with the TimestampConverter transform'),
+  restricted(
+    'date.calendar.system',
+    /^PROLEPTIC_GREGORIAN$/i,
+    'kts uses the Gregorian calendar also before 1582; remove the key',
+  ),
+  restricted(
+    'jdbc.credentials.provider.class',
+    /\.DefaultJdbcCredentialsProvider$/,
+    'kts cannot load Java classes; set connection.password from a config provider',
+  ),
+];

@@ -1,0 +1,196 @@
+/**
+ * Writes each batch in one transaction. If a record is rejected, the batch is written again without the bad records, and
+ * those are reported. A record that may only lack another row is held and retried first.
+ */
+import { excerpt } from '../../../../base/excerpt.ts';
+import { pause } from '../../../../runtime/scheduling/deadline.ts';
+import { DataError } from '../../data/data-error.ts';
+import type { SinkRecord } from '../../data/record.ts';
+import type { HoldingContext } from '../../plugin/held-records.ts';
+import { RetriableError, type SinkTask } from '../../plugin/plugin.ts';
+import { Database, SqlError } from '../database/database.ts';
+import { applySteps } from './apply-steps.ts';
+import { BadRecordSearch, isRecordError, type Write } from './bad-records.ts';
+import { withFollowers } from './followers.ts';
+import { ChangePlanner } from './plan-changes.ts';
+import { planSteps } from './plan-steps.ts';
+import type { SinkSettings } from './sink-settings.ts';
+
+/** A statement timeout, and a server that has become a standby. */
+const PASSING_STATE = /^(?:57014|25006)$/;
+const BEGIN = 'BEGIN ISOLATION LEVEL READ COMMITTED';
+const ROW_BY_ROW = { maxStatementRows: 1, reduces: false };
+const MAX_MESSAGE_LENGTH = 400;
+const MIN_RETRY_PAUSE_MS = 200;
+const WAITING =
+  'Some records violate a foreign key or a deferred constraint, and wait for other rows; ' +
+  'they become bad records after kts.constraint.wait.ms';
+
+interface Outcome {
+  /** The records that were neither written nor reported. */
+  readonly held: ReadonlySet<SinkRecord>;
+  /** The errors of the held records that fail even together with all of the others. */
+  readonly violations: ReadonlyMap<SinkRecord, Error>;
+}
+
+function isPassing(error: unknown): error is Error {
+  return error instanceof RetriableError || (error instanceof SqlError && PASSING_STATE.test(error.code));
+}
+
+export class JdbcSinkTask implements SinkTask {
+  readonly #settings: SinkSettings;
+  readonly #context: HoldingContext;
+  /** The time until which each held record may wait. */
+  readonly #held = new Map<SinkRecord, number>();
+  /** The records that wait on their own account. Duplicates alone must not keep each other waiting. */
+  readonly #violators = new WeakSet<SinkRecord>();
+  readonly #waitMs: number;
+  #retryAtMs = 0;
+  /** No row can arrive during a search for bad records, so that time does not count as waiting. */
+  #searchMs = 0;
+  #database: Database | null = null;
+  /** Interrupts a statement that waits for a lock. */
+  readonly #disconnect = (): void => {
+    this.#database?.destroy();
+    this.#database = null;
+  };
+
+  constructor(settings: SinkSettings, context: HoldingContext) {
+    this.#settings = settings;
+    this.#context = context;
+    this.#waitMs = context.hold === undefined ? 0 : settings.constraintWaitMs;
+    context.hold?.({
+      records: () => [...this.#held.keys()],
+      retry: () => this.#retryHeld(),
+      forget: (record) => this.#held.delete(record),
+    });
+    context.signal.addEventListener('abort', this.#disconnect);
+  }
+
+  /** Connects at once, so that a wrong password fails the task before the first record arrives. */
+  async open(): Promise<void> {
+    await this.#withRetries(async () => {});
+  }
+
+  async put(records: readonly SinkRecord[]): Promise<void> {
+    const isHeld = (record: SinkRecord): boolean => this.#held.has(record);
+    const blocked = withFollowers(
+      this.#held.size > 0 ? [...this.#held.keys(), ...records] : [],
+      isHeld,
+      new ChangePlanner(this.#settings),
+    );
+    const { held } = await this.#write(records.filter((record) => !blocked.has(record)));
+    if (held.size + blocked.size === 0) return;
+    const untilMs = this.#context.runtime.clock.monotonicMs() - this.#searchMs + this.#waitMs;
+    for (const record of records) if (held.has(record) || blocked.has(record)) this.#held.set(record, untilMs);
+    while (this.#waitMs === 0 && this.#held.size > 0) await this.#writeHeld(untilMs);
+  }
+
+  /** Retries take at most a third of the time, so that the missing rows can arrive. */
+  async #retryHeld(): Promise<void> {
+    const { clock } = this.#context.runtime;
+    const startMs = clock.monotonicMs();
+    if (this.#held.size > 0 && startMs >= this.#retryAtMs) {
+      await this.#writeHeld(startMs - this.#searchMs);
+      const endMs = clock.monotonicMs();
+      this.#retryAtMs = endMs + Math.max(MIN_RETRY_PAUSE_MS, 2 * (endMs - startMs));
+    }
+    this.#context.setWarning?.('held', this.#held.size === 0 ? null : WAITING);
+  }
+
+  async #writeHeld(nowMs: number): Promise<void> {
+    const records = [...this.#held.keys()];
+    const { held, violations } = await this.#write(records);
+    for (const record of records) if (!held.has(record)) this.#held.delete(record);
+    const expired = [...violations].filter(([record]) => (this.#held.get(record) ?? 0) <= nowMs);
+    // The rows that have just been written may be the missing ones.
+    if (expired.length > 0 && held.size < records.length) return this.#writeHeld(nowMs);
+    for (const [record, cause] of expired) {
+      await this.#context.report(record, this.#rejection(record, cause));
+      this.#held.delete(record);
+    }
+  }
+
+  async #write(records: readonly SinkRecord[]): Promise<Outcome> {
+    const [settings, { logger, runtime }] = [this.#settings, this.#context];
+    const planner = new ChangePlanner(settings);
+    let [remaining, held, violations] = [records, new Set<SinkRecord>(), new Map<SinkRecord, Error>()];
+    const rejected = new Set<SinkRecord>();
+    const writeGoodRecords = async (database: Database, write: Write): Promise<string[]> => {
+      await database.begin(`ROLLBACK; ${BEGIN}`);
+      const search = new BadRecordSearch(database, planner, write);
+      const startMs = runtime.clock.monotonicMs();
+      const failures = await search.run(remaining);
+      this.#searchMs += runtime.clock.monotonicMs() - startMs;
+      for (const [record, error] of failures) if (search.mayPass(error, false)) this.#violators.add(record);
+      const othersWait = [...this.#held.keys(), ...records].some((record) => this.#violators.has(record));
+      const mayPass = (record: SinkRecord): boolean => search.mayPass(failures.get(record), othersWait);
+      if (held.size === 0) violations = new Map([...failures].filter(([record]) => mayPass(record)));
+      held = withFollowers(records, (record) => held.has(record) || mayPass(record), planner);
+      const wroteFollower = remaining.some((record) => held.has(record) && !failures.has(record));
+      remaining = remaining.filter((record) => !held.has(record));
+      if (wroteFollower) return writeGoodRecords(database, write);
+      for (const [record, cause] of failures) {
+        if (held.has(record)) continue;
+        await this.#context.report(record, this.#rejection(record, cause));
+        rejected.add(record);
+      }
+      return search.warnings;
+    };
+    if (records.length === 0) return { held, violations };
+    await this.#withRetries(async (database) => {
+      const write: Write = (part, isOrdered) => {
+        const changes = part.flatMap((record) => (rejected.has(record) ? [] : planner.plan(record)));
+        return applySteps({ database, settings, logger }, planSteps(changes, isOrdered ? ROW_BY_ROW : settings));
+      };
+      let warnings: readonly string[];
+      await database.begin(BEGIN);
+      try {
+        warnings = await write(remaining);
+        await database.query('COMMIT');
+      } catch (error) {
+        if (!isRecordError(error)) throw error;
+        warnings = await writeGoodRecords(database, write);
+        await database.query('COMMIT');
+      }
+      for (const warning of warnings) logger.warn(warning);
+    });
+    return { held, violations };
+  }
+
+  async stop(): Promise<void> {
+    this.#context.signal.removeEventListener('abort', this.#disconnect);
+    await this.#database?.close();
+    this.#database = null;
+  }
+
+  #rejection({ origin }: SinkRecord, error: Error): DataError {
+    const isHidden = this.#settings.hidesValues && error instanceof SqlError;
+    const reason = isHidden ? `PostgreSQL returned SQLSTATE ${error.code}` : excerpt(error.message, MAX_MESSAGE_LENGTH);
+    return new DataError(`cannot write offset ${origin.offset} of ${origin.topic}-${origin.partition}: ${reason}`);
+  }
+
+  /** Retrying here avoids a restart of the task, which would repeat every record since the last committed offset. */
+  async #withRetries(work: (database: Database) => Promise<void>): Promise<void> {
+    const { signal, logger } = this.#context;
+    const { maxRetries, retryDelayMs } = this.#settings;
+    for (let retries = 0; ; retries++) {
+      try {
+        if (signal.aborted) throw new RetriableError('the task is stopping');
+        return await work(this.#database ?? (await this.#connect()));
+      } catch (error) {
+        // Closing the connection also rolls the transaction back.
+        this.#disconnect();
+        if (!isPassing(error)) throw error;
+        if (retries >= maxRetries || signal.aborted) throw new RetriableError(error.message);
+        logger.warn(`${error.message}; retrying in ${retryDelayMs} ms`);
+        await pause(this.#context.runtime, retryDelayMs, { signal });
+      }
+    }
+  }
+
+  async #connect(): Promise<Database> {
+    this.#database = await Database.connect(this.#settings.connection, this.#context.runtime, this.#context.signal);
+    return this.#database;
+  }
+}

@@ -1,0 +1,113 @@
+/** Surveys the catalog whenever it has changed, and adds missing tables to a filtered publication. */
+import { causeText } from '../../../../../base/logger.ts';
+import { RetriableError } from '../../../plugin/plugin.ts';
+import { type Database, SqlError } from '../../database/database.ts';
+import { quoteName } from '../../database/sql-text.ts';
+import { Catalog } from '../catalog.ts';
+import { publishTable } from '../replication/publication.ts';
+import type { Session } from '../session.ts';
+import type { RowAge } from './fingerprint.ts';
+import { obstacleOf } from './obstacles.ts';
+import { catalogVersion, type Survey, type SurveyedRelation, takeSurvey } from './survey.ts';
+
+/** The id of the oldest open transaction, without its epoch. */
+const HORIZON = 'SELECT txid_snapshot_xmin(txid_current_snapshot()) % 4294967296';
+const PROBED_ROWS = 1000;
+
+export class Inspector {
+  readonly #session: Session;
+  readonly #database: Database;
+  readonly #serverVersion: number;
+  #catalogVersion = '';
+
+  constructor(session: Session, database: Database, serverVersion: number) {
+    this.#session = session;
+    this.#database = database;
+    this.#serverVersion = serverVersion;
+  }
+
+  /** Finds the gaps since the previous check. With `isBaseline`, the stored fingerprints are replaced without a comparison. */
+  async check(isBaseline = false): Promise<void> {
+    const { settings, coverage, context } = this.#session;
+    let failure: string | null = null;
+    try {
+      const horizon = Number((await this.#database.query(HORIZON))[0]?.[0]);
+      const version = await catalogVersion(this.#database, this.#serverVersion);
+      const sightings = coverage.sightings.length;
+      if (version === this.#catalogVersion && sightings === 0) return coverage.noteCheck(horizon);
+      const survey = await this.#update(isBaseline);
+      coverage.resolveSightings(sightings, survey);
+      if (settings.publicationMode === 'filtered' && (await this.#publishMissing(survey))) await this.#update(false);
+      this.#catalogVersion = version;
+      coverage.noteCheck(horizon);
+    } catch (error) {
+      if (!(error instanceof RetriableError || error instanceof SqlError)) throw error;
+      // This throws unless the connection is intact.
+      await this.#database.query('ROLLBACK');
+      this.#catalogVersion = '';
+      failure = `the check for missed changes has failed, and will be repeated: ${error.message}`;
+    }
+    coverage.show();
+    context.setWarning?.('check', failure);
+  }
+
+  async #update(isBaseline: boolean): Promise<Survey> {
+    const survey = await takeSurvey(this.#database, this.#session.settings, this.#serverVersion);
+    await this.#session.coverage.update(survey, isBaseline ? null : (relation) => this.#probe(relation));
+    return survey;
+  }
+
+  /** Returns whether the publication may have changed. */
+  async #publishMissing({ tables, publication }: Survey): Promise<boolean> {
+    const { settings } = this.#session;
+    const missing = tables.filter((table) => obstacleOf(table, publication, settings) === 'unpublished');
+    if (publication === null || missing.length === 0) return false;
+    const all = await new Catalog(this.#database).tables();
+    for (const { id, oid } of missing) {
+      await this.#withoutWaiting(() => publishTable(this.#database, settings.publication, all, oid)).catch(
+        (error: unknown) => {
+          if (error instanceof RetriableError) throw error;
+          this.#session.warnOnce(`cannot add ${id} to publication '${settings.publication}': ${causeText(error)}`);
+        },
+      );
+    }
+    return true;
+  }
+
+  /** A check delays the stream, so it does not wait for a migration. A pooler would pass a session's timeout on to others. */
+  async #withoutWaiting<T>(queries: () => Promise<T>): Promise<T> {
+    await this.#database.query("BEGIN; SET LOCAL lock_timeout = '100ms'");
+    // COMMIT rolls a failed transaction back.
+    return queries().finally(() => this.#database.query('COMMIT'));
+  }
+
+  /**
+   * A rewrite writes the rows before it updates the catalog rows of the table and its indexes. After TRUNCATE, the rows come
+   * last, but so they do after the rewrite of an empty table. File numbers distinguish the two: a rewrite takes two ids for
+   * row types between the table's file and the first index's. A skipped TRUNCATE needs no such proof, because it has a warning.
+   */
+  async #probe({ oid, schema, name, file, toast }: SurveyedRelation): Promise<RowAge> {
+    const { horizon, isWatched } = this.#session.coverage;
+    const recent = `BETWEEN 0 AND age('${horizon}'::xid)`;
+    const isTruncation =
+      this.#session.settings.skippedOperations.has('t') || `EXISTS (SELECT FROM c WHERE file - ${file} IN (1, 2))`;
+    // A new TOAST table counts as a row, because it also dates the rewrite of an empty table.
+    const sql = `
+      WITH r AS ((SELECT age(xmin), cmin::text::int8 FROM ONLY ${quoteName(schema, name)} LIMIT ${PROBED_ROWS})
+          UNION ALL SELECT age(xmin), 0 FROM pg_attribute WHERE attrelid = ${toast} AND attnum = -1 AND age(xmin) ${recent}),
+        c AS (SELECT age(xmin), cmin::text::int8, relfilenode::int8 AS file FROM pg_class
+          WHERE oid = ${oid} OR oid IN (SELECT indexrelid FROM pg_index WHERE indrelid = ${oid}))
+      SELECT CASE WHEN bool_or(age NOT ${recent}) THEN 'older'
+        WHEN bool_or(age > ALL (SELECT age FROM c) OR cmin <= ANY (SELECT cmin FROM c WHERE c.age = r.age)) IS NOT TRUE
+          THEN CASE WHEN ${isTruncation} THEN 'newer' ELSE 'rewritten' END
+        WHEN ${isWatched} AND max(age) IN (SELECT age(xmin) FROM pg_attribute WHERE attrelid = ${oid}) THEN 'converted'
+        ELSE 'rewritten' END FROM r`;
+    try {
+      return (await this.#withoutWaiting(() => this.#database.query(sql)))[0]?.[0] as RowAge;
+    } catch (error) {
+      // Nothing shows that the rewrite of a table that cannot be read was harmless.
+      if (error instanceof SqlError) return 'rewritten';
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,142 @@
+/** Debezium's PostgreSQL connector: a snapshot of the captured tables, and then their changes from a replication slot. */
+import { causeText } from '../../../../base/logger.ts';
+import { ConfigError } from '../../../../config/config-error.ts';
+import type {
+  ConfigProblem,
+  PluginContext,
+  Properties,
+  SourceBatch,
+  SourceConnector,
+  SourceContext,
+  SourceTask,
+} from '../../plugin/plugin.ts';
+import { RetriableError } from '../../plugin/plugin.ts';
+import { Database, INSUFFICIENT_PRIVILEGE, SqlError } from '../database/database.ts';
+import { TlsSettingError } from '../database/tls-options.ts';
+import { Capture } from './capture.ts';
+import { SUPPORTED_KEYS } from './config/keys.ts';
+import { crossKeyProblems, OTHER_KEYS } from './config/other-keys.ts';
+import { readSettings } from './config/settings.ts';
+import { DEBEZIUM_VERSION } from './events/event-schemas.ts';
+import { decodePage, LEDGER_KEY } from './gaps/ledger.ts';
+import { expectedWarnings } from './gaps/obstacles.ts';
+import { outboxScope } from './gaps/outbox.ts';
+import { SIGNAL_KEYS } from './incremental/config.ts';
+import { SNAPSHOT_SIGNALS } from './incremental/signals.ts';
+import { Snapshots } from './incremental/snapshots.ts';
+import { readState, withoutState } from './incremental/state.ts';
+import { confirmableLsn, resumePoint } from './offset.ts';
+import { History } from './replication/history.ts';
+import { readServerSettings } from './replication/slot.ts';
+import { Session } from './session.ts';
+
+const VALIDATION_TIMEOUT_MS = 10_000;
+const DISMISS_SIGNAL = 'dismiss-warnings';
+const EMPTY: SourceBatch = { records: [] };
+const KEYS_BY_STATE = new Map([
+  ['28P01', 'database.password'],
+  ['28000', 'database.user'],
+  ['3D000', 'database.dbname'],
+]);
+
+/** A setting of the server, such as wal_level, concerns the connector as a whole. */
+function keyOfFailure(error: unknown, isConnected: boolean): string {
+  if (error instanceof RetriableError) return 'database.hostname';
+  if (error instanceof TlsSettingError) return `database.${error.parameter}`;
+  if (error instanceof SqlError) return KEYS_BY_STATE.get(error.code) ?? 'connector.class';
+  if (isConnected) return 'connector.class';
+  return /SASL/.test(causeText(error)) ? 'database.password' : 'database.sslmode';
+}
+
+async function validate(config: Properties, { runtime, logger }: PluginContext): Promise<readonly ConfigProblem[]> {
+  const problems = crossKeyProblems(config);
+  if (problems.length > 0) return problems;
+  const settings = readSettings(config);
+  const isReplication = settings.snapshotMode !== 'initial_only';
+  let database: Database | undefined;
+  try {
+    database = await Database.connect(
+      { ...settings.database, isReplication, connectTimeoutMs: VALIDATION_TIMEOUT_MS },
+      runtime,
+    );
+    if (isReplication) await readServerSettings(database);
+    // The other tables can be captured, so these are no reason to reject the config.
+    for (const [, warning] of await expectedWarnings(database, settings)) logger.warn(warning);
+    return [];
+  } catch (error) {
+    if (!(error instanceof SqlError && error.code === INSUFFICIENT_PRIVILEGE)) {
+      return [{ key: keyOfFailure(error, database !== undefined), message: causeText(error) }];
+    }
+    return [{ key: 'database.user', message: `${error.message}; the user needs CONNECT and REPLICATION` }];
+  } finally {
+    await database?.close();
+  }
+}
+
+async function start(config: Properties, context: SourceContext): Promise<SourceTask> {
+  const [problem] = crossKeyProblems(config);
+  if (problem !== undefined) throw new ConfigError(problem.message);
+  const session = new Session(readSettings(config), context, outboxScope(config));
+  const stored = await context.offset(session.events.partition);
+  const snapshots = new Snapshots(session, stored);
+  const capture = new Capture(session, snapshots);
+  const batches = await capture.start(stored && withoutState(stored)).catch(async (error: unknown) => {
+    await capture.close();
+    throw error;
+  });
+  const { signal } = context;
+  return {
+    poll: () =>
+      new Promise((resolve, reject) => {
+        const onAbort = (): void => resolve(EMPTY);
+        if (signal.aborted) return onAbort();
+        signal.addEventListener('abort', onAbort, { once: true });
+        // After the last batch, the task stays idle until it is stopped.
+        const deliver = ({ done, value }: IteratorResult<SourceBatch>): void => {
+          if (done) return;
+          signal.removeEventListener('abort', onAbort);
+          resolve(value);
+        };
+        batches.next().then(deliver, reject);
+      }),
+    committed(offsets) {
+      for (const { offset } of offsets) capture.confirm(confirmableLsn(offset) ?? 0n);
+    },
+    signal(request) {
+      if (request.type !== DISMISS_SIGNAL) return snapshots.signal(request);
+      context.setWarning?.('signal', null);
+      return session.coverage.dismiss();
+    },
+    stop: () => capture.close(),
+  };
+}
+
+export const postgresSource: SourceConnector = {
+  type: 'source',
+  keepsNulls: true,
+  className: 'io.debezium.connector.postgresql.PostgresConnector',
+  version: DEBEZIUM_VERSION,
+  config: [...SUPPORTED_KEYS, ...SIGNAL_KEYS, ...OTHER_KEYS],
+  signalTypes: [...SNAPSHOT_SIGNALS, DISMISS_SIGNAL],
+  validate,
+  // The names of slots are unique in a server, not in a database.
+  exclusiveResource(config) {
+    const { database, slot, snapshotMode } = readSettings(config);
+    if (snapshotMode === 'initial_only') return undefined;
+    return { key: 'slot.name', id: `${database.host.toLowerCase()}:${database.port}/${slot}` };
+  },
+  supportsExactlyOnce: () => true,
+  checkOffset(config, partition, offset) {
+    if (offset === null) return;
+    const isShard = LEDGER_KEY in partition;
+    if (Object.keys(partition).length !== (isShard ? 2 : 1) || partition['server'] !== config['topic.prefix']) {
+      throw new ConfigError(`invalid source partition; this connector uses {"server":"${config['topic.prefix']}"}`);
+    }
+    decodePage(offset);
+    if (isShard) return;
+    new History().load(offset);
+    resumePoint(offset);
+    readState(offset);
+  },
+  start,
+};

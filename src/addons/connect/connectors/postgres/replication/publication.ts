@@ -1,0 +1,131 @@
+/** Creates or updates the publication, without ever making the application's own statements fail. */
+
+import { listExcerpt } from '../../../../../base/excerpt.ts';
+import { RetriableError } from '../../../plugin/plugin.ts';
+import { type Database, INSUFFICIENT_PRIVILEGE, SqlError } from '../../database/database.ts';
+import { quoteName } from '../../database/sql-text.ts';
+import { Catalog, type CatalogTable, IS_IDENTITY_INDEX, SINCE_VERSION_18 } from '../catalog.ts';
+import { tableId } from '../config/settings.ts';
+import type { Session } from '../session.ts';
+
+const MAX_NAMES = 5;
+const LISTED = 'SELECT prrelid FROM pg_publication_rel r JOIN pg_publication p ON p.oid = r.prpubid WHERE pubname = $1';
+const PARTITIONS = 'SELECT relid::oid FROM unnest($1::oid[]) root, pg_partition_tree(root)';
+/** Since version 18, every generated column of a replica identity must be published. A virtual one cannot be. */
+const GENERATED_IDENTITIES = `
+  SELECT c.oid FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid
+  WHERE ${SINCE_VERSION_18} AND a.attgenerated <> ''
+    AND NOT EXISTS (SELECT FROM pg_publication p WHERE pubname = $1 AND to_jsonb(p) ->> 'pubgencols' = a.attgenerated::text)
+    AND (c.relreplident = 'f' OR EXISTS (
+      SELECT FROM pg_index i WHERE i.indrelid = c.oid AND a.attnum = ANY ((i.indkey::int2[])[:i.indnkeyatts - 1])
+        AND ${IS_IDENTITY_INDEX}))`;
+/** Another connector has made the same change at the same time. */
+const DUPLICATE_STATES = ['42710', '23505'];
+
+function names(tables: readonly CatalogTable[]): string {
+  return listExcerpt(tables.map(tableId), MAX_NAMES);
+}
+
+function tableList(tables: readonly CatalogTable[]): string {
+  return tables.map(({ schema, name }) => `ONLY ${quoteName(schema, name)}`).join(', ');
+}
+
+async function oids(database: Database, sql: string, parameter: string): Promise<Set<number>> {
+  return new Set((await database.query(sql, [parameter])).map(([oid]) => Number(oid)));
+}
+
+function partitionsOf(database: Database, tables: readonly CatalogTable[]): Promise<Set<number>> {
+  return oids(database, PARTITIONS, `{${tables.map(({ oid }) => oid).join(',')}}`);
+}
+
+/** PostgreSQL rejects every UPDATE and DELETE on a published table whose replica identity is missing or not published. */
+async function checkIdentities(
+  database: Database,
+  publication: string,
+  all: readonly CatalogTable[],
+  added: readonly CatalogTable[],
+): Promise<void> {
+  const partitions = await partitionsOf(database, added);
+  const published = new Set(added);
+  const leaves = all.filter((table) => !table.isPartitioned && (published.has(table) || partitions.has(table.oid)));
+  const reject = (tables: readonly CatalogTable[], reason: string): void => {
+    if (tables.length === 0) return;
+    throw new Error(
+      `publishing ${names(tables)} would make UPDATE and DELETE fail, ${reason}, ` +
+        'or leave the table out of the captured tables, with publication.autocreate.mode=filtered',
+    );
+  };
+  reject(
+    leaves.filter((table) => !table.hasIdentity),
+    'for lack of a primary key that is not deferrable; add one, set REPLICA IDENTITY FULL',
+  );
+  const generated = await oids(database, GENERATED_IDENTITIES, publication);
+  reject(
+    leaves.filter((table) => generated.has(table.oid)),
+    'because the replica identity has a generated column; choose another identity, create the publication with ' +
+      'publish_generated_columns = stored unless the column is virtual',
+  );
+}
+
+export function lostPublication(name: string): Error {
+  return new Error(
+    `publication '${name}' no longer exists or was created again, so changes are lost; drop the connector's replication slot, and run 'kts connectors snapshot NAME'`,
+  );
+}
+
+/** Adds one of `all` tables to the publication. */
+export async function publishTable(
+  database: Database,
+  publication: string,
+  all: readonly CatalogTable[],
+  oid: number,
+): Promise<void> {
+  const added = all.filter((table) => table.oid === oid);
+  if (added.length === 0) return;
+  await checkIdentities(database, publication, all, added);
+  await database.query(`ALTER PUBLICATION ${quoteName(publication)} ADD TABLE ${tableList(added)}`);
+}
+
+/** Returns whether the publication is new. `mayCreate` is false once an offset is stored. */
+export async function preparePublication(database: Database, session: Session, mayCreate: boolean): Promise<boolean> {
+  const { publication, publicationMode: mode, publishesViaRoot, isCaptured } = session.settings;
+  const [existing] = await database.query('SELECT puballtables FROM pg_publication WHERE pubname = $1', [publication]);
+  const all = await new Catalog(database).tables();
+  const captured = all.filter(isCaptured);
+  const run = (verb: string, rest: string) =>
+    database.query(`${verb} PUBLICATION ${quoteName(publication)} ${rest}`).catch((error: unknown) => {
+      if (!(error instanceof SqlError)) throw error;
+      if (DUPLICATE_STATES.includes(error.code)) throw new RetriableError(error.message);
+      if (error.code !== INSUFFICIENT_PRIVILEGE) throw error;
+      const advice = `have an owner set up the publication '${publication}', and set publication.autocreate.mode=disabled`;
+      throw new Error(`${error.message}; ${advice}`);
+    });
+  if (mode === 'filtered' && captured.length === 0) {
+    throw new Error(
+      'no table matches the include and exclude lists, so publication.autocreate.mode=filtered has nothing to publish',
+    );
+  }
+  if (existing === undefined) {
+    if (!mayCreate) throw lostPublication(publication);
+    if (mode === 'disabled') {
+      throw new Error(`publication '${publication}' does not exist; create it, or change publication.autocreate.mode`);
+    }
+    if (mode !== 'no_tables') await checkIdentities(database, publication, all, mode === 'filtered' ? captured : all);
+    const target =
+      mode === 'all_tables' ? 'FOR ALL TABLES' : mode === 'filtered' ? `FOR TABLE ${tableList(captured)}` : '';
+    await run('CREATE', `${target} ${publishesViaRoot ? 'WITH (publish_via_partition_root = true)' : ''}`);
+  } else if (mode === 'filtered' && existing[0] === 'f') {
+    // No table is removed, because another connector may use the same publication and would silently lose its changes.
+    const listed = await oids(database, LISTED, publication);
+    const added = captured.filter(({ oid }) => !listed.has(oid));
+    const others = all.filter((table) => listed.has(table.oid) && !isCaptured(table));
+    await checkIdentities(database, publication, all, added);
+    if (added.length > 0) await run('ALTER', `ADD TABLE ${tableList(added)}`);
+    if (others.length > 0) {
+      session.warnOnce(
+        `publication '${publication}' also has ${names(others)}; unless another connector needs that, use ALTER PUBLICATION … DROP TABLE`,
+      );
+    }
+  }
+  return existing === undefined;
+}

@@ -1,0 +1,177 @@
+/** The interfaces of connectors, converters, transforms and predicates, both built in and from `plugin.path`. */
+import type { SnapshotProgress } from '../../../admin/connectors/types.ts';
+import type { Logger } from '../../../base/logger.ts';
+import type { Runtime } from '../../../runtime/runtime.ts';
+import type { ConnectRecord, SinkRecord, SourcePosition, SourceRecord, TypedValue } from '../data/record.ts';
+
+/** A config as Connect stores it: a flat map of strings. */
+export type Properties = Readonly<Record<string, string>>;
+
+export interface ConfigKey {
+  readonly name: string;
+  readonly type: 'boolean' | 'string' | 'short' | 'int' | 'long' | 'double' | 'list' | 'class' | 'password';
+  readonly documentation: string;
+  /** A key without this property is required. Null makes it optional without a default. */
+  readonly defaultValue?: string | null;
+  readonly choices?: readonly string[];
+  /** Returns the reason why a value of the right type is invalid. */
+  readonly check?: (value: string) => string | undefined;
+  /**
+   * If the config lacks this key, the first of these keys that has a value supplies it. An entry with this key's own name
+   * converts a value whose meaning has changed.
+   */
+  readonly formerKeys?: readonly FormerKey[];
+}
+
+/** A key of an earlier version of a plugin. */
+export interface FormerKey {
+  readonly name: string;
+  /** Returns the value for the current key, or undefined to ignore the former key. */
+  readonly convert?: (value: string, config: Properties) => string | undefined;
+}
+
+/** An invalid config key. The message must not contain a secret. */
+export interface ConfigProblem {
+  readonly key: string;
+  readonly message: string;
+}
+
+export interface PluginContext {
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+}
+
+interface PluginBase {
+  /** The name in `connector.class`, `key.converter` or `transforms.NAME.type`. */
+  readonly className: string;
+  readonly version?: string;
+  /** The worker checks a config against these keys, and fills in their defaults, before it passes the config on. */
+  readonly config: readonly ConfigKey[];
+}
+
+interface ConnectorBase extends PluginBase {
+  /** Whether converters and transforms keep a null in a field with a default, unless their configs say otherwise. */
+  readonly keepsNulls?: boolean;
+  /** Makes the checks that involve several keys or the external system. */
+  validate?(config: Properties, context: PluginContext): Promise<readonly ConfigProblem[]>;
+  /** Returns the id of a resource that two connectors must not share, with the key that selects it. */
+  exclusiveResource?(config: Properties): { readonly key: string; readonly id: string } | undefined;
+  /** Returns the config of each task. By default, a source has one task and a sink has `maxTasks`. */
+  taskConfigs?(config: Properties, maxTasks: number): readonly Properties[];
+}
+
+export interface TaskContext extends PluginContext {
+  readonly connector: string;
+  readonly task: number;
+  /** Aborts when the task is to stop. */
+  readonly signal: AbortSignal;
+  /**
+   * Shows a problem that does not stop the task in its status, the log and a metric. A message replaces the previous one
+   * with the same id, and null removes it. A task has no warnings when it starts.
+   */
+  setWarning?(id: string, message: string | null): void;
+}
+
+/** An operator's request to a source task, in the form of Debezium's signals. */
+export interface Signal {
+  readonly id: string;
+  /** For example `execute-snapshot`. */
+  readonly type: string;
+  readonly data: Readonly<Record<string, unknown>>;
+}
+
+export type { SnapshotProgress };
+
+export interface SourceContext extends TaskContext {
+  /** Returns the last committed offset of a source partition, or null if it has none. */
+  offset(partition: SourcePosition): Promise<SourcePosition | null>;
+  /** The signals that were waiting when the task started. The task's `signal` method still receives each of them. */
+  readonly pendingSignals?: readonly Signal[];
+  /** Shows the progress in the task's status, once the batches that `poll` has returned so far are committed. */
+  setSnapshotProgress?(progress: SnapshotProgress): void;
+}
+
+export interface SourceOffset {
+  readonly partition: SourcePosition;
+  readonly offset: SourcePosition;
+}
+
+export interface SourceBatch {
+  readonly records: readonly SourceRecord[];
+  /** Positions that the source has reached without a record. They are committed after the batch's records. */
+  readonly offsets?: readonly SourceOffset[];
+}
+
+export interface SourceTask {
+  /** Waits for the next records. It must settle soon after the context's signal aborts. Calls do not overlap. */
+  poll(): Promise<SourceBatch>;
+  /** Called once Kafka has acknowledged these offsets and all records before them. It may overlap with `poll`. */
+  committed?(offsets: readonly SourceOffset[]): Promise<void> | void;
+  /**
+   * Handles a signal, or throws to reject it. Resolve after `poll` has returned the offset that records the signal's effect:
+   * the worker delivers the signal again after a restart until that offset is committed. It may overlap with `poll`.
+   */
+  signal?(signal: Signal): Promise<void> | void;
+  /** Called after the last `poll` and `committed`. */
+  stop(): Promise<void>;
+}
+
+export interface SourceConnector extends ConnectorBase {
+  readonly type: 'source';
+  /** The types of the signals that the tasks handle. The worker rejects other types. */
+  readonly signalTypes?: readonly string[];
+  /** Whether a task that resumes from a committed offset returns exactly the records after it. */
+  supportsExactlyOnce?(config: Properties): boolean;
+  /** Throws if an operator's offset is not one that this connector could have written. Null deletes the offset. */
+  checkOffset?(config: Properties, partition: SourcePosition, offset: SourcePosition | null): void;
+  start(config: Properties, context: SourceContext): Promise<SourceTask>;
+}
+
+export interface SinkContext extends TaskContext {
+  /** Sends a record to the dead-letter topic, and then rejects with `error` unless `errors.tolerance` is `all`. */
+  report(record: SinkRecord, error: Error): Promise<void>;
+}
+
+export interface SinkTask {
+  put(records: readonly SinkRecord[]): Promise<void>;
+  /** Makes all records so far durable. The worker commits their offsets afterwards. Without it, `put` must be durable. */
+  flush?(): Promise<void>;
+  stop(): Promise<void>;
+}
+
+export interface SinkConnector extends ConnectorBase {
+  readonly type: 'sink';
+  start(config: Properties, context: SinkContext): Promise<SinkTask>;
+}
+
+export type Connector = SourceConnector | SinkConnector;
+
+/** A converter returns a promise only when it has to wait, for example for a schema registry. */
+export interface Converter {
+  encode(topic: string, value: TypedValue): Uint8Array | null | Promise<Uint8Array | null>;
+  decode(topic: string, bytes: Uint8Array | null): TypedValue | Promise<TypedValue>;
+  close?(): void;
+}
+
+export interface ConverterPlugin extends PluginBase {
+  readonly type: 'converter';
+  create(config: Properties, context: PluginContext & { readonly role: 'key' | 'value' | 'header' }): Converter;
+}
+
+/** Returns the changed record with its other properties, or null to drop it. */
+export type Transform = (record: ConnectRecord) => ConnectRecord | null;
+
+export interface TransformPlugin extends PluginBase {
+  readonly type: 'transformation';
+  create(config: Properties, context: PluginContext): Transform;
+}
+
+export interface PredicatePlugin extends PluginBase {
+  readonly type: 'predicate';
+  create(config: Properties, context: PluginContext): (record: ConnectRecord) => boolean;
+}
+
+export type Plugin = Connector | ConverterPlugin | TransformPlugin | PredicatePlugin;
+
+/** A failure that may pass, such as a lost connection. The worker retries instead of failing the task. */
+export class RetriableError extends Error {}

@@ -1,0 +1,254 @@
+/** Runs one attempt of a sink task. An offset is committed only after the connector has flushed the records before it. */
+import { wholeNameRegex } from '../../../../base/java/pattern.ts';
+import { consumerSettings } from '../../../../client/config/consumer-config.ts';
+import { Consumer } from '../../../../client/consumer/consumer.ts';
+import type { ConsumerRecord, OffsetToCommit } from '../../../../client/consumer/record.ts';
+import { WakeupError } from '../../../../client/consumer/wakeup-error.ts';
+import { partitionKey, type TopicPartition } from '../../../../client/offsets.ts';
+import { ErrorCode } from '../../../../protocol/error-codes.ts';
+import { KafkaError } from '../../../../protocol/kafka-error.ts';
+import type { SinkRecord } from '../../data/record.ts';
+import { getList } from '../../plugin/config.ts';
+import type { HeldRecords, HoldingContext } from '../../plugin/held-records.ts';
+import type { SinkConnector, SinkTask } from '../../plugin/plugin.ts';
+import { type TaskPlan, unlessAborted } from '../attempt.ts';
+import { connectorClient, sinkGroupOf } from '../config/clients.ts';
+import { type BadRecord, ErrorPolicy } from '../error-policy.ts';
+import { errorLine, isOutage } from '../failures.ts';
+import type { Step } from '../pipeline.ts';
+import { checkTask } from '../plugin-checks.ts';
+import { DeadLetters } from './dead-letters.ts';
+import { removeDeadMembers } from './dead-members.ts';
+
+/** Lower than Java's 50 MB, because all tasks share the worker's memory. */
+const FETCH_MAX_BYTES = 8 << 20;
+/** How soon `topics.regex` finds a new topic. The client's default is five minutes. */
+const REGEX_METADATA_AGE_MS = 10_000;
+const MIN_POLL_MS = 10;
+const HELD_POLL_MS = 250;
+/** With this many held records, their partitions are paused. */
+const MAX_HELD_RECORDS = 2000;
+const DENIED_CODES: readonly number[] = [ErrorCode.GROUP_AUTHORIZATION_FAILED, ErrorCode.TOPIC_AUTHORIZATION_FAILED];
+
+function describe({ topic, partition, offset }: SinkRecord['origin']): string {
+  return `offset ${offset} of ${topic}-${partition}`;
+}
+
+function keyOf({ topic, partition }: TopicPartition): string {
+  return partitionKey(topic, partition);
+}
+
+/** `prepareGroup` never rejects, because its failure only delays the first rebalance. */
+function createConsumer({ attempt, config }: TaskPlan): { consumer: Consumer; prepareGroup: () => Promise<void> } {
+  const { worker } = attempt.host;
+  const values = connectorClient(worker, config, 'consumer');
+  const groupId = sinkGroupOf(worker, config, attempt.context.connector);
+  const settings = { offsetReset: 'earliest', fetchMaxBytes: FETCH_MAX_BYTES, ...consumerSettings(values) } as const;
+  const defaults = config['topics.regex'] ? { metadataMaxAgeMs: REGEX_METADATA_AGE_MS } : {};
+  const cluster = attempt.cluster(values, 'consumer', defaults);
+  const consumer = new Consumer(cluster, { ...settings, groupId, autoCommit: false });
+  attempt.defer(() => consumer.abort());
+  const prepareGroup = async () => {
+    // All tasks share a configured client id.
+    if (values.has('client.id')) return;
+    await unlessAborted(removeDeadMembers(cluster, groupId), attempt.signal).catch(() => undefined);
+  };
+  return { consumer, prepareGroup };
+}
+
+class SinkRunner {
+  readonly #plan: TaskPlan;
+  readonly #connector: SinkConnector;
+  readonly #errors: ErrorPolicy;
+  readonly #deadLetters: DeadLetters | undefined;
+  /** The consumed form of each record that the connector may still report. */
+  readonly #originals = new WeakMap<SinkRecord['origin'], ConsumerRecord>();
+  /** The offsets after the records that the connector has accepted since the last commit. */
+  readonly #uncommitted = new Map<string, OffsetToCommit>();
+  #held: HeldRecords | undefined;
+
+  constructor(connector: SinkConnector, plan: TaskPlan) {
+    const topic = plan.config['errors.deadletterqueue.topic.name'];
+    this.#plan = plan;
+    this.#connector = connector;
+    this.#errors = new ErrorPolicy(plan.attempt, plan.config);
+    this.#deadLetters = topic ? new DeadLetters(plan, topic) : undefined;
+  }
+
+  async run(): Promise<void> {
+    const { attempt, taskConfig } = this.#plan;
+    const { host, signal } = attempt;
+    if (this.#deadLetters !== undefined) await unlessAborted(this.#deadLetters.create(), signal);
+    const { consumer, prepareGroup } = createConsumer(this.#plan);
+    const report = (record: SinkRecord, error: Error) => this.#report(record, error);
+    const hold = (held: HeldRecords): void => {
+      this.#held = held;
+    };
+    const context: HoldingContext = { ...attempt.context, report, hold };
+    const task = await this.#connector.start(taskConfig, context);
+    checkTask(this.#connector.className, task, ['put', 'stop']);
+    const stopTask = attempt.own(task);
+    if (signal.aborted) return stopTask();
+    attempt.control.started();
+    await prepareGroup();
+    if (signal.aborted) return stopTask();
+    await this.#consume(consumer, task).catch(attempt.fail);
+    const warn = (error: unknown) => host.logger.warn(`the task did not stop cleanly: ${errorLine(error)}`);
+    await this.#commit(consumer, task).catch(warn);
+    // Closing the consumer revokes its partitions, which must not flush the stopped connector.
+    this.#uncommitted.clear();
+    await stopTask();
+    await consumer
+      .close({ timeoutMs: attempt.stopTimeoutMs })
+      .catch((error) => error instanceof WakeupError || warn(error));
+  }
+
+  #heldRecords(): SinkRecord[] {
+    return this.#held?.records() ?? [];
+  }
+
+  #applyPause(consumer: Consumer): void {
+    const held = this.#heldRecords();
+    const full = new Set(held.length < MAX_HELD_RECORDS ? [] : held.map(({ origin }) => keyOf(origin)));
+    const isPaused = (partition: TopicPartition) => this.#plan.attempt.control.isPaused || full.has(keyOf(partition));
+    consumer.pause(consumer.assignment.filter(isPaused));
+    consumer.resume(consumer.assignment.filter((partition) => !isPaused(partition)));
+  }
+
+  #subscribe(consumer: Consumer, task: SinkTask): void {
+    const { attempt, config } = this.#plan;
+    const { control } = attempt;
+    const applyPause = () => this.#applyPause(consumer);
+    const forget = (partitions: readonly TopicPartition[]) => {
+      const keys = new Set(partitions.map(keyOf));
+      for (const key of keys) this.#uncommitted.delete(key);
+      for (const record of this.#heldRecords()) if (keys.has(keyOf(record.origin))) this.#held?.forget(record);
+    };
+    const regex = config['topics.regex'];
+    control.onPauseChange = applyPause;
+    attempt.signal.addEventListener('abort', () => consumer.wakeup());
+    consumer.subscribe(regex ? wholeNameRegex(regex) : getList(config, 'topics'), {
+      onAssigned: applyPause,
+      onRevoked: async (partitions) => {
+        await this.#commit(consumer, task).catch(attempt.fail);
+        forget(partitions);
+      },
+      onLost: forget,
+    });
+  }
+
+  async #consume(consumer: Consumer, task: SinkTask): Promise<void> {
+    const { attempt } = this.#plan;
+    const { clock } = attempt.host.runtime;
+    this.#subscribe(consumer, task);
+    let commitAtMs = clock.monotonicMs() + attempt.flushIntervalMs;
+    while (!attempt.signal.aborted) {
+      const wasHolding = this.#heldRecords().length > 0;
+      const timeoutMs = wasHolding ? HELD_POLL_MS : Math.max(MIN_POLL_MS, commitAtMs - clock.monotonicMs());
+      const records = await consumer.poll(timeoutMs);
+      if (records.length > 0 && !attempt.signal.aborted) await this.#put(task, records);
+      if (wasHolding && !attempt.signal.aborted) {
+        if (!attempt.control.isPaused) await this.#held?.retry();
+        this.#applyPause(consumer);
+      }
+      if (clock.monotonicMs() < commitAtMs) continue;
+      await this.#commit(consumer, task);
+      commitAtMs = clock.monotonicMs() + attempt.flushIntervalMs;
+    }
+  }
+
+  async #put(task: SinkTask, consumed: readonly ConsumerRecord[]): Promise<void> {
+    const { attempt, pipeline } = this.#plan;
+    const records: SinkRecord[] = [];
+    for (const raw of consumed) {
+      let record: SinkRecord | null;
+      try {
+        const result = pipeline.decode(raw);
+        record = result instanceof Promise ? await unlessAborted(result, attempt.signal) : result;
+      } catch (error) {
+        record = await this.#recover(raw, error);
+      }
+      if (record === null) continue;
+      if (this.#deadLetters !== undefined) this.#originals.set(record.origin, raw);
+      records.push(record);
+    }
+    if (records.length > 0) await this.#callTask(task, () => task.put(records));
+    await this.#deadLetters?.flush();
+    for (const [index, { topic, partition, offset, leaderEpoch }] of consumed.entries()) {
+      const next = consumed[index + 1];
+      if (next?.partition === partition && next.topic === topic) continue;
+      this.#uncommitted.set(partitionKey(topic, partition), { topic, partition, offset: offset + 1, leaderEpoch });
+      attempt.control.noteTopic(topic);
+    }
+  }
+
+  /** A task that buffers records may have lost them when a call fails, so nothing since its last flush is committed. */
+  async #callTask(task: SinkTask, call: () => Promise<void> | undefined): Promise<void> {
+    try {
+      await call();
+    } catch (error) {
+      if (task.flush !== undefined) this.#uncommitted.clear();
+      throw error;
+    }
+  }
+
+  async #recover(raw: ConsumerRecord, error: unknown): Promise<SinkRecord | null> {
+    const { attempt, pipeline } = this.#plan;
+    attempt.signal.throwIfAborted();
+    const outcome = await this.#errors.retry(error, () => pipeline.decode(raw));
+    if ('result' in outcome) return outcome.result;
+    const bad = { step: pipeline.step, error: outcome.error, where: describe(raw) };
+    await this.#forward(raw, bad);
+    this.#errors.tolerate(bad);
+    return null;
+  }
+
+  async #report({ origin }: SinkRecord, error: Error): Promise<void> {
+    if (isOutage(error)) throw error;
+    const step: Step = { stage: 'TASK_PUT', className: this.#connector.className };
+    const bad = { step, error, where: describe(origin) };
+    const raw = this.#originals.get(origin);
+    if (raw !== undefined) await this.#forward(raw, bad);
+    else if (this.#deadLetters !== undefined)
+      throw new TypeError('report() needs a record with the origin object that put() received');
+    if (!this.#errors.isTolerant) throw error;
+    this.#errors.tolerate(bad);
+  }
+
+  /** As in Java, a record that fails the task also becomes a dead letter. The record's error stays the task's failure. */
+  async #forward(raw: ConsumerRecord, bad: BadRecord): Promise<void> {
+    const { host, signal } = this.#plan.attempt;
+    this.#deadLetters?.send(raw, bad);
+    if (this.#deadLetters === undefined || this.#errors.isTolerant) return;
+    await unlessAborted(
+      this.#deadLetters.flush().catch((error) => host.logger.warn(errorLine(error))),
+      signal,
+    );
+  }
+
+  async #commit(consumer: Consumer, task: SinkTask): Promise<void> {
+    const { attempt } = this.#plan;
+    if (this.#uncommitted.size === 0 || attempt.isClosed) return;
+    await this.#callTask(task, () => task.flush?.());
+    await this.#deadLetters?.flush();
+    // The first held record of each partition takes the place of its offset.
+    const origins = this.#heldRecords().map(({ origin }) => origin);
+    const firstHeld = new Map(origins.reverse().map((origin) => [keyOf(origin), origin]));
+    try {
+      await consumer.commit(
+        [...this.#uncommitted].map(([key, next]) => {
+          const held = firstHeld.get(key);
+          return held !== undefined && held.offset < next.offset ? held : next;
+        }),
+      );
+      for (const key of this.#uncommitted.keys()) if (!firstHeld.has(key)) this.#uncommitted.delete(key);
+    } catch (error) {
+      if (error instanceof KafkaError && DENIED_CODES.includes(error.code)) throw error;
+      attempt.host.logger.warn(`cannot commit offsets: ${errorLine(error)}`);
+    }
+  }
+}
+
+export function runSink(connector: SinkConnector, plan: TaskPlan): Promise<void> {
+  return new SinkRunner(connector, plan).run();
+}

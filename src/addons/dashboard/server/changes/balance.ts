@@ -1,0 +1,215 @@
+/**
+ * Balances the cluster or drains brokers. Sizes change all the time, so a preview stores its plan, and the request that
+ * applies the change names that plan. The dashboard then follows the moves in the background.
+ */
+import { createHash } from 'node:crypto';
+import { z } from 'zod';
+import { type BalancePlan, copyCount, planBalance } from '../../../../admin/reassignment/balance-plan.ts';
+import {
+  DEFAULT_BALANCE_THROTTLE,
+  executeBalance,
+  LEFT_BEHIND_HINT,
+} from '../../../../admin/reassignment/balance-run.ts';
+import { EXIT, KtsError } from '../../../../base/kts-error.ts';
+import { getOrCreate } from '../../../../base/maps.ts';
+import { counted } from '../../../../base/plural.ts';
+import { waitAtMost } from '../../../../client/wait-at-most.ts';
+import type { Cluster } from '../cluster.ts';
+import { HttpError } from '../http-error.ts';
+import { defineRoute } from '../route.ts';
+import { figure } from '../summaries.ts';
+import { defineChange, option } from './change.ts';
+import { brokerIds, topicPartition } from './fields.ts';
+
+const MAX_STORED_PLANS = 16;
+const MAX_LISTED_MOVES = 200;
+/** Shorter than the ten seconds after which Docker kills a stopping container. */
+const CANCEL_WAIT_MS = 8_000;
+
+const loadSchema = z.object({ replicas: z.number(), leaders: z.number(), bytes: figure });
+const runSchema = z.object({
+  state: z.enum(['running', 'balanced', 'cancelled', 'failed']),
+  partitions: z.number(),
+  finished: z.number(),
+  notElected: z.number().describe('The number of partitions whose planned leader could not be elected'),
+  offline: z.array(z.number()).describe('The offline brokers that the moves wait for'),
+  stillThrottled: z.array(z.number()).describe('The brokers from which the throttle could not be removed'),
+  error: z.string().optional().describe('Why the run has failed, or why its progress is unknown'),
+});
+
+type StoredPlan = BalancePlan & { readonly drain: readonly number[] };
+
+interface Balancing {
+  readonly plans: Map<string, StoredPlan>;
+  run?: z.output<typeof runSchema>;
+  runPlanId?: string;
+  /** Resolves when the run has ended. */
+  cancel?: () => Promise<void>;
+}
+
+const balancing = new WeakMap<Cluster, Balancing>();
+
+function balancingOf(cluster: Cluster): Balancing {
+  return getOrCreate(balancing, cluster, () => ({ plans: new Map() }));
+}
+
+export function isBalancing(cluster: Cluster): boolean {
+  return balancingOf(cluster).run?.state === 'running';
+}
+
+export function runningPlanId(cluster: Cluster): string | undefined {
+  return isBalancing(cluster) ? balancingOf(cluster).runPlanId : undefined;
+}
+
+/** Cancels the plan that the dashboard is executing, if there is one, and waits until its throttle is removed. */
+export async function cancelBalance(cluster: Cluster): Promise<void> {
+  const ended = isBalancing(cluster) ? balancingOf(cluster).cancel?.() : undefined;
+  if (ended !== undefined) await waitAtMost(cluster.client.runtime.timers, CANCEL_WAIT_MS, ended);
+}
+
+/** Cancels the plan of a dashboard that stops. Nobody can read the run's state afterwards, so its remains are logged. */
+export async function abandonBalance(cluster: Cluster, log: (line: string) => void): Promise<void> {
+  const { run } = balancingOf(cluster);
+  if (run === undefined || !isBalancing(cluster)) return;
+  await cancelBalance(cluster);
+  const isClean = ['cancelled', 'balanced'].includes(run.state) && run.stillThrottled.length === 0;
+  const stopped = `the balance plan of cluster ${cluster.name} stopped after ${run.finished} of ${counted(run.partitions, 'partition')}`;
+  log(isClean ? stopped : `${stopped}; ${LEFT_BEHIND_HINT}`);
+}
+
+/** The state of the cluster prevents the plan. Status 403 would suggest a missing permission. */
+function throwConflict(error: unknown): never {
+  const isConflict = error instanceof KtsError && error.exitCode === EXIT.refused;
+  throw isConflict ? new HttpError(409, error.message, error.hint) : error;
+}
+
+function rejectRunning(cluster: Cluster): void {
+  if (!isBalancing(cluster)) return;
+  throw new HttpError(409, 'another reassignment is in progress', 'wait until it has finished, or cancel it');
+}
+
+function store({ plans }: Balancing, plan: StoredPlan): string {
+  const id = createHash('sha256')
+    .update(JSON.stringify([plan.drain, plan.moves]))
+    .digest('hex')
+    .slice(0, 16);
+  plans.delete(id);
+  plans.set(id, plan);
+  for (const oldest of [...plans.keys()].slice(0, -MAX_STORED_PLANS)) plans.delete(oldest);
+  return id;
+}
+
+/** Resolves once the cluster has accepted the first moves. */
+function start(cluster: Cluster, plan: BalancePlan, planId: string, throttle: number): Promise<void> {
+  rejectRunning(cluster);
+  const run: z.output<typeof runSchema> = {
+    state: 'running',
+    partitions: plan.moves.length,
+    finished: 0,
+    notElected: 0,
+    offline: [],
+    stillThrottled: [],
+  };
+  const abort = new AbortController();
+  const started = Promise.withResolvers<void>();
+  const onProgress = (finished: number, offline: readonly number[]) => {
+    Object.assign(run, { finished, offline, error: undefined });
+    started.resolve();
+  };
+  const onRetry = ({ message }: Error) => Object.assign(run, { error: message });
+  const ended = executeBalance({ cluster: cluster.client }, plan, {
+    throttle,
+    signal: abort.signal,
+    onProgress,
+    onRetry,
+  }).then(
+    ({ outcome, finished, notElected, stillThrottled }) => {
+      Object.assign(run, { state: outcome, notElected: notElected.length, stillThrottled });
+      cluster.invalidate();
+      onProgress(finished, []);
+    },
+    (error: Error) => {
+      const hasRemains = error instanceof KtsError && error.hint === LEFT_BEHIND_HINT;
+      Object.assign(run, {
+        state: 'failed',
+        offline: [],
+        error: hasRemains ? `${error.message}; ${error.hint}` : error.message,
+      });
+      started.reject(error);
+    },
+  );
+  const cancel = () => {
+    abort.abort();
+    return ended;
+  };
+  Object.assign(balancingOf(cluster), { run, runPlanId: planId, cancel });
+  return started.promise.catch(throwConflict);
+}
+
+export const balanceChanges = [
+  defineRoute({
+    method: 'get',
+    path: '/clusters/:cluster/balance',
+    summary: 'Show the progress of the latest balance plan that this dashboard has started',
+    action: 'view',
+    output: z.object({ run: runSchema.nullable() }),
+    handle: async ({ cluster }) => ({ run: balancingOf(cluster).run ?? null }),
+  }),
+  defineChange({
+    name: 'balance',
+    summary: 'Even out the replicas, leaders and bytes of the brokers, or drain brokers',
+    body: z.strictObject({
+      drain: brokerIds.default([]).describe('Move every replica off these brokers, and nothing else'),
+      throttle: z.int().min(0).default(DEFAULT_BALANCE_THROTTLE).describe('Bytes per second for each broker, or 0'),
+      plan: z.string().max(100).optional().describe("The preview's `plan`. Required to apply the change"),
+    }),
+    details: z.object({
+      plan: z.string(),
+      partitions: z.number().describe('The number of partitions that change'),
+      copies: z.number().describe('The number of replicas that are copied'),
+      copyBytes: figure,
+      brokers: z.array(
+        z.object({ id: z.number(), rack: z.string().nullable(), before: loadSchema, after: loadSchema }),
+      ),
+      moves: z
+        .array(topicPartition.extend({ before: brokerIds, after: brokerIds, copyBytes: figure }))
+        .describe(`The ${MAX_LISTED_MOVES} largest moves`),
+    }),
+    plan: async ({ drain, throttle, plan: id }, cluster, access) => {
+      rejectRunning(cluster);
+      const state = balancingOf(cluster);
+      const includesTopic = (topic: string) => access.can('view', { topic });
+      const plan =
+        id === undefined
+          ? {
+              ...(await planBalance({ cluster: cluster.client }, { drain, includesTopic }).catch(throwConflict)),
+              drain,
+            }
+          : state.plans.get(id);
+      if (plan === undefined) throw new HttpError(409, `plan '${id}' has expired`, 'preview the change again');
+      const { moves, copyBytes, brokers, warnings } = plan;
+      const largest = moves.toSorted((a, b) => (b.copyBytes ?? 0) - (a.copyBytes ?? 0)).slice(0, MAX_LISTED_MOVES);
+      const drained = plan.drain.flatMap((broker) => option('--drain', broker));
+      const planId = store(state, plan);
+      return {
+        // `executeBalance` checks that the replicas are still where the plan found them.
+        state: planId,
+        details: {
+          plan: planId,
+          partitions: moves.length,
+          copies: copyCount(moves),
+          copyBytes,
+          brokers: [...brokers],
+          moves: largest.map((move) => ({ ...move, before: [...move.before], after: [...move.after] })),
+        },
+        warnings,
+        commands: [{ args: ['balance', ...drained, '--execute', ...option('--throttle', throttle)] }],
+        topics: [...new Set(moves.map(({ topic }) => topic))],
+        authorize: () => {
+          if (id === undefined) throw new HttpError(400, "missing 'plan'", "repeat the 'plan' of the preview");
+        },
+        apply: () => start(cluster, plan, planId, throttle),
+      };
+    },
+  }),
+] as const;

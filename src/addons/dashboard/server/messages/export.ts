@@ -1,0 +1,173 @@
+/** Streams the committed messages of a topic as a download. The next part is read only when the client has taken the last. */
+import type { Gap } from '../../../../admin/completeness/gap.ts';
+import { gapError } from '../../../../admin/completeness/gap-summary.ts';
+import { CompactionWatch } from '../../../../admin/records/compaction-watch.ts';
+import { decodedText } from '../../../../admin/records/decode.ts';
+import { ExportWatch } from '../../../../admin/records/export-watch.ts';
+import { rangeOf, spansOf } from '../../../../admin/records/message-page.ts';
+import type { PlannedRange } from '../../../../admin/records/range.ts';
+import { type RecordView, recordData } from '../../../../admin/records/record-view.ts';
+import { readTopicConfigs } from '../../../../admin/records/topic-settings.ts';
+import { valuesOf } from '../../../../admin/target-topics/rules.ts';
+import { csvLine } from '../../../../base/csv.ts';
+import type { Cluster } from '../cluster.ts';
+import { gapsHeader } from '../gaps.ts';
+import { Slots } from './slots.ts';
+import { openTopic, type Selection, type TopicReader, withDeadline } from './topic-reader.ts';
+
+const EXPORTS = new Slots(4, 'exports');
+/** A part ends at this size or after this time, whichever comes first. */
+const PART_LENGTH = 4 << 20;
+const PART_MS = 2_000;
+
+interface Download extends TopicReader {
+  readonly compaction: CompactionWatch | undefined;
+}
+
+type Encode = (record: RecordView, partition: number, topic: string) => string;
+
+/** NDJSON has the stored bytes, so that kts import can restore them. */
+const ndjson: Encode = (record, ...origin) => `${JSON.stringify(recordData(record.stored ?? record, ...origin))}\n`;
+
+const csv: Encode = (record, partition, topic) => {
+  const { timestamp, headers } = recordData(record, partition, topic);
+  const [key = null, value = null] = (['key', 'value'] as const).map(
+    (part) => record[part] && decodedText(record[part], { topic, part, key: record.key }),
+  );
+  return csvLine([
+    partition,
+    record.offset,
+    timestamp,
+    key,
+    value,
+    headers.length > 0 ? JSON.stringify(headers) : null,
+  ]);
+};
+
+/** The byte order mark makes Excel read the CSV file as UTF-8. */
+const FORMATS = {
+  ndjson: { encode: ndjson, mediaType: 'application/x-ndjson', header: '' },
+  csv: {
+    encode: csv,
+    mediaType: 'text/csv; charset=utf-8',
+    header: '\ufeffpartition,offset,timestamp,key,value,headers\n',
+  },
+};
+
+async function* spansToRead(watch: ExportWatch, range: PlannedRange, topic: string) {
+  for await (const pass of watch.passes(range)) yield* spansOf(pass, topic);
+}
+
+async function* parts(cluster: Cluster, reader: Download, topic: string, encode: Encode, signal: AbortSignal) {
+  const { browser, filter, spans, range, compaction } = reader;
+  const { clock } = cluster.client.runtime;
+  const announced = browser.gaps.length;
+  const watch = new ExportWatch(browser, compaction);
+  for await (const { partition, start, end } of spansToRead(watch, range, topic)) {
+    for (let next = start; next < end; ) {
+      let text = '';
+      const untilMs = clock.monotonicMs() + PART_MS;
+      await withDeadline(cluster, signal, async (progress) => {
+        await browser.read(rangeOf([{ partition, start: next, end }], topic), {
+          progress,
+          accepts: filter?.matches,
+          acceptsBatch: filter?.batchCheck([topic]),
+          visit: (record) => {
+            text += encode(record, partition, topic);
+          },
+          onFetched: watch.onFetched,
+          onConsumed: (_, offset) => {
+            next = offset;
+            progress.stopped ||= text.length >= PART_LENGTH || clock.monotonicMs() > untilMs;
+          },
+        });
+        if (!progress.stopped) next = end;
+      });
+      if (text !== '') yield Buffer.from(text);
+    }
+  }
+  // A partition that retention shortened before its turn is as complete as in an export that started later.
+  const isShortened = ({ reason, partition, fromOffset }: Gap) =>
+    reason === 'records-deleted' && spans.some((span) => span.partition === partition && span.start === fromOffset);
+  // The headers have been sent, so only a failed download can show that records were lost on the way.
+  // A record whose schema does not exist would fail every download, so it only counts as not matching.
+  const lost = browser.gaps.slice(announced).find((gap) => !isShortened(gap) && gap.reason !== 'no-schema');
+  if (lost !== undefined) throw gapError(lost);
+}
+
+/** Earlier compaction before a fixed end would fail every download, so it must be found in time for the file's name. */
+async function watchCompaction(
+  reader: TopicReader,
+  topic: string,
+  signal: AbortSignal,
+): Promise<Download['compaction']> {
+  const { browser, range, hasFixedEnd, isSlice } = reader;
+  if (!hasFixedEnd) return new CompactionWatch(browser, range, true);
+  if (isSlice) return undefined;
+  const configs = valuesOf(await readTopicConfigs(browser.consumer.cluster, topic));
+  if (configs['cleanup.policy'] === 'delete') return undefined;
+  const progress = { count: 0, stopped: signal.aborted };
+  signal.addEventListener('abort', () => {
+    progress.stopped = true;
+  });
+  await new CompactionWatch(browser, range, false).checkAhead(range, progress);
+  const isAnnounced = browser.gaps.some(({ reason }) => reason === 'compacted');
+  return isAnnounced ? undefined : new CompactionWatch(browser, range, false);
+}
+
+/** Reads the first offset, so that a missing permission is an error response and not a broken download. */
+async function openReadable(cluster: Cluster, selection: Selection, signal: AbortSignal): Promise<Download> {
+  const reader = await openTopic(cluster, selection, true);
+  const first = reader.spans.slice(0, 1).map((span) => ({ ...span, end: span.start + 1 }));
+  try {
+    await withDeadline(cluster, signal, (progress) =>
+      reader.browser.read(rangeOf(first, selection.topic), { progress, visit: () => {} }),
+    );
+    return { ...reader, compaction: await watchCompaction(reader, selection.topic, signal) };
+  } catch (error) {
+    reader.browser.close();
+    throw error;
+  }
+}
+
+export async function exportMessages(
+  cluster: Cluster,
+  selection: Selection & { readonly format: keyof typeof FORMATS },
+  signal: AbortSignal,
+): Promise<Response> {
+  const { topic, format } = selection;
+  const { encode, mediaType, header } = FORMATS[format];
+  const release = EXPORTS.take(cluster);
+  const reader = await openReadable(cluster, selection, signal).catch((error: unknown) => {
+    release();
+    throw error;
+  });
+  const gaps = reader.browser.gaps.filter(({ reason }) => reason !== 'records-deleted');
+  const ended = new AbortController();
+  const end = () => {
+    if (ended.signal.aborted) return;
+    ended.abort();
+    reader.browser.close();
+    release();
+  };
+  if (signal.aborted) end();
+  signal.addEventListener('abort', end);
+  const source = parts(cluster, reader, topic, encode, ended.signal);
+  const body = new ReadableStream<Uint8Array>({
+    start: (controller) => controller.enqueue(Buffer.from(header)),
+    pull: async (controller) => {
+      try {
+        const { value } = await source.next();
+        if (value !== undefined) return controller.enqueue(value);
+        controller.close();
+      } catch (error) {
+        if (!ended.signal.aborted) controller.error(error);
+      }
+      end();
+    },
+    cancel: end,
+  });
+  const disposition = `attachment; filename="${topic}${gaps.length === 0 ? '' : '.incomplete'}.${format}"`;
+  const headers = { 'content-type': mediaType, 'content-disposition': disposition, ...gapsHeader(gaps) };
+  return new Response(body, { headers });
+}

@@ -1,0 +1,217 @@
+/** One finding: its cause and best repair on one line, and below them the evidence, the symptoms and what else to do. */
+
+import { Fragment } from 'preact';
+import type { BrokerShare, Finding, Link, Symptom } from '../../../../diagnosis/finding.ts';
+import type { SilencedFinding } from '../../../../diagnosis/silences/silence.ts';
+import { text as changeText } from '../../changes/strings.ts';
+import { CommandLine } from '../../components/command-line.tsx';
+import { Tag } from '../../components/layout.tsx';
+import { formatBytes, formatCount } from '../../format.ts';
+import { href } from '../../router.ts';
+import { isAllowed, type Session, useSession } from '../../session.ts';
+import { Bar } from '../status.tsx';
+import { adviceText, possibleCauseText, wordingOf } from './causes.ts';
+import { adviceOf, buttonClass, type Change, isChange, labelOf, mayMake } from './repairs.tsx';
+import { SilenceNote, type SilenceTarget } from './silences.tsx';
+import { text } from './strings.ts';
+
+const TONES = { critical: 'bad', warning: 'warn', notice: 'plain' } as const;
+const MAX_NAMES = 3;
+const MAX_BARS = 6;
+
+function urlOf(link: Link): string {
+  switch (link.to) {
+    case 'broker':
+      return href(['brokers', link.broker]);
+    case 'topic':
+      return href(['topics', link.topic], { tab: 'partitions' });
+    case 'group':
+      return href(['groups', link.group]);
+    case 'connector':
+      return href(['connectors', link.connector]);
+    case 'mirror':
+      return href(['mirrors', link.mirror]);
+    case 'record': {
+      const { topic, partition, offset } = link;
+      return href(['topics', topic], { partition, from: offset, order: 'oldest', message: `${partition}:${offset}` });
+    }
+    case 'transaction':
+      return href(['transactions']);
+    default:
+      return href([link.to]);
+  }
+}
+
+/** A link to a page that the user may not open leads to the topic instead. */
+function allowedLink(session: Session, link: Link): Link {
+  const isDenied =
+    (link.to === 'record' && !isAllowed(session, 'read-messages', { topic: link.topic })) ||
+    (link.to === 'transaction' && !isAllowed(session, 'view'));
+  return isDenied ? { to: 'topic', topic: link.topic } : link;
+}
+
+function SymptomItem({ symptom }: { symptom: Symptom }) {
+  if (symptom.symptom === 'groups-unavailable') return <li>{text.symptoms[symptom.symptom]}</li>;
+  if (symptom.symptom === 'brokers-down') {
+    return <li>{text.symptoms[symptom.symptom](symptom.brokers.length, text.list(symptom.brokers))}</li>;
+  }
+  const { count } = symptom;
+  const isOfGroups = 'groups' in symptom;
+  const names = isOfGroups ? symptom.groups : symptom.partitions.map(({ topic, partition }) => `${topic}-${partition}`);
+  const url = isOfGroups
+    ? href(count === 1 ? ['groups', ...names] : ['groups'])
+    : href(['topics'], { show: 'unhealthy' });
+  return (
+    <li>
+      {text.symptoms[symptom.symptom](count)} <a href={url}>{text.list(names.slice(0, MAX_NAMES), count)}</a>
+    </li>
+  );
+}
+
+/** With many brokers, only those with the largest and the smallest shares are drawn. */
+function Shares({ shares, format }: { shares: readonly BrokerShare[]; format: (value: number) => string }) {
+  const sorted = shares.toSorted((a, b) => b.value - a.value);
+  const shown = shares.length > MAX_BARS ? sorted.toSpliced(MAX_BARS / 2, shares.length - MAX_BARS) : shares;
+  return (
+    <div class="finding-shares">
+      {shown.map(({ broker, value }) => (
+        <span key={broker}>
+          <span class="dim">{changeText.broker(broker)}</span>{' '}
+          <Bar kind="meter" share={value / (sorted[0]?.value || 1)} /> {format(value)}
+        </span>
+      ))}
+    </div>
+  );
+}
+
+function Evidence({ finding }: { finding: Finding }) {
+  const { symptoms } = finding;
+  const [, evidence] = wordingOf(finding);
+  return (
+    <>
+      {evidence && <p>{evidence}</p>}
+      {'shares' in finding && (
+        <Shares shares={finding.shares} format={finding.cause === 'disk-skewed' ? formatBytes : formatCount} />
+      )}
+      {symptoms.length > 0 && (
+        <ul>
+          {symptoms.map((symptom) => (
+            <SymptomItem key={symptom.symptom} symptom={symptom} />
+          ))}
+        </ul>
+      )}
+      {finding.possibleCauses && (
+        <>
+          <p>
+            <b>{text.possibleCauses}</b>
+          </p>
+          <ul class="finding-causes">
+            {finding.possibleCauses.map((name) => (
+              <li key={name}>{possibleCauseText(name)}</li>
+            ))}
+          </ul>
+        </>
+      )}
+    </>
+  );
+}
+
+function Summary({ finding }: { finding: Finding }) {
+  const [worst] = finding.symptoms;
+  if (worst === undefined) return <p>{wordingOf(finding)[1]}</p>;
+  return (
+    <ul>
+      <SymptomItem symptom={worst} />
+    </ul>
+  );
+}
+
+interface FindingProps {
+  readonly finding: Finding | SilencedFinding;
+  /** Undefined if the user may not change silences. */
+  readonly onSilence: ((target: SilenceTarget) => void) | undefined;
+  readonly isExpanded: boolean;
+  /** While collapsed, the row shows its worst symptom or else its evidence, and the advice unless it has a button. */
+  readonly hasSummary: boolean;
+  readonly onToggle: () => void;
+  /** Undefined on the wall display, which has no buttons. */
+  readonly onRepair: ((change: Change) => void) | undefined;
+}
+
+export function FindingRow({ finding, isExpanded, hasSummary, onToggle, onRepair, onSilence }: FindingProps) {
+  const session = useSession();
+  const { severity, repairs } = finding;
+  const silence = 'silence' in finding ? finding.silence : undefined;
+  const tone = silence ? 'plain' : TONES[severity];
+  const [title] = wordingOf(finding);
+  const link = allowedLink(session, finding.link);
+  const changes = onRepair ? repairs.filter(isChange) : [];
+  const allowed = changes.filter((change) => mayMake(session, change));
+  const command = allowed.length === 0 ? changes[0]?.command : undefined;
+  const advised = repairs.filter(adviceOf);
+  // A fallback such as draining a broker is offered only beside the advice that comes before it.
+  const offered = isExpanded ? allowed : allowed.filter((change) => !silence && change === repairs[0]);
+  // A repair that has a condition follows that condition, and never appears in the header.
+  const buttons = offered.filter((change) => !advised.includes(change));
+  const buttonOf = (change: Change) => (
+    <button
+      key={labelOf(change)}
+      type="button"
+      class={buttonClass(change, (isExpanded || hasSummary) && change === repairs[0])}
+      onClick={() => onRepair?.(change)}
+    >
+      {labelOf(change)}
+    </button>
+  );
+  const adviceLines = advised.map((repair, at) => (
+    <Fragment key={adviceOf(repair)}>
+      <p>
+        {at === 0 && <b>{buttons[0] === repairs[0] ? text.tip : text.whatToDo}</b>}
+        {adviceOf(repair)}
+      </p>
+      {isExpanded && onRepair && repair.command && adviceText(repair) && <CommandLine args={repair.command} />}
+      {isExpanded && allowed.filter((change) => change === repair).map(buttonOf)}
+    </Fragment>
+  ));
+  return (
+    <li class={`finding ${tone}`}>
+      <div class="finding-head">
+        <button type="button" class="finding-title" aria-expanded={isExpanded} onClick={onToggle}>
+          <Tag tone={tone}>{silence ? text.silenced : text.severities[severity]}</Tag>
+          <b>{title}</b>
+        </button>
+        {isExpanded && !silence && onSilence && (
+          <button
+            type="button"
+            class="link"
+            onClick={() =>
+              onSilence({ id: finding.id, isCritical: severity === 'critical', isNotice: severity === 'notice' })
+            }
+          >
+            {text.silence}
+          </button>
+        )}
+        {link.to !== 'none' && <a href={urlOf(link)}>{text.links[link.to]} →</a>}
+        {buttons.map(buttonOf)}
+      </div>
+      {silence && (
+        <div class="finding-body">
+          <SilenceNote silence={silence} mayEnd={onSilence !== undefined} />
+        </div>
+      )}
+      {hasSummary && !isExpanded && (
+        <div class="finding-body">
+          <Summary finding={finding} />
+          {buttons.length === 0 && adviceLines}
+        </div>
+      )}
+      {isExpanded && (
+        <div class="finding-body">
+          <Evidence finding={finding} />
+          {adviceLines}
+          {command && <CommandLine args={command} />}
+        </div>
+      )}
+    </li>
+  );
+}

@@ -1,0 +1,102 @@
+/** The dialog that silences a finding or plans maintenance, and the list of silences. */
+import '../alerts/alerts.css';
+import { parseFindingId, sumsUpTopics } from '../../../../diagnosis/headlines.ts';
+import type { Silence, SilencedFinding } from '../../../../diagnosis/silences/silence.ts';
+import { reloadAllData, send } from '../../api.ts';
+import { Field } from '../../components/dialog.tsx';
+import { formatDuration, formatTime } from '../../format.ts';
+import { language } from '../../language.ts';
+import { FormDialog, useRequest } from '../alerts/form.tsx';
+import { text as alertText } from '../alerts/strings.ts';
+import { text } from './strings.ts';
+
+const MINUTES = [60, 240, 1_440, 10_080, 43_200, 129_600];
+
+export type SilenceTarget =
+  | { readonly id: string; readonly isCritical: boolean; readonly isNotice: boolean }
+  | 'maintenance';
+
+export function SilenceFindingDialog({ target, onClose }: { target: SilenceTarget; onClose: () => void }) {
+  const isMaintenance = target === 'maintenance';
+  const submit = (field: (name: string) => string) => {
+    const scope = isMaintenance
+      ? { broker: Number(field('broker')), startMs: Date.parse(field('start')) || undefined }
+      : { finding: target.id, includesCritical: target.isCritical, noticesOnly: target.isNotice };
+    const body = { ...scope, reason: field('reason'), minutes: Number(field('minutes')) };
+    return send('post', '/clusters/:cluster/diagnosis/silences', {}, body).then(reloadAllData);
+  };
+  return (
+    <FormDialog
+      title={isMaintenance ? text.planMaintenance : alertText.silence}
+      action={isMaintenance ? alertText.save : alertText.silence}
+      submit={submit}
+      onClose={onClose}
+    >
+      {isMaintenance ? (
+        <>
+          <p>{text.maintenanceHint}</p>
+          <div class="alert-fields">
+            <Field label={text.brokerId}>
+              <input class="field" name="broker" type="number" min={0} required />
+            </Field>
+            <Field label={text.start}>
+              <input class="field" name="start" type="datetime-local" />
+            </Field>
+          </div>
+        </>
+      ) : (
+        <>
+          <b class="alert-text">{parseFindingId(target.id).headline[language]}</b>
+          <p>{text.silenceHint(target.isCritical)}</p>
+          {sumsUpTopics(target.id) && <p>{text.coversLaterTopics}</p>}
+        </>
+      )}
+      <Field label={text.reason}>
+        <input class="field" name="reason" maxLength={200} required />
+      </Field>
+      <Field label={alertText.duration}>
+        <select class="field" name="minutes">
+          {MINUTES.map((minutes) => (
+            <option key={minutes} value={minutes}>
+              {formatDuration(minutes * 60_000)}
+            </option>
+          ))}
+        </select>
+      </Field>
+    </FormDialog>
+  );
+}
+
+export function SilenceNote({ silence, mayEnd }: { silence: SilencedFinding['silence']; mayEnd: boolean }) {
+  const { id, untilMs, author, reason } = silence;
+  const { isBusy, run, failure } = useRequest();
+  const end = () =>
+    run(() => send('post', '/clusters/:cluster/diagnosis/silences/end', {}, { id }).then(reloadAllData));
+  return (
+    <div class="silence-note">
+      <span class="dim">{[text.until(formatTime(untilMs)), author, reason].filter(Boolean).join(' · ')}</span>
+      {mayEnd && (
+        <button type="button" class="link" disabled={isBusy} onClick={end}>
+          {text.endSilence}
+        </button>
+      )}
+      {failure}
+    </div>
+  );
+}
+
+export function SilenceList({ silences, mayEnd }: { silences: readonly Silence[]; mayEnd: boolean }) {
+  if (silences.length === 0) return null;
+  return (
+    <details>
+      <summary>{text.silences(silences.length)}</summary>
+      {silences.map((silence) => (
+        <div key={silence.id}>
+          {silence.broker === null ? <code>{silence.finding}</code> : text.maintenanceOf(silence.broker)}
+          {` · ${text.from(formatTime(silence.startMs))}`}
+          <SilenceNote silence={silence} mayEnd={mayEnd} />
+        </div>
+      ))}
+    </details>
+  );
+}

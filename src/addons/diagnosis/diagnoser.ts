@@ -1,0 +1,181 @@
+/** Diagnoses a cluster from a series of snapshots: runs the checks, and puts their findings in order. */
+
+import { quorumGaps } from '../../admin/cluster/quorum-watch.ts';
+import type { Snapshot } from '../../admin/cluster/snapshot.ts';
+import type { Gap } from '../../admin/completeness/gap.ts';
+import { gapsOf } from '../../admin/completeness/measured.ts';
+import { compareNames } from '../../base/sorted.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { CLUSTER_ORDER, CLUSTER_RISKS } from './cluster/causes.ts';
+import { checkCluster } from './cluster/check.ts';
+import { repeatsGroupFinding } from './cluster/rejection-checks.ts';
+import { checkResponseTimes } from './cluster/response-times.ts';
+import { Examination, type Viewer } from './examination.ts';
+import type { Diagnosis, Finding, Severity, SkippedCheck } from './finding.ts';
+import { FLOW_ORDER } from './flows/causes.ts';
+import { checkFlows } from './flows/check.ts';
+import { GROUP_ORDER } from './groups/causes.ts';
+import { checkGroups } from './groups/check.ts';
+import { openPositions } from './groups/positions.ts';
+import { attributeToTopics } from './groups/topic-faults.ts';
+import { LOG_ORDER, LOG_RISKS } from './logs/causes.ts';
+import { checkLogs } from './logs/check.ts';
+import { checkTieredStorage } from './logs/tiered-checks.ts';
+import { LookupCache } from './lookup-cache.ts';
+import { allLookups, type Lookups } from './lookups.ts';
+import { SERVICE_ORDER } from './services/causes.ts';
+import { checkServices } from './services/check.ts';
+import type { Services } from './services/lookups.ts';
+import { applySilences, isSilencedGap } from './silences/silence.ts';
+import { SilenceWatch } from './silences/watch.ts';
+import { TRAFFIC_ORDER, TRAFFIC_RISKS } from './traffic/causes.ts';
+import { checkTraffic } from './traffic/check.ts';
+import { Trends } from './trends.ts';
+
+export type { Viewer };
+
+export const MAX_FINDINGS = 100;
+const GRACE_MS = 60_000;
+const LOOKUP_FRESH_MS = 10_000;
+const LOOKUP_WAIT_MS = 1_500;
+
+/** Healthy clusters have gaps for these reasons. */
+export const ORDINARY_GAPS: readonly Gap['reason'][] = [
+  'no-committed-offset',
+  'rebalancing',
+  'no-timestamp',
+  'deleted',
+];
+const SEVERITIES: readonly Severity[] = ['critical', 'warning', 'notice'];
+/** Within a severity, a cause comes before the causes that it can lead to. */
+const CAUSES: readonly Finding['cause'][] = [
+  ...CLUSTER_ORDER,
+  ...LOG_ORDER,
+  ...SERVICE_ORDER,
+  ...FLOW_ORDER,
+  ...TRAFFIC_ORDER,
+  ...GROUP_ORDER,
+  ...LOG_RISKS,
+  ...CLUSTER_RISKS,
+  ...TRAFFIC_RISKS,
+];
+
+export interface DiagnoserOptions {
+  /** How long a state must last before it counts as a problem. The default is a minute. */
+  readonly graceMs?: number | undefined;
+  /** How long a diagnosis waits for a lookup before it reports the check as skipped. */
+  readonly lookupWaitMs?: number | undefined;
+  /** Whether to fetch a few remote records even if no group has stalled. Each fetch makes a broker download a part of a segment. */
+  readonly probesRemoteReads?: boolean | undefined;
+  readonly services?: Services | undefined;
+  /** Replaces the requests to the cluster. */
+  readonly lookups?: Lookups | undefined;
+}
+
+function worstFirst(a: Finding, b: Finding): number {
+  const bySeverity = SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity);
+  return bySeverity || CAUSES.indexOf(a.cause) - CAUSES.indexOf(b.cause) || compareNames(a.id, b.id);
+}
+
+function gapsIn({ quorum, brokers, topics, groups, groupGaps, mayView }: Snapshot): Gap[] {
+  const gaps = [...quorumGaps(quorum), ...brokers.flatMap((broker) => broker.gaps), ...groupGaps];
+  for (const { messages, remoteBytes = messages } of topics.values()) {
+    for (const gap of gapsOf(messages, remoteBytes)) gaps.push(gap);
+  }
+  for (const { lag, behindMs } of groups.values()) {
+    for (const gap of gapsOf(lag, behindMs)) if (gap.topic === undefined || mayView(gap.topic)) gaps.push(gap);
+  }
+  return gaps;
+}
+
+/** A hot partition is reported without its key too, and the balance is no concern of a viewer of some topics. */
+function mayHideProblem({ check, reason }: SkippedCheck, { isRestricted }: Viewer): boolean {
+  if (check === 'hot-key' || check === 'silences' || (check === 'balance' && isRestricted)) return false;
+  // A monitoring account is not expected to read records, and a sample never proves that all records are right.
+  if (check === 'record-samples') return false;
+  return reason !== 'too-early' && reason !== 'unsupported' && reason !== 'not-covered';
+}
+
+export class Diagnoser {
+  readonly #graceMs: number;
+  readonly #probesRemoteReads: boolean;
+  readonly #services: Services;
+  readonly #trends: Trends;
+  readonly #lookups: Lookups;
+  readonly #cache: LookupCache;
+  readonly #silences: SilenceWatch;
+
+  constructor(client: ClusterClient, options: DiagnoserOptions = {}) {
+    const {
+      graceMs = GRACE_MS,
+      lookupWaitMs = LOOKUP_WAIT_MS,
+      services = {},
+      lookups = allLookups(client, services),
+    } = options;
+    this.#services = services;
+    this.#graceMs = graceMs;
+    this.#probesRemoteReads = options.probesRemoteReads ?? false;
+    this.#trends = new Trends(graceMs);
+    this.#lookups = lookups;
+    this.#cache = new LookupCache(client.runtime, Math.min(LOOKUP_FRESH_MS, graceMs / 2), lookupWaitMs);
+    this.#silences = new SilenceWatch(client, this.#cache);
+  }
+
+  /** Records the trends of a snapshot of the whole cluster. It sends no request. */
+  add(snapshot: Snapshot): void {
+    this.#trends.add(snapshot);
+    this.#silences.add(snapshot);
+    this.#cache.prune();
+  }
+
+  /** `snapshot` is the one that was added last, or a part of it. The findings name only its topics and groups. */
+  async diagnose(snapshot: Snapshot, viewer: Viewer = {}, maxFindings: number = MAX_FINDINGS): Promise<Diagnosis> {
+    const sources = { trends: this.#trends, graceMs: this.#graceMs, lookups: this.#lookups, cache: this.#cache };
+    const exam = new Examination(snapshot, viewer, sources);
+    const { observedMs } = this.#trends;
+    if (exam.isEarly) exam.skip('trends', 'too-early');
+    // DescribeLogDirs needs Describe on the cluster. Without that permission, ListGroups silently omits groups.
+    const isDenied = snapshot.brokers.some(({ gaps }) => gaps.some(({ reason }) => reason === 'denied'));
+    if (isDenied) exam.skip('hidden-groups', 'denied');
+    const positions = openPositions(exam);
+    const flows = checkFlows(exam);
+    const checks = Promise.all([
+      this.#silences.read(exam),
+      checkServices(exam, this.#services),
+      checkLogs(exam),
+      checkResponseTimes(exam),
+      checkCluster(exam).then((canCommit) => checkGroups(exam, positions, canCommit)),
+      checkTieredStorage(exam, positions, this.#probesRemoteReads),
+    ]);
+    const [[silences, isExplained]] = await Promise.all([checks, checkTraffic(exam, flows, checks)]);
+    const all = attributeToTopics(exam.findings).filter(
+      (finding) => !isExplained(finding) && !repeatsGroupFinding(finding, exam.findings),
+    );
+    // Without `min.insync.replicas`, harmless maintenance looks the same as failing writes.
+    const usable = exam.skipped.has('min-isr denied') ? silences.filter(({ broker }) => broker === null) : silences;
+    const split = applySilences(all.sort(worstFirst), usable, snapshot.atMs, viewer.isRestricted);
+    const findings = split.open.slice(0, maxFindings);
+    const silenced = split.silenced.slice(0, maxFindings);
+    const omitted = all.length - findings.length - silenced.length;
+    const skipped = [...exam.skipped.values()];
+    const gaps = gapsIn(snapshot);
+    const failures = gaps.filter(({ reason }) => !ORDINARY_GAPS.includes(reason));
+    const isComplete =
+      failures.every((gap) => isSilencedGap(gap, silenced)) && !skipped.some((one) => mayHideProblem(one, viewer));
+    const isLimited = skipped.length + failures.length > 0 || viewer.isRestricted;
+    const coverage = isComplete ? (isLimited ? 'limited' : 'full') : 'incomplete';
+    return {
+      atMs: snapshot.atMs,
+      observedMs,
+      findings,
+      silenced,
+      silences: viewer.isRestricted ? [] : silences,
+      omitted,
+      checked: exam.checked,
+      skipped,
+      gaps,
+      coverage,
+      isComplete,
+    };
+  }
+}

@@ -1,0 +1,67 @@
+/** Asks the running mirror to finish, and waits until it has. The mirror itself decides when everything has arrived. */
+import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { randomUuid } from '../../base/uuid.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { Deadline, pause } from '../../runtime/scheduling/deadline.ts';
+import type { CutoverEntry, StatusEntry } from './state/state.ts';
+import { StateReader, writeControl } from './state/state-topic.ts';
+
+const POLL_MS = 100;
+/** How long a mirror may take to finish a cutover that it had decided on before the request was withdrawn. */
+const WITHDRAWAL_MS = 5_000;
+
+export interface CutoverOptions {
+  readonly name: string;
+  readonly quietMs: number;
+  readonly timeoutMs: number;
+  /** Receives the reason for the wait whenever it changes. */
+  readonly onWaiting: (reason: string) => void;
+  readonly isCancelled?: () => boolean;
+}
+
+/** Returns the mirror's last status, which may be that of an earlier cutover. After a timeout or a cancellation it throws, and the mirror keeps running. */
+export async function cutOver(
+  target: ClusterClient,
+  options: CutoverOptions,
+): Promise<StatusEntry & { readonly wasFinished: boolean }> {
+  const { name, quietMs, timeoutMs, onWaiting, isCancelled } = options;
+  const { runtime } = target;
+  const reader = await StateReader.open(target, name);
+  const readStatus = async () => (await reader.read('control')).get('status');
+  const deadline = new Deadline(runtime, timeoutMs);
+  let request: CutoverEntry | undefined;
+  let reason = '';
+  const withdraw = async (): Promise<void> => {
+    if (request !== undefined) await writeControl(target, name, (state) => state.set('cutover', [], undefined));
+  };
+  try {
+    do {
+      const status = await readStatus();
+      if (status?.phase === 'cut-over') return { ...status, wasFinished: reason === '' };
+      if (status?.phase === 'running' && status.instance !== request?.instance) {
+        const id = randomUuid((size) => runtime.random.bytes(size));
+        request = { id, quietMs, timeoutMs: deadline.leftMs, instance: status.instance };
+        await writeControl(target, name, (state) => state.set('cutover', [], request));
+      }
+      const isSeen = status?.phase === 'running' && status.cutover?.id === request?.id;
+      const current = (isSeen && status.cutover?.waitingFor) || 'a response from the mirror';
+      if (current !== reason) onWaiting(current);
+      reason = current;
+      await pause(runtime, POLL_MS);
+    } while (!deadline.passed && !isCancelled?.());
+  } catch (error) {
+    // A caller that sees a failure expects the mirror to keep running.
+    await Promise.allSettled([withdraw()]);
+    throw error;
+  }
+  await withdraw();
+  for (const grace = new Deadline(runtime, WITHDRAWAL_MS); ; await pause(runtime, POLL_MS)) {
+    const status = await readStatus();
+    if (status?.phase === 'cut-over') return { ...status, wasFinished: false };
+    if (status?.phase !== 'running' || status.cutover === undefined || grace.passed) break;
+  }
+  throw new KtsError(`the mirror '${name}' was not cut over, because it was still waiting for ${reason}`, {
+    hint: 'keep the applications away from the target, and run the cutover again; if the source is lost, stop the mirror and fail over instead',
+    exitCode: EXIT.failed,
+  });
+}

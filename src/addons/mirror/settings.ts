@@ -1,0 +1,149 @@
+/** What a mirror copies, and how often it checks for changes. */
+
+import { COPY_PREFIX } from '../../admin/records/copy/progress.ts';
+import { MARKS_TOPIC } from '../../admin/records/dead-letters/marks-topic.ts';
+import { REMOTE_METADATA_TOPIC } from '../../admin/topics/internal-topic.ts';
+import { MIRROR_TOPIC_PREFIX } from '../../admin/topics/mirror-topic.ts';
+import { wholeNameRegex } from '../../base/java/pattern.ts';
+import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { expandWildcards, hasRegexSyntax, isPlainWildcard } from '../../base/name-pattern.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import type { ProducerSettings } from '../../client/producer/settings.ts';
+import type { RegistryClient } from '../../schemas/registry-client.ts';
+import type { Flow } from './mirror-maker/flow.ts';
+import { isMirrored, type ReplicationPolicy } from './mirror-maker/policy.ts';
+import type { SelectionOptions } from './selection-options.ts';
+
+export const SCHEMAS_TOPIC = '_schemas';
+export const MARKS_LEFT_OUT: string = `${MARKS_TOPIC} applies only to its own cluster and is left out, so copied dead letters count as not replayed`;
+
+/** Names or Java regexes that must match a whole name. */
+export interface Selection {
+  readonly topics: readonly string[];
+  readonly excludedTopics: readonly string[];
+  readonly groups: readonly string[];
+  readonly excludedGroups: readonly string[];
+  /** Whether `orders-*` has a wildcard. Absent for MirrorMaker's files, and in state that an older kts has stored. */
+  readonly hasWildcards?: boolean;
+  /** Renames topics as MirrorMaker does. Its rules replace the lists of topics and groups that are skipped by default. */
+  readonly policy?: ReplicationPolicy | undefined;
+}
+
+/** Builds a selection from the options of a command or a function. */
+export function selectionOf(options: SelectionOptions): Selection {
+  const { topics = ['.*'], groups = ['.*'], excludeTopics = [], excludeGroups = [] } = options;
+  return { topics, excludedTopics: excludeTopics, groups, excludedGroups: excludeGroups, hasWildcards: true };
+}
+
+export const EVERYTHING = selectionOf({});
+
+function patternsOf({ topics, excludedTopics, groups, excludedGroups }: Selection): string[] {
+  return [...topics, ...excludedTopics, ...groups, ...excludedGroups];
+}
+
+/** Returns the patterns that select other names as wildcards than as regexes. */
+export const wildcardsOf = (selection: Selection): string[] => patternsOf(selection).filter(isPlainWildcard);
+
+/** In `(a|b)-e*u`, `tail` sees a wildcard. Here the star is a repetition, because existing scripts rely on that. */
+export function ambiguityWarnings(selection: Selection): string[] {
+  return [...new Set(selection.hasWildcards ? patternsOf(selection) : [])]
+    .filter((pattern) => hasRegexSyntax(pattern) && expandWildcards(pattern) !== pattern)
+    .map(
+      (pattern) =>
+        `'${pattern}' is read as a regex, so '*' repeats the character before it; write '${expandWildcards(pattern)}' for a wildcard, or put that character in [] for a repetition`,
+    );
+}
+
+/** A mirror whose patterns were stored as plain regexes keeps that reading for as long as one of them depends on it. */
+export function resumedSelection({ selection, report }: MirrorOptions, stored: Selection | undefined): Selection {
+  if (!selection.hasWildcards || stored === undefined || stored.hasWildcards) return selection;
+  const pattern = wildcardsOf(stored).find((one) => wildcardsOf(selection).includes(one));
+  if (pattern === undefined) return selection;
+  report(`warning: this mirror reads '${pattern}' as a regex; write '${expandWildcards(pattern)}' for a wildcard`);
+  return { ...selection, hasWildcards: false };
+}
+
+export interface Intervals {
+  /** The time between two commits of a stream of records, unless the state needs one first. Each commit adds a break to the mapping of its partitions. */
+  readonly commitMs: number;
+  /** For new topics and partitions, group offsets and the status. */
+  readonly syncMs: number;
+  /** For configs, ACLs, schemas and the pruning of the mapping. */
+  readonly refreshMs: number;
+}
+
+export const DEFAULT_INTERVALS: Intervals = { commitMs: 1_000, syncMs: 5_000, refreshMs: 30_000 };
+
+export interface MirrorOptions {
+  readonly name: string;
+  readonly source: ClusterClient;
+  readonly target: ClusterClient;
+  readonly selection: Selection;
+  /** Names or patterns of the topics that are ordered like changelogs. */
+  readonly stateTopics?: readonly string[] | undefined;
+  readonly intervals: Intervals;
+  readonly producer?: Partial<ProducerSettings> | undefined;
+  /** For new topics. Defaults to the source's, limited by the number of brokers. */
+  readonly replicationFactor?: number | undefined;
+  readonly hasAcls?: boolean | undefined;
+  readonly registries?: { readonly source: RegistryClient; readonly target: RegistryClient } | undefined;
+  /** Allows target topics that also have records of other producers. */
+  readonly appends?: boolean | undefined;
+  /** Continues a mirror that was cut over. */
+  readonly resumes?: boolean | undefined;
+  readonly flow?: Flow | undefined;
+  /** Receives one line for each change and each new problem. */
+  readonly report: (line: string) => void;
+}
+
+/** The state of brokers and tools, which no application needs. A pattern that equals a name selects it all the same. */
+const SKIPPED_TOPICS = ['__.*', 'mm2.*\\.internal', '.*\\.checkpoints\\.internal', SCHEMAS_TOPIC];
+const COPY_GROUPS = `\\Q${COPY_PREFIX}\\E.*`;
+const SKIPPED_GROUPS = ['__.*', 'console-consumer-.*', COPY_GROUPS];
+
+/** Throws if a pattern is invalid. */
+export function matcher(patterns: readonly string[], hasWildcards = false): (name: string) => boolean {
+  const regexes = patterns.map((pattern) => {
+    try {
+      return wholeNameRegex(hasWildcards && isPlainWildcard(pattern) ? expandWildcards(pattern) : pattern);
+    } catch (cause) {
+      const hint = 'use a name, or a regex such as orders.*';
+      throw new KtsError(`invalid pattern '${pattern}'`, { hint, exitCode: EXIT.usage, cause });
+    }
+  });
+  return (name) => patterns.includes(name) || regexes.some((regex) => regex.test(name));
+}
+
+function selector(included: readonly string[], excluded: readonly string[], skipped: string[], hasWildcards = false) {
+  const [isIncluded, isExcluded] = [matcher(included, hasWildcards), matcher(excluded, hasWildcards)];
+  const isSkipped = matcher(skipped);
+  return (name: string): boolean =>
+    isIncluded(name) && !isExcluded(name) && (included.includes(name) || !isSkipped(name));
+}
+
+/** Throws if a pattern is invalid. */
+export function topicSelector({ topics, excludedTopics, policy, hasWildcards }: Selection): (name: string) => boolean {
+  // The metadata of tiered storage and the marks of replays refer to the topic ids of their own cluster.
+  const excluded = [...excludedTopics, REMOTE_METADATA_TOPIC, MARKS_TOPIC, `\\Q${MIRROR_TOPIC_PREFIX}\\E.*`];
+  if (policy === undefined) return selector(topics, excluded, SKIPPED_TOPICS, hasWildcards);
+  const isMatched = selector(topics, excluded, []);
+  return (name) => isMirrored(policy, name, isMatched(name));
+}
+
+/** Throws if a pattern is invalid. */
+export function groupSelector({ groups, excludedGroups, policy, hasWildcards }: Selection): (name: string) => boolean {
+  return selector(groups, excludedGroups, policy === undefined ? SKIPPED_GROUPS : [COPY_GROUPS], hasWildcards);
+}
+
+/** Returns the names that the selection asks for, and that only a default of kts or MirrorMaker leaves out. */
+export function skippedByDefault(selection: Selection, kind: 'topics' | 'groups', names: readonly string[]): string[] {
+  const { policy, hasWildcards } = selection;
+  const [excluded, skipped, ofFlows, isSelected] =
+    kind === 'topics'
+      ? [selection.excludedTopics, SKIPPED_TOPICS, '.*\\.replica', topicSelector(selection)]
+      : [selection.excludedGroups, SKIPPED_GROUPS, 'connect-.*', groupSelector(selection)];
+  const defaults = policy === undefined ? skipped : excluded.filter((pattern) => pattern === ofFlows);
+  const given = policy === undefined ? excluded : excluded.filter((pattern) => pattern !== ofFlows);
+  const [isAsked, isDefault] = [selector(selection[kind], given, [], hasWildcards), matcher(defaults)];
+  return names.filter((name) => name !== MARKS_TOPIC && isDefault(name) && isAsked(name) && !isSelected(name));
+}

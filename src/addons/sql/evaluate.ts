@@ -1,0 +1,195 @@
+/** Receives the rows of one query, and evaluates it with SQLite. That blocks, so it runs in a worker. */
+import { getOrCreate } from '../../base/maps.ts';
+import { LOCAL_ZONE } from '../../base/time-zone.ts';
+import { tryOr } from '../../base/try-or.ts';
+import { isStatementError, type SqliteError } from '../../runtime/sqlite/exports.ts';
+import { TemporaryDatabase } from '../../runtime/sqlite/temporary-database.ts';
+import type { SqlFunction, SqlValue } from '../../runtime/sqlite/values.ts';
+import { DateColumn } from './date-column.ts';
+import { ExactSum, isPartialSum } from './exact-sum.ts';
+import { valuesOfCell } from './field-cell.ts';
+import { defineGeopoly } from './geopoly.ts';
+import { chooseIndexes, createIndexes, type IndexedStatement } from './join-indexes.ts';
+import type { JoinRewrites } from './join-rewrites.ts';
+import { JSON_FUNCTIONS, toSql } from './json-functions.ts';
+import type { Chunk } from './row-chunks.ts';
+import { valuesDependOnRowOrder } from './row-order.ts';
+import type { Sieve } from './simple-select.ts';
+import type { TableLayout } from './table-layout.ts';
+import { type TableSieve, TopicTable } from './topic-table.ts';
+import { EXACT_SUM, FIRST_VALUE, translate } from './translate.ts';
+
+export interface QueryPlan {
+  readonly sql: string;
+  readonly topics: readonly string[];
+  readonly layout: TableLayout;
+  readonly sieves: readonly Sieve[];
+  /** The size of the chunks after which a sieve runs. */
+  readonly sieveBytes: number;
+  /** The directory for the rows that exceed SQLite's cache. Without one, all rows stay in memory. */
+  readonly directory: string | undefined;
+  /** The time to which ages such as `10m` are relative. */
+  readonly nowMs: number;
+  readonly maxRows: number;
+  readonly maxResultBytes: number;
+}
+
+/** Integers beyond 2^53, and decimals that a double cannot hold, are strings, so that they keep their digits. Blobs are hex digits. */
+export type ResultCell = string | number | null;
+
+export interface ResultRows {
+  readonly columns: string[];
+  readonly rows: ResultCell[][];
+  /** Whether rows were dropped because of the limit on their number or size. */
+  readonly isTruncated: boolean;
+  /** For each column that holds values of `date`, by its index: the offset from UTC in each row, such as `+08:00`. */
+  readonly dateOffsets?: Record<number, (string | null)[]>;
+}
+
+/** A query consists of these requests, in this order. `rows` and `cutoff` may repeat. */
+export type QueryRequest =
+  | { readonly kind: 'plan'; readonly plan: QueryPlan }
+  | { readonly kind: 'rows'; readonly topic: string; readonly chunk: Chunk }
+  | { readonly kind: 'cutoff'; readonly topic: string }
+  | { readonly kind: 'result' };
+
+export interface QueryResponse {
+  readonly result?: ResultRows | undefined;
+  readonly cutoffMs?: number | undefined;
+  readonly error?: string;
+  /** SQLite's result code for the error. */
+  readonly errorCode?: number | undefined;
+}
+
+function defineFunctions(database: TemporaryDatabase, sql: string): void {
+  for (const [name, run] of Object.entries(JSON_FUNCTIONS)) database.defineFunction(name, run);
+  database.defineFunction(FIRST_VALUE, (cell) => (isPartialSum(cell) ? cell : toSql(valuesOfCell(cell)[0])));
+  database.defineAggregate(EXACT_SUM, () => new ExactSum());
+  if (/geopoly_/i.test(sql)) defineGeopoly(database);
+}
+
+function cellOf(value: SqlValue): ResultCell {
+  if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
+  return value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value;
+}
+
+function readRows(database: TemporaryDatabase, sql: string, { maxRows, maxResultBytes }: QueryPlan) {
+  database.exec('pragma query_only = true');
+  const rows: ResultCell[][] = [];
+  let bytes = 0;
+  for (const values of database.rowsOf(sql)) {
+    const row = values.map(cellOf);
+    for (const cell of row) bytes += typeof cell === 'string' ? cell.length : 8;
+    if (rows.length === maxRows || bytes > maxResultBytes) return { rows, isTruncated: true };
+    rows.push(row);
+  }
+  return { rows, isTruncated: false };
+}
+
+/** Returns the offsets of a column of dates, and removes the marks of repeated times from its cells. */
+function takeOffsets(rows: readonly ResultCell[][], column: number, dates: DateColumn): (string | null)[] {
+  return rows.map((row) => {
+    const offset = dates.offsetOf(row[column]);
+    if (offset !== null) row[column] = String(row[column]).trimEnd();
+    return offset;
+  });
+}
+
+class Evaluation {
+  readonly tables: ReadonlyMap<string, TopicTable>;
+  readonly #plan: QueryPlan;
+  readonly #database: TemporaryDatabase;
+  readonly #dates = new DateColumn();
+  readonly #functionNames = new Map<SqlFunction, string>();
+
+  /** Throws if the statement is invalid, so that no topic is read in vain. */
+  constructor(plan: QueryPlan) {
+    this.#plan = plan;
+    this.#database = new TemporaryDatabase(plan.directory);
+    defineFunctions(this.#database, plan.sql);
+    this.tables = new Map(
+      plan.topics.map((topic) => [topic, new TopicTable(this.#database, topic, plan.layout, this.#dates)]),
+    );
+    this.#translate(plan.sql);
+    for (const table of this.tables.values()) table.sieve = this.#chooseSieve();
+  }
+
+  result(): ResultRows {
+    using database = this.#database;
+    const tables = [...this.tables.values()];
+    for (const table of tables) table.end();
+    const { sql, kinds, columns, joins } = this.#translate(this.#plan.sql);
+    const rowCount = Math.max(0, ...tables.map((table) => table.rowCount));
+    const mayReorder = !valuesDependOnRowOrder(this.#plan.sql, this.#plan.topics);
+    const indexed = chooseIndexes(database, sql, {
+      topics: this.#plan.topics,
+      rewrites: joins.list(),
+      rowCount,
+      rowBytes: Math.max(0, ...tables.map((table) => table.rowBytes)),
+      mayReorder,
+    });
+    for (const table of tables) table.fill();
+    const { rows, isTruncated } =
+      (indexed.sql === sql ? undefined : this.#readWithIndexes(indexed, joins)) ?? readRows(database, sql, this.#plan);
+    const offsets = kinds.flatMap((kind, i) =>
+      kind === 'date' ? [[i, takeOffsets(rows, i, this.#dates)] as const] : [],
+    );
+    return { columns, rows, isTruncated, ...(offsets.length > 0 && { dateOffsets: Object.fromEntries(offsets) }) };
+  }
+
+  /** Returns undefined if the statement must run without indexes. */
+  #readWithIndexes({ sql, indexes }: IndexedStatement, joins: JoinRewrites) {
+    try {
+      createIndexes(this.#database, indexes);
+      const result = readRows(this.#database, sql, this.#plan);
+      return joins.mayMissMatches ? undefined : result;
+    } catch (error) {
+      // An expression has failed, as on malformed JSON. The statement itself may never reach that row.
+      if (isStatementError(error)) return undefined;
+      throw error;
+    }
+  }
+
+  #translate(sql: string) {
+    const columns = this.#database.columnsOf(sql);
+    if (columns.length === 0) throw new Error('only SELECT statements are supported');
+    const define = (run: SqlFunction) =>
+      getOrCreate(this.#functionNames, run, () => {
+        const name = `kts_${this.#functionNames.size + 1}`;
+        this.#database.defineFunction(name, run);
+        return name;
+      });
+    const { nowMs, layout } = this.#plan;
+    const time = { nowMs, zone: LOCAL_ZONE };
+    return { columns, ...translate(sql, { columns, layout, dates: this.#dates, define, time }) };
+  }
+
+  #chooseSieve(): TableSieve | undefined {
+    // The table is still empty, so only an aggregate returns a row.
+    const sieve = this.#plan.sieves.find(({ sql }) => tryOr(() => [...this.#database.rowsOf(sql)].length === 0, false));
+    if (sieve === undefined) return undefined;
+    // The first repeated time changes the translation.
+    const translations = new Map<boolean, string>();
+    const sql = () => getOrCreate(translations, this.#dates.hasRepeatedTimes, () => this.#translate(sieve.sql).sql);
+    return { ...sieve, sql, everyBytes: this.#plan.sieveBytes };
+  }
+}
+
+/** Returns the handler for the requests of one query. After a failure, it repeats that failure. */
+export function queryServer(): (request: QueryRequest) => QueryResponse {
+  let evaluation: Evaluation | undefined;
+  let failure: QueryResponse | undefined;
+  return (request) => {
+    if (failure !== undefined) return failure;
+    try {
+      if (request.kind === 'result') return { result: evaluation?.result() };
+      if (request.kind === 'cutoff') return { cutoffMs: evaluation?.tables.get(request.topic)?.cutoffMs() };
+      if (request.kind === 'plan') evaluation = new Evaluation(request.plan);
+      else evaluation?.tables.get(request.topic)?.add(request.chunk);
+      return {};
+    } catch (error) {
+      failure = { error: (error as Error).message, errorCode: (error as SqliteError).result };
+      return failure;
+    }
+  };
+}

@@ -1,0 +1,133 @@
+/** `sum()` over fields. SQLite adds decimals as doubles, so that 0.1 and 0.2 give 0.30000000000000004. */
+
+import { digitsOf, exactNumber, LongNumber, numberOf } from '../../admin/records/values/number.ts';
+import type { SqlValue } from '../../runtime/sqlite/values.ts';
+
+/** Numbers with more digits before or after the point are added as doubles. Schemas have the same limit. */
+const MAX_DIGITS = 1_000;
+/** A double that was computed and not written by someone: its last digits are noise. */
+const COMPUTED = /e|^(?=.{17}).*\.\d{5}/;
+
+/** Amounts of up to four decimals and this size are added as whole numbers of ten-thousandths, which is much faster. */
+export const MAX_SMALL = 1e9;
+export const SMALL_UNIT = 10_000;
+const UNITS_BY_SCALE = [SMALL_UNIT, 1_000, 100, 10, 1];
+
+/** `Math.round` has a branch, which the processor mispredicts for many amounts. */
+export function nearestUnits(number: number, unit: number): number {
+  return Math.floor(number * unit + 0.5);
+}
+
+/** Returns NaN unless the number is such an amount. */
+export function smallUnits(number: number): number {
+  const units = nearestUnits(number, SMALL_UNIT);
+  return Math.abs(number) < MAX_SMALL && units / SMALL_UNIT === number ? units : Number.NaN;
+}
+
+/** Returns the number of decimals of an amount, but at least `minScale`. */
+export function scaleOfUnits(units: number, minScale: number): number {
+  let scale = minScale;
+  while (!Number.isInteger(units / (UNITS_BY_SCALE[scale] as number))) scale++;
+  return scale;
+}
+
+const powers: bigint[] = [];
+
+function powerOfTen(exponent: number): bigint {
+  powers[exponent] ??= 10n ** BigInt(exponent);
+  return powers[exponent];
+}
+
+const PARTIAL_SUM = Buffer.from('kts sum');
+
+/** Returns whether the value is a blob with the text of `ExactSum.partial`. */
+export function isPartialSum(value: SqlValue): value is Uint8Array {
+  return value instanceof Uint8Array && PARTIAL_SUM.equals(value.subarray(0, PARTIAL_SUM.length));
+}
+
+export class ExactSum {
+  /** The sum is `#unscaled` × 10^-`#scale` + `#small` / `SMALL_UNIT` + `#rest`. */
+  #unscaled = 0n;
+  #scale = 0;
+  #small = 0;
+  /** The most decimals of a number in `#small`. */
+  #smallScale = 0;
+  #rest = 0;
+  #count = 0;
+  #fractions = 0;
+  #computed = 0;
+
+  /** `sign` is -1 for a value that leaves the frame of a window. */
+  add(value: SqlValue, sign: 1 | -1): this {
+    if (value === null) return this;
+    this.#count += sign;
+    if (isPartialSum(value)) return this.#addPartial(Buffer.from(value).toString());
+    if (typeof value === 'bigint') return this.#addDecimal(value, 0, sign);
+    if (typeof value !== 'string' || !/^\s*[+-]?\d+\s*$/.test(value)) this.#fractions += sign;
+    if (typeof value === 'number' && this.#addSmall(value * sign)) return this;
+    if (typeof value === 'number' && COMPUTED.test(String(value))) this.#computed += sign;
+    // As in SQLite, other text counts as the number that it starts with.
+    const number =
+      numberOf(value) ?? (/^\s*[+-]?[\d.]/.test(String(value)) ? Number.parseFloat(String(value)) || 0 : 0);
+    const { isNegative, digits, exponent } = digitsOf(number);
+    const scale = digits.length - exponent;
+    if (digits === '') return this;
+    if (Math.max(exponent, scale) <= MAX_DIGITS)
+      return this.#addDecimal(BigInt(digits), scale, isNegative ? -sign : sign);
+    this.#rest += sign * Number(String(number));
+    return this;
+  }
+
+  /** The state as text. Adding it as a blob to another sum has the same effect as adding each value. */
+  get partial(): string {
+    this.#carrySmall();
+    return [PARTIAL_SUM, this.#unscaled, this.#scale, this.#rest, this.#fractions, this.#computed].join();
+  }
+
+  #addPartial(text: string): this {
+    const [, unscaled = '', scale, rest, fractions, computed] = text.split(',');
+    this.#rest += Number(rest);
+    this.#fractions += Number(fractions);
+    this.#computed += Number(computed);
+    return this.#addDecimal(BigInt(unscaled), Number(scale), 1);
+  }
+
+  #addSmall(value: number): boolean {
+    const units = smallUnits(value);
+    if (Number.isNaN(units)) return false;
+    this.#smallScale = scaleOfUnits(units, this.#smallScale);
+    if (!Number.isSafeInteger(this.#small + units)) this.#carrySmall();
+    this.#small += units;
+    return true;
+  }
+
+  #carrySmall(): void {
+    this.#addDecimal(BigInt(this.#small / (UNITS_BY_SCALE[this.#smallScale] as number)), this.#smallScale, 1);
+    this.#small = 0;
+  }
+
+  #addDecimal(unscaled: bigint, scale: number, sign: number): this {
+    if (scale > this.#scale) {
+      this.#unscaled *= powerOfTen(scale - this.#scale);
+      this.#scale = scale;
+    }
+    const scaled = scale === this.#scale ? unscaled : unscaled * powerOfTen(this.#scale - scale);
+    this.#unscaled += sign < 0 ? -scaled : scaled;
+    return this;
+  }
+
+  /** As in SQLite, a sum of integers is an INTEGER, and any other a REAL. A sum that does not fit its type is text. */
+  get result(): SqlValue {
+    if (this.#count === 0) return null;
+    this.#carrySmall();
+    const nearest = Number(`${this.#unscaled}e-${this.#scale}`);
+    if (this.#computed > 0 || this.#rest !== 0) return nearest + this.#rest;
+    const unit = powerOfTen(this.#scale);
+    const size = this.#unscaled < 0n ? -this.#unscaled : this.#unscaled;
+    const whole = this.#unscaled / unit;
+    if (this.#fractions === 0) return BigInt.asIntN(64, whole) === whole ? whole : String(whole);
+    const fraction = String(size % unit).padStart(this.#scale, '0');
+    const text = `${this.#unscaled < 0n ? '-' : ''}${size / unit}.${fraction}`;
+    return exactNumber(text) instanceof LongNumber ? text : nearest;
+  }
+}

@@ -1,0 +1,32 @@
+/** The library's SQL. Few programs need it, so its code is loaded on first use. */
+import type { AdminClient } from '../../admin/admin-client.ts';
+import { KtsError } from '../../base/kts-error.ts';
+import type { QueryLimits, QueryResult } from './query.ts';
+
+/** The options of `queryTopics`. By default a query reads all records and returns at most 5,000 rows. */
+export interface QueryTopicsOptions extends Partial<QueryLimits> {
+  /** Cancels the query. */
+  readonly signal?: AbortSignal;
+}
+
+/**
+ * Runs a SELECT statement over the committed records of topics, as `kts sql` does. If a limit makes the result
+ * incomplete, `isTruncated` or the `stoppedBy` of a topic is set. The `gaps` of a topic list the records that could not
+ * be read, such as those of an offline partition or behind an open transaction.
+ */
+export async function queryTopics(
+  { cluster }: AdminClient,
+  sql: string,
+  options: QueryTopicsOptions = {},
+): Promise<QueryResult> {
+  const { parseStatement } = await import('./statement.ts');
+  const { DEFAULT_QUERY_LIMITS, runQuery } = await import('./query.ts');
+  const limit = (name: keyof QueryLimits) => {
+    const value = options[name] ?? DEFAULT_QUERY_LIMITS[name];
+    if (value === DEFAULT_QUERY_LIMITS[name] || (Number.isInteger(value) && value >= 1 && value < 2 ** 31))
+      return value;
+    throw new KtsError(`${name} must be an integer from 1 to ${2 ** 31 - 1}, not ${String(value)}`);
+  };
+  const limits = { maxRows: limit('maxRows'), maxRecords: limit('maxRecords'), timeoutMs: limit('timeoutMs') };
+  return runQuery(cluster, parseStatement(sql), { ...options, ...limits });
+}

@@ -1,0 +1,76 @@
+/** `JSON()`, `JSONS()` and `unquote()`, and the conversion between the values of documents and those of SQLite. */
+
+import { JsonDocument, type PathStep, parsePath, valuesAt } from '../../admin/records/json-path.ts';
+import { textOf } from '../../admin/records/values/compare.ts';
+import { exactNumber, LongNumber } from '../../admin/records/values/number.ts';
+import { unquoted } from '../../base/json-escapes.ts';
+import { getOrCreate } from '../../base/maps.ts';
+import type { SqlFunction, SqlValue } from '../../runtime/sqlite/values.ts';
+
+/** A query often reads several fields of the same message in a row, and a join alternates between messages. */
+let recentDocuments: readonly JsonDocument[] = [];
+
+function documentOf(value: SqlValue | undefined): JsonDocument {
+  const text = typeof value === 'string' ? value : '';
+  const [last, previous] = recentDocuments;
+  if (last?.text === text) return last;
+  const document = previous?.text === text ? previous : new JsonDocument(text);
+  recentDocuments = [document, last ?? document];
+  return document;
+}
+
+type FieldFinder = (root: unknown) => unknown[];
+
+const finders = new Map<string, FieldFinder>();
+/** A query can also compute another path for each row. */
+const MAX_FINDERS = 128;
+
+/**
+ * `path` is a field name, which may contain any character, or a path such as `items[0].sku`. Returns the steps that apply
+ * if there is no field of that name.
+ */
+export function stepsOf(path: string): PathStep[] {
+  const text = /^\$?[.[]/.test(path) ? path.replace(/^\$/, '') : `.${path}`;
+  const { steps, end } = parsePath(text, 0);
+  return end < text.length ? [path] : steps;
+}
+
+function fieldFinder(path: string): FieldFinder {
+  if (finders.size > MAX_FINDERS) finders.clear();
+  return getOrCreate(finders, path, () => {
+    const [name, steps] = [[path], stepsOf(path)];
+    return (root) => {
+      const direct = valuesAt(root, name);
+      return direct.length > 0 ? direct : valuesAt(root, steps);
+    };
+  });
+}
+
+/** Returns a function that reads the values at a path from JSON text. */
+export function fieldReader(path: string): (text: SqlValue) => unknown[] {
+  const find = fieldFinder(path);
+  return (text) => documentOf(text).select(find);
+}
+
+/** A number that SQLite cannot hold becomes text, as do booleans, objects and arrays. */
+export function toSql(value: unknown): SqlValue {
+  if (value === undefined || value === null) return null;
+  if (typeof value === 'number') return Number.isSafeInteger(value) ? BigInt(value) : value;
+  if (!(value instanceof LongNumber)) return textOf(value);
+  const integer = /^-?\d{1,19}$/.test(value.text) ? BigInt(value.text) : undefined;
+  return integer !== undefined && BigInt.asIntN(64, integer) === integer ? integer : value.text;
+}
+
+export function fromSql(value: SqlValue): unknown {
+  if (typeof value !== 'bigint') return value;
+  return Number.isSafeInteger(Number(value)) ? Number(value) : exactNumber(String(value));
+}
+
+export const JSON_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
+  unquote: unquoted,
+  json: (text, path) => toSql(documentOf(text).select(fieldFinder(String(path)))[0]),
+  jsons: (text, path) => {
+    const [document, find] = [documentOf(text), fieldFinder(String(path))];
+    return document.isArray ? JSON.stringify(document.select((root) => valuesAt(root, [null]).flatMap(find))) : null;
+  },
+};

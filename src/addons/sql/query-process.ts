@@ -1,0 +1,57 @@
+/** The parent's side of the worker that evaluates a query. Every failure becomes an error for the user. */
+import { KtsError } from '../../base/kts-error.ts';
+import { ChildTask, type ChildTaskEnd, type ChildTaskOptions } from '../../runtime/process/child-task.ts';
+import { RESULT } from '../../runtime/sqlite/exports.ts';
+import type { QueryRequest, QueryResponse } from './evaluate.ts';
+import { sqlError } from './statement.ts';
+
+const MALFORMED_HINT = "if some records are not JSON, use JSON(msg, 'name'), which is null for them";
+const COLUMNS_HINT = "use partition, offset, key, msg, timespan, date or headers, or JSON(msg, 'name') for a field";
+const START_HINT = 'run Node without --jitless; under ulimit -v, set NODE_OPTIONS=--disable-wasm-trap-handler';
+const FEWER_RECORDS = 'select fewer records by partition, offset or timespan';
+
+export class QueryProcess implements Disposable {
+  readonly #task: ChildTask<QueryRequest, QueryResponse>;
+  readonly #directory: string | undefined;
+
+  constructor(options: ChildTaskOptions) {
+    this.#task = new ChildTask('addons/sql/query-worker', options);
+    this.#directory = options.directory;
+  }
+
+  /** `spentMs` is the part of the time limit that the query has already used. */
+  send(request: QueryRequest, limitMs: number, spentMs: number): Promise<QueryResponse> {
+    // An async function would keep the request in memory until the response arrives.
+    return this.#task.call(request, Math.max(1, limitMs - spentMs)).then((outcome) => {
+      if (outcome.kind !== 'done') throw this.#errorOf(outcome.kind, limitMs);
+      const { error, errorCode } = outcome.response;
+      if (error === undefined) return outcome.response;
+      if (errorCode === RESULT.io) throw this.#diskError(error);
+      if (errorCode === RESULT.cannotOpen) throw new KtsError(`cannot start SQLite: ${error}`, { hint: START_HINT });
+      if (errorCode === RESULT.noMemory) throw this.#errorOf('memory', limitMs);
+      if (error === 'malformed JSON') throw sqlError(error, MALFORMED_HINT);
+      if (error.startsWith('too many columns')) throw sqlError(error, 'select only the columns that you need');
+      throw sqlError(error, error.startsWith('no such column') ? COLUMNS_HINT : undefined);
+    });
+  }
+
+  [Symbol.dispose](): void {
+    this.#task.close();
+  }
+
+  #errorOf(end: ChildTaskEnd, limitMs: number): KtsError {
+    if (end === 'cancelled') return new KtsError('the query was cancelled');
+    if (end === 'disk') return this.#diskError('half of the free space is used up');
+    const limit = end === 'timeout' ? `time limit of ${limitMs / 1000} s` : 'memory limit';
+    return sqlError(
+      `it exceeded the ${limit}`,
+      `${FEWER_RECORDS}, or see "Memory and joins" in docs/reference/records/queries.md`,
+    );
+  }
+
+  #diskError(reason: string): KtsError {
+    return new KtsError(`cannot write the query's temporary files in ${this.#directory}: ${reason}`, {
+      hint: `set TMPDIR to a writable directory with more space, or ${FEWER_RECORDS}`,
+    });
+  }
+}

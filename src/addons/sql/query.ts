@@ -1,0 +1,144 @@
+/**
+ * Runs read-only SQL over topics. The needed parts of the records are streamed to a temporary SQLite database in a
+ * worker, which is killed when it exceeds its limits.
+ */
+
+import { RecordBrowser, type RecordRewriter } from '../../admin/records/browser.ts';
+import type { RecordDecoder } from '../../admin/records/record-view.ts';
+import { NoMatchingTopicError } from '../../admin/records/topic-selection.ts';
+import { rejectHiddenTopic } from '../../admin/topics/hidden-topic.ts';
+import { listTopics } from '../../client/admin/topics.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { scratchDirectory } from '../../runtime/files/scratch-directory.ts';
+import type { QueryRequest, ResultRows } from './evaluate.ts';
+import { loadTable, type QueryProgress, type TopicCoverage } from './load-table.ts';
+import { planPushdown } from './pushdown.ts';
+import { QueryProcess } from './query-process.ts';
+import { QuoteWatch } from './quote-watch.ts';
+import { planSieves } from './simple-select.ts';
+import type { Statement } from './statement.ts';
+import { planLayout, readsValues } from './table-layout.ts';
+
+export interface QueryLimits {
+  /** The number of result rows. */
+  readonly maxRows: number;
+  /** The number of records that are loaded, from all topics together. */
+  readonly maxRecords: number;
+  /** The time for reading and evaluating. Waiting for a leader or for a transaction to end does not count. */
+  readonly timeoutMs: number;
+}
+
+const UNLIMITED = Number.POSITIVE_INFINITY;
+
+export const DEFAULT_QUERY_LIMITS: QueryLimits = { maxRows: 5_000, maxRecords: UNLIMITED, timeoutMs: UNLIMITED };
+
+/** The limits of a server that runs the queries of many users. */
+export const SHARED_QUERY_LIMITS: QueryLimits & { readonly maxBytes: number } = {
+  maxRows: 5_000,
+  maxRecords: 250_000,
+  timeoutMs: 30_000,
+  maxBytes: 64 << 20,
+};
+
+/** Without a time limit, SQLite gets this time, and another second for each `RECORDS_PER_SECOND` that were read. */
+export const MIN_EVALUATION_MS = 30_000;
+export const RECORDS_PER_SECOND = 10_000;
+/** Both limits grow in proportion to a `maxRows` or `maxRecords` above the records of `SHARED_QUERY_LIMITS`. */
+export const MAX_RESULT_BYTES: number = 16 << 20;
+export const MAX_MEMORY_BYTES: number = 768 << 20;
+const SIEVE_BYTES = 1 << 20;
+const CONSUMER_SETTINGS = { readCommitted: true, fetchMaxWaitMs: 0, fetchMaxBytes: 2 << 20 };
+
+export interface QueryOptions extends QueryLimits {
+  /** The length of the text that is loaded. With this limit, the query stays in memory and writes no file. */
+  readonly maxBytes?: number;
+  /** Whether this process has no other work, so that a thread can evaluate the query. */
+  readonly ownsProcess?: boolean;
+  readonly progress?: QueryProgress;
+  readonly signal?: AbortSignal;
+  readonly decoder?: RecordDecoder | undefined;
+  readonly rewriterOf?: (topic: string) => RecordRewriter | undefined;
+}
+
+/** The columns and rows of a SQL query. */
+export interface QueryResult extends ResultRows {
+  /** How much of each topic the query has read. */
+  readonly topics: TopicCoverage[];
+}
+
+async function requireTopics(cluster: ClusterClient, topics: readonly string[]): Promise<void> {
+  const existing = (await listTopics(cluster)).map(({ name }) => name);
+  const missing = topics.find((topic) => !existing.includes(topic));
+  if (missing === undefined) return;
+  await rejectHiddenTopic(cluster, missing);
+  throw new NoMatchingTopicError(missing, existing);
+}
+
+function withQuotedColumns(coverage: TopicCoverage, quotes: QuoteWatch): TopicCoverage {
+  const quotedColumns = [...new Set([...quotes.mismatchesOf(coverage.topic), ...(coverage.quotedColumns ?? [])])];
+  return quotedColumns.length === 0 ? coverage : { ...coverage, quotedColumns };
+}
+
+export async function runQuery(
+  cluster: ClusterClient,
+  statement: Statement,
+  options: QueryOptions,
+): Promise<QueryResult> {
+  const { maxRows, maxRecords, maxBytes = UNLIMITED, timeoutMs, signal, ownsProcess } = options;
+  const { progress = { count: 0, total: 0, stopped: false, isEvaluating: false } } = options;
+  const stop = () => Object.assign(progress, { stopped: true });
+  signal?.addEventListener('abort', stop, { once: true });
+  const nowMs = cluster.runtime.clock.nowMs();
+  const topics = [...new Set(statement.tables)];
+  // The names become part of SQL statements, so only those of existing topics may reach the worker.
+  await requireTopics(cluster, topics);
+  const layout = planLayout(statement);
+  const readsContent = layout.columns.includes('key') || readsValues(layout);
+  const requested = Math.max(maxBytes === UNLIMITED ? maxRows : 0, maxRecords === UNLIMITED ? 0 : maxRecords);
+  const scale = Math.max(1, requested / SHARED_QUERY_LIMITS.maxRecords);
+  const directory = maxBytes === UNLIMITED ? scratchDirectory() : undefined;
+  using child = new QueryProcess({ maxMemoryBytes: MAX_MEMORY_BYTES * scale, directory, signal, ownsProcess });
+  let spentMs = 0;
+  const send = (request: QueryRequest, readMs = 0) =>
+    timeoutMs === UNLIMITED
+      ? child.send(request, MIN_EVALUATION_MS + 1000 * Math.floor(progress.count / RECORDS_PER_SECOND), 0)
+      : child.send(request, timeoutMs, spentMs + readMs);
+  const sieves = planSieves(statement, maxRows);
+  const sizes = { sieveBytes: SIEVE_BYTES, maxRows, maxResultBytes: MAX_RESULT_BYTES * scale };
+  // Reading starts while the worker does. A failure recurs with the next request.
+  send({ kind: 'plan', plan: { sql: statement.sql, topics, layout, sieves, directory, nowMs, ...sizes } }).catch(stop);
+  const wantsNewest = sieves.some(({ newestCount }) => newestCount !== undefined);
+  const quotes = new QuoteWatch(statement, layout);
+  const coverage: TopicCoverage[] = [];
+  for (const topic of topics) {
+    const browser = await RecordBrowser.open(cluster, {
+      topics: [topic],
+      settings: CONSUMER_SETTINGS,
+      decoder: readsContent || layout.columns.includes('headers') ? options.decoder : undefined,
+      readsContent,
+      rewrite: options.rewriterOf?.(topic),
+    });
+    const findCutoff = async (readMs: number) => (await send({ kind: 'cutoff', topic }, readMs)).cutoffMs;
+    const table = await loadTable(browser, topic, {
+      layout,
+      progress,
+      pushdown: planPushdown(statement, nowMs),
+      maxRecords: Math.ceil(maxRecords / topics.length),
+      maxBytes: maxBytes / topics.length,
+      // Reading may take half of the time. The rest is for SQLite.
+      timeoutMs: timeoutMs / 2 / topics.length,
+      send: (chunk, readMs) => {
+        quotes.observe(topic, chunk);
+        return send({ kind: 'rows', topic, chunk }, readMs);
+      },
+      findCutoff: wantsNewest ? findCutoff : undefined,
+    }).finally(() => browser.close());
+    coverage.push(table.coverage);
+    spentMs += table.readMs;
+  }
+  progress.isEvaluating = true;
+  return {
+    ...((await send({ kind: 'result' })).result as ResultRows),
+    topics: coverage.map((one) => withQuotedColumns(one, quotes)),
+  };
+}

@@ -1,0 +1,141 @@
+/**
+ * Fills the table of one topic. Rows are collected in a second table, from which they are sorted at the end. With a
+ * sieve they first pass through the topic's own table, a few megabytes at a time, and only those that matter are kept.
+ */
+import { getOrCreate } from '../../base/maps.ts';
+import { isStatementError } from '../../runtime/sqlite/exports.ts';
+import type { TemporaryDatabase } from '../../runtime/sqlite/temporary-database.ts';
+import type { SqlValue } from '../../runtime/sqlite/values.ts';
+import type { DateColumn } from './date-column.ts';
+import type { Cell } from './field-cell.ts';
+import type { Chunk } from './row-chunks.ts';
+import type { Sieve } from './simple-select.ts';
+import { fieldColumn, type TableLayout, WEIGHT_COLUMN } from './table-layout.ts';
+
+const DEFINITIONS =
+  '"partition" integer, "offset" integer, "key" text, msg text, timespan integer, date text collate rtrim, headers text';
+const ROWS_PER_INSERT = 64;
+const NEWEST_FIRST = 'timespan desc, "offset" desc, "partition"';
+/** Wider rows are sorted through an index, because a sort keeps one row in memory for every few megabytes. */
+const WIDE_ROW_BYTES = 200;
+
+export interface TableSieve extends Omit<Sieve, 'sql'> {
+  /** Returns the translated query of a `Sieve`. */
+  readonly sql: () => string;
+  /** The sieve runs after chunks of this total size. */
+  readonly everyBytes: number;
+}
+
+function sqlValueOf(cell: Cell): SqlValue {
+  if (typeof cell === 'number') return Number.isSafeInteger(cell) ? BigInt(cell) : cell;
+  return cell === null || typeof cell === 'string' ? cell : Buffer.from(cell[0]);
+}
+
+export class TopicTable {
+  sieve: TableSieve | undefined;
+  /** The number of rows that have been added. */
+  rowCount = 0;
+  #bytes = 0;
+  readonly #database: TemporaryDatabase;
+  readonly #layout: TableLayout;
+  readonly #dates: DateColumn;
+  readonly #table: string;
+  readonly #kept: string;
+  readonly #names: readonly string[];
+  readonly #inserts = new Map<number, ReturnType<TemporaryDatabase['prepare']>>();
+  #unsifted = { rows: 0, bytes: 0 };
+  #rankedRows = 0;
+
+  constructor(database: TemporaryDatabase, topic: string, layout: TableLayout, dates: DateColumn) {
+    this.#database = database;
+    this.#layout = layout;
+    this.#dates = dates;
+    this.#table = `"${topic}"`;
+    this.#kept = `"kept ${topic}"`;
+    const fields = layout.fields.map((_, index) => fieldColumn(index));
+    if (layout.isMerged) fields.push(WEIGHT_COLUMN);
+    this.#names = [...layout.columns.map((column) => `"${column}"`), ...fields];
+    for (const table of [this.#table, this.#kept]) database.exec(`create table ${table} (${[DEFINITIONS, ...fields]})`);
+  }
+
+  /** The average size of a row. */
+  get rowBytes(): number {
+    return this.#bytes / Math.max(1, this.rowCount);
+  }
+
+  add({ cells, bytes }: Chunk): void {
+    const width = this.#names.length;
+    const dateIndex = this.#layout.columns.indexOf('date');
+    for (let at = dateIndex; at >= 0 && at < cells.length; at += width)
+      cells[at] = this.#dates.valueAt(cells[at] as number);
+    this.#bytes += bytes;
+    this.rowCount += cells.length / width;
+    for (let at = 0; at < cells.length; ) {
+      const rows = cells.length - at >= ROWS_PER_INSERT * width ? ROWS_PER_INSERT : 1;
+      const values = new Array<SqlValue>(rows * width);
+      for (let i = 0; i < values.length; i++) values[i] = sqlValueOf(cells[at++] as Cell);
+      this.#insertOf(rows)(values);
+    }
+    if (this.sieve === undefined) return;
+    this.#unsifted.rows += cells.length / width;
+    this.#unsifted.bytes += bytes;
+    // Ranked rows are sifted again each time, so the new rows must outnumber them.
+    if (this.#unsifted.bytes >= this.sieve.everyBytes && this.#unsifted.rows > 4 * this.#rankedRows)
+      this.#sift(this.sieve);
+  }
+
+  /** Returns the timestamp below which no further row can enter the result, if there is one yet. */
+  cutoffMs(): number | undefined {
+    if (this.sieve?.newestCount !== undefined && this.#unsifted.rows > 0) this.#sift(this.sieve);
+    if (this.#rankedRows !== this.sieve?.newestCount) return undefined;
+    const [[ms] = []] = this.#database.rowsOf(`select cast(min(timespan) as real) from ${this.#table}`);
+    return (ms as number | null) ?? undefined;
+  }
+
+  /** Call this after the last chunk. The topic's table is then empty until `fill` is called. */
+  end(): void {
+    this.#move(this.#table, this.#kept);
+  }
+
+  /** Moves all rows to the topic's table. */
+  fill(): void {
+    if (this.#layout.isOrdered) {
+      // Two adjacent quoted names form one name.
+      if (this.rowBytes > WIDE_ROW_BYTES)
+        this.#database.exec(`create index ${this.#kept}"order" on ${this.#kept} (${NEWEST_FIRST})`);
+      this.#move(this.#kept, this.#table, `order by ${NEWEST_FIRST}`);
+      return;
+    }
+    this.#database.exec(`drop table ${this.#table}`);
+    this.#database.exec(`alter table ${this.#kept} rename to ${this.#table}`);
+  }
+
+  #insertOf(rows: number): ReturnType<TemporaryDatabase['prepare']> {
+    return getOrCreate(this.#inserts, rows, () => {
+      const tuples = new Array(rows).fill(`(${this.#names.map(() => '?')})`);
+      const table = this.sieve === undefined ? this.#kept : this.#table;
+      return this.#database.prepare(`insert into ${table} (${this.#names}) values ${tuples}`);
+    });
+  }
+
+  #sift({ sql, isRanking }: TableSieve): void {
+    this.#unsifted = { rows: 0, bytes: 0 };
+    try {
+      this.#move(this.#table, this.#kept, `where rowid in (select kts_row from (${sql()}))`);
+    } catch (error) {
+      if (!isStatementError(error)) throw error;
+      // An expression has failed, as on malformed JSON. The query may never reach that row, so it gets all rows.
+      this.sieve = undefined;
+      this.#inserts.clear();
+      return;
+    }
+    if (isRanking) this.#rankedRows = this.#move(this.#kept, this.#table);
+  }
+
+  /** Empties a table. Returns the number of rows that the other one has received. */
+  #move(from: string, to: string, clause = ''): number {
+    const count = this.#database.exec(`insert into ${to} select * from ${from} ${clause}`);
+    this.#database.exec(`delete from ${from}`);
+    return count;
+  }
+}

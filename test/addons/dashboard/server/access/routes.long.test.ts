@@ -1,0 +1,266 @@
+/** Calls every route against a real node: without credentials, with too few permissions, and with a limited role. */
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { ROUTES } from '../../../../../src/addons/dashboard/server/features.ts';
+import type { Route } from '../../../../../src/addons/dashboard/server/route.ts';
+import { type Broker, startBroker } from '../../../../../src/entry/broker.ts';
+import { connect } from '../../../../../src/entry/client.ts';
+import { freePort } from '../../../../support/free-port.ts';
+import { type Caller, type Site, startSite } from './support.ts';
+
+const routes = ROUTES as readonly unknown[] as readonly Route[];
+const C = '/clusters/test';
+let broker: Broker;
+let site: Site;
+let admin: Caller;
+/** Has every permission except `admin`, for the topics and groups that start with `shop`. */
+let shop: Caller;
+let viewer: Caller;
+let hiddenRule: number;
+let hiddenSilence: number;
+
+function requestOf({ method, path }: Route, name: string, cluster = 'test'): string {
+  const values: Record<string, string> = { cluster, topic: name, group: name, name, broker: '1', id: '1' };
+  return `${method.toUpperCase()} ${path.replace(/:(\w+)/g, (_, key) => values[key] ?? '0')}`;
+}
+
+async function callerWith(role: string): Promise<Caller> {
+  const { stdout } = await site.command(`add-token ${role} --role ${role}`);
+  return site.caller({ authorization: `Bearer ${stdout.trim()}` });
+}
+
+const lastEntry = async () => (await admin.call('GET /audit-log')).json.rows[0];
+
+beforeAll(async () => {
+  broker = await startBroker({ properties: { 'offsets.topic.num.partitions': 1 } });
+  const { bootstrapServers } = broker;
+  await using client = connect({ bootstrapServers });
+  const names = ['shop', 'hidden'];
+  await client.createTopics(names.map((name) => ({ name, partitions: 1 })));
+  for (const topic of names) await client.producer().send({ topic, value: `in ${topic}` });
+  const offsets = names.map((topic) => ({ topic, partition: 0, offset: 0 }));
+  for (const group of names) await client.admin.alterGroupOffsets(group, offsets);
+  const settings = { bootstrapServers, requestTimeoutMs: 60_000, apiTimeoutMs: 60_000, bootstrapTimeoutMs: 60_000 };
+  site = await startSite({ hasAccounts: true, clusters: ['test', 'hidden'].map((name) => ({ name, settings })) });
+  await site.command(
+    'set-role shop --allow read-messages,produce,change --clusters test --topics shop* --groups shop*',
+  );
+  await site.command('set-role one-cluster --allow admin --clusters test');
+  [admin, shop, viewer] = [await callerWith('admin'), await callerWith('shop'), await callerWith('viewer')];
+  const channel = {
+    type: 'email',
+    name: 'Mail',
+    host: '127.0.0.1',
+    port: await freePort(),
+    from: 'hidden@example.com',
+    to: ['hidden@example.com'],
+  };
+  const channelIds = [(await admin.call('POST /alert-channels', channel)).json.id];
+  const rule = { name: 'Lag', kind: 'lag-records', forSeconds: 0, channelIds };
+  hiddenRule = (await admin.call(`POST ${C}/alerts/rules`, { ...rule, pattern: 'hidden' })).json.id;
+  const ruleId = (await admin.call(`POST ${C}/alerts/rules`, rule)).json.id;
+  hiddenSilence = (await admin.call(`POST ${C}/alerts/silences`, { ruleId, subject: 'hidden', minutes: 60 })).json.id;
+  await vi.waitUntil(
+    async () => {
+      // Reading the groups takes a new sample, which the rules are checked against.
+      await admin.call(`GET ${C}/groups`);
+      const { notifications } = (await admin.call(`GET ${C}/alerts/undelivered`)).json;
+      return (await admin.call(`GET ${C}/alerts`)).json.firing === 3 && notifications.length === 2;
+    },
+    { timeout: 90_000, interval: 200 },
+  );
+});
+
+afterAll(async () => {
+  await site?.[Symbol.asyncDispose]();
+  await broker?.stop();
+});
+
+it('requires credentials for everything but signing in', async () => {
+  for (const route of routes.filter(({ path }) => !path.startsWith('/sign-in'))) {
+    expect(await site.caller().status(requestOf(route, 'shop')), route.path).toBe(401);
+  }
+  expect(await site.caller().status('GET /openapi.json')).toBe(401);
+});
+
+it('denies a viewer every route that needs more', async () => {
+  for (const route of routes.filter(({ action }) => !['public', 'signed-in', 'view'].includes(action))) {
+    expect(await viewer.status(requestOf(route, 'shop')), route.path).toBe(403);
+  }
+});
+
+it('denies every route of another cluster, topic or group', async () => {
+  for (const route of routes.filter(({ path }) => path.includes(':cluster'))) {
+    expect(await shop.status(requestOf(route, 'shop', 'hidden')), route.path).toBe(403);
+    if (/:topic|:group/.test(route.path)) expect(await shop.status(requestOf(route, 'hidden')), route.path).toBe(403);
+  }
+});
+
+it('names no hidden cluster, topic or group in any response', async () => {
+  let revealing = 0;
+  for (const route of routes.filter(({ method }) => method === 'get')) {
+    const { status = 0, text } = await shop.call(requestOf(route, 'shop'));
+    expect(text, route.path).not.toContain('hidden');
+    expect(status, route.path).toBeLessThan(500);
+    if (status === 200 && (await admin.call(requestOf(route, 'shop'))).text.includes('hidden')) revealing++;
+  }
+  expect(revealing).toBeGreaterThanOrEqual(10);
+  expect((await shop.call(`GET ${C}/groups/shop`)).json).toMatchObject({ lag: 1, lagHistory: [] });
+  expect((await shop.call(`GET ${C}/alerts`)).json).toMatchObject({ firing: 1, rules: [{ canChange: false }] });
+  expect((await shop.call(`GET ${C}/alerts/undelivered`)).json.notifications).toMatchObject([
+    { subject: 'shop', otherAlerts: 0, reason: null },
+  ]);
+  for (const change of ['delete-topic', 'delete-group']) {
+    const { text } = await shop.call(`POST ${C}/changes/${change}?dryRun=true`, { [change.slice(7)]: 'shop' });
+    expect(text).not.toContain('hidden');
+  }
+});
+
+const placement = (topic: string) => [{ topic, partition: 0, replicas: [1] }];
+const position = (topic: string) => ({ topic, partition: 0, offset: 0 });
+
+/** Requests that go beyond the role, for each route that checks its body itself. */
+const BEYOND_THE_ROLE: Record<string, object[]> = {
+  sql: [{ query: 'select * from hidden' }, { query: 'select * from shop where msg in (select msg from hidden)' }],
+  'reassignment-proposal': [{ topics: ['shop', 'hidden'], brokers: [1] }],
+  replays: [
+    { topic: 'hidden', target: 'shop', spans: [], asOfMs: 0 },
+    { topic: 'shop', target: 'hidden', spans: [], asOfMs: 0 },
+  ],
+  'replays/cancel': [{ topic: 'hidden', id: '1' }],
+  'replays/resume': [{ topic: 'hidden', id: '1' }],
+  'alerts/rules': ['', 'hidden', 'sho*'].map((pattern) => ({ name: 'x', kind: 'lag-records', pattern })),
+  'alerts/silences': [{ minutes: 1 }, { minutes: 1, subject: 'shop' }, { minutes: 1, ruleId: 2, subject: 'hidden' }],
+  'changes/create-topic': [{ topic: 'hidden' }],
+  'changes/add-partitions': [{ topic: 'hidden-and-missing', partitions: 2 }],
+  'changes/empty-topic': [{ topic: 'hidden' }],
+  'changes/delete-topic': [{ topic: 'hidden' }],
+  'changes/reset-offsets': [
+    { group: 'hidden', topic: 'shop', to: 'latest' },
+    { group: 'shop', to: 'latest' },
+    { group: 'shop', offsets: [position('hidden')] },
+  ],
+  'changes/skip-record': [
+    { group: 'hidden', ...position('shop') },
+    { group: 'shop', ...position('hidden') },
+  ],
+  'changes/delete-offsets': [
+    { group: 'hidden', topic: 'shop' },
+    { group: 'shop', topic: 'hidden' },
+  ],
+  'changes/delete-group': [{ group: 'hidden' }, { group: 'shop' }],
+  'changes/alter-configs': ['topics', 'groups', 'brokers', 'broker-loggers'].map((type) => ({
+    type,
+    name: '1',
+    remove: ['x'],
+  })),
+  'changes/elect-leaders': [{}, { topic: 'hidden' }],
+  'changes/abort-transaction': [{ topic: 'hidden', partition: 0, startOffset: 0 }],
+  'changes/clone-topic': [
+    { topic: 'hidden', name: 'shop.copy' },
+    { topic: 'shop', name: 'hidden' },
+  ],
+  'changes/register-schema': [
+    ...['hidden-value', 'shop', ':.other:shop-value'].map((subject) => ({ subject })),
+    { subject: 'shop-value', references: [{ name: 'a', subject: 'hidden-value', version: 1 }] },
+  ].map((body) => ({ ...body, schemaType: 'AVRO', schema: '"int"' })),
+  'changes/delete-schema': [{ subject: 'hidden-key' }, { subject: 'shop-value', permanent: true }],
+  'changes/set-compatibility': [{ level: 'NONE' }, { subject: 'hidden-value', level: 'NONE' }],
+  'changes/recreate-topic': [{ topic: 'hidden' }],
+  'changes/reassign-partitions': [{ partitions: placement('hidden') }, { partitions: placement('shop'), throttle: 1 }],
+};
+
+it('denies a body that goes beyond the role', async () => {
+  const scoped = routes.filter(({ method, isScopedByHandler }) => method === 'post' && isScopedByHandler);
+  expect(scoped.map(({ path }) => path.replace('/clusters/:cluster/', '')).sort()).toEqual(
+    Object.keys(BEYOND_THE_ROLE).sort(),
+  );
+  for (const [path, bodies] of Object.entries(BEYOND_THE_ROLE)) {
+    for (const body of bodies)
+      expect(await shop.status(`POST ${C}/${path}`, body), `${path} ${JSON.stringify(body)}`).toBe(403);
+  }
+  const own = { name: 'x', kind: 'lag-records', pattern: 'shop-*' };
+  const { id } = (await shop.call(`POST ${C}/alerts/rules`, own)).json;
+  expect(await shop.status(`PUT ${C}/alerts/rules/${id}`, { ...own, pattern: 'hidden' })).toBe(403);
+  for (const request of [
+    `PUT ${C}/alerts/rules/${hiddenRule}`,
+    `DELETE ${C}/alerts/rules/${hiddenRule}`,
+    `DELETE ${C}/alerts/silences/${hiddenSilence}`,
+    `GET ${C}/editable-configs?type=groups&name=other`,
+  ]) {
+    const { status, text } = await shop.call(request, request.startsWith('PUT') ? own : undefined);
+    expect([status, text.includes('hidden')], request).toEqual([403, false]);
+  }
+});
+
+it('allows what the role covers', async () => {
+  expect((await shop.call(`POST ${C}/sql`, { query: 'select * from shop' })).text).toContain('in shop');
+  expect((await shop.call(`GET ${C}/topics/shop/messages/export`)).text).toContain('in shop');
+  expect(await shop.status(`POST ${C}/changes/reset-offsets`, { group: 'shop', topic: 'shop', to: 'earliest' })).toBe(
+    200,
+  );
+});
+
+it('keeps the administrator of one cluster from accounts, channels and the audit log', async () => {
+  const caller = await callerWith('one-cluster');
+  expect(await caller.status(`GET ${C}/acls`)).toBe(200);
+  for (const route of routes.filter(({ path, action }) => !path.includes(':cluster') && /admin|manage/.test(action))) {
+    expect(await caller.status(requestOf(route, 'shop')), route.path).toBe(403);
+  }
+});
+
+it('logs applied, denied and rejected changes, but no preview', async () => {
+  await shop.call(`POST ${C}/changes/create-topic`, { topic: 'shop.new' });
+  await shop.call(`POST ${C}/changes/delete-topic?dryRun=true`, { topic: 'shop.new' });
+  await shop.call(`POST ${C}/changes/delete-topic?dryRun=true`, { topic: 'hidden' });
+  const created = {
+    user: 'token:shop',
+    address: '127.0.0.1',
+    cluster: 'test',
+    action: 'create-topic',
+    target: 'shop.new',
+  };
+  expect(await lastEntry()).toMatchObject({
+    ...created,
+    outcome: 'applied',
+    details: 'kts topics --create --topic shop.new',
+  });
+  await shop.call(`POST ${C}/changes/create-topic`, { topic: 'shop.new' });
+  expect(await lastEntry()).toMatchObject({ ...created, outcome: 'rejected' });
+  await viewer.call(`POST ${C}/changes/delete-topic`, { topic: 'shop' });
+  expect(await lastEntry()).toMatchObject({ user: 'token:viewer', target: 'shop', outcome: 'denied' });
+  // This route has no preview, so the parameter must not hide the change.
+  await shop.call(`POST ${C}/topics/shop.new/messages?dryRun=true`, { value: 'x', name: 'disguise' });
+  expect(await lastEntry()).toMatchObject({ action: 'produce', target: 'shop.new', details: 'partition=0 offset=0' });
+});
+
+it('logs a change that fails after it has started', async () => {
+  await shop.call(`POST ${C}/changes/alter-configs`, {
+    type: 'topics',
+    name: 'shop',
+    set: { 'max.message.bytes': '100' },
+  });
+  await expect
+    .poll(() => shop.status(`POST ${C}/topics/shop/messages`, { value: 'x'.repeat(200) }), { timeout: 60_000 })
+    .toBe(400);
+  expect(await lastEntry()).toMatchObject({ action: 'produce', outcome: 'failed', error: expect.any(String) });
+});
+
+it('logs no secret', async () => {
+  const secret = 'very-confidential';
+  const requests = {
+    [`POST ${C}/changes/set-credential`]: { user: 'ana', mechanism: 'SCRAM-SHA-256', password: secret },
+    [`POST ${C}/changes/alter-configs`]: {
+      type: 'brokers',
+      name: '1',
+      set: { 'listener.name.x.ssl.key.password': secret },
+    },
+    [`POST ${C}/topics/hidden/messages`]: { key: secret, value: secret },
+    'POST /alert-channels': { type: 'webhook', name: 'Hook', url: `${site.url}/${secret}`, secret },
+    'POST /access/accounts': { name: 'ana', roles: ['viewer'], password: secret },
+    'POST /access/tokens': { name: 'ci', roles: ['viewer'] },
+  };
+  const before = (await lastEntry()).id;
+  for (const [request, body] of Object.entries(requests)) await admin.call(request, body);
+  expect((await lastEntry()).id).toBe(before + 6);
+  expect((await admin.call('GET /audit-log')).text + site.log).not.toMatch(/confidential|kts_/);
+});

@@ -1,0 +1,60 @@
+/** Runs SQL over records in memory, without a broker or a child process. */
+import { queryServer, type ResultRows } from '../../../src/addons/sql/evaluate.ts';
+import { planPushdown } from '../../../src/addons/sql/pushdown.ts';
+import { RowChunks } from '../../../src/addons/sql/row-chunks.ts';
+import { planSieves } from '../../../src/addons/sql/simple-select.ts';
+import { parseStatement } from '../../../src/addons/sql/statement.ts';
+import { COLUMNS } from '../../../src/addons/sql/syntax-tree.ts';
+import { planLayout } from '../../../src/addons/sql/table-layout.ts';
+
+export const NOW_MS = Date.parse('2026-03-01T12:30:00Z');
+
+export interface TestRecord {
+  readonly key?: string | null;
+  readonly value: string | null;
+  readonly timestamp?: number;
+}
+
+export function rowsOf(records: readonly TestRecord[]): (string | number | null)[][] {
+  return records.map(({ key = null, value, timestamp = NOW_MS }, offset) => [0, offset, timestamp, key, value, null]);
+}
+
+export function recordsOf(count: number, valueAt: (index: number) => object): TestRecord[] {
+  return Array.from({ length: count }, (_, i) => ({ key: String(i), value: JSON.stringify(valueAt(i)) }));
+}
+
+interface TestOptions {
+  /** Sorts the rows as a real query does. Otherwise they keep the order of the records. */
+  readonly isNewestFirst?: boolean;
+  /** Gives SQLite every record in full. */
+  readonly isNaive?: boolean;
+  readonly maxRows?: number;
+}
+
+/** The records are the topic `t`. */
+export function query(text: string, records: readonly TestRecord[], options: TestOptions = {}): ResultRows {
+  const { isNewestFirst = false, isNaive = false, maxRows = 5_000 } = options;
+  const statement = parseStatement(text);
+  const planned = isNaive ? { columns: COLUMNS, fields: [], isMerged: false, isOrdered: true } : planLayout(statement);
+  const layout = { ...planned, isOrdered: planned.isOrdered && isNewestFirst };
+  const sieves = isNewestFirst && !isNaive ? planSieves(statement, maxRows) : [];
+  const topics = [...new Set(statement.tables)];
+  const serve = queryServer();
+  const sizes = { sieveBytes: 1, maxRows, maxResultBytes: 1 << 20 };
+  serve({
+    kind: 'plan',
+    plan: { sql: statement.sql, topics, layout, sieves, directory: undefined, nowMs: NOW_MS, ...sizes },
+  });
+  const chunks = new RowChunks('t', layout, planPushdown(isNaive ? parseStatement('select 1') : statement, NOW_MS));
+  const flush = () => serve({ kind: 'rows', topic: 't', chunk: chunks.take() });
+  const bytesOf = (part: string | null) => (part === null ? null : Buffer.from(part));
+  for (const [offset, { key = null, value, timestamp = NOW_MS }] of records.entries()) {
+    chunks.add({ offset, timestamp, isLogAppendTime: false, headers: [], key: bytesOf(key), value: bytesOf(value) }, 0);
+    if (offset % 16 === 15) flush();
+  }
+  chunks.end();
+  flush();
+  const { result, error } = serve({ kind: 'result' });
+  if (result === undefined) throw new Error(`${error} in: ${text}`);
+  return result;
+}

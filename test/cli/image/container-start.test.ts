@@ -1,0 +1,31 @@
+import { describe, expect, it } from 'vitest';
+import { withContainerService } from '../../../src/cli/image/container-start.ts';
+import { isZookeeperContainer } from '../../../src/cli/image/zookeeper-container.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
+
+const commandOf = (env: NodeJS.ProcessEnv) =>
+  withContainerService(['server-start'], { KTS_CONTAINER: '1', ...env }, nodeRuntime.files);
+
+describe("the image's start command", () => {
+  it.each([
+    ['server-start', {}],
+    ['server-start', { ZOOKEEPER_CLIENT_PORT: '2181', KSQL_LISTENERS: 'x', KAFKA_BROKER_ID: '1' }],
+    ['server-start', { ZOOKEEPER_CONNECT: 'zk:2181', HOSTNAME: 'zk-broker' }],
+    ['server-start', { ZOO_VERSION: '3.9' }],
+    ['zookeeper-server-start', { ALLOW_ANONYMOUS_LOGIN: 'yes' }],
+    ['zookeeper-server-start', { HOSTNAME: 'zoo1' }],
+    ['connect', { BOOTSTRAP_SERVERS: 'kafka:9092', CONFIG_STORAGE_TOPIC: 'configs' }],
+  ])('runs %s with %j', async (command, env) => {
+    expect(await commandOf(env)).toEqual([command]);
+  });
+
+  it('stops for a program that kts does not replace', async () => {
+    await expect(commandOf({ KSQL_LISTENERS: 'x' })).rejects.toThrow('KSQL_LISTENERS configures ksqlDB');
+  });
+
+  it('recognises the service named zookeeper, but not its neighbours', async () => {
+    const lookUp = async (name: string) => [name === 'other' ? '127.0.0.3' : '127.0.0.2'];
+    expect(await isZookeeperContainer({ HOSTNAME: 'f00' }, nodeRuntime.files, lookUp)).toBe(true);
+    expect(await isZookeeperContainer({ HOSTNAME: 'other' }, nodeRuntime.files, lookUp)).toBe(false);
+  });
+});

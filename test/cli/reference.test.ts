@@ -1,0 +1,30 @@
+/**
+ * The command reference matches the option tables. Regenerate it with `npx vitest run test/cli/reference.test.ts
+ * -u`.
+ */
+import fs from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { ALL_TABLES } from '../../src/commands/all-options.ts';
+import { FOLDER, FRONT_PAGE, frontPage, notesOf, pageFile, referencePage } from './reference-pages.ts';
+
+describe('docs/reference/commands', () => {
+  it.each(ALL_TABLES.map((table) => [table.name, table] as const))('%s', async (name, table) => {
+    await expect(referencePage(table)).toMatchFileSnapshot(pageFile(name));
+  });
+
+  it('has no page for a removed command', () => {
+    const names = ALL_TABLES.map(({ name }) => `${name}.md`);
+    expect(fs.readdirSync(FOLDER).filter((file) => !names.includes(file))).toEqual([]);
+  });
+
+  it('has an index page that lists all commands', async () => {
+    await expect(frontPage()).toMatchFileSnapshot(FRONT_PAGE);
+  });
+
+  it('preserves the notes of a page', () => {
+    const [table] = ALL_TABLES;
+    const page = referencePage(table as (typeof ALL_TABLES)[0]);
+    expect(notesOf(page)).toBe(notesOf(fs.readFileSync(pageFile('topics'), 'utf8')));
+    expect(notesOf('no marks')).toBe('');
+  });
+});

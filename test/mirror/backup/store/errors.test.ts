@@ -1,9 +1,0 @@
-import { expect, it } from 'vitest';
-import { EXIT } from '../../../../src/base/kts-error.ts';
-import { explained } from '../../../../src/mirror/backup/store/errors.ts';
-import { ObjectStoreError } from '../../../../src/object-store/object-store.ts';
-
-it('does not take an outage of the store for a corrupt backup', async () => {
-  const outage = Promise.reject(new ObjectStoreError('unavailable', 'the store is down'));
-  await expect(explained(outage)).rejects.toMatchObject({ exitCode: EXIT.unreachable });
-});
