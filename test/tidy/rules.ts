@@ -212,7 +212,8 @@ export const BANS: readonly Ban[] = [
   { pattern: /(?<![.\w#])(?:WebSocket|XMLHttpRequest)\b/, instead: 'Sockets of the runtime', home: ['runtime/'] },
 ];
 
-export const MAX_LINES = 600;
+/** Lines of code in a file of src or bench. Comments and blank lines do not count, and tests have no limit. */
+export const MAX_CODE_LINES = 600;
 
 /** Data files, which are exempt from the size limit. */
 export const DATA_FILES: readonly RegExp[] = [
@@ -223,9 +224,6 @@ export const DATA_FILES: readonly RegExp[] = [
   /^src\/commands\/[\w-]+\/options\.ts$/,
   /\/(?:fixtures|golden|facts)\//,
 ];
-
-/** Files above the limit, with their current length. They may shrink but not grow. */
-export const LONG_FILES: Readonly<Record<string, number>> = {};
 
 /** Modules that `start` must not import statically, because it runs before the command is known. */
 export const NOT_AT_START: readonly RegExp[] = [

@@ -10,16 +10,25 @@ import {
   ENGINE_COMMANDS,
   ENGINE_FOLDERS,
   LAYERS,
-  LONG_FILES,
   MACHINE_TRACES,
-  MAX_LINES,
+  MAX_CODE_LINES,
   NOT_AT_START,
   PACKAGES,
   PURE_NODE_MODULES,
   TOP_FILES,
   TYPES_OF,
 } from './rules.ts';
-import { blank, folderOf, importsOf, isInAddon, listFiles, ROOT, readSource, type SourceFile } from './tree.ts';
+import {
+  blank,
+  countCodeLines,
+  folderOf,
+  importsOf,
+  isInAddon,
+  listFiles,
+  ROOT,
+  readSource,
+  type SourceFile,
+} from './tree.ts';
 
 const isTypeScript = (file: string) => /\.tsx?$/.test(file);
 const sources = listFiles('src').filter(isTypeScript).map(readSource);
@@ -210,15 +219,10 @@ describe('files', () => {
   it('stay under the size limit', () => {
     const wrong: string[] = [];
     for (const file of code) {
-      if (DATA_FILES.some((pattern) => pattern.test(file.path))) continue;
-      const lines = file.text.split('\n').length - 1;
-      const limit = LONG_FILES[file.path] ?? MAX_LINES;
-      if (lines > limit)
-        wrong.push(`${file.path} has ${lines} lines, over ${limit}: pull a decision out as a pure function`);
-    }
-    for (const [name, limit] of Object.entries(LONG_FILES)) {
-      const lines = byPath.get(name)?.text.split('\n').length ?? 0;
-      if (lines <= MAX_LINES) wrong.push(`${name} has shrunk below ${MAX_LINES}: take it (${limit}) off LONG_FILES`);
+      if (file.path.startsWith('test/') || DATA_FILES.some((pattern) => pattern.test(file.path))) continue;
+      const lines = countCodeLines(file.text);
+      if (lines > MAX_CODE_LINES)
+        wrong.push(`${file.path} has ${lines} lines of code, over ${MAX_CODE_LINES}: split it by job`);
     }
     expect(wrong).toEqual([]);
   });
@@ -232,11 +236,8 @@ describe('files', () => {
     for (const piece of sources) {
       const [owner, ...others] = importersOf(piece.path);
       if (owner === undefined || others.length > 0 || !piece.imports.some(({ target }) => target === owner)) continue;
-      const lines = [piece, byPath.get(owner) as SourceFile].reduce(
-        (sum, { text }) => sum + text.split('\n').length,
-        0,
-      );
-      if (lines > MAX_LINES) wrong.push(`${piece.path} is a part of ${owner}: split them by job (${lines} lines)`);
+      const lines = countCodeLines(piece.text) + countCodeLines((byPath.get(owner) as SourceFile).text);
+      if (lines > MAX_CODE_LINES) wrong.push(`${piece.path} is a part of ${owner}: split them by job (${lines} lines)`);
     }
     expect(wrong).toEqual([]);
   });
@@ -267,6 +268,11 @@ describe('the source reader', () => {
     expect(blank(text).split('\n').length).toBe(text.split('\n').length);
     expect(blank(text)).not.toMatch(/process|Date|console|eval/);
     expect(blank(text)).toContain('f(a / b, c / d);');
+  });
+
+  it('counts code and the lines of a template, but no comments or blank lines', () => {
+    const text = '/**\n * A comment.\n */\nconst a = `\n// text\n`; // why\n\n// why\nf(a);\n';
+    expect(countCodeLines(text)).toBe(4);
   });
 
   it('distinguishes value, type and dynamic imports', () => {

@@ -49,6 +49,12 @@ export function blank(text: string): string {
   return text.replace(TOKEN, (token) => token.replace(/[^\n]/g, ' '));
 }
 
+/** Counts the lines that are neither blank nor only a comment. */
+export function countCodeLines(text: string): number {
+  const withoutComments = text.replace(TOKEN, (token) => (/^\/[/*]/.test(token) ? token.replace(/[^\n]/g, '') : token));
+  return withoutComments.split('\n').filter((line) => line.trim() !== '').length;
+}
+
 const STATIC_IMPORT = /^(?:import|export)\s+(type\s+)?(?:[^'";]*?\sfrom\s+)?['"]([^'"]+)['"]/gm;
 const DYNAMIC_IMPORT = /\bimport\(\s*['"]([^'"]+)['"]\s*\)(?!\s*\.\s*[A-Z])/g;
 const TYPE_QUERY = /(?::|<|\||&|typeof|=>)\s*$/;
