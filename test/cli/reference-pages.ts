@@ -1,21 +1,39 @@
 /**
  * Generates the pages in docs/reference/commands from the option tables. The notes between a page's two markers are
- * preserved.
+ * preserved. Common options are described once, in docs/reference/commands.md, and a page only names them.
  */
 import fs from 'node:fs';
 import path from 'node:path';
 import { classOfTool } from '../../src/cli/java-classes.ts';
 import { helpGroupOf, helpGroups, OTHERS } from '../../src/cli/oclif/help-groups.ts';
-import { defaultModeNames, type Example, type OptionRow, type ToolTable } from '../../src/cli/options/table.ts';
+import { DECODER_OPTIONS, FROM, TO, WHERE } from '../../src/cli/options/records.ts';
+import { DECODING } from '../../src/cli/options/schemas.ts';
+import {
+  BROKERS,
+  COMMAND_CONFIG,
+  CONTROLLERS,
+  DRY_RUN,
+  defaultModeNames,
+  type Example,
+  HELP,
+  type OptionRow,
+  OUTPUT,
+  SUMMARY_OUTPUT,
+  TARGET_CLIENT,
+  type ToolTable,
+  tool,
+  WATCH,
+} from '../../src/cli/options/table.ts';
 import { plainName } from '../../src/cli/parser/parsed-options.ts';
 import { ALL_TABLES } from '../../src/commands/all-options.ts';
 
 export const FOLDER = path.resolve(import.meta.dirname, '../../docs/reference/commands');
 export const FRONT_PAGE = path.resolve(FOLDER, '../commands.md');
-const NOTES = '<!-- notes: kept when this page is regenerated -->';
-const NOTES_PATTERN = /<!-- notes: .*-->([\s\S]*)<!-- end of notes -->/;
+const NOTES = '<!-- notes -->';
+const NOTES_PATTERN = /<!-- notes.*-->([\s\S]*)<!-- end of notes -->/;
 const NOTES_END = '<!-- end of notes -->';
-const LIST = '## All commands\n';
+const GENERATED = '## Common options\n';
+const COMMON_LINK = '[Common options](../commands.md#common-options)';
 
 const WIDTH = 130;
 const TABLE_ROW = /^\|/;
@@ -44,48 +62,91 @@ function cell(text: string): string {
 
 function optionCells(row: OptionRow): string {
   const value = row.arg === 'none' ? '' : row.arg === 'optional' ? ` [${row.metavar}]` : ` ${row.metavar}`;
-  const instead = row.replacedBy === undefined ? '' : `; use \`${row.replacedBy}\``;
-  const otherwise =
-    !row.default || row.replacedBy !== undefined ? '' : ` (default: \`${row.ktsDefault ?? row.default}\`)`;
-  return `| \`${cell(defaultModeNames(row).join(', ') + value)}\` | ${cell(row.help)}${instead}${otherwise} |\n`;
+  const otherwise = row.default ? ` (default: \`${row.ktsDefault ?? row.default}\`)` : '';
+  return `| \`${cell(defaultModeNames(row).join(', ') + value)}\` | ${cell(row.help)}${otherwise} |\n`;
+}
+
+const TABLE_HEAD = '\n| Option | Description |\n|---|---|\n';
+const nameOf = (row: OptionRow) => row.names[0] as string;
+const listed = (words: readonly string[]) => words.map((word) => `\`${word}\``).join(', ');
+
+/** The rows that a page names instead of describing them, followed by those that `tool` adds to them. */
+const COMMON_ROWS = tool({
+  name: '',
+  parser: 'joptsimple',
+  summary: '',
+  examples: [],
+  options: [BROKERS, CONTROLLERS, COMMAND_CONFIG, ...TARGET_CLIENT, OUTPUT, WATCH, DRY_RUN, FROM, TO, WHERE, HELP],
+}).options;
+const DECODING_ROWS = [...DECODING, ...DECODER_OPTIONS];
+/** Rows are compared by their text, so a command that describes an option differently keeps its own row. */
+const COMMON_CELLS = new Set([...COMMON_ROWS, SUMMARY_OUTPUT, ...DECODING_ROWS].map(optionCells));
+
+const isCommon = (row: OptionRow) => COMMON_CELLS.has(optionCells(row));
+/** Whether a page leaves the option out, because it follows from another option or every command has it. */
+const isImplied = (row: OptionRow) =>
+  ['help', 'version'].includes(plainName(nameOf(row))) || (row.isCommon === true && isCommon(row));
+
+function sharedNames(rows: readonly OptionRow[]): string {
+  const cells = new Set(rows.map(optionCells));
+  const decoding = DECODING.every((row) => cells.has(optionCells(row))) ? DECODING.map(nameOf) : [];
+  const names = rows
+    .filter((row) => !decoding.includes(nameOf(row)))
+    .map((row) => (row.help === SUMMARY_OUTPUT.help ? '--output text|json|yaml' : nameOf(row)));
+  return listed(names) + (decoding.length === 0 ? '' : ' and the schema options');
 }
 
 function optionsTable(tool: string, rows: readonly OptionRow[]): string {
-  const shown = rows.filter((row) => plainName(row.names[0] as string) !== 'help');
-  if (shown.length === 0) return '';
-  const groupOf = (row: OptionRow) =>
-    helpGroupOf(tool, plainName(row.names[0] as string), row.replacedBy !== undefined);
-  const groups = helpGroups(tool).filter((title) => shown.some((row) => groupOf(row) === title));
-  const bodies = groups.map((title, at) => {
-    const head = at === 0 && title === OTHERS ? '' : `| **${title}** | |\n`;
-    return (
-      head +
-      shown
-        .filter((row) => groupOf(row) === title)
-        .map(optionCells)
-        .join('')
-    );
+  if (rows.length === 0) return '';
+  const groupOf = (row: OptionRow) => helpGroupOf(tool, plainName(nameOf(row)), false);
+  const current = rows.filter((row) => row.replacedBy === undefined);
+  const groups = helpGroups(tool).filter((title) => current.some((row) => groupOf(row) === title));
+  const hasHeadings = groups[0] !== OTHERS && groups.length > 1;
+  const bodies = groups.map((title) => {
+    const cells = current.filter((row) => groupOf(row) === title).map(optionCells);
+    return (hasHeadings ? `| **${title}** | |\n` : '') + cells.join('');
   });
-  return `\n| Option | Description |\n|---|---|\n${bodies.join('')}`;
+  const deprecated = rows
+    .filter((row) => row.replacedBy !== undefined)
+    .map((row) => `\`${nameOf(row)}\` (use \`${row.replacedBy}\`)`);
+  const table = bodies.length === 0 ? '' : TABLE_HEAD + bodies.join('');
+  return table + (deprecated.length === 0 ? '' : `\nDeprecated: ${deprecated.join(', ')}.\n`);
+}
+
+/** Describes the rows that `isShared` rejects, and names the others after `label`. */
+function optionsOf(tool: string, all: readonly OptionRow[], label: string, isShared: (row: OptionRow) => boolean) {
+  const rows = all.filter((row) => !isImplied(row));
+  const own = rows.filter((row) => !isShared(row));
+  const shared = rows.filter(isShared);
+  return optionsTable(tool, own) + (shared.length === 0 ? '' : `\n${label} ${sharedNames(shared)}.\n`);
+}
+
+function subcommandsOf({ name, subcommands }: ToolTable): string {
+  const rows = subcommands.flatMap((sub) => sub.options).filter((row) => !isImplied(row) && !isCommon(row));
+  const repeated = [...Map.groupBy(rows, optionCells).values()].flatMap((same) => same.slice(1, 2));
+  const repeatedCells = new Set(repeated.map(optionCells));
+  const isShared = (row: OptionRow) => isCommon(row) || repeatedCells.has(optionCells(row));
+  const sections = subcommands.map((sub) => {
+    const word = sub.word === undefined ? '' : ` ${sub.word.name}`;
+    const what = sub.word === undefined ? '' : ` \`${sub.word.name}\`: ${sub.word.help}.`;
+    const head = `\n## ${name} ${sub.name}${word}\n\n${capitalized(sub.summary)}.${what}\n`;
+    return head + optionsOf(name, sub.options, 'Takes', isShared);
+  });
+  const below = repeated.length === 0 ? '' : ' and [Shared options](#shared-options)';
+  const shared = repeated.length === 0 ? '' : `\n## Shared options\n${optionsTable(name, repeated)}`;
+  return `See also ${COMMON_LINK}${below}.\n${sections.join('')}${shared}`;
 }
 
 function usageOf(table: ToolTable): string {
-  if (table.subcommands.length > 0) {
-    const subcommands = table.subcommands.map((sub) => {
-      const word = sub.word === undefined ? '' : ` ${sub.word.name}`;
-      const what = sub.word === undefined ? '' : `\n\`${sub.word.name}\`: ${sub.word.help}.\n`;
-      const head = `\n### ${table.name} ${sub.name}\n\n\`kts ${table.name} ${sub.name} [OPTIONS]${word}\`: ${sub.summary}.\n`;
-      return `${head}${what}${optionsTable(table.name, sub.options)}`;
-    });
-    return `## Subcommands\n${subcommands.join('')}`;
-  }
+  if (table.subcommands.length > 0) return subcommandsOf(table);
   const word = table.word === undefined ? '' : ` [${table.word.name}]`;
   const what = table.word === undefined ? '' : `\n\`${table.word.name}\`: ${table.word.help}.\n`;
-  return `## Options\n\n\`kts ${table.name} [OPTIONS]${word}\`\n${what}${optionsTable(table.name, table.options)}`;
+  const options = optionsOf(table.name, table.options, `${COMMON_LINK}:`, isCommon);
+  return `## Options\n\n\`kts ${table.name} [OPTIONS]${word}\`\n${what}${options}`;
 }
 
-function listed(words: readonly string[]): string {
-  return words.map((word) => `\`${word}\``).join(', ');
+function capitalized(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 /** The scripts that do not reproduce the output of the original. */
@@ -96,33 +157,24 @@ const OWN_SCRIPTS = new Map([
   ['connect-standalone', 'connect-standalone.sh'],
 ]);
 
-/** Describes the exit codes, and how the command behaves when it is called through Kafka's script name. */
-function scriptingSection(table: ToolTable): string {
-  const codes = `Exit codes: ${table.exitCodes ?? EXIT_CODES}.`;
-  if (classOfTool(table.name) === undefined) return `## In scripts\n\n${codes}\n`;
+/** Describes how the command behaves when it is called through the original's script name. */
+function scriptOf(table: ToolTable): string {
+  if (classOfTool(table.name) === undefined) return '';
   const own = OWN_SCRIPTS.get(table.name);
   if (own !== undefined)
-    return `## In scripts\n\n${codes} Through the \`${own}\` script of \`kts shims\`, every error exits with 1, and a signal with 128 plus its number.\n`;
+    return `\nThrough the \`${own}\` [shim](shims.md), every error exits with 1, and a signal with 128 plus its number.\n`;
   const script = `kafka-${table.name}.sh`.replace('kafka-zookeeper', 'zookeeper');
   const rows = [...table.options, ...table.subcommands.filter((sub) => !sub.ktsOnly).flatMap((sub) => sub.options)];
   // Some options are ktsOnly only after a subcommand, because Kafka's tool accepts them before it.
-  const known = new Set(rows.filter((row) => row.ktsOnly !== true).map((row) => row.names[0] as string));
-  const ktsOptions = [...new Set(rows.map((row) => row.names[0] as string))].filter((name) => !known.has(name));
+  const known = new Set(rows.filter((row) => row.ktsOnly !== true).map(nameOf));
+  const ownRows = rows.filter((row) => !isImplied(row) && !isCommon(row));
+  const ktsOptions = [...new Set(ownRows.map(nameOf))].filter((name) => !known.has(name));
   const subcommands = table.subcommands.filter((sub) => sub.ktsOnly).map((sub) => sub.name);
   const hasWord = table.word !== undefined && !table.takesCommand;
   const unknown = [...ktsOptions, ...subcommands, ...(hasWord ? [table.word?.name as string] : [])];
-  const isJoptsimple = table.parser === 'joptsimple';
-  const help = isJoptsimple ? 'on stderr, with exit code 1' : `on stdout, with exit code ${table.strictHelpExit ?? 0}`;
-  const lacks = unknown.length === 0 ? '' : ` Strict mode does not accept ${listed(unknown)}.`;
-  return `## In scripts
-
-${codes}
-
-When called as \`${script}\` (see [shims](shims.md)), the command runs in strict mode: it prints the same output as Kafka's tool and exits with 0 or 1. Its help is printed ${help}.${lacks}
-`;
+  const lacks = unknown.length === 0 ? '' : `, without ${listed(unknown)}`;
+  return `\n\`${script}\` runs it in [strict mode](../commands.md#default-mode-and-strict-mode)${lacks}.\n`;
 }
-
-const EXIT_CODES = '0 success, 1 failure, 2 invalid usage, 3 not found, 4 rejected, 5 unreachable, 6 partial success';
 
 /** Returns the notes of an existing page. */
 export function notesOf(page: string): string {
@@ -140,19 +192,31 @@ function existing(file: string): string {
 export function referencePage(table: ToolTable): string {
   const notes = notesOf(existing(pageFile(table.name)));
   const examples = table.examples.length === 0 ? '' : `\n\`\`\`\n${exampleLines(table.examples)}\`\`\`\n`;
+  const marked = notes === '' ? '' : `${NOTES}\n\n${notes}\n\n${NOTES_END}\n\n`;
+  const codes = table.exitCodes === undefined ? '' : `\nExit codes: ${table.exitCodes}.\n`;
   return `# kts ${table.name}
 
-${table.summary.charAt(0).toUpperCase()}${table.summary.slice(1)}.
+${capitalized(table.summary)}.
 ${examples}
-${NOTES}
-${notes === '' ? '' : `\n${notes}\n\n`}${NOTES_END}
-
-${wrapped(`${usageOf(table)}\n${scriptingSection(table)}`)}`;
+${marked}${wrapped(usageOf(table) + codes + scriptOf(table))}`;
 }
 
-/** Returns the index page, whose text above the command list is preserved. */
+/** Returns the index page. Its text above the common options is preserved. */
 export function frontPage(): string {
-  const [introduction = ''] = existing(FRONT_PAGE).split(LIST);
+  const [introduction = ''] = existing(FRONT_PAGE).split(GENERATED);
   const rows = ALL_TABLES.map(({ name, summary }) => `| [${name}](commands/${name}.md) | ${cell(summary)} |\n`);
-  return `${introduction.trimEnd()}\n\n${LIST}\n| Command | Description |\n|---|---|\n${rows.join('')}`;
+  return `${introduction.trimEnd()}
+
+${GENERATED}
+Every command takes \`--help\`, \`--version\` and \`--debug\`. A command's page names the others that it takes. \`--profile\` comes with
+the option that names a server, \`--command-property\` with \`--command-config\`, \`--json\` and \`--raw-csv\` with those formats of
+\`--output\`, \`--fields\` with \`--watch\`, and \`--from-beginning\` with \`--from\`.
+${TABLE_HEAD}${COMMON_ROWS.map(optionCells).join('')}| **Schema options** | |
+${DECODING.map(optionCells).join('')}| **Decoders** | |
+${DECODER_OPTIONS.map(optionCells).join('')}
+## All commands
+
+| Command | Description |
+|---|---|
+${rows.join('')}`;
 }
