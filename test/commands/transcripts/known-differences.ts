@@ -2,11 +2,11 @@
 
 /** Runs that are not replayed here. The keys of all these tables are `RUN` or `FILE RUN`. */
 export const ELSEWHERE: Readonly<Record<string, string>> = {
-  'daemon-flag': "handled by Kafka's shell script, and by the shim: test/commands/shims/command.test.ts",
+  'daemon-flag': "handled by Kafka's shell script, and by the shim: test/commands/shims/command.long.test.ts",
   'topics-closed-pipe': 'exits silently with 141, as the shell reports SIGPIPE: test/bin/closed-pipes.long.test.ts',
   'acls-remove-tty': 'the prompt and its replies: test/commands/acls/acls.test.ts',
   'acls-remove-tty-yes': 'the prompt and its replies: test/commands/acls/acls.test.ts',
-  'throughput-0': 'sends nothing until it is stopped: test/commands/perf-tools.test.ts',
+  'throughput-0': 'sends nothing until it is stopped: test/commands/perf-tools.long.test.ts',
   'consumer-closed-pipe': 'exits silently with 141, as the shell reports SIGPIPE: test/bin/closed-pipes.long.test.ts',
 };
 

@@ -54,7 +54,7 @@ const MIGRATION = guide('move/migration');
 const NOT_RUN: Readonly<Record<string, string>> = {
   'git clone <this repository> kts': 'the checkout exists',
   'cd kts': 'the shell starts in a folder with bin',
-  'npm start': 'installs and builds (test/bin/setup.test.ts); the test starts the node itself',
+  'npm start': 'installs and builds (test/bin/setup.long.test.ts); the test starts the node itself',
   'npm install git+https://HOST/PATH/kts.git': 'no such host; npm run package:check installs from git',
   'kts dump-log orders --from 10m --grep error':
     'the test broker has another data directory; test/commands/dump-log covers it',

@@ -1,4 +1,4 @@
-/** The thresholds of the checks of retention and compaction. real-node.test.ts has their lookups. */
+/** The thresholds of the checks of retention and compaction. real-node.long.test.ts has their lookups. */
 import { expect, it } from 'vitest';
 import { type Housekeeping, housekeepingOf, type LogConfigs } from '../../../../src/addons/diagnosis/logs/lookups.ts';
 import { exact } from '../../../../src/admin/completeness/measured.ts';

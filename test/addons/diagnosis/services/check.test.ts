@@ -1,4 +1,4 @@
-/** The thresholds of the checks of services. real-node.test.ts has their lookups. */
+/** The thresholds of the checks of services. real-node.long.test.ts has their lookups. */
 import { describe, expect, it } from 'vitest';
 import { NO_HISTORY } from '../../../../src/addons/diagnosis/groups/history.ts';
 import type { MirrorReport } from '../../../../src/addons/diagnosis/services/lookups.ts';
