@@ -13,14 +13,15 @@ import { createContext } from './start.ts';
 
 setKtsScript(join(installedPackages().resolve('kts/package.json'), '..', 'bin', 'kts.js'));
 
-const classes = commandClasses(builtInCommands((words) => createContext(words[0], words, hostIo)));
+const builtIn = builtInCommands((words) => createContext(words[0], words, hostIo));
 
 /** The oclif command classes by id, such as `topics` and `storage:format`. */
-export const commands = Object.fromEntries(classes.map((command) => [command.id, command]));
+export const commands = Object.fromEntries(commandClasses(builtIn).map((command) => [command.id, command]));
 
 /** Prints the same pages as `kts --help` and `kts COMMAND --help`. */
 export class Help extends PluginHelp {
   constructor(config: Config) {
-    super(config, { columns: PAGE_COLUMNS, colour: false, print: (text) => hostIo.stdout.write(text) });
+    const print = (text: string) => hostIo.stdout.write(text);
+    super(config, { tables: builtIn.tables, columns: PAGE_COLUMNS, colour: false, print });
   }
 }

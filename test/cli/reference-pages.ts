@@ -4,7 +4,6 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
-import { classOfTool } from '../../src/cli/java-classes.ts';
 import { helpGroupOf, helpGroups, OTHERS } from '../../src/cli/oclif/help-groups.ts';
 import { DECODER_OPTIONS, FROM, TO, WHERE } from '../../src/cli/options/records.ts';
 import { DECODING } from '../../src/cli/options/schemas.ts';
@@ -74,6 +73,7 @@ const listed = (words: readonly string[]) => words.map((word) => `\`${word}\``).
 const COMMON_ROWS = tool({
   name: '',
   parser: 'joptsimple',
+  group: 'Setup',
   summary: '',
   examples: [],
   options: [BROKERS, CONTROLLERS, COMMAND_CONFIG, ...TARGET_CLIENT, OUTPUT, WATCH, DRY_RUN, FROM, TO, WHERE, HELP],
@@ -159,7 +159,7 @@ const OWN_SCRIPTS = new Map([
 
 /** Describes how the command behaves when it is called through the original's script name. */
 function scriptOf(table: ToolTable): string {
-  if (classOfTool(table.name) === undefined) return '';
+  if (table.javaClasses === undefined) return '';
   const own = OWN_SCRIPTS.get(table.name);
   if (own !== undefined)
     return `\nThrough the \`${own}\` [shim](shims.md), every error exits with 1, and a signal with 128 plus its number.\n`;
@@ -204,7 +204,9 @@ ${marked}${wrapped(usageOf(table) + codes + scriptOf(table))}`;
 /** Returns the index page. Its text above the common options is preserved. */
 export function frontPage(): string {
   const [introduction = ''] = existing(FRONT_PAGE).split(GENERATED);
-  const rows = ALL_TABLES.map(({ name, summary }) => `| [${name}](commands/${name}.md) | ${cell(summary)} |\n`);
+  const rows = [...Map.groupBy(ALL_TABLES, ({ group }) => group)].map(
+    ([group, tables]) => `| ${group} | ${tables.map(({ name }) => `[${name}](commands/${name}.md)`).join(', ')} |\n`,
+  );
   return `${introduction.trimEnd()}
 
 ${GENERATED}
@@ -216,7 +218,9 @@ ${DECODING.map(optionCells).join('')}| **Decoders** | |
 ${DECODER_OPTIONS.map(optionCells).join('')}
 ## All commands
 
-| Command | Description |
+\`kts --help\` describes each in one line.
+
+| Group | Commands |
 |---|---|
 ${rows.join('')}`;
 }

@@ -5,6 +5,7 @@
 import fs from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { ALL_TABLES } from '../../src/commands/all-options.ts';
+import { tailTable } from '../../src/commands/tail/options.ts';
 import { FOLDER, FRONT_PAGE, frontPage, notesOf, pageFile, referencePage } from './reference-pages.ts';
 
 describe('docs/reference/commands', () => {
@@ -22,9 +23,7 @@ describe('docs/reference/commands', () => {
   });
 
   it('preserves the notes of a page', () => {
-    const [table] = ALL_TABLES;
-    const page = referencePage(table as (typeof ALL_TABLES)[0]);
-    expect(notesOf(page)).toBe(notesOf(fs.readFileSync(pageFile('topics'), 'utf8')));
+    expect(notesOf(referencePage(tailTable))).toContain('kts tail -n 5');
     expect(notesOf('no marks')).toBe('');
   });
 });

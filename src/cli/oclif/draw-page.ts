@@ -16,7 +16,7 @@ export async function drawPage(
   const print = (text: string) => {
     page += text;
   };
-  await new KtsHelp(tree, { ...settings, print }).showHelp([...words]);
+  await new KtsHelp(tree, { ...settings, tables, print }).showHelp([...words]);
   return page;
 }
 

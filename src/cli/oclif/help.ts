@@ -2,10 +2,10 @@
 import type { Command, Config, Interfaces } from '@oclif/core';
 import { CommandHelp, Help } from '@oclif/core/help';
 import { KAFKA_VERSION, KTS_VERSION } from '../../base/versions.ts';
+import type { ToolTable } from '../options/table.ts';
 import { wrapWords } from '../show/wrap-words.ts';
 import { ALIASES } from './aliases.ts';
 import { type Row, twoColumns, wrapCommand } from './lines.ts';
-import { CLOSING, EXAMPLES, OVERVIEW } from './overview.ts';
 
 /** Converts one of oclif's upper-case headings to sentence case. */
 function sentenceCase(header: string): string {
@@ -18,11 +18,20 @@ const EXAMPLE_INDENT = '    ';
 /** The maximum share of the width for option names, and for commands on the overview page. */
 const OPTIONS_SHARE = 0.45;
 const COMMANDS_SHARE = 0.6;
-const NAME_COLUMNS = Math.max(
-  ...Object.values(OVERVIEW)
-    .flatMap(Object.keys)
-    .map((name) => name.length),
-);
+/** The length of the longest command name. */
+const NAME_COLUMNS = 25;
+
+const EXAMPLES = [
+  'kts server-start',
+  'kts topics --create orders',
+  'echo hello | kts produce orders',
+  'kts consume orders --from-beginning',
+];
+
+const CLOSING = `kts COMMAND --help shows a command's options and examples.
+Commands connect to localhost:9092, unless you use -b HOST:PORT or a profile.
+Add --dry-run to preview a change, or --debug to see settings and requests.
+Exit: 0 ok, 1 failed, 2 usage, 3 not found, 4 rejected, 5 unreachable, 6 partial`;
 
 type Body = Parameters<CommandHelp['section']>[1];
 
@@ -73,6 +82,8 @@ export class ToolHelp extends CommandHelp {
 }
 
 export interface HelpSettings {
+  /** The built-in commands in the order of the overview, which is the only page that needs them. */
+  readonly tables?: readonly ToolTable[];
   readonly columns: number;
   readonly colour: boolean;
   readonly print: (text: string) => void;
@@ -81,6 +92,7 @@ export interface HelpSettings {
 export class KtsHelp extends Help {
   readonly #print: (text: string) => void;
   readonly #columns: number;
+  readonly #tables: readonly ToolTable[];
 
   constructor(config: Config, settings: HelpSettings) {
     const options: Partial<Interfaces.HelpOptions> = {
@@ -93,6 +105,7 @@ export class KtsHelp extends Help {
     this.CommandHelpClass = ToolHelp;
     this.#print = settings.print;
     this.#columns = settings.columns;
+    this.#tables = settings.tables ?? [];
   }
 
   override section(header: string, body: Body): string {
@@ -118,7 +131,10 @@ export class KtsHelp extends Help {
 
   protected override async showRootHelp(): Promise<void> {
     this.log(`kts ${KTS_VERSION}: Apache Kafka ${KAFKA_VERSION} in TypeScript. Usage: kts COMMAND [OPTIONS]`);
-    for (const [title, commands] of Object.entries(OVERVIEW)) this.showGroup(title, Object.entries(commands));
+    for (const [title, tables] of Map.groupBy(this.#tables, ({ group }) => group)) {
+      const rows = tables.map(({ name, summary }): Row => [name, summary]);
+      this.showGroup(title, rows);
+    }
     const aliases = [...ALIASES].map(([alias, words]): Row => [alias, `short for ${words.join(' ')}`]);
     this.showGroup('Aliases', aliases);
     this.log(`\n${this.section('Examples', EXAMPLES.join('\n'))}\n\n${CLOSING}`);

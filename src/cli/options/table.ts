@@ -93,10 +93,32 @@ export interface Example {
   readonly line: string;
 }
 
+/** The headings of `kts --help`. */
+type CommandGroup =
+  | 'Core commands'
+  | 'Records'
+  | 'Monitoring'
+  | 'Clusters'
+  | 'Security'
+  | 'Copies and backups'
+  | 'Schemas and connectors'
+  | 'Other group types'
+  | 'Troubleshooting'
+  | 'Tests and benchmarks'
+  | 'Replacements for other programs'
+  | 'Setup'
+  | 'Plugins';
+
 export interface ToolTable {
   readonly name: string;
   readonly parser: 'joptsimple' | 'argparse4j';
+  readonly group: CommandGroup;
+  /** At most 51 characters, so that the command's line in `kts --help` fits 80 columns. */
   readonly summary: string;
+  /** The classes of the Java program that the command replaces, newest first. It then has a shim and a strict mode. */
+  readonly javaClasses?: readonly [string, ...string[]];
+  /** Gives a strict mode to a command without `javaClasses`. Any other command always runs in default mode. */
+  readonly hasStrictMode?: true;
   readonly options: readonly OptionRow[];
   readonly subcommands: readonly Subcommand[];
   /** Groups of mutually exclusive options among those that precede the subcommand. */

@@ -64,6 +64,7 @@ export class Plugins {
     return this.#namesBelow('').map((name) => ({
       ...describe(name, name),
       parser: 'argparse4j',
+      group: 'Plugins',
       examples: [],
       subcommands: this.#namesBelow(`${name}:`).map((sub) => describe(`${name}:${sub}`, sub)),
     }));

@@ -16,7 +16,9 @@ import {
 export const aclsTable = tool({
   name: 'acls',
   parser: 'joptsimple',
-  summary: 'list, add and remove access control rules (ACLs)',
+  group: 'Security',
+  summary: 'list, add and remove access control rules',
+  javaClasses: ['org.apache.kafka.tools.AclCommand', 'kafka.admin.AclCommand'],
   word: { name: 'TOPIC', help: 'same as --topic', notWith: ['topic'] },
   options: [
     flag('--list', 'list the rules of the given resources, or all rules'),

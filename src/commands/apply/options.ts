@@ -14,7 +14,8 @@ import {
 export const applyTable = tool({
   name: 'apply',
   parser: 'joptsimple',
-  summary: 'make topics, configs, ACLs, quotas and connectors match a YAML file',
+  group: 'Clusters',
+  summary: 'make topics, configs and ACLs match a YAML file',
   word: { name: 'FILE', help: 'same as --file' },
   options: [
     value('--file', 'FILE', 'the cluster file, or - for standard input', { short: '-f', type: 'file', ktsOnly: true }),

@@ -29,7 +29,8 @@ function subcommand(name: string, summary: string, options: readonly OptionRow[]
 export const backupTable = tool({
   name: 'backup',
   parser: 'argparse4j',
-  summary: 'back up topics, configs and group offsets into a directory or S3, incrementally',
+  group: 'Copies and backups',
+  summary: 'back up a cluster to a directory or S3',
   options: [SHORT_HELP],
   subcommands: [
     subcommand('create', 'add a backup with the records since the previous one', [

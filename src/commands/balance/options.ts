@@ -14,7 +14,8 @@ import {
 export const balanceTable = tool({
   name: 'balance',
   parser: 'joptsimple',
-  summary: 'even out the replicas, leaders and bytes of the brokers, or drain a broker',
+  group: 'Clusters',
+  summary: 'even out replicas and leaders, or drain a broker',
   word: {
     name: 'TOPIC…',
     help: 'count and move only these topics, given as names or regexes (default: all)',

@@ -4,7 +4,9 @@ import { BOOTSTRAP, COMMAND_CONFIG, HELP, OUTPUT, tool, VERSION, WATCH } from '.
 export const brokerApiVersionsTable = tool({
   name: 'broker-api-versions',
   parser: 'joptsimple',
-  summary: 'list the APIs and API versions that each broker supports',
+  group: 'Troubleshooting',
+  summary: 'list the API versions that each broker supports',
+  javaClasses: ['org.apache.kafka.tools.BrokerApiVersionsCommand', 'kafka.admin.BrokerApiVersionsCommand'],
   options: [BOOTSTRAP, COMMAND_CONFIG, OUTPUT, WATCH, HELP, VERSION],
   examples: [{ what: 'check that the brokers are up, and see what they support', line: 'kts broker-api-versions' }],
 });

@@ -6,7 +6,8 @@ const KTS_ONLY = { ktsOnly: true } as const;
 export const certificatesTable = tool({
   name: 'certificates',
   parser: 'argparse4j',
-  summary: 'create and inspect TLS certificates for nodes and users',
+  group: 'Security',
+  summary: 'create and inspect TLS certificates',
   options: [SHORT_HELP],
   subcommands: [
     {

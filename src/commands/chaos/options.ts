@@ -4,7 +4,8 @@ import { flag, HELP, tool, VERSION, value } from '../../cli/options/table.ts';
 export const chaosTable = tool({
   name: 'chaos',
   parser: 'joptsimple',
-  summary: 'run a program against a failing test cluster, and check its output records',
+  group: 'Tests and benchmarks',
+  summary: 'test a program against a failing cluster',
   word: { name: '-- PROGRAM…', help: 'the program to test; it finds the cluster in KAFKA_BOOTSTRAP_SERVERS' },
   takesCommand: true,
   options: [

@@ -18,7 +18,9 @@ const list = (name: string, metavar: string, help: string): OptionRow => value(n
 export const clientMetricsTable = tool({
   name: 'client-metrics',
   parser: 'joptsimple',
-  summary: 'manage client metrics subscriptions, and show the metrics that clients push',
+  group: 'Monitoring',
+  summary: 'subscribe to client metrics, and show them',
+  javaClasses: ['org.apache.kafka.tools.ClientMetricsCommand'],
   word: { name: 'NAME', help: 'same as --name; with --clients, a client id', notWith: ['name', 'list'] },
   options: [
     flag('--list', 'list the subscription names'),

@@ -311,7 +311,9 @@ const STATUS: Subcommand = {
 export const clusterTable = tool({
   name: 'cluster',
   parser: 'argparse4j',
-  summary: 'run a multi-node cluster locally or over ssh; inspect or unregister nodes',
+  group: 'Clusters',
+  summary: 'list brokers; start, stop or diagnose a cluster',
+  javaClasses: ['org.apache.kafka.tools.ClusterTool', 'kafka.tools.ClusterTool'],
   strictHelpExit: 1,
   options: [SHORT_HELP],
   subcommands: [

@@ -4,7 +4,8 @@ import { flag, HELP, tool, VERSION } from '../../cli/options/table.ts';
 export const completionTable = tool({
   name: 'completion',
   parser: 'joptsimple',
-  summary: 'print a shell completion script for commands, options, topics and groups',
+  group: 'Setup',
+  summary: 'print a completion script for bash, zsh or fish',
   word: { name: 'bash|zsh|fish|powershell', help: 'the shell', isCheckedByCommand: true },
   options: [
     flag('--candidates', 'print the completions for the last argument after --; used by the scripts', {

@@ -18,7 +18,9 @@ const PRECONDITION = { ktsOnly: true, onlyWith: ['alter'] } as const;
 export const configsTable = tool({
   name: 'configs',
   parser: 'joptsimple',
-  summary: 'show and change the configs of topics, brokers, users and more',
+  group: 'Clusters',
+  summary: 'show and change configs, quotas and SCRAM users',
+  javaClasses: ['org.apache.kafka.tools.ConfigCommand', 'kafka.admin.ConfigCommand'],
   word: { name: 'NAME', help: 'the entity name; a topic unless --entity-type is given' },
   options: [
     flag('--describe', 'show the configs that are set'),

@@ -4,7 +4,9 @@ import { flag, HELP, tool } from '../../cli/options/table.ts';
 export const connectStandaloneTable = tool({
   name: 'connect-standalone',
   parser: 'joptsimple',
-  summary: 'run connectors from files in one Kafka Connect worker, with offsets in a local file',
+  group: 'Replacements for other programs',
+  summary: 'run connectors from files in a single worker',
+  javaClasses: ['org.apache.kafka.connect.cli.ConnectStandalone'],
   word: {
     name: 'FILE…',
     help: "the worker's connect-standalone.properties, then one .properties or .json file for each connector",

@@ -7,7 +7,9 @@ const KTS_ONLY = { ktsOnly: true } as const;
 export const connectTable = tool({
   name: 'connect',
   parser: 'joptsimple',
-  summary: 'run a Kafka Connect worker, without Java',
+  group: 'Schemas and connectors',
+  summary: 'run a Kafka Connect worker',
+  hasStrictMode: true,
   word: {
     name: 'connect-distributed.properties',
     help: "a configuration file with Kafka's keys; without one, the CONNECT_* variables are read",

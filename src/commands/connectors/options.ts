@@ -35,6 +35,7 @@ function subcommand(name: string, summary: string, word: Subcommand['word'], row
 export const connectorsTable = tool({
   name: 'connectors',
   parser: 'argparse4j',
+  group: 'Schemas and connectors',
   summary: 'manage the connectors of a Kafka Connect cluster',
   options: [SHORT_HELP],
   subcommands: [

@@ -6,7 +6,9 @@ import { BOOTSTRAP, flag, HELP, sameAs, tool, VERSION, value } from '../../cli/o
 export const consoleConsumerTable = tool({
   name: 'console-consumer',
   parser: 'joptsimple',
+  group: 'Core commands',
   summary: 'print the records of a topic',
+  javaClasses: ['org.apache.kafka.tools.consumer.ConsoleConsumer', 'kafka.tools.ConsoleConsumer'],
   word: sameAs('--topic', 'TOPIC'),
   options: [
     value('--topic', 'NAME', 'the topic to read'),

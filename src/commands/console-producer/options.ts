@@ -5,7 +5,9 @@ import { BOOTSTRAP, DRY_RUN, flag, HELP, maybe, sameAs, tool, VERSION, value } f
 export const consoleProducerTable = tool({
   name: 'console-producer',
   parser: 'joptsimple',
-  summary: 'send the lines of standard input to a topic',
+  group: 'Core commands',
+  summary: 'send standard input to a topic',
+  javaClasses: ['org.apache.kafka.tools.ConsoleProducer', 'kafka.tools.ConsoleProducer'],
   word: sameAs('--topic', 'TOPIC'),
   options: [
     value('--topic', 'NAME', 'the topic to write to', { required: true }),

@@ -5,7 +5,9 @@ import { BOOTSTRAP, flag, HELP, sameAs, tool, VERSION, value } from '../../cli/o
 export const consoleShareConsumerTable = tool({
   name: 'console-share-consumer',
   parser: 'joptsimple',
-  summary: 'print the records of a topic as a member of a share group',
+  group: 'Other group types',
+  summary: 'print records as a member of a share group',
+  javaClasses: ['org.apache.kafka.tools.consumer.ConsoleShareConsumer'],
   word: sameAs('--topic', 'TOPIC'),
   options: [
     value('--topic', 'NAME', 'the topic to read'),

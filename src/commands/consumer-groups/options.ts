@@ -5,7 +5,9 @@ import { flag, maybe, tool, value } from '../../cli/options/table.ts';
 export const consumerGroupsTable = tool({
   name: 'consumer-groups',
   parser: 'joptsimple',
+  group: 'Core commands',
   summary: 'list, describe, reset and delete consumer groups',
+  javaClasses: ['org.apache.kafka.tools.consumer.group.ConsumerGroupCommand', 'kafka.admin.ConsumerGroupCommand'],
   word: { name: 'GROUP…', help: 'same as --group', notWith: ['group', 'all-groups', 'list', 'validate-regex'] },
   options: [
     flag('--list', 'list the consumer groups'),

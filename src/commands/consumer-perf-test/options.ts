@@ -15,7 +15,9 @@ import {
 export const consumerPerfTestTable = tool({
   name: 'consumer-perf-test',
   parser: 'joptsimple',
+  group: 'Tests and benchmarks',
   summary: 'measure consumer throughput',
+  javaClasses: ['org.apache.kafka.tools.ConsumerPerformance', 'kafka.tools.ConsumerPerformance'],
   word: sameAs('--topic', 'TOPIC'),
   options: [
     value('--topic', 'NAME', 'the topic to read'),

@@ -21,7 +21,8 @@ export const FILTER_DECODING = [...DECODING, ...DECODER_OPTIONS];
 export const copyTable = tool({
   name: 'copy',
   parser: 'joptsimple',
-  summary: 'copy a topic within a cluster or to another cluster',
+  group: 'Copies and backups',
+  summary: 'copy a topic within a cluster or to another one',
   word: { name: 'FROM TO', help: 'the source and target topics; when copying to another cluster, TO defaults to FROM' },
   options: [
     { ...argumentOption('--topic', 'the source topic, instead of the argument FROM'), many: false, once: true },

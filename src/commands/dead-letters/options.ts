@@ -20,7 +20,8 @@ const ONCE = { once: true, ktsOnly: true } as const;
 export const deadLettersTable: ToolTable = tool({
   name: 'dead-letters',
   parser: 'joptsimple',
-  summary: 'group the dead letters of a topic by error, and replay them',
+  group: 'Copies and backups',
+  summary: 'group failed records by error, and replay them',
   word: { name: 'TOPIC', help: 'the dead-letter or retry topic' },
   options: [
     { ...argumentOption('--topic', 'the topic, instead of the argument'), many: false, once: true },

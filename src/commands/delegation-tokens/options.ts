@@ -15,7 +15,9 @@ import {
 export const delegationTokensTable = tool({
   name: 'delegation-tokens',
   parser: 'joptsimple',
+  group: 'Security',
   summary: 'create, renew, expire and list delegation tokens',
+  javaClasses: ['org.apache.kafka.tools.DelegationTokenCommand', 'kafka.admin.DelegationTokenCommand'],
   options: [
     flag('--create', 'create a token'),
     flag('--renew', 'extend the expiry time of a token'),

@@ -14,7 +14,9 @@ import {
 export const deleteRecordsTable = tool({
   name: 'delete-records',
   parser: 'joptsimple',
-  summary: 'delete the oldest records of partitions, up to an offset',
+  group: 'Records',
+  summary: 'delete records, and keep their topic',
+  javaClasses: ['org.apache.kafka.tools.DeleteRecordsCommand', 'kafka.admin.DeleteRecordsCommand'],
   word: { name: 'TOPIC:PARTITION:OFFSET…', help: 'delete the records before this offset; may be repeated' },
   options: [
     value(

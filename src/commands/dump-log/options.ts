@@ -7,7 +7,9 @@ const STRING_DECODER = 'org.apache.kafka.tools.api.StringDecoder';
 export const dumpLogTable = tool({
   name: 'dump-log',
   parser: 'joptsimple',
-  summary: 'print the contents of log segments, indexes and snapshots, without a broker',
+  group: 'Troubleshooting',
+  summary: 'print log segments, indexes and snapshots',
+  javaClasses: ['org.apache.kafka.tools.DumpLogSegments', 'kafka.tools.DumpLogSegments'],
   word: { name: 'FILE|DIR|TOPIC …', help: 'files, directories, or topics in --data-dir' },
   options: [
     value('--files', 'FILE,…', 'the files to print: .log .checkpoint .index .timeindex .txnindex .snapshot', {

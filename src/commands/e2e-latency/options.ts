@@ -6,7 +6,9 @@ const BYTES = { type: 'int32', default: '0' } as const;
 export const e2eLatencyTable = tool({
   name: 'e2e-latency',
   parser: 'joptsimple',
-  summary: 'measure end-to-end latency from producer to consumer',
+  group: 'Tests and benchmarks',
+  summary: 'measure the latency from producer to consumer',
+  javaClasses: ['org.apache.kafka.tools.EndToEndLatency', 'kafka.tools.EndToEndLatency'],
   word: sameAs('--topic', 'TOPIC'),
   options: [
     value('--topic', 'NAME', 'the topic to use', { required: true }),

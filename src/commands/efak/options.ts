@@ -4,7 +4,9 @@ import { HELP, tool, VERSION } from '../../cli/options/table.ts';
 export const efakTable = tool({
   name: 'efak',
   parser: 'joptsimple',
-  summary: "ke.sh: run the dashboard in the background with EFAK's configuration",
+  group: 'Replacements for other programs',
+  summary: "run the dashboard with EFAK's configuration",
+  hasStrictMode: true,
   worksBare: true,
   word: {
     name: 'start|stop|restart|status',

@@ -20,7 +20,8 @@ export const CLUSTER_OPTIONS = [
 export const exportTable = tool({
   name: 'export',
   parser: 'joptsimple',
-  summary: 'write the records of topics as JSON lines that kts import can restore',
+  group: 'Copies and backups',
+  summary: 'write the records of topics as JSON lines',
   word: { name: 'TOPIC…', help: TOPIC_PATTERNS },
   options: [
     value('--file', 'FILE', 'write to this file, compressed if its name ends in .gz or .zst', {

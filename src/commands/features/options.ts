@@ -11,7 +11,9 @@ const UNSAFE = flag('--unsafe', 'allow a downgrade that loses metadata');
 export const featuresTable = tool({
   name: 'features',
   parser: 'argparse4j',
+  group: 'Clusters',
   summary: "show and change the cluster's feature levels",
+  javaClasses: ['org.apache.kafka.tools.FeatureCommand', 'kafka.admin.FeatureCommand'],
   options: IN_FRONT,
   exclusive: [ONE_BOOTSTRAP],
   subcommands: [

@@ -4,7 +4,9 @@ import { flag, HELP, tool, VERSION, value } from '../../cli/options/table.ts';
 export const flumeNgTable = tool({
   name: 'flume-ng',
   parser: 'joptsimple',
-  summary: 'run an Apache Flume agent file, without Flume or Java',
+  group: 'Replacements for other programs',
+  summary: 'run an Apache Flume agent file',
+  javaClasses: ['org.apache.flume.node.Application'],
   worksBare: true,
   word: { name: 'agent', help: 'run an agent until it is stopped', isCheckedByCommand: true },
   options: [

@@ -14,6 +14,7 @@ import {
 export const generateTable = tool({
   name: 'generate',
   parser: 'joptsimple',
+  group: 'Records',
   summary: 'write sample records to a topic',
   word: { name: 'TOPIC', help: 'the topic to write to' },
   options: [

@@ -15,7 +15,9 @@ import {
 export const getOffsetsTable = tool({
   name: 'get-offsets',
   parser: 'joptsimple',
-  summary: 'print the end offsets of partitions, their start offsets, or the offsets at a time',
+  group: 'Records',
+  summary: 'print offsets: the first, the last or at a time',
+  javaClasses: ['org.apache.kafka.tools.GetOffsetShell', 'kafka.tools.GetOffsetShell'],
   word: sameAs('--topic', 'TOPIC'),
   options: [
     value('--topic', 'PATTERN', 'a topic name, or a regular expression that matches whole names (default: all topics)'),

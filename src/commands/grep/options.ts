@@ -23,6 +23,7 @@ export const grepTable = tool({
   name: 'grep',
   exitCodes: '0 a record matched, 1 no record matched, 2 error, 6 some records could not be searched',
   parser: 'joptsimple',
+  group: 'Records',
   summary: 'search the records of topics',
   word: {
     name: 'PATTERN TOPIC…',

@@ -4,7 +4,9 @@ import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, OUTPUT, tool, VERSION, value, WA
 export const groupsTable = tool({
   name: 'groups',
   parser: 'joptsimple',
-  summary: 'list groups of every type: consumer, share, streams and Kafka Connect',
+  group: 'Other group types',
+  summary: 'list groups of every type',
+  javaClasses: ['org.apache.kafka.tools.GroupsCommand'],
   worksBare: true,
   options: [
     flag('--list', 'list the groups (the default; required in strict mode)'),

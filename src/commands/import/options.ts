@@ -14,7 +14,8 @@ import {
 export const importTable = tool({
   name: 'import',
   parser: 'joptsimple',
-  summary: 'restore topics from kts export, kcat -J or other JSON lines',
+  group: 'Copies and backups',
+  summary: 'load JSON lines into topics',
   word: { name: 'FILE…', help: 'files or pipes, optionally compressed with gzip or zstd (default: standard input)' },
   options: [
     value('--topic', 'NAME', 'send all records to this topic instead of the topics that they name', { ktsOnly: true }),

@@ -4,7 +4,9 @@ import { HELP, tool, VERSION } from '../../cli/options/table.ts';
 export const jpsTable = tool({
   name: 'jps',
   parser: 'joptsimple',
-  summary: "list this user's running nodes and tools, followed by the output of Java's jps",
+  group: 'Replacements for other programs',
+  summary: "list your running nodes and tools like Java's jps",
+  hasStrictMode: true,
   word: {
     name: '-- OPTIONS',
     help: "the options of Java's jps: -q pids only, -l full class names, -m program arguments, -v JVM arguments",

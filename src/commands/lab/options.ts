@@ -4,7 +4,8 @@ import { flag, HELP, tool, VERSION, value } from '../../cli/options/table.ts';
 export const labTable: ReturnType<typeof tool> = tool({
   name: 'lab',
   parser: 'joptsimple',
-  summary: 'start a temporary cluster, and inspect it in the browser',
+  group: 'Tests and benchmarks',
+  summary: 'learn Kafka by watching the inside of a cluster',
   options: [
     value('--port', 'PORT', 'the port of the first broker (default: 9092 if it is free, or else a free port)', {
       type: 'int32',

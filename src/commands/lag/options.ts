@@ -4,7 +4,8 @@ import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, OUTPUT, tool, VERSION, value, WA
 export const lagTable = tool({
   name: 'lag',
   parser: 'joptsimple',
-  summary: 'show how far groups are behind, in records and in time',
+  group: 'Monitoring',
+  summary: 'show group lag in records and in time',
   word: { name: 'GROUP…', help: "group names, or quoted patterns such as 'billing-*' (default: all groups)" },
   exitCodes:
     '0 success, 1 lag may be above --max, 2 usage, 3 not found, 4 rejected, 5 unreachable, 6 some lag is unknown',

@@ -14,7 +14,9 @@ import {
 export const leaderElectionTable = tool({
   name: 'leader-election',
   parser: 'joptsimple',
+  group: 'Clusters',
   summary: 'run a preferred or unclean leader election',
+  javaClasses: ['org.apache.kafka.tools.LeaderElectionCommand', 'kafka.admin.LeaderElectionCommand'],
   word: { name: 'TOPIC', help: 'same as --topic' },
   options: [
     value(

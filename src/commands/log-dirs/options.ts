@@ -4,7 +4,9 @@ import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, OUTPUT, tool, VERSION, value, WA
 export const logDirsTable = tool({
   name: 'log-dirs',
   parser: 'joptsimple',
-  summary: "show the brokers' log directories and the size of each partition",
+  group: 'Monitoring',
+  summary: 'show the disk usage of brokers and partitions',
+  javaClasses: ['org.apache.kafka.tools.LogDirsCommand', 'kafka.admin.LogDirsCommand'],
   word: { name: 'TOPIC…', help: 'a topic, in addition to --topic-list; may be repeated' },
   options: [
     flag('--describe', 'describe the log directories (the default; required in strict mode)'),

@@ -5,7 +5,9 @@ import { DRY_RUN, flag, OUTPUT, SHORT_HELP, SUMMARY_OUTPUT, tool, value, WATCH }
 export const metadataQuorumTable = tool({
   name: 'metadata-quorum',
   parser: 'argparse4j',
-  summary: 'describe the controller quorum, and add or remove voters',
+  group: 'Clusters',
+  summary: 'describe the quorum; add or remove controllers',
+  javaClasses: ['org.apache.kafka.tools.MetadataQuorumCommand', 'kafka.admin.MetadataQuorumCommand'],
   options: IN_FRONT,
   exclusive: [{ ...ONE_BOOTSTRAP, oneRequired: true }],
   subcommands: [

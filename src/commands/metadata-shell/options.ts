@@ -4,7 +4,9 @@ import { SHORT_HELP, tool, value } from '../../cli/options/table.ts';
 export const metadataShellTable = tool({
   name: 'metadata-shell',
   parser: 'argparse4j',
-  summary: 'browse cluster metadata like a file system, without a broker',
+  group: 'Troubleshooting',
+  summary: 'browse cluster metadata like a file system',
+  javaClasses: ['org.apache.kafka.shell.MetadataShell'],
   word: { name: 'COMMAND …', help: 'ls, cat, tree or find, with paths; omit it for an interactive shell' },
   takesCommand: true,
   strictHelpExit: 1,

@@ -4,7 +4,9 @@ import { flag, HELP, tool, value } from '../../cli/options/table.ts';
 export const mirrorMakerTable = tool({
   name: 'mirror-maker',
   parser: 'joptsimple',
-  summary: 'run the flows of a MirrorMaker 2 file, exactly once and without Java',
+  group: 'Replacements for other programs',
+  summary: 'run a MirrorMaker 2 properties file',
+  javaClasses: ['org.apache.kafka.connect.mirror.MirrorMaker'],
   word: { name: 'mm2.properties', help: "MirrorMaker's configuration file", isCheckedByCommand: true },
   options: [
     value('--clusters', 'CLUSTER…', 'run only the flows and heartbeats into these clusters', { many: true }),

@@ -43,7 +43,8 @@ function subcommand(
 export const mirrorTable = tool({
   name: 'mirror',
   parser: 'argparse4j',
-  summary: 'keep another cluster in step with this one, with exact group offsets',
+  group: 'Copies and backups',
+  summary: 'replicate topics and offsets to another cluster',
   options: [SHORT_HELP],
   subcommands: [
     subcommand(

@@ -6,7 +6,9 @@ const PAIR = 'KEY=VALUE';
 export const producerPerfTestTable = tool({
   name: 'producer-perf-test',
   parser: 'argparse4j',
+  group: 'Tests and benchmarks',
   summary: 'measure producer throughput and latency',
+  javaClasses: ['org.apache.kafka.tools.ProducerPerformance'],
   word: sameAs('--topic', 'TOPIC'),
   strictHelpExit: 1,
   options: [

@@ -6,7 +6,8 @@ const own = { ktsOnly: true } as const;
 export const profileTable = tool({
   name: 'profile',
   parser: 'joptsimple',
-  summary: 'save connection settings as named profiles, and switch between them',
+  group: 'Setup',
+  summary: 'save connection settings, and switch clusters',
   word: { name: 'list|use|leave|set|remove [NAME]', help: 'the action and the profile name' },
   options: [
     value('--bootstrap-server', 'HOST:PORT,…', "with set: the profile's brokers", own),

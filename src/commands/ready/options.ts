@@ -13,7 +13,8 @@ import {
 export const readyTable = tool({
   name: 'ready',
   parser: 'joptsimple',
-  summary: 'wait until a broker responds, for scripts and health checks',
+  group: 'Monitoring',
+  summary: 'wait until a broker responds',
   word: sameAs('--bootstrap-server', 'HOST:PORT'),
   options: [
     value('--timeout', 'TIME', 'the maximum time to wait, such as 5s, 500ms or 1m', { default: '30s', ktsOnly: true }),

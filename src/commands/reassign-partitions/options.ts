@@ -15,7 +15,9 @@ import {
 export const reassignPartitionsTable = tool({
   name: 'reassign-partitions',
   parser: 'joptsimple',
-  summary: 'move partitions between brokers and log directories',
+  group: 'Clusters',
+  summary: 'move partitions between brokers and directories',
+  javaClasses: ['org.apache.kafka.tools.reassign.ReassignPartitionsCommand', 'kafka.admin.ReassignPartitionsCommand'],
   word: { name: 'TOPIC…', help: 'with --generate: a topic to move, instead of --topics-to-move-json-file' },
   options: [
     flag('--generate', 'propose a reassignment plan without moving anything'),

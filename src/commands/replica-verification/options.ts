@@ -4,7 +4,9 @@ import { BROKERS, COMMAND_CONFIG, flag, HELP, tool, VERSION, value } from '../..
 export const replicaVerificationTable = tool({
   name: 'replica-verification',
   parser: 'joptsimple',
-  summary: 'continuously verify that the replicas of each partition hold the same data',
+  group: 'Troubleshooting',
+  summary: 'verify that replicas hold the same data',
+  javaClasses: ['org.apache.kafka.tools.ReplicaVerificationTool', 'kafka.tools.ReplicaVerificationTool'],
   options: [
     value('--topics-include', 'REGEX', 'verify the topics that match this regex', { default: '.*' }),
     value('--time', 'MS', 'start at this timestamp, at the latest offset (-1), or at the earliest (-2)', {

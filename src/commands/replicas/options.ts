@@ -15,7 +15,8 @@ import {
 export const replicasTable: ToolTable = tool({
   name: 'replicas',
   parser: 'joptsimple',
-  summary: "show the offsets and leader epochs of a partition's replicas side by side",
+  group: 'Troubleshooting',
+  summary: "show a partition's replicas side by side",
   word: sameAs('--topic', 'TOPIC'),
   exitCodes: '0 success, 2 usage, 3 not found, 4 rejected, 5 unreachable, 6 some values are unknown',
   options: [

@@ -18,7 +18,8 @@ const ktsOnly = true;
 export const restoreTable = tool({
   name: 'restore',
   parser: 'joptsimple',
-  summary: 'restore topics and exact group offsets from the directory or bucket of kts backup',
+  group: 'Copies and backups',
+  summary: 'restore topics and group offsets from a backup',
   word: {
     name: 'DIR',
     help: 'the directory of the backups, or s3://BUCKET/PREFIX',

@@ -7,7 +7,9 @@ const KTS_ONLY = { ktsOnly: true } as const;
 export const schemaRegistryTable = tool({
   name: 'schema-registry',
   parser: 'joptsimple',
-  summary: "run a schema registry with Confluent's REST API",
+  group: 'Schemas and connectors',
+  summary: 'run a schema registry',
+  hasStrictMode: true,
   word: {
     name: 'schema-registry.properties',
     help: "a configuration file with Confluent's keys; without one, the SCHEMA_REGISTRY_* variables are read",

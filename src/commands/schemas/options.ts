@@ -43,6 +43,7 @@ function subcommand(name: string, summary: string, word: [string, string], optio
 export const schemasTable = tool({
   name: 'schemas',
   parser: 'argparse4j',
+  group: 'Schemas and connectors',
   summary: 'manage the schemas in a schema registry',
   options: [SHORT_HELP],
   subcommands: [

@@ -4,7 +4,9 @@ import { flag, tool, VERSION, value } from '../../cli/options/table.ts';
 export const serverStartTable = tool({
   name: 'server-start',
   parser: 'joptsimple',
-  summary: 'run a node',
+  group: 'Core commands',
+  summary: 'run a broker, a controller or both',
+  javaClasses: ['kafka.Kafka'],
   word: {
     name: 'server.properties',
     help: 'the configuration file; without one, a broker starts on localhost:9092 and keeps its data in your home directory',

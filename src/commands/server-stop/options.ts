@@ -4,7 +4,9 @@ import { DRY_RUN, HELP, SUMMARY_OUTPUT, tool, VERSION, value } from '../../cli/o
 export const serverStopTable = tool({
   name: 'server-stop',
   parser: 'joptsimple',
-  summary: "stop the current user's nodes",
+  group: 'Clusters',
+  summary: 'stop your nodes on this machine',
+  hasStrictMode: true,
   worksBare: true,
   word: {
     name: 'NODE…',

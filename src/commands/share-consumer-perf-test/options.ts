@@ -6,7 +6,9 @@ const INT32 = { type: 'int32' } as const;
 export const shareConsumerPerfTestTable = tool({
   name: 'share-consumer-perf-test',
   parser: 'joptsimple',
+  group: 'Tests and benchmarks',
   summary: 'measure share consumer throughput',
+  javaClasses: ['org.apache.kafka.tools.ShareConsumerPerformance'],
   word: sameAs('--topic', 'TOPIC'),
   options: [
     value('--topic', 'NAME', 'the topic to read', { required: true }),

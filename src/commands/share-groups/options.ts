@@ -5,7 +5,9 @@ import { flag, tool, value } from '../../cli/options/table.ts';
 export const shareGroupsTable = tool({
   name: 'share-groups',
   parser: 'joptsimple',
+  group: 'Other group types',
   summary: 'list, describe, reset and delete share groups',
+  javaClasses: ['org.apache.kafka.tools.consumer.group.ShareGroupCommand'],
   word: { name: 'GROUP…', help: 'same as --group', notWith: ['group', 'all-groups', 'list'] },
   options: [
     flag('--list', 'list the share groups'),

@@ -4,7 +4,6 @@ import { EXIT } from '../../base/kts-error.ts';
 import { singleQuoted } from '../../base/shell-words.ts';
 import { Command } from '../../cli/command.ts';
 import { CommandError, usageError } from '../../cli/command-error.ts';
-import { classOfTool } from '../../cli/java-classes.ts';
 import { SHIM_MARK, type ShimFile, shimFiles } from '../../cli/shim-files.ts';
 import { findProgram, linkProgram, programPaths } from '../../runtime/node/node-children.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
@@ -38,12 +37,11 @@ export default class Shims extends Command<readonly string[]> {
     const paths = { node, args, java, env };
     const { scripts, nodes } = zookeeperScripts(paths);
     const others = { scripts: new Map([...scripts, ...efakScripts(paths)]), nodes };
-    const tools = ALL_TABLES.map(({ name }) => name).filter(
-      (name) =>
-        !others.scripts.has(name) &&
-        !OTHER_NAMES.includes(name) &&
-        (classOfTool(name) !== undefined || WITHOUT_CLASS.includes(name)),
-    );
+    const tools = ALL_TABLES.filter(
+      ({ name, javaClasses }) => javaClasses !== undefined || WITHOUT_CLASS.includes(name),
+    )
+      .map(({ name }) => name)
+      .filter((name) => !others.scripts.has(name) && !OTHER_NAMES.includes(name));
     const isWindows = nodeProcesses.platform === 'win32';
     const files = [...shimFiles(tools, paths, others), ...(isWindows ? batchFiles(tools, paths) : [])];
     if (!this.options.has('force')) this.#checkNoForeignScripts(directory, files);

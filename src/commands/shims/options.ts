@@ -4,7 +4,8 @@ import { flag, HELP, tool, VERSION } from '../../cli/options/table.ts';
 export const shimsTable = tool({
   name: 'shims',
   parser: 'joptsimple',
-  summary: "install kafka-topics.sh and Kafka's other scripts, so that existing scripts run unchanged",
+  group: 'Setup',
+  summary: "install kafka-topics.sh and Kafka's other scripts",
   word: { name: 'DIRECTORY', help: 'the directory for the scripts; created if necessary' },
   options: [
     flag('--home', 'lay out DIRECTORY as a Kafka home: the scripts in bin, and sample files in config and conf', {

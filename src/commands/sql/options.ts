@@ -5,6 +5,7 @@ import { BOOTSTRAP, COMMAND_CONFIG, HELP, OUTPUT, tool, VERSION, value, WATCH } 
 export const sqlTable = tool({
   name: 'sql',
   parser: 'joptsimple',
+  group: 'Records',
   summary: 'query the records of topics with SQL',
   word: {
     name: 'QUERY',

@@ -7,7 +7,9 @@ const RELEASE = value('--release-version', 'VERSION', 'use the feature levels of
 export const storageTable = tool({
   name: 'storage',
   parser: 'argparse4j',
+  group: 'Core commands',
   summary: "format and inspect a node's log directories",
+  javaClasses: ['kafka.tools.StorageTool'],
   options: [SHORT_HELP],
   subcommands: [
     {

@@ -6,7 +6,9 @@ import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, sameAs, tool, VERSION, value } f
 export const streamsApplicationResetTable = tool({
   name: 'streams-application-reset',
   parser: 'joptsimple',
-  summary: 'reset a Kafka Streams application so that it reprocesses its input',
+  group: 'Other group types',
+  summary: 'make a Streams application reprocess its input',
+  javaClasses: ['org.apache.kafka.tools.StreamsResetter', 'kafka.tools.StreamsResetter'],
   worksBare: true,
   word: sameAs('--application-id', 'APPLICATION'),
   options: [

@@ -5,7 +5,9 @@ import { flag, tool, value } from '../../cli/options/table.ts';
 export const streamsGroupsTable = tool({
   name: 'streams-groups',
   parser: 'joptsimple',
+  group: 'Other group types',
   summary: 'list, describe, reset and delete streams groups',
+  javaClasses: ['org.apache.kafka.tools.streams.StreamsGroupCommand'],
   word: { name: 'GROUP…', help: 'same as --group', notWith: ['group', 'all-groups', 'list'] },
   options: [
     flag('--list', 'list the streams groups'),

@@ -6,7 +6,8 @@ const ktsOnly = true;
 export const tailSourceTable = tool({
   name: 'tail-source',
   parser: 'joptsimple',
-  summary: 'follow log files into a topic, each line exactly once',
+  group: 'Schemas and connectors',
+  summary: 'follow log files into a topic',
   word: { name: 'FILE…', help: "files or globs; quote a glob, such as '/var/log/*.log', to follow new files too" },
   options: [
     value('--topic', 'NAME', 'the topic for the lines', { required: true, ktsOnly }),

@@ -20,7 +20,8 @@ import { BOOTSTRAP, COMMAND_CONFIG, HELP, tool, VERSION, value } from '../../cli
 export const tailTable = tool({
   name: 'tail',
   parser: 'joptsimple',
-  summary: 'print the newest records of topics',
+  group: 'Records',
+  summary: 'print or follow the newest records of topics',
   word: { name: 'TOPIC…', help: TOPIC_PATTERNS },
   options: [
     value('--lines', 'N', 'print the last N records of each topic', {

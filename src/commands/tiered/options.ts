@@ -23,7 +23,8 @@ const word = {
 export const tieredTable = tool({
   name: 'tiered',
   parser: 'argparse4j',
-  summary: "list and restore the topics in the bucket of a lost cluster's tiered storage",
+  group: 'Copies and backups',
+  summary: 'restore topics from the bucket of tiered storage',
   options: [SHORT_HELP],
   subcommands: [
     {

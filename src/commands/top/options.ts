@@ -4,7 +4,8 @@ import { BOOTSTRAP, COMMAND_CONFIG, HELP, OUTPUT, tool, VERSION, value, WATCH } 
 export const topTable = tool({
   name: 'top',
   parser: 'joptsimple',
-  summary: 'show a live view of topic throughput, group lag and brokers',
+  group: 'Monitoring',
+  summary: 'show a live view of throughput, lag and brokers',
   options: [
     value('--interval', 'SECONDS', 'the time between samples (default: 2 for the live view, otherwise 1)', {
       short: '-d',

@@ -15,7 +15,9 @@ import {
 export const topicsTable = tool({
   name: 'topics',
   parser: 'joptsimple',
-  summary: 'create, list, describe, alter, empty and delete topics',
+  group: 'Core commands',
+  summary: 'create, list, describe, alter and delete topics',
+  javaClasses: ['org.apache.kafka.tools.TopicCommand', 'kafka.admin.TopicCommand'],
   word: {
     name: 'TOPIC…',
     help: 'one or more topics, each as for --topic',

@@ -33,7 +33,9 @@ function command(name: string, summary: string, options: readonly OptionRow[]): 
 export const transactionsTable = tool({
   name: 'transactions',
   parser: 'argparse4j',
-  summary: 'list and describe transactions, and abort hanging ones',
+  group: 'Troubleshooting',
+  summary: 'inspect transactions, and abort hanging ones',
+  javaClasses: ['org.apache.kafka.tools.TransactionsCommand'],
   strictHelpExit: 1,
   strictVersionNote: ` (Commit:${KAFKA_COMMIT})`,
   options: [SHORT_HELP, flag('--version', 'print the version', { short: '-v' }), ...CONNECTION],

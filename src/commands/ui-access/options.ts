@@ -6,7 +6,8 @@ const many = { ktsOnly: true, many: true } as const;
 export const uiAccessTable = tool({
   name: 'ui-access',
   parser: 'joptsimple',
-  summary: "manage the dashboard's accounts, roles and API tokens",
+  group: 'Security',
+  summary: "manage the dashboard's accounts, roles and tokens",
   word: {
     name: 'ACTION [NAME]',
     help: 'list, audit, add-account, set-account, reset-password, remove-account, set-role, remove-role, add-token or remove-token',

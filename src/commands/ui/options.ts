@@ -18,6 +18,7 @@ const FILE = { ktsOnly: true, type: 'file' } as const;
 export const uiTable = tool({
   name: 'ui',
   parser: 'joptsimple',
+  group: 'Monitoring',
   summary: 'run the web dashboard',
   options: [
     value('--port', 'PORT', 'the port to listen on; 0 picks a free port (default: 8048)', {

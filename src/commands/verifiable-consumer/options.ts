@@ -6,7 +6,9 @@ const NUMBER = { type: 'int32' } as const;
 export const verifiableConsumerTable = tool({
   name: 'verifiable-consumer',
   parser: 'argparse4j',
-  summary: 'consume as a group member, and print every event as JSON',
+  group: 'Tests and benchmarks',
+  summary: 'print the events of a group member as JSON',
+  javaClasses: ['org.apache.kafka.tools.VerifiableConsumer'],
   word: sameAs('--topic', 'TOPIC'),
   strictHelpExit: 1,
   options: [

@@ -6,7 +6,9 @@ const NUMBER = { type: 'int32' } as const;
 export const verifiableProducerTable = tool({
   name: 'verifiable-producer',
   parser: 'argparse4j',
-  summary: 'produce increasing numbers, and print the result of each as JSON',
+  group: 'Tests and benchmarks',
+  summary: 'produce numbers, and print each result as JSON',
+  javaClasses: ['org.apache.kafka.tools.VerifiableProducer'],
   word: sameAs('--topic', 'TOPIC'),
   strictHelpExit: 1,
   options: [

@@ -4,7 +4,9 @@ import { BOOTSTRAP, flag, SHORT_HELP, sameAs, tool, value } from '../../cli/opti
 export const verifiableShareConsumerTable = tool({
   name: 'verifiable-share-consumer',
   parser: 'argparse4j',
-  summary: 'consume as a share group member, and print every event as JSON',
+  group: 'Tests and benchmarks',
+  summary: 'print the events of a share group member as JSON',
+  javaClasses: ['org.apache.kafka.tools.VerifiableShareConsumer'],
   word: sameAs('--topic', 'TOPIC'),
   strictHelpExit: 1,
   options: [

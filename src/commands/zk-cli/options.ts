@@ -4,7 +4,9 @@ import { HELP, tool, VERSION } from '../../cli/options/table.ts';
 export const zkCliTable = tool({
   name: 'zk-cli',
   parser: 'joptsimple',
-  summary: 'zkCli.sh: browse the cluster metadata as a ZooKeeper tree',
+  group: 'Replacements for other programs',
+  summary: 'browse cluster metadata like zkCli.sh',
+  hasStrictMode: true,
   worksBare: true,
   word: {
     name: '-- [-server HOST:PORT] [COMMAND]',

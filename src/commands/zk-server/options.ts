@@ -4,7 +4,9 @@ import { HELP, tool, VERSION } from '../../cli/options/table.ts';
 export const zkServerTable = tool({
   name: 'zk-server',
   parser: 'joptsimple',
-  summary: 'zkServer.sh: start, stop, restart or check one member of an ensemble',
+  group: 'Replacements for other programs',
+  summary: 'start, stop or check a controller like zkServer.sh',
+  hasStrictMode: true,
   worksBare: true,
   word: {
     name: 'start|start-foreground|stop|restart|status [zoo.cfg]',

@@ -4,7 +4,9 @@ import { flag, tool, VERSION, value } from '../../cli/options/table.ts';
 export const zookeeperServerStartTable = tool({
   name: 'zookeeper-server-start',
   parser: 'joptsimple',
-  summary: 'run a controller from a zoo.cfg or zookeeper.properties',
+  group: 'Replacements for other programs',
+  summary: "run a controller with ZooKeeper's configuration",
+  javaClasses: ['org.apache.zookeeper.server.quorum.QuorumPeerMain', 'org.apache.zookeeper.server.ZooKeeperServerMain'],
   word: { name: 'zookeeper.properties', help: 'dataDir, clientPort and the server.N lines of the ensemble' },
   options: [
     value('--override', 'KEY=VALUE', 'override a property of the file; may be repeated', { many: true }),

@@ -6,6 +6,7 @@ import { redactArguments } from '../../../src/cli/redact-secrets.ts';
 import { commandContext } from '../../support/run-tool.ts';
 
 const { options: ROWS } = tool({
+  group: 'Records',
   name: 'x',
   parser: 'joptsimple',
   summary: '',

@@ -21,9 +21,7 @@ describe('the command tree', () => {
   it('contains every command, each with an option table', async () => {
     const tree = await loadCommandTree({ tables: ALL_TABLES });
     const names = tree.commandIDs.filter((id) => !id.includes(':'));
-    expect(names.sort(), 'a command of command-table.ts has its options in src/commands/all-options.ts').toEqual(
-      Object.keys(COMMANDS).sort(),
-    );
+    expect(names.sort()).toEqual(Object.keys(COMMANDS).sort());
     for (const name of names) expect((await COMMANDS[name]?.())?.default.table.name).toBe(name);
   });
 
@@ -61,9 +59,7 @@ describe('the overview page', () => {
   it('describes every command and alias once, within 80 columns', async () => {
     const page = await pageOf();
     expect(page.split('\n').filter((line) => line.length > 80)).toEqual([]);
-    expect(namesIn(page).sort(), 'each has a line in src/cli/oclif/overview.ts').toEqual(
-      [...Object.keys(COMMANDS), ...ALIASES.keys()].sort(),
-    );
+    expect(namesIn(page).sort()).toEqual([...Object.keys(COMMANDS), ...ALIASES.keys()].sort());
   });
 
   it('starts with the core commands', async () => {
