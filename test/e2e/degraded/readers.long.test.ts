@@ -1,6 +1,6 @@
 /**
  * Every reading command and dashboard route against unhealthy clusters. Each answer must be right, or say what is missing.
- * rows.test.ts checks that the table is complete.
+ * rows.long.test.ts checks that the table is complete.
  */
 import fs from 'node:fs';
 import path from 'node:path';

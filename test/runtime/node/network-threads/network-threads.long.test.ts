@@ -1,4 +1,4 @@
-/** Connections whose sockets are in real threads. node-tls.test.ts covers their handshakes. */
+/** Connections whose sockets are in real threads. node-tls.long.test.ts covers their handshakes. */
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import fs from 'node:fs';
