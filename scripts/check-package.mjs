@@ -1,6 +1,6 @@
 // Checks the packages as users get them, from their tarballs. Ends with `N passed, N failed`.
 //
-//   npm run package:check -- [installs] [libraries] [bundlers] [managers]
+//   npm run package:check -- [installs] [git] [libraries] [bundlers] [managers]
 import fs from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
@@ -8,19 +8,17 @@ import { ROOT } from './build/files.ts';
 import { checkBundlers } from './package-checks/bundlers.ts';
 import { withCluster } from './package-checks/cluster.ts';
 import { check, counts, run, work } from './package-checks/harness.ts';
-import { checkInstalls } from './package-checks/installs.mjs';
+import { checkGitInstall, checkInstalls } from './package-checks/installs.mjs';
 import { checkLibraries } from './package-checks/libraries.ts';
 import { checkPackageManagers } from './package-checks/package-managers.ts';
 import { createProject } from './package-checks/project.ts';
 
 process.on('exit', () => fs.rmSync(work, { recursive: true, force: true }));
 
-const GROUPS = {
-  installs: checkInstalls,
-  libraries: checkLibraries,
-  bundlers: checkBundlers,
-  managers: checkPackageManagers,
-};
+const INSTALL_GROUPS = { installs: checkInstalls, git: checkGitInstall };
+/** These groups need the client packages, a running node and a project with the bundlers. */
+const SERVICE_GROUPS = { libraries: checkLibraries, bundlers: checkBundlers, managers: checkPackageManagers };
+const GROUPS = { ...INSTALL_GROUPS, ...SERVICE_GROUPS };
 const selected = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(GROUPS);
 const unknown = selected.find((name) => !Object.hasOwn(GROUPS, name));
 if (unknown !== undefined) {
@@ -32,7 +30,9 @@ const copy = path.join(work, 'checkout');
 
 /** Returns a copy of the checkout. Packing rebuilds dist/, which a running node or another check may be using. */
 function copyOfCheckout() {
-  const skipped = new Set(['.git', 'dist', 'node_modules', 'release', 'test'].map((name) => path.join(ROOT, name)));
+  const skipped = new Set(
+    ['.git', 'dist', 'node_modules', 'release', 'site', 'test'].map((name) => path.join(ROOT, name)),
+  );
   fs.cpSync(ROOT, copy, { recursive: true, filter: (file) => !skipped.has(file) });
   fs.symlinkSync(path.join(ROOT, 'node_modules'), path.join(copy, 'node_modules'), 'junction');
   return copy;
@@ -70,12 +70,15 @@ check('the tarball holds the build with its types, the pages, the examples, and 
   }
 });
 
-check('the client packages build', () => run(process.execPath, ['scripts/build-client.ts', work], ROOT));
+for (const name of selected) INSTALL_GROUPS[name]?.();
 
-await withCluster(path.join(copy, 'bin', 'kts.js'), () => {
-  check('the three packages install side by side', createProject);
-  for (const name of selected) GROUPS[name]();
-});
+if (selected.some((name) => name in SERVICE_GROUPS)) {
+  check('the client packages build', () => run(process.execPath, ['scripts/build-client.ts', work], ROOT));
+  await withCluster(path.join(copy, 'bin', 'kts.js'), () => {
+    check('the three packages install side by side', createProject);
+    for (const name of selected) SERVICE_GROUPS[name]?.();
+  });
+}
 
 console.log(`${counts.passed} passed, ${counts.failed} failed`);
 process.exitCode = counts.failed === 0 ? 0 : 1;

@@ -9,6 +9,7 @@ import {
   fetchAvro,
   fetchConnect,
   fetchConnectPlugin,
+  fetchFlume,
   fetchKafka,
   fetchKerberos,
   fetchKoffi,
@@ -28,33 +29,31 @@ function installKerberos(env: NodeJS.ProcessEnv): string[] {
   const leftOut: string[] = [];
   if (installKcat() && installKcatKerberos()) env['KTS_TEST_KCAT_KERBEROS'] = '1';
   else leftOut.push("kcat with Kerberos: it needs Cyrus SASL's GSSAPI plugin");
-  const koffi = fetchKoffi();
-  if (koffi !== null) env['KTS_TEST_KOFFI'] = koffi;
-  else leftOut.push('Kerberos through koffi: npm could not install it');
   return leftOut;
 }
 
 /** Installs only what the test files can need, sets their variables in `env`, and returns what is missing. */
 export function installPrograms(files: readonly string[], env: NodeJS.ProcessEnv): string[] {
   const leftOut: string[] = [];
-  const mayRun = (name: string) => files.some((file) => file.includes(name));
+  const mayRun = (...names: string[]) => files.some((file) => names.some((name) => file.includes(name)));
   if (installKcat()) env['KTS_TEST_KCAT'] = '1';
   else leftOut.push('kcat: not on this machine and apt could not install it');
   const jars = fetchKafka();
   if (jars !== null) env['KTS_TEST_KAFKA_JARS'] = jars;
   else leftOut.push("Kafka's own tools: they need java, and mvn once for the jars");
   // Fetch the jars here, because Maven's repository does not support two test files doing so at once.
-  if (mayRun('formatted') || mayRun('old-brokers')) for (const version of FORMER_KAFKAS) fetchKafka(version);
+  if (mayRun('formatted', 'old-brokers')) for (const version of FORMER_KAFKAS) fetchKafka(version);
   if (mayRun('mirror-maker') && jars !== null) fetchMirrorMaker();
-  if (mayRun('tiered') && jars !== null && fetchKafka(AIVEN_KAFKA_VERSION) !== null) fetchAivenPlugin();
-  if (mayRun('connect')) {
-    if (!installPostgres()) leftOut.push('PostgreSQL: not on this machine and apt could not install it');
-    if (jars !== null) {
-      fetchConnect();
+  if (mayRun('flume') && jars !== null) fetchFlume();
+  if (mayRun('tiered-exchange') && jars !== null && fetchKafka(AIVEN_KAFKA_VERSION) !== null) fetchAivenPlugin();
+  if (mayRun('connect') && !installPostgres())
+    leftOut.push('PostgreSQL: not on this machine and apt could not install it');
+  if (jars !== null) {
+    if (mayRun('connect-worker', 'connect-data', 'debezium')) fetchConnect();
+    if (mayRun('connect-data', 'debezium'))
       for (const plugin of ['debezium', 'jdbc'] as const) fetchConnectPlugin(plugin);
-    }
   }
-  if (mayRun('clients')) {
+  if (mayRun('/clients', 'secured-clients')) {
     const found = fetchClients();
     env['KTS_TEST_CLIENTS'] = JSON.stringify(found.clients);
     leftOut.push(...found.leftOut);
@@ -69,7 +68,7 @@ export function installPrograms(files: readonly string[], env: NodeJS.ProcessEnv
     if (avro !== null) env['KTS_TEST_AVRO_JARS'] = avro;
     else leftOut.push('Apache Avro: it needs a JDK, and mvn once for the jars');
   }
-  if (mayRun('protobuf') || mayRun('json-schema') || mayRun('connect-registry')) {
+  if (mayRun('protobuf', 'json-schema', 'connect-registry')) {
     const python = fetchSchemaPython();
     if (python !== null) env['KTS_TEST_SCHEMA_PYTHON'] = python;
     else leftOut.push("Google's protobuf and jsonschema: they need python3 with venv, and pip once");
@@ -79,13 +78,18 @@ export function installPrograms(files: readonly string[], env: NodeJS.ProcessEnv
     if (python !== null) env['KTS_TEST_PYTEST_PYTHON'] = python;
     else leftOut.push('the pytest fixtures: they need python3 with venv, and pip once');
   }
-  if (mayRun('s3') || mayRun('tiered')) {
+  if (mayRun('s3')) {
     const weed = fetchSeaweed();
     if (weed !== null) env['KTS_TEST_WEED'] = weed;
     else leftOut.push('SeaweedFS: it needs weed on the PATH, or micromamba once');
   }
   if (mayRun('kerberos')) leftOut.push(...installKerberos(env));
-  const wanted = (['streams', 'flink', 'spring'] as const).filter(mayRun);
+  if (mayRun('kerberos-process')) {
+    const koffi = fetchKoffi();
+    if (koffi !== null) env['KTS_TEST_KOFFI'] = koffi;
+    else leftOut.push('Kerberos through koffi: npm could not install it');
+  }
+  const wanted = (['streams', 'flink', 'spring'] as const).filter((name) => mayRun(name));
   for (const name of fetchApplications(wanted, env)) leftOut.push(`${name}: it needs a JDK, and mvn once for the jars`);
   return leftOut;
 }

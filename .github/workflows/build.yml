@@ -18,12 +18,13 @@ concurrency:
 jobs:
   checks:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with: { node-version: 24 }
-      - run: .ci/run
+      # A release, which is a tag, gets the full level.
+      - run: .ci/run ${{ github.ref_type == 'tag' && '--full' || '' }}
 
   platform:
     name: ${{ matrix.target }}

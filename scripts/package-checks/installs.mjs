@@ -169,7 +169,9 @@ export function checkInstalls() {
     const commonJs = "console.log(Object.keys(new (require('kafkajs').Kafka)({ brokers: [] }).admin()).join())";
     expectMatch(run(process.execPath, ['--no-experimental-require-module', '-e', commonJs], aliased), /createTopics/);
   });
+}
 
+export function checkGitInstall() {
   check('it installs from a git repository, built', () => {
     const other = path.join(work, 'from-git');
     fs.mkdirSync(other);

@@ -18,6 +18,12 @@ export function suiteOf(file: string): Suite {
   return file.endsWith('.long.test.ts') ? 'long' : 'main';
 }
 
+/** The long, browser and conformance files that `.ci/run` runs. `.ci/run --full` also runs every other one. */
+export function shortLevelFiles(): string[] {
+  const lines = fs.readFileSync('.ci/short-level.txt', 'utf8').split('\n');
+  return lines.map((line) => line.trim()).filter((line) => line !== '' && !line.startsWith('#'));
+}
+
 /**
  * Returns the files of a suite, or those that vitest's `filters` match. A filter that matches nothing in that suite
  * selects from the others, and one that matches no file at all is an error.

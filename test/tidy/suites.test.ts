@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { selectFiles } from '../support/suites.ts';
+import { selectFiles, shortLevelFiles, suiteOf, testFiles } from '../support/suites.ts';
 
 const MAIN = 'test/a/pages.test.ts';
 const LONG = 'test/a/slow.long.test.ts';
@@ -28,4 +28,14 @@ it.each([
 
 it('fails if one of several names matches no file', () => {
   expect(() => selectFiles(FILES, 'main', [MAIN, 'test/a/slow.test.ts'])).toThrow("matches 'test/a/slow.test.ts'");
+});
+
+it("lists only existing files in CI's short level, each once", () => {
+  const listed = shortLevelFiles();
+  const existing = new Set(testFiles());
+  expect(listed.filter((file, index) => !existing.has(file) || listed.indexOf(file) !== index)).toEqual([]);
+});
+
+it("lists files of every slow suite in CI's short level, which runs the whole main suite anyway", () => {
+  expect(new Set(shortLevelFiles().map(suiteOf))).toEqual(new Set(['long', 'browser', 'conformance']));
 });
