@@ -7,7 +7,6 @@
  * ```
  */
 import '../runtime/process/check-node-version.ts';
-import { isObject } from '../base/is-object.ts';
 import { createLogger, type Logger, SILENT_LOGGER } from '../base/logger.ts';
 import { nearestWord } from '../base/nearest.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
@@ -93,7 +92,7 @@ export async function startBroker(options: BrokerOptions = {}): Promise<Broker> 
       port: options.port ?? 0,
       controllerPort: 0,
       overrides,
-      checkConfig: (config) => checkMisplacedConfigs(options, config),
+      checkConfig: (config) => checkUnknownOptions(options, config),
       runtime: {
         ...nodeRuntime,
         ...(options.dataDirectory === undefined && { files: unsyncedFiles(nodeRuntime.files) }),
@@ -222,15 +221,10 @@ const DIRECTORY = /^(?:(?:data|log|kafka)[-_.]?)*(?:dirs?|directory|path|folder)
 
 /**
  * Rejects misspelt options: a misspelt `dataDirectory` would select a temporary directory, whose data is lost. Names
- * that resemble no option are ignored, because programs may pass a shared settings object.
+ * that resemble no option only cause a warning, because programs may pass a shared settings object.
  */
 function checkNames(options: BrokerOptions): void {
   const names: readonly string[] = OPTION_NAMES;
-  // A list is a shared setting for clients, such as kafkajs's.
-  const { brokers } = options as { readonly brokers?: unknown };
-  if (typeof brokers === 'number' && brokers > 1) {
-    emitWarning(`startBroker() ignores brokers: ${brokers} and starts one; use startCluster() from kts/testing`);
-  }
   const given = Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [name]));
   for (const name of given) {
     if (names.includes(name)) continue;
@@ -240,29 +234,22 @@ function checkNames(options: BrokerOptions): void {
   }
 }
 
-/** Reports broker configs outside `properties`, as in `{ config: { … } }`. A security config stops the start. */
-async function checkMisplacedConfigs(options: BrokerOptions, config: BrokerConfig): Promise<void> {
+/** Warns about each unknown option. An option that asks for security stops the start. */
+async function checkUnknownOptions(options: BrokerOptions, config: BrokerConfig): Promise<void> {
   const names: readonly string[] = [...OPTION_NAMES, 'connect', 'ui'];
   for (const [name, option] of Object.entries(options)) {
-    if (names.includes(name)) continue;
-    const { brokerConfigsIn, enablesSecurity, lacksProtection } = await import('../config/rules/misplaced-configs.ts');
-    if (lacksProtection(name, option, config)) reportMissingProtection(name, option);
-    const configs = brokerConfigsIn(name, option).filter(([key]) => options.properties?.[key] === undefined);
-    if (configs.length === 0) continue;
-    const keys = configs.map(([key]) => key).join(', ');
-    const message = `${name} is not an option of startBroker() and has no effect; move ${keys} to the properties option`;
-    if (configs.some(enablesSecurity)) throw new ConfigError(message);
-    emitWarning(message);
+    if (names.includes(name) || option === undefined) continue;
+    const { lacksProtection, securityKeysIn } = await import('../config/rules/misplaced-configs.ts');
+    const problem = `${name} is not an option of startBroker()`;
+    if (lacksProtection(name, option, config))
+      throw new ConfigError(`${problem}, so the broker would be unprotected; use startCluster() from kts/testing`);
+    const keys = securityKeysIn(name, option).filter((key) => options.properties?.[key] === undefined);
+    if (keys.length > 0)
+      throw new ConfigError(`${problem} and has no effect; move ${keys.join(', ')} to the properties option`);
+    emitWarning(
+      `${problem} and has no effect; put broker configs in the properties option, or use startCluster() from kts/testing for several brokers or security`,
+    );
   }
-}
-
-/** kafkajs's `ssl` and any object get only a warning, because they may be meant for a client of another cluster. */
-function reportMissingProtection(name: string, option: unknown): void {
-  const problem = `${name} is not an option of startBroker()`;
-  const advice = 'use startCluster() from kts/testing';
-  if (name !== 'ssl' && !isObject(option))
-    throw new ConfigError(`${problem}, so the broker would be unprotected; ${advice}`);
-  emitWarning(`${problem} and does not protect the broker; remove it, or ${advice}`);
 }
 
 function overridesOf(properties: BrokerOptions['properties'] = {}): ReadonlyMap<string, string> {

@@ -99,7 +99,6 @@ import { LINE_SLACK_BYTES } from '../../src/commands/console-producer/feed.ts';
 import { MAX_FILE_SERIES } from '../../src/commands/tail-source/metrics.ts';
 import { BROKER_KEYS } from '../../src/config/keys/broker-keys.ts';
 import { KTS_BROKER_KEYS, SET_ASIDE_BYTES, STALL_TIMEOUT } from '../../src/config/keys/kts-keys.ts';
-import * as misplaced from '../../src/config/rules/misplaced-configs.ts';
 import { MAX_RECORDS_PER_USER_OPERATION } from '../../src/controller/operation.ts';
 import { TIME_LIMIT_MS as TOPIC_PATTERNS_TIME_LIMIT_MS } from '../../src/coordinator/group/consumer/topic-patterns.ts';
 import {
@@ -410,7 +409,6 @@ The avro, http, netcat and syslog sources apply these limits each on their own.
 | Limit | Value | When it is exceeded |
 |---|---|---|
 | Brokers of a test cluster | ${count(MAX_BROKERS)} | The cluster does not start. |
-| Text or list in an unknown option of \`startBroker()\` | ${size(misplaced.MAX_TEXT_LENGTH)}, ${count(misplaced.MAX_LIST_LENGTH)} items | It counts as the program's own data, and is not checked for misplaced broker configs. |
 | Entries in the request log, one for each request and one for each of its partitions | ${count(MAX_LOG_ENTRIES)} | The oldest are dropped, and a query that may have missed one fails. |
 | Request to the control API | ${size(MAX_CONTROL_BODY_BYTES)} | The request fails with status 413. |
 | Input records per second of a chaos run | ${count(MAX_CHAOS_RATE)} | The run does not start. |

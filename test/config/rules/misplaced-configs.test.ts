@@ -1,30 +1,18 @@
 import { expect, it } from 'vitest';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
-import {
-  brokerConfigsIn,
-  lacksProtection,
-  MAX_LIST_LENGTH,
-  MAX_TEXT_LENGTH,
-} from '../../../src/config/rules/misplaced-configs.ts';
+import { lacksProtection, securityKeysIn } from '../../../src/config/rules/misplaced-configs.ts';
 import { embeddedProperties } from '../../../src/server/embedded-default.ts';
 
-const LINE = 'num.partitions=3\n';
-
 it.each([
-  ['text', MAX_TEXT_LENGTH, (length: number) => LINE.padEnd(length, '#')],
-  ['buffer', MAX_TEXT_LENGTH, (length: number) => Buffer.from(LINE.padEnd(length, '#'))],
-  ['list', MAX_LIST_LENGTH, (length: number) => [LINE, ...Array(length - 1).fill('')]],
-])('searches a %s only up to its limit', (_, limit, optionOf) => {
-  expect(brokerConfigsIn('config', optionOf(limit))).toEqual([['num.partitions', '3']]);
-  expect(brokerConfigsIn('config', optionOf(limit + 1))).toEqual([]);
-});
-
-it.each(['ssl.client.auth required ', 'listeners SSL://a:1, B://b:2'])('finds the config in %j', (text) => {
-  expect(brokerConfigsIn('config', text)).toHaveLength(1);
-});
-
-it('does not mistake a title with a comma for a config', () => {
-  expect(brokerConfigsIn('title', 'authorizer.class.name unset, so all is allowed')).toEqual([]);
+  ['listeners', ['PLAINTEXT://:0', 'SASL_SSL://:0'], ['listeners']],
+  ['config', { 'security.inter.broker.protocol': 'SSL', 'num.partitions': 3 }, ['security.inter.broker.protocol']],
+  ['config', 'num.partitions=3\nssl.client.auth required ', ['ssl.client.auth']],
+  ['kafka', { config: 'authorizer.class.name=A' }, ['authorizer.class.name']],
+  ['config', { 'authorizer.class.name': '', 'ssl.client.auth': 'none' }, []],
+  ['client', { 'security.protocol': 'SASL_SSL', 'sasl.jaas.config': 'login' }, []],
+  ['title', 'authorizer.class.name unset, so all is allowed', []],
+])('finds the security keys in %s: %j', (name, option, keys) => {
+  expect(securityKeysIn(name, option)).toEqual(keys);
 });
 
 const PREFIXED = { 'listener.name.plaintext.ssl.client.auth': 'required' };
@@ -39,8 +27,8 @@ it.each([
   ['tls', 'mutual', 'PLAINTEXT', PREFIXED, true],
   ['tls', 'true', 'PLAINTEXT', {}, true],
   ['tls', 'False', 'PLAINTEXT', {}, false],
-  ['ssl', true, 'PLAINTEXT', {}, true],
-  ['ssl', { ca: 'x' }, 'SSL', {}, false],
+  ['ssl', true, 'PLAINTEXT', {}, false],
+  ['tls', { ca: 'x' }, 'PLAINTEXT', {}, false],
   ['sasl', true, 'SSL', {}, true],
   ['sasl', 'oauthbearer', 'SSL', {}, true],
   ['sasl', 'none', 'SSL', {}, false],

@@ -42,17 +42,11 @@ describe('the package as a program uses it', () => {
     [{ 'ssl.client.auth': 'required' }, 'move ssl.client.auth to the properties option'],
     [{ listeners: ['SASL_SSL://:0'] }, 'move listeners to the properties option'],
     [{ config: new Map([['listener.name.a.ssl.client.auth', 'required']]) }, 'move listener.name.a.ssl.client.auth'],
-    [{ authorizerClassName: 'A' }, 'move authorizer.class.name'],
     [{ kafka: { env: { KAFKA_SASL_ENABLED_MECHANISMS: 'PLAIN' } } }, 'move sasl.enabled.mechanisms'],
-    [{ config: ['KAFKA_CFG_AUTHORIZER_CLASS_NAME=A'] }, 'move authorizer.class.name'],
     [{ config: '\ufeffauthorizer.class.name: A' }, 'move authorizer.class.name'],
     [{ config: 'path=C:\\users\nlisteners PLAINTEXT://:0,\\\n  SSL://:0' }, 'move listeners'],
     [{ config: { 'create.topic.policy.class.name': 'A' } }, 'move create.topic.policy.class.name'],
-    [{ alterConfigPolicyClassName: 'A' }, 'move alter.config.policy.class.name'],
     [{ env: { KAFKA_LISTENER_NAME_A__B_SSL_CLIENT_AUTH: 'required' } }, 'move listener.name.a_b.ssl.client.auth'],
-    [{ config: Buffer.from('listeners=SSL://:0') }, 'move listeners'],
-    [{ config: [['ssl.client.auth', ' required']] }, 'move ssl.client.auth'],
-    [{ security_inter_broker_protocol: 'SSL' }, 'move security.inter.broker.protocol'],
     [{ tls: true }, 'tls is not an option of startBroker(), so the broker would be unprotected'],
     [{ sasl: 'plain', properties: { 'sasl.enabled.mechanisms': 'PLAIN' } }, 'use startCluster()'],
     [
@@ -62,7 +56,6 @@ describe('the package as a program uses it', () => {
     // The properties have an authorizer, so the node itself checks it.
     [{ acls: [], properties: { 'authorizer.class.name': 'A' } }, 'needs a Java plugin'],
     [{ 'KAFKA_LISTENER_NAME_A_SCRAM-SHA-256_SASL_JAAS_CONFIG': 'x' }, 'move listener.name.a.scram-sha-256'],
-    [{ config: 'ssl.client.auth required' }, 'move ssl.client.auth'],
     // The worker's configs are left to Connect, so the later check of the properties fails.
     [{ connect: { 'ssl.client.auth': 'required' }, properties: { a: [] } }, 'property a must be'],
     // The node itself validates the number.
@@ -71,37 +64,21 @@ describe('the package as a program uses it', () => {
     await expect(startBroker(options as object)).rejects.toThrow(message);
   });
 
-  it('ignores an unrelated option when it starts a broker', async () => {
-    await using broker = await startBroker({
-      retries: 3,
-      tls: false,
-      config: { 'sasl.jaas.config': 'login' },
-    } as object);
-    expect(broker.bootstrapServers).toMatch(/:\d+$/);
-  });
-
   it.each([
-    [{ listeners: 'PLAINTEXT://ssl-test:0' }, 'move listeners to the properties option'],
-    [{ 'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,SSL:SSL' }, 'move listener.security.protocol.map'],
-    [
-      {
-        brokers: 3,
-        title: 'authorizer.class.name is not set: x',
-        http: { maxConnections: 10, sslClientAuth: 'required' },
-      },
-      'use startCluster()',
-    ],
-    [{ config: 'listener.security.protocol.map=SSL\\:SSL' }, 'move listener.security.protocol.map'],
-    [{ sasl: { mechanism: 'plain' } }, 'sasl is not an option of startBroker() and does not protect the broker'],
-    [{ tls: { key: 'k', cert: 'c' } }, 'tls is not an option of startBroker() and does not protect the broker'],
-    [{ ssl: true }, 'ssl is not an option of startBroker() and does not protect the broker'],
-    [{ authorizerClassName: false }, 'move authorizer.class.name'],
-    [{ config: { 'num.partitions': 3 } }, 'move num.partitions to the properties option'],
-  ])('warns that it ignores %j', async (options, advice) => {
+    { brokers: 3 },
+    { tls: false },
+    { ssl: true },
+    { sasl: { mechanism: 'plain' } },
+    { listeners: 'PLAINTEXT://ssl-test:0' },
+    { config: 'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SSL\\:SSL' },
+    { config: { 'num.partitions': 3, 'sasl.jaas.config': 'login' } },
+  ])('warns that it ignores %j', async (options) => {
     const warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
     onTestFinished(() => warned.mockRestore());
     await using _broker = await startBroker(options as object);
-    expect(warned.mock.calls.map(([message]) => message)).toEqual([expect.stringContaining(advice)]);
+    expect(warned.mock.calls.map(([message]) => message)).toEqual([
+      expect.stringContaining(`${Object.keys(options)} is not an option of startBroker() and has no effect`),
+    ]);
   });
 
   it('adds the topic or group to an error', async () => {
