@@ -75,7 +75,7 @@ async function requireTopics(cluster: ClusterClient, topics: readonly string[]):
 }
 
 function withQuotedColumns(coverage: TopicCoverage, quotes: QuoteWatch): TopicCoverage {
-  const quotedColumns = [...new Set([...quotes.mismatchesOf(coverage.topic), ...(coverage.quotedColumns ?? [])])];
+  const quotedColumns = [...new Set([...quotes.quotedColumnsOf(coverage.topic), ...(coverage.quotedColumns ?? [])])];
   return quotedColumns.length === 0 ? coverage : { ...coverage, quotedColumns };
 }
 

@@ -1,57 +1,85 @@
 /**
- * Detects queries whose result depends on JSON quotes. A key or value with a string schema is decoded as `"a"`, which
+ * Detects queries whose result may depend on JSON quotes. A key or value with a string schema is decoded as `"a"`, which
  * SQLite finds equal to neither the field `a` nor the plain key `a`.
+ *
+ * A column is reported if it holds a JSON string, and the statement does more with it than list or count it, compare
+ * it with a literal or pass it to `unquote`.
  */
-
-import { isJsonString, isQuoted } from '../../base/json-escapes.ts';
-import { tryOr } from '../../base/try-or.ts';
+import { stringContent } from '../../base/json-escapes.ts';
+import { getOrCreate } from '../../base/maps.ts';
 import type { Chunk } from './row-chunks.ts';
 import type { Statement } from './statement.ts';
 import type { TableLayout } from './table-layout.ts';
-import { type ColumnUse, findTextComparisons } from './text-comparisons.ts';
-import type { Origin, TextColumn } from './text-origins.ts';
+import { is, type Token } from './tokens.ts';
+
+type TextColumn = 'key' | 'msg';
+
+/** The uses of a column in which its quotes do not matter, in the notation of `shapeOf`. */
+const UNQUOTED_OR_COUNTED = /(?<= (?:unquote|count) \( (?:distinct )?)COLUMN(?= \) )/g;
+const ALIAS = /(?<= (?:as|\)) )COLUMN/g;
+const COMPARED =
+  /(?<= (?:where|on|having|when|and|or|not|\() )COLUMN (?:(?:[=!<>]+|is(?: not)?) LITERAL|(?:not )?in \((?: LITERAL| ,)+ \))(?= (?!collate )[a-z)]| NEXT | $)/g;
+/** An item of the select list, `group by` or `order by`. */
+const LISTED = /(?<= (?:select|distinct|by|NEXT) )COLUMN(?= (?:NEXT|from|having|order|limit|asc|desc) | $)/g;
+
+/** Returns the words that may be the topic's name or alias. */
+function namesOf(tokens: readonly Token[], topic: string): string[] {
+  const name = topic.toLowerCase();
+  const aliases = tokens.filter((_, i) => tokens[is(tokens[i - 1], 'as') ? i - 2 : i - 1]?.text === name);
+  return [name, ...aliases.map(({ text }) => text)];
+}
+
+/** Returns the statement with COLUMN for the topic's column, LITERAL for a literal, and NEXT for a top-level comma. */
+function shapeOf({ tokens, tables }: Statement, topic: string, column: TextColumn): string {
+  const allNames = new Set([...new Set(tables)].flatMap((table) => namesOf(tokens, table)));
+  const otherNames = allNames.difference(new Set(namesOf(tokens, topic)));
+  const words = tokens.map((token, i) => {
+    if (token.kind === 'string' || token.kind === 'number' || is(token, 'null')) return 'LITERAL';
+    const isOfOtherTopic = is(tokens[i - 1], '.') && otherNames.has(tokens[i - 2]?.text ?? '');
+    if (token.text === column && !isOfOtherTopic) return 'COLUMN';
+    if (is(token, ',') && token.depth === 0) return 'NEXT';
+    return token.kind === 'name' ? 'name' : token.text;
+  });
+  return ` ${words.join(' ')} `.replace(/ \S+ \. COLUMN/g, ' COLUMN');
+}
+
+function mayUseQuotes(statement: Statement, topic: string, column: TextColumn): boolean {
+  const shape = shapeOf(statement, topic, column)
+    .replace(UNQUOTED_OR_COUNTED, 'SAFE')
+    .replace(ALIAS, 'SAFE')
+    .replace(COMPARED, 'SAFE');
+  if (shape.includes(' natural ')) return true;
+  // A subquery or a part of a union passes its columns on to other operations, also with `*`.
+  const hasSeveralSelects = statement.tokens.filter((token) => is(token, 'select')).length > 1;
+  return hasSeveralSelects ? /COLUMN| \* (?:,|NEXT|from) /.test(shape) : shape.replace(LISTED, '').includes('COLUMN');
+}
 
 export class QuoteWatch {
+  readonly #statement: Statement;
   readonly #layout: TableLayout;
-  readonly #uses: ReadonlyMap<TextColumn, ColumnUse>;
-  /** The origins that have had text with quotes, and without. */
-  readonly #quoted = new Set<Origin>();
-  readonly #plain = new Set<Origin>(['plain']);
-  /** The columns with a cell that has passed one of their tests. */
-  readonly #affected = new Set<TextColumn>();
+  /** The columns that have held a JSON string, by topic. */
+  readonly #quoted = new Map<string, Set<TextColumn>>();
 
   constructor(statement: Statement, layout: TableLayout) {
+    this.#statement = statement;
     this.#layout = layout;
-    const names = layout.columns.filter((column) => column === 'key' || column === 'msg');
-    const columns = [...new Set(statement.tables)].flatMap((topic) => names.map((column) => ({ topic, column })));
-    // SQLite reports an invalid statement.
-    this.#uses = columns.length === 0 ? new Map() : tryOr(() => findTextComparisons(statement, columns), new Map());
   }
 
   observe(topic: string, { cells }: Chunk): void {
     const { columns, fields, isMerged } = this.#layout;
     const width = columns.length + fields.length + Number(isMerged);
-    for (const [origin, { tests }] of this.#uses) {
-      if (origin.topic !== topic) continue;
-      for (let at = columns.indexOf(origin.column); at < cells.length; at += width) {
+    const quoted = getOrCreate(this.#quoted, topic, () => new Set());
+    for (const column of columns.filter((name) => name === 'key' || name === 'msg')) {
+      for (let at = columns.indexOf(column); at < cells.length && !quoted.has(column); at += width) {
         const cell = cells[at];
-        if (typeof cell !== 'string') continue;
-        if (!this.#affected.has(origin)) for (const test of tests) if (test(cell)) this.#affected.add(origin);
-        const text = cell.trim();
-        if (isQuoted(text) && this.#quoted.has(origin)) continue;
-        (isJsonString(text) ? this.#quoted : this.#plain).add(origin);
+        if (typeof cell === 'string' && stringContent(cell) !== undefined) quoted.add(column);
       }
     }
   }
 
-  #isAffected(origin: TextColumn, { comparedWith }: ColumnUse): boolean {
-    return this.#affected.has(origin) || (this.#quoted.has(origin) && !comparedWith.isDisjointFrom(this.#plain));
-  }
-
   /** Returns the topic's columns whose JSON quotes or escapes can change the result. */
-  mismatchesOf(topic: string): TextColumn['column'][] {
-    return [...this.#uses]
-      .filter(([origin, use]) => origin.topic === topic && this.#isAffected(origin, use))
-      .map(([{ column }]) => column);
+  quotedColumnsOf(topic: string): TextColumn[] {
+    const quoted = [...(this.#quoted.get(topic) ?? [])].sort();
+    return quoted.filter((column) => mayUseQuotes(this.#statement, topic, column));
   }
 }
