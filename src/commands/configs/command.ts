@@ -1,25 +1,21 @@
 /** `kts configs`: kafka-configs.sh. */
 
+import type { AdminClient } from '../../admin/admin-client.ts';
 import type { ConfigChanges } from '../../admin/configs/config-changes.ts';
 import type { EntityType } from '../../admin/configs/config-entities.ts';
 import { startKeys, unknownKey } from '../../admin/configs/known-configs.ts';
-import { checkTopicPreconditions } from '../../admin/configs/preconditions.ts';
+import { checkTopicPreconditions, type TopicPreconditions } from '../../admin/configs/preconditions.ts';
 import { rejectHiddenTopic } from '../../admin/topics/hidden-topic.ts';
-import { AddressError } from '../../base/address-error.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import { Command, type StrictFailure } from '../../cli/command.ts';
-import { CommandError, withException } from '../../cli/command-error.ts';
+import { Command } from '../../cli/command.ts';
+import { CommandError } from '../../cli/command-error.ts';
 import { openAdmin } from '../../cli/connection/connect-either.ts';
 import { exitCodeOf } from '../../cli/errors/exit-code.ts';
-import { javaText, timeoutText } from '../../cli/errors/java-exceptions.ts';
 import { reportWarnings } from '../../cli/errors/report-warnings.ts';
-import { OptionError } from '../../cli/parser/option-error.ts';
-import { redactArguments, redactValue } from '../../cli/redact-secrets.ts';
+import { redactValue } from '../../cli/redact-secrets.ts';
 import type { Shown } from '../../cli/show/shown.ts';
 import { describeScramCredentials } from '../../client/admin/scram.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { UnreachableError } from '../../client/unreachable-error.ts';
-import { ConfigError } from '../../config/config-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { alter } from './alter.ts';
@@ -29,6 +25,7 @@ import { type DescribeConfigsResult, describe, describeText } from './describe.t
 import { singular } from './entities.ts';
 import { configsTable } from './options.ts';
 import { preconditionsOf } from './preconditions.ts';
+import { strictFailure } from './strict.ts';
 
 interface ConfigsResult {
   readonly described?: DescribeConfigsResult;
@@ -37,25 +34,6 @@ interface ConfigsResult {
 }
 
 const configChecks = () => import('../../admin/warnings/config-warnings.ts');
-
-const PACKAGE = 'org.apache.kafka.common.';
-const FAILED = 'java.util.concurrent.ExecutionException: ';
-
-/** Returns the first line of the stack trace that Kafka's tool prints, or undefined if it prints only the message. */
-function traceOf(error: CommandError): string | undefined {
-  const { cause } = error;
-  if (cause instanceof KafkaError) return `${FAILED}${javaText(cause)}`;
-  if (cause instanceof UnreachableError) {
-    if (cause.operation === 'findAllBrokers')
-      return `${FAILED}${PACKAGE}KafkaException: Failed to find brokers to send ListGroups`;
-    return `${FAILED}${timeoutText(cause)}`;
-  }
-  if (cause instanceof AddressError || cause instanceof ConfigError) {
-    return `${PACKAGE}KafkaException: Failed to create new KafkaAdminClient`;
-  }
-  if (error.stage === 'usage' || cause instanceof OptionError || error.exception === undefined) return undefined;
-  return withException(error);
-}
 
 /** Returns a hint for a change that the broker rejected. */
 async function rejectionHint(
@@ -101,12 +79,7 @@ async function requireCredentials(cluster: ClusterClient, user: string, removed:
 
 export default class Configs extends Command<ConfigsResult> {
   static readonly table = configsTable;
-
-  static strictFailure(error: CommandError, argv: readonly string[]): StrictFailure {
-    const trace = traceOf(error);
-    const head = `Error while executing config command with args '${redactArguments(argv).join(' ')}'`;
-    return { err: trace === undefined ? `${error.strictText}\n` : `${head}\n${trace}\n`, exitCode: 1 };
-  }
+  static readonly strictFailure = strictFailure;
 
   async run(): Promise<ConfigsResult> {
     const { context, options } = this;
@@ -115,38 +88,49 @@ export default class Configs extends Command<ConfigsResult> {
     const client = await openAdmin(context, options, '');
     let changes: ConfigChanges | undefined;
     try {
-      if (task.action === 'describe') {
-        const described = await describe(client, task, options.has('all'));
-        return { described: await this.#checked(client.cluster, described) };
-      }
+      if (task.action === 'describe') return { described: await this.#describe(client, task) };
       changes = await changesOf(context, options);
-      const dryRun = !this.strict && options.has('dry-run');
-      const entity = { type: task.types[0] as EntityType, name: task.names[0] ?? '' };
-      const warnings = this.strict
-        ? []
-        : await (await configChecks()).configWarnings(client, entity, changes, { isImmediate: !dryRun });
-      // An invalid change gets its error, without warnings.
-      if (dryRun || warnings.length > 0) await alter(client, task, changes, { validateOnly: true });
-      if (dryRun && entity.type === 'users') await requireCredentials(client.cluster, entity.name, changes.removed);
-      await checkTopicPreconditions(client.cluster, entity.name, preconditions, warnings);
-      reportWarnings(context, warnings);
-      if (!dryRun) await alter(client, task, changes, { validateOnly: false });
-      return { changed: { task, changes, dryRun } };
+      await this.#alter(client, task, changes, preconditions);
+      return { changed: { task, changes, dryRun: this.#dryRun } };
     } catch (error) {
-      throw this.strict || !(error instanceof KafkaError) ? error : await this.#explained(error, task, changes);
+      throw await this.#explained(error, task, changes);
     } finally {
       client.cluster.close();
     }
   }
 
+  get #dryRun(): boolean {
+    return !this.strict && this.options.has('dry-run');
+  }
+
+  async #alter(
+    client: AdminClient,
+    task: ConfigsTask,
+    changes: ConfigChanges,
+    preconditions: TopicPreconditions,
+  ): Promise<void> {
+    const dryRun = this.#dryRun;
+    const entity = { type: task.types[0] as EntityType, name: task.names[0] ?? '' };
+    const warnings = this.strict
+      ? []
+      : await (await configChecks()).configWarnings(client, entity, changes, { isImmediate: !dryRun });
+    // An invalid change gets its error, without warnings.
+    if (dryRun || warnings.length > 0) await alter(client, task, changes, { validateOnly: true });
+    if (dryRun && entity.type === 'users') await requireCredentials(client.cluster, entity.name, changes.removed);
+    await checkTopicPreconditions(client.cluster, entity.name, preconditions, warnings);
+    reportWarnings(this.context, warnings);
+    if (!dryRun) await alter(client, task, changes, { validateOnly: false });
+  }
+
   /** In default mode an entity that does not exist is an error. */
-  async #checked(cluster: ClusterClient, described: DescribeConfigsResult): Promise<DescribeConfigsResult> {
+  async #describe(client: AdminClient, task: ConfigsTask): Promise<DescribeConfigsResult> {
+    const described = await describe(client, task, this.options.has('all'));
     const { missing, failure, quotas } = described;
     if (this.strict) return described;
     if (failure !== undefined && quotas.length === 0) throw failure;
     if (missing === undefined) return described;
     const { type, name, near } = missing;
-    if (type === 'topics') await rejectHiddenTopic(cluster, name);
+    if (type === 'topics') await rejectHiddenTopic(client.cluster, name);
     const what = type === 'topics' ? 'kts topics --list' : `kts configs --describe --entity-type ${type}`;
     throw new CommandError(`there is no ${singular(type)} '${name}'`, {
       stage: 'run',
@@ -155,9 +139,9 @@ export default class Configs extends Command<ConfigsResult> {
     });
   }
 
-  /** Wraps a broker's error and adds a hint if one is known. */
-  async #explained(error: KafkaError, { types }: ConfigsTask, changes?: ConfigChanges): Promise<Error> {
-    if (error.code === ErrorCode.UNSUPPORTED_VERSION && !this.strict) return error;
+  /** In default mode, wraps a broker's error and adds a hint if one is known. */
+  async #explained(error: unknown, { types }: ConfigsTask, changes?: ConfigChanges): Promise<unknown> {
+    if (this.strict || !(error instanceof KafkaError) || error.code === ErrorCode.UNSUPPORTED_VERSION) return error;
     const isMissing = error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     const hint = isMissing
       ? 'kts topics --list shows the topics that you can access'

@@ -50,14 +50,6 @@ export default class ConsoleConsumer extends Command<void> {
   static readonly table = consoleConsumerTable;
   static readonly handlesOutput = true;
 
-  static strictFailure(error: CommandError): StrictFailure {
-    if (error.stage === 'usage') return { err: `${error.strictText}\n`, exitCode: 1 };
-    if (error.exception === NO_FILE) return { err: `${uncaughtText(error)}\n`, exitCode: 1 };
-    // Kafka's tool exits with 0 after a broker error, and with 1 if it cannot start or cannot format a record.
-    const isBrokerError = error.stage === 'run' && error.cause instanceof KafkaError;
-    return { err: `ERROR ${withException(error)}\n`, exitCode: isBrokerError ? 0 : 1 };
-  }
-
   async run(): Promise<void> {
     const { context, options } = this;
     const bootstrap = await bootstrapOf(context, options);
@@ -204,4 +196,12 @@ export default class ConsoleConsumer extends Command<void> {
   }
 
   render(): void {}
+
+  static strictFailure(error: CommandError): StrictFailure {
+    if (error.stage === 'usage') return { err: `${error.strictText}\n`, exitCode: 1 };
+    if (error.exception === NO_FILE) return { err: `${uncaughtText(error)}\n`, exitCode: 1 };
+    // Kafka's tool exits with 0 after a broker error, and with 1 if it cannot start or cannot format a record.
+    const isBrokerError = error.stage === 'run' && error.cause instanceof KafkaError;
+    return { err: `ERROR ${withException(error)}\n`, exitCode: isBrokerError ? 0 : 1 };
+  }
 }

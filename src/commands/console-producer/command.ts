@@ -12,7 +12,7 @@ import { parsePairs, readPropertiesFile } from '../../cli/files/properties-file.
 import type { Input } from '../../cli/input.ts';
 import { OptionError } from '../../cli/parser/option-error.ts';
 import { awaitTopic } from '../../cli/producer/await-topic.ts';
-import { planProducer, producerOptionNames } from '../../cli/producer/producer-settings.ts';
+import { type ProducerPlan, planProducer, producerOptionNames } from '../../cli/producer/producer-settings.ts';
 import { confluentType } from '../../cli/schemas/confluent-classes.ts';
 import { stopExitCode } from '../../cli/stop-exit-code.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -22,8 +22,10 @@ import { UnreachableError } from '../../client/unreachable-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { linesInBackground } from './background-lines.ts';
-import { delimiterOption } from './delimited-records.ts';
+import { type Delimiter, delimiterOption } from './delimited-records.ts';
 import { LineDelivery } from './delivery.ts';
+import type { DryRunOptions } from './dry-run.ts';
+import type { FeedOptions } from './feed.ts';
 import { fixedFields, keySeparatorProperties } from './fixed-fields.ts';
 import { LineParser, lineParserSettings, type RecordParser } from './line-parser.ts';
 import { consoleProducerTable } from './options.ts';
@@ -33,75 +35,106 @@ const LINE_READER = 'org.apache.kafka.tools.LineMessageReader';
 const PER_RECORD_OPTIONS = ['sync', 'dry-run', 'delimiter', 'whole'];
 const SCHEMA_OPTIONS = ['value-schema', 'key-schema', 'value-message', 'key-message', 'value-framing', 'key-framing'];
 
+interface Plan extends ProducerPlan {
+  /** Undefined if the user is to be asked. */
+  readonly topic: string | undefined;
+  readonly partition: number | undefined;
+  readonly bootstrap: string;
+  /** The reader properties, and the parser of keys and headers that follows from them. */
+  readonly properties: ReadonlyMap<string, string>;
+  readonly fields: RecordParser | undefined;
+  readonly delimiter: Delimiter | undefined;
+}
+
+type Job = Omit<DryRunOptions, 'context'>;
+type BackgroundLines = Pick<FeedOptions, 'chunks' | 'inBackground'>;
+
 export default class ConsoleProducer extends Command<LineDelivery | undefined> {
   static readonly table = consoleProducerTable;
   #topic = '';
   #delivery: LineDelivery | undefined;
   #editor: Input | undefined;
 
-  static strictFailure(error: CommandError): StrictFailure {
-    const text = error.cause instanceof OptionError ? error.strictText : withException(error);
-    return { err: `${text}\n`, exitCode: 1 };
+  async run(): Promise<LineDelivery | undefined> {
+    const plan = await this.#plan();
+    const cluster = this.#connect(plan);
+    const background = this.#backgroundLines(plan);
+    try {
+      const topic = plan.topic ?? (await this.#promptForTopic(cluster));
+      await checkPartition(cluster, topic, plan.partition);
+      const parser = await this.#parser(topic, plan);
+      const job = { cluster, topic, parser, settings: plan.settings, delimiter: plan.delimiter };
+      if (!this.options.has('dry-run')) return await this.#send(job, background);
+      await (await import('./dry-run.ts')).dryRun({ context: this.context, ...job });
+      return undefined;
+    } finally {
+      this.#editor?.stop();
+      background.chunks?.abandon();
+      cluster.close();
+    }
   }
 
-  async run(): Promise<LineDelivery | undefined> {
+  /** Validates the options, in the same order as Kafka's tool. */
+  async #plan(): Promise<Plan> {
     const { context, options } = this;
-    const named = this.#namedTopic();
+    const topic = this.#namedTopic();
     const names = producerOptionNames(context, options);
     const bootstrap = await bootstrapOf(context, options, 'Error while validating the bootstrap address');
-    const plan = await planProducer(context, options, names);
+    const { checked, settings: given } = await planProducer(context, options, names);
     const properties = await this.#readerProperties(names.reader);
     const fields = this.#fieldParser(properties);
     const delimiter = delimiterOption(options);
     const partition = options.integer('partition');
-    const settings = partition === undefined ? plan.settings : { ...plan.settings, partitioner: () => partition };
+    const settings = partition === undefined ? given : { ...given, partitioner: () => partition };
+    return { topic, partition, bootstrap, checked, settings, properties, fields, delimiter };
+  }
+
+  #connect({ bootstrap, checked }: Plan): ClusterClient {
+    const { context } = this;
     // When the command gives up on an unreachable address, the undelivered records are counted first.
     const giveUp =
       context.giveUp && ((error: Error) => void (this.#delivery?.giveUp(error) || context.giveUp?.(error)));
-    const cluster = connect(giveUp === undefined ? context : { ...context, giveUp }, {
-      bootstrap,
-      clientId: 'console-producer',
-      checked: plan.checked,
-    });
+    const target = { bootstrap, clientId: 'console-producer', checked };
+    return connect(giveUp === undefined ? context : { ...context, giveUp }, target);
+  }
+
+  /** Starts to encode plain lines in a worker thread, while the client connects. */
+  #backgroundLines({ fields, settings }: Plan): BackgroundLines {
+    const { context, options } = this;
     const isPlain = fields === undefined && !this.#hasSchema && !PER_RECORD_OPTIONS.some((name) => options.has(name));
     const inBackground = isPlain ? linesInBackground(context.input(), settings, this.strict) : () => undefined;
-    const chunks = inBackground(0, false);
-    try {
-      const topic = named ?? (await this.#promptForTopic(cluster));
-      await checkPartition(cluster, topic, partition);
-      const parser = this.#hasSchema
-        ? await (await import('./schema-parser.ts')).schemaParser(context, options, { topic, properties, fields })
-        : fields;
-      if (options.has('dry-run')) {
-        const { dryRun } = await import('./dry-run.ts');
-        await dryRun({ context, cluster, topic, settings, parser, delimiter });
-        return undefined;
-      }
-      if (!this.strict) {
-        await awaitTopic(cluster, topic).catch((error: unknown) =>
-          this.#reportUnread(error, chunks === undefined && delimiter === undefined),
-        );
-      }
-      const producer = new Producer(cluster, settings);
-      this.#topic = topic;
-      this.#delivery = new LineDelivery({
-        context: await this.#withLineEditor(),
-        producer,
-        topic,
-        parser,
-        delimiter,
-        chunks,
-        inBackground,
-        syncError: options.has('sync') ? notDelivered : undefined,
-        onFirstFailure: (error) => this.#logFailure(topic, error),
-      });
-      await this.#deliver(this.#delivery, topic, producer.settings.maxBlockMs);
-      return this.#delivery;
-    } finally {
-      this.#editor?.stop();
-      chunks?.abandon();
-      cluster.close();
+    return { inBackground, chunks: inBackground(0, false) };
+  }
+
+  async #parser(topic: string, { properties, fields }: Plan): Promise<RecordParser | undefined> {
+    if (!this.#hasSchema) return fields;
+    const { schemaParser } = await import('./schema-parser.ts');
+    return schemaParser(this.context, this.options, { topic, properties, fields });
+  }
+
+  async #send(
+    { cluster, topic, settings, parser, delimiter }: Job,
+    background: BackgroundLines,
+  ): Promise<LineDelivery> {
+    // Kafka's tool reads its input without waiting for the topic.
+    if (!this.strict) {
+      const canCount = background.chunks === undefined && delimiter === undefined;
+      await awaitTopic(cluster, topic).catch((error: unknown) => this.#reportUnread(error, canCount));
     }
+    const producer = new Producer(cluster, settings);
+    this.#topic = topic;
+    this.#delivery = new LineDelivery({
+      context: await this.#withLineEditor(),
+      producer,
+      topic,
+      parser,
+      delimiter,
+      ...background,
+      syncError: this.options.has('sync') ? notDelivered : undefined,
+      onFirstFailure: (error) => this.#logFailure(topic, error),
+    });
+    await this.#deliver(this.#delivery, topic, producer.settings.maxBlockMs);
+    return this.#delivery;
   }
 
   #namedTopic(): string | undefined {
@@ -236,6 +269,11 @@ export default class ConsoleProducer extends Command<LineDelivery | undefined> {
       hint: partly ? `${recordsWere(delivered)} delivered` : (explained?.hint ?? 'nothing was delivered'),
       cause: firstError,
     });
+  }
+
+  static strictFailure(error: CommandError): StrictFailure {
+    const text = error.cause instanceof OptionError ? error.strictText : withException(error);
+    return { err: `${text}\n`, exitCode: 1 };
   }
 }
 

@@ -16,7 +16,7 @@ import { connectAdmin } from '../../cli/connection/connect.ts';
 import { javaText } from '../../cli/errors/java-exceptions.ts';
 import { partialFailure } from '../../cli/errors/partial-failure.ts';
 import { reportGaps } from '../../cli/errors/report-gaps.ts';
-import { checkGroupsOptions, groupsOf } from '../../cli/groups/check-options.ts';
+import { checkGroupsOptions, type GroupsAction, groupsOf } from '../../cli/groups/check-options.ts';
 import { deleteOffsetsText, deleteText } from '../../cli/groups/delete.ts';
 import { type DescribeGroupsResult, describeGroups, describeGroupsText } from '../../cli/groups/describe.ts';
 import { failureHint, requireGroup } from '../../cli/groups/group-error.ts';
@@ -40,38 +40,39 @@ interface GroupsResult {
 export default class ConsumerGroups extends Command<GroupsResult> {
   static readonly table = consumerGroupsTable;
 
-  static strictFailure(error: CommandError): StrictFailure {
-    const listException = 'java.util.concurrent.ExecutionException: org.apache.kafka.common.KafkaException: ';
-    return groupsFailure({ kind: 'consumer', exitCode: 0, listException }, error);
-  }
-
   async run(): Promise<GroupsResult> {
     const { context, options } = this;
-    if (this.strict && !options.has('validate-regex') && !options.has('bootstrap-server')) {
-      throw new CommandError(MISSING_BOOTSTRAP, { stage: 'usage' });
-    }
-    const action = checkGroupsOptions(context, options);
+    const action = this.#action();
     if (action === 'validate-regex') return { text: await validateRegex(options.value('validate-regex') ?? '') };
     const timeoutMs = options.integerOrDefault('timeout');
     const cluster = await connectAdmin(context, options, MISSING_BOOTSTRAP, { apiTimeoutMs: timeoutMs });
     const client: GroupsClient = { cluster, coordinators: new Coordinators(cluster) };
     try {
-      if (action === 'list') {
-        const listed = await list(client, options, this.strict);
-        reportGaps(this, listed.gaps);
-        return { listed };
-      }
+      if (action === 'list') return { listed: await this.#list(client) };
       const groups = await this.#groups(client);
       if (action === 'describe') return { described: await this.#describe(client, groups) };
       if (action === 'reset-offsets') return { reset: await this.#reset(client, groups) };
-      const how = { validateOnly: this.#dryRun };
-      if (action === 'delete') return { deleted: await deleteConsumerGroups(client, groups, how) };
-      if (this.#dryRun) await requireGroup(client, groups[0] as string);
-      const topics = options.values('topic').map(parseTopicArgument);
-      return { deletedOffsets: await deleteConsumerGroupOffsets(client, groups[0] as string, topics, how) };
+      const validateOnly = this.#dryRun;
+      if (action === 'delete') return { deleted: await deleteConsumerGroups(client, groups, { validateOnly }) };
+      return { deletedOffsets: await this.#deleteOffsets(client, groups[0] as string) };
     } finally {
       cluster.close();
     }
+  }
+
+  #action(): GroupsAction {
+    const { context, options } = this;
+    // Kafka's tool checks this first.
+    if (this.strict && !options.has('validate-regex') && !options.has('bootstrap-server')) {
+      throw new CommandError(MISSING_BOOTSTRAP, { stage: 'usage' });
+    }
+    return checkGroupsOptions(context, options);
+  }
+
+  async #list(client: GroupsClient): Promise<ListResult> {
+    const listed = await list(client, this.options, this.strict);
+    reportGaps(this, listed.gaps);
+    return listed;
   }
 
   async #describe(client: GroupsClient, groups: readonly string[]): Promise<DescribeGroupsResult> {
@@ -94,6 +95,12 @@ export default class ConsumerGroups extends Command<GroupsResult> {
     }
   }
 
+  async #deleteOffsets(client: GroupsClient, group: string): Promise<DeletedOffsets> {
+    if (this.#dryRun) await requireGroup(client, group);
+    const topics = this.options.values('topic').map(parseTopicArgument);
+    return deleteConsumerGroupOffsets(client, group, topics, { validateOnly: this.#dryRun });
+  }
+
   /** --all-groups, and in default mode --describe without a group, select every group. */
   async #groups(client: GroupsClient): Promise<readonly string[]> {
     const named = groupsOf(this.context, this.options);
@@ -113,9 +120,10 @@ export default class ConsumerGroups extends Command<GroupsResult> {
         output.out(out);
       }
     }
-    this.#renderReset(result.reset);
-    this.#renderDeleted(result.deleted);
-    this.#renderDeletedOffsets(result.deletedOffsets);
+    if (this.strict) this.#renderStrictChanges(result);
+    else if (result.reset !== undefined) this.#renderReset(result.reset);
+    else if (result.deleted !== undefined) this.#renderDeleted(result.deleted);
+    else if (result.deletedOffsets !== undefined) this.#renderDeletedOffsets(result.deletedOffsets);
   }
 
   override async show(result: GroupsResult): Promise<Shown | undefined> {
@@ -140,27 +148,21 @@ export default class ConsumerGroups extends Command<GroupsResult> {
     return !this.strict && this.options.has('dry-run');
   }
 
-  #renderReset(reset: ResetResult | undefined): void {
-    if (reset === undefined) return;
-    const { output } = this.context;
-    if (this.strict) output.out(resetText(reset));
-    else {
-      if (reset.offsets.length > 0) output.out(resetText({ ...reset, refused: [] }));
-      this.#throw(this.#resetFailure(reset));
-    }
+  #renderReset(reset: ResetResult): void {
+    if (reset.offsets.length > 0) this.context.output.out(resetText({ ...reset, refused: [] }));
+    this.#throw(this.#resetFailure(reset));
   }
 
   #resetFailure(reset: ResetResult): Error | undefined {
     return this.#failure(reset.refused, reset.offsets.length > 0, []);
   }
 
-  #renderDeleted(deleted: DeletedGroups | undefined): void {
-    if (deleted === undefined) return;
+  #renderDeleted(deleted: DeletedGroups): void {
     const { output } = this.context;
     if (this.#dryRun) for (const group of deleted.deleted) this.print(`Would delete group ${group}.`);
-    else if (this.strict || deleted.failed.length === 0) output.out(deleteText(deleted));
+    else if (deleted.failed.length === 0) output.out(deleteText(deleted));
     else if (deleted.deleted.length > 0) output.out(deleteText({ ...deleted, failed: [] }));
-    if (!this.strict) this.#throw(this.#deleteFailure(deleted));
+    this.#throw(this.#deleteFailure(deleted));
   }
 
   #deleteFailure(deleted: DeletedGroups): Error | undefined {
@@ -172,15 +174,14 @@ export default class ConsumerGroups extends Command<GroupsResult> {
     );
   }
 
-  #renderDeletedOffsets(deleted: DeletedOffsets | undefined): void {
-    if (deleted === undefined) return;
+  #renderDeletedOffsets(deleted: DeletedOffsets): void {
     const { output } = this.context;
     const good = deleted.partitions.filter((row) => row.error === null);
     if (this.#dryRun) {
       for (const row of good) this.print(`Would delete the offset of ${row.topic}-${row.partition}.`);
-    } else if (this.strict || good.length === deleted.partitions.length) output.out(deleteOffsetsText(deleted));
+    } else if (good.length === deleted.partitions.length) output.out(deleteOffsetsText(deleted));
     else if (good.length > 0) output.out(deleteOffsetsText({ ...deleted, error: null, partitions: good }));
-    if (!this.strict) this.#throw(this.#deleteOffsetsFailure(deleted));
+    this.#throw(this.#deleteOffsetsFailure(deleted));
   }
 
   #deleteOffsetsFailure(deleted: DeletedOffsets): Error | undefined {
@@ -202,6 +203,19 @@ export default class ConsumerGroups extends Command<GroupsResult> {
 
   #throw(failure: Error | undefined): void {
     if (failure !== undefined) throw failure;
+  }
+
+  /** Kafka's tool prints the failed items with the others, and exits with 0. */
+  #renderStrictChanges({ reset, deleted, deletedOffsets }: GroupsResult): void {
+    const { output } = this.context;
+    if (reset !== undefined) output.out(resetText(reset));
+    if (deleted !== undefined) output.out(deleteText(deleted));
+    if (deletedOffsets !== undefined) output.out(deleteOffsetsText(deletedOffsets));
+  }
+
+  static strictFailure(error: CommandError): StrictFailure {
+    const listException = 'java.util.concurrent.ExecutionException: org.apache.kafka.common.KafkaException: ';
+    return groupsFailure({ kind: 'consumer', exitCode: 0, listException }, error);
   }
 }
 

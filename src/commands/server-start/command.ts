@@ -68,6 +68,35 @@ export default class ServerStart extends Command<void> {
   async #run(): Promise<void> {
     const { options } = this;
     const [file = await this.defaultFile(), extra] = options.words;
+    this.#checkOptions(file, extra);
+    const path = options.value('apply');
+    if (path !== undefined) {
+      const { readStartupFile } = await import('./apply-file.ts');
+      // A supervisor expects the ready line first on standard output.
+      this.#startupFile = readStartupFile(this.context, path, options.has('supervised') ? 'err' : 'out');
+    }
+    if (options.has('daemon')) {
+      await this.#background(file);
+      return;
+    }
+    const overrides = this.#overrides();
+    this.context.debug?.settings(overrides, 'the command line');
+    if (options.has('show-config')) {
+      await this.#showConfig(file, overrides);
+      return;
+    }
+    try {
+      if (options.has('supervised')) await this.#supervised(overrides);
+      else if (file === undefined) await this.#withoutFile(overrides);
+      else await this.#fromFile(file, overrides);
+    } catch (error) {
+      const { explainDirectoryError } = await import('./directory-errors.ts');
+      throw explainDirectoryError(error);
+    }
+  }
+
+  #checkOptions(file: string | undefined, extra: string | undefined): void {
+    const { options } = this;
     if (extra !== undefined) {
       throw usageError(
         `unexpected argument '${extra}'`,
@@ -93,30 +122,6 @@ export default class ServerStart extends Command<void> {
         `--${forTests} requires --supervised`,
         'for a local cluster that keeps its data, see kts cluster --help; to use more cores, set kts.brokers',
       );
-    }
-    const path = options.value('apply');
-    if (path !== undefined) {
-      const { readStartupFile } = await import('./apply-file.ts');
-      // A supervisor expects the ready line first on standard output.
-      this.#startupFile = readStartupFile(this.context, path, options.has('supervised') ? 'err' : 'out');
-    }
-    if (options.has('daemon')) {
-      await this.#background(file);
-      return;
-    }
-    const overrides = this.#overrides();
-    this.context.debug?.settings(overrides, 'the command line');
-    if (options.has('show-config')) {
-      await this.#showConfig(file, overrides);
-      return;
-    }
-    try {
-      if (options.has('supervised')) await this.#supervised(overrides);
-      else if (file === undefined) await this.#withoutFile(overrides);
-      else await this.#fromFile(file, overrides);
-    } catch (error) {
-      const { explainDirectoryError } = await import('./directory-errors.ts');
-      throw explainDirectoryError(error);
     }
   }
 

@@ -53,6 +53,9 @@ export function isKtsAction(options: ParsedOptions): boolean {
 }
 
 export function checkTopicsOptions(context: CommandContext, options: ParsedOptions): TopicsAction {
+  // Kafka's tool checks this first.
+  if (context.mode === 'strict' && !options.has('bootstrap-server'))
+    throw usageError('--bootstrap-server must be specified');
   const actions = ACTIONS.filter((action) => options.has(action));
   const [action] = actions;
   if (action === undefined || actions.length > 1) {
@@ -62,15 +65,7 @@ export function checkTopicsOptions(context: CommandContext, options: ParsedOptio
       'Command must include exactly one action: --list, --describe, --create, --alter or --delete',
     );
   }
-  if (context.mode === 'strict' && options.has('delete-config')) {
-    context.output.err(
-      'delete-config option is no longer supported and deprecated since version 4.0. The config will be fully removed in future releases.\n',
-    );
-  }
-  const changes = action === 'create' || action === 'alter' || action === 'delete';
-  // Default mode asks for the topic later, once it can list the existing ones.
-  if (changes && context.mode === 'strict' && !options.has('topic'))
-    required('topic', 'missing topic name', '--topic NAME');
+  if (context.mode === 'strict') checkStrictOptions(context, options, action);
   if (action === 'alter') checkAlter(context, options);
   onlyWith(options, 'config', ['create', 'alter']);
   onlyWith(options, 'delete-config', ['alter']);
@@ -90,6 +85,17 @@ export function checkTopicsOptions(context: CommandContext, options: ParsedOptio
   else onlyWith(options, 'exclude-internal', ['list', 'describe']);
   onlyWith(options, 'dry-run', ['create', 'alter', 'empty', 'delete']);
   return action;
+}
+
+function checkStrictOptions({ output }: CommandContext, options: ParsedOptions, action: TopicsAction): void {
+  if (options.has('delete-config')) {
+    output.err(
+      'delete-config option is no longer supported and deprecated since version 4.0. The config will be fully removed in future releases.\n',
+    );
+  }
+  const changes = action === 'create' || action === 'alter' || action === 'delete';
+  // Default mode asks for the topic later, once it can list the existing ones.
+  if (changes && !options.has('topic')) required('topic', 'missing topic name', '--topic NAME');
 }
 
 export const FILTERS = [

@@ -35,6 +35,8 @@ interface TopicsResult {
   readonly lines?: PreviewedChange['lines'];
 }
 
+const joined = (patterns: readonly string[]) => (patterns.length === 0 ? undefined : patterns.join(','));
+
 function listedRow(cluster: ClusterClient, topic: ListedTopic): ListedRow {
   const partitions = cluster.metadata.topic(topic.name)?.partitions ?? [];
   return {
@@ -49,36 +51,14 @@ function listedRow(cluster: ClusterClient, topic: ListedTopic): ListedRow {
 export default class Topics extends Command<TopicsResult> {
   static readonly table = topicsTable;
 
-  static strictFailure(error: CommandError): StrictFailure {
-    if (error.cause instanceof AddressError) return { err: 'Failed to create new KafkaAdminClient\n', exitCode: 1 };
-    if (error.stage !== 'run') return { err: `${error.strictText}\n`, exitCode: 1 };
-    const text =
-      error.cause instanceof UnreachableError
-        ? `Timed out waiting for a node assignment. Call: ${error.cause.operation}`
-        : error.strictText;
-    return { out: `Error while executing topic command : ${text}\n`, exitCode: 1 };
-  }
-
   async run(): Promise<TopicsResult> {
     const { context, options } = this;
-    if (this.strict && !options.has('bootstrap-server')) await connectAdmin(context, options, MISSING);
     const action = checkTopicsOptions(context, options);
     const patterns = topicsOf(context, options, action);
-    const named = patterns.length === 0 ? undefined : patterns.join(',');
-    const cluster = await connectAdmin(context, options, MISSING);
+    const cluster = await connectAdmin(context, options);
     try {
-      if (action === 'describe') {
-        // The joined pattern would hide a name that matches nothing.
-        if (patterns.length > 1) await this.#select(cluster, patterns);
-        const described = await describe(cluster, named, options, { asJava: this.strict });
-        reportGaps(this, described.gaps);
-        if (!this.strict) await this.#explainLeaderWaits(cluster, described);
-        return { described: { ...described, tiered: await this.#tiered(cluster, described) } };
-      }
-      if (action === 'list') {
-        const topics = matching(await listTopics(cluster), named, options.has('exclude-internal'));
-        return { listed: topics.map((topic) => listedRow(cluster, topic)) };
-      }
+      if (action === 'list') return { listed: await this.#list(cluster, patterns) };
+      if (action === 'describe') return { described: await this.#describe(cluster, patterns) };
       const topics = patterns.length > 0 ? patterns : [await this.#ask(cluster, action)];
       const { names, details, lines } = await this.#change(cluster, action, topics);
       return { changed: { action, names, dryRun: this.#dryRun, ...details }, lines };
@@ -87,15 +67,25 @@ export default class Topics extends Command<TopicsResult> {
     }
   }
 
-  async #explainLeaderWaits(cluster: ClusterClient, { topics }: DescribeResult): Promise<void> {
-    const waits = await findLeaderWaits(cluster, topics);
-    for (const text of leaderWaitTexts(waits)) this.report(text);
+  async #list(cluster: ClusterClient, patterns: readonly string[]): Promise<ListedRow[]> {
+    const topics = matching(await listTopics(cluster), joined(patterns), this.options.has('exclude-internal'));
+    return topics.map((topic) => listedRow(cluster, topic));
+  }
+
+  async #describe(cluster: ClusterClient, patterns: readonly string[]): Promise<DescribeResult> {
+    // The joined pattern would hide a name that matches nothing.
+    if (patterns.length > 1) await this.#select(cluster, patterns);
+    const described = await describe(cluster, joined(patterns), this.options, { asJava: this.strict });
+    reportGaps(this, described.gaps);
+    if (this.strict) return described;
+    for (const text of leaderWaitTexts(await findLeaderWaits(cluster, described.topics))) this.report(text);
+    return { ...described, tiered: await this.#tiered(cluster, described) };
   }
 
   /** Kafka's text and CSV have no place for the sizes, so they are not requested for those formats. */
   async #tiered(cluster: ClusterClient, { topics, show }: DescribeResult): Promise<DescribeResult['tiered']> {
     const names = topics.filter(isTiered).map(({ name }) => name);
-    if (this.strict || names.length === 0 || !show.partitions || !show.topics) return undefined;
+    if (names.length === 0 || !show.partitions || !show.topics) return undefined;
     if (!this.options.has('fields') && ['text', 'csv'].includes(formatOf(this.context, this.options))) return undefined;
     const { describeTieredStorage } = await import('../../admin/tiered/tiered-storage.ts');
     const { found, gaps } = await describeTieredStorage(cluster, { topics: names });
@@ -175,7 +165,16 @@ export default class Topics extends Command<TopicsResult> {
     const isFiltered = options.words.length > 0 || TOPIC_FILTERS.some((name) => options.has(name));
     return isFiltered && described?.show.topics !== false ? { ...shown, empty: 'no matching topics' } : shown;
   }
+
+  static strictFailure(error: CommandError): StrictFailure {
+    if (error.cause instanceof AddressError) return { err: 'Failed to create new KafkaAdminClient\n', exitCode: 1 };
+    if (error.stage !== 'run') return { err: `${error.strictText}\n`, exitCode: 1 };
+    const text =
+      error.cause instanceof UnreachableError
+        ? `Timed out waiting for a node assignment. Call: ${error.cause.operation}`
+        : error.strictText;
+    return { out: `Error while executing topic command : ${text}\n`, exitCode: 1 };
+  }
 }
 
 const TOPIC_FILTERS = ['topic', 'topic-id', 'topics-with-overrides'];
-const MISSING = '--bootstrap-server must be specified';
