@@ -2,13 +2,13 @@
 import { getOrCreate } from '../../base/maps.ts';
 import { LOCAL_ZONE } from '../../base/time-zone.ts';
 import { tryOr } from '../../base/try-or.ts';
+import { openSqlite, type Sqlite } from '../../runtime/files/sqlite.ts';
 import { isStatementError, type SqliteError } from '../../runtime/sqlite/exports.ts';
 import { TemporaryDatabase } from '../../runtime/sqlite/temporary-database.ts';
 import type { SqlFunction, SqlValue } from '../../runtime/sqlite/values.ts';
 import { DateColumn } from './date-column.ts';
 import { ExactSum, isPartialSum } from './exact-sum.ts';
 import { valuesOfCell } from './field-cell.ts';
-import { defineGeopoly } from './geopoly.ts';
 import { chooseIndexes, createIndexes, type IndexedStatement } from './join-indexes.ts';
 import type { JoinRewrites } from './join-rewrites.ts';
 import { JSON_FUNCTIONS, toSql } from './json-functions.ts';
@@ -192,4 +192,28 @@ export function queryServer(): (request: QueryRequest) => QueryResponse {
       return failure;
     }
   };
+}
+
+/** SQLite's WebAssembly build lacks the Geopoly functions, so Node's own SQLite evaluates them. */
+function defineGeopoly(database: TemporaryDatabase): void {
+  const native = openSqlite(':memory:');
+  const statements = new Map<string, ReturnType<Sqlite['prepare']>>();
+  const evaluate = (expression: string, values: readonly SqlValue[]) => {
+    const statement = getOrCreate(statements, expression, () => native.prepare(`select (${expression}) as result`));
+    statement.setReadBigInts(true);
+    return statement.get(...values)?.['result'] as SqlValue;
+  };
+  const scalars = native.prepare(
+    "select name, narg from pragma_function_list where name like 'geopoly%' and type = 's'",
+  );
+  for (const { name, narg } of scalars.all() as { name: string; narg: number }[])
+    database.defineFunction(name, (...values) => evaluate(`${name}(${values.map(() => '?')})`, values), narg);
+  database.defineAggregate('geopoly_group_bbox', () => ({
+    result: null as SqlValue,
+    add(polygon, sign) {
+      if (sign < 0) throw new Error('geopoly_group_bbox() may not be used as a window function');
+      const both = 'select geopoly_group_bbox(column1) from (values (?), (?))';
+      Object.assign(this, { result: evaluate(both, [this.result, polygon]) });
+    },
+  }));
 }

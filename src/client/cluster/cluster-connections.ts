@@ -8,15 +8,17 @@ import { builtOnUse, PLAINTEXT } from '../../network/client/channel-security.ts'
 import { isTokenFailure, type Link, LinkError, type OpenLink, reasonOf } from '../../network/client/link.ts';
 import type { LinkTraffic } from '../../network/client/link-traffic.ts';
 import { type ConnectionEvents, type ConnectOptions, NetworkClient } from '../../network/client/network-client.ts';
-import type { AuthenticationError } from '../../protocol/authentication-error.ts';
+import { AuthenticationError } from '../../protocol/authentication-error.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { Deadline } from '../../runtime/scheduling/deadline.ts';
 import type { ClientSettings } from '../settings.ts';
 import { isUnknownHost, UnreachableError, unknownHost } from '../unreachable-error.ts';
 import { waitAtMost } from '../wait-at-most.ts';
-import { authenticationFailure } from './authentication-failure.ts';
 import type { BrokerView, Metadata } from './metadata.ts';
 import { pauseBeforeRetry } from './retry.ts';
+
+/** Java's client gives no more detail about a TLS failure. */
+const TLS_FAILED = 'SSL handshake failed';
 
 export interface ClusterConnectionsOptions {
   readonly runtime: Runtime;
@@ -358,5 +360,21 @@ function newNetworkClient({ runtime, settings, events, openLink }: ClusterConnec
     jitter: runtime.random,
     events,
     ...(openLink === undefined ? {} : { openLink }),
+  });
+}
+
+/**
+ * Converts a rejected TLS or SASL handshake to an AuthenticationError that also carries Kafka's message for strict
+ * mode. Returns the error if either side rejected the other's credentials, and undefined for other failures.
+ */
+function authenticationFailure(error: unknown): AuthenticationError | undefined {
+  if (!(error instanceof LinkError) || !error.isRefused) return undefined;
+  // Only a TLS handshake failure has a runtime error as its cause.
+  const isTls = error.cause !== undefined;
+  return new AuthenticationError(error.message, {
+    hint: error.hint,
+    exception: isTls ? 'SslAuthenticationException' : 'SaslAuthenticationException',
+    kafkaMessage: isTls ? TLS_FAILED : (error.brokerMessage ?? error.reason),
+    cause: error,
   });
 }

@@ -10,6 +10,7 @@ import type { CommittedOffset } from '../admin/committed-offsets.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { Coordinators } from '../cluster/coordinator.ts';
 import type { PartitionLag } from '../events/participants.ts';
+import { ignoreRejection } from '../ignore-rejection.ts';
 import {
   type OffsetQuery,
   type OffsetResult,
@@ -30,11 +31,10 @@ import { type FetchedPartition, recordsIn } from './fetch/fetched-partition.ts';
 import { Fetcher, NO_RECORD, type StartOffset } from './fetch/fetcher.ts';
 import type { ResetHooks } from './fetch/position-finder.ts';
 import { GroupSubscription } from './group/group-subscription.ts';
-import { intercept } from './interceptors.ts';
 import { type LoopContext, LoopSteps } from './loop-steps.ts';
 import { pipeRecords } from './pipe-records.ts';
 import { CHECK_INTERVAL_MS, Poller } from './poller.ts';
-import type { ConsumerRecord, OffsetToCommit, RebalanceListener } from './record.ts';
+import type { ConsumerInterceptor, ConsumerRecord, OffsetToCommit, RebalanceListener } from './record.ts';
 import { RecordLoop } from './record-loop.ts';
 import { RecordReader } from './record-reader.ts';
 import { type ConsumerSettings, consumerLabels, DEFAULT_CONSUMER_SETTINGS } from './settings.ts';
@@ -587,4 +587,22 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
 
 function consumerClosed(): KtsError {
   return new KtsError('the consumer is closed');
+}
+
+/** Passes consumed records through a consumer's interceptors. */
+function intercept<K, V>(
+  interceptors: readonly ConsumerInterceptor[],
+  records: ConsumerRecord<K, V>[],
+): ConsumerRecord<K, V>[] {
+  let seen = records as readonly ConsumerRecord<unknown, unknown>[];
+  for (const { onConsume } of interceptors) {
+    try {
+      const changed = seen.length > 0 ? onConsume?.(seen) : undefined;
+      if (Array.isArray(changed)) seen = changed;
+      else ignoreRejection(changed);
+    } catch {
+      // As in Java's consumer, an interceptor cannot prevent records from being read.
+    }
+  }
+  return seen as ConsumerRecord<K, V>[];
 }

@@ -1,6 +1,12 @@
 /** `kts balance`: previews or executes a plan that balances the cluster or drains brokers. */
 import type { AdminClient } from '../../admin/admin-client.ts';
-import { type BalancePlan, copyCount, planBalance } from '../../admin/reassignment/balance-plan.ts';
+import {
+  BALANCE_PLAN_VERSION,
+  type BalanceMove,
+  type BalancePlan,
+  copyCount,
+  planBalance,
+} from '../../admin/reassignment/balance-plan.ts';
 import {
   type BalanceResult,
   checkBalanceMoves,
@@ -9,14 +15,17 @@ import {
 } from '../../admin/reassignment/balance-run.ts';
 import { cancelReassignment } from '../../admin/reassignment/cancel.ts';
 import { moveIdentity, offlineBrokerIds, ongoingReassignments } from '../../admin/reassignment/cluster-state.ts';
+import { planFault } from '../../admin/reassignment/plan.ts';
 import { findThrottled, removeThrottles } from '../../admin/reassignment/throttles.ts';
 import { expandUnit } from '../../base/config-units.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { counted, countText } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
+import { tryJson } from '../../base/try-json.ts';
 import { Command, type CommandContext } from '../../cli/command.ts';
 import { usageError } from '../../cli/command-error.ts';
 import { connectAdmin } from '../../cli/connection/connect.ts';
+import { readText } from '../../cli/files/text-file.ts';
 import { lossyOutput } from '../../cli/lossy-output.ts';
 import { draw } from '../../cli/output.ts';
 import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
@@ -28,7 +37,6 @@ import type { Sheet, Shown } from '../../cli/show/shown.ts';
 import { SIGNAL_EXIT, stopExitCode } from '../../cli/stop-exit-code.ts';
 import { selectNamedTopics } from '../../cli/topics/select.ts';
 import { balanceTable } from './options.ts';
-import { readMoves } from './read-plan.ts';
 import { withRemedy } from './remedy.ts';
 import { RunReporter, report } from './run-reporter.ts';
 
@@ -267,4 +275,26 @@ export default class Balance extends Command<Outcome> {
     const brokers = 'moves' in outcome && outcome.brokers?.map((broker) => ({ ...broker, brokerId: broker.id }));
     return { data: { ...(this.#isDryRun && { dryRun: true }), ...outcome, ...(brokers && { brokers }) }, sheets: [] };
   }
+}
+
+function isMove(move: Partial<BalanceMove> | null): move is BalanceMove {
+  const isIdList = (ids: unknown) => Array.isArray(ids) && ids.every(Number.isInteger);
+  return (
+    typeof move?.topic === 'string' && Number.isInteger(move.partition) && isIdList(move.before) && isIdList(move.after)
+  );
+}
+
+/** Reads the moves of a plan that `kts balance --output json` has printed. */
+async function readMoves(context: CommandContext, path: string): Promise<readonly BalanceMove[]> {
+  const invalid = (problem: string) =>
+    usageError(`'${path}' is not a balance plan: ${problem}`, 'create one with kts balance --output json');
+  const text = await readText(context, path);
+  const plan = tryJson(text) as { version?: unknown; moves?: unknown } | null | undefined;
+  if (plan === undefined) throw invalid('invalid JSON');
+  if (plan?.version !== BALANCE_PLAN_VERSION) throw invalid(`its version is not ${BALANCE_PLAN_VERSION}`);
+  const { moves } = plan;
+  if (!Array.isArray(moves) || !moves.every(isMove)) throw invalid("'moves' is missing or invalid");
+  const fault = planFault({ partitions: moves.map((move) => ({ ...move, replicas: move.after })) });
+  if (fault !== null && moves.length > 0) throw invalid(fault.fault);
+  return moves;
 }

@@ -8,10 +8,11 @@ import { checkTopicPreconditions, type TopicPreconditions } from '../../admin/co
 import { rejectHiddenTopic } from '../../admin/topics/hidden-topic.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { Command } from '../../cli/command.ts';
-import { CommandError } from '../../cli/command-error.ts';
+import { CommandError, usageError } from '../../cli/command-error.ts';
 import { openAdmin } from '../../cli/connection/connect-either.ts';
 import { exitCodeOf } from '../../cli/errors/exit-code.ts';
 import { reportWarnings } from '../../cli/errors/report-warnings.ts';
+import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import { redactValue } from '../../cli/redact-secrets.ts';
 import type { Shown } from '../../cli/show/shown.ts';
 import { describeScramCredentials } from '../../client/admin/scram.ts';
@@ -24,7 +25,6 @@ import { type ConfigsTask, checkConfigsOptions } from './check-options.ts';
 import { type DescribeConfigsResult, describe, describeText } from './describe.ts';
 import { singular } from './entities.ts';
 import { configsTable } from './options.ts';
-import { preconditionsOf } from './preconditions.ts';
 import { strictFailure } from './strict.ts';
 
 interface ConfigsResult {
@@ -187,4 +187,21 @@ export default class Configs extends Command<ConfigsResult> {
     const set = Object.fromEntries([...changes.set].map(([key, value]) => [key, redactValue(key, value)]));
     return { data: { entities, set, removed: changes.removed, dryRun }, sheets: [] };
   }
+}
+
+/** The `--if-…` options of `configs --alter`. */
+function preconditionsOf({ types: [type] }: ConfigsTask, options: ParsedOptions): TopicPreconditions {
+  const given = ['if-config', 'if-below-min-isr', 'if-consumed', 'if-not-reassigning'].find((name) =>
+    options.has(name),
+  );
+  if (given !== undefined && type !== 'topics') throw usageError(`--${given} applies only to topics`);
+  const ifConfigs = options.values('if-config');
+  const invalid = ifConfigs.find((pair) => pair.indexOf('=') < 1);
+  if (invalid !== undefined) throw usageError(`invalid --if-config '${invalid}'`, 'use KEY=VALUE');
+  return {
+    ifConfigs,
+    ifBelowMinIsr: options.has('if-below-min-isr'),
+    ifConsumed: options.has('if-consumed'),
+    ifNotReassigning: options.has('if-not-reassigning'),
+  };
 }

@@ -4,7 +4,10 @@
  */
 
 import { BatchForwarder, committedBatches } from '../../../admin/records/copy/batch-forwarder.ts';
+import { isRepartitionTopic } from '../../../admin/topics/internal-topic.ts';
 import { ZERO_UUID } from '../../../base/uuid.ts';
+import { fetchOffsets } from '../../../client/admin/committed-offsets.ts';
+import { Coordinators } from '../../../client/cluster/coordinator.ts';
 import { Consumer } from '../../../client/consumer/consumer.ts';
 import { CorruptBatchError } from '../../../client/consumer/corrupt-batch-error.ts';
 import type { FetchedPartition } from '../../../client/consumer/fetch/fetched-partition.ts';
@@ -16,14 +19,15 @@ import { BatchBuilder } from '../../../protocol/batch/batch-builder.ts';
 import { RecordCursor } from '../../../protocol/batch/record.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
+import { listGroupStates } from '../list-groups.ts';
 import { reasonOf } from '../problems.ts';
 import { boundOf, CONSUMER_SETTINGS } from '../read-range.ts';
-import type { MirrorOptions } from '../settings.ts';
+import { groupSelector, type MirrorOptions } from '../settings.ts';
+import type { MirroredPartition } from '../state/mirrored-partition.ts';
 import type { MirrorState } from '../state/state.ts';
 import { stateTopicOf } from '../state/state-topic.ts';
 import { SchemaSync } from '../sync/schemas.ts';
 import type { PartitionCopy, TopicCopies } from './partition-copy.ts';
-import { isPurged } from './purged.ts';
 import { RecreationGuard } from './recreation-guard.ts';
 import { StateBacklog } from './state-backlog.ts';
 import { RANK, StateQueue } from './state-queue.ts';
@@ -448,4 +452,22 @@ export function findTooLarge(
     if (bytes > maxBytes) return { offset, bytes };
   }
   return undefined;
+}
+
+/**
+ * Recognizes the records that Kafka Streams deletes from its repartition topics once it has processed them. The
+ * application's id is both its group and the prefix of its topics. `start` is the log start offset.
+ */
+async function isPurged(options: MirrorOptions, stored: MirroredPartition, start: number): Promise<boolean> {
+  const { source, selection } = options;
+  if (!isRepartitionTopic(stored.topic)) return false;
+  const groups = (await listGroupStates(source)).found.map(({ id }) => id).filter(groupSelector(selection));
+  for (const group of groups.filter((id) => stored.topic.startsWith(`${id}-`))) {
+    const offsets = await fetchOffsets(source, new Coordinators(source), group, {
+      partitions: [stored],
+      requireStable: true,
+    });
+    if ((offsets.get(stored.key)?.offset ?? -1) >= start) return true;
+  }
+  return false;
 }

@@ -7,9 +7,12 @@ import { causeText } from '../../../../base/logger.ts';
 import type { Runtime } from '../../../../runtime/runtime.ts';
 import { unlessLate } from '../../../../runtime/scheduling/deadline.ts';
 import { RetriableError } from '../../plugin/plugin.ts';
-import { requireChannelBinding } from './channel-binding.ts';
 import { setStatement } from './sql-text.ts';
 import { type ConnectionOptions, type TlsSettings, tlsOptions } from './tls-options.ts';
+
+const UNBOUND =
+  'channelBinding=require, but the server did not authenticate with SASL SCRAM-SHA-256-PLUS; ' +
+  'use TLS and scram-sha-256 on the server, or remove channelBinding';
 
 export interface DatabaseOptions extends TlsSettings {
   readonly port: number;
@@ -193,4 +196,23 @@ function isPoolerOutage({ code = '', routine, message }: pg.DatabaseError): bool
 function rejectsTransport(error: unknown): boolean {
   if (error instanceof SqlError) return error.code === INVALID_AUTHORIZATION;
   return causeText(error).endsWith('does not support SSL connections');
+}
+
+/**
+ * Enforces `channelBinding=require`. On its own, pg uses channel binding only if the server offers it. Must be called
+ * before `connect`, so that the socket is closed before pg's own listeners can send the password.
+ */
+function requireChannelBinding({ connection }: pg.Client): void {
+  const reject = (): void => {
+    connection.stream.destroy();
+    connection.emit('error', new Error(UNBOUND));
+  };
+  connection.on('authenticationCleartextPassword', reject);
+  connection.on('authenticationMD5Password', reject);
+  connection.on('authenticationSASL', ({ mechanisms }: { readonly mechanisms: readonly string[] }) => {
+    if (!mechanisms.includes('SCRAM-SHA-256-PLUS')) reject();
+  });
+  connection.once('readyForQuery', reject);
+  // pg fails the connection unless this message has the server's valid signature.
+  connection.once('authenticationSASLFinal', () => connection.off('readyForQuery', reject));
 }

@@ -11,7 +11,6 @@ import { RetriableError, type SinkTask } from '../../plugin/plugin.ts';
 import { Database, SqlError } from '../database/database.ts';
 import { applySteps } from './apply-steps.ts';
 import { BadRecordSearch, isRecordError, type Write } from './bad-records.ts';
-import { withFollowers } from './followers.ts';
 import { ChangePlanner } from './plan-changes.ts';
 import { planSteps } from './plan-steps.ts';
 import type { SinkSettings } from './sink-settings.ts';
@@ -193,4 +192,29 @@ export class JdbcSinkTask implements SinkTask {
     this.#database = await Database.connect(this.#settings.connection, this.#context.runtime, this.#context.signal);
     return this.#database;
   }
+}
+
+/**
+ * Keeps the changes of a row in order while one of them waits for a row of a later batch. Returns the records that
+ * wait, and the later records that must not pass them.
+ */
+function withFollowers(
+  records: readonly SinkRecord[],
+  waits: (record: SinkRecord) => boolean,
+  planner: ChangePlanner,
+): Set<SinkRecord> {
+  const held = new Set<SinkRecord>();
+  const [rows, tables, truncatedTables] = [new Set<string | null>(), new Set<string>(), new Set<string>()];
+  for (const record of records) {
+    const change = planner.tryPlan(record);
+    if (change === undefined) continue;
+    const { tableId, operation } = change.target;
+    const follows = (operation === 'truncate' ? tables : truncatedTables).has(tableId) || rows.has(change.rowId);
+    if (!follows && !waits(record)) continue;
+    held.add(record);
+    tables.add(tableId);
+    if (change.rowId !== null) rows.add(change.rowId);
+    if (operation === 'truncate') truncatedTables.add(tableId);
+  }
+  return held;
 }

@@ -1,5 +1,8 @@
 /** Runs one attempt of a sink task. An offset is committed only after the connector has flushed the records before it. */
 import { wholeNameRegex } from '../../../../base/java/pattern.ts';
+import { describeGroup, removeMembers } from '../../../../client/admin/groups.ts';
+import type { ClusterClient } from '../../../../client/cluster/cluster-client.ts';
+import { Coordinators } from '../../../../client/cluster/coordinator.ts';
 import { consumerSettings } from '../../../../client/config/consumer-config.ts';
 import { Consumer } from '../../../../client/consumer/consumer.ts';
 import type { ConsumerRecord, OffsetToCommit } from '../../../../client/consumer/record.ts';
@@ -18,7 +21,6 @@ import { errorLine, isOutage } from '../failures.ts';
 import type { Step } from '../pipeline.ts';
 import { checkTask } from '../plugin-checks.ts';
 import { DeadLetters } from './dead-letters.ts';
-import { removeDeadMembers } from './dead-members.ts';
 
 /** Lower than Java's 50 MB, because all tasks share the worker's memory. */
 const FETCH_MAX_BYTES = 8 << 20;
@@ -251,4 +253,21 @@ class SinkRunner {
 
 export function runSink(connector: SinkConnector, plan: TaskPlan): Promise<void> {
   return new SinkRunner(connector, plan).run();
+}
+
+/**
+ * Removes a task's previous consumer from its group. A consumer that stopped during a broker outage, or whose worker
+ * was killed, could not leave, and the next rebalance would wait for its session to expire. Call it before the task's
+ * own consumer joins. The client id must be unique to the task.
+ */
+async function removeDeadMembers(cluster: ClusterClient, group: string): Promise<void> {
+  const coordinators = new Coordinators(cluster);
+  const { type, members } = await describeGroup(cluster, coordinators, group);
+  // The consumer protocol cannot remove a dynamic member, and a static member replaces its predecessor itself.
+  const dead = members.filter(
+    ({ clientId, instanceId }) => clientId === cluster.settings.clientId && instanceId === null,
+  );
+  if (type !== 'Classic' || dead.length === 0) return;
+  const memberIds = dead.map(({ memberId }) => memberId);
+  await removeMembers(cluster, coordinators, group, { memberIds, reason: 'its task has restarted' });
 }
