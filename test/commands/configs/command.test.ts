@@ -34,7 +34,9 @@ beforeAll(async () => {
   });
   env = { KTS_BOOTSTRAP_SERVER: broker.bootstrapServers };
   scratch = mkdtempSync(join(tmpdir(), 'kts-configs-'));
-  expect(await kts('topics --create orders')).toMatchObject({ exitCode: 0, stderr: '' });
+  // The first request loads the broker's handlers, which on a busy machine takes longer than default mode waits.
+  const created = await strict(`topics --create --topic orders --bootstrap-server ${broker.bootstrapServers}`);
+  expect(created).toMatchObject({ exitCode: 0, stderr: '' });
 });
 
 afterAll(async () => {
