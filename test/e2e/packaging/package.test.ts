@@ -17,6 +17,7 @@ interface Manifest {
 }
 
 const manifest = JSON.parse(read('package.json')) as Manifest;
+const siteDependencies = (JSON.parse(read('site/package.json')) as Manifest).devDependencies;
 const lock = JSON.parse(read('package-lock.json')) as {
   readonly version: string;
   readonly packages: Readonly<Record<string, { readonly resolved?: string; readonly link?: boolean }>>;
@@ -53,7 +54,9 @@ describe('the manifest', () => {
   it('gives the reason for each dependency in docs/internals/dependencies.md', () => {
     const reasons = read('docs/internals/dependencies.md');
     const { dependencies, optionalDependencies, peerDependencies, devDependencies } = manifest;
-    const names = [dependencies, optionalDependencies, peerDependencies, devDependencies].flatMap(Object.keys);
+    const names = [dependencies, optionalDependencies, peerDependencies, devDependencies, siteDependencies].flatMap(
+      Object.keys,
+    );
     expect(names.filter((name) => !reasons.includes(`| ${name} |`))).toEqual([]);
     const listed = [...reasons.matchAll(/^\| (\S+) \| /gm)]
       .map((match) => match[1])
@@ -66,6 +69,10 @@ describe('the lock file', () => {
   it('belongs to this version, and names no registry', () => {
     expect(lock.version).toBe(manifest.version);
     expect(Object.values(lock.packages).filter((entry) => entry.resolved !== undefined)).toEqual([]);
+  });
+
+  it('of the site names no registry either', () => {
+    expect(read('site/package-lock.json')).not.toContain('"resolved"');
   });
 });
 
