@@ -47,7 +47,6 @@ export const CANARIES: readonly Canary[] = [
   },
   {
     name: 'a leader that answers before its followers have the record',
-    firstSeed: 15,
     shape: 'combined',
     says: /is lost|is gone|went back|had .* at offset/,
     plant: () => {
@@ -98,7 +97,6 @@ export const CANARIES: readonly Canary[] = [
   },
   {
     name: 'a follower that changes a record',
-    firstSeed: 10,
     shape: 'combined',
     says: /differs between/,
     plant: () => {
@@ -115,7 +113,6 @@ export const CANARIES: readonly Canary[] = [
   },
   {
     name: 'a follower that puts a replica where nobody looks for it',
-    firstSeed: 4,
     shape: 'oneController',
     says: /a replica of .* is missing/,
     plant: () => {

@@ -3,21 +3,32 @@ import { ConsumerGroup } from '../../src/coordinator/group/consumer/consumer-gro
 import { assignmentValue } from '../../src/coordinator/group/consumer/consumer-member.ts';
 import { GroupReconciler } from '../../src/coordinator/group/consumer/group-reconciler.ts';
 import { OffsetStore } from '../../src/coordinator/group/offsets/offset-store.ts';
-import { type Canary, replace } from './planted-bug.ts';
+import { Load } from './load.ts';
+import { alwaysPick, type Canary, replace } from './planted-bug.ts';
+
+/** Bugs in reconciliation need the consumer protocol, and several members that hand partitions to each other. */
+function useLargeConsumerGroup(): (() => void)[] {
+  const { start } = Load.prototype;
+  function value(this: Load, producers: number) {
+    start.call(this, producers, 4);
+  }
+  return [alwaysPick('consumer'), replace(Load.prototype, 'start', { value })];
+}
 
 export const GROUP_CANARIES: readonly Canary[] = [
   {
     name: 'a coordinator that gives partitions to their next owner before the former one gives them up',
-    firstSeed: 13,
     shape: 'one',
     transactions: false,
+    force: useLargeConsumerGroup,
     says: /belongs to .* and to .* at once/,
     plant: () => replace(ConsumerGroup.prototype, 'isOwned', { value: () => false }),
   },
   {
     name: 'a coordinator that takes members back into a former epoch',
-    firstSeed: 15,
     shape: 'one',
+    transactions: false,
+    force: useLargeConsumerGroup,
     says: /the epoch of .* went back/,
     plant: () => {
       const { advance } = GroupReconciler.prototype;
@@ -36,7 +47,6 @@ export const GROUP_CANARIES: readonly Canary[] = [
   },
   {
     name: 'a coordinator that now and then keeps the offset behind the one that was committed',
-    firstSeed: 7,
     shape: 'one',
     says: /no member of the group was given/,
     plant: () => {

@@ -1,4 +1,5 @@
 /** A planted bug changes the product for one run, and a checker has to detect it. */
+import { Seeded } from '../../src/base/seeded.ts';
 import type { GroupKind } from './groups/workload.ts';
 import type { Shape } from './shapes.ts';
 
@@ -11,8 +12,8 @@ export interface Canary {
   readonly groups?: readonly GroupKind[];
   /** Only seeds with tiered storage can show it. */
   readonly tiered?: boolean;
-  /** The seed at which the search starts, for a bug that few seeds expose. It only saves time. */
-  readonly firstSeed?: number;
+  /** Forces the conditions that a rare bug needs, and returns functions that restore the defaults. */
+  readonly force?: () => (() => void)[];
   /** The expected failure message. */
   readonly says: RegExp;
   /** Plants the bug and returns a function that removes it. */
@@ -26,4 +27,14 @@ export function replace<T extends object>(prototype: T, name: keyof T, descripto
   return () => {
     Object.defineProperty(prototype, name, before);
   };
+}
+
+/** Makes every random pick that offers `choice` return it. */
+export function alwaysPick(choice: string): () => void {
+  const { pick } = Seeded.prototype;
+  return replace(Seeded.prototype, 'pick', {
+    value(this: Seeded, values: readonly unknown[]) {
+      return values.includes(choice) ? choice : pick.call(this, values);
+    },
+  });
 }

@@ -10,12 +10,10 @@ import { SegmentCheckpoint } from '../../../src/storage/directories/segment-chec
 import { LogStart } from '../../../src/storage/log/log-start.ts';
 import type { SimNode } from '../../support/sim/sim-node.ts';
 import { replace } from '../planted-bug.ts';
+import { expectFound, SEARCH_TIMEOUT_MS } from '../seed-search.ts';
 import { Disks } from './disks.ts';
 import { type Episode, simulateDurability } from './scenario.ts';
 
-/** The two rarest faults appear soon after this seed. */
-const FIRST_SEED = 9;
-const SEEDS = 100;
 const LOST = /acknowledged record at offset \d+ is lost|has null instead|deleted records are back/;
 const DIVERGED = /key .* has .* instead of|consumers of table stop/;
 
@@ -84,13 +82,9 @@ const CANARIES: [name: string, episode: Episode, says: RegExp, plant: () => (() 
   ],
 ];
 
-it.each(CANARIES)('finds %s', { timeout: 600_000 }, async (name, episode, says, plant) => {
+it.each(CANARIES)('finds %s', { timeout: SEARCH_TIMEOUT_MS }, async (_name, episode, says, plant) => {
   for (const undo of plant()) onTestFinished(undo);
-  for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-    const { failure } = await simulateDurability(String(seed), null, [episode]);
-    if (failure !== null && says.test(failure)) return;
-  }
-  expect.unreachable(`${SEEDS} seeds did not find ${name}`);
+  await expectFound(says, async (seed) => (await simulateDurability(seed, null, [episode])).failure);
 });
 
 it('keeps an absent replica consistent without copying its log again', { timeout: 120_000 }, async () => {

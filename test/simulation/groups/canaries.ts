@@ -7,7 +7,6 @@ import { type Canary, replace } from '../planted-bug.ts';
 export const NEWER_GROUP_CANARIES: readonly Canary[] = [
   {
     name: 'a leader that gives records to every member that asks',
-    firstSeed: 12,
     shape: 'one',
     groups: ['share'],
     says: /belongs to .*, and .* is given it/,
@@ -81,7 +80,6 @@ export const NEWER_GROUP_CANARIES: readonly Canary[] = [
   },
   {
     name: 'a leader that gives up the records of members that have gone',
-    firstSeed: 4,
     shape: 'one',
     groups: ['share'],
     says: /no member had done with it/,
@@ -106,7 +104,6 @@ export const NEWER_GROUP_CANARIES: readonly Canary[] = [
   },
   {
     name: 'a coordinator that gives a task to its next owner before the former one gives it up',
-    firstSeed: 14,
     shape: 'one',
     groups: ['streams'],
     says: /streams: partition .* belongs to .* and to .* at once/,

@@ -11,10 +11,10 @@ import { Barriers } from '../../../src/addons/mirror/sync/barriers.ts';
 import { filterConfigs, RULES } from '../../../src/admin/target-topics/rules.ts';
 import { outside } from '../../support/sim/outside.ts';
 import { replace } from '../planted-bug.ts';
+import { expectFound, SEARCH_TIMEOUT_MS } from '../seed-search.ts';
 import type { Trait } from './plan.ts';
 import { type Recovery, runRecoverySeed } from './scenario.ts';
 
-const SEEDS = 60;
 const WRONG_STATE = /never had|is in no cart|is counted/;
 
 type Method = (...args: never[]) => unknown;
@@ -89,30 +89,29 @@ const excludeReplicas = () => onTestFinished(replace(EVERYTHING, 'excludedTopics
 const ignorePurging = () =>
   alter(RegExp.prototype, 'test', ({ source }, isMatch) => isMatch && !source.includes('repartition'));
 
-/** `firstSeed` only saves time. */
-type Canary = [name: string, Recovery, Trait[], says: RegExp, plant: () => void, firstSeed: number];
+type Canary = [name: string, Recovery, Trait[], says: RegExp, plant: () => void];
 
 const CANARIES: Canary[] = [
-  ['a backup that compaction overtakes', 'latest', ['compaction', 'slowness'], WRONG_STATE, ignoreOvertaking, 3],
-  ['tombstones that expire between two backups', 'latest', ['compaction'], WRONG_STATE, neverReadAgain, 1],
-  ['a mirror that compaction overtakes', 'failover', ['compaction', 'slowness'], /never had/, ignoreGaps, 5],
-  ['half a transaction', 'until', [], /torn|is counted/, withholdNothing, 2],
-  ['restored offsets that skip input', 'until', [], /is in no cart/, restoreNewestOffsets, 1],
-  ['mirrored offsets that skip input', 'failover', ['denials', 'blockedOutput'], /is in no cart/, passEveryBarrier, 1],
-  ['mirrored state without its output', 'failover', ['denials', 'blockedOutput'], /is in no cart/, queueNothing, 1],
-  ['a silent exclusion', 'failover', ['unusualNames'], /does not exist/, excludeReplicas, 1],
-  ["records that the target's retention deletes", 'latest', [], /stale|is in no cart/, inheritRetention, 2],
-  ['a mirror that a future timestamp blocks', 'failover', ['futureTimestamp'], /timestamp/, inheritTimestampLimit, 1],
-  ['an alarm for routine purging', 'latest', ['purging'], /false alarm.*were deleted/, ignorePurging, 1],
+  ['a backup that compaction overtakes', 'latest', ['compaction', 'slowness'], WRONG_STATE, ignoreOvertaking],
+  ['tombstones that expire between two backups', 'latest', ['compaction'], WRONG_STATE, neverReadAgain],
+  ['a mirror that compaction overtakes', 'failover', ['compaction', 'slowness'], /never had/, ignoreGaps],
+  ['half a transaction', 'until', [], /torn|is counted/, withholdNothing],
+  ['restored offsets that skip input', 'until', [], /is in no cart/, restoreNewestOffsets],
+  ['mirrored offsets that skip input', 'failover', ['denials', 'blockedOutput'], /is in no cart/, passEveryBarrier],
+  ['mirrored state without its output', 'failover', ['denials', 'blockedOutput'], /is in no cart/, queueNothing],
+  ['a silent exclusion', 'failover', ['unusualNames'], /does not exist/, excludeReplicas],
+  ["records that the target's retention deletes", 'latest', [], /stale|is in no cart/, inheritRetention],
+  ['a mirror that a future timestamp blocks', 'failover', ['futureTimestamp'], /timestamp/, inheritTimestampLimit],
+  ['an alarm for routine purging', 'latest', ['purging'], /false alarm.*were deleted/, ignorePurging],
 ];
 
-it.each(CANARIES)('finds %s', { timeout: 600_000 }, async (name, recovery, traits, says, plant, firstSeed) => {
+it.each(CANARIES)('finds %s', { timeout: SEARCH_TIMEOUT_MS }, async (_name, recovery, traits, says, plant) => {
   plant();
-  let failure = '';
-  for (let seed = firstSeed; seed < firstSeed + SEEDS && !says.test(failure); seed++) {
+  await expectFound(says, async (seed) => {
+    let failure: string | null = null;
     await outside(() => {
-      failure = runRecoverySeed(String(seed), { traits, recoveries: [recovery] }).failure ?? '';
+      failure = runRecoverySeed(seed, { traits, recoveries: [recovery] }).failure;
     });
-  }
-  expect(failure, `${SEEDS} seeds did not find ${name}`).toMatch(says);
+    return failure;
+  });
 });

@@ -7,7 +7,7 @@ import { UnifiedLog } from '../../../src/storage/log/unified-log.ts';
 import { encodeProducerSnapshot } from '../../../src/storage/producers/producer-snapshot.ts';
 import { RemoteFiles } from '../../../src/storage/remote/remote-files.ts';
 import { expectCaught } from '../expect-caught.ts';
-import { type Canary, replace } from '../planted-bug.ts';
+import { alwaysPick, type Canary, replace } from '../planted-bug.ts';
 import { observe } from './probes.ts';
 
 // Removing a bug restores the methods that it found, which must already have their probes.
@@ -27,7 +27,6 @@ function beforeMaintenance(before: (tiered: TieredPartition) => void): () => voi
 const CANARIES: readonly Omit<Canary, 'tiered'>[] = [
   {
     name: 'a replica that deletes a segment once its upload has started',
-    firstSeed: 4,
     shape: 'one',
     says: /has deleted offset \d+ locally, and it has no complete copy/,
     plant: () =>
@@ -44,7 +43,6 @@ const CANARIES: readonly Omit<Canary, 'tiered'>[] = [
   },
   {
     name: 'a remote read that does not search later segments for aborted transactions',
-    firstSeed: 4,
     shape: 'one',
     says: /which is not visible/,
     plant: () => {
@@ -70,7 +68,6 @@ const CANARIES: readonly Omit<Canary, 'tiered'>[] = [
   },
   {
     name: 'a follower that is restored without its producers',
-    firstSeed: 5,
     shape: 'oneController',
     says: /after a restore, .* producer/,
     plant: () => {
@@ -84,15 +81,14 @@ const CANARIES: readonly Omit<Canary, 'tiered'>[] = [
   },
   {
     name: 'a broker that leaves the remains of its failed uploads',
-    firstSeed: 23,
     shape: 'one',
     says: /(the object|an unfinished upload of) .* remains/,
     plant: () => replace(UploadRemains.prototype, 'run', { value: async () => {} }),
   },
   {
     name: 'a leader that keeps the segments although it has seen the request to delete them',
-    firstSeed: 14,
     shape: 'one',
+    force: () => [alwaysPick('disable')],
     says: /the object .* remains/,
     plant: () => replace(KeptSegments.prototype, 'isDisabledByUser', { value: async () => false }),
   },
