@@ -51,7 +51,7 @@ export function declarationOf(file: string, name: string): Declaration {
   if (kind === 'function') return { ...head, ...signatureOf(rest) };
   if (kind !== 'class' && kind !== 'interface') return head;
   const body = rest.slice(0, rest.search(/^\}|\{\}$/m));
-  const parent = kind === 'interface' ? /^[^{]*?\bextends (\w+)(?:<[\w, ]+>)? \{/.exec(body)?.[1] : undefined;
+  const parent = kind === 'interface' ? /^[^{]*?\bextends (\w+)(?:<[\w, ]+>)? (?:\{|$)/.exec(body)?.[1] : undefined;
   const inherited =
     parent === undefined || !isProjectInterface(file, parent) ? [] : declarationOf(file, parent).members;
   const members = [...body.matchAll(MEMBER)].map(({ 0: text, 1: doc, 2: member = '', index }) => {
