@@ -5,6 +5,11 @@ import type { Runtime } from '../runtime/runtime.ts';
 /** A client's effective connection settings. See `ConnectOptions` for what callers pass. */
 export interface ClientSettings {
   readonly bootstrapServers: string;
+  /**
+   * Whether to connect to the canonical names of the bootstrap servers' addresses instead of the given names, so that
+   * Kerberos works through a DNS alias (KIP-235).
+   */
+  readonly canonicalBootstrapServers: boolean;
   /** The name that identifies this client in broker logs, quotas and metrics. */
   readonly clientId: string;
   /** How long to wait for the response to one request. */
@@ -45,6 +50,7 @@ export interface ClientSettings {
 
 export const DEFAULT_SETTINGS: ClientSettings = {
   bootstrapServers: 'localhost:9092',
+  canonicalBootstrapServers: false,
   clientId: 'kts',
   requestTimeoutMs: 30_000,
   apiTimeoutMs: 60_000,

@@ -2,6 +2,7 @@
 
 import { percentDecoded } from '../base/http-url.ts';
 import type { HttpIncoming } from '../runtime/net/http-server.ts';
+import { plainAddress } from '../runtime/net/socket-options.ts';
 
 export class RoutedRequest {
   readonly method: string;
@@ -23,7 +24,7 @@ export class RoutedRequest {
   }
 
   get address(): string {
-    return this.incoming.socket.remoteAddress ?? '';
+    return plainAddress(this.incoming.socket.remoteAddress);
   }
 
   /** Returns whether the path fits the segments of a route. If so, that route names the parameters. */

@@ -2,6 +2,7 @@
  * A client's connections to the brokers of its cluster. Until the first response, the bootstrap addresses are tried in
  * turn. After that the brokers from the metadata are tried, and the bootstrap addresses again if none of them responds.
  */
+
 import { KtsError } from '../../base/kts-error.ts';
 import { type Address, addressText, parseAddresses } from '../../network/address.ts';
 import { builtOnUse, PLAINTEXT } from '../../network/client/channel-security.ts';
@@ -9,6 +10,7 @@ import { isTokenFailure, type Link, LinkError, type OpenLink, reasonOf } from '.
 import type { LinkTraffic } from '../../network/client/link-traffic.ts';
 import { type ConnectionEvents, type ConnectOptions, NetworkClient } from '../../network/client/network-client.ts';
 import { AuthenticationError } from '../../protocol/authentication-error.ts';
+import { canonicalHostNames } from '../../runtime/net/host-names.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { Deadline } from '../../runtime/scheduling/deadline.ts';
 import type { ClientSettings } from '../settings.ts';
@@ -183,6 +185,7 @@ export class ClusterConnections {
       : new Deadline(runtime, Math.min(deadline.leftMs, settings.bootstrapTimeoutMs));
     let last: unknown;
     for (let attempt = 0; ; attempt++) {
+      if (settings.canonicalBootstrapServers) await this.#resolveBootstrap();
       // Keep rounds short: other addresses may recover while an unresponsive one is awaited.
       const time = connectDeadline.passed ? new Deadline(runtime, Math.min(deadline.leftMs, SLOW_MS)) : connectDeadline;
       const found = await this.#firstReachable(time);
@@ -216,6 +219,15 @@ export class ClusterConnections {
     await waitAtMost(runtime.timers, PROBE_MS, Promise.allSettled([opened]));
     this.#network.disconnect(address, new LinkError('the connection is no longer needed'), purpose);
     return hasResponded;
+  }
+
+  /** Replaces each bootstrap address by its canonical names. A name that does not resolve yet is tried again next time. */
+  async #resolveBootstrap(): Promise<void> {
+    if (this.#hasConnected) return;
+    const resolve = async ({ host, port }: Address) =>
+      (await canonicalHostNames(host)).map((name) => ({ host: name, port }));
+    const addresses = (await Promise.all(this.#bootstrap.map(resolve))).flat();
+    this.#bootstrap = [...new Map(addresses.map((address) => [addressText(address), address])).values()];
   }
 
   /** If the lookup fails or hangs, the previous addresses are tried again. */

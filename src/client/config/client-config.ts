@@ -132,6 +132,8 @@ export function clientSettings(values: ClientValues, javaOptions?: string): Part
   }
   const addresses = controllers !== undefined && controllers.length > 0 ? controllers : servers;
   if (addresses !== undefined) settings.bootstrapServers = addresses.join(',');
+  const lookup = values.text('client.dns.lookup');
+  if (lookup !== undefined) settings.canonicalBootstrapServers = lookup === 'resolve_canonical_bootstrap_servers_only';
   const recovery = values.text('metadata.recovery.strategy');
   if (recovery !== undefined) settings.metadataRecovery = recovery.toLowerCase() === 'none' ? 'none' : 'rebootstrap';
   const isChecked = values.boolean('metadata.cluster.check.enable');

@@ -58,6 +58,7 @@ export const CONNECT_OPTIONS: OptionTable<ConnectRows> = {
     'servers',
     'kafkaHost',
   ),
+  canonicalBootstrapServers: flag('client.dns.lookup'),
   clientId: custom('a string', isText, 'client.id'),
   requestTimeoutMs: whole(1, 'request.timeout.ms', 'requestTimeout', 'socket.timeout.ms'),
   apiTimeoutMs: atLeast(0, 'default.api.timeout.ms', 'timeout'),

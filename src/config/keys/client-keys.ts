@@ -17,6 +17,7 @@ const PRODUCER_ROWS = [
   key('bootstrap.servers', 'LIST', REQUIRED, 'HIGH', { valid: list({ filled: true }), effect: true }),
   key('client.dns.lookup', 'STRING', 'use_all_dns_ips', 'MEDIUM', {
     valid: oneOf('use_all_dns_ips', 'resolve_canonical_bootstrap_servers_only'),
+    effect: true,
   }),
   key('buffer.memory', 'LONG', '33554432', 'HIGH', { valid: atLeast(0), effect: true }),
   key('buffer.memory.allocation.strategy', 'STRING', 'full', 'MEDIUM', {
@@ -91,6 +92,7 @@ const CONSUMER_ROWS = [
   key('bootstrap.servers', 'LIST', REQUIRED, 'HIGH', { valid: list({ filled: true }), effect: true }),
   key('client.dns.lookup', 'STRING', 'use_all_dns_ips', 'MEDIUM', {
     valid: oneOf('use_all_dns_ips', 'resolve_canonical_bootstrap_servers_only'),
+    effect: true,
   }),
   key('bootstrap.resolve.timeout.ms', 'LONG', '0', 'HIGH', { valid: atLeast(0) }),
   key('group.id', 'STRING', null, 'HIGH', { effect: true }),
@@ -194,6 +196,7 @@ const ADMIN_ROWS = [
   key('metrics.recording.level', 'STRING', 'INFO', 'LOW', { valid: oneOf('INFO', 'DEBUG', 'TRACE') }),
   key('client.dns.lookup', 'STRING', 'use_all_dns_ips', 'MEDIUM', {
     valid: oneOf('use_all_dns_ips', 'resolve_canonical_bootstrap_servers_only'),
+    effect: true,
   }),
   key('security.providers', 'STRING', null, 'LOW'),
   key('security.protocol', 'STRING', 'PLAINTEXT', 'MEDIUM', {

@@ -1,5 +1,7 @@
 /** Resolves host names and addresses with the system resolver. These functions never reject. */
+
 import { nodeTimers } from '../node/node-timers.ts';
+import { plainAddress } from './socket-options.ts';
 
 /** Reports whether the host is an IP address or resolves to one. */
 export async function isResolvable(host: string): Promise<boolean> {
@@ -12,10 +14,9 @@ export async function addressesOf(host: string): Promise<readonly string[]> {
   const { SocketAddress } = process.getBuiltinModule('node:net');
   try {
     const found = await promises.lookup(host, { all: true });
-    return found.map(({ address, family }) => {
-      const plain = new SocketAddress({ address, family: family === 6 ? 'ipv6' : 'ipv4' }).address;
-      return plain.startsWith('::ffff:') && plain.includes('.') ? plain.slice(7) : plain;
-    });
+    return found.map(({ address, family }) =>
+      plainAddress(new SocketAddress({ address, family: family === 6 ? 'ipv6' : 'ipv4' }).address),
+    );
   } catch {
     return [];
   }
@@ -29,9 +30,19 @@ const NAME_TIMEOUT_MS = 2_000;
  * address. Falls back to the address, and then to the host name.
  */
 export async function canonicalHostName(hostname: string): Promise<string> {
-  const { promises } = process.getBuiltinModule('node:dns');
   const [address] = await addressesOf(hostname);
-  if (address === undefined) return hostname;
+  return address === undefined ? hostname : nameOf(address);
+}
+
+/** Returns the canonical name of each of the host's addresses, or the host itself if it does not resolve. */
+export async function canonicalHostNames(host: string): Promise<string[]> {
+  const names = await Promise.all((await addressesOf(host)).map(nameOf));
+  return names.length === 0 ? [host] : [...new Set(names)];
+}
+
+/** Returns the result of the reverse lookup if that name leads back to the address, and otherwise the address. */
+async function nameOf(address: string): Promise<string> {
+  const { promises } = process.getBuiltinModule('node:dns');
   const late = Promise.withResolvers<string>();
   const timer = nodeTimers.after(NAME_TIMEOUT_MS, () => late.resolve(address));
   try {

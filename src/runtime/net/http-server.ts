@@ -1,11 +1,13 @@
 /** Node's HTTP and HTTPS servers. Servers are started through src/http, which sets their limits. */
+
 import { createServer, type IncomingMessage, type RequestListener, type ServerResponse } from 'node:http';
-import type { AddressInfo, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { TlsOptions } from 'node:tls';
 import { createGzip } from 'node:zlib';
 import type { ListenerHandle } from '../runtime.ts';
+import { KEEP_ALIVE, listenOn } from './socket-options.ts';
 
 export type HttpIncoming = IncomingMessage;
 export type HttpOutgoing = ServerResponse;
@@ -29,8 +31,11 @@ const GZIP_LEVEL = 1;
 export async function openHttpServer(options: HttpServerOptions, listener: RequestListener): Promise<ListenerHandle> {
   const { host, port, tls, maxConnections, requestTimeoutMs: requestTimeout, idleTimeoutMs } = options;
   const server = tls
-    ? (await import('node:https')).createServer({ ...tls, requestTimeout, handshakeTimeout: requestTimeout }, listener)
-    : createServer({ requestTimeout }, listener);
+    ? (await import('node:https')).createServer(
+        { ...tls, ...KEEP_ALIVE, requestTimeout, handshakeTimeout: requestTimeout },
+        listener,
+      )
+    : createServer({ ...KEEP_ALIVE, requestTimeout }, listener);
   if (idleTimeoutMs !== undefined) {
     server.keepAliveTimeout = idleTimeoutMs;
     server.setTimeout(idleTimeoutMs);
@@ -39,15 +44,8 @@ export async function openHttpServer(options: HttpServerOptions, listener: Reque
   const sockets = new Set<Socket>();
   server.on('connection', (socket: Socket) => sockets.add(socket.on('close', () => sockets.delete(socket))));
   server.maxConnections = maxConnections;
-  await new Promise<void>((resolve, reject) => {
-    // The handler stays registered, so that a later failure to accept a connection does not end the process.
-    server.on('error', reject);
-    server.listen({ host, port }, resolve);
-  });
-  const bound = server.address() as AddressInfo;
   return {
-    host: bound.address,
-    port: bound.port,
+    ...(await listenOn(server, host, port)),
     close: () => {
       const closed = new Promise<void>((resolve) => server.close(() => resolve()));
       for (const socket of sockets) socket.destroy();

@@ -2,12 +2,14 @@
  * TCP and UDP servers for simple protocols. Unlike a `Connection` of the runtime, a stream can still be written to after
  * the peer has closed its side, as `nc` does at the end of its input.
  */
+
 import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
-import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { createServer, isIPv6, type Socket } from 'node:net';
 import { nodeTimers } from '../node/node-timers.ts';
 import type { ListenerHandle } from '../runtime.ts';
+import { bindHost, KEEP_ALIVE, listenOn, plainAddress } from './socket-options.ts';
 
 /** How long the peer has to read the last response and close its side. */
 const LINGER_MS = 2_000;
@@ -26,13 +28,13 @@ export async function serveStreams(
   serve: (stream: ByteStream) => Promise<void>,
 ): Promise<ListenerHandle> {
   const sockets = new Set<Socket>();
-  const server = createServer({ allowHalfOpen: true, noDelay: true, keepAlive: true }, async (socket) => {
+  const server = createServer({ allowHalfOpen: true, noDelay: true, ...KEEP_ALIVE }, async (socket) => {
     sockets.add(socket);
     // Errors reach `serve` through `chunks`.
     socket.on('error', () => undefined).on('close', () => sockets.delete(socket));
     const chunks = socket.iterator({ destroyOnReturn: false });
     await serve({
-      remoteAddress: socket.remoteAddress ?? '',
+      remoteAddress: plainAddress(socket.remoteAddress),
       chunks,
       write: (data) => new Promise((resolve) => socket.write(data, () => resolve())),
     });
@@ -43,13 +45,9 @@ export async function serveStreams(
   });
   server.maxConnections = maxConnections;
   // Like Java, prefer the IPv4 address of a name such as localhost.
-  await once(server.listen({ host: (await lookup(host, { order: 'ipv4first' })).address, port }), 'listening');
-  // A connection that cannot be accepted must not end the process.
-  server.on('error', () => undefined);
-  const bound = server.address() as AddressInfo;
+  const { address } = await lookup(host, { order: 'ipv4first' });
   return {
-    host: bound.address,
-    port: bound.port,
+    ...(await listenOn(server, address, port)),
     close: () => {
       for (const socket of sockets) socket.destroy();
       return new Promise((resolve) => server.close(() => resolve()));
@@ -62,11 +60,15 @@ export async function serveDatagrams(
   { host, port }: { readonly host: string; readonly port: number },
   receive: (datagram: Buffer, remoteAddress: string) => void,
 ): Promise<ListenerHandle> {
-  const { address, family } = await lookup(host, { order: 'ipv4first' });
-  const socket = createSocket(family === 6 ? 'udp6' : 'udp4', (datagram, peer) => receive(datagram, peer.address));
-  await once(socket.bind({ address, port }), 'listening').catch((error) => {
-    socket.close();
-    throw error;
+  const { address } = await lookup(host, { order: 'ipv4first' });
+  const socket = await bindHost(address, async (local) => {
+    const opened = createSocket(isIPv6(local) ? 'udp6' : 'udp4');
+    opened.on('message', (datagram, peer) => receive(datagram, plainAddress(peer.address)));
+    await once(opened.bind({ address: local, port }), 'listening').catch((error) => {
+      opened.close();
+      throw error;
+    });
+    return opened;
   });
   socket.on('error', () => undefined);
   return { host: address, port: socket.address().port, close: () => new Promise((resolve) => socket.close(resolve)) };

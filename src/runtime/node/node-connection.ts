@@ -2,6 +2,7 @@
 
 import type { Socket } from 'node:net';
 import { microtask } from '../../base/microtask.ts';
+import { plainAddress } from '../net/socket-options.ts';
 import type { Connection, FileRange, FileSending } from '../runtime.ts';
 import { FileSender } from './file-sender.ts';
 import { sendfileObstacle } from './kernel/sendfile.ts';
@@ -236,10 +237,4 @@ export class NodeConnection implements Connection {
       nodeTimers.after(LINGER_MS, () => this.#socket.destroy(), { unref: true });
     });
   }
-}
-
-/** Removes the `::ffff:` prefix that a dual-stack socket adds to an IPv4 address. */
-function plainAddress(address: string | undefined): string {
-  if (address === undefined) return '';
-  return address.startsWith('::ffff:') && address.includes('.') ? address.slice(7) : address;
 }

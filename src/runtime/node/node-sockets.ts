@@ -8,6 +8,7 @@
 import type * as NodeNet from 'node:net';
 import type { NetConnectOpts, Socket, SocketConstructorOpts } from 'node:net';
 import { netModule } from '../modules/builtin-modules.ts';
+import { ANY_IPV4, bindHost, KEEP_ALIVE } from '../net/socket-options.ts';
 import type {
   Connection,
   ConnectOptions,
@@ -70,8 +71,14 @@ async function acceptorFor(
 
 async function listen(options: ListenOptions, accept: (connection: Connection) => void): Promise<ListenerHandle> {
   const acceptSocket = await acceptorFor(options, accept);
+  // Node binds an empty host to `::` without parsing an address, which saves time at start-up.
+  const handle = await bindHost(options.host, (host) => openListener({ ...options, host }, acceptSocket), '');
+  return options.host === ANY_IPV4 ? { ...handle, host: ANY_IPV4 } : handle;
+}
+
+function openListener(options: ListenOptions, acceptSocket: (accepted: Socket) => void): Promise<ListenerHandle> {
   return new Promise((resolve, reject) => {
-    const server = netModule().createServer({ noDelay: true, keepAlive: true, pauseOnConnect: true }, (socket) => {
+    const server = netModule().createServer({ noDelay: true, ...KEEP_ALIVE, pauseOnConnect: true }, (socket) => {
       // The peer has already disconnected, so the socket has no address.
       if (socket.remoteAddress === undefined) socket.destroy();
       else acceptSocket(socket);
@@ -116,7 +123,7 @@ async function connect(options: ConnectOptions): Promise<Connection> {
     host,
     port,
     noDelay: true,
-    keepAlive: true,
+    ...KEEP_ALIVE,
     onread: path.onread,
   } as NetConnectOpts);
   const connected = new Promise<Connection>((resolve, reject) => {

@@ -14,6 +14,7 @@ import {
   type TLSSocket,
   type TlsOptions,
 } from 'node:tls';
+import { KEEP_ALIVE_MS } from '../net/socket-options.ts';
 import type { ClientTls, Connection, ConnectOptions, ServerTls } from '../runtime.ts';
 import { NodeConnection, ReadPath } from './node-connection.ts';
 import { nodeTimers } from './node-timers.ts';
@@ -66,8 +67,8 @@ export function connectTls(
   readonly secured: Promise<Connection>;
 } {
   const path = new ReadPath();
-  const options = { host, port, noDelay: true, keepAlive: true, onread: path.onread, ...clientOptions(host, tls) };
-  const socket = connect(options as ConnectionOptions);
+  const options = { host, port, noDelay: true, onread: path.onread, ...clientOptions(host, tls) };
+  const socket = connect(options as ConnectionOptions).setKeepAlive(true, KEEP_ALIVE_MS);
   const secured = new Promise<Connection>((resolve, reject) => {
     const failed = (error: Error): void =>
       reject(Object.assign(plainFailure(error), { isCertificateError: Boolean(socket.authorizationError) }));

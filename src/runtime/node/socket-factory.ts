@@ -1,7 +1,9 @@
 /** Opens connections with a program's own function, for proxies and for TLS options that the runtime does not know. */
+
 import type { Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import { netModule } from '../modules/builtin-modules.ts';
+import { KEEP_ALIVE_MS } from '../net/socket-options.ts';
 import type { Connection, Sockets } from '../runtime.ts';
 import { NodeConnection } from './node-connection.ts';
 import { nodeSockets, withTimeout } from './node-sockets.ts';
@@ -31,6 +33,6 @@ export function tlsSocketFactory(options: ConnectionOptions): SocketFactory {
     // Server name indication does not allow IP addresses.
     const name = netModule().isIP(host) === 0 ? { servername: host } : {};
     const socket = process.getBuiltinModule('node:tls').connect({ host, port, ...name, ...options }, onConnect);
-    return socket.setKeepAlive(true, 60_000);
+    return socket.setKeepAlive(true, KEEP_ALIVE_MS);
   };
 }

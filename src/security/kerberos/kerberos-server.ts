@@ -145,7 +145,8 @@ class KerberosServer implements SaslServer {
     if (!name)
       return rejected(`Authentication failed: no rule in sasl.kerberos.principal.to.local.rules maps ${client}`);
     const ownIds = ['', client, client.slice(0, client.lastIndexOf('@')), name];
-    const id = choice.toString('utf8', LAYER_BYTES);
+    // librdkafka on Windows sends the id with the zero byte that ends a C string.
+    const id = choice.toString('utf8', LAYER_BYTES).replace(/\0$/, '');
     if (!ownIds.includes(id) && !namesService(id, settings.principal, acceptance)) return rejected(OTHER_IDENTITY);
     return { ...accepted({ principal: { type: 'User', name } }), isSilent: true };
   }

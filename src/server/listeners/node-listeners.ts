@@ -30,6 +30,7 @@ import { type Listener, type ListenerOptions, RequestServer } from '../../networ
 import { ZeroCopy } from '../../network/server/zero-copy.ts';
 import type { VoterEndpoint } from '../../raft/voters/voters.ts';
 import { addressesOf, canonicalHostName } from '../../runtime/net/host-names.ts';
+import { ANY_IPV4 } from '../../runtime/net/socket-options.ts';
 import type { Runtime, ServerTls } from '../../runtime/runtime.ts';
 import type { FilePool } from '../../storage/file-pool.ts';
 import type { QuorumNode } from '../quorum/quorum-node.ts';
@@ -175,7 +176,7 @@ export class NodeListeners {
       prepared.push([endpoint, await this.#optionsOf(endpoint, authenticators.get(endpoint.listener))]);
     }
     // Bind all listeners together, after the slow preparation, so that no client of one listener waits for the next.
-    for (const [endpoint, options] of prepared) {
+    for (const [endpoint, options] of prepared.toSorted(([a], [b]) => bindOrder(a) - bindOrder(b))) {
       const { server } = this.#sideOf(options.name);
       const listenOn = (host: string): Promise<Listener> =>
         server.listen({ ...options, host }).catch((error: unknown) => {
@@ -187,6 +188,8 @@ export class NodeListeners {
       const host = options.host === '' ? '0.0.0.0' : options.host;
       acceptor.info(`Awaiting socket connections on ${host}:${this.#bound.at(-1)?.port}.`);
     }
+    const position = ({ name }: Listener): number => config.listeners.findIndex(({ listener }) => listener === name);
+    this.#bound.sort((a, b) => position(a) - position(b));
     const warning = openListenersWarning(config, this.#bound);
     if (warning !== undefined) acceptor.warn(warning);
   }
@@ -464,4 +467,9 @@ function openListenersWarning(config: BrokerConfig, bound: readonly Listener[]):
     `Every client that reaches ${where} from another machine has full access: no encryption, no authentication, no authorizer. ` +
     'See docs/guides/security.md to secure the node.'
   );
+}
+
+/** `0.0.0.0` takes its port on IPv6 too, unless a listener with an IPv6 address has already bound that port. */
+function bindOrder({ host }: Endpoint): number {
+  return host === ANY_IPV4 ? 1 : 0;
 }

@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { addressesOf, canonicalHostName, isResolvable } from '../../../src/runtime/net/host-names.ts';
+import {
+  addressesOf,
+  canonicalHostName,
+  canonicalHostNames,
+  isResolvable,
+} from '../../../src/runtime/net/host-names.ts';
 
 describe('a host name', () => {
   it('resolves to addresses in the format that sockets report', async () => {
@@ -13,6 +18,11 @@ describe('a host name', () => {
     expect(await addressesOf('no such host')).toEqual([]);
     expect(await isResolvable('no such host')).toBe(false);
     expect(await canonicalHostName('no such host')).toBe('no such host');
+  });
+
+  it('has one canonical name for each address', async () => {
+    expect(await canonicalHostNames('127.0.0.1')).toEqual([await canonicalHostName('127.0.0.1')]);
+    expect(await canonicalHostNames('no such host')).toEqual(['no such host']);
   });
 
   it('is canonicalized to the full name or the address', async () => {

@@ -29,6 +29,10 @@ describe('the GSSAPI server', () => {
     expect((await logIn(CHOICE + id)).identity?.principal.name).toBe('mapped');
   });
 
+  it('accepts an id that ends with a zero byte, which librdkafka sends on Windows', async () => {
+    expect((await logIn(`${CHOICE}alice@A\0`)).identity?.principal.name).toBe('mapped');
+  });
+
   it.each(['kafka@alias', 'kafka/one', 'kafka/one@', 'kafka/one@A'])(
     "ignores the broker's name %s, which Python's clients send as the id",
     async (id) => {
@@ -44,6 +48,8 @@ describe('the GSSAPI server', () => {
 
   it.each([
     ['alice@A', `${CHOICE}bob@A`, 'authorization id'],
+    ['alice@A', `${CHOICE}bob@A\0`, 'authorization id'],
+    ['alice@A', `${CHOICE}alice@A\0bob`, 'authorization id'],
     ['alice@A', `${CHOICE}kafka/two@A`, 'authorization id'],
     ['alice@A', `${CHOICE}kafka/two`, 'authorization id'],
     ['alice@A', `${CHOICE}kafka/one@B`, 'authorization id'],

@@ -9,6 +9,7 @@ import { checkOrigin, type OriginPolicy } from '../../../../http/origin-guard.ts
 import { RoutedRequest } from '../../../../http/routed-request.ts';
 import { serveHttp } from '../../../../http/server.ts';
 import type { HttpIncoming } from '../../../../runtime/net/http-server.ts';
+import { plainAddress } from '../../../../runtime/net/socket-options.ts';
 import { type AgentHost, InvalidEventError, type Source } from '../components.ts';
 import { isInvalidEvent } from '../delivery.ts';
 import { type FlumeEvent, newEvent } from '../event.ts';
@@ -59,7 +60,7 @@ async function handle(request: HttpIncoming, intake: Intake): Promise<Response> 
     await intake.send(parseEvents(body, request.headers['content-type'] ?? ''));
     return [200, ''];
   } catch (error) {
-    intake.warn(request.socket.remoteAddress ?? 'client', error);
+    intake.warn(plainAddress(request.socket.remoteAddress) || 'client', error);
     return isInvalidEvent(error) ? [400, causeText(error)] : [503, 'the events were not stored; retry later'];
   } finally {
     intake.release(reservedBytes);

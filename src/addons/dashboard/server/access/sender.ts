@@ -5,6 +5,7 @@ import type { Context } from 'hono';
 import { getCookie } from 'hono/cookie';
 import { isLoopbackAddress, isLoopbackHost } from '../../../../base/ip-address.ts';
 import { hostName } from '../../../../http/origin-guard.ts';
+import { plainAddress } from '../../../../runtime/net/socket-options.ts';
 import type { SessionSecrets } from './credentials.ts';
 import { clientAddress } from './trusted-proxies.ts';
 
@@ -32,7 +33,7 @@ export interface SenderOptions {
 export function senderOf(context: Context, { publicUrl, prefix, isHttps, trustedProxies }: SenderOptions): Sender {
   const { req } = context;
   const { socket, httpVersion } = (context.env as HttpBindings).incoming;
-  const [peer, host] = [socket.remoteAddress ?? '', req.header('host') ?? ''];
+  const [peer, host] = [plainAddress(socket.remoteAddress), req.header('host') ?? ''];
   // nginx adds no header by default, but it is recognized by HTTP/1.0, which no browser speaks.
   const isProxied =
     publicUrl !== undefined ||
