@@ -8,6 +8,7 @@ import {
   custom,
   flag,
   listOf,
+  long,
   type OptionTable,
   text,
   whole,
@@ -32,7 +33,7 @@ const SHARED: OptionTable<BackupRunOptions> = {
   onWarning: callable('(line) => console.error(line)'),
   onProgress: callable('(records) => console.log(records)'),
 };
-export const BACKUP_OPTIONS: OptionTable<BackupOptions> = { ...SHARED, full: flag(), fullEveryMs: whole(0) };
+export const BACKUP_OPTIONS: OptionTable<BackupOptions> = { ...SHARED, full: flag(), fullEveryMs: long(0) };
 export const RESTORE_OPTIONS: OptionTable<RestoreOptions> = {
   ...SHARED,
   ...{ backup: whole(1), untilMs: NUMBER, rename: TEXTS, prefix: text(), includeDeleted: flag(), configs: TEXTS },

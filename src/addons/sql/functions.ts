@@ -1,6 +1,8 @@
 /** The library's SQL. Few programs need it, so its code is loaded on first use. */
+
 import type { AdminClient } from '../../admin/admin-client.ts';
 import { KtsError } from '../../base/kts-error.ts';
+import { long, whole } from '../../client/options/option.ts';
 import type { QueryLimits, QueryResult } from './query.ts';
 
 /** The options of `queryTopics`. By default a query reads all records and returns at most 5,000 rows. */
@@ -23,9 +25,9 @@ export async function queryTopics(
   const { DEFAULT_QUERY_LIMITS, runQuery } = await import('./query.ts');
   const limit = (name: keyof QueryLimits) => {
     const value = options[name] ?? DEFAULT_QUERY_LIMITS[name];
-    if (value === DEFAULT_QUERY_LIMITS[name] || (Number.isInteger(value) && value >= 1 && value < 2 ** 31))
-      return value;
-    throw new KtsError(`${name} must be an integer from 1 to ${2 ** 31 - 1}, not ${String(value)}`);
+    const { accepts, expected } = name === 'maxRecords' ? long(1) : whole(1);
+    if (value === DEFAULT_QUERY_LIMITS[name] || accepts(value)) return value;
+    throw new KtsError(`${name} must be ${expected}, not ${String(value)}`);
   };
   const limits = { maxRows: limit('maxRows'), maxRecords: limit('maxRecords'), timeoutMs: limit('timeoutMs') };
   return runQuery(cluster, parseStatement(sql), { ...options, ...limits });

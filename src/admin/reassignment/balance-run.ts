@@ -5,7 +5,7 @@
 import { KtsError } from '../../base/kts-error.ts';
 import { alterReassignments } from '../../client/admin/partitions.ts';
 import { checkFields } from '../../client/options/check-options.ts';
-import { abortSignal, callable, type OptionTable, whole } from '../../client/options/option.ts';
+import { abortSignal, callable, long, type OptionTable } from '../../client/options/option.ts';
 import { isRetriable } from '../../client/unreachable-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
@@ -51,7 +51,7 @@ export interface BalanceResult {
 }
 
 const OPTIONS: OptionTable<BalanceRunOptions> = {
-  throttle: whole(0),
+  throttle: long(0),
   signal: abortSignal(),
   onProgress: callable('(finished) => console.log(finished)'),
   onRetry: callable('(error) => console.log(error.message)'),

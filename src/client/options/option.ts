@@ -32,6 +32,15 @@ export function whole(min: number, ...aliases: string[]): Option {
   return option(`an integer from ${min} to ${INT_MAX}`, accepts, aliases);
 }
 
+/** An integer that may exceed 32 bits: a point in time, a period that sets no timer, or an amount of bytes. */
+export function long(min: number, ...aliases: string[]): Option {
+  return option(
+    `an integer of at least ${min}`,
+    (value) => Number.isSafeInteger(value) && Number(value) >= min,
+    aliases,
+  );
+}
+
 /** A limit that only the client uses, so Infinity is valid. */
 export function atLeast(min: number, ...aliases: string[]): Option {
   return option(`a number of at least ${min}`, (value) => typeof value === 'number' && value >= min, aliases);

@@ -18,7 +18,7 @@ import {
 } from '../worker/settings.ts';
 import { checkFields } from './check-options.ts';
 import { type AnyConsumerOptions, checkConsumer } from './consumer-options.ts';
-import { atLeast, callable, custom, type Options, type OptionTable, text, whole, word } from './option.ts';
+import { atLeast, callable, custom, long, type Options, type OptionTable, text, whole, word } from './option.ts';
 import { CONSUMER_OPTIONS, PRODUCER_OPTIONS } from './option-tables.ts';
 import { type AnyProducerOptions, checkProducer, producerSettingsOf } from './producer-options.ts';
 
@@ -130,7 +130,7 @@ export const PROCESSING_OPTIONS: OptionTable<ProcessingOptions> = {
   abortTimeoutMs: atLeast(0),
   drainTimeoutMs: atLeast(0),
   maxBufferedRecords: whole(1, 'maxPollRecords'),
-  maxBufferedBytes: whole(1),
+  maxBufferedBytes: long(1),
   commitIntervalMs: whole(1, 'autoCommitIntervalMs'),
   transactionalId: text('transactional.id', 'exactlyOnce'),
   producer: custom("an object such as { compression: 'zstd' }", isObject),
