@@ -85,7 +85,9 @@ export async function startEmbeddedNode(options: EmbeddedNodeOptions): Promise<E
       },
     );
   }
-  const isNew = runtime.files.statSync(join(config.metadataLogDir, META_PROPERTIES)) === null;
+  const isNew = [config.metadataLogDir, ...config.logDirs].every(
+    (directory) => runtime.files.statSync(join(directory, META_PROPERTIES)) === null,
+  );
   if (isNew) {
     const { formatNewNode } = await import('./format/format-new-node.ts');
     formatNewNode(runtime, config, options.clusterId, options.addScram);

@@ -1,14 +1,16 @@
 /**
  * A node's identity, as recorded in its directories. They must all agree with each other and with the configuration. A
- * new empty directory among formatted ones gets the same identity, as in Kafka when a disk is added. An unreadable
- * directory is not formatted: a new directory.id would make it a different voter and would not match its assigned
- * replicas.
+ * new empty directory among formatted ones gets the same identity, unless it may stand in for a disk that is not mounted.
+ * An unreadable directory is not formatted: a new directory.id would make it a different voter and would not match its
+ * assigned replicas.
  */
+
 import { join } from 'node:path';
 import { KtsError } from '../base/kts-error.ts';
 import type { Logger } from '../base/logger.ts';
 import { randomUuid, type Uuid } from '../base/uuid.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
+import { REPLACED_LOG_DIRS } from '../config/keys/kts-keys.ts';
 import type { FileLock, Files, Runtime } from '../runtime/runtime.ts';
 import {
   type MetaProperties,
@@ -16,6 +18,8 @@ import {
   writeMetaProperties,
 } from '../storage/directories/meta-properties.ts';
 import { LOCK_FILE, METADATA_TOPIC_DIRECTORY } from '../storage/file-names.ts';
+import { formatCommand, namesOtherNodes, needsVoterOption } from './format/format-command.ts';
+import { checkNothingMissing } from './stored-state/missing-directories.ts';
 
 export interface NodeIdentity {
   readonly clusterId: string;
@@ -49,6 +53,10 @@ export function loadNodeIdentity(config: BrokerConfig, runtime: Runtime, logger:
   }
   for (const [directory, properties] of found)
     check(join(directory, 'meta.properties'), properties, first, config.nodeId);
+  const empty = directories.filter((directory) => !found.has(directory) && !unreadable.has(directory));
+  checkNothingMissing(config, runtime.files, { formatted: [...found.keys()], empty });
+  if (empty.length === 0 && config[REPLACED_LOG_DIRS].length > 0)
+    logger.warn(`Remove ${REPLACED_LOG_DIRS}. While it is set, a disk that is not mounted is served as an empty one`);
   const ids = new Map<string, Uuid>();
   for (const directory of directories) {
     if (unreadable.has(directory)) continue;
@@ -60,13 +68,19 @@ export function loadNodeIdentity(config: BrokerConfig, runtime: Runtime, logger:
 
 /** A directory with data must not get another cluster's id, and a new directory.id would make it a different voter. */
 function formatHint(config: BrokerConfig, hasData: boolean): string {
-  const { logDirs, metadataLogDir, processRoles, quorumVoters } = config;
-  if (!hasData) {
-    // For a dynamic quorum, formatting must specify the initial voters.
-    const quorum = quorumVoters.length === 0 && processRoles.has('controller') ? '--standalone ' : '';
-    return `Format the storage first: kts storage format ${quorum}--cluster-id "$(kts storage random-uuid)" --config FILE (log.dirs: ${logDirs.join(', ')}).`;
-  }
-  return `${metadataLogDir} contains data. Restore its meta.properties, or format it with the cluster's id, which kts cluster cluster-id prints.`;
+  const { logDirs, metadataLogDir } = config;
+  if (hasData)
+    return `${metadataLogDir} contains data. Restore its meta.properties, or format it with the cluster's id, which kts cluster cluster-id prints.`;
+  const where = `(log.dirs: ${logDirs.join(', ')})`;
+  if (!namesOtherNodes(config))
+    return `Format the storage first: ${formatCommand(config, '--cluster-id "$(kts storage random-uuid)"')} ${where}.`;
+  const voters = needsVoterOption(config)
+    ? ', and the same --initial-controllers instead of --no-initial-controllers'
+    : '';
+  return (
+    `Is the disk mounted ${where}? If it is new, join the cluster with: ${formatCommand(config, '--cluster-id CLUSTER_ID')}. ` +
+    `kts cluster cluster-id prints the id of a running cluster. To create a cluster, give all its nodes the same id from kts storage random-uuid${voters}.`
+  );
 }
 
 function unreadableMetadata(directory: string, error: unknown): KtsError {

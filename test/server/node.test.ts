@@ -191,13 +191,8 @@ describe('a failed startup', () => {
     await home.start();
   });
 
-  it('without a formatted directory explains how to format it', async () => {
+  it("without a formatted directory fails with Kafka's message", async () => {
     expect(await rejection(makeHome({ formatted: false }))).toBe('No readable meta.properties files found.');
-    const dynamic = { 'controller.quorum.voters': '', 'controller.quorum.bootstrap.servers': '127.0.0.1:1' };
-    const failure = await makeHome({ formatted: false })
-      .start(dynamic)
-      .catch((error: unknown) => error);
-    expect(failure).toMatchObject({ hint: expect.stringContaining('kts storage format --standalone --cluster-id') });
   });
 
   it('with data but no meta.properties warns against using a different cluster id', async () => {

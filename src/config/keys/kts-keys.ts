@@ -68,6 +68,9 @@ export const STALL_TIMEOUT = 'kts.log.dir.stall.timeout.ms';
 export const SET_ASIDE_BYTES = 'kts.log.set.aside.bytes';
 export const SET_ASIDE_MS = 'kts.log.set.aside.ms';
 
+/** The empty directories that a node may format although the data that they had is missing. */
+export const REPLACED_LOG_DIRS = 'kts.replaced.log.dirs';
+
 /** Lets a controller with an empty metadata log vote before it has heard from all other voters, as Kafka does. */
 export const UNCLEAN_QUORUM_ELECTION = 'kts.unclean.quorum.election.enable';
 
@@ -115,6 +118,7 @@ const ROWS = [
     effect: true,
     internal: true,
   }),
+  key(REPLACED_LOG_DIRS, 'LIST', '', 'LOW', { effect: true, internal: true }),
   key(UNCLEAN_QUORUM_ELECTION, 'BOOLEAN', 'false', 'LOW', { effect: true, internal: true }),
   key(ZERO_COPY, 'BOOLEAN', 'true', 'LOW', { effect: true, internal: true }),
   key(SECURITY_LEVEL, 'INT', null, 'LOW', { effect: true, internal: true }),

@@ -13,6 +13,7 @@ import {
   HOST_NODE_ID,
   METRICS_PORT,
   PORT_STEP,
+  REPLACED_LOG_DIRS,
   SCHEMA_REGISTRY_PORT,
   UI_PORT,
 } from '../../config/keys/kts-keys.ts';
@@ -34,7 +35,7 @@ export function addedProperties(config: BrokerConfig, brokerId: number, controll
     );
   const inside = (path: string) => (path === '*' ? path : addedDirectory(path, brokerId));
   const properties = new Map(config.values.given);
-  for (const name of ['broker.id', 'log.dir', BROKERS, ...SERVICE_PORTS]) properties.delete(name);
+  for (const name of ['broker.id', 'log.dir', BROKERS, REPLACED_LOG_DIRS, ...SERVICE_PORTS]) properties.delete(name);
   const own = {
     'process.roles': 'broker',
     'node.id': brokerId,

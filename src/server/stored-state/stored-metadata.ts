@@ -2,8 +2,10 @@
  * Reads the parts of a stopped node's metadata that decide whether kts may use its directories. No file is changed, so
  * the log is not recovered: reading ends at the first invalid batch, and records that may be uncommitted are included.
  */
+
 import { join } from 'node:path';
 import type { Uuid } from '../../base/uuid.ts';
+import type { MetadataDelta } from '../../metadata/delta.ts';
 import { KRAFT_VERSION } from '../../metadata/features.ts';
 import { ConfigResourceType } from '../../metadata/image.ts';
 import { decodeRecord, type MetadataRecord, recordTypeOf } from '../../metadata/records.ts';
@@ -20,7 +22,7 @@ import type { Files } from '../../runtime/runtime.ts';
 import { LOG_SUFFIX, METADATA_TOPIC_DIRECTORY, offsetName, offsetOfName } from '../../storage/file-names.ts';
 import { walkBatches } from '../../storage/segment/batch-scan.ts';
 
-/** Partition records, which are most of a large cluster's metadata, are not decoded. */
+/** Partition records, which are most of a large cluster's metadata, are decoded only on request. */
 const DECODED_TYPES: ReadonlySet<string> = new Set([
   'topic',
   'removeTopic',
@@ -29,15 +31,22 @@ const DECODED_TYPES: ReadonlySet<string> = new Set([
   'zkMigrationState',
 ]);
 
+const TOPIC_TYPES: ReadonlySet<string> = new Set(['topic', 'removeTopic', 'partition', 'partitionChange']);
+
 export class StoredMetadata implements ClusterState {
   readonly features = new Map<string, number>();
   zkMigrationState: number | undefined;
   /** The config overrides of every topic, by topic name. */
   readonly topics = new Map<string, Map<string, string>>();
   readonly #topicNames = new Map<Uuid, string>();
+  readonly #partitions: MetadataDelta | undefined;
 
-  /** Throws a ProtocolError for a record that this version cannot decode. */
-  constructor(files: Files, metadataLogDir: string) {
+  /**
+   * Throws a ProtocolError for a record that this version cannot decode. The records of topics and partitions are also
+   * replayed into `partitions`.
+   */
+  constructor(files: Files, metadataLogDir: string, partitions?: MetadataDelta) {
+    this.#partitions = partitions;
     const directory = join(metadataLogDir, METADATA_TOPIC_DIRECTORY);
     const names = files.statSync(directory) === null ? [] : files.listSync(directory);
     const snapshots = names.flatMap((name) => parseSnapshotFileName(name) ?? []);
@@ -77,7 +86,9 @@ export class StoredMetadata implements ClusterState {
       return true;
     }
     for (const value of batchValues(bytes, at)) {
-      if (DECODED_TYPES.has(recordTypeOf(value))) this.#replay(decodeRecord(value));
+      const type = recordTypeOf(value);
+      if (DECODED_TYPES.has(type)) this.#replay(decodeRecord(value));
+      if (TOPIC_TYPES.has(type)) this.#partitions?.replay(decodeRecord(value));
     }
     return true;
   }

@@ -324,7 +324,7 @@ export class LogManager {
       if (!directory.offline || !directory.disk.mayBlock) directory.unlock();
   }
 
-  /** An empty directory is formatted at start-up, so an unmounted disk looks like a replaced one. Warns once per disk. */
+  /** Warns once about each directory that was replaced, or removed from `log.dirs`. */
   #warnOfMissingDirectory(name: string, id: Uuid = UNASSIGNED_DIR): void {
     if (this.#reportedIds.has(id) || this.directories.some((directory) => directory.id === id)) return;
     this.#reportedIds.add(id);
