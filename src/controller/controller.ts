@@ -31,6 +31,7 @@ import {
 import type { Clock, Random, Timers } from '../runtime/runtime.ts';
 import { StepQueue } from '../runtime/scheduling/step-queue.ts';
 import { activationRecords } from './activation.ts';
+import { ClusterTime } from './brokers/cluster-time.ts';
 import type { BootstrapMetadata, ControllerConfig, ControllerSettings, SettingReports } from './controller-config.ts';
 import { HeartbeatTracker } from './heartbeat-tracker.ts';
 import {
@@ -80,6 +81,7 @@ export class Controller implements RaftListener {
   /** Measures how long operations take, including the commit of their records. */
   readonly operationTimes = new Histogram();
   readonly commitTimes = new Histogram();
+  readonly clusterTime: ClusterTime;
   readonly #options: ControllerOptions;
   readonly #logger: Logger;
   readonly #heartbeats: HeartbeatTracker;
@@ -104,6 +106,7 @@ export class Controller implements RaftListener {
 
   constructor(options: ControllerOptions) {
     this.#options = options;
+    this.clusterTime = new ClusterTime(options.clock, options.raft.nodeId);
     this.#operations = new StepQueue(options);
     this.#replays = new ReplayQueue(options, options.onFatal);
     this.#logger = options.logger.named('org.apache.kafka.controller.QuorumController');

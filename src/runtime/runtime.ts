@@ -9,6 +9,8 @@ export interface Clock {
   nowMs(): number;
   /** The monotonic time in fractional milliseconds, for sessions, timeouts and durations. */
   monotonicMs(): number;
+  /** Only a node's clock has this. Call `expiryTimeMs` instead. */
+  expiryMs?(): number;
 }
 
 export interface TimerHandle {

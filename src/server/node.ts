@@ -30,6 +30,7 @@ import { ControllerChannels } from './channel/controller-channels.ts';
 import { LocalControllerChannel } from './channel/local-controller-channel.ts';
 import type { ControllerNode } from './controller/controller-node.ts';
 import { followCaughtUpConfigs, logMisplacedConfigs } from './dynamic-configs.ts';
+import { GuardedClock, type GuardedRuntime } from './guarded-clock.ts';
 import { type LinkSecurity, linkSecurity, PLAIN_LINKS } from './listeners/link-security.ts';
 import { NodeListeners } from './listeners/node-listeners.ts';
 import { nodeQuotas, quotaPublisher } from './listeners/node-quotas.ts';
@@ -84,7 +85,9 @@ export interface RunningNode {
 
 /** Starts a node and resolves once it is serving. Rejects with a KtsError if it cannot start. */
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
-  const node = new Node(options);
+  const { runtime, logger } = options;
+  const clock = new GuardedClock(runtime.clock, logger.named('kafka.log.LogManager'));
+  const node = new Node({ ...options, runtime: { ...runtime, clock } });
   try {
     await node.start();
     return node;
@@ -127,7 +130,7 @@ async function loadRoles(config: BrokerConfig): Promise<Roles> {
 
 class Node implements RunningNode {
   readonly nodeId: number;
-  readonly #options: NodeOptions;
+  readonly #options: NodeOptions & { readonly runtime: GuardedRuntime };
   readonly #logger: Logger;
   readonly #gate: RequestGate;
   readonly #quotas: ClientQuotas;
@@ -153,7 +156,7 @@ class Node implements RunningNode {
    */
   failure: unknown = null;
 
-  constructor(options: NodeOptions) {
+  constructor(options: NodeOptions & { readonly runtime: GuardedRuntime }) {
     this.#options = options;
     this.nodeId = options.config.nodeId;
     this.#logger = options.logger;

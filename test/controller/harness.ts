@@ -309,6 +309,7 @@ export class Harness {
       cordonedLogDirs: null,
       replicaLogs: null,
       incompleteReplicas: [],
+      timeMs: -1,
       ...more,
     };
     return this.controller.submit('heartbeat', (context) => brokerHeartbeat(context, request));

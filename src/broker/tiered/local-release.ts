@@ -6,6 +6,7 @@
  */
 
 import { isMissingOrCorrupt } from '../../object-store/object-store.ts';
+import { expiryTimeMs } from '../../runtime/scheduling/expiry-time.ts';
 import { planRetention } from '../../storage/log/log-retention.ts';
 import type { UnifiedLog } from '../../storage/log/unified-log.ts';
 import { snapshotPath } from '../../storage/producers/producer-loading.ts';
@@ -16,7 +17,7 @@ import type { TieredLog } from './tiered-log.ts';
 export async function releaseLocalSegments(tiered: TieredLog): Promise<void> {
   const { log, context } = tiered;
   log.offloadedEnd = Math.min(log.offloadedEnd, tiered.copiedEnd(log.offloadedEnd));
-  const wantedEnd = expiredEnd(log, context.services.runtime.clock.nowMs());
+  const wantedEnd = expiredEnd(log, expiryTimeMs(context.services.runtime.clock));
   const start = Math.max(log.offloadedEnd, tiered.firstLocalOffset);
   let end = start;
   // This check and the one in `release` enclose the verification, because a mount may change at any time.

@@ -1,9 +1,11 @@
 /** The periodic work of one tiered partition, and its reads with their quota, metrics and errors. */
+
 import { causeText } from '../../base/logger.ts';
 import { isMissingObject, isMissingOrCorrupt } from '../../object-store/object-store.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { SegmentState } from '../../protocol/records/remote-log-events.ts';
+import { expiryTimeMs } from '../../runtime/scheduling/expiry-time.ts';
 import { TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
 import type { FetchSlice } from '../../storage/log/fetch-slice.ts';
 import { GroupCommit } from '../../storage/log/group-commit.ts';
@@ -146,7 +148,7 @@ export class TieredPartition extends TieredLog {
     const { context } = this;
     await settleLogStart(this);
     if (!this.isLeading) return;
-    const start = planLogStart(this.log, this.segments, context.services.runtime.clock.nowMs());
+    const start = planLogStart(this.log, this.segments, expiryTimeMs(context.services.runtime.clock));
     advanceLogStart(this, start, 'the retention of remote segments');
     void this.#run('retention', async () => checkCanExpire(this));
     const planned = planDeletions(this.log, this.segments).filter(({ id }) => id !== this.#copier.uploadId);

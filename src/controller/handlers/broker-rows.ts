@@ -3,11 +3,11 @@ import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
   extendedHeartbeatRequest,
+  extendedHeartbeatResponse,
   extendedProducerIdsRequest,
   extendedRegistrationRequest,
 } from '../../protocol/extensions/replica-fields.ts';
 import { allocateProducerIdsResponse } from '../../protocol/messages/allocate-producer-ids.ts';
-import { brokerHeartbeatResponse } from '../../protocol/messages/broker-heartbeat.ts';
 import { brokerRegistrationResponse } from '../../protocol/messages/broker-registration.ts';
 import {
   controllerRegistrationRequest,
@@ -42,10 +42,10 @@ function registrationRow({ controller }: Deps): ApiRow {
 function heartbeatRow({ controller }: Deps): ApiRow {
   return apiRow({
     request: extendedHeartbeatRequest,
-    response: brokerHeartbeatResponse,
+    response: extendedHeartbeatResponse,
     handle: async (request) => {
       const reply = await controller.submit('brokerHeartbeat', (context) => brokerHeartbeat(context, request));
-      return { ...OK, ...reply };
+      return { ...OK, ...reply, clusterTimeMs: controller.clusterTime.report(request.brokerId, request.timeMs) };
     },
     errorResponse: (_request, errorCode) => ({
       throttleTimeMs: 0,

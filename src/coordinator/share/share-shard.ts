@@ -2,10 +2,12 @@
  * The share partitions stored in one partition of `__share_group_state`: their operations and the replay of their
  * records (Kafka's ShareCoordinatorShard). A rejected operation returns its error and writes nothing.
  */
+
 import type { MetadataDelta } from '../../metadata/delta.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { expiryTimeMs } from '../../runtime/scheduling/expiry-time.ts';
 import type { CoordinatorResult, CoordinatorShard, ShardContext } from '../coordinator-shard.ts';
 import { TimelineMap } from '../timeline.ts';
 import {
@@ -135,7 +137,8 @@ export class ShareShard implements CoordinatorShard<ShareRecord> {
     const unknown = known.filter(({ key }) => this.#unknown(key) !== null).map(({ key }) => sharePartitionName(key));
     this.#unknownSinceMs = new Map(unknown.map((name) => [name, this.#unknownSinceMs.get(name) ?? nowMs]));
     const isKept = ({ key }: KnownSharePartition) =>
-      nowMs - (this.#unknownSinceMs.get(sharePartitionName(key)) ?? nowMs) < UNKNOWN_TOPIC_RETENTION_MS;
+      expiryTimeMs(this.#context.clock) - (this.#unknownSinceMs.get(sharePartitionName(key)) ?? nowMs) <
+      UNKNOWN_TOPIC_RETENTION_MS;
     const forgotten = cold.filter((one) => !isKept(one));
     const isQuiet = known.every(({ state }) => state.createTimestamp !== state.writeTimestamp);
     const snapshots = (isQuiet ? [] : cold.filter(isKept)).map(({ key, state }) => {

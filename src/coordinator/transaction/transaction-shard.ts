@@ -1,10 +1,12 @@
 /**
  * The transactional ids of one partition of `__transaction_state`: their operations and the replay of their records.
  */
+
 import { getOrCreate } from '../../base/maps.ts';
 import { TRANSACTION_VERSION } from '../../metadata/features.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { expiryTimeMs } from '../../runtime/scheduling/expiry-time.ts';
 import type { CoordinatorResult, CoordinatorShard, ShardContext } from '../coordinator-shard.ts';
 import { Deadline, type DeadlineQueue } from '../deadlines.ts';
 import { type Decision, type KnownTransaction, NEEDS_PRODUCER_ID, type ProducerResponse } from './decision.ts';
@@ -66,7 +68,7 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
 
   /** Completes transactions that the previous coordinator decided but did not finish. */
   onLoaded(): void {
-    const expiredBeforeMs = this.#nowMs - this.#config().idExpirationMs;
+    const expiredBeforeMs = expiryTimeMs(this.#context.clock) - this.#config().idExpirationMs;
     for (const [transactionalId, metadata] of this.#table.committed()) {
       // Ending such a transaction again is harmless, because its producer id is never reused.
       if ((isEnding(metadata) || this.#isTimedOut(metadata)) && metadata.lastUpdateTimestampMs <= expiredBeforeMs) {
@@ -160,7 +162,7 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
   /** Writes a tombstone for each transactional id that has been idle for longer than the expiration time. */
   expire(): CoordinatorResult<TransactionRecord, void> {
     const records: TransactionRecord[] = [];
-    const usedBeforeMs = this.#nowMs - this.#config().idExpirationMs;
+    const usedBeforeMs = expiryTimeMs(this.#context.clock) - this.#config().idExpirationMs;
     for (const [transactionalId, metadata] of this.#table.committed()) {
       const isIdle =
         metadata.state !== 'Ongoing' && !isEnding(metadata) && metadata.lastUpdateTimestampMs <= usedBeforeMs;

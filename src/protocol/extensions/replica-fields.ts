@@ -4,7 +4,7 @@
  */
 import { extended } from '../api-message.ts';
 import { allocateProducerIdsRequest } from '../messages/allocate-producer-ids.ts';
-import { brokerHeartbeatRequest } from '../messages/broker-heartbeat.ts';
+import { brokerHeartbeatRequest, brokerHeartbeatResponse } from '../messages/broker-heartbeat.ts';
 import { brokerRegistrationRequest } from '../messages/broker-registration.ts';
 import { fetchResponseWith } from '../messages/fetch.ts';
 import { array, bool, type Decoded, int32, int64, struct, uuid } from '../schema.ts';
@@ -42,10 +42,17 @@ export const extendedHeartbeatRequest = extended(brokerHeartbeatRequest, {
     tag: 10_001,
     default: [],
   }),
+  /** The broker's wall-clock time. */
+  timeMs: int64('0+', { tagged: '0+', tag: 10_002, default: -1 }),
 });
 export type ExtendedHeartbeatRequest = Decoded<typeof extendedHeartbeatRequest>;
 export type ReplicaLog = NonNullable<ExtendedHeartbeatRequest['replicaLogs']>[number];
 export type IncompleteReplica = ExtendedHeartbeatRequest['incompleteReplicas'][number];
+
+export const extendedHeartbeatResponse = extended(brokerHeartbeatResponse, {
+  /** The median of the clocks of the brokers and the active controller. */
+  clusterTimeMs: int64('0+', { tagged: '0+', tag: 10_000, default: -1 }),
+});
 
 export const extendedProducerIdsRequest = extended(allocateProducerIdsRequest, {
   /** The lowest id at which the block may start. Set if the controllers have forgotten earlier grants. */

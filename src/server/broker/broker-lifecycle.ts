@@ -12,19 +12,19 @@ import { MV } from '../../metadata/features.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import {
   extendedHeartbeatRequest,
+  extendedHeartbeatResponse,
   extendedRegistrationRequest,
   type IncompleteReplica,
   type ReplicaLog,
 } from '../../protocol/extensions/replica-fields.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { brokerHeartbeatResponse } from '../../protocol/messages/broker-heartbeat.ts';
 import { brokerRegistrationResponse } from '../../protocol/messages/broker-registration.ts';
 import type { Decoded, Encodable } from '../../protocol/schema.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
 
 type Registration = Encodable<typeof extendedRegistrationRequest>;
-type HeartbeatResult = Decoded<typeof brokerHeartbeatResponse>;
+type HeartbeatResult = Decoded<typeof extendedHeartbeatResponse>;
 
 export interface BrokerLifecycleOptions {
   readonly runtime: Runtime;
@@ -54,6 +54,8 @@ export interface BrokerLifecycleOptions {
   readonly describeQuorum: () => string;
   /** Resolves with whether so many voters are down that no controller can be elected. */
   readonly isQuorumGone: () => Promise<boolean>;
+  /** Receives the cluster's time with each heartbeat, or -1 if the controller does not report it. */
+  readonly onClusterTime: (timeMs: number) => void;
 }
 
 const REGISTRATION_VERSION = 4;
@@ -289,6 +291,7 @@ export class BrokerLifecycle {
       const response = await this.#withTimeout(this.#sendHeartbeat(wantShutDown, isWanted));
       if (response.errorCode === ErrorCode.NONE) {
         this.#unknown = false;
+        this.#options.onClusterTime(response.clusterTimeMs);
         return response;
       }
       const isUnknown =
@@ -319,8 +322,9 @@ export class BrokerLifecycle {
       cordonedLogDirs: isSilent ? null : cordonedLogDirs(),
       replicaLogs: this.#options.replicaLogs(),
       incompleteReplicas: this.#incompleteReplicas,
+      timeMs: this.#options.runtime.clock.nowMs(),
     };
-    return channel.send(extendedHeartbeatRequest, brokerHeartbeatResponse, HEARTBEAT_VERSION, heartbeat, isWanted);
+    return channel.send(extendedHeartbeatRequest, extendedHeartbeatResponse, HEARTBEAT_VERSION, heartbeat, isWanted);
   }
 
   /** These log lines match Kafka's, because test harnesses wait for them. */

@@ -6,9 +6,9 @@ import type { LogReporter } from '../../broker/replication/log-reporter.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { SUPPORTED_FEATURES } from '../../metadata/features.ts';
 import { metadataVersionOf } from '../../metadata/image.ts';
-import type { Runtime } from '../../runtime/runtime.ts';
 import type { LogManager } from '../../storage/directories/log-manager.ts';
 import type { ControllerChannels } from '../channel/controller-channels.ts';
+import type { GuardedRuntime } from '../guarded-clock.ts';
 import type { AdvertisedEndpoint } from '../listeners/node-listeners.ts';
 import type { QuorumNode } from '../quorum/quorum-node.ts';
 import { BrokerLifecycle } from './broker-lifecycle.ts';
@@ -20,7 +20,7 @@ export interface RegistrationOptions {
   readonly config: BrokerConfig;
   readonly clusterId: string;
   readonly incarnationId: Uuid;
-  readonly runtime: Runtime;
+  readonly runtime: GuardedRuntime;
   readonly logger: Logger;
   readonly logs: LogManager;
   readonly quorum: QuorumNode;
@@ -63,5 +63,6 @@ export function createLifecycle(
     metadataVersion: () => metadataVersionOf(quorum.loader.image),
     describeQuorum: () => quorum.describe(),
     isQuorumGone: () => quorum.isGone(),
+    onClusterTime: (timeMs) => runtime.clock.setClusterTime(timeMs),
   });
 }

@@ -5,9 +5,11 @@
  * A log may be truncated, moved or deleted at any time, in which case the work is discarded and the log is chosen again
  * later. A log that cannot be cleaned is skipped until the next restart.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from '../../base/logger.ts';
 import type { Clock, Files, Runtime, Timers } from '../../runtime/runtime.ts';
+import { expiryTimeMs } from '../../runtime/scheduling/expiry-time.ts';
 import { inSlices } from '../../runtime/scheduling/time-slicer.ts';
 import { isDiskError, isShortage } from '../log/log-context.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
@@ -166,7 +168,7 @@ export class LogCleaner {
     if (filthiest === null) return false;
     // The log may have changed since its slice, or another lane may have taken it.
     const { log } = filthiest;
-    const range = this.#isServed(log) ? this.#rangeOf(lane, log, this.#options.clock.nowMs()) : null;
+    const range = this.#isServed(log) ? this.#rangeOf(lane, log, expiryTimeMs(this.#options.clock)) : null;
     if (range?.isDue !== true) return true;
     const choice = { log, range };
     this.#inProgress.add(log);
@@ -202,7 +204,7 @@ export class LogCleaner {
 
   /** Finds the dirtiest log that is due. Returns a promise if that takes more than one slice. */
   #findFilthiest(lane: Lane): Choice | null | Promise<Choice | null> {
-    const nowMs = this.#options.clock.nowMs();
+    const nowMs = expiryTimeMs(this.#options.clock);
     this.#lastRunMs = this.#options.clock.monotonicMs();
     for (const log of this.#uncleanable) if (!this.#isServed(log)) this.#uncleanable.delete(log);
     for (const log of this.#postponed.keys()) if (!this.#isServed(log)) this.#postponed.delete(log);
@@ -251,7 +253,12 @@ export class LogCleaner {
     const { truncations } = log.cleaning;
     const segments = log.segments.filter(({ baseOffset }) => baseOffset < range.firstUncleanableOffset);
     this.#logger.info(`${nameOf(lane)}: Beginning cleaning of log ${log.name}`);
-    const job = buildCleanerJob(log, { range, segments, settings: this.#settings, nowMs: this.#options.clock.nowMs() });
+    const job = buildCleanerJob(log, {
+      range,
+      segments,
+      settings: this.#settings,
+      nowMs: expiryTimeMs(this.#options.clock),
+    });
     const isUnchanged = () => log.cleaning.truncations === truncations && this.#lanes.includes(lane);
     const replace = async (cleaned: CleanedSegment): Promise<boolean> => {
       // A replica may have been added, or lost its disk, since the job was built.

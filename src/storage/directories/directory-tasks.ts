@@ -2,9 +2,11 @@
  * The background work on a node's logs: retention, flushing, checkpoints and producer expiry. Each log directory has its
  * own timers and waits only for its own disk, so a disk that hangs does not delay the work on the others.
  */
+
 import { backoffMs } from '../../base/backoff.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
+import { expiryTimeMs } from '../../runtime/scheduling/expiry-time.ts';
 import { inSlices } from '../../runtime/scheduling/time-slicer.ts';
 import { isShortage } from '../log/log-context.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
@@ -139,7 +141,10 @@ export class DirectoryTasks {
 
   async #expireProducers(path: string): Promise<void> {
     const { runtime, producerIdExpirationMs } = this.#options;
-    await this.#eachLog(path, (log) => void log.producers.expire(runtime.clock.nowMs(), producerIdExpirationMs()));
+    await this.#eachLog(
+      path,
+      (log) => void log.producers.expire(expiryTimeMs(runtime.clock), producerIdExpirationMs()),
+    );
   }
 
   async #eachLog(

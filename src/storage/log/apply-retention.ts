@@ -1,4 +1,5 @@
 /** Deletes the segments that `planRetention` selects, and advances the log start offset past them. */
+import { expiryTimeMs } from '../../runtime/scheduling/expiry-time.ts';
 import { saveBeforeDeletion } from '../producers/producer-history.ts';
 import type { ProducerState } from '../producers/producer-state.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
@@ -32,7 +33,7 @@ interface RetentionParts {
 export function applyRetention(log: ExpiringLog, { context, local, health, appender }: RetentionParts): number {
   appender.writePending();
   if (health.closed || health.failure !== null || local.isDeleting) return 0;
-  const plan = health.reading(() => planRetention(log, context.clock.nowMs()));
+  const plan = health.reading(() => planRetention(log, expiryTimeMs(context.clock)));
   return health.changing(`deleting old segments of ${log.name}`, () => {
     // The log must always have an active segment. If it cannot roll now, it keeps the last existing segment.
     if (plan.mustRoll && appender.isEmpty) {

@@ -5,6 +5,7 @@
 
 import { dirname } from 'node:path';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { expiryTimeMs } from '../../runtime/scheduling/expiry-time.ts';
 import { childPath, offsetName, offsetOfName, SNAPSHOT_SUFFIX } from '../file-names.ts';
 import type { LogContext } from '../log/log-context.ts';
 import { walkProducers } from '../segment/batch-scan.ts';
@@ -57,7 +58,7 @@ export function reloadProducerState(context: LogContext, scope: ProducerScope, p
     }
     try {
       const entries = decodeProducerSnapshot(files.readFileSync(path), path);
-      const nowMs = clock.nowMs();
+      const nowMs = expiryTimeMs(clock);
       producers.restore(entries.filter((entry) => !isExpired(entry, nowMs, context.producerIdExpirationMs)));
       from = offset;
     } catch (error) {
@@ -77,7 +78,7 @@ export function reloadProducerState(context: LogContext, scope: ProducerScope, p
   // Defer the scan if start-up reads nothing else. It then runs on the segments that exist when a producer needs it.
   if (scope.assumeEmpty === true) producers.loadOlderBatches = () => restoreBefore(Number.MAX_SAFE_INTEGER);
   else if (from >= 0) restoreBefore(from);
-  const nowMs = clock.nowMs();
+  const nowMs = expiryTimeMs(clock);
   if (from < scope.logEndOffset) {
     replayProducers(scope, from, producers);
     producers.expire(nowMs, context.producerIdExpirationMs);

@@ -5,11 +5,13 @@
  *
  * The records are removed with their partition directory, when the log start offset passes them, or when they expire.
  */
+
 import { join } from 'node:path';
 import { causeText, type Logger } from '../../base/logger.ts';
 import { counted } from '../../base/plural.ts';
 import { SET_ASIDE_BYTES, SET_ASIDE_MS } from '../../config/keys/kts-keys.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import { expiryTimeMs } from '../../runtime/scheduling/expiry-time.ts';
 import type { SpaceGuard } from '../directories/space-guard.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
 import { syncDirectory } from '../sync-directory.ts';
@@ -193,7 +195,7 @@ export class SetAsideRecords {
 
   #removalReason({ logStartOffset, logEndOffset }: UnifiedLog, manifest: SetAsideManifest): string | null {
     const { clock, limits } = this.#options;
-    if (clock.nowMs() - manifest.createdMs > limits.retentionMs) return `it is older than ${SET_ASIDE_MS}`;
+    if (expiryTimeMs(clock) - manifest.createdMs > limits.retentionMs) return `it is older than ${SET_ASIDE_MS}`;
     // DeleteRecords cannot name an offset beyond the shortened log, so emptying that log counts as deleting everything.
     const isEmptied = logStartOffset === logEndOffset && logStartOffset > manifest.truncatedTo;
     return isEmptied || logStartOffset >= manifest.endOffset ? 'its records have been deleted' : null;

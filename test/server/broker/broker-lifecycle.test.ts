@@ -69,6 +69,7 @@ class World {
       heartbeatTimeoutMs: 3000,
       registrationTimeoutMs: 60_000,
       shutdownTimeoutMs: 300_000,
+      onClusterTime: () => {},
       appliedOffset: () => this.appliedOffset,
       offlineLogDirs: () => [],
       replicaLogs: () => [],

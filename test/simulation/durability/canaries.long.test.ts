@@ -1,9 +1,11 @@
 /** Removes each protection in turn, and expects the durability simulation to find the loss. */
+
 import { expect, it, onTestFinished } from 'vitest';
 import { CompactionProgress } from '../../../src/broker/partition/compaction-progress.ts';
 import { LogReporter } from '../../../src/broker/replication/log-reporter.ts';
 import { LogReports } from '../../../src/controller/partitions/log-reports.ts';
 import { EmptyLogGuard } from '../../../src/raft/election/empty-log-guard.ts';
+import { GuardedClock } from '../../../src/server/guarded-clock.ts';
 import { TombstoneRemovals } from '../../../src/storage/cleaner/tombstone-removals.ts';
 import { IsrCheckpoint } from '../../../src/storage/directories/isr-checkpoint.ts';
 import { SegmentCheckpoint } from '../../../src/storage/directories/segment-checkpoint.ts';
@@ -25,6 +27,17 @@ function onlyRemoveSegments(): () => void {
   return replace(Disks.prototype, 'damage', {
     value(this: Disks, node: SimNode) {
       damage.call(this, node, 'removeSegment');
+    },
+  });
+}
+
+/** Without the check, a node formats every empty directory as it starts. */
+function formatMountPoints(): () => void {
+  const { unmount } = Disks.prototype;
+  return replace(Disks.prototype, 'unmount', {
+    value(this: Disks, node: SimNode) {
+      unmount.call(this, node);
+      node.format();
     },
   });
 }
@@ -65,6 +78,19 @@ const CANARIES: [name: string, episode: Episode, says: RegExp, plant: () => (() 
     'absence',
     DIVERGED,
     () => [replace(TombstoneRemovals.prototype, 'limit', { get: () => Number.MAX_SAFE_INTEGER }), neverCopyAgain()],
+  ],
+  ['an unmounted disk that is served empty', 'unmounted', LOST, () => [formatMountPoints()]],
+  [
+    'retention by a clock that is ahead',
+    'clockStep',
+    LOST,
+    () => [
+      replace(GuardedClock.prototype, 'expiryMs', {
+        value(this: GuardedClock) {
+          return this.nowMs();
+        },
+      }),
+    ],
   ],
   ['an old copy that continues after removed tombstones', 'lostDisk', DIVERGED, () => [neverCopyAgain()]],
   [

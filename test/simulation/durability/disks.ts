@@ -20,6 +20,8 @@ export type Damage = (typeof DAMAGES)[number] | 'replaceAll';
 export class Disks {
   readonly #random: Seeded;
   readonly #copies = new Map<SimNode, DiskDirectory[]>();
+  /** The contents of each node's unmounted disks, by mount point. */
+  readonly #unmounted = new Map<SimNode, [name: string, contents: DiskDirectory][]>();
 
   constructor(random: Seeded) {
     this.#random = random;
@@ -28,6 +30,33 @@ export class Disks {
   /** Takes an atomic snapshot, whether or not the node runs. */
   copy(node: SimNode): void {
     this.#copies.set(node, [...(this.#copies.get(node) ?? []), node.host.disk.root.copy()]);
+  }
+
+  isUnmounted(node: SimNode): boolean {
+    return this.#unmounted.has(node);
+  }
+
+  /** Leaves empty mount points in place of one or all of the log directories. */
+  unmount(node: SimNode): void {
+    const { disk, world } = node.host;
+    const all = node.config.logDirs.map((path) => path.slice(1));
+    const names = this.#random.chance(0.7) ? all : [this.#random.pick(all)];
+    world.note(WORLD_OWNER, `unmount ${names}`, node.name);
+    this.#unmounted.set(
+      node,
+      names.map((name) => [name, disk.root.entries.get(name) as DiskDirectory]),
+    );
+    for (const name of names) disk.root.set(name, new DiskDirectory());
+    disk.root.sync();
+  }
+
+  /** The disks hide whatever was written to their mount points. */
+  mount(node: SimNode): void {
+    const { disk } = node.host;
+    for (const [name, contents] of this.#unmounted.get(node) ?? []) disk.root.set(name, contents);
+    this.#unmounted.delete(node);
+    disk.root.sync();
+    disk.usedBytes = sizeOf(disk.root);
   }
 
   damage(node: SimNode, damage: Damage): void {

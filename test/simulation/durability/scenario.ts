@@ -1,5 +1,5 @@
 /**
- * Runs one seed of outages, absences and lost disks on three brokers. Each episode leaves one broker intact that was in
+ * Runs one seed of outages, absences, lost disks and wrong clocks on three brokers. Each episode leaves one broker intact that was in
  * every ISR. The cluster must recover without an operator, every acknowledged record and deletion must last, and every
  * replica must give a `read_committed` consumer the same state when it leads.
  */
@@ -17,9 +17,21 @@ import { Application, EVENTS, TABLE } from './application.ts';
 import { DAMAGES, Disks } from './disks.ts';
 import { Driver } from './driver.ts';
 
-const EPISODES = ['outage', 'shutdown', 'decline', 'absence', 'lostDisk', 'lostNode', 'move'] as const;
+const EPISODES = [
+  'outage',
+  'shutdown',
+  'decline',
+  'absence',
+  'lostDisk',
+  'lostNode',
+  'move',
+  'unmounted',
+  'clockStep',
+] as const;
 export type Episode = (typeof EPISODES)[number];
 const EPISODES_PER_SEED = 3;
+/** Longer than the retention of any topic. */
+const CLOCK_STEP_MS = 30 * 86_400_000;
 
 const COMPACTED = {
   'cleanup.policy': 'compact',
@@ -70,7 +82,10 @@ class Scenario {
     const { nodes, brokers } = this.#cluster;
     const { client } = this.#application;
     for (const node of nodes) {
-      node.onError = (error, during) => this.#world.fail(`${node.name} failed to ${during}: ${(error as Error).stack}`);
+      node.onError = (error, during) => {
+        const isExpected = this.#disks.isUnmounted(node) && /Is the disk mounted\?/.test(String(error));
+        if (!isExpected) this.#world.fail(`${node.name} failed to ${during}: ${(error as Error).stack}`);
+      };
     }
     this.#recover();
     const events = { name: EVENTS.topic, partitions: 1, replicationFactor: 3, configs: { 'segment.ms': '2000' } };
@@ -151,6 +166,28 @@ class Scenario {
       if (isInSync) this.#driver.inEvent(() => this.#disks.damage(replaced, 'replaceAll'));
       for (const node of [outdated, replaced]) node.start();
       this.#driver.pass(6_000);
+    },
+    // The hosts reboot, and some of their data disks are mounted only after the nodes have tried to start.
+    unmounted: (...brokers) => {
+      const affected = this.#random.chance(0.5) ? brokers : brokers.slice(this.#random.pick([1, 2]));
+      for (const node of affected) this.#stop(node, this.#random.pick(['clean', 'kill']));
+      for (const node of affected) {
+        this.#driver.inEvent(() => this.#disks.unmount(node));
+        node.start();
+      }
+      this.#driver.pass(8_000);
+      for (const node of affected) {
+        this.#driver.inEvent(() => node.crash('kill'));
+        this.#driver.inEvent(() => this.#disks.mount(node));
+      }
+    },
+    clockStep: (node) => {
+      const bootsWithIt = this.#random.chance(0.4);
+      if (bootsWithIt) this.#stop(node, 'clean');
+      node.host.skewMs += CLOCK_STEP_MS;
+      node.start();
+      this.#driver.pass(8_000);
+      node.host.skewMs -= CLOCK_STEP_MS;
     },
     move: ({ config }) => {
       const move = { ...this.#random.pick([EVENTS, TABLE]), brokerId: config.nodeId };

@@ -6,6 +6,7 @@
  *
  * An offset committed with its own retention time expires at that time instead.
  */
+import { expiryTimeMs } from '../../../runtime/scheduling/expiry-time.ts';
 import type { Group } from '../group.ts';
 import type { GroupContext, GroupResult } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
@@ -35,7 +36,7 @@ function expireOffsetsOf(context: GroupContext, group: Group, records: GroupReco
   if (topics.size === 0) return !hasOpenTransaction;
   const startOf = group.retentionStart();
   if (startOf === null) return false;
-  const nowMs = clock.nowMs();
+  const nowMs = expiryTimeMs(clock);
   let allExpired = true;
   for (const [topic, partitions] of topics) {
     if (group.isSubscribedTo(topic)) {
