@@ -9,6 +9,7 @@ import { finishSteps, type PureSteps } from '../base/steps.ts';
 import type { CommittedBatch, LeaderAndEpoch, RaftListener, SnapshotReader } from '../raft/raft-client.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 import { MetadataDelta } from './delta.ts';
+import { HandoverHistory } from './handover-history.ts';
 import { EMPTY_IMAGE, type MetadataImage, type PartitionImage } from './image.ts';
 import { type BatchRecord, copyBatch, ImageBuilder, type ImageStep, isLargeBatch } from './image-builder.ts';
 import type { MetadataRecord } from './records.ts';
@@ -38,6 +39,7 @@ export interface UpdateManifest {
 
 export class MetadataLoader implements RaftListener {
   readonly tiering: TieringHistory = new TieringHistory();
+  readonly handovers: HandoverHistory;
   readonly #builder = new ImageBuilder();
   readonly #scheduled = new ScheduledRecords();
   readonly #publishers: MetadataPublisher[] = [];
@@ -50,7 +52,8 @@ export class MetadataLoader implements RaftListener {
   readonly #onFatal: (cause: unknown) => void;
 
   /** `onFatal` is called if a replay or a publisher fails in a later turn, where Raft cannot catch the error. */
-  constructor(onFatal: (cause: unknown) => void, time: Pick<Runtime, 'clock' | 'timers'>) {
+  constructor(onFatal: (cause: unknown) => void, time: Pick<Runtime, 'clock' | 'timers'>, nodeId = -1) {
+    this.handovers = new HandoverHistory(nodeId);
     this.#replays = new ReplayQueue(time, onFatal);
     this.#onFatal = onFatal;
   }
@@ -126,6 +129,7 @@ export class MetadataLoader implements RaftListener {
     yield;
     for (const [index, step] of steps.entries()) {
       this.tiering.onCommit(step);
+      this.handovers.onCommit(step);
       const logBytes = index === 0 ? batch.sizeInBytes : 0;
       this.#publish(step, { logBytes, fromSnapshot: false, endOfBatch: step.image.offset === batch.lastOffset });
     }

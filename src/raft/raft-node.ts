@@ -17,7 +17,7 @@ import { LogSync } from './log/log-sync.ts';
 import { LogWriter } from './log/log-writer.ts';
 import { checkKraftVersion, loadQuorumLog } from './log/quorum-log.ts';
 import { cleanSnapshots, snapshotBatches } from './log/snapshot-files.ts';
-import type { BeginQuorumEpochRequest, NodeAddress, RaftRequest, RaftResponse } from './messages.ts';
+import type { BeginQuorumEpochRequest, NodeAddress, RaftRequest, RaftResponse, VoteRequest } from './messages.ts';
 import type { Quorum } from './quorum.ts';
 import type { QuorumSend, QuorumStep, StepWithResponse } from './quorum-options.ts';
 import {
@@ -209,12 +209,8 @@ export class RaftNode implements RaftClient {
 
   #send({ to, request }: QuorumSend): void {
     const { logger } = this.#options;
-    const address = this.#state.addresses.voter(to);
-    const isWithheld = request.kind === 'vote' && this.#sync.isStalled;
     const sent =
-      address === null || isWithheld
-        ? Promise.reject(new Error(isWithheld ? "this node's disk hangs" : `the address of node ${to} is unknown`))
-        : this.#state.send(address, request);
+      request.kind === 'vote' ? this.#requestVote(to, request) : this.#sendTo(this.#state.addresses.voter(to), request);
     sent.then(
       (response) =>
         this.#state.whileOpen(() => {
@@ -226,6 +222,25 @@ export class RaftNode implements RaftClient {
         this.#state.whileOpen(() => this.#take(this.#quorum.failed(request, to, this.#state.nowMs())));
       },
     );
+  }
+
+  #sendTo(address: NodeAddress | null, request: RaftRequest): Promise<RaftResponse> {
+    return address === null ? Promise.reject(new Error('its address is unknown')) : this.#state.send(address, request);
+  }
+
+  async #requestVote(to: number, request: VoteRequest): Promise<RaftResponse> {
+    if (this.#sync.isStalled) throw new Error("this node's disk hangs");
+    const { addresses } = this.#state;
+    const address = addresses.forVote(to);
+    if (address === null) throw new Error('its address is unknown');
+    const response = await this.#state.send(address, request).catch((error: unknown) => {
+      addresses.voteEnded(address, false);
+      throw error;
+    });
+    // A node checks the epoch before the voter's ids, so that error says nothing about its identity.
+    if (response.errorCode !== ErrorCode.FENCED_LEADER_EPOCH)
+      addresses.voteEnded(address, response.errorCode === ErrorCode.NONE);
+    return response;
   }
 
   #refused(address: NodeAddress): void {

@@ -32,6 +32,7 @@ const CAUSES: Readonly<Record<Finding['cause'], Row>> = {
   'replication-throttled': ['broker-configs', 'Replication is throttled', '副本复制被限流'],
   'configs-differ': ['broker-configs', 'The brokers differ in {name}', '各 Broker 的 {name} 不一致'],
   'voter-down': ['voters', 'Controller {broker} is offline', '控制器 {broker} 已离线'],
+  'controller-cannot-vote': ['voters', 'Controller {broker} cannot vote', '控制器 {broker} 无法投票'],
   'requests-rejected': ['rejections', 'Requests keep failing', '请求持续被拒绝'],
   'clients-throttled': ['rejections', 'A quota throttles clients', '客户端被配额限流'],
   'replicas-skewed': ['balance', 'Replicas are unbalanced', '副本分布不均'],

@@ -4,6 +4,7 @@
  *
  * Invariant: records that may have been committed, and that the leader may lack, are set aside before they are truncated.
  */
+import type { HandoverHistory } from '../../metadata/handover-history.ts';
 import { BATCH_HEADER_BYTES, baseOffsetAt } from '../../protocol/batch/batch.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -18,27 +19,45 @@ import type { PartitionResponse } from './leader-endpoint.ts';
  */
 export type Reconciliation = 'append' | 'refetch' | 'checkpoint' | Promise<void>;
 
+export interface ReconcileOptions extends TruncationOptions {
+  /** Without it, any election may have been unclean. */
+  readonly handovers?: Pick<HandoverHistory, 'covers'> | undefined;
+}
+
 export function reconcileLog(
   followed: FollowedPartition,
   data: PartitionResponse,
-  options: TruncationOptions,
+  options: ReconcileOptions,
 ): Reconciliation {
   const { log } = followed;
   if (log.gaps.checkpointing !== null) return log.gaps.checkpointing.done;
-  if (data.divergingEpoch.epoch >= 0) return resolveDivergence(log, data, options);
+  if (data.divergingEpoch.epoch >= 0) return resolveDivergence(followed, data, options);
   if (log.gapAt !== null) return resolveGap(log, log.gapAt, data, options);
   // An ISR member can be elected at any time, so it never empties its log.
   return data.removedEnd < 0 || options.isInSync ? 'append' : copyFromStart(followed, data, options);
 }
 
+/**
+ * Whether the records from `offset` on, which the leader lacks, were never committed. That is the usual fate of the
+ * writes in flight when a leader stops: their producers got no acknowledgement, and have sent them again.
+ */
+function isUncommitted(followed: FollowedPartition, offset: number, { handovers }: ReconcileOptions): boolean {
+  const { log, topicId, id, leaderEpoch } = followed;
+  if (offset < log.highWatermark) return false;
+  // A clean shutdown stores the exact high watermark, and no leader in between can have advanced it.
+  if (log.wasClosedCleanly && leaderEpoch === log.latestEpoch + 1) return true;
+  return handovers?.covers(topicId, id, { first: log.latestEpoch, last: leaderEpoch }) === true;
+}
+
 function resolveDivergence(
-  log: UnifiedLog,
+  followed: FollowedPartition,
   { divergingEpoch }: PartitionResponse,
-  options: TruncationOptions,
+  options: ReconcileOptions,
 ): Reconciliation {
+  const { log } = followed;
   const { logEndOffset, latestEpoch } = log;
   const offset = commonOffset(log, divergingEpoch);
-  const settingAside = log.setAside(offset);
+  const settingAside = isUncommitted(followed, offset, options) ? null : log.setAside(offset);
   if (settingAside !== null) return settingAside;
   truncateFollower(log, offset, options);
   if (log.logEndOffset < logEndOffset || log.latestEpoch < latestEpoch) return 'refetch';

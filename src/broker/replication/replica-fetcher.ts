@@ -34,7 +34,7 @@ import type {
   ReplicaFetchResponse,
 } from './leader-endpoint.ts';
 import { resetOutOfRange } from './out-of-range.ts';
-import { reconcileLog } from './reconcile-log.ts';
+import { type ReconcileOptions, reconcileLog } from './reconcile-log.ts';
 
 export interface ReplicaFetcherOptions {
   readonly nodeId: number;
@@ -48,6 +48,7 @@ export interface ReplicaFetcherOptions {
   readonly checkpoint: (directory: string) => Promise<boolean>;
   /** Truncated logs whose lowered recovery point has not been written yet. Shared by all fetchers. */
   readonly unwritten: WeakSet<UnifiedLog>;
+  readonly handovers?: ReconcileOptions['handovers'];
 }
 
 /** The quota shared by the throttled partitions of all fetchers (KIP-73). */
@@ -326,8 +327,9 @@ export class ReplicaFetcher {
   #takeData(followed: FollowedPartition, data: PartitionResponse, after: PendingWork): void {
     const { recoveryPoint } = followed.log;
     try {
-      const isInSync = followed.partition.isr.includes(this.#options.nodeId);
-      const next = reconcileLog(followed, data, { logger: this.#logger, isInSync, mayFinishLater: true });
+      const { nodeId, handovers } = this.#options;
+      const isInSync = followed.partition.isr.includes(nodeId);
+      const next = reconcileLog(followed, data, { logger: this.#logger, isInSync, handovers, mayFinishLater: true });
       if (next === 'checkpoint') {
         this.#recordTruncation(followed, after);
         return;

@@ -27,6 +27,7 @@ export interface ReplicaFetchersOptions {
   readonly settings: () => ReplicaFetcherSettings;
   readonly quota: FollowerQuota;
   readonly checkpoint: ReplicaFetcherOptions['checkpoint'];
+  readonly handovers?: ReplicaFetcherOptions['handovers'];
 }
 
 /** The interface through which the metadata publisher starts and stops following partitions. */
@@ -104,7 +105,7 @@ export class ReplicaFetchers implements Followers {
   }
 
   #start(leaderId: number, fetcherId: number): ReplicaFetcher {
-    const { nodeId, settings, quota, checkpoint, runtime } = this.#options;
+    const { nodeId, settings, quota, checkpoint, handovers, runtime } = this.#options;
     const logger = this.#options.logger.named('kafka.server.ReplicaFetcherThread');
     const leader = new LeaderEndpoint({
       ...this.#options,
@@ -112,7 +113,7 @@ export class ReplicaFetchers implements Followers {
       clientId: `broker-${nodeId}-fetcher-${fetcherId}`,
       timeoutMs: settings().socketTimeoutMs,
     });
-    const shared = { nodeId, runtime, settings, quota, checkpoint, unwritten: this.#unwritten };
+    const shared = { nodeId, runtime, settings, quota, checkpoint, handovers, unwritten: this.#unwritten };
     return new ReplicaFetcher({ leaderId, leader, logger, ...shared });
   }
 

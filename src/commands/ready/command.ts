@@ -5,6 +5,8 @@
 
 import { nodeIdOf } from '../../base/broker-hosts.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { causeText } from '../../base/logger.ts';
+import { type NonVoter, nonVoterText, voterRepairText } from '../../base/non-voter.ts';
 import { Command } from '../../cli/command.ts';
 import { CommandError, usageError } from '../../cli/command-error.ts';
 import { checkProperties, connect } from '../../cli/connection/connect.ts';
@@ -140,7 +142,8 @@ export default class Ready extends Command<Error | undefined> {
           const ids = brokerId === undefined ? (own?.addedIds ?? []) : brokersOf(brokerId, metadata);
           lag = ids.map((id) => lagOf(id, metadata)).find(Boolean);
         }
-        if (cluster.metadata.brokers.length >= wanted && lag === undefined) return;
+        if (cluster.metadata.brokers.length >= wanted && lag === undefined)
+          return brokerId === undefined ? undefined : await this.#untilVoting(cluster, brokerId, deadline);
         if (deadline.passed) break;
         await cluster.pause(attempt, deadline);
       }
@@ -155,6 +158,29 @@ export default class Ready extends Command<Error | undefined> {
       spinner.stop();
       cluster.close();
     }
+  }
+
+  /** Waits while the node has lost its vote, which it may regain by itself. Other controllers without one are reported. */
+  async #untilVoting(cluster: ClusterClient, nodeId: number, deadline: Deadline): Promise<void> {
+    const { findNonVoters } = await import('./non-voters.ts');
+    let nonVoters: NonVoter[] = [];
+    const lostVote = () => nonVoters.find(({ node, oldDirectoryId }) => node === nodeId && oldDirectoryId !== null);
+    for (;;) {
+      nonVoters = await findNonVoters(cluster, nodeId).catch((error: unknown) => {
+        if (lostVote() === undefined) this.report(`could not check that all controllers can vote: ${causeText(error)}`);
+        return nonVoters;
+      });
+      if (lostVote() === undefined || deadline.passed) break;
+      await pause(this.context.runtime, Math.min(RISK_POLL_MS, deadline.leftMs));
+    }
+    const lost = lostVote();
+    for (const one of nonVoters) if (one !== lost) this.report(`${nonVoterText(one)}; ${voterRepairText(one)}`);
+    if (lost === undefined) return;
+    throw new CommandError(nonVoterText(lost), {
+      stage: 'run',
+      exitCode: EXIT.unreachable,
+      hint: voterRepairText(lost),
+    });
   }
 
   async #untilDispensable(cluster: ClusterClient, nodeId: number, timeoutMs: number): Promise<void> {

@@ -23,10 +23,15 @@ export const readyTable = tool({
       default: '1',
       ktsOnly: true,
     }),
-    value('--in-sync', 'BROKER_ID', 'also wait until all replicas on this broker are in sync', {
-      type: 'int32',
-      ktsOnly: true,
-    }),
+    value(
+      '--in-sync',
+      'BROKER_ID',
+      'also wait until all replicas on this broker are in sync, and its controller can vote',
+      {
+        type: 'int32',
+        ktsOnly: true,
+      },
+    ),
     value(
       '--to-stop',
       'NODE_ID',

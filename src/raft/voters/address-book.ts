@@ -1,8 +1,14 @@
 /**
  * The addresses of the other quorum nodes, taken from the voter set, from responses, and from the configured bootstrap
  * servers.
+ *
+ * A dynamic quorum stores its voters' addresses, and can update them only while it has a leader. If the voters have all
+ * moved, each must be searched among the configured addresses. Asking a wrong address for a vote is safe, because the
+ * request names the cluster, node and directory id of its voter, and any other node rejects it.
  */
+
 import { isLoopbackHost } from '../../base/ip-address.ts';
+import { ZERO_UUID } from '../../base/uuid.ts';
 import type { Random } from '../../runtime/runtime.ts';
 import type { NodeAddress } from '../messages.ts';
 import type { Voter, VoterEndpoint } from './voters.ts';
@@ -17,9 +23,19 @@ export interface AddressBookOptions {
   readonly random: Random;
 }
 
+type Address = Pick<NodeAddress, 'host' | 'port'>;
+
+function isSameAddress(a: Address | null, b: Address | null): boolean {
+  return a?.host === b?.host && a?.port === b?.port;
+}
+
 export class AddressBook {
   readonly #options: AddressBookOptions;
   readonly #learned = new Map<number, NodeAddress>();
+  /** By voter id, the address at which it has last proved its identity. */
+  readonly #found = new Map<number, NodeAddress>();
+  /** By voter id, the address to ask for its next vote, after the previous one has failed. */
+  readonly #searched = new Map<number, NodeAddress>();
   #voters: readonly Voter[] = [];
   #lastUnresponsive: NodeAddress | null = null;
 
@@ -28,7 +44,13 @@ export class AddressBook {
   }
 
   updateVoters(voters: readonly Voter[]): void {
+    const before = new Map(voters.map(({ id }) => [id, this.#stored(id)]));
     this.#voters = voters;
+    for (const [id, address] of before) {
+      if (isSameAddress(address, this.#stored(id))) continue;
+      this.#found.delete(id);
+      this.#searched.delete(id);
+    }
   }
 
   /** Records the addresses contained in a response. `from` is the node that sent the response. */
@@ -62,6 +84,10 @@ export class AddressBook {
   }
 
   #ofVoter(id: number): NodeAddress | null {
+    return this.#found.get(id) ?? this.#stored(id);
+  }
+
+  #stored(id: number): NodeAddress | null {
     const voter = this.#voters.find((one) => one.id === id);
     const endpoint = voter && this.#pick(voter.endpoints);
     return endpoint === undefined ? null : { id, host: endpoint.host, port: endpoint.port };
@@ -69,6 +95,39 @@ export class AddressBook {
 
   voter(id: number): NodeAddress | null {
     return this.#ofVoter(id) ?? this.#learned.get(id) ?? null;
+  }
+
+  /** Returns the address to ask for a voter's vote. The caller reports the outcome to `voteEnded`. */
+  forVote(id: number): NodeAddress | null {
+    return this.#searched.get(id) ?? this.voter(id);
+  }
+
+  /** Keeps an address at which the voter itself has responded, and otherwise moves on to the next possible one. */
+  voteEnded(address: NodeAddress, isIdentified: boolean): void {
+    const { id } = address;
+    const isDynamic = this.#voters.some((voter) => voter.id === id && voter.directoryId !== ZERO_UUID);
+    if (!isDynamic) return;
+    if (isIdentified) {
+      this.#found.set(id, address);
+      this.#searched.delete(id);
+    } else if (isSameAddress(address, this.forVote(id))) {
+      this.#found.delete(id);
+      const choices = this.#possibleAddresses(id);
+      const next = choices[(choices.findIndex((choice) => isSameAddress(choice, address)) + 1) % choices.length];
+      if (next !== undefined) this.#searched.set(id, next);
+    }
+  }
+
+  /** Returns the voter's stored address, and the configured ones that are not known to belong to another node. */
+  #possibleAddresses(id: number): NodeAddress[] {
+    const { localEndpoints, bootstrapServers } = this.#options;
+    const stored = this.#stored(id);
+    const choices = stored === null ? [] : [stored];
+    for (const { host, port } of bootstrapServers) {
+      const taken = [...localEndpoints, ...this.#found.values(), ...choices];
+      if (!taken.some((address) => isSameAddress(address, { host, port }))) choices.push({ id, host, port });
+    }
+    return choices;
   }
 
   leader(id: number): NodeAddress | null {
@@ -91,14 +150,13 @@ export class AddressBook {
       if (address !== null) choices.push(address);
     }
     for (const [index, { host, port }] of bootstrapServers.entries()) {
-      const isLocal = localEndpoints.some((endpoint) => endpoint.host === host && endpoint.port === port);
-      const isKnown = choices.some((choice) => choice.host === host && choice.port === port);
-      if (!isLocal && !isKnown) choices.push({ id: -2 - index, host, port });
+      const isKnown = [...localEndpoints, ...choices].some((address) => isSameAddress(address, { host, port }));
+      if (!isKnown) choices.push({ id: -2 - index, host, port });
     }
     // Asking the node that has just failed would cost another request timeout. It is skipped only once.
     const skipped = this.#lastUnresponsive;
     this.#lastUnresponsive = null;
-    const others = choices.filter(({ host, port }) => host !== skipped?.host || port !== skipped.port);
+    const others = choices.filter((choice) => !isSameAddress(choice, skipped));
     return others.length === 0 ? (choices[0] ?? null) : (others[random.int(others.length)] as NodeAddress);
   }
 }

@@ -502,6 +502,7 @@ export class BrokerNode {
       settings: () => replicaFetcherSettings(this.#config),
       quota: this.#replicationQuota('follower'),
       checkpoint: (directory) => logs.tasks.checkpointOffsets(directory),
+      handovers: this.#options.quorum.loader.handovers,
     });
   }
 

@@ -2,9 +2,11 @@
  * The part of the metadata quorum that every node has, whatever its roles: raft on the metadata log, as a voter or an
  * observer; the loader that supplies the committed image to both halves of the node; and snapshots.
  */
+
 import { join } from 'node:path';
 import { Histogram } from '../../base/histogram.ts';
 import type { Logger } from '../../base/logger.ts';
+import { nonVoterText, voterRepairText } from '../../base/non-voter.ts';
 import { plural } from '../../base/plural.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
@@ -14,12 +16,12 @@ import type { MetadataImage } from '../../metadata/image.ts';
 import { MetadataLoader } from '../../metadata/loader.ts';
 import { SnapshotGenerator } from '../../metadata/snapshot-generator.ts';
 import { unsupportedStateError } from '../../metadata/supported-state.ts';
-import { addressText } from '../../network/address.ts';
+import { type Address, addressText } from '../../network/address.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
 import type { LinkTraffic } from '../../network/client/link-traffic.ts';
 import type { FeatureVersions } from '../../network/server/api-versions.ts';
 import { RaftNode } from '../../raft/raft-node.ts';
-import { staticVoter, type VoterEndpoint } from '../../raft/voters/voters.ts';
+import { isSameVoter, staticVoter, type VoterEndpoint } from '../../raft/voters/voters.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { DiskMonitor } from '../../storage/directories/disk-monitor.ts';
 import { FilePool } from '../../storage/file-pool.ts';
@@ -57,13 +59,14 @@ export class QuorumNode {
   readonly #links: RaftLinks;
   #snapshots: SnapshotGenerator | null = null;
   #leadersHighWatermark = -1;
+  #hasFetched = false;
   #hasStalled = false;
 
   constructor(options: QuorumNodeOptions) {
     this.#options = options;
     const { config, runtime, logger, flushTimes = new Histogram() } = options;
     this.flushTimes = flushTimes;
-    this.loader = new MetadataLoader(options.onFatal, runtime);
+    this.loader = new MetadataLoader(options.onFatal, runtime, config.nodeId);
     this.#links = raftLinks(options);
     const context = logContext(options);
     this.disk = new DiskMonitor(runtime.clock, join(config.metadataLogDir, `${METADATA_TOPIC}-0`), context.logger);
@@ -93,6 +96,7 @@ export class QuorumNode {
       timers: runtime.timers,
       logger: logger.named('org.apache.kafka.raft.KafkaRaftClient'),
       onLeaderCommitted: (highWatermark) => {
+        this.#hasFetched = true;
         this.#leadersHighWatermark = Math.max(this.#leadersHighWatermark, highWatermark);
       },
       onFatal: options.onFatal,
@@ -102,6 +106,7 @@ export class QuorumNode {
   start(): void {
     const { config, runtime, logger } = this.#options;
     this.#stopOnUnsupportedState();
+    if (config.isController && !config['controller.quorum.auto.join.enable']) this.#warnWithoutVote();
     this.raft.start();
     this.raft.register(this.loader);
     this.#snapshots = new SnapshotGenerator({
@@ -128,6 +133,25 @@ export class QuorumNode {
     });
   }
 
+  /** A controller with a new disk follows the quorum and looks healthy, until the next failure needs its vote. */
+  #warnWithoutVote(): void {
+    const { config, directoryId, logger } = this.#options;
+    let warned = '';
+    this.loader.addPublisher({
+      onMetadataUpdate: (_delta, image) => {
+        if (!this.isCaughtUp(image)) return;
+        const listed = this.raft.voters().find(({ id }) => id === config.nodeId);
+        const canVote = listed !== undefined && isSameVoter(listed, { id: config.nodeId, directoryId });
+        const nonVoter = { node: config.nodeId, oldDirectoryId: listed?.directoryId ?? null };
+        const warning = canVote
+          ? ''
+          : `This node weakens the quorum: ${nonVoterText(nonVoter)}; ${voterRepairText(nonVoter)}`;
+        if (warning !== '' && warning !== warned) logger.warn(warning);
+        warned = warning;
+      },
+    });
+  }
+
   /**
    * Reports whether the image has everything that the quorum has committed; false until the node knows how far that is.
    * A follower's high watermark is not enough, because it is capped at the follower's own log end offset.
@@ -147,9 +171,15 @@ export class QuorumNode {
     return this.#links.traffic;
   }
 
-  /** Returns the quorum leader and its address, or null while they are unknown. */
+  /**
+   * Returns the quorum leader and its address, or null while they are unknown. An address from before this start may now
+   * belong to another cluster, so it counts only if the configuration names it too, or once a fetch has succeeded.
+   */
   activeController(): ControllerAddress | null {
-    return this.raft.leaderAddress();
+    const address = this.raft.leaderAddress();
+    if (address === null || this.#hasFetched || this.raft.hasLiveLeader()) return address;
+    const isSame = ({ host, port }: Address): boolean => host === address.host && port === address.port;
+    return configuredControllers(this.#options.config).some(isSame) ? address : null;
   }
 
   /** Describes the known leader and the controllers' addresses, for log messages. */
@@ -245,12 +275,17 @@ function raftLinks({ config, runtime, security, logger }: QuorumNodeOptions): Ra
   return new RaftLinks({ runtime, security, logger: named, nodeId: config.nodeId, connectTimeoutMs });
 }
 
+/** A quorum that was upgraded to kraft.version 1 may still be configured with its static voters. */
+function configuredControllers({ nodeId, quorumBootstrapServers, quorumVoters }: BrokerConfig): readonly Address[] {
+  return [...quorumBootstrapServers, ...quorumVoters.filter((voter) => voter.nodeId !== nodeId)];
+}
+
 /** Returns this node's settings for a multi-voter quorum. */
 function quorumSettings({ config, runtime }: QuorumNodeOptions) {
   const electionMs = config['controller.quorum.election.timeout.ms'];
   const requestMs = config['controller.quorum.request.timeout.ms'];
   return {
-    bootstrapServers: config.quorumBootstrapServers,
+    bootstrapServers: configuredControllers(config),
     listenerNames: config.controllerListenerNames,
     canVote: config.isController,
     timeouts: {

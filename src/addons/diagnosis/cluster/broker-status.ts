@@ -1,5 +1,6 @@
 /** Reads a broker's status keys, and the configs that the checks need, in one request. */
 
+import { ROLES_KEY } from '../../../admin/cluster/observers.ts';
 import { FOLLOWER_RATE, LEADER_RATE } from '../../../admin/reassignment/throttles.ts';
 import { configValues, ResourceType } from '../../../client/admin/configs.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
@@ -33,7 +34,7 @@ export const UNIFORM_KEYS: readonly string[] = [
 const AUTO_ELECTION_KEY = 'auto.leader.rebalance.enable';
 const KEYS = [
   ...[SLOW_DISKS_KEY, LOST_READS_KEY, REJECTIONS_KEY, CERTIFICATES_KEY, TIME_KEY, CLIENT_LOAD_KEY, AUTO_ELECTION_KEY],
-  ...[LEADER_RATE, FOLLOWER_RATE, 'advertised.listeners', 'log.retention.minutes', 'log.retention.hours'],
+  ...[LEADER_RATE, FOLLOWER_RATE, 'advertised.listeners', 'log.retention.minutes', 'log.retention.hours', ROLES_KEY],
   ...Object.values(FACTOR_KEYS),
   ...UNIFORM_KEYS,
 ];

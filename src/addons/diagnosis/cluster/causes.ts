@@ -1,5 +1,6 @@
 /** What a diagnosis can say about nodes, replication and balance. */
 
+import type { NonVoter } from '../../../base/non-voter.ts';
 import type { AffectedPartitions, BrokerShare, Place } from '../evidence.ts';
 import type { ReadinessArea } from './readiness-causes.ts';
 
@@ -40,6 +41,7 @@ type Cause =
     }
   /** A controller that is not a broker has stopped fetching the metadata log. The quorum still has a leader. */
   | { readonly cause: 'voter-down'; readonly node: number; readonly voters: readonly number[] }
+  | ({ readonly cause: 'controller-cannot-vote' } & NonVoter)
   | ({
       readonly cause: 'hot-partition';
       /** The partition's share of the topic's new records, from 0 to 1. */
@@ -58,6 +60,7 @@ type Advice =
   | ReadinessArea['advice']
   /** `nodes` is empty if it is not known which controllers are down. */
   | { readonly action: 'start-nodes'; readonly nodes: readonly number[] }
+  | ({ readonly action: 'restore-vote' } & NonVoter)
   | { readonly action: 'check-disk' | 'check-broker'; readonly broker: number }
   | { readonly action: 'change-key' | 'check-partitioner'; readonly topic: string };
 
@@ -93,6 +96,7 @@ export const CLUSTER_ORDER: readonly Cause['cause'][] = [
   'follower-behind',
   'reassignment-stuck',
   'voter-down',
+  'controller-cannot-vote',
 ];
 
 /** These follow the causes of all other areas. */

@@ -6,7 +6,7 @@ import { checkBalance } from './balance-checks.ts';
 import { checkDiskGrowth } from './disk-growth.ts';
 import { checkIdleThrottles, checkMoves } from './follower-checks.ts';
 import { checkHotPartitions } from './hot-partitions.ts';
-import { checkNodes, checkVoters, quorumState } from './node-checks.ts';
+import { checkNodes, checkObservers, checkVoters, quorumState } from './node-checks.ts';
 import { checkRedundancy } from './redundancy-checks.ts';
 import { checkRejections } from './rejection-checks.ts';
 import { blocksCommits, findTroubles } from './replication.ts';
@@ -45,6 +45,10 @@ export async function checkCluster(exam: Examination): Promise<boolean> {
   checkClocks(exam, statuses);
   checkClientLoad(exam, statuses);
   const unavailable = troubles.flatMap(({ topic, state }) => (state === 'under-replicated' ? [] : [topic]));
-  await Promise.all([checkHotPartitions(exam, new Set(unavailable)), checkBalance(exam)]);
+  await Promise.all([
+    checkHotPartitions(exam, new Set(unavailable)),
+    checkBalance(exam),
+    checkObservers(exam, statuses),
+  ]);
   return !troubles.some(blocksCommits);
 }

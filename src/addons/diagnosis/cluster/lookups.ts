@@ -1,7 +1,9 @@
 /** The lookups for nodes, replication and balance. */
 
+import { runningObservers } from '../../../admin/cluster/observers.ts';
 import type { BrokerSnapshot } from '../../../admin/cluster/snapshot.ts';
 import { findLeaderWaits } from '../../../admin/topics/leader-waits.ts';
+import type { NonVoter } from '../../../base/non-voter.ts';
 import { describeQuorum } from '../../../client/admin/cluster.ts';
 import { listReassignments } from '../../../client/admin/partitions.ts';
 import { describeTopics } from '../../../client/admin/topics.ts';
@@ -25,6 +27,8 @@ export interface ClusterLookups {
   readonly awaitedBrokers: Lookup<TopicPartition, readonly number[]>;
   /** The time since the voter last fetched. Null if it has not fetched from the current leader. */
   readonly voterSilenceMs: Lookup<number, number | null>;
+  /** The one suspect is the quorum's leader. */
+  readonly observers: Lookup<number, readonly NonVoter[]>;
   readonly topKey: Lookup<RecordPlace, KeySample | null>;
 }
 
@@ -35,6 +39,7 @@ export const MAX_CLUSTER_SUSPECTS: Readonly<Record<keyof ClusterLookups, number>
   addingReplicas: 100_000,
   awaitedBrokers: 100_000,
   voterSilenceMs: 100,
+  observers: 1,
   topKey: 10,
 };
 
@@ -65,6 +70,7 @@ export function clusterLookups(cluster: ClusterClient): ClusterLookups {
       const nowMs = fetchedAtMs(leaderId);
       return ids.map((id) => (nowMs <= 0 ? undefined : fetchedAtMs(id) > 0 ? nowMs - fetchedAtMs(id) : null));
     },
+    observers: each(async () => runningObservers(await describeQuorum(cluster, { purpose: 'quorum ' }))),
     topKey: each((place: RecordPlace) => topKey(cluster, place)),
   };
 }

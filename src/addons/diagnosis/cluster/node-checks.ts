@@ -3,11 +3,13 @@
  * lost quorum, its own absence, a disk, or else that it is behind.
  */
 
+import { hasControllerRole } from '../../../admin/cluster/observers.ts';
 import { quorumGaps, quorumLeader } from '../../../admin/cluster/quorum-watch.ts';
 import type { BrokerSnapshot } from '../../../admin/cluster/snapshot.ts';
 import type { Examination } from '../examination.ts';
 import type { Action, Cause, PossibleCause } from '../finding.ts';
 import { isFenced } from './address-checks.ts';
+import type { Statuses } from './broker-status.ts';
 import { type Configs, checkFlapping, checkFollower } from './follower-checks.ts';
 import { affected, impactOf, lowerMinIsr, stopWaiting, type Trouble } from './replication.ts';
 import type { Policies } from './topic-policies.ts';
@@ -77,6 +79,24 @@ export function checkNodes(
     exam.report(
       { cause: 'partitions-offline', ...affected(unexplained) },
       { severity: 'critical', link, actions: [], symptoms },
+    );
+  }
+}
+
+/** A controller that was never added to the voters may be a deliberate standby, so it gets only a notice. */
+export async function checkObservers(exam: Examination, statuses: Statuses): Promise<void> {
+  const quorum = quorumLeader(exam.snapshot.quorum);
+  if (quorum === undefined) return;
+  const [observers = []] = (await exam.lookUp('observers', 'voters', [quorum.leaderId], Number)).values();
+  for (const observer of observers) {
+    const { node, oldDirectoryId } = observer;
+    const isBroker = exam.snapshot.brokers.some(({ id }) => id === node);
+    if (isBroker && oldDirectoryId === null && !hasControllerRole(statuses.get(node)?.configs)) continue;
+    const severity = oldDirectoryId === null ? 'notice' : 'warning';
+    const actions: Action[] = [{ action: 'restore-vote', ...observer }];
+    exam.report(
+      { cause: 'controller-cannot-vote', ...observer },
+      { subject: node, severity, link: { to: 'quorum' }, actions },
     );
   }
 }

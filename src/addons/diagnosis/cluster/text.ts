@@ -1,6 +1,7 @@
 /** The English wording for nodes, replication and balance. */
 
 import { partitionText } from '../../../admin/topics/partition-list.ts';
+import { nonVoterText, voterRepairText } from '../../../base/non-voter.ts';
 import { counted, countText, plural } from '../../../base/plural.ts';
 import type { AreaText } from '../area-text.ts';
 import type { BrokerShare } from '../finding.ts';
@@ -52,6 +53,10 @@ export const CLUSTER_TEXT: AreaText<ClusterArea> = {
       `controller ${one.node} does not follow the quorum`,
       `The voters are ${one.voters.join(', ')}.`,
     ],
+    'controller-cannot-vote': (one) => [
+      nonVoterText(one),
+      'The quorum tolerates one failure fewer than its running controllers suggest.',
+    ],
     'hot-partition': (one, say) => [
       `partition ${partitionText(one)} gets ${percent(one.share)} of the topic's ${say.record}s`,
       `That is ${countText(one.messagesPerSecond)} ${say.record}s/s in one of ${one.partitionCount} partitions.` +
@@ -75,6 +80,7 @@ export const CLUSTER_TEXT: AreaText<ClusterArea> = {
       one.nodes.length === 0
         ? 'Start the controllers that are down'
         : `Start node${plural(one.nodes.length)} ${one.nodes.join(', ')}`,
+    'restore-vote': (one) => `To give controller ${one.node} a vote, ${voterRepairText(one)}`,
     'check-disk': (one) => `Check the disk of broker ${one.broker}`,
     'check-broker': (one) => `Check the log, load and network of broker ${one.broker}`,
     'change-key': 'Have the producers use a key with more distinct values. More partitions do not spread one key',

@@ -100,6 +100,15 @@ describe('nodes', () => {
     expect(await causes(1, { quorum: { leaderId: 1, voterIds: [1, 2, 9] } })).toEqual(['warning voter-down']);
   });
 
+  it.each([
+    ['has a new disk', { node: 2, oldDirectoryId: 'old' }, ['warning controller-cannot-vote']],
+    ['was never added', { node: 9, oldDirectoryId: null }, ['notice controller-cannot-vote']],
+    ['is only a broker', { node: 2, oldDirectoryId: null }, []],
+  ])('judges an observer of the quorum that %s', async (_, observer, expected) => {
+    const { causes } = setUp({ observers: always([observer]) });
+    expect(await causes(1, { quorum: { leaderId: 1, voterIds: [1, 2, 3] } })).toEqual(expected);
+  });
+
   it('finds partitions without a leader whose brokers are up', async () => {
     expect(await setUp().causes(1, { topics: [topicOf('t', { leader: -1 })] })).toEqual([
       'critical partitions-offline',

@@ -28,5 +28,6 @@ export const healthyClusterLookups = (): ClusterLookups => ({
   addingReplicas: always([]),
   awaitedBrokers: always([]),
   voterSilenceMs: always(0),
+  observers: always([]),
   topKey: always({ text: 'k', share: 0.9, origins: ['original'] }),
 });

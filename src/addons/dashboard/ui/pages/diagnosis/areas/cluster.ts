@@ -1,5 +1,6 @@
 /** The Chinese wording for nodes, replication and balance. */
 
+import { voterCommands } from '../../../../../../base/non-voter.ts';
 import type { AreaText } from '../../../../../diagnosis/area-text.ts';
 import type { ClusterArea } from '../../../../../diagnosis/cluster/causes.ts';
 import { formatBytes, formatCount, formatDuration, formatRate } from '../../../format.ts';
@@ -54,6 +55,10 @@ export const CLUSTER_TEXT: AreaText<ClusterArea> = {
       `控制器 ${node} 已离线`,
       `它已停止拉取元数据日志。仲裁需要投票者 ${voters.join('、')} 中的 ${majority(voters)} 个在线。`,
     ],
+    'controller-cannot-vote': ({ node, oldDirectoryId }) => [
+      `控制器 ${node} 无法投票`,
+      `${oldDirectoryId === null ? '它不在投票者之列' : '仲裁记录的仍是它之前的磁盘'}，因此仲裁可承受的故障比表面上少一个。`,
+    ],
     'hot-partition': ({ key, ...hot }) => [
       `${log(hot)} 承担了该主题 ${formatShare(hot.share)} 的消息`,
       sentences(
@@ -86,6 +91,7 @@ export const CLUSTER_TEXT: AreaText<ClusterArea> = {
       nodes.length === 0
         ? '启动已停止的控制器，或恢复它们之间的网络'
         : `重新启动节点 ${nodes.join('、')}，或恢复其网络连接`,
+    'restore-vote': (one) => `在控制器 ${one.node} 的主机上运行 ${voterCommands(one).join('，然后运行 ')}`,
     'check-disk': '在该 Broker 的主机上检查磁盘和日志',
     'check-broker': '检查该 Broker 的网络、负载和日志',
     'change-key': '为消息使用取值更分散的键。增加分区无法分散同一个键',
