@@ -150,7 +150,7 @@ export class BatchCleaner {
   }
 
   #finish(needsHorizon: boolean): Verdict {
-    if (needsHorizon) this.output.setDeleteHorizon(this.#job.nowMs + this.#job.deleteRetentionMs);
+    if (needsHorizon) this.output.setDeleteHorizon(this.#job.deleteHorizonMs);
     this.output.finish();
     return 'rewritten';
   }

@@ -1,5 +1,8 @@
 /** Builds the job that a cleaner thread needs to clean a log. */
+
 import { DEFAULT_MAX_DECOMPRESSED_BYTES } from '../../protocol/batch/record.ts';
+import type { Clock } from '../../runtime/runtime.ts';
+import { expiryTimeMs } from '../../runtime/scheduling/expiry-time.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
 import type { CleanableRange } from './cleanable.ts';
@@ -12,10 +15,10 @@ export interface JobScope {
   readonly range: CleanableRange;
   readonly segments: readonly LogSegment[];
   readonly settings: CleanerSettings;
-  readonly nowMs: number;
+  readonly clock: Clock;
 }
 
-export function buildCleanerJob(log: UnifiedLog, { range, segments, settings, nowMs }: JobScope): CleanerJob {
+export function buildCleanerJob(log: UnifiedLog, { range, segments, settings, clock }: JobScope): CleanerJob {
   const { config } = log;
   const { firstUncleanableOffset } = range;
   // If a dirty range were taken as clean, its tombstones would be removed without the records that they delete.
@@ -27,8 +30,9 @@ export function buildCleanerJob(log: UnifiedLog, { range, segments, settings, no
     firstDirtyOffset,
     firstUncleanableOffset,
     removalLimit: log.tombstones.limit,
-    nowMs,
-    deleteRetentionMs: config.deleteRetentionMs,
+    nowMs: expiryTimeMs(clock),
+    // The expiry time may lag, and a horizon based on it would be over as soon as it has caught up.
+    deleteHorizonMs: clock.nowMs() + config.deleteRetentionMs,
     segmentBytes: config.segmentBytes,
     segmentIndexBytes: config.segmentIndexBytes,
     indexIntervalBytes: config.indexIntervalBytes,

@@ -38,7 +38,8 @@ export interface CleanerJob {
   /** Tombstones and markers from this offset on are kept, because a replica may lack them. */
   readonly removalLimit: number;
   readonly nowMs: number;
-  readonly deleteRetentionMs: number;
+  /** When the tombstones and markers that this job is the first to keep may be removed. */
+  readonly deleteHorizonMs: number;
   readonly segmentBytes: number;
   readonly segmentIndexBytes: number;
   readonly indexIntervalBytes: number;

@@ -5,7 +5,6 @@
  * A log may be truncated, moved or deleted at any time, in which case the work is discarded and the log is chosen again
  * later. A log that cannot be cleaned is skipped until the next restart.
  */
-
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from '../../base/logger.ts';
 import type { Clock, Files, Runtime, Timers } from '../../runtime/runtime.ts';
@@ -253,12 +252,7 @@ export class LogCleaner {
     const { truncations } = log.cleaning;
     const segments = log.segments.filter(({ baseOffset }) => baseOffset < range.firstUncleanableOffset);
     this.#logger.info(`${nameOf(lane)}: Beginning cleaning of log ${log.name}`);
-    const job = buildCleanerJob(log, {
-      range,
-      segments,
-      settings: this.#settings,
-      nowMs: expiryTimeMs(this.#options.clock),
-    });
+    const job = buildCleanerJob(log, { range, segments, settings: this.#settings, clock: this.#options.clock });
     const isUnchanged = () => log.cleaning.truncations === truncations && this.#lanes.includes(lane);
     const replace = async (cleaned: CleanedSegment): Promise<boolean> => {
       // A replica may have been added, or lost its disk, since the job was built.

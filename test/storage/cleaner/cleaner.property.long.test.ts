@@ -99,7 +99,7 @@ class Scenario {
       range,
       segments,
       settings: { ...DEFAULT_CLEANER_SETTINGS, dedupeBufferBytes },
-      nowMs,
+      clock: this.#context.clock,
     });
     const before = log.sizeInBytes;
     const { endOffset } = await cleanLog(

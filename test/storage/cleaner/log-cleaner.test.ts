@@ -389,6 +389,19 @@ describe('tombstones', () => {
     },
   );
 
+  it('get their full time although the expiry time lagged when they were first cleaned', async () => {
+    let lagMs = 3 * 86_400_000;
+    const { clock } = nodeRuntime;
+    const manager = await open({ clock: { ...clock, expiryMs: () => clock.nowMs() - lagMs } });
+    const log = logOf(manager, { deleteRetentionMs: 86_400_000 });
+    write(log, deletion);
+    manager.start();
+    for (const _ of [1, 2]) await cleanAgain(log);
+    lagMs = 0;
+    for (const _ of [1, 2]) await cleanAgain(log);
+    expect(remains(log)).toEqual([null]);
+  });
+
   it('are kept for a replica that starts over while the cleaner runs', async () => {
     const manager = await open();
     const log = logOf(manager, { deleteRetentionMs: 0 });
