@@ -237,14 +237,17 @@ export class RaftNode implements RaftClient {
       addresses.voteEnded(address, false);
       throw error;
     });
-    // A node checks the epoch before the voter's ids, so that error says nothing about its identity.
-    if (response.errorCode !== ErrorCode.FENCED_LEADER_EPOCH)
-      addresses.voteEnded(address, response.errorCode === ErrorCode.NONE);
+    // Other errors, such as an old epoch, do not show which node has responded.
+    const { errorCode } = response;
+    const isOtherNode = errorCode === ErrorCode.INVALID_VOTER_KEY || errorCode === ErrorCode.INCONSISTENT_CLUSTER_ID;
+    if (isOtherNode || errorCode === ErrorCode.NONE) addresses.voteEnded(address, !isOtherNode);
     return response;
   }
 
   #refused(address: NodeAddress): void {
     if (address.id < 0 || (this.#options.prompt !== true && this.#onResigned === null)) return;
+    // A search for one voter may have left a connection to another.
+    if (this.#state.addresses.belongsToOtherVoter(address)) return;
     this.#state.whileOpen(() => this.#take(this.#quorum.gone(address.id, this.#state.nowMs())));
   }
 

@@ -6,7 +6,6 @@
  * moved, each must be searched among the configured addresses. Asking a wrong address for a vote is safe, because the
  * request names the cluster, node and directory id of its voter, and any other node rejects it.
  */
-
 import { isLoopbackHost } from '../../base/ip-address.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import type { Random } from '../../runtime/runtime.ts';
@@ -25,7 +24,7 @@ export interface AddressBookOptions {
 
 type Address = Pick<NodeAddress, 'host' | 'port'>;
 
-function isSameAddress(a: Address | null, b: Address | null): boolean {
+export function isSameAddress(a: Address | null, b: Address | null): boolean {
   return a?.host === b?.host && a?.port === b?.port;
 }
 
@@ -128,6 +127,11 @@ export class AddressBook {
       if (!taken.some((address) => isSameAddress(address, { host, port }))) choices.push({ id, host, port });
     }
     return choices;
+  }
+
+  /** Whether the address belongs to a voter other than the one that it names. */
+  belongsToOtherVoter(address: NodeAddress): boolean {
+    return this.#voters.some(({ id }) => id !== address.id && isSameAddress(address, this.#ofVoter(id)));
   }
 
   leader(id: number): NodeAddress | null {

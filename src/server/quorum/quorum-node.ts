@@ -21,6 +21,7 @@ import type { ChannelSecurity } from '../../network/client/channel-security.ts';
 import type { LinkTraffic } from '../../network/client/link-traffic.ts';
 import type { FeatureVersions } from '../../network/server/api-versions.ts';
 import { RaftNode } from '../../raft/raft-node.ts';
+import { isSameAddress } from '../../raft/voters/address-book.ts';
 import { isSameVoter, staticVoter, type VoterEndpoint } from '../../raft/voters/voters.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { DiskMonitor } from '../../storage/directories/disk-monitor.ts';
@@ -178,8 +179,7 @@ export class QuorumNode {
   activeController(): ControllerAddress | null {
     const address = this.raft.leaderAddress();
     if (address === null || this.#hasFetched || this.raft.hasLiveLeader()) return address;
-    const isSame = ({ host, port }: Address): boolean => host === address.host && port === address.port;
-    return configuredControllers(this.#options.config).some(isSame) ? address : null;
+    return configuredControllers(this.#options.config).some((one) => isSameAddress(one, address)) ? address : null;
   }
 
   /** Describes the known leader and the controllers' addresses, for log messages. */

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { AddressBook } from '../../../src/raft/voters/address-book.ts';
+import { staticVoter } from '../../../src/raft/voters/voters.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 
 const book = () =>
@@ -39,4 +41,39 @@ it('skips a node that has just failed to respond, unless it is the only one', ()
   };
   expect(portsAfterFailure(1, 2)).toEqual([2, 1]);
   expect(portsAfterFailure(1)).toEqual([1, 1]);
+});
+
+describe('the search for a voter that has moved', () => {
+  const at = (id: number, host: string) => ({ id, host, port: 9093 });
+  function movedQuorum(directoryId: string): AddressBook {
+    const addresses = new AddressBook({
+      localId: 1,
+      listenerNames: ['CONTROLLER'],
+      localEndpoints: [{ name: 'CONTROLLER', host: 'x', port: 9093 }],
+      bootstrapServers: ['x', 'y', 'z'].map((host) => ({ host, port: 9093 })),
+      random: nodeRuntime.random,
+    });
+    const voter = (host: string, i: number) => staticVoter(i + 1, { name: 'CONTROLLER', host, port: 9093 });
+    addresses.updateVoters(['a', 'b', 'c'].map(voter).map((one) => ({ ...one, directoryId })));
+    return addresses;
+  }
+
+  it('tries each configured address that no other node has', () => {
+    const addresses = movedQuorum('dir1AAAAAAAAAAAAAAAAAA');
+    addresses.voteEnded(at(2, 'y'), true);
+    const asked = Array.from({ length: 3 }, () => {
+      const address = addresses.forVote(3) as ReturnType<typeof at>;
+      addresses.voteEnded(address, false);
+      return address.host;
+    });
+    expect(asked).toEqual(['c', 'z', 'c']);
+    expect(addresses.leader(2)).toEqual(at(2, 'y'));
+    expect([at(2, 'y'), at(3, 'y')].map((address) => addresses.belongsToOtherVoter(address))).toEqual([false, true]);
+  });
+
+  it('does not happen in a static quorum, whose requests name no directory', () => {
+    const addresses = movedQuorum(ZERO_UUID);
+    addresses.voteEnded(at(2, 'b'), false);
+    expect(addresses.forVote(2)).toEqual(at(2, 'b'));
+  });
 });
