@@ -298,8 +298,10 @@ class Node implements RunningNode {
     this.#channels?.close();
     await this.#listeners.closeBroker(CLOSE_GRACE_MS);
     this.#broker?.leaveMetadata();
+    // Only the metadata records of the handover show the next start that such a tail is no loss. A snapshot would hide them.
+    const hasUncommittedTail = [...(this.#logs?.logs() ?? [])].some((log) => log.highWatermark < log.logEndOffset);
     await this.#logs?.shutdown(brokerEpoch);
-    if (this.failure === null) await this.#quorum?.snapshotBeforeStop();
+    if (this.failure === null && !hasUncommittedTail) await this.#quorum?.snapshotBeforeStop();
     await this.#closeQuorum(CLOSE_GRACE_MS).catch((error: unknown) => {
       if (this.failure === null) throw error;
       this.#logger.error('Failed to close the quorum', error);

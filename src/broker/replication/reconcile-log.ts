@@ -39,14 +39,12 @@ export function reconcileLog(
 
 /**
  * Whether the records from `offset` on, which the leader lacks, were never committed. That is the usual fate of the
- * writes in flight when a leader stops: their producers got no acknowledgement, and have sent them again.
+ * writes in flight when a leader stops. Producers with acks=all got no acknowledgement, and have sent them again.
  */
 function isUncommitted(followed: FollowedPartition, offset: number, { handovers }: ReconcileOptions): boolean {
   const { log, topicId, id, leaderEpoch } = followed;
-  if (offset < log.highWatermark) return false;
-  // A clean shutdown stores the exact high watermark, and no leader in between can have advanced it.
-  if (log.wasClosedCleanly && leaderEpoch === log.latestEpoch + 1) return true;
-  return handovers?.covers(topicId, id, { first: log.latestEpoch, last: leaderEpoch }) === true;
+  const epochs = { first: log.latestEpoch, last: leaderEpoch };
+  return offset >= log.highWatermark && handovers?.covers(topicId, id, epochs) === true;
 }
 
 function resolveDivergence(

@@ -51,8 +51,6 @@ export class UnifiedLog {
   readonly start: LogStart;
   /** Retention may delete the local segments of a tiered log up to this offset, because they have been copied. */
   offloadedEnd = 0;
-  /** False if the log was opened after a crash. */
-  readonly wasClosedCleanly: boolean;
   readonly #context: LogContext;
   readonly #local: LocalLog;
   /** The end of the records that were found on disk when the log was opened. */
@@ -88,7 +86,6 @@ export class UnifiedLog {
       isNew: loaded.isNew && loaded.topicId !== ZERO_UUID,
     });
     this.start = new LogStart(context, this, loaded);
-    this.wasClosedCleanly = options.clean;
     this.#loadedEnd = loaded.logEndOffset;
     this.#highWatermark = loaded.logStartOffset;
     this.#epochs = loaded.epochs;

@@ -3,7 +3,6 @@
  * operations, and must keep every backup that it has reported. The restore is killed repeatedly, and must end with the
  * source's committed records once and in order, and with every group before the same record.
  */
-
 import { createBackup } from '../../../src/addons/backup/create/create.ts';
 import { listBackupsIn } from '../../../src/addons/backup/inspect.ts';
 import { pruneBackupsIn } from '../../../src/addons/backup/prune.ts';

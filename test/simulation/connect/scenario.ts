@@ -4,7 +4,6 @@
  * least once. Without transactions, the source discards the numbers that are reported as committed, like a replication slot,
  * so a report that precedes the acknowledgement loses them.
  */
-
 import {
   type Plugin,
   type Properties,

@@ -2,7 +2,6 @@
  * The clients of the durability simulation, and their record of what was acknowledged. They append to one topic and delete
  * its oldest records, and they write and delete the keys of a compacted topic, with and without transactions.
  */
-
 import { boundOf, readRange } from '../../../src/addons/mirror/read-range.ts';
 import type { Seeded } from '../../../src/base/seeded.ts';
 import { deleteRecords } from '../../../src/client/admin/partitions.ts';

@@ -1,5 +1,4 @@
 /** Removes each protection in turn, and expects the durability simulation to find the loss. */
-
 import { expect, it, onTestFinished } from 'vitest';
 import { CompactionProgress } from '../../../src/broker/partition/compaction-progress.ts';
 import { LogReporter } from '../../../src/broker/replication/log-reporter.ts';

@@ -3,7 +3,6 @@
  * acknowledged record and deletion must last, and no record may be written twice. One disk at a time may be slow, so that
  * the renames of several moves reach the disks out of order, or may fail and return.
  */
-
 import { boundOf, readRange } from '../../../src/addons/mirror/read-range.ts';
 import { alterReplicaLogDirs, deleteRecords } from '../../../src/client/admin/partitions.ts';
 import { createTopics } from '../../../src/client/admin/topics.ts';

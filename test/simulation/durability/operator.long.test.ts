@@ -45,6 +45,8 @@ class Site {
       'controller.quorum.bootstrap.servers': hosts.map((one) => `${one}:9093`).join(),
       'log.dirs': '/data',
       'min.insync.replicas': '2',
+      // Every stop could take a snapshot, but no other snapshot is due.
+      'metadata.log.max.record.bytes.between.snapshots': '64000',
       // The followers get a new record only after seconds, so a leader that stops has the only copy.
       'replica.fetch.min.bytes': '1000000',
       'replica.fetch.wait.max.ms': '3000',

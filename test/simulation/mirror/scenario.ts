@@ -3,7 +3,6 @@
  * network. After a cutover the target must have the source's committed records once and in order, and every group must
  * continue with the same record.
  */
-
 import { cutOver } from '../../../src/addons/mirror/cutover.ts';
 import { verifyMirror } from '../../../src/addons/mirror/inspect/verify.ts';
 import { Mirror } from '../../../src/addons/mirror/mirror.ts';

@@ -1,5 +1,4 @@
 /** The life of the source: the application, the backups and the mirror run under the plan's faults until the source is lost. */
-
 import { createBackup } from '../../../src/addons/backup/create/create.ts';
 import { pruneBackupsIn } from '../../../src/addons/backup/prune.ts';
 import { Mirror } from '../../../src/addons/mirror/mirror.ts';

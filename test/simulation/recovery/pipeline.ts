@@ -3,7 +3,6 @@
  * them in a store, and replaces a full cart with an invoice and a tombstone. However the tasks interleave, every order
  * ends in exactly one cart or invoice.
  */
-
 import { boundOf, readRange } from '../../../src/addons/mirror/read-range.ts';
 import type { Seeded } from '../../../src/base/seeded.ts';
 import { fetchOffsets } from '../../../src/client/admin/committed-offsets.ts';
