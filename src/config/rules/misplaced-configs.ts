@@ -1,6 +1,6 @@
 /**
  * Finds the unknown options of the embedded broker that ask for security. Such an option stops the start, because the
- * broker would otherwise run unprotected. Settings for clients do not count, since programs may pass a shared object.
+ * broker would otherwise run unprotected. Keys that only a client uses do not count, since programs may pass a shared object.
  */
 import { isObject } from '../../base/is-object.ts';
 import { tryOr } from '../../base/try-or.ts';
@@ -25,6 +25,9 @@ function enablesSecurity(key: string, value: string): boolean {
 
 function entriesOf(option: unknown): (readonly [unknown, unknown])[] {
   if (option instanceof Map) return [...option];
+  if (Buffer.isBuffer(option)) return entriesOf(option.toString());
+  if (Array.isArray(option))
+    return option.flatMap((item) => (Array.isArray(item) ? [[item[0], item[1]] as const] : entriesOf(item)));
   if (typeof option === 'string' && PROPERTY_LINE.test(option))
     return rawProperties(option.trim()).map(([key, value]) => [key, tryOr(() => unescapeValue(key, value), value)]);
   if (!isObject(option) || ArrayBuffer.isView(option)) return [];
@@ -32,9 +35,15 @@ function entriesOf(option: unknown): (readonly [unknown, unknown])[] {
   return Object.entries(Object.getOwnPropertyDescriptors(option)).map(([key, { value }]) => [key, value]);
 }
 
+/** Converts the name of a variable, or one in camel or snake case, to a config key. */
+function keyOf(name: string): string {
+  if (name.startsWith('KAFKA_')) return keyOfVariable(name.replace(/^KAFKA_(?:CFG_)?/, ''));
+  return name.includes('.') ? name : name.replace(/_|(?<=[a-z])(?=[A-Z])/g, '.').toLowerCase();
+}
+
 /** Returns the broker configs that enable security: the option itself, or those in its object or properties text. */
 export function securityKeysIn(name: string, option: unknown, levels = 2): string[] {
-  const key = name.startsWith('KAFKA_') ? keyOfVariable(name.replace(/^KAFKA_(?:CFG_)?/, '')) : name;
+  const key = keyOf(name);
   const texts = [option].flat().filter((item) => typeof item === 'string');
   if (enablesSecurity(key, texts.join().trim())) return [key];
   if (levels === 0) return [];
