@@ -160,11 +160,11 @@ export default class Ready extends Command<Error | undefined> {
     }
   }
 
-  /** Waits while the node has lost its vote, which it may regain by itself. Other controllers without one are reported. */
+  /** Waits while the node is a controller without a vote, which it may get by itself. Other controllers without one are reported. */
   async #untilVoting(cluster: ClusterClient, nodeId: number, deadline: Deadline): Promise<void> {
     const { findNonVoters } = await import('./non-voters.ts');
     let nonVoters: NonVoter[] = [];
-    const lostVote = () => nonVoters.find(({ node, oldDirectoryId }) => node === nodeId && oldDirectoryId !== null);
+    const lostVote = () => nonVoters.find(({ node }) => node === nodeId);
     for (;;) {
       nonVoters = await findNonVoters(cluster, nodeId).catch((error: unknown) => {
         if (lostVote() === undefined) this.report(`could not check that all controllers can vote: ${causeText(error)}`);

@@ -1,5 +1,4 @@
 /** The health check of a container that runs a service other than a Kafka node. */
-
 import { readZooConfig } from '../../addons/zookeeper/config/zoo-config.ts';
 import { IMAGE_ZOO_CONFIG } from '../../addons/zookeeper/config/zoo-environment.ts';
 import { addressText } from '../../base/address-text.ts';

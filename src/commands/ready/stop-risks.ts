@@ -2,8 +2,11 @@
  * Finds out what stopping a node would take down. Only harm that comes from other nodes being down or behind prevents a
  * stop. A topic with one replica, or a quorum of one, is only reported, because waiting would not help.
  */
+
+import { runningObservers } from '../../admin/cluster/observers.ts';
 import { brokerIdsOfNode } from '../../base/broker-hosts.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { nonVoterText, voterRepairText } from '../../base/non-voter.ts';
 import { plural } from '../../base/plural.ts';
 import { describeQuorum, type QuorumDescription } from '../../client/admin/cluster.ts';
 import { describeConfigs, ResourceType } from '../../client/admin/configs.ts';
@@ -101,8 +104,11 @@ export async function stopRisks(cluster: ClusterClient, nodeId: number, runtime:
     ({ replicaNodes, topic }) => replicaNodes.filter((id) => !stops(id)).length < minIsrOf(topic),
   );
   const ofShort = `${partitionsText(short)} would have too few in-sync replicas, because broker ${[...missing].sort().join(', ')} is down or behind`;
+  const lostVotes = runningObservers(quorum)
+    .filter(({ oldDirectoryId }) => oldDirectoryId !== null)
+    .map((one) => `${nonVoterText(one)}; ${voterRepairText(one)}`);
   return {
-    avoidable: [...(ofQuorum === undefined ? [] : [ofQuorum]), ...(short.length === 0 ? [] : [ofShort])],
+    avoidable: [...(ofQuorum === undefined ? [] : [ofQuorum, ...lostVotes]), ...(short.length === 0 ? [] : [ofShort])],
     unavoidable: [
       ...(isVoter && voters.length <= 2
         ? ['the quorum will have no leader, because it has fewer than three controllers']

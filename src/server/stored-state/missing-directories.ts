@@ -51,11 +51,17 @@ export function checkNothingMissing(config: BrokerConfig, files: Files, director
       },
     );
   }
-  const [first, ...others] = missingReplicas(nodeId, files, source, formatted);
-  if (first !== undefined)
-    throw missing(
-      others.length === 0 ? `its replica of ${first}` : `${first} and ${counted(others.length, 'other replica')}`,
-    );
+  const replicas = [...missingReplicas(nodeId, files, source, formatted)];
+  const onlyCopies = replicas.filter(({ isOnlyCopy }) => isOnlyCopy);
+  const example = onlyCopies[0] ?? replicas[0];
+  if (example === undefined) return;
+  const loss = onlyCopies.length === 0 ? '' : ` (${onlyCopies.length} without another copy)`;
+  throw missing(`${counted(replicas.length, 'replica')}${loss}, such as ${example.name}`);
+}
+
+interface MissingReplica {
+  readonly name: string;
+  readonly isOnlyCopy: boolean;
 }
 
 /** Yields the replicas of the node's brokers that have neither their assigned directory nor a log in another one. */
@@ -64,7 +70,7 @@ function* missingReplicas(
   files: Files,
   source: string,
   formatted: readonly string[],
-): Generator<string> {
+): Generator<MissingReplica> {
   const delta = new MetadataDelta(EMPTY_IMAGE);
   new StoredMetadata(files, source, delta);
   const isPresent = (name: string, brokerId: number, { replicas, directories }: PartitionImage): boolean =>
@@ -78,7 +84,8 @@ function* missingReplicas(
     for (const partition of topic.partitions.values()) {
       const name = partitionDirectory(topic.name, partition.partitionId);
       const own = partition.replicas.filter((id) => id === nodeId || nodeIdOf(id) === nodeId);
-      if (own.some((id) => !isPresent(name, id, partition))) yield name;
+      if (own.some((id) => !isPresent(name, id, partition)))
+        yield { name, isOnlyCopy: partition.replicas.length === 1 };
     }
   }
 }

@@ -2,7 +2,6 @@
  * Reads the parts of a stopped node's metadata that decide whether kts may use its directories. No file is changed, so
  * the log is not recovered: reading ends at the first invalid batch, and records that may be uncommitted are included.
  */
-
 import { join } from 'node:path';
 import type { Uuid } from '../../base/uuid.ts';
 import type { MetadataDelta } from '../../metadata/delta.ts';

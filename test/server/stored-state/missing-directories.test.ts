@@ -40,7 +40,10 @@ const failureOf = (home: Home, more = {}) =>
 describe('an empty directory', () => {
   it.each([
     [0, /d0 has no meta\.properties, and this node is missing its metadata log\. Is the disk mounted\?$/],
-    [1, /d1 has no meta\.properties, and this node is missing its replica of t-\d\. Is the disk mounted\?$/],
+    [
+      1,
+      /d1 has no meta\.properties, and this node is missing 1 replica \(1 without another copy\), such as t-\d\. Is the disk mounted\?$/,
+    ],
   ])('in place of disk %d stops the start, and stays empty', async (index, message) => {
     const home = await usedHome();
     const directory = home.directories[index] as string;
