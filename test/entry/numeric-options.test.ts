@@ -1,4 +1,5 @@
 /** Every numeric option of the library accepts a large value of the kind that real programs pass. */
+
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -6,6 +7,7 @@ import { afterAll, expect, it } from 'vitest';
 import * as kts from '../../src/entry/client.ts';
 import { SchemaRegistry } from '../../src/entry/schemas.ts';
 import { exportsOf } from '../client/support/declarations.ts';
+import { freePort } from '../support/free-port.ts';
 
 const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
 const [MIB, GIB] = [2 ** 20, 2 ** 30];
@@ -18,6 +20,7 @@ afterAll(() => fs.rmSync(directory, { recursive: true }));
 const closed = kts.connect({ logger: null });
 await closed.close();
 const { admin } = closed;
+const bootstrapServers = `127.0.0.1:${await freePort()}`;
 const PLAN = { partitions: [], moves: [] };
 const url = 'http://registry.invalid';
 
@@ -103,7 +106,9 @@ const CASES: Record<string, readonly [values: object, call: (values: object) => 
     { idleTimeoutMs: 30 * DAY, batchSize: 100_000, multilineTimeoutMs: MINUTE, maxLineBytes: 16 * MIB },
     async (values) => {
       const files = { files: [{ glob: `${directory}/*.log` }], positionFile: `${directory}/positions.json` };
-      await (await kts.tailFiles({ client: closed, topic: 't', ...files, ...values })).stop();
+      await kts
+        .tailFiles({ client: { 'bootstrap.servers': bootstrapServers }, topic: 't', ...files, ...values })
+        .stop();
     },
   ],
   DiagnoseOptions: [{ durationMs: HOUR }, (values) => kts.diagnoseCluster(admin, values)],

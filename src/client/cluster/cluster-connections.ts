@@ -2,7 +2,6 @@
  * A client's connections to the brokers of its cluster. Until the first response, the bootstrap addresses are tried in
  * turn. After that the brokers from the metadata are tried, and the bootstrap addresses again if none of them responds.
  */
-
 import { KtsError } from '../../base/kts-error.ts';
 import { type Address, addressText, parseAddresses } from '../../network/address.ts';
 import { builtOnUse, PLAINTEXT } from '../../network/client/channel-security.ts';
@@ -179,13 +178,18 @@ export class ClusterConnections {
    */
   async toAny(deadline: Deadline, operation = 'connect'): Promise<Link> {
     const { runtime, settings, findInitialServers } = this.#options;
-    if (findInitialServers && !this.#hasConnected) this.#bootstrap = parseAddresses(await findInitialServers());
+    let given = settings.bootstrapServers;
+    if (findInitialServers && !this.#hasConnected) {
+      given = await findInitialServers();
+      this.#bootstrap = parseAddresses(given);
+    }
     const connectDeadline = this.#hasConnected
       ? deadline
       : new Deadline(runtime, Math.min(deadline.leftMs, settings.bootstrapTimeoutMs));
     let last: unknown;
     for (let attempt = 0; ; attempt++) {
-      if (settings.canonicalBootstrapServers) await this.#resolveBootstrap();
+      if (settings.canonicalBootstrapServers && !this.#hasConnected)
+        await this.#replaceBootstrap(() => canonicalServers(given), connectDeadline);
       // Keep rounds short: other addresses may recover while an unresponsive one is awaited.
       const time = connectDeadline.passed ? new Deadline(runtime, Math.min(deadline.leftMs, SLOW_MS)) : connectDeadline;
       const found = await this.#firstReachable(time);
@@ -219,15 +223,6 @@ export class ClusterConnections {
     await waitAtMost(runtime.timers, PROBE_MS, Promise.allSettled([opened]));
     this.#network.disconnect(address, new LinkError('the connection is no longer needed'), purpose);
     return hasResponded;
-  }
-
-  /** Replaces each bootstrap address by its canonical names. A name that does not resolve yet is tried again next time. */
-  async #resolveBootstrap(): Promise<void> {
-    if (this.#hasConnected) return;
-    const resolve = async ({ host, port }: Address) =>
-      (await canonicalHostNames(host)).map((name) => ({ host: name, port }));
-    const addresses = (await Promise.all(this.#bootstrap.map(resolve))).flat();
-    this.#bootstrap = [...new Map(addresses.map((address) => [addressText(address), address])).values()];
   }
 
   /** If the lookup fails or hangs, the previous addresses are tried again. */
@@ -389,4 +384,11 @@ function authenticationFailure(error: unknown): AuthenticationError | undefined 
     kafkaMessage: isTls ? TLS_FAILED : (error.brokerMessage ?? error.reason),
     cause: error,
   });
+}
+
+/** Replaces each host by the canonical names of its addresses (KIP-235). */
+async function canonicalServers(servers: string): Promise<string> {
+  const resolve = async ({ host, port }: Address) =>
+    (await canonicalHostNames(host)).map((name) => addressText({ host: name, port }));
+  return [...new Set((await Promise.all(parseAddresses(servers).map(resolve))).flat())].join(',');
 }
