@@ -1,5 +1,4 @@
 /** Runs a backup or a restore as a command: the shared options, the warnings, the progress and Ctrl-C. */
-
 import type { BackupRunOptions, BackupSelection } from '../addons/backup/types.ts';
 import { EXIT, KtsError } from '../base/kts-error.ts';
 import { counted } from '../base/plural.ts';

@@ -1,5 +1,4 @@
 /** The `--cluster-options` file of the commands that start a test cluster. It holds the options of `startCluster`. */
-
 import type { ClusterOptions } from '../addons/testing/api/cluster-types.ts';
 import { clusterOptions, MAX_BROKERS } from '../addons/testing/api/input-schemas.ts';
 import { parse } from '../addons/testing/api/parse.ts';

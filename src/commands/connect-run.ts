@@ -1,5 +1,4 @@
 /** Runs a Connect worker until it is stopped, for `kts connect` and for Kafka's two scripts. */
-
 import { type WorkerMode, workerConfig } from '../addons/connect/worker/config.ts';
 import type { NewConnector } from '../addons/connect/worker/connector-request.ts';
 import { strayErrorText } from '../addons/connect/worker/failure-text.ts';

@@ -4,7 +4,6 @@
  * An unreadable directory is not formatted: a new directory.id would make it a different voter and would not match its
  * assigned replicas.
  */
-
 import { join } from 'node:path';
 import { KtsError } from '../base/kts-error.ts';
 import type { Logger } from '../base/logger.ts';

@@ -19,7 +19,7 @@ const LATER = [
   /^src\/broker\/handlers\/(?:group|transaction|share)\//,
   /^src\/security\/(?:tls|sasl)\//,
   /^src\/server\/metrics\//,
-  /^src\/(?:testing|lab)\//,
+  /^src\/addons\/(?:testing|lab)\//,
 ];
 
 function loadedWith(entries: readonly string[]): ReadonlyMap<string, readonly string[]> {

@@ -2,7 +2,6 @@
  * Translates the comparisons of a statement to calls of the comparison that filters use. Each method returns undefined
  * if SQLite's own comparison gives the same result. As always in SQL, a comparison with null is null.
  */
-
 import { DATE_TIME_FORMS, parseTime } from '../../admin/records/time.ts';
 import {
   isPlainText,

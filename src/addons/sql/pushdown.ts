@@ -2,7 +2,6 @@
  * Derives from a statement which records need not be loaded. SQLite still evaluates the whole statement, so a condition
  * that is not recognized here costs time but never changes the result.
  */
-
 import { parseTime } from '../../admin/records/time.ts';
 import {
   listTest,

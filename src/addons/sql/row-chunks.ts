@@ -1,5 +1,4 @@
 /** Converts records to the rows of a layout, and collects them in chunks for the worker. */
-
 import { decodedText } from '../../admin/records/decode.ts';
 import { RecordFields } from '../../admin/records/record-fields.ts';
 import type { RecordView } from '../../admin/records/record-view.ts';

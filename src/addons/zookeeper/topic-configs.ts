@@ -1,5 +1,4 @@
 /** `topics --alter --config` and `--delete-config`, which existed while topics were altered in ZooKeeper. */
-
 import type { CommandContext } from '../../cli/command.ts';
 import { missingText, usageError } from '../../cli/command-error.ts';
 import { connect } from '../../cli/connection/connect.ts';

@@ -1,5 +1,4 @@
 /** SCRAM credentials: the broker describes them from its metadata and forwards changes to the controller. */
-
 import type { ApiRow } from '../../network/server/handler.ts';
 import { ALTER_USER_SCRAM_CREDENTIALS } from '../../shared-handlers/controller-apis.ts';
 import { describeScramCredentialsRow } from '../../shared-handlers/describe-scram-credentials.ts';

@@ -1,5 +1,4 @@
 /** The periodic work of one tiered partition, and its reads with their quota, metrics and errors. */
-
 import { causeText } from '../../base/logger.ts';
 import { isMissingObject, isMissingOrCorrupt } from '../../object-store/object-store.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';

@@ -1,5 +1,4 @@
 /** `connect-standalone.sh`: runs a worker that keeps its connectors in memory, and starts it with the given files. */
-
 import {
   flatConfig,
   type NewConnector,

@@ -2,7 +2,6 @@
  * Encodes plain lines as records in a worker thread. The worker starts immediately for a large file, and for a pipe
  * after enough data has arrived.
  */
-
 import type { Input } from '../../cli/input.ts';
 import type { LineEncoding } from '../../client/producer/line-encoder.ts';
 import { DEFAULT_PRODUCER_SETTINGS, type ProducerSettings } from '../../client/producer/settings.ts';

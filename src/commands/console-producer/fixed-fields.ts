@@ -1,5 +1,4 @@
 /** The `--key`, `--key-separator` and `--header` options of console-producer. */
-
 import { usageError } from '../../cli/command-error.ts';
 import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import type { EncodedHeader } from '../../client/producer/batch-writer.ts';

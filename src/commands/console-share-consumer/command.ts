@@ -1,5 +1,4 @@
 /** `kts console-share-consumer`, the equivalent of kafka-console-share-consumer.sh. */
-
 import { Command, STOP_MS, type StrictFailure } from '../../cli/command.ts';
 import { type CommandError, usageError, withException } from '../../cli/command-error.ts';
 import { connect } from '../../cli/connection/connect.ts';

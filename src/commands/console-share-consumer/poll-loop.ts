@@ -1,5 +1,4 @@
 /** The poll loop of console-share-consumer. Each record is acknowledged after it has been printed. */
-
 import type { CommandContext } from '../../cli/command.ts';
 import { CommandError } from '../../cli/command-error.ts';
 import type { BulkOutput } from '../../cli/consumer/bulk-output.ts';

@@ -1,5 +1,4 @@
 /** The request for each `delegation-tokens` action, and the text that Kafka's tool prints before and after it. */
-
 import { principalsOf } from '../../cli/acls/acl-arguments.ts';
 import { usageError } from '../../cli/command-error.ts';
 import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';

@@ -1,5 +1,4 @@
 /** Sends a record, waits until a consumer receives it, and verifies that it is the same record. */
-
 import { CommandError } from '../../cli/command-error.ts';
 import type { RandomNumbers } from '../../cli/perf/random-numbers.ts';
 import type { Consumer } from '../../client/consumer/consumer.ts';

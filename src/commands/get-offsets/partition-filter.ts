@@ -1,5 +1,4 @@
 /** Builds the partition filter from the options of kafka-get-offsets.sh. */
-
 import { CommandError, usageError } from '../../cli/command-error.ts';
 import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import { patternOf } from '../../cli/topics/select.ts';

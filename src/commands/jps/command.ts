@@ -1,5 +1,4 @@
 /** `kts jps`: lists kts processes as if they were Java programs, for scripts that use jps to find a broker. */
-
 import { Command } from '../../cli/command.ts';
 import { logDirectory } from '../../cli/data-directory.ts';
 import { classOfTool } from '../../cli/java-classes.ts';

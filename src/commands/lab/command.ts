@@ -1,5 +1,4 @@
 /** `kts lab`: runs a temporary cluster and the page that shows its inside, until the user stops it. */
-
 import { type LabServer, serveLab } from '../../addons/lab/server/server.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { Command } from '../../cli/command.ts';

@@ -1,5 +1,4 @@
 /** `kts mirror-maker`: runs the flows and heartbeats of an mm2.properties file until it is stopped or all flows are cut over. */
-
 import { type FlowPlan, type MirrorMakerPlan, planMirrorMaker } from '../../addons/mirror/mirror-maker/plan.ts';
 import { targetTopicOf } from '../../addons/mirror/mirror-maker/policy.ts';
 import { EXIT } from '../../base/kts-error.ts';

@@ -1,5 +1,4 @@
 /** The clients, flows and heartbeats of one process. The process fails only if no flow can start. */
-
 import { FlowRunner } from '../../addons/mirror/mirror-maker/flow-runner.ts';
 import { emitHeartbeats } from '../../addons/mirror/mirror-maker/heartbeats.ts';
 import type { MirrorMakerPlan } from '../../addons/mirror/mirror-maker/plan.ts';

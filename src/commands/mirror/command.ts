@@ -1,5 +1,4 @@
 /** `kts mirror`: runs a mirror between two clusters, reports on it, and ends it. */
-
 import { Command } from '../../cli/command.ts';
 import { usageError } from '../../cli/command-error.ts';
 import { connectAdmin } from '../../cli/connection/connect.ts';

@@ -1,5 +1,4 @@
 /** `kts mirror status` and `kts mirror verify`. */
-
 import { type MirrorStatus, mirrorStatus } from '../../addons/mirror/inspect/status.ts';
 import { verifyMirror } from '../../addons/mirror/inspect/verify.ts';
 import { spanText } from '../../base/duration.ts';

@@ -1,5 +1,4 @@
 /** `kts mirror offsets`: reads offsets from arguments or from Spark's JSON, and prints them in the same form. */
-
 import { type SourceOffset, type Translation, translateOffsets } from '../../addons/mirror/inspect/translate.ts';
 import { isObject } from '../../base/is-object.ts';
 import { EXIT } from '../../base/kts-error.ts';

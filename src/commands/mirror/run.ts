@@ -1,5 +1,4 @@
 /** `kts mirror run` and `kts mirror cutover`. */
-
 import { cutOver } from '../../addons/mirror/cutover.ts';
 import { Mirror } from '../../addons/mirror/mirror.ts';
 import { DEFAULT_INTERVALS, type MirrorOptions, type Selection, selectionOf } from '../../addons/mirror/settings.ts';

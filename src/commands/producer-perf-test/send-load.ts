@@ -2,7 +2,6 @@
  * Sends records at full speed or at a fixed rate. At a fixed rate the load is an open loop: each record has a due time,
  * and its latency is measured from that time, even if the brokers or this process were too slow to send it then.
  */
-
 import type { StopRequest } from '../../cli/perf/stop-request.ts';
 import type { Waiter } from '../../client/producer/accumulator.ts';
 import type { BulkWriter } from '../../client/producer/bulk-writer.ts';

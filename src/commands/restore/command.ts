@@ -1,5 +1,4 @@
 /** `kts restore`: restores topics and group offsets from the directory of `kts backup`. */
-
 import { restore } from '../../addons/backup/restore/restore.ts';
 import type { RestoreResult } from '../../addons/backup/types.ts';
 import { counted } from '../../base/plural.ts';

@@ -1,5 +1,4 @@
 /** `kts schema-registry`: runs a schema registry until it is stopped. It also serves as `schema-registry-start`. */
-
 import { registryConfig } from '../../addons/registry/config.ts';
 import { startRegistry } from '../../addons/registry/registry.ts';
 import { Command } from '../../cli/command.ts';

@@ -1,5 +1,4 @@
 /** Builds the registry's properties from a file or the environment, and the options, which take precedence. */
-
 import { defaultListener } from '../../addons/registry/config.ts';
 import type { CommandContext } from '../../cli/command.ts';
 import { parsePairs, readPropertiesFile } from '../../cli/files/properties-file.ts';

@@ -1,5 +1,4 @@
 /** The part of `server-start` that applies the variables of a container to the default node. */
-
 import { withController } from '../../addons/zookeeper/detect.ts';
 import { addressText } from '../../base/address-text.ts';
 import { KtsError } from '../../base/kts-error.ts';

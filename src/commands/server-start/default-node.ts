@@ -2,7 +2,6 @@
  * The node that `server-start` runs without a properties file: the embedded default, changed by `--override` and by the
  * variables of a container. The container code is loaded only if the environment has such variables.
  */
-
 import type { CommandContext } from '../../cli/command.ts';
 import { defaultDataDirectory } from '../../cli/data-directory.ts';
 import { nodeSystemProperties } from '../../config/sources/java-options.ts';

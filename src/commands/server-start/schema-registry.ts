@@ -2,7 +2,6 @@
  * Starts the schema registry beside a node. An invalid configuration stops the start before the node runs. Any later
  * failure, such as a port that is in use, is a notice and never a failure of the node.
  */
-
 import { startRegistryThread } from '../../addons/registry/registry-thread.ts';
 import { KtsError } from '../../base/kts-error.ts';
 import { causeText } from '../../base/logger.ts';

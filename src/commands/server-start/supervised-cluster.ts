@@ -2,7 +2,6 @@
  * `server-start --supervised`: a test cluster for programs in other languages. Like `startCluster()`, it ignores the
  * `KAFKA_*` variables, which are meant for the program's own clients.
  */
-
 import type { ClusterOptions } from '../../addons/testing/api/cluster-types.ts';
 import { Cluster, type ClusterHost } from '../../addons/testing/cluster.ts';
 import { serveControl } from '../../addons/testing/control/server.ts';

@@ -1,5 +1,4 @@
 /** `kts share-consumer-perf-test`: kafka-share-consumer-perf-test.sh. */
-
 import type { StrictFailure } from '../../cli/command.ts';
 import { type CommandError, missingText, usageError, withException } from '../../cli/command-error.ts';
 import { connect } from '../../cli/connection/connect.ts';

@@ -1,5 +1,4 @@
 /** Reads with several members of a share group, and counts their records. */
-
 import { javaDate } from '../../cli/perf/java-date.ts';
 import { type ReadSpan, ratesOf } from '../../cli/perf/read-stats.ts';
 import type { StopRequest } from '../../cli/perf/stop-request.ts';

@@ -1,5 +1,4 @@
 /** Generates the ZooKeeper-era scripts: zkServer.sh, zkCli.sh and zookeeper-*.sh. */
-
 import { ENSEMBLE_CLASS } from '../../addons/zookeeper/ensemble-processes.ts';
 import { FOLDER, ktsCommand, nodeScript, type OtherScripts, type ShimPaths, scriptHead } from '../../cli/shim-files.ts';
 

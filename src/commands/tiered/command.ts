@@ -1,5 +1,4 @@
 /** `kts tiered`: lists and restores the topics in the store of a lost cluster's tiered storage. */
-
 import { listStoredTopics } from '../../addons/backup/tiered/catalog.ts';
 import { restoreTiered } from '../../addons/backup/tiered/restore.ts';
 import type { RestoredTieredPartition } from '../../addons/backup/tiered/types.ts';

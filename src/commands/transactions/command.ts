@@ -1,5 +1,4 @@
 /** `kts transactions`: kafka-transactions.sh. */
-
 import { Command, type StrictFailure } from '../../cli/command.ts';
 import type { CommandError } from '../../cli/command-error.ts';
 import { connectAdmin } from '../../cli/connection/connect.ts';

@@ -1,5 +1,4 @@
 /** `kts ui-access`: edits the dashboard's access file. A running dashboard sees each change at its next request. */
-
 import { type AccessStore, accessFileOf, openAccessStore } from '../../addons/dashboard/server/access/access-store.ts';
 import type { Password } from '../../addons/dashboard/server/access/accounts.ts';
 import { auditedFields } from '../../addons/dashboard/server/access/audit-trail.ts';

@@ -1,5 +1,4 @@
 /** The output of `kts ui-access list` and `kts ui-access audit`. */
-
 import type { AccessStore } from '../../addons/dashboard/server/access/access-store.ts';
 import type { Column, Shown } from '../../cli/show/shown.ts';
 

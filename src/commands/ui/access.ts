@@ -1,5 +1,4 @@
 /** Reads the options of `kts ui` that decide who can reach the dashboard. */
-
 import {
   type AccessOptions,
   accessOptionsFromEnvironment,

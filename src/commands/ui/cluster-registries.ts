@@ -1,5 +1,4 @@
 /** Assigns the URLs of `--schema-registry`, `--connect-url` and `--backup`, given as `[CLUSTER=]URL`, to the clusters that `--cluster` names. */
-
 import type { ClusterOptions } from '../../addons/dashboard/server/cluster.ts';
 import type { CommandContext } from '../../cli/command.ts';
 import { usageError } from '../../cli/command-error.ts';

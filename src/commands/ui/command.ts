@@ -1,5 +1,4 @@
 /** `kts ui`: runs the web dashboard for one or more clusters until it is stopped. */
-
 import type { ClusterOptions } from '../../addons/dashboard/server/cluster.ts';
 import { type DashboardOptions, startDashboard } from '../../addons/dashboard/server/dashboard.ts';
 import type { StorageOptions } from '../../addons/dashboard/server/storage.ts';

@@ -1,5 +1,4 @@
 /** Reads EFAK's system-config.properties. Keys may have the prefix `efak.` or the older `kafka.eagle.`. */
-
 import type { ClusterPolicy } from '../../addons/dashboard/server/cluster-policy.ts';
 import { usageError } from '../../cli/command-error.ts';
 import {

@@ -1,5 +1,4 @@
 /** The dashboard's settings as read from the configuration of EFAK, kafka-manager or kafka-ui. */
-
 import type { ClusterPolicy } from '../../addons/dashboard/server/cluster-policy.ts';
 import type { DashboardOptions } from '../../addons/dashboard/server/dashboard.ts';
 import { joinAddresses, parseZookeeperConnect } from '../../addons/zookeeper/addresses.ts';

@@ -1,5 +1,4 @@
 /** Reads the variables of kafka-ui (Provectus and Kafbat). As in Spring, most underscores in a name are optional. */
-
 import { withoutLineBreak } from '../../addons/dashboard/server/access-options.ts';
 import { usageError } from '../../cli/command-error.ts';
 import {

@@ -1,5 +1,4 @@
 /** Builds the rules for masking messages from `--mask`, `--mask-except` and kafka-ui's variables. */
-
 import type { FieldPath, FieldSelector, MaskRule } from '../../addons/dashboard/server/messages/masking.ts';
 import { parsePath } from '../../admin/records/json-path.ts';
 import { expandWildcards, hasRegexSyntax } from '../../base/name-pattern.ts';

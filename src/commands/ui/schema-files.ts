@@ -1,5 +1,4 @@
 /** Reads the schema files that `--key-schema` and `--value-schema` assign to topics. */
-
 import type { ClusterOptions } from '../../addons/dashboard/server/cluster.ts';
 import type { LocalSchema } from '../../admin/records/schema-decoder.ts';
 import type { CommandContext } from '../../cli/command.ts';

@@ -1,5 +1,4 @@
 /** `kts verifiable-consumer`: kafka-verifiable-consumer.sh. Its output is meant to be parsed by programs. */
-
 import { Command, type StrictFailure } from '../../cli/command.ts';
 import { CommandError } from '../../cli/command-error.ts';
 import { checkConsumerProperties, connect } from '../../cli/connection/connect.ts';

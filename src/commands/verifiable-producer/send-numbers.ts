@@ -1,5 +1,4 @@
 /** Sends increasing numbers and prints the result of each. */
-
 import { javaClass } from '../../cli/errors/java-exceptions.ts';
 import type { StopRequest } from '../../cli/perf/stop-request.ts';
 import type { Events } from '../../cli/verifiable/events.ts';

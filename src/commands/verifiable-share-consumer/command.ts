@@ -1,7 +1,6 @@
 /**
  * `kts verifiable-share-consumer`: kafka-verifiable-share-consumer.sh. Its output is meant to be parsed by programs.
  */
-
 import { Command, type StrictFailure } from '../../cli/command.ts';
 import { CommandError, usageError } from '../../cli/command-error.ts';
 import { connect } from '../../cli/connection/connect.ts';

@@ -1,5 +1,4 @@
 /** Reads as a member of a share group, and prints each poll and each acknowledgement. */
-
 import type { StopRequest } from '../../cli/perf/stop-request.ts';
 import { recordFields } from '../../cli/verifiable/consume-events.ts';
 import type { Events } from '../../cli/verifiable/events.ts';

@@ -2,7 +2,6 @@
  * Presents the cluster metadata as the tree that Kafka kept in ZooKeeper, with the same paths and JSON. The tree is
  * read from the brokers for every command.
  */
-
 import type { EnsembleView } from '../../addons/zookeeper/ensemble-view.ts';
 import { addressText } from '../../base/address-text.ts';
 import type { Admin } from '../../client/admin/admin.ts';

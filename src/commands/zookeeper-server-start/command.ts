@@ -1,5 +1,4 @@
 /** `kts zookeeper-server-start`: starts a controller from a ZooKeeper configuration file. */
-
 import { ENSEMBLE_CLASS } from '../../addons/zookeeper/ensemble-processes.ts';
 import type { Logger } from '../../base/logger.ts';
 import { usageError } from '../../cli/command-error.ts';

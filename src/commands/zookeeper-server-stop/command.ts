@@ -1,5 +1,4 @@
 /** `kts zookeeper-server-stop`: stops this user's controllers that replace ZooKeeper. */
-
 import { ensembleMembers } from '../../addons/zookeeper/ensemble-processes.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { Command, type StrictFailure } from '../../cli/command.ts';

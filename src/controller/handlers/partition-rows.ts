@@ -1,5 +1,4 @@
 /** Partitions and their leaders: AlterPartition, AssignReplicasToDirs, ElectLeaders, reassignments. */
-
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { alterPartitionRequest, alterPartitionResponse } from '../../protocol/messages/alter-partition.ts';

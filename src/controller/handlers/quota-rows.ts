@@ -1,5 +1,4 @@
 /** Client quotas: AlterClientQuotas. Brokers serve DescribeClientQuotas themselves. */
-
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import type { AlterClientQuotasRequest } from '../../protocol/messages/alter-client-quotas.ts';
 import { isResolvable } from '../../runtime/net/host-names.ts';

@@ -1,5 +1,4 @@
 /** SCRAM credentials: AlterUserScramCredentials and DescribeUserScramCredentials. */
-
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ALTER_USER_SCRAM_CREDENTIALS } from '../../shared-handlers/controller-apis.ts';
 import { describeScramCredentialsRow } from '../../shared-handlers/describe-scram-credentials.ts';

@@ -2,7 +2,6 @@
  * The share partitions stored in one partition of `__share_group_state`: their operations and the replay of their
  * records (Kafka's ShareCoordinatorShard). A rejected operation returns its error and writes nothing.
  */
-
 import type { MetadataDelta } from '../../metadata/delta.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';

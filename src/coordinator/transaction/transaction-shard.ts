@@ -1,7 +1,6 @@
 /**
  * The transactional ids of one partition of `__transaction_state`: their operations and the replay of their records.
  */
-
 import { getOrCreate } from '../../base/maps.ts';
 import { TRANSACTION_VERSION } from '../../metadata/features.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';

@@ -1,5 +1,4 @@
 /** Resolves host names and addresses with the system resolver. These functions never reject. */
-
 import { nodeTimers } from '../node/node-timers.ts';
 import { plainAddress } from './socket-options.ts';
 

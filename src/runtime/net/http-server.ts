@@ -1,5 +1,4 @@
 /** Node's HTTP and HTTPS servers. Servers are started through src/http, which sets their limits. */
-
 import { createServer, type IncomingMessage, type RequestListener, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { Readable } from 'node:stream';

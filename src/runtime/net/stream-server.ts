@@ -2,7 +2,6 @@
  * TCP and UDP servers for simple protocols. Unlike a `Connection` of the runtime, a stream can still be written to after
  * the peer has closed its side, as `nc` does at the end of its input.
  */
-
 import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';

@@ -1,5 +1,4 @@
 /** Opens connections with a program's own function, for proxies and for TLS options that the runtime does not know. */
-
 import type { Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import { netModule } from '../modules/builtin-modules.ts';

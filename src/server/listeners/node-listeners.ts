@@ -188,6 +188,7 @@ export class NodeListeners {
       const host = options.host === '' ? '0.0.0.0' : options.host;
       acceptor.info(`Awaiting socket connections on ${host}:${this.#bound.at(-1)?.port}.`);
     }
+    // Callers take the first suitable listener, in the order of the configuration.
     const position = ({ name }: Listener): number => config.listeners.findIndex(({ listener }) => listener === name);
     this.#bound.sort((a, b) => position(a) - position(b));
     const warning = openListenersWarning(config, this.#bound);

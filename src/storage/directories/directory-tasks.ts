@@ -2,7 +2,6 @@
  * The background work on a node's logs: retention, flushing, checkpoints and producer expiry. Each log directory has its
  * own timers and waits only for its own disk, so a disk that hangs does not delay the work on the others.
  */
-
 import { backoffMs } from '../../base/backoff.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';

@@ -5,7 +5,6 @@
  *
  * The records are removed with their partition directory, when the log start offset passes them, or when they expire.
  */
-
 import { join } from 'node:path';
 import { causeText, type Logger } from '../../base/logger.ts';
 import { counted } from '../../base/plural.ts';

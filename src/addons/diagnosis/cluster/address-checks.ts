@@ -1,5 +1,4 @@
 /** Checks that each broker's advertised address leads to that broker. */
-
 import type { BrokerSnapshot } from '../../../admin/cluster/snapshot.ts';
 import { hostOf } from '../../../base/address-text.ts';
 import { type HostedBroker, withHostIds } from '../../../base/broker-hosts.ts';

@@ -1,5 +1,4 @@
 /** Reads a broker's status keys, and the configs that the checks need, in one request. */
-
 import { ROLES_KEY } from '../../../admin/cluster/observers.ts';
 import { FOLLOWER_RATE, LEADER_RATE } from '../../../admin/reassignment/throttles.ts';
 import { configValues, ResourceType } from '../../../client/admin/configs.ts';

@@ -1,5 +1,4 @@
 /** The lookups for nodes, replication and balance. */
-
 import { runningObservers } from '../../../admin/cluster/observers.ts';
 import type { BrokerSnapshot } from '../../../admin/cluster/snapshot.ts';
 import { findLeaderWaits } from '../../../admin/topics/leader-waits.ts';

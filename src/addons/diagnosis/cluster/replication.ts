@@ -1,5 +1,4 @@
 /** Finds the partitions that are offline or short of replicas, and the brokers that are to blame for each. */
-
 import type { PartitionSnapshot } from '../../../admin/cluster/snapshot.ts';
 import { MAX_PLACES } from '../../../admin/completeness/gap-summary.ts';
 import { inOrder, partitionText } from '../../../admin/topics/partition-list.ts';

@@ -1,5 +1,4 @@
 /** Checks that the topics to which a group subscribes exist, and that each of their partitions has a reader. */
-
 import type { PartitionSnapshot } from '../../../admin/cluster/snapshot.ts';
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { MAX_PLACES } from '../../../admin/completeness/gap-summary.ts';

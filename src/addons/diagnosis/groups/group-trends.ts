@@ -1,5 +1,4 @@
 /** The history of one group across snapshots. It has entries only for the partitions in which the group is behind. */
-
 import type { Snapshot } from '../../../admin/cluster/snapshot.ts';
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { exactValue, gapsOf, lowerBound } from '../../../admin/completeness/measured.ts';

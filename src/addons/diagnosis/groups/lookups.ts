@@ -1,5 +1,4 @@
 /** The requests about consumers and transactions that a diagnosis sends in addition to a sample. */
-
 import { BRIEF_WAITS, type FoundOffsets, lookUpOffsets } from '../../../admin/completeness/offset-lookup.ts';
 import { findHangingTransactions, listAllTransactions } from '../../../admin/transactions.ts';
 import { configValues, ResourceType } from '../../../client/admin/configs.ts';

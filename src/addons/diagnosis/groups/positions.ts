@@ -1,5 +1,4 @@
 /** Joins the committed offsets of groups with their logs and their trends. */
-
 import type { PartitionSnapshot } from '../../../admin/cluster/snapshot.ts';
 import { exactValue, gapsOf } from '../../../admin/completeness/measured.ts';
 import { isCopyGroup } from '../../../admin/records/copy/progress.ts';

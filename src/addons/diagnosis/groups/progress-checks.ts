@@ -2,7 +2,6 @@
  * Explains why a group does not advance in a partition. To a broker, a bad record looks the same as a consumer that waits
  * for a database, so skipping is offered only on the condition that the user has confirmed the record to be at fault.
  */
-
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { partitionText } from '../../../admin/topics/partition-list.ts';
 import type { ProducerState } from '../../../client/admin/transactions.ts';

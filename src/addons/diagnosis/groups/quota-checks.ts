@@ -1,5 +1,4 @@
 /** Decides whether a quota explains why a member is slow or stalled. */
-
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import type { ClientQuotas } from '../../../client/admin/quotas.ts';
 import type { Examination } from '../examination.ts';

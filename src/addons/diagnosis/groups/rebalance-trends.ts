@@ -2,7 +2,6 @@
  * The rebalances of one group across snapshots. A rolling deployment replaces each member once, whereas a fault recurs:
  * the new members leave again, or the group rebalances although its members stay the same.
  */
-
 import type { GroupDelay } from '../../../admin/groups/group-delays.ts';
 import { isRebalancing } from '../../../admin/groups/partition-lag.ts';
 import { mayHaveMembers } from '../../../client/group-state.ts';

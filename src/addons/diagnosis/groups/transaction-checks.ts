@@ -1,5 +1,4 @@
 /** Reports the open transactions that hold back a group, or that have been open for the grace period. */
-
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { partitionText } from '../../../admin/topics/partition-list.ts';
 import type { ProducerState } from '../../../client/admin/transactions.ts';

@@ -1,5 +1,4 @@
 /** Finds out how old the records of logs are, and whether compaction has left records that it should have removed. */
-
 import { BRIEF_WAITS } from '../../../admin/completeness/offset-lookup.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { ChunkReader } from '../../../client/consumer/fetch/fetched-partition.ts';

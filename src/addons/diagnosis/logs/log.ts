@@ -1,5 +1,4 @@
 /** A partition's log with the configs that apply to it, as the checks of retention and compaction need it. */
-
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { partitionKey, type TopicPartition } from '../../../client/offsets.ts';
 import type { Examination } from '../examination.ts';

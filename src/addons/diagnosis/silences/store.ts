@@ -2,7 +2,6 @@
  * Keeps silences in a compacted topic, so that the command, the library and every dashboard see the same ones. Only
  * saving a silence creates the topic. A record that this release does not understand silences nothing.
  */
-
 import { ensureStateTopic } from '../../../admin/state-topic/prepare.ts';
 import { readCommitted, stateEnds } from '../../../admin/state-topic/read.ts';
 import { SILENCES_TOPIC } from '../../../admin/topics/internal-topic.ts';

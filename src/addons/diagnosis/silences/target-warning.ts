@@ -1,5 +1,4 @@
 /** Detects a misspelled target. That is no error, because a silence may precede its finding, or even its subject. */
-
 import { optional, type Snapshot, SnapshotBuilder } from '../../../admin/cluster/snapshot.ts';
 import { nearestWord } from '../../../base/nearest.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';

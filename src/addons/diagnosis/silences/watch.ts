@@ -1,5 +1,4 @@
 /** Reads the silences only when a sample shows that their topic has changed, and keeps them while it is unavailable. */
-
 import type { Snapshot, TopicSnapshot } from '../../../admin/cluster/snapshot.ts';
 import { SILENCES_TOPIC } from '../../../admin/topics/internal-topic.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';

@@ -1,5 +1,4 @@
 /** Creates the built-in converters, transforms and predicates as a task does. */
-
 import type { ConnectRecord } from '../../../../src/addons/connect/data/record.ts';
 import type { Schema, StructSchema } from '../../../../src/addons/connect/data/schema.ts';
 import { type SchemaProperties, structSchema } from '../../../../src/addons/connect/data/schema-builders.ts';

@@ -1,5 +1,4 @@
 /** Seeded schemas and values of every Connect type, with each type's limits among them. */
-
 import { schemaScale } from '../../../../src/addons/connect/data/decimal.ts';
 import { kindOf } from '../../../../src/addons/connect/data/logical-types.ts';
 import type { Schema, StructSchema } from '../../../../src/addons/connect/data/schema.ts';

@@ -1,5 +1,4 @@
 /** Seeded tables and changes that cover PostgreSQL's column types, keys and replica identities. */
-
 import { quoteLiteral } from '../../../../src/addons/connect/connectors/database/sql-text.ts';
 import type { Seeded } from '../../../../src/base/seeded.ts';
 

@@ -1,5 +1,4 @@
 /** The kinds of alert rules and their wording. Notifications and the browser code share this file. */
-
 import { durationText } from '../../../../base/duration.ts';
 import type { Severity } from '../../../diagnosis/finding.ts';
 import { parseFindingId } from '../../../diagnosis/headlines.ts';
