@@ -58,7 +58,6 @@ export const CONNECT_OPTIONS: OptionTable<ConnectRows> = {
     'servers',
     'kafkaHost',
   ),
-  canonicalBootstrapServers: flag('client.dns.lookup'),
   clientId: custom('a string', isText, 'client.id'),
   requestTimeoutMs: whole(1, 'request.timeout.ms', 'requestTimeout', 'socket.timeout.ms'),
   apiTimeoutMs: atLeast(0, 'default.api.timeout.ms', 'timeout'),
@@ -79,6 +78,7 @@ export const CONNECT_OPTIONS: OptionTable<ConnectRows> = {
   metadataMaxAgeMs: atLeast(0, 'metadata.max.age.ms', 'metadataMaxAge', 'topic.metadata.refresh.interval.ms'),
   metadataRecovery: word(['rebootstrap', 'none'], 'metadata.recovery.strategy'),
   metadataClusterCheck: flag('metadata.cluster.check.enable'),
+  canonicalBootstrapServers: flag('client.dns.lookup'),
   metricsPush: flag('enable.metrics.push'),
   tls: custom(
     'true, or an object with ca, cert, key, servername',
