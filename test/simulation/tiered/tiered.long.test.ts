@@ -2,16 +2,18 @@
 import { expect, test } from 'vitest';
 import { simulate } from '../scenario.ts';
 
-test('old records are read, searched and restored while the store fails', async () => {
-  const totals = new Map<string, number>();
-  for (const seed of ['1', '2', '3', '4']) {
-    const { failure, counts } = await simulate(seed, { shape: 'oneController', tiered: 'only' });
+const MIN_SEEDS = 4;
+/** Not every seed restores a replica, so the test continues until it has seen each kind of event. */
+const MAX_SEEDS = 60;
+
+test('old records are read, searched and restored while the store fails', { timeout: 600_000 }, async () => {
+  const unseen = new Set(['uploads', 'remoteReads', 'restores', 'timeSearches', 'lostResponses', 'lateRequests']);
+  for (let seed = 1; seed <= (unseen.size > 0 ? MAX_SEEDS : MIN_SEEDS); seed++) {
+    const { failure, counts } = await simulate(String(seed), { shape: 'oneController', tiered: 'only' });
     expect(failure).toBeNull();
-    for (const [name, count] of Object.entries(counts)) totals.set(name, (totals.get(name) ?? 0) + count);
+    for (const [name, count] of Object.entries(counts)) if (count > 0) unseen.delete(name);
   }
-  for (const name of ['uploads', 'remoteReads', 'restores', 'timeSearches', 'lostResponses', 'lateRequests']) {
-    expect(totals.get(name), name).toBeGreaterThan(0);
-  }
+  expect([...unseen]).toEqual([]);
 });
 
 test('transactions and share groups keep their guarantees on tiered topics', async () => {
