@@ -80,11 +80,12 @@ function handOver() {
     var script = fs.realpathSync(process.argv[1]);
     var root = path.dirname(path.dirname(script));
     var name = process.platform === 'win32' ? 'node.exe' : 'node';
+    var modulesFolder = path.dirname(root).replace(/[\\/]@[^\\/]+$/, '');
     var candidates = [
       path.join(root, 'node_modules', 'node', 'bin', name),
       path.join(root, 'node_modules', '.bin', name),
-      path.join(path.dirname(root), 'node', 'bin', name),
-      path.join(path.dirname(root), '.bin', name),
+      path.join(modulesFolder, 'node', 'bin', name),
+      path.join(modulesFolder, '.bin', name),
     ];
     var node = candidates.find(function (candidate) {
       return fs.existsSync(candidate);

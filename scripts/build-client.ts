@@ -14,9 +14,9 @@ import process from 'node:process';
 import { buildAwsProviders } from './build/aws-providers.ts';
 import { buildSharedFile, COMMONJS, rewriteForCommonJs } from './build/commonjs.ts';
 import { filesBelow, ROOT, readJson, SOURCE, writeFile } from './build/files.ts';
-import { writeNotices } from './build/notices.ts';
+import { bundleNotices, writeNotices } from './build/notices.ts';
 import { buildSingleFiles } from './build/single-files.ts';
-import { copySqlite } from './build/sqlite.ts';
+import { copySqlite, SQLITE_NOTICE } from './build/sqlite.ts';
 import { buildTypes } from './build/types.ts';
 
 const ENTRIES = ['client', 'kafkajs', 'schemas'];
@@ -37,10 +37,7 @@ async function buildCode(directory: string): Promise<void> {
     buildSingleFiles(workers, rewriteForCommonJs),
   ]);
   await copySqlite(outdir);
-  writeNotices(
-    directory,
-    results.flatMap(({ inputs }) => inputs),
-  );
+  writeNotices(directory, [...bundleNotices(results.flatMap(({ inputs }) => inputs)), SQLITE_NOTICE]);
   buildTypes(path.join(outdir, 'types'), ENTRIES);
   fs.copyFileSync(path.join(ROOT, 'LICENSE'), path.join(directory, 'LICENSE'));
 }

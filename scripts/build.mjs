@@ -12,7 +12,8 @@ import { buildCommands } from './build/commands.ts';
 import { buildCommonJs } from './build/commonjs.ts';
 import { DIST, filesBelow, ROOT, readJson } from './build/files.ts';
 import { buildLibrary } from './build/library.ts';
-import { copySqlite } from './build/sqlite.ts';
+import { bundleNotices, writeNotices } from './build/notices.ts';
+import { copySqlite, SQLITE_NOTICE } from './build/sqlite.ts';
 import { buildTypes } from './build/types.ts';
 
 const flags = new Set(process.argv.slice(2));
@@ -34,7 +35,8 @@ async function buildBrowserCode(part) {
     logLevel: 'warning',
     metafile: true,
   });
-  return Object.keys(metafile.outputs).map((name) => path.join(ROOT, name));
+  const written = Object.keys(metafile.outputs).map((name) => path.join(ROOT, name));
+  return { written, inputs: Object.keys(metafile.inputs) };
 }
 
 function removeOlder(written) {
@@ -52,14 +54,13 @@ function removeOlder(written) {
 }
 
 if (flags.has('--clean')) fs.rmSync(DIST, { recursive: true, force: true });
-const written = await Promise.all([
-  buildCommands(),
-  buildLibrary(),
-  buildCommonJs(),
-  copySqlite(DIST),
-  ...['dashboard', 'lab'].map(buildBrowserCode),
+// The commands and the ES modules import their packages. Only the other bundles contain code of packages.
+const [own, bundles] = await Promise.all([
+  Promise.all([buildCommands(), buildLibrary(), copySqlite(DIST)]),
+  Promise.all([buildCommonJs(), ...['dashboard', 'lab'].map(buildBrowserCode)]),
 ]);
-if (!flags.has('--clean')) removeOlder(written.flat());
+const notices = writeNotices(DIST, [...bundleNotices(bundles.flatMap(({ inputs }) => inputs)), SQLITE_NOTICE]);
+if (!flags.has('--clean')) removeOlder([...own.flat(), ...bundles.flatMap(({ written }) => written), notices]);
 if (flags.has('--types'))
   buildTypes(path.join(DIST, 'types'), [
     'index',

@@ -9,7 +9,6 @@ import type { BuildOptions } from 'esbuild';
 import { AWS_BUNDLE, AWS_PROVIDERS, AWS_REQUIRE, buildAwsProviders } from './aws-providers.ts';
 import { DIST, ROOT, readJson, writeFile } from './files.ts';
 import { exportsOf, LIBRARY_DEFINES, RE2_LOADER, rewriteForLibrary } from './library.ts';
-import { writeNotices } from './notices.ts';
 import { buildSingleFiles } from './single-files.ts';
 
 export const COMMONJS: BuildOptions = {
@@ -56,8 +55,8 @@ export async function buildSharedFile(
   return { written, inputs };
 }
 
-/** Builds dist/cjs, and returns the files that it has written. */
-export async function buildCommonJs(): Promise<string[]> {
+/** Builds dist/cjs, and returns the files that it has written and the files whose code they contain. */
+export async function buildCommonJs() {
   const outdir = path.join(DIST, 'cjs');
   // These are included, because they have no CommonJS build.
   const isIncluded = (name: string) => ['jose', '@rgrove/parse-xml'].includes(name) || name.startsWith('@peculiar/');
@@ -69,5 +68,5 @@ export async function buildCommonJs(): Promise<string[]> {
     writeFile(path.join(outdir, `${name}.cjs`), "module.exports = require('./index.cjs');\n"),
   );
   const aws = await buildAwsProviders(outdir);
-  return [...written, ...aws.written, ...aliases, writeNotices(outdir, [...inputs, ...aws.inputs])];
+  return { written: [...written, ...aws.written, ...aliases], inputs: [...inputs, ...aws.inputs] };
 }

@@ -1,9 +1,10 @@
-// Installs the main package locally, globally and from git, and uses its command, plugins and embedded broker.
+// Installs the main package locally, globally, from git and under a scoped name, and uses its command, plugins and embedded broker.
 import fs from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
-import { ROOT } from '../build/files.ts';
+import { ROOT, readJson, writeFile } from '../build/files.ts';
 import { NPM_BEFORE } from '../foreign-programs.ts';
+import { renamePackage } from '../release/rename-package.ts';
 import { writeGuideExamples } from './guide-examples.ts';
 import { check, env, expectMatch, INSTALL_FLAGS, run, tarballOf, work } from './harness.ts';
 
@@ -23,13 +24,15 @@ function lend(name) {
   fs.cpSync(path.join(ROOT, 'node_modules', name), target, { recursive: true });
 }
 
+const commandIn = (project) => path.join(project, 'node_modules', '.bin', 'kts');
+
 export function checkInstalls() {
   check('it installs in an empty folder, and its command runs', () => {
     fs.mkdirSync(app);
     fs.writeFileSync(path.join(app, 'package.json'), '{"private":true,"type":"module"}');
     run('npm', ['install', ...INSTALL_FLAGS, tarball], app);
-    expectMatch(run('npx', ['--no-install', 'kts', '--version'], app), /\d+\.\d+/);
-    expectMatch(run('npx', ['--no-install', 'kts', 'topics', '--help'], app), /--bootstrap-server/);
+    expectMatch(run(commandIn(app), ['--version'], app), /\d+\.\d+/);
+    expectMatch(run(commandIn(app), ['topics', '--help'], app), /--bootstrap-server/);
   });
 
   check('it installs globally', () => {
@@ -177,6 +180,39 @@ export function checkGitInstall() {
     fs.mkdirSync(other);
     fs.writeFileSync(path.join(other, 'package.json'), '{"private":true}');
     run('npm', ['install', '--no-audit', '--no-fund', '--loglevel=error', `git+file://${ROOT}`], other);
-    expectMatch(run('npx', ['--no-install', 'kts', '--version'], other), /\d+\.\d+/);
+    expectMatch(run(commandIn(other), ['--version'], other), /\d+\.\d+/);
   });
+}
+
+/** A release may give the package any name. It must not find itself by the name `kts`. */
+export function checkScopedInstalls() {
+  const scoped = path.join(work, 'scoped.tgz');
+  check('the package takes a scoped name', () => renamePackage(tarball, '@example/kts', scoped));
+  for (const [index, name] of ['@example/kts', 'kts'].entries()) {
+    check(`the scoped package works as ${name}: the command, the library, oclif and a plugin`, () => {
+      const project = path.join(work, `scoped-${index}`);
+      writeFile(path.join(project, 'package.json'), '{"private":true,"type":"module"}');
+      run('npm', ['install', ...INSTALL_FLAGS, `${name}@file:${scoped}`], project);
+      const root = path.join(project, 'node_modules', name);
+      expectMatch(readJson(root, 'package.json').name, /^@example\/kts$/);
+      const variables = { XDG_DATA_HOME: path.join(project, 'data') };
+      const runExample = (file, ...args) => {
+        const text = fs
+          .readFileSync(path.join(examples, file), 'utf8')
+          .replace(/(?<='|node_modules\/)kts(?=['/])/g, name);
+        return run(process.execPath, [writeFile(path.join(project, file), text), ...args], project, variables);
+      };
+      expectMatch(run(commandIn(project), ['--version']), /\d+\.\d+/);
+      expectMatch(runExample('embedded.mjs'), /^read: hello$/m);
+      fs.cpSync(path.join(ROOT, 'node_modules/@oclif/test'), path.join(project, 'node_modules/@oclif/test'), {
+        recursive: true,
+      });
+      expectMatch(runExample('oclif.mjs'), /^Created topic orders\.$/m);
+      // The plugin imports `kts/plugin`, whatever the package's name is.
+      const plugins = path.join(variables.XDG_DATA_HOME, 'kts', 'plugins');
+      const plugin = path.join(root, 'examples', 'plugin');
+      run('npm', ['install', '--prefix', plugins, '--install-links', ...INSTALL_FLAGS, plugin]);
+      expectMatch(runExample('plugin-run.mjs', path.join(root, 'bin', 'kts.js')), /^broker 1: 3$/m);
+    });
+  }
 }

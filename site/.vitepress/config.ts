@@ -2,6 +2,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { defineConfig } from 'vitepress';
+import { bundleNotices, writeNotices } from '../../scripts/build/notices.ts';
 import { AnchorCheck, githubSlug } from './anchors.ts';
 import { DOCS, rewriteLinks } from './links.ts';
 import { sidebars } from './sidebar.ts';
@@ -11,6 +12,11 @@ const { GITHUB_SERVER_URL, GITHUB_REPOSITORY, GITHUB_SHA, SITE_BASE = '' } = pro
 const repository = GITHUB_SERVER_URL && GITHUB_REPOSITORY ? `${GITHUB_SERVER_URL}/${GITHUB_REPOSITORY}` : undefined;
 const base = path.posix.join('/', SITE_BASE, '/');
 const icon = fs.readFileSync(path.join(SITE, '../src/addons/dashboard/ui/icon.svg'), 'base64');
+/** VitePress's theme includes this font without its licence. */
+const FONT_NOTICE = {
+  title: 'Inter, OFL-1.1',
+  text: 'Copyright (c) 2016 The Inter Project Authors. Licensed under the SIL Open Font License 1.1: https://openfontlicense.org\n',
+};
 const anchors = new AnchorCheck(base);
 
 export default defineConfig({
@@ -53,6 +59,15 @@ export default defineConfig({
         apply: 'build',
         enforce: 'pre',
         resolveId: (id, _importer, { ssr }) => (ssr && /^vue(?:$|\/)/.test(id) ? { id, external: true } : null),
+      },
+      {
+        name: 'notices',
+        apply: (config) => !config.build?.ssr,
+        writeBundle(_options, bundle) {
+          const ids = Object.values(bundle).flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []));
+          const files = ids.map((id) => id.replace(/\?.*/, '')).filter((id) => !id.startsWith('\0'));
+          writeNotices(path.join(SITE, 'dist'), [...bundleNotices(files), FONT_NOTICE]);
+        },
       },
     ],
     // The search index is one large chunk, which is loaded with the first search.

@@ -11,7 +11,7 @@ import { hostIo } from '../runtime/modules/plugin-host.ts';
 import { setKtsScript } from '../runtime/process/executable.ts';
 import { createContext } from './start.ts';
 
-setKtsScript(join(installedPackages().resolve('kts/package.json'), '..', 'bin', 'kts.js'));
+setKtsScript(join(installedPackages().resolve('#package'), '..', 'bin', 'kts.js'));
 
 const builtIn = builtInCommands((words) => createContext(words[0], words, hostIo));
 

@@ -6,7 +6,8 @@ import { folderOf, importsOf, listFiles, ROOT } from './tree.ts';
 
 const DOCS = listFiles('docs').filter((file) => file.endsWith('.md'));
 const FOLDER_PAGES = listFiles('src').filter((file) => file.endsWith('.md'));
-const PAGES = ['README.md', 'README.zh-CN.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...DOCS, ...FOLDER_PAGES];
+const ROOT_PAGES = ['README.md', 'README.zh-CN.md', 'CONTRIBUTING.md', 'CHANGELOG.md', 'SECURITY.md'];
+const PAGES = [...ROOT_PAGES, ...DOCS, ...FOLDER_PAGES];
 
 const exists = (file: string) => fs.existsSync(path.join(ROOT, file));
 const read = (file: string) => fs.readFileSync(path.join(ROOT, file), 'utf8');

@@ -17,7 +17,9 @@ function resolveFromHost(specifier: string): string {
   if (entry !== null) return new URL(`../../entry/${entry[1] ?? 'index'}.ts`, import.meta.url).href;
   isResolving = true;
   try {
-    return pathToFileURL(createRequire(import.meta.url).resolve(specifier)).href;
+    const require = createRequire(import.meta.url);
+    // A package resolves itself by the name in its manifest, which a release may have changed.
+    return pathToFileURL(require.resolve(specifier.replace(/^kts/, () => require('#package').name))).href;
   } finally {
     isResolving = false;
   }
