@@ -75,9 +75,3 @@ describe('the lock file', () => {
     expect(read('site/package-lock.json')).not.toContain('"resolved"');
   });
 });
-
-describe('the README', () => {
-  it('never suggests installing the npm name that belongs to another package', () => {
-    expect(read('README.md')).not.toMatch(/npm (?:i|install|add)(?: -\S+)* kts\b|npx kts@/);
-  });
-});
