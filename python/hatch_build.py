@@ -13,4 +13,6 @@ class ExecutableHook(BuildHookInterface):
         build_data["pure_python"] = False
         build_data["tag"] = f"py3-none-{os.environ['KTS_WHEEL_TAG']}"
         build_data["shared_scripts"] = {executable: os.path.basename(executable)}
-        build_data["extra_metadata"] = {os.path.join(self.root, "..", "LICENSE"): "LICENSE"}
+        build_data["extra_metadata"] = {
+            os.path.join(os.path.dirname(executable), name): name for name in ("LICENSE", "THIRD-PARTY-NOTICES")
+        }

@@ -1,5 +1,6 @@
 /**
- * Builds kts as one executable that needs no Node.js, in release/TARGET. `--wheel` also builds the Python wheel.
+ * Builds kts as one executable that needs no Node.js, in release/TARGET. `--wheel` also builds the Python wheel,
+ * under the name in KTS_PYPI_NAME.
  *
  *   npm run build:executable -- [--wheel] [all | TARGET…]
  *
@@ -17,14 +18,9 @@ import { zstdCompressSync } from 'node:zlib';
 import { KTS_VERSION } from '../src/base/versions.ts';
 import { AWS_SIGNER_PACKAGE } from '../src/runtime/net/aws-signer.ts';
 import { AWS_BUNDLE } from './build/aws-providers.ts';
+import { NOTICES, noticesText, packageNotice } from './build/notices.ts';
 import { fetchNode, fetchPackage, ROOT } from './release/npm-packages.ts';
-
-interface Target {
-  readonly platform: string;
-  readonly arch: string;
-  /** The wheel's platform tag, which states the oldest system that Node.js supports. */
-  readonly wheelTag: string;
-}
+import { HOST, RELEASE, TARGETS, type Target, unknownTarget, wheelFile } from './release/targets.ts';
 
 interface LockedPackage {
   readonly version: string;
@@ -38,15 +34,6 @@ interface LockedPackage {
 
 type LockedPackages = Readonly<Record<string, LockedPackage>>;
 
-const TARGETS: Readonly<Record<string, Target>> = {
-  'linux-x64': { platform: 'linux', arch: 'x64', wheelTag: 'manylinux_2_28_x86_64' },
-  'linux-arm64': { platform: 'linux', arch: 'arm64', wheelTag: 'manylinux_2_28_aarch64' },
-  'win-x64': { platform: 'win32', arch: 'x64', wheelTag: 'win_amd64' },
-  'darwin-x64': { platform: 'darwin', arch: 'x64', wheelTag: 'macosx_14_0_x86_64' },
-  'darwin-arm64': { platform: 'darwin', arch: 'arm64', wheelTag: 'macosx_14_0_arm64' },
-};
-const HOST = `${process.platform.replace('win32', 'win')}-${process.arch}`;
-const RELEASE = path.join(ROOT, 'release');
 /** Types, source maps, manuals and the AWS SDK's files for bundlers. Licences are kept. */
 const UNUSED = /\/dist-es\/|\.(?:[cm]?ts|map)$|(?<!(?:licen[cs]e|notice)[^/]*)\.md$/i;
 
@@ -76,10 +63,10 @@ function addWithDependencies(packages: LockedPackages, name: string, from: strin
 }
 
 /**
- * Returns the files of the production dependencies, with the target's native codecs. AWS's signer is included, because
- * users cannot install a package into the executable.
+ * Returns the production dependencies, with the target's native codecs. AWS's signer is included, because users
+ * cannot install a package into the executable.
  */
-function dependencyFiles({ platform, arch }: Target): [string, string][] {
+function dependencies({ platform, arch }: Target): { directory: string; files: [string, string][] }[] {
   const packages: LockedPackages = readJson('package-lock.json').packages;
   const signer = new Set<string>();
   addWithDependencies(packages, AWS_SIGNER_PACKAGE, '.', signer);
@@ -90,18 +77,34 @@ function dependencyFiles({ platform, arch }: Target): [string, string][] {
     const installed = path.join(ROOT, place);
     const name = place.replace(/.*node_modules\//, '');
     const directory = fs.existsSync(installed) ? installed : fetchPackage(name, locked.version, locked.integrity);
-    return filesBelow(directory, place);
+    return { directory, files: filesBelow(directory, place) };
   });
 }
 
-function writeAssets(target: Target, node: string, directory: string): Record<string, string> {
+/** Writes the licences of kts, of the packages in the executable and of Node.js next to the executable. */
+function writeLicences(target: Target, folder: string): void {
+  const packages = dependencies(target).map(({ directory, files }) =>
+    packageNotice(
+      directory,
+      files.map(([, file]) => file),
+    ),
+  );
+  // The licence is the same on every platform, and the package for Windows does not have it.
+  const node = fetchNode(process.versions.node, target.platform === 'win32' ? 'linux' : target.platform, target.arch);
+  const text = fs.readFileSync(path.join(node, '../../LICENSE'), 'utf8');
+  const added = noticesText([...packages, { title: `Node.js ${process.versions.node}`, text }]);
+  fs.writeFileSync(path.join(folder, NOTICES), fs.readFileSync(path.join(ROOT, 'dist', NOTICES), 'utf8') + added);
+  fs.copyFileSync(path.join(ROOT, 'LICENSE'), path.join(folder, 'LICENSE'));
+}
+
+function writeAssets(target: Target, notices: string, directory: string): Record<string, string> {
   const built: string[] = readJson('dist/.files.json').map((file: string) => `dist/${file.replaceAll('\\', '/')}`);
   // The library is included, because plugins import it. Node never loads its CommonJS build, except AWS's providers.
   const isUsed = (file: string) => !/^dist\/cjs\/.*\.cjs$/.test(file) || file.endsWith(AWS_BUNDLE);
   const own = ['package.json', 'LICENSE', 'bin/kts.js', ...built.filter(isUsed)];
-  const files = new Map([...own.map((name) => [name, path.join(ROOT, name)] as const), ...dependencyFiles(target)]);
-  const nodeLicense = path.join(node, '../../LICENSE');
-  if (fs.existsSync(nodeLicense)) files.set('LICENSE.node', nodeLicense);
+  const installed = dependencies(target).flatMap(({ files }) => files);
+  const files = new Map([...own.map((name) => [name, path.join(ROOT, name)] as const), ...installed]);
+  files.set(`dist/${NOTICES}`, notices);
   const contents = [...files].map(([name, file]) => ({ name, bytes: fs.readFileSync(file) }));
   const bytes = Buffer.concat(contents.map((file) => file.bytes));
   const index = JSON.stringify(contents.map((file) => [file.name, file.bytes.length]));
@@ -114,15 +117,17 @@ function writeAssets(target: Target, node: string, directory: string): Record<st
 }
 
 function buildExecutable(name: string, target: Target): string {
-  const output = path.join(RELEASE, name, target.platform === 'win32' ? 'kts.exe' : 'kts');
+  const folder = path.join(RELEASE, name);
+  const output = path.join(folder, target.platform === 'win32' ? 'kts.exe' : 'kts');
   const executable = fetchNode(process.versions.node, target.platform, target.arch);
   const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-executable-'));
   try {
     const main = path.join(import.meta.dirname, 'release', 'launcher.cjs');
-    const assets = writeAssets(target, executable, directory);
+    fs.mkdirSync(folder, { recursive: true });
+    writeLicences(target, folder);
+    const assets = writeAssets(target, path.join(folder, NOTICES), directory);
     const config = path.join(directory, 'sea.json');
     fs.writeFileSync(config, JSON.stringify({ main, executable, output, assets, disableExperimentalSEAWarning: true }));
-    fs.mkdirSync(path.dirname(output), { recursive: true });
     // A running executable cannot be overwritten, but it can be removed.
     fs.rmSync(output, { force: true });
     execFileSync(process.execPath, ['--build-sea', config], { stdio: ['ignore', 'ignore', 'inherit'] });
@@ -136,11 +141,23 @@ function buildExecutable(name: string, target: Target): string {
   return output;
 }
 
-function buildWheel(executable: string, { wheelTag }: Target): string {
-  const env = { ...process.env, KTS_EXECUTABLE: executable, KTS_WHEEL_TAG: wheelTag };
-  const args = ['-m', 'pip', 'wheel', '--quiet', '--no-deps', '--wheel-dir', RELEASE, path.join(ROOT, 'python')];
-  execFileSync(process.platform === 'win32' ? 'python' : 'python3', args, { env, stdio: 'inherit' });
-  return path.join(RELEASE, `kts-${KTS_VERSION}-py3-none-${wheelTag}.whl`);
+/** Builds from a copy of the sources, because pyproject.toml cannot take the project's name from a variable. */
+function buildWheel(executable: string, target: Target): string {
+  const name = process.env['KTS_PYPI_NAME'] || 'kts';
+  const copy = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-wheel-'));
+  try {
+    fs.cpSync(path.join(ROOT, 'python'), copy, { recursive: true, filter: (file) => !file.endsWith('__pycache__') });
+    fs.copyFileSync(path.join(ROOT, 'package.json'), path.join(copy, 'package.json'));
+    for (const file of ['pyproject.toml', 'kts/_process.py'].map((name) => path.join(copy, name))) {
+      fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace(/(?<=^(?:name|_DISTRIBUTION) = ")kts/m, name));
+    }
+    const env = { ...process.env, KTS_EXECUTABLE: executable, KTS_WHEEL_TAG: target.wheelTag };
+    const args = ['-m', 'pip', 'wheel', '--quiet', '--no-deps', '--wheel-dir', RELEASE, copy];
+    execFileSync(process.platform === 'win32' ? 'python' : 'python3', args, { env, stdio: 'inherit' });
+  } finally {
+    fs.rmSync(copy, { recursive: true });
+  }
+  return path.join(RELEASE, wheelFile(name, target));
 }
 
 const args = process.argv.slice(2);
@@ -148,7 +165,7 @@ const given = args.filter((arg) => arg !== '--wheel');
 const names = given.includes('all') ? Object.keys(TARGETS) : given.length > 0 ? given : [HOST];
 const unknown = names.find((name) => !Object.hasOwn(TARGETS, name));
 if (unknown !== undefined) {
-  console.error(`unknown target '${unknown}'; use all, or any of ${Object.keys(TARGETS).join(', ')}`);
+  console.error(unknownTarget(unknown, ['all']));
   process.exit(2);
 }
 for (const name of names) {

@@ -14,6 +14,9 @@ from typing import Any, TypeVar
 
 from ._control import Control, camel_case, encode_topics, quiet_after
 
+# The build replaces this name with that of the wheel.
+_DISTRIBUTION = "kts"
+
 _Self = TypeVar("_Self", bound="_Process")
 
 
@@ -25,10 +28,10 @@ def executable() -> str:
     """Returns KTS_EXECUTABLE if it is set, or else the path of the executable that was installed with this package."""
     if os.environ.get("KTS_EXECUTABLE"):
         return os.environ["KTS_EXECUTABLE"]
-    for file in metadata.files("kts") or []:
+    for file in metadata.files(_DISTRIBUTION) or []:
         if file.name in ("kts", "kts.exe") and os.path.isfile(file.locate()):
             return os.path.normpath(file.locate())
-    raise BrokerError("the kts executable is missing; reinstall the kts wheel into a virtual environment")
+    raise BrokerError("the kts executable is missing; install the wheel's file again into a virtual environment")
 
 
 class _Process(Control):

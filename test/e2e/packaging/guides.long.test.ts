@@ -55,7 +55,10 @@ const NOT_RUN: Readonly<Record<string, string>> = {
   'git clone <this repository> kts': 'the checkout exists',
   'cd kts': 'the shell starts in a folder with bin',
   'npm start': 'installs and builds (test/bin/setup.long.test.ts); the test starts the node itself',
-  'npm install git+https://HOST/PATH/kts.git': 'no such host; npm run package:check installs from git',
+  'npm install -g ./kts-VERSION.tgz': 'needs a release; npm run build:release installs its files',
+  'npm install kts@file:kts-VERSION.tgz': 'as above',
+  'npm install kts-client@file:kts-client-VERSION.tgz': 'as above',
+  'docker run -p 9092:9092 ghcr.io/OWNER/kts:VERSION': 'as above',
   'kts dump-log orders --from 10m --grep error':
     'the test broker has another data directory; test/commands/dump-log covers it',
   'ssh host /opt/kafka/bin/kafka-server-stop.sh': 'needs another machine, and stops every node of that user',
