@@ -190,6 +190,18 @@ describe.skipIf(process.platform === 'win32')('a Node that is too old', () => {
     expect(await result).toMatchObject({ code: 0, stdout: 'ready\nstopping SIGTERM\n' });
   });
 
+  it('finds the Node that is installed next to a scoped package', async () => {
+    const modules = path.join(directory, 'project', 'node_modules');
+    const root = path.join(modules, '@example', 'kts');
+    for (const name of ['bin', 'dist', 'package.json']) {
+      fs.cpSync(path.join(directory, name), path.join(root, name), { recursive: true });
+    }
+    fs.mkdirSync(path.join(modules, '.bin'));
+    fs.symlinkSync(process.execPath, path.join(modules, '.bin', 'node'));
+    const child = launch(['node', 'a b'], old(), path.join(root, 'bin', 'kts.js'));
+    expect(await ended(child)).toMatchObject({ code: 5, stdout: 'a b' });
+  });
+
   it('kills the pinned Node if the launcher is killed', async () => {
     const child = launch(['hang'], old());
     const result = ended(child);
