@@ -1,6 +1,6 @@
 // Checks the packages as users get them, from their tarballs. Ends with `N passed, N failed`.
 //
-//   npm run package:check -- [installs] [git] [scoped] [libraries] [bundlers] [managers]
+//   npm run package:check -- [installs] [git] [libraries] [bundlers] [managers]
 import fs from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
@@ -8,14 +8,14 @@ import { ROOT } from './build/files.ts';
 import { checkBundlers } from './package-checks/bundlers.ts';
 import { withCluster } from './package-checks/cluster.ts';
 import { check, counts, run, work } from './package-checks/harness.ts';
-import { checkGitInstall, checkInstalls, checkScopedInstalls } from './package-checks/installs.mjs';
+import { checkGitInstall, checkInstalls } from './package-checks/installs.mjs';
 import { checkLibraries } from './package-checks/libraries.ts';
 import { checkPackageManagers } from './package-checks/package-managers.ts';
 import { createProject } from './package-checks/project.ts';
 
 process.on('exit', () => fs.rmSync(work, { recursive: true, force: true }));
 
-const INSTALL_GROUPS = { installs: checkInstalls, git: checkGitInstall, scoped: checkScopedInstalls };
+const INSTALL_GROUPS = { installs: checkInstalls, git: checkGitInstall };
 /** These groups need the client packages, a running node and a project with the bundlers. */
 const SERVICE_GROUPS = { libraries: checkLibraries, bundlers: checkBundlers, managers: checkPackageManagers };
 const GROUPS = { ...INSTALL_GROUPS, ...SERVICE_GROUPS };

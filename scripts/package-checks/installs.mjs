@@ -172,6 +172,8 @@ export function checkInstalls() {
     const commonJs = "console.log(Object.keys(new (require('kafkajs').Kafka)({ brokers: [] }).admin()).join())";
     expectMatch(run(process.execPath, ['--no-experimental-require-module', '-e', commonJs], aliased), /createTopics/);
   });
+
+  checkScopedInstalls();
 }
 
 export function checkGitInstall() {
@@ -185,7 +187,7 @@ export function checkGitInstall() {
 }
 
 /** A release may give the package any name. It must not find itself by the name `kts`. */
-export function checkScopedInstalls() {
+function checkScopedInstalls() {
   const scoped = path.join(work, 'scoped.tgz');
   check('the package takes a scoped name', () => renamePackage(tarball, '@example/kts', scoped));
   for (const [index, name] of ['@example/kts', 'kts'].entries()) {
