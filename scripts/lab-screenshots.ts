@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { LESSONS } from '../src/addons/lab/lessons/catalog.ts';
 import { openLab, playStep, startLesson } from '../test/e2e/browser/lab/support.ts';
 
-/** The number of steps after which each lesson's picture is taken. */
+/** The number of steps after which a lesson's picture is taken. The manual shows no picture of the others. */
 const STEPS: Readonly<Record<string, number>> = {
   keys: 3,
   batching: 3,
@@ -28,8 +28,10 @@ const fileOf = (name: string) => path.join(import.meta.dirname, `../docs/images/
 await using lab = await openLab({ viewport: { width: 1280, height: 920 } });
 const { page } = lab;
 for (const [index, { id }] of LESSONS.entries()) {
+  const steps = STEPS[id];
+  if (steps === undefined) continue;
   await startLesson(page, index);
-  for (let step = 0; step < (STEPS[id] ?? 1); step++) await playStep(page);
+  for (let step = 0; step < steps; step++) await playStep(page);
   await sleep(SETTLE_MS);
   const box = await page.locator('main > .view').boundingBox();
   if (box === null) throw new Error(`lesson '${id}' shows no view`);

@@ -43,7 +43,8 @@ export class Session {
 
   static async start(host: ClusterHost): Promise<Session> {
     const options = { brokers: BROKERS, properties: PROPERTIES, timeoutMs: TIMEOUT_MS };
-    const stage = new Stage(await Cluster.start(options, { ...host, controllers: CONTROLLERS, logger: SILENT_LOGGER }));
+    const labHost = { ...host, controllers: CONTROLLERS, logger: SILENT_LOGGER, sendsFiles: true };
+    const stage = new Stage(await Cluster.start(options, labHost));
     try {
       // These topics could not be created once a broker is down. With these configs, they work on a single broker.
       const configs = { 'cleanup.policy': 'compact', 'min.insync.replicas': '1' };

@@ -47,6 +47,8 @@ export interface ClusterHost extends Pick<LayoutOptions, 'keepsKafkaDefaults' | 
   readonly temporaryDirectory?: string;
   /** The size of the quorum, for several brokers. Defaults to 1. */
   readonly controllers?: number;
+  /** Lets the brokers use `sendfile`, as a real node does. That loads native code, which a user's tests do not need. */
+  readonly sendsFiles?: boolean;
   /** For several brokers. Defaults to a new id. */
   readonly clusterId?: string | undefined;
   readonly whenAskedToStop?: Promise<unknown>;
@@ -96,7 +98,7 @@ export class Cluster {
     this.#options = options;
     this.#host = host;
     this.#security = security;
-    this.#network = new TestNetwork(host.runtime);
+    this.#network = new TestNetwork(host.runtime, host.sendsFiles);
     if (security.protocol !== 'PLAINTEXT') this.#network.clientPorts = new Set();
     this.dataDirectory = host.dataDirectory ?? host.temporaryDirectory ?? makeTemporaryDataDirectory(host.runtime);
   }

@@ -11,6 +11,7 @@ import { TRANSACTIONS } from './course/09-transactions.ts';
 import { SEGMENTS } from './course/10-segments.ts';
 import { RETENTION } from './course/11-retention.ts';
 import { QUORUM } from './course/12-quorum.ts';
+import { SPEED } from './course/13-speed.ts';
 import type { Lesson } from './lesson.ts';
 import type { LessonSummary } from './lesson-types.ts';
 
@@ -27,6 +28,7 @@ export const LESSONS: readonly Lesson[] = [
   SEGMENTS,
   RETENTION,
   QUORUM,
+  SPEED,
 ];
 
 export const LESSON_SUMMARIES: readonly LessonSummary[] = LESSONS.map(({ id, title }) => ({ id, title }));

@@ -163,7 +163,8 @@ export class LessonRunner {
       const facts = readFacts(this.#host, focus?.lookup);
       const [name] = contradicted(claims, facts);
       if (name === undefined) return facts;
-      if (deadline.passed) throw new KtsError(`${name} is '${facts[name] ?? ''}' instead of '${claims[name]}'`);
+      if (deadline.passed)
+        throw new KtsError(`timed out: ${name} is '${facts[name] ?? ''}' instead of '${claims[name]}'`);
       await pause(runtime, POLL_MS);
     }
   }

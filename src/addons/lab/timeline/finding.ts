@@ -28,6 +28,6 @@ export function itemsText(items: readonly (string | number)[]): string {
 
 /** Describes the offsets in [from, to). */
 export function offsetsText(from: number, to: number): Sentence {
-  if (to - from === 1) return { en: `offset ${from}`, zh: `位移 ${from}` };
-  return { en: `offsets ${from} to ${to - 1}`, zh: `位移 ${from} 至 ${to - 1}` };
+  if (to - from === 1) return { en: `offset ${from}`, zh: `偏移量 ${from}` };
+  return { en: `offsets ${from} to ${to - 1}`, zh: `偏移量 ${from} 至 ${to - 1}` };
 }

@@ -152,7 +152,7 @@ function* commitChanges(before: GroupState, after: GroupState): Iterable<Finding
       kind: 'commit',
       subject: group,
       en: `Group ${group} committed offset ${commit.offset} of ${name}, where its next consumer will start.`,
-      zh: `消费者组 ${group} 提交了 ${name} 的位移 ${commit.offset}，接手的消费者将从这里开始。`,
+      zh: `消费者组 ${group} 提交了 ${name} 的偏移量 ${commit.offset}，接手的消费者将从这里开始。`,
       isCause: requestsOf(after, /OffsetCommit/),
     };
   }

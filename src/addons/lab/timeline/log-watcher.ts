@@ -100,7 +100,7 @@ function* segmentChanges({ node, replica: { name, topic, log }, before, after }:
       kind: 'segment',
       subject: topic,
       en: `Broker ${node.id} closed the active segment of ${name} and started a new one at offset ${after.activeSegment}.`,
-      zh: `Broker ${node.id} 关闭了 ${name} 的活跃段，并从位移 ${after.activeSegment} 开始一个新的日志段。`,
+      zh: `Broker ${node.id} 关闭了 ${name} 的活跃段，并从偏移量 ${after.activeSegment} 开始一个新的日志段。`,
     };
   }
   if (after.start > before.start) {
@@ -119,7 +119,7 @@ function* segmentChanges({ node, replica: { name, topic, log }, before, after }:
       kind: 'compaction',
       subject: topic,
       en: `Broker ${node.id} compacted the closed segments of ${name}; the remaining records keep their offsets.`,
-      zh: `Broker ${node.id} 压实了 ${name} 已关闭的日志段；留下的消息位移不变。`,
+      zh: `Broker ${node.id} 压实了 ${name} 已关闭的日志段；留下的消息偏移量不变。`,
     };
   }
 }
@@ -158,7 +158,7 @@ function* progress(nodes: TestNodes, { node, replica, before, after }: Change): 
     followsResponse: true,
     subject: topic,
     en: `The high watermark of ${name} moved to ${highWatermark}, because every in-sync replica has offset ${highWatermark - 1}.`,
-    zh: `${name} 的高水位推进到 ${highWatermark}，因为所有同步副本都已有位移 ${highWatermark - 1}。`,
+    zh: `${name} 的高水位推进到 ${highWatermark}，因为所有同步副本都已有偏移量 ${highWatermark - 1}。`,
     isCause: ({ replicaId, partitions }) =>
       replicaId >= 0 && Number(fieldsFor(partitions, log)?.['fetchOffset']) >= highWatermark,
   };

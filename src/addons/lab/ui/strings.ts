@@ -91,11 +91,11 @@ const zh: typeof en = {
   brokers: 'Broker',
   producesTo: '写入的主题',
   fetches: '拉取位置',
-  fetch: (partition, offset) => `${partition} 的位移 ${offset}`,
+  fetch: (partition, offset) => `${partition} 的偏移量 ${offset}`,
   earlier: '更早',
   later: '更晚',
   latest: '跟随末尾',
-  goToOffset: '跳到位移',
+  goToOffset: '跳到偏移量',
   none: '无',
 };
 

@@ -40,6 +40,8 @@ export function viewFiles(nodes: TestNodes, query: FilesQuery): FilesView | null
       state: chosen.node.state,
       directory: log.path,
       indexIntervalBytes: log.config.indexIntervalBytes,
+      recoveryPoint: log.recoveryPoint,
+      zeroCopyBytes: chosen.node.parts.listeners.zeroCopy.bytes,
       segments: mapPage(pageAround(log.segments, log.segments.indexOf(segment), ROWS), segmentView),
       segment: segmentView(segment),
       batches: batches.slice(0, ROWS),

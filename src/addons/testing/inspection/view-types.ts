@@ -170,6 +170,10 @@ export interface FilesView extends PartitionName {
   readonly state: NodeState;
   readonly directory: string;
   readonly indexIntervalBytes: number;
+  /** The offset up to which the broker has flushed the log. */
+  readonly recoveryPoint: number;
+  /** The bytes of all logs that the broker has sent with `sendfile` since its start. */
+  readonly zeroCopyBytes: number;
   readonly segments: Page<SegmentView>;
   /** The selected segment, to which the batches and indexes belong. */
   readonly segment: SegmentView;

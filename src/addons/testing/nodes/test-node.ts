@@ -75,7 +75,7 @@ export class TestNode {
       clock: current.clock,
       timers: current.timers,
       random: real.random,
-      files: processFiles(real.files, current, this.disk),
+      files: processFiles(real.files, current, this.disk, network.sendsFiles),
       sockets: network.socketsOf(this.id, current),
     };
     const started = Promise.withResolvers<void>();

@@ -2,7 +2,8 @@
  * A real connection of a test node. As with TCP, a cut link or a frozen node loses nothing: data and the close wait, in
  * order, and continue afterwards. The socket is not read meanwhile, so the kernel's buffers bound what waits.
  */
-import type { Connection, ServerTls } from '../../../runtime/runtime.ts';
+import { releaseRanges } from '../../../runtime/file-ranges.ts';
+import type { Connection, FileSending, ServerTls } from '../../../runtime/runtime.ts';
 import type { NodeProcess } from './node-process.ts';
 
 /** The path between the two ends of a connection. */
@@ -22,6 +23,7 @@ export class GatedConnection implements Connection {
   readonly peerCertificate?: Uint8Array;
   readonly isEncrypted: boolean;
   readonly startTls?: (tls: ServerTls) => Promise<Connection>;
+  readonly fileSending: FileSending | undefined;
   readonly #real: Connection;
   readonly #owner: NodeProcess;
   readonly #link: Link;
@@ -33,7 +35,7 @@ export class GatedConnection implements Connection {
   #isPaused = false;
   #isDestroyed = false;
 
-  constructor(real: Connection, owner: NodeProcess, link: Link) {
+  constructor(real: Connection, owner: NodeProcess, link: Link, sendsFiles = false) {
     this.#real = real;
     this.#owner = owner;
     this.#link = link;
@@ -43,6 +45,7 @@ export class GatedConnection implements Connection {
     this.localPort = real.localPort;
     this.isEncrypted = real.isEncrypted === true;
     if (real.peerCertificate !== undefined) this.peerCertificate = real.peerCertificate;
+    this.fileSending = sendsFiles && real.fileSending ? this.#gated(real.fileSending) : undefined;
     const { startTls } = real;
     if (startTls !== undefined) {
       this.startTls = async (tls) => {
@@ -94,6 +97,18 @@ export class GatedConnection implements Connection {
 
   end(): void {
     this.#send(() => this.#real.end());
+  }
+
+  #gated(sending: FileSending): FileSending {
+    const write: FileSending['write'] = (parts, written) => {
+      // Output that is still held when the node dies is dropped, and must not keep its files open.
+      const disown = this.#owner.own(() => releaseRanges(parts));
+      this.#send(() => {
+        disown();
+        if (!this.#owner.isDead) sending.write(parts, (error) => this.#owner.deliver(() => written(error)));
+      });
+    };
+    return { ...sending, write };
   }
 
   get #isStalled(): boolean {

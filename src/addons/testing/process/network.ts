@@ -25,6 +25,8 @@ export class TestNetwork {
   /** If set, clients can use only these ports, because the others require no authentication. */
   clientPorts: Set<number> | null = null;
   readonly kitSockets: Sockets;
+  /** Whether accepted connections send ranges of files. */
+  readonly sendsFiles: boolean;
   readonly #real: Pick<Runtime, 'sockets' | 'timers'>;
   readonly #nodeOfPort = new Map<number, number>();
   /** The ports that the system chose for a node, which a restart must use again. */
@@ -34,7 +36,8 @@ export class TestNetwork {
   readonly #cuts = new Map<Peer, Set<Peer>>();
   #waiting: (() => void)[] = [];
 
-  constructor(real: Pick<Runtime, 'sockets' | 'timers'>) {
+  constructor(real: Pick<Runtime, 'sockets' | 'timers'>, sendsFiles = false) {
+    this.sendsFiles = sendsFiles;
     this.#real = real;
     this.kitSockets = {
       listen: (options, accept) => real.sockets.listen(options, accept),
@@ -125,7 +128,7 @@ export class TestNetwork {
     this.#accepted.set(key, accepted);
     const isAllowed = () => accepted.peer !== 'clients' || this.clientPorts?.has(real.localPort) !== false;
     const link = this.#link(nodeId, () => accepted.peer, isAllowed);
-    const connection = new GatedConnection(real, owner, link);
+    const connection = new GatedConnection(real, owner, link, this.sendsFiles);
     accepted.gated = connection;
     // Requests that a cut has held back arrive before this callback, and must still count as their sender's.
     connection.onClose(owner.own(() => this.#forget(key, accepted)));

@@ -25,7 +25,8 @@ const PASSED_ON = [
 /** Less than the space that a node reserves for its metadata. */
 const FULL_DISK_FREE_BYTES = 1024 * 1024;
 
-export function processFiles(real: Files, owner: NodeProcess, disk: DiskState): Files {
+/** With `lendsFiles`, connections can send from the files' descriptors. */
+export function processFiles(real: Files, owner: NodeProcess, disk: DiskState, lendsFiles = false): Files {
   /** A dynamic import can finish after the kill, and its caller must not change the next process's files. */
   const whileAlive =
     <Args extends unknown[], Result>(call: (...args: Args) => Result) =>
@@ -36,7 +37,12 @@ export function processFiles(real: Files, owner: NodeProcess, disk: DiskState): 
   const passedOn = PASSED_ON.map((name) => [name, whileAlive((real[name] as () => unknown).bind(real))]);
   const files: Files = {
     ...(Object.fromEntries(passedOn) as Pick<Files, (typeof PASSED_ON)[number]>),
-    openSync: whileAlive((path, mode, permissions) => processFile(real.openSync(path, mode, permissions), owner, disk)),
+    openSync: whileAlive((path, mode, permissions) => {
+      const file = real.openSync(path, mode, permissions);
+      const { descriptor, retain } = file;
+      const lending = lendsFiles && descriptor !== undefined && retain && { descriptor, retain: retain.bind(file) };
+      return { ...processFile(file, owner, disk), ...lending };
+    }),
     replaceFile: whileAlive((path, content) => owner.fileCall(real.replaceFile(path, content))),
     removeTree: whileAlive((path) => owner.fileCall(real.removeTree(path))),
     startChanges: (request) => changeOnEventLoop(files, request),

@@ -28,6 +28,7 @@ const ANSWERS: Record<string, string[]> = {
   segments: ['2', '`…0008', '11', 'Offset 5'],
   retention: ['C, D', 'C, E, G', '3, 5, 6', 'Only the tombstone'],
   quorum: ['They elect', '2', 'It follows', 'No controller leads, but'],
+  speed: ['At the end', 'None', process.platform === 'linux' ? 'The kernel' : 'The broker'],
 };
 
 const DETOURS: LabAction[] = [
@@ -145,7 +146,7 @@ describe('played out of order', () => {
     await lab.act(setConfig('index.interval.bytes', '300'));
     await runner.run({ type: 'step', lesson: 'segments', step: 0 });
     expect(progress().steps[0]?.outcome).toBeUndefined();
-    expect(progress().notice?.en).toContain("indexed is '5' instead of '3, 6'");
+    expect(progress().notice?.en).toContain("timed out: indexed is '5' instead of '3, 6'");
     expect(await next()).toContain('repeated the earlier steps');
   });
 

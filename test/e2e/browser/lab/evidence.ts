@@ -80,7 +80,10 @@ async function checkReplicas(page: Page): Promise<void> {
   await withAdmin(page, async (admin, address) => {
     const { topics } = await admin.fetchTopicMetadata({ topics: ['orders'] });
     const metadata = topics[0]?.partitions.find(({ partitionId }) => partitionId === partition);
-    expect(facts).toContain(`ISR [${metadata?.isr.sort().join(', ')}]`);
+    const { replicas = [], isr = [] } = metadata ?? {};
+    expect(facts).toContain(`assigned replicas (AR) [${replicas.sort().join(', ')}]`);
+    expect(facts).toContain(`in sync (ISR) [${isr.sort().join(', ')}]`);
+    expect(facts).toContain(`out of sync (OSR) [${replicas.filter((id) => !isr.includes(id)).join(', ')}]`);
     expect(await page.locator('.lane:has(.tag.ok)').getAttribute('aria-label')).toBe(`Broker ${metadata?.leader}`);
     const offsets = (await admin.fetchTopicOffsets('orders')).find((each) => each.partition === partition);
     expect(facts).toContain(`log start ${offsets?.low}`);
@@ -90,7 +93,7 @@ async function checkReplicas(page: Page): Promise<void> {
       ['get-offsets', '--topic-partitions', `orders:${partition}`, '--bootstrap-server', address],
       { mode: 'strict' },
     );
-    expect(await page.locator('.watermark').textContent()).toBe(`High watermark ${stdout.trim().split(':')[2]}`);
+    expect(await page.locator('.watermark').textContent()).toBe(`High watermark (HW) ${stdout.trim().split(':')[2]}`);
     for (const line of await page.locator('.pointer:has(b)').allTextContents()) {
       const [commits] = await admin.fetchOffsets({ groupId: line.split(' ')[0] ?? '', topics: ['orders'] });
       expect(line.split(' ').at(-1)).toBe(commits?.partitions.find((each) => each.partition === partition)?.offset);

@@ -91,11 +91,11 @@ it('shows a window of many partitions and records, and keeps it over a reload', 
   await submit('New topic', { Name: 'long', 'Total partitions': '1' });
   await page.getByText('97–100 of 100').waitFor({ state: 'detached' });
   await submit('Send many', { Records: '1000000' });
-  await see('High watermark 1000000');
+  await see('High watermark (HW) 1000000');
   await page.getByPlaceholder('Go to offset').fill('500000');
   await page.keyboard.press('Enter');
   await page.reload();
-  await see('High watermark 1000000 →');
+  await see('High watermark (HW) 1000000 →');
   expect(await page.locator('.ruler button').first().innerText()).toBe('500000');
   expect(await page.locator('*').count()).toBeLessThan(2000);
   await expectToFit('million');
@@ -123,7 +123,7 @@ it('recovers when a second tab, in Chinese, acts out of order', async () => {
   await playStep(page);
   await using other = (await page.context().browser()?.newPage({ locale: 'zh-CN' })) as Page;
   await other.goto(lab.url);
-  await other.getByText('第 5 课，共 12 课').waitFor();
+  await other.getByText('第 5 课，共 13 课').waitFor();
   await press(other.getByRole('button', { name: '杀掉 Broker 1' }));
   await page.locator('aside .note').waitFor();
   await idle(page);

@@ -19,7 +19,7 @@ export const KEYS: Lesson = {
       claims: { partition0: 'A' },
       explanation: text(
         '**A** is in partition 0, at offset {sendOffset}. An offset is a record’s position in the log.',
-        '**A** 位于分区 0，位移是 {sendOffset}。位移就是消息在日志中的位置。',
+        '**A** 位于分区 0，偏移量是 {sendOffset}。偏移量（offset，也译作位移）就是消息在日志中的位置。',
       ),
     },
     {
@@ -49,7 +49,7 @@ export const KEYS: Lesson = {
       question: {
         text: text(
           'D is the topic’s fourth record. Which offset does it get?',
-          'D 是这个主题的第四条消息。它的位移是多少？',
+          'D 是这个主题的第四条消息。它的偏移量是多少？',
         ),
         choices: [
           [{ sendOffset: 0 }, text('0')],
@@ -62,7 +62,7 @@ export const KEYS: Lesson = {
       claims: { partition1: 'D', sendOffset: 0 },
       explanation: text(
         '**D** is at offset {sendOffset} of partition 1. Each partition counts its own offsets, and there is no order across partitions.',
-        '**D** 位于分区 1 的位移 {sendOffset}。每个分区各自计算位移，分区之间没有顺序。',
+        '**D** 位于分区 1 的偏移量 {sendOffset}。每个分区各自计算偏移量，分区之间没有顺序。',
       ),
     },
     {

@@ -50,7 +50,7 @@ export const BATCHING: Lesson = {
       claims: { batchRecords: '1, 1, 1, 1, 4', lastBatchBytes: 93, logEndOffset: 8 },
       explanation: text(
         'They take {lastBatchBytes} bytes, because they share one batch header of 61 bytes. Each record still has its own offset.',
-        '它们只占 {lastBatchBytes} 字节，因为共用一个 61 字节的批次头。每条消息仍然有自己的位移。',
+        '它们只占 {lastBatchBytes} 字节，因为共用一个 61 字节的批次头。每条消息仍然有自己的偏移量。',
       ),
     },
     {

@@ -3,11 +3,11 @@ import { addConsumer, createTopic, type Lesson, note, onConsumer, poll, send, te
 
 export const COMMITS: Lesson = {
   id: 'commits',
-  title: text('Commits, repeats and gaps', '位移提交、重复与遗漏'),
+  title: text('Commits, repeats and gaps', '偏移量提交、重复与遗漏'),
   view: 'replicas',
   intro: text(
     'A consumer keeps its position in memory. A commit saves the position for its group, here `billing`, so that another member can continue from there.',
-    '消费者把读取位置保存在内存中。提交位移会为它所在的组（这里是 `billing`）保存这个位置，以便其他成员从那里继续。',
+    '消费者把读取位置保存在内存中。提交偏移量会为它所在的组（这里是 `billing`）保存这个位置，以便其他成员从那里继续。',
   ),
   setup: [createTopic(), send('A B C D E F G H'), addConsumer(1)],
   steps: [
@@ -15,7 +15,7 @@ export const COMMITS: Lesson = {
       text: text('consumer-1 reads **A** and **B**, and commits.', 'consumer-1 读取 **A** 和 **B**，然后提交。'),
       button: text('Read and commit', '读取并提交'),
       question: {
-        text: text('B is at offset 1. Which offset is committed?', 'B 的位移是 1。提交的位移是多少？'),
+        text: text('B is at offset 1. Which offset is committed?', 'B 的偏移量是 1。提交的偏移量是多少？'),
         choices: [
           [{ committedOffset: 1 }, text('1')],
           [{ committedOffset: 2 }, text('2')],
@@ -25,7 +25,7 @@ export const COMMITS: Lesson = {
       claims: { 'consumer-1.read': 'A, B', committedOffset: 2 },
       explanation: text(
         'The committed offset is {committedOffset}: the offset of the next record to read.',
-        '已提交位移是 {committedOffset}，也就是下一条要读取的消息的位移。',
+        '已提交偏移量是 {committedOffset}，也就是下一条要读取的消息的偏移量。',
       ),
     },
     {
@@ -46,7 +46,7 @@ export const COMMITS: Lesson = {
       claims: { 'consumer-2.read': 'C, D', committedOffset: 2 },
       explanation: text(
         'consumer-2 started at offset {committedOffset}, so **{consumer-2.read}** are processed twice. Committing after processing gives at-least-once delivery.',
-        'consumer-2 从位移 {committedOffset} 开始，因此 **{consumer-2.read}** 被处理了两次。先处理后提交，就是“至少一次”。',
+        'consumer-2 从偏移量 {committedOffset} 开始，因此 **{consumer-2.read}** 被处理了两次。先处理后提交，就是“至少一次”。',
       ),
     },
     {
@@ -70,7 +70,7 @@ export const COMMITS: Lesson = {
       claims: { 'consumer-3.read': 'G, H', committedOffset: 6 },
       explanation: text(
         'consumer-3 started at offset {committedOffset}, so the group never processes **E** and **F**. Committing before processing gives at-most-once delivery.',
-        'consumer-3 从位移 {committedOffset} 开始，这个组不会再处理 **E** 和 **F**。先提交后处理，就是“至多一次”。',
+        'consumer-3 从偏移量 {committedOffset} 开始，这个组不会再处理 **E** 和 **F**。先提交后处理，就是“至多一次”。',
       ),
     },
     {
@@ -92,7 +92,7 @@ export const COMMITS: Lesson = {
       claims: { 'consumer-4.read': 'A, B, C, D, E, F, G, H' },
       explanation: text(
         'It read **{consumer-4.read}**. Reading deletes nothing, and each group has its own offsets. With the default, `latest`, a new group starts at the end.',
-        '它读到了 **{consumer-4.read}**。读取不会删除消息，每个组都有自己的位移。如果使用默认值 `latest`，新的组会从末尾开始。',
+        '它读到了 **{consumer-4.read}**。读取不会删除消息，每个组都有自己的偏移量。如果使用默认值 `latest`，新的组会从末尾开始。',
       ),
     },
   ],
@@ -104,7 +104,7 @@ export const COMMITS: Lesson = {
     note(
       'history',
       'Early consumers stored their offsets in ZooKeeper. Commits are now records in the topic `__consumer_offsets`.',
-      '早期的消费者把位移存在 ZooKeeper 中。现在，提交的位移是主题 `__consumer_offsets` 中的消息。',
+      '早期的消费者把偏移量存在 ZooKeeper 中。现在，提交的偏移量是主题 `__consumer_offsets` 中的消息。',
     ),
     note(
       'kts',

@@ -37,8 +37,8 @@ export const ACKS: Lesson = {
       actions: [send('D', { acks: 0 }), send('E', { acks: 1 })],
       claims: { log: 'A, B, C, D, E', sendStatus: 'acknowledged', highWatermark: 3 },
       explanation: text(
-        'Both sends succeeded, but consumers read only below the high watermark. It stays at {highWatermark} until every in-sync replica has the records.',
-        '两次发送都成功了，但消费者只能读取高水位之前的消息。在所有同步副本都拿到消息之前，高水位停在 {highWatermark}。',
+        'Both sends succeeded, but consumers read only below the high watermark (HW), the lowest log end offset (LEO) in the ISR. It stays at {highWatermark} until every in-sync replica has the records.',
+        '两次发送都成功了，但消费者只能读取高水位（HW）之前的消息，它是 ISR 中最小的日志末端偏移量（LEO）。在所有同步副本都拿到消息之前，高水位停在 {highWatermark}。',
       ),
     },
     {

@@ -6,8 +6,8 @@ export const ISR: Lesson = {
   title: text('The ISR and min.insync.replicas', 'ISR 与 min.insync.replicas'),
   view: 'replicas',
   intro: text(
-    'The in-sync replicas (ISR) are the leader and the followers that keep up with it. This topic has three replicas and `min.insync.replicas=2`; Kafka’s default is 1.',
-    '同步副本（ISR）包括 Leader 和跟得上它的 Follower。这个主题有三个副本，并设置了 `min.insync.replicas=2`（Kafka 的默认值是 1）。',
+    'The in-sync replicas (ISR) are the leader and the followers that keep up with it. The other followers are the out-of-sync replicas (OSR), and both together are the assigned replicas (AR). This topic has three replicas and `min.insync.replicas=2`; Kafka’s default is 1.',
+    '同步副本（ISR）包括 Leader 和跟得上它的 Follower。其余的 Follower 是不同步副本（OSR），两者合起来就是全部副本（AR）。这个主题有三个副本，并设置了 `min.insync.replicas=2`（Kafka 的默认值是 1）。',
   ),
   setup: [createTopic({ 'min.insync.replicas': '2' }), send('A B')],
   steps: [

@@ -19,7 +19,7 @@ export const EPOCHS: Lesson = {
       ),
       button: text('Kill broker 1 and send D', '杀掉 Broker 1 并发送 D'),
       question: {
-        text: text('C has offset 2. Which offset does D get?', 'C 的位移是 2。D 的位移是多少？'),
+        text: text('C has offset 2. Which offset does D get?', 'C 的偏移量是 2。D 的偏移量是多少？'),
         choices: [
           [{ sendOffset: 2 }, text('2')],
           [{ sendOffset: 3 }, text('3')],
@@ -29,7 +29,7 @@ export const EPOCHS: Lesson = {
       claims: { leader: 2, sendOffset: 2, broker1: 'A, B, C', log: 'A, B, D' },
       explanation: text(
         'The logs have diverged. Offset {sendOffset} holds **C** from epoch 0 on broker 1, and **D** from epoch {leaderEpoch} on the new leader.',
-        '日志出现了分歧。在位移 {sendOffset} 处，Broker 1 上是 Epoch 0 的 **C**，新 Leader 上是 Epoch {leaderEpoch} 的 **D**。',
+        '日志出现了分歧。在偏移量 {sendOffset} 处，Broker 1 上是 Epoch 0 的 **C**，新 Leader 上是 Epoch {leaderEpoch} 的 **D**。',
       ),
     },
     {
@@ -50,7 +50,7 @@ export const EPOCHS: Lesson = {
       claims: { broker1: 'A, B, D', isr: '1, 2, 3' },
       explanation: text(
         'Broker 1 sent its last epoch, 0, with its fetch. The leader responded that epoch 0 has end offset 2, so broker 1 truncated its log there and fetched **D**.',
-        'Broker 1 在拉取请求中带上了自己最后的 Epoch 0。Leader 回复说 Epoch 0 的末端位移是 2，于是 Broker 1 从那里截断日志，再拉取 **D**。',
+        'Broker 1 在拉取请求中带上了自己最后的 Epoch 0。Leader 回复说 Epoch 0 的末端偏移量是 2，于是 Broker 1 从那里截断日志，再拉取 **D**。',
       ),
     },
     {

@@ -29,7 +29,7 @@ export const IDEMPOTENCE: Lesson = {
       claims: { log: 'A, A', sendOffset: 1 },
       explanation: text(
         'The broker cannot distinguish a retry from a new record. The producer reports offset {sendOffset}, and knows nothing of the first copy.',
-        'Broker 无法区分重试和新消息。生产者报告的位移是 {sendOffset}，它并不知道第一条的存在。',
+        'Broker 无法区分重试和新消息。生产者报告的偏移量是 {sendOffset}，它并不知道第一条的存在。',
       ),
     },
     {
@@ -54,7 +54,7 @@ export const IDEMPOTENCE: Lesson = {
       claims: { log: 'A, A, B', sendStatus: 'acknowledged', sendOffset: 2, lastSequence: 0 },
       explanation: text(
         'Both requests carried producer id {lastProducerId} and sequence number {lastSequence}. The leader recognized the retry, and returned the original offset, {sendOffset}.',
-        '两次请求都带有生产者 ID {lastProducerId} 和序列号 {lastSequence}。Leader 识别出这是重试，返回了原来的位移 {sendOffset}。',
+        '两次请求都带有生产者 ID {lastProducerId} 和序列号 {lastSequence}。Leader 识别出这是重试，返回了原来的偏移量 {sendOffset}。',
       ),
     },
     {

@@ -52,7 +52,7 @@ export const TRANSACTIONS: Lesson = {
       claims: { 'consumer-1.read': 'A', 'consumer-2.read': 'A, B, C, D', highWatermark: 4, lastStableOffset: 1 },
       explanation: text(
         'consumer-1 stops at the last stable offset, {lastStableOffset}, where the open transaction begins. Records are delivered in order, so **D** waits too.',
-        'consumer-1 停在最后稳定位移 {lastStableOffset}，也就是未结束事务的起点。消息按顺序交付，所以 **D** 也要等待。',
+        'consumer-1 停在最后稳定偏移量 {lastStableOffset}，也就是未结束事务的起点。消息按顺序交付，所以 **D** 也要等待。',
       ),
     },
     {
@@ -76,7 +76,7 @@ export const TRANSACTIONS: Lesson = {
       text: text('Send **E** in a new transaction, and commit it.', '在新事务中发送 **E**，然后提交事务。'),
       button: text('Send E and commit', '发送 E 并提交'),
       question: {
-        text: text('The log end offset is 5. What is it afterwards?', '日志末端位移现在是 5。之后会是多少？'),
+        text: text('The log end offset is 5. What is it afterwards?', '日志末端偏移量现在是 5。之后会是多少？'),
         choices: [
           [{ logEndOffset: 6 }, text('6')],
           [{ logEndOffset: 7 }, text('7')],
@@ -87,7 +87,7 @@ export const TRANSACTIONS: Lesson = {
       claims: { log: 'A, B, C, D, abort, E, commit', 'consumer-1.read': 'A, D, E', logEndOffset: 7 },
       explanation: text(
         '**E** and the commit marker each take an offset; there is no begin marker. consumer-1 has read **{consumer-1.read}**. Applications never receive markers.',
-        '**E** 和提交标记各占一个位移；事务没有开始标记。consumer-1 读到的是 **{consumer-1.read}**。标记不会交给应用程序。',
+        '**E** 和提交标记各占一个偏移量；事务没有开始标记。consumer-1 读到的是 **{consumer-1.read}**。标记不会交给应用程序。',
       ),
     },
   ],
@@ -99,7 +99,7 @@ export const TRANSACTIONS: Lesson = {
     note(
       'history',
       'Transactions arrived in Kafka 0.11. If you count records by subtracting offsets, markers and aborted records make the count too high.',
-      '事务始于 Kafka 0.11。如果用位移相减来计算消息数，标记和被中止的消息会使结果偏大。',
+      '事务始于 Kafka 0.11。如果用偏移量相减来计算消息数，标记和被中止的消息会使结果偏大。',
     ),
     note(
       'kts',

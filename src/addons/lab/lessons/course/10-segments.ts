@@ -7,7 +7,7 @@ export const SEGMENTS: Lesson = {
   view: 'files',
   intro: text(
     'A replica is a directory of segments. Each segment has a `.log` file with the batches, an `.index` from offsets to file positions, and a `.timeindex`. This topic has `index.interval.bytes=200`.',
-    '一个副本就是一个存放日志段的目录。每个日志段包含存放批次的 `.log` 文件、从位移映射到文件位置的 `.index`，以及 `.timeindex`。这个主题设置了 `index.interval.bytes=200`。',
+    '一个副本就是一个存放日志段的目录。每个日志段包含存放批次的 `.log` 文件、从偏移量映射到文件位置的 `.index`，以及 `.timeindex`。这个主题设置了 `index.interval.bytes=200`。',
   ),
   setup: [createTopic({ 'index.interval.bytes': '200', 'retention.ms': '-1' })],
   steps: [
@@ -18,7 +18,7 @@ export const SEGMENTS: Lesson = {
       ),
       button: text('Send A to H', '发送 A 到 H'),
       question: {
-        text: text('How many entries does the offset index get?', '位移索引会有几个索引项？'),
+        text: text('How many entries does the offset index get?', '偏移量索引会有几个索引项？'),
         choices: [
           [{ indexEntries: 1 }, text('1')],
           [{ indexEntries: 2 }, text('2')],
@@ -29,7 +29,7 @@ export const SEGMENTS: Lesson = {
       claims: { indexed: '3, 6', lastBatchBytes: 69 },
       explanation: text(
         'Only offsets {indexed} have entries. The index is sparse: a batch gets an entry only after more than 200 bytes have been appended since the previous entry.',
-        '只有位移 {indexed} 有索引项。索引是稀疏的：距上一个索引项追加超过 200 字节之后，才会为下一个批次建立索引项。',
+        '只有偏移量 {indexed} 有索引项。索引是稀疏的：距上一个索引项追加超过 200 字节之后，才会为下一个批次建立索引项。',
       ),
     },
     {
@@ -50,16 +50,16 @@ export const SEGMENTS: Lesson = {
       claims: { segments: '0, 8', indexed: '11, 14' },
       explanation: text(
         'A segment is named after its base offset, where it begins. Only the last segment, the active one, receives new records.',
-        '日志段以起始位移命名。只有最后一个日志段（活跃段）会接收新消息。',
+        '日志段以起始偏移量命名。只有最后一个日志段（活跃段）会接收新消息。',
       ),
     },
     {
-      text: text('Look up offset 13.', '查找位移 13。'),
-      button: text('Look up the offset', '查找位移'),
+      text: text('Look up offset 13.', '查找偏移量 13。'),
+      button: text('Look up the offset', '查找偏移量'),
       question: {
         text: text(
           'At which offset does the broker start to read the log file?',
-          'Broker 从哪个位移开始读取日志文件？',
+          'Broker 从哪个偏移量开始读取日志文件？',
         ),
         choices: [
           [{ offsetEntry: '' }, text('8')],
@@ -73,13 +73,13 @@ export const SEGMENTS: Lesson = {
       claims: { offsetEntry: 11, found: 13 },
       explanation: text(
         'The broker chose segment 8, and searched its index for the last entry at or below 13, which is {offsetEntry}. From position {scanPosition}, it scanned forward to offset {found}.',
-        'Broker 选中日志段 8，在索引中找到不大于 13 的最后一项，即 {offsetEntry}。然后从位置 {scanPosition} 顺序扫描到位移 {found}。',
+        'Broker 选中日志段 8，在索引中找到不大于 13 的最后一项，即 {offsetEntry}。然后从位置 {scanPosition} 顺序扫描到偏移量 {found}。',
       ),
     },
     {
       text: text(
         'The records are one minute apart. Look up the time ten seconds after offset 4.',
-        '这些消息的时间戳相隔一分钟。查找位移 4 之后十秒的时间点。',
+        '这些消息的时间戳相隔一分钟。查找偏移量 4 之后十秒的时间点。',
       ),
       button: text('Look up the time', '按时间查找'),
       question: {
@@ -88,9 +88,9 @@ export const SEGMENTS: Lesson = {
           '没有消息恰好是这个时间戳。Broker 会返回什么？',
         ),
         choices: [
-          [{ found: 4 }, text('Offset 4, the nearest.', '位移 4，时间最接近。')],
-          [{ found: 5 }, text('Offset 5, the next.', '位移 5，也就是下一条。')],
-          [{ found: '' }, text('No offset.', '找不到位移。')],
+          [{ found: 4 }, text('Offset 4, the nearest.', '偏移量 4，时间最接近。')],
+          [{ found: 5 }, text('Offset 5, the next.', '偏移量 5，也就是下一条。')],
+          [{ found: '' }, text('No offset.', '找不到偏移量。')],
         ],
       },
       actions: [],
@@ -98,7 +98,7 @@ export const SEGMENTS: Lesson = {
       claims: { timeEntry: 3, found: 5 },
       explanation: text(
         'The time index led to offset {timeEntry}, and the offset index to position {scanPosition}. The scan stopped at offset {found}, the first record at or after that time.',
-        '时间索引指向位移 {timeEntry}，位移索引再指向位置 {scanPosition}。扫描停在位移 {found}，即时间戳不早于目标的第一条消息。',
+        '时间索引指向偏移量 {timeEntry}，偏移量索引再指向位置 {scanPosition}。扫描停在偏移量 {found}，即时间戳不早于目标的第一条消息。',
       ),
     },
   ],

@@ -8,7 +8,7 @@ export const RETENTION: Lesson = {
   view: 'replicas',
   intro: text(
     'Retention deletes records by age or size, and compaction deletes them by key. Here one segment holds **A** and **B**, and the next holds **C** and **D**. **D** is new, and the others are from 2024; select an offset to see its timestamp. This topic has a very large `segment.ms`. With the default, **D** would have started a new segment.',
-    '保留策略按时间或大小删除消息，压实则按键删除。这里一个日志段存放 **A** 和 **B**，下一个存放 **C** 和 **D**。**D** 是新消息，其余都来自 2024 年；点击位移可以查看时间戳。这个主题的 `segment.ms` 非常大。如果使用默认值，**D** 会写入一个新的日志段。',
+    '保留策略按时间或大小删除消息，压实则按键删除。这里一个日志段存放 **A** 和 **B**，下一个存放 **C** 和 **D**。**D** 是新消息，其余都来自 2024 年；点击偏移量可以查看时间戳。这个主题的 `segment.ms` 非常大。如果使用默认值，**D** 会写入一个新的日志段。',
   ),
   setup: [
     createTopic({ 'retention.ms': '-1', 'segment.ms': String(Number.MAX_SAFE_INTEGER) }),
@@ -37,7 +37,7 @@ export const RETENTION: Lesson = {
       claims: { log: 'C, D', logStartOffset: 2 },
       explanation: text(
         'The log now starts at offset {logStartOffset}. Retention ignores consumers, and deletes a whole segment once its newest record has expired. **C** stays because of **D**.',
-        '日志现在从位移 {logStartOffset} 开始。保留策略不考虑消费者；日志段中最新的消息过期后，整段才被删除。**C** 因为 **D** 而留了下来。',
+        '日志现在从偏移量 {logStartOffset} 开始。保留策略不考虑消费者；日志段中最新的消息过期后，整段才被删除。**C** 因为 **D** 而留了下来。',
       ),
     },
     {
@@ -70,7 +70,7 @@ export const RETENTION: Lesson = {
       question: {
         text: text(
           'The latest values are D, F and G. Which offsets do they have afterwards?',
-          '各个键的最新值是 D、F 和 G。压实后它们的位移是多少？',
+          '各个键的最新值是 D、F 和 G。压实后它们的偏移量是多少？',
         ),
         choices: [
           [{ offsets: '0, 1, 2' }, text('0, 1, 2')],
@@ -82,7 +82,7 @@ export const RETENTION: Lesson = {
       claims: { log: 'D, F, G', offsets: '3, 5, 6' },
       explanation: text(
         '**{log}** remain at offsets {offsets}. Compaction never changes an offset, and consumers skip the gaps.',
-        '**{log}** 仍位于位移 {offsets}。压实不会改变位移，消费者会跳过空缺。',
+        '**{log}** 仍位于偏移量 {offsets}。压实不会改变偏移量，消费者会跳过空缺。',
       ),
     },
     {

@@ -68,7 +68,7 @@ export const QUORUM: Lesson = {
       claims: { quorumLeaders: 1, quorumFollowers: 2, metadataCopies: 3, topics: 'orders, payments' },
       explanation: text(
         'It learned of the higher epoch, {quorumEpoch}, and now follows controller {controller}. All three logs end at the same offset again.',
-        '它得知了更高的 Epoch {quorumEpoch}，现在跟随控制器 {controller}。三份日志的末端位移又一致了。',
+        '它得知了更高的 Epoch {quorumEpoch}，现在跟随控制器 {controller}。三份日志的末端偏移量又一致了。',
       ),
     },
     {
@@ -98,7 +98,7 @@ export const QUORUM: Lesson = {
       claims: { hasController: false, sendStatus: 'acknowledged', log: 'A, B' },
       explanation: text(
         'One vote is not a majority. Brokers still serve their partitions, so **B** got offset {sendOffset}. However, no topic can be created, and no failed partition leader can be replaced. The ISR cannot shrink either, so one failed follower blocks `acks=all` writes.',
-        '一票不构成多数。Broker 仍在为各自的分区服务，所以 **B** 写入了位移 {sendOffset}。但现在无法创建主题，也无法替换故障的分区 Leader。ISR 也无法缩小，因此一个 Follower 故障就会阻塞 `acks=all` 的写入。',
+        '一票不构成多数。Broker 仍在为各自的分区服务，所以 **B** 写入了偏移量 {sendOffset}。但现在无法创建主题，也无法替换故障的分区 Leader。ISR 也无法缩小，因此一个 Follower 故障就会阻塞 `acks=all` 的写入。',
       ),
     },
   ],

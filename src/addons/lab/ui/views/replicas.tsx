@@ -168,14 +168,22 @@ function Segments({ view: { fromOffset, toOffset }, files }: { view: ReplicasVie
 }
 
 function Facts({ view }: { view: ReplicasView }) {
+  const assigned = view.replicas.map(({ broker }) => broker);
+  const listOf = (brokers: readonly number[]) => `[${brokers.toSorted().join(', ')}]`;
   return (
     <div class="card-head facts">
       {view.leader === null && <Tag tone="bad">{text.noLeader}</Tag>}
       <Tag>
         {text.leaderEpoch} {view.leaderEpoch}
       </Tag>
+      <Tag>
+        {text.replicaSets.assigned} {listOf(assigned)}
+      </Tag>
       <Tag tone={view.isr.length < Math.min(view.minInsyncReplicas, view.replicas.length) ? 'warn' : 'plain'}>
-        ISR [{view.isr.toSorted().join(', ')}]
+        {text.replicaSets.inSync} {listOf(view.isr)}
+      </Tag>
+      <Tag>
+        {text.replicaSets.outOfSync} {listOf(assigned.filter((broker) => !view.isr.includes(broker)))}
       </Tag>
       <Tag>min.insync.replicas {view.minInsyncReplicas}</Tag>
       <Tag>
