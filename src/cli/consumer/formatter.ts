@@ -22,8 +22,6 @@ const DEFAULT = 'org.apache.kafka.tools.consumer.DefaultMessageFormatter';
 /** Prints like the default formatter, with the prefix of a log line. */
 const LOGGING = 'org.apache.kafka.tools.consumer.LoggingMessageFormatter';
 const NOTHING = 'org.apache.kafka.tools.consumer.NoOpMessageFormatter';
-/** The formatters before Kafka 4.0, such as `kafka.coordinator.group.GroupMetadataManager$OffsetsMessageFormatter`. */
-const OLD_NAME = /^kafka\.[\w.]+[.$]((?:Default|Logging|NoOp|Offsets|GroupMetadata|TransactionLog)MessageFormatter)$/;
 
 export interface FormatterOptions {
   readonly className: string | undefined;
@@ -55,12 +53,10 @@ export async function makeFormatter(options: FormatterOptions, output: BulkOutpu
     const internalFormatter =
       coordinatorFormatter(name, output) ?? (await import('./mirror-formatter.ts')).mirrorFormatter(name, output);
     if (internalFormatter !== undefined) return internalFormatter;
-    const simpleName = OLD_NAME.exec(name)?.[1];
-    if (simpleName === undefined) throw usageError(`unknown formatter ${name}`, `the default is ${DEFAULT}`, name);
-    const className = `org.apache.kafka.tools.consumer.${simpleName}`;
+    const className = (await import('./old-formatters.ts')).successorOf(name);
     const notice = `${name} is the old name of ${className}`;
-    // Kafka rejects the old names. Its message is only the name, from which a nested class's successor cannot be guessed.
-    if (options.asJava) throw usageError(notice, undefined, name.includes('$') ? `${name}\nkts: ${notice}` : name);
+    // Kafka rejects the old names. Its message is only the name.
+    if (options.asJava) throw usageError(notice, undefined, `${name}\nkts: ${notice}`);
     options.warn(notice);
     return makeFormatter({ ...options, className }, output);
   }

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { checkpointRecord, heartbeatRecord } from '../../../src/addons/mirror/mirror-maker/records.ts';
 import { BulkOutput } from '../../../src/cli/consumer/bulk-output.ts';
 import { coordinatorFormatter } from '../../../src/cli/consumer/coordinator-formatter.ts';
-import { makeFormatter } from '../../../src/cli/consumer/formatter.ts';
+import { type FormatterOptions, makeFormatter } from '../../../src/cli/consumer/formatter.ts';
 import { mirrorFormatter } from '../../../src/cli/consumer/mirror-formatter.ts';
 import type { RecordCursor } from '../../../src/protocol/batch/record.ts';
 import { encodeMessage } from '../../../src/protocol/codec.ts';
@@ -125,16 +125,33 @@ describe('mirrorFormatter', () => {
   });
 });
 
-it('accepts the old name of a formatter only in default mode, and names the current one', async () => {
+it.each([
+  ['kafka.coordinator.group.GroupMetadataManager', `${PACKAGE}OffsetsMessageFormatter`],
+  ['kafka.coordinator.transaction.TransactionLog', `${PACKAGE}TransactionLogMessageFormatter`],
+  ['kafka.tools.ChecksumMessageFormatter', 'kts dump-log'],
+])('rejects %s, and names the replacement in both modes', async (className, replacement) => {
+  const advice = expect.stringContaining(replacement);
+  const making = makeFormatter({ className } as FormatterOptions, {} as BulkOutput);
+  await expect(making).rejects.toMatchObject({ hint: advice, strictText: advice });
+});
+
+it.each([
+  ['kafka.tools.DefaultMessageFormatter', 'Default'],
+  ['kafka.tools.LoggingMessageFormatter', 'Logging'],
+  ['kafka.tools.NoOpMessageFormatter', 'NoOp'],
+  ['kafka.coordinator.group.GroupMetadataManager$OffsetsMessageFormatter', 'Offsets'],
+  ['kafka.coordinator.group.GroupMetadataManager\\$GroupMetadataMessageFormatter', 'GroupMetadata'],
+  ['kafka.coordinator.transaction.TransactionLog$TransactionLogMessageFormatter', 'TransactionLog'],
+])('accepts %s only in default mode, and names the current class', async (className, stem) => {
   const warnings: string[] = [];
   const options = {
-    className: 'kafka.coordinator.group.GroupMetadataManager$OffsetsMessageFormatter',
+    className,
     properties: new Map(),
     keyDeserializer: undefined,
     valueDeserializer: undefined,
     warn: (text: string) => warnings.push(text),
   };
-  const current = expect.stringContaining(`${PACKAGE}OffsetsMessageFormatter`);
+  const current = expect.stringContaining(`${PACKAGE}${stem}MessageFormatter`);
   await makeFormatter({ ...options, asJava: false }, {} as BulkOutput);
   expect(warnings).toEqual([current]);
   await expect(makeFormatter({ ...options, asJava: true }, {} as BulkOutput)).rejects.toMatchObject({
