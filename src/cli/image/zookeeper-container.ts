@@ -22,9 +22,12 @@ export async function isZookeeperContainer(
   files: Pick<Files, 'statSync' | 'readFileSync'>,
   lookUp = addressesOf,
 ): Promise<boolean> {
-  const names = Object.keys(env);
-  if (configuresNode(env) || isDebeziumNode(env) || mountedConfig(files)) return false;
-  if (names.some((name) => ZOOKEEPER_VARIABLE.test(name)) || mountedZooConfig(files)) return true;
+  if (isDebeziumNode(env) || mountedConfig(files)) return false;
+  const configuresZookeeper = Object.keys(env).some((name) => ZOOKEEPER_VARIABLE.test(name)) || mountedZooConfig(files);
+  if (configuresNode(env)) {
+    return Boolean(configuresZookeeper) && (await import('./shared-environment.ts')).isZookeeperOfBroker(env);
+  }
+  if (configuresZookeeper) return true;
   // Several ZooKeeper images need no variable at all. Then only the container's name shows its purpose.
   const hostname = env['HOSTNAME'];
   if (!hostname) return false;

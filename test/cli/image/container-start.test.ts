@@ -13,6 +13,15 @@ describe("the image's start command", () => {
     ['server-start', { ZOOKEEPER_CONNECT: 'zk:2181', HOSTNAME: 'zk-broker' }],
     ['server-start', { ZOO_VERSION: '3.9' }],
     ['zookeeper-server-start', { ALLOW_ANONYMOUS_LOGIN: 'yes' }],
+    ['server-start', { ZOOKEEPER_CLIENT_PORT: '2181', KAFKA_ZOOKEEPER_CONNECT: '127.0.0.1:2181' }],
+    [
+      'zookeeper-server-start',
+      {
+        ZOOKEEPER_CLIENT_PORT: '2181',
+        KAFKA_ZOOKEEPER_CONNECT: '127.0.0.1:2181',
+        KAFKA_LISTENERS: 'A://192.0.2.10:9092',
+      },
+    ],
     ['zookeeper-server-start', { HOSTNAME: 'zoo1' }],
     ['connect', { BOOTSTRAP_SERVERS: 'kafka:9092', CONFIG_STORAGE_TOPIC: 'configs' }],
   ])('runs %s with %j', async (command, env) => {
