@@ -8,7 +8,7 @@ import { EXIT, KtsError } from '../base/kts-error.ts';
 import type { CommandContext, StopReason, Terminal } from '../cli/command.ts';
 import { findLocalNode, runForeignCommand, withContainerService } from '../cli/image/container-start.ts';
 import { type Input, openInput } from '../cli/input.ts';
-import { needsRecord, recordServer } from '../cli/nodes/server-record.ts';
+import { needsJpsEntry, needsRecord, recordServer } from '../cli/nodes/server-record.ts';
 import type { ToolTable } from '../cli/options/table.ts';
 import { DescriptorOutput, isClosedPipe } from '../cli/output.ts';
 import { mayHaveHooks } from '../cli/plugins/directory.ts';
@@ -229,6 +229,9 @@ export async function start(argv: readonly string[], io: StartIo): Promise<numbe
   const [word, ...more] = typed?.includes('.') ? await commandOfClass(typed, remaining) : [typed];
   const rest = [...more, ...remaining];
   if (needsRecord(word, nodeProcesses.platform)) await recordServer(argv);
+  if (word !== undefined && needsJpsEntry(word, rest, io.env, nodeProcesses.platform)) {
+    (await import('../cli/nodes/jps-entry.ts')).listInJps(word, rest, io.env);
+  }
   if (SMALL_HEAP_COMMANDS.test(word ?? '')) (await import('../runtime/process/small-heap.ts')).keepHeapSmall();
   if (word === 'sql') (await import('../runtime/process/small-heap.ts')).keepHeapMinimal();
   const load = word === undefined || !Object.hasOwn(COMMANDS, word) ? undefined : COMMANDS[word];

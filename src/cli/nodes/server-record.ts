@@ -1,6 +1,6 @@
 /**
- * Makes a server visible to `jps` and the stop commands on a system without /proc. Every command loads this file, so the
- * code that writes the record is imported only when it is needed.
+ * Makes a server visible to a JDK's `jps`, and on a system without /proc to `kts jps` and the stop commands. Every command
+ * loads this file, so the code that writes the records is imported only when it is needed.
  */
 
 /** The commands that run until they are stopped, and that other commands list or stop. */
@@ -18,6 +18,20 @@ const SERVERS = new Set([
 
 export function needsRecord(command: string | undefined, platform: string): boolean {
   return platform !== 'linux' && SERVERS.has(command ?? '');
+}
+
+/** The long-running Java programs that tutorials look for in the output of `jps`. */
+const IN_JPS =
+  /^(?:(?:zookeeper-)?server-start|connect-(?:distributed|standalone)|flume-ng|mirror-maker|console-(?:producer|(?:share-)?consumer))$/;
+
+/** The scripts of `kts shims` set KTS_STRICT. With `-daemon`, the process only launches the server. */
+export function needsJpsEntry(
+  command: string,
+  args: readonly string[],
+  env: NodeJS.ProcessEnv,
+  platform: string,
+): boolean {
+  return platform === 'linux' && Boolean(env['KTS_STRICT']) && IN_JPS.test(command) && !args.includes('-daemon');
 }
 
 export async function recordServer(argv: readonly string[]): Promise<void> {

@@ -51,7 +51,7 @@ export default class Shims extends Command<readonly string[]> {
     if (!isWindows) linkProgram(java, node);
     const written = files.map((file) => this.#write(join(directory, file.name), file.text));
     if (isHome) written.push(...this.#writeSamples(given));
-    if (!isWindows) this.#warnOfOtherJps(directory);
+    if (!isWindows && nodeProcesses.platform !== 'linux') this.#warnOfOtherJps(directory);
     return written;
   }
 
@@ -67,7 +67,7 @@ export default class Shims extends Command<readonly string[]> {
     });
   }
 
-  /** Tutorials append the directory to PATH, where a JDK's jps comes first and lists only JVMs. */
+  /** Tutorials append the directory to PATH, where a JDK's jps comes first. It lists kts nodes only on Linux. */
   #warnOfOtherJps(directory: string): void {
     const first = findProgram('jps', this.context.env['PATH'] ?? '', () => true);
     if (first === null || findProgram('jps', dirname(first), (beginning) => beginning.includes(SHIM_MARK)) !== null)

@@ -178,9 +178,15 @@ function readFirstBytes(file: string): string {
   }
 }
 
-/** Runs another program to completion with this process's stdio, and returns its exit code. */
-export function runProgram(file: string, args: readonly string[]): number {
-  return spawnSync(file, args, { argv0: basename(file), stdio: 'inherit' }).status ?? 1;
+/** Runs another program to completion with this process's stdin and stderr. */
+export function runProgram(file: string, args: readonly string[]): { exitCode: number; stdout: string } {
+  const { status, stdout } = spawnSync(file, args, {
+    argv0: basename(file),
+    stdio: ['inherit', 'pipe', 'inherit'],
+    encoding: 'utf8',
+    maxBuffer: Number.POSITIVE_INFINITY,
+  });
+  return { exitCode: status ?? 1, stdout: stdout ?? '' };
 }
 
 /** Returns the standard output of a shell command; stderr is inherited. Throws if the command fails. */

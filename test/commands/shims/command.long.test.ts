@@ -97,13 +97,13 @@ describe.skipIf(process.platform === 'win32')('kts shims', () => {
     expect(warnings).toEqual([expect.stringContaining('must also be in theirs: delete.topic.enable')]);
   });
 
-  it("says how to get ahead of a JDK's jps", () => {
+  it("says how to get ahead of a JDK's jps, except on Linux, where that lists the nodes", () => {
     const [jdk, bin] = [path.join(root, 'jdk'), path.join(root, 'bin')];
     fs.mkdirSync(jdk);
     fs.writeFileSync(path.join(jdk, 'jps'), '#!/bin/sh\n', { mode: 0o755 });
     const warning = (PATH: string) =>
       spawnSync(process.execPath, [KTS, 'shims', bin], { env: { ...KTS_VARIABLES, PATH }, encoding: 'utf8' }).stderr;
-    expect(warning(`${jdk}:${bin}`)).toContain(`export PATH='${bin}':"$PATH"`);
+    expect(warning(`${jdk}:${bin}`).includes(`export PATH='${bin}':"$PATH"`)).toBe(process.platform !== 'linux');
     expect(warning(`${bin}:${jdk}`)).toBe('');
   });
 
