@@ -2,11 +2,17 @@
  * The cluster as reported by the controllers that replace ZooKeeper. Their client port responds to DescribeCluster with
  * the brokers as well as the controllers. Starting brokers and tools with `--zookeeper` begin with this request.
  */
+import { spanText } from '../../base/duration.ts';
+import { EXIT } from '../../base/kts-error.ts';
+import { CommandError } from '../../cli/command-error.ts';
 import type { Address } from '../../network/address.ts';
 import { describeController, EndpointType } from '../../network/client/describe-controller.ts';
+import { LinkError } from '../../network/client/link.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
+import { Deadline } from '../../runtime/scheduling/deadline.ts';
 import { Operation } from '../../security/authorizer/acl.ts';
+import { joinAddresses } from './addresses.ts';
 
 export interface EnsembleBroker {
   readonly id: number;
@@ -26,13 +32,46 @@ export interface EnsembleView {
   readonly registered: readonly number[];
 }
 
-/** Returns the view from the first address that responds, or null if none does. */
-export async function ensembleView(servers: readonly Address[], runtime: Runtime): Promise<EnsembleView | null> {
+/** How long a command waits for a controller that is busy. */
+const BUSY_TIMEOUT_MS = 30_000;
+
+/**
+ * Returns the view from the first address that responds. Otherwise returns `silent` if a server accepted the connection
+ * but did not respond in time, and null if no address has a controller.
+ */
+export async function probeEnsemble(
+  servers: readonly Address[],
+  runtime: Runtime,
+): Promise<EnsembleView | 'silent' | null> {
+  let isSilent = false;
   for (const address of servers) {
-    const view = await viewOf(address, runtime).catch(() => null);
-    if (view !== null) return view;
+    try {
+      const view = await viewOf(address, runtime);
+      if (view !== null) return view;
+    } catch (error) {
+      isSilent ||= error instanceof LinkError && error.isTimeout;
+    }
   }
-  return null;
+  return isSilent ? 'silent' : null;
+}
+
+export function controllerTimeout(servers: readonly Address[], timeoutMs: number): CommandError {
+  const subject = `the controller at ${joinAddresses(servers)}`;
+  return new CommandError(`timed out after ${spanText(timeoutMs)} waiting for a response from ${subject}`, {
+    stage: 'run',
+    exitCode: EXIT.unreachable,
+    hint: 'the port accepts connections; check whether its process is paused or overloaded, and try again',
+  });
+}
+
+/** Like `probeEnsemble`, but waits for a silent server, and throws if it stays silent. */
+export async function ensembleView(servers: readonly Address[], runtime: Runtime): Promise<EnsembleView | null> {
+  const deadline = new Deadline(runtime, BUSY_TIMEOUT_MS);
+  do {
+    const view = await probeEnsemble(servers, runtime);
+    if (view !== 'silent') return view;
+  } while (!deadline.passed);
+  throw controllerTimeout(servers, BUSY_TIMEOUT_MS);
 }
 
 async function viewOf(address: Address, runtime: Runtime): Promise<EnsembleView | null> {

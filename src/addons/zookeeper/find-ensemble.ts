@@ -9,7 +9,7 @@ import { pause } from '../../runtime/scheduling/deadline.ts';
 import { FIRST_GENERATED_ID, NEXT_BROKER_ID_WORD } from '../../server/ensemble/broker-ids.ts';
 import { EPHEMERAL_KEY } from '../../server/ensemble/four-letter-words.ts';
 import { FIRST_ENSEMBLE_ID } from './config/zoo-config.ts';
-import { type EnsembleView, ensembleView } from './ensemble-view.ts';
+import { type EnsembleView, probeEnsemble } from './ensemble-view.ts';
 import { isFromKts, sendFourLetterWord } from './four-letter-client.ts';
 
 const DEFAULT_CONNECTION_TIMEOUT_MS = 18_000;
@@ -32,13 +32,13 @@ export interface EnsembleService extends EnsembleView {
 /**
  * Waits for the ZooKeeper service of a compose file, which may run kts, still run ZooKeeper, or have been removed.
  * Only the first server counts until the timeout: some files list independent servers, and all brokers must choose the
- * same one.
+ * same one. A `silent` server accepts connections but has not responded, so it is not known which program it runs.
  */
 export async function findEnsembleService(
   servers: readonly HostAndPort[],
   { timeoutMs, mayBeRemoved }: { readonly timeoutMs: number; readonly mayBeRemoved: boolean },
   runtime: Runtime,
-): Promise<EnsembleService | 'zookeeper' | 'absent'> {
+): Promise<EnsembleService | 'zookeeper' | 'silent' | 'absent'> {
   const [first] = servers;
   if (first === undefined) return 'absent';
   // Any port will do for this test. Binding ZooKeeper's own could make a starting controller fail.
@@ -54,22 +54,26 @@ export async function findEnsembleService(
     if ((isAbsent && mayBeRemoved) || waitedMs >= timeoutMs) break;
     await pause(runtime, WAIT_STEP_MS);
   }
+  let isSilent = false;
   for (const server of servers) {
     const found = await probe(server, runtime);
     if (typeof found !== 'string') return found;
+    isSilent ||= found === 'silent';
   }
-  return 'absent';
+  return isSilent ? 'silent' : 'absent';
 }
 
 /** A server counts as found only after it has also reported whether it has a volume. */
 async function probe(
   server: HostAndPort,
   runtime: Runtime,
-): Promise<EnsembleService | 'zookeeper' | 'starting' | 'absent'> {
+): Promise<EnsembleService | 'zookeeper' | 'starting' | 'silent' | 'absent'> {
   const response = await sendFourLetterWord(server, 'envi', runtime);
+  if (response === null) return 'silent';
   if (response === '') return 'absent';
   if (!isFromKts(response)) return 'zookeeper';
-  const view = await ensembleView([server], runtime);
+  const view = await probeEnsemble([server], runtime);
+  if (view === 'silent') return view;
   return view === null ? 'starting' : { ...view, isEphemeral: response.includes(`${EPHEMERAL_KEY}=true`) };
 }
 

@@ -5,23 +5,30 @@ import type { Runtime } from '../../runtime/runtime.ts';
 const TIMEOUT_MS = 2_000;
 const MAX_RESPONSE_LENGTH = 16_384;
 
-/** Returns the response, which is empty if the server is unreachable or does not know the word. */
-export async function sendFourLetterWord({ host, port }: Address, word: string, runtime: Runtime): Promise<string> {
+/**
+ * Returns the response, which is empty if the server is unreachable or does not know the word. Returns null if the
+ * server accepted the connection but sent nothing in time.
+ */
+export async function sendFourLetterWord(
+  { host, port }: Address,
+  word: string,
+  runtime: Runtime,
+): Promise<string | null> {
   const connection = await runtime.sockets.connect({ host, port, timeoutMs: TIMEOUT_MS }).catch(() => undefined);
   if (connection === undefined) return '';
-  const ended = Promise.withResolvers<void>();
-  const timer = runtime.timers.after(TIMEOUT_MS, ended.resolve);
+  const ended = Promise.withResolvers<'late' | undefined>();
+  const timer = runtime.timers.after(TIMEOUT_MS, () => ended.resolve('late'));
   let response = '';
-  connection.onClose(() => ended.resolve());
+  connection.onClose(() => ended.resolve(undefined));
   connection.onData((bytes) => {
     response += bytes.toString('latin1');
-    if (response.length > MAX_RESPONSE_LENGTH) ended.resolve();
+    if (response.length > MAX_RESPONSE_LENGTH) ended.resolve(undefined);
   });
   connection.write(Buffer.from(word));
-  await ended.promise;
+  const isLate = (await ended.promise) === 'late';
   timer.cancel();
   connection.destroy();
-  return response;
+  return isLate && response === '' ? null : response;
 }
 
 /** Whether a response to `envi` or `srvr` has the version of a kts controller. */

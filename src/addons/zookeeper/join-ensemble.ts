@@ -17,7 +17,7 @@ import { checkAccessSettings } from './config/access-settings.ts';
 import { brokerFromZookeeper, givenId } from './config/broker-properties.ts';
 import { isSecured, securesZookeeper } from './config/container.ts';
 import { CONNECT } from './config/copied-properties.ts';
-import type { EnsembleView } from './ensemble-view.ts';
+import { controllerTimeout, type EnsembleView } from './ensemble-view.ts';
 import { connectionTimeoutMs, findEnsembleService, generateBrokerId } from './find-ensemble.ts';
 import { checkSameCluster, storedIdentity, wasItsOwnController } from './log-directories.ts';
 
@@ -56,10 +56,14 @@ export async function joinEnsemble(
     const mayBeRemoved = !needsPeers && !given.has('zookeeper.connection.timeout.ms');
     const found = await findEnsembleService(servers, { timeoutMs: connectionTimeoutMs(given), mayBeRemoved }, runtime);
     if (found === 'zookeeper') return alone(`${where} is not a kts controller`, 'give that service the kts image too');
+    // The server may be a busy controller, from which a cluster of its own would separate this broker for good.
+    if (found === 'silent') throw controllerTimeout(servers, connectionTimeoutMs(given));
     if (found === 'absent') {
       const [reason, hint] = [
         `no controller responds at ${where}`,
-        'run the kts image there with ZOOKEEPER_CLIENT_PORT set',
+        env['ZOOKEEPER_CLIENT_PORT']
+          ? 'run the kts image there; if that service has the variables of both ZooKeeper and the broker, give it the command zookeeper-server-start'
+          : 'run the kts image there with ZOOKEEPER_CLIENT_PORT set',
       ];
       // Formatting the directory now would separate this broker from the others for good.
       if (needsPeers) throw new KtsError(reason, { hint, exitCode: EXIT.unreachable });

@@ -30,7 +30,7 @@ import {
 } from './config/broker-properties.ts';
 import { tidyOldProperties } from './config/copied-properties.ts';
 import { type EnsembleFile, readZooConfig, separateDirectory } from './config/zoo-config.ts';
-import { type EnsembleView, ensembleView } from './ensemble-view.ts';
+import { controllerTimeout, type EnsembleView, probeEnsemble } from './ensemble-view.ts';
 import { connectionTimeoutMs, FIRST_WAIT_MS, generateBrokerId, WAIT_STEP_MS } from './find-ensemble.ts';
 import { checkSameCluster, prepareEmptyDirectories, storedIdentity, wasItsOwnController } from './log-directories.ts';
 
@@ -61,7 +61,10 @@ export async function prepareBroker(given: Properties, runtime: Runtime, logger:
     stored === null ? null : wasItsOwnController(guess, stored, runtime.files),
   );
   const view = own === null && stored === null ? await waitForEnsemble(servers, properties, runtime, logger) : null;
-  if (own === null && stored !== null) checkSameCluster(guess, stored, await ensembleView(servers, runtime));
+  if (own === null && stored !== null) {
+    const view = await probeEnsemble(servers, runtime);
+    checkSameCluster(guess, stored, view === 'silent' ? null : view);
+  }
   const id = givenId(properties) ?? String(stored?.nodeId ?? (await generateBrokerId(servers, view, runtime)));
   const broken = brokenId(properties);
   if (broken !== undefined) logger.warn(`${broken} is not a valid id; using node.id=${id}`);
@@ -159,9 +162,10 @@ async function waitForEnsemble(
 ): Promise<EnsembleView> {
   const giveUpAt = runtime.clock.monotonicMs() + connectionTimeoutMs(properties);
   for (let hasLogged = false; ; hasLogged = true) {
-    const view = await ensembleView(servers, runtime);
-    if (view !== null) return view;
+    const view = await probeEnsemble(servers, runtime);
+    if (view !== null && view !== 'silent') return view;
     if (runtime.clock.monotonicMs() >= giveUpAt) {
+      if (view === 'silent') throw controllerTimeout(servers, connectionTimeoutMs(properties));
       const others = await listening(servers, runtime);
       throw new KtsError(`Timed out waiting for connection to the controllers at ${joinAddresses(servers)}.`, {
         hint:

@@ -47,8 +47,9 @@ export function withoutZookeeper(command: string, argv: readonly string[]): stri
 }
 
 /**
- * Replaces `--zookeeper` with the address of the cluster, and translates any other legacy options. If no controller
- * responds, it throws in default mode and returns undefined in strict mode, where Kafka's own error is printed.
+ * Replaces `--zookeeper` with the address of the cluster, and translates any other legacy options. If the address
+ * has no controller, it throws in default mode and returns undefined in strict mode, where Kafka's own error is printed.
+ * A timeout throws in both modes.
  */
 export async function translateZookeeperOption(
   table: ToolTable,

@@ -72,8 +72,11 @@ export async function ensureStateTopic(
     const { errorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, partitions = [] } = topics[0] ?? {};
     if (errorCode === ErrorCode.NONE) return { partitions: partitions.length, isNew: isNew === true };
     const isMissing = errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-    if (deadline.passed || !(isMissing || errorCode === ErrorCode.LEADER_NOT_AVAILABLE))
-      throw toKafkaError(errorCode, `cannot use the topic ${name}: ${errorText(errorCode)}`, { topic: name });
+    const isPending = isMissing || errorCode === ErrorCode.LEADER_NOT_AVAILABLE;
+    if (deadline.passed || !isPending) {
+      const problem = isPending ? 'timed out waiting for' : 'cannot use';
+      throw toKafkaError(errorCode, `${problem} the topic ${name}: ${errorText(errorCode)}`, { topic: name });
+    }
     const hosts = maxReplicationFactor(brokers.map((broker) => ({ ...broker, id: broker.nodeId })));
     // A broker that is starting responds before it has registered.
     if (isMissing && isNew === undefined && hosts > 0) isNew = await create(cluster, topic, hosts);

@@ -52,8 +52,8 @@ export async function* readCommitted(
     for (let deadline = cluster.deadline(); unread[0] !== undefined; unread = unread.filter(isBeforeEnd)) {
       signal?.throwIfAborted();
       if (deadline.passed) {
-        const problem = `${topic}-${unread[0].partition} cannot be read from offset ${unread[0].offset}`;
-        throw toKafkaError(ErrorCode.REQUEST_TIMED_OUT, `${problem}, because it is offline or has an open transaction`);
+        const problem = `timed out reading ${topic}-${unread[0].partition} from offset ${unread[0].offset}`;
+        throw toKafkaError(ErrorCode.REQUEST_TIMED_OUT, `${problem}; it may be offline or have an open transaction`);
       }
       const records = (await consumer.poll(POLL_MS)).filter(isBeforeEnd);
       if (records.length > 0) yield records;

@@ -233,7 +233,11 @@ export default class Balance extends Command<Outcome> {
 
   #reportRemains(result: BalanceResult, planned: number, isAborted: boolean): void {
     const { outcome, finished, notElected, stillThrottled } = result;
-    if (outcome === 'cancelled' && !isAborted) report(this.context, 'another client has cancelled the moves');
+    if (outcome === 'cancelled' && !isAborted)
+      report(
+        this.context,
+        'timed out waiting for the brokers to report the planned replicas; another client may have cancelled the moves',
+      );
     if (outcome === 'balanced' && finished < planned)
       report(this.context, `skipped ${counted(planned - finished, 'deleted partition')}`);
     if (notElected.length > 0) {

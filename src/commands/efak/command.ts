@@ -4,6 +4,7 @@
  */
 import { basename, join, resolve } from 'node:path';
 import { failureWithHint } from '../../addons/zookeeper/strict-failure.ts';
+import { spanText } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { Command } from '../../cli/command.ts';
 import { CommandError, usageError } from '../../cli/command-error.ts';
@@ -84,13 +85,17 @@ export default class Efak extends Command<void> {
     ];
     const pid = startDetached(args, { argv0: 'node', outputFile: this.#logFile, env: { ...env, KTS_STRICT: '' } });
     const isAlive = () => ownProcesses().some((other) => other.pid === pid);
-    await this.#until(START_TIMEOUT_MS, () => ADDRESS_LINE.test(this.#output()) || !isAlive());
+    const isInTime = await this.#until(START_TIMEOUT_MS, () => ADDRESS_LINE.test(this.#output()) || !isAlive());
     const text = this.#output();
     output.err(text.replace(ADDRESS_LINE, ''));
     const url = ADDRESS_LINE.exec(text)?.[1];
     if (url !== undefined) return this.print(`The dashboard has started at ${url} (pid ${pid}).`);
     terminate(pid);
-    throw new CommandError('the dashboard did not start', { stage: 'start', hint: `its log is ${this.#logFile}` });
+    const limit = isInTime ? '' : ` within ${spanText(START_TIMEOUT_MS)}, and was stopped`;
+    throw new CommandError(`the dashboard did not start${limit}`, {
+      stage: 'start',
+      hint: `its log is ${this.#logFile}`,
+    });
   }
 
   async #stop(): Promise<void> {

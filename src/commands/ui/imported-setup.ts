@@ -72,13 +72,15 @@ export function brokerFinder(
 ): () => Promise<string> {
   let logged = '';
   return async () => {
-    const { ensembleView } = await import('../../addons/zookeeper/ensemble-view.ts');
-    const view = await ensembleView(parseZookeeperConnect(servers).servers, runtime);
-    if (view !== null && view.brokers.length > 0) return joinAddresses(view.brokers);
+    const { probeEnsemble } = await import('../../addons/zookeeper/ensemble-view.ts');
+    const view = await probeEnsemble(parseZookeeperConnect(servers).servers, runtime);
+    if (view !== null && view !== 'silent' && view.brokers.length > 0) return joinAddresses(view.brokers);
     const [problem, hint] =
       view === null
         ? [`no kts controller lists the brokers at ${servers}`, `for Apache Kafka or a secured controller, ${remedy}`]
-        : [`the controller at ${servers} has no running broker`, 'start a broker'];
+        : view === 'silent'
+          ? [`the request to the controller at ${servers} timed out`, 'check whether it is paused or overloaded']
+          : [`the controller at ${servers} has no running broker`, 'start a broker'];
     if (problem !== logged) log(`cluster '${name}': ${problem}; ${hint}`);
     logged = problem;
     throw new KtsError(problem, { hint, exitCode: EXIT.unreachable });

@@ -4,6 +4,8 @@ import { failureWithHint } from '../../addons/zookeeper/strict-failure.ts';
 import { Command } from '../../cli/command.ts';
 import { CommandError, usageError } from '../../cli/command-error.ts';
 import { logDirectory } from '../../cli/data-directory.ts';
+import { listInJps } from '../../cli/nodes/jps-entry.ts';
+import { needsJpsEntry } from '../../cli/nodes/server-record.ts';
 import { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import { EnsembleMember, LOOPBACK, zooConfigPath } from '../../commands/zk-server/ensemble-member.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
@@ -59,6 +61,9 @@ export default class ZkServer extends Command<void> {
 
   async #foreground(config: string): Promise<void> {
     const { default: ServerStart } = await import('../zookeeper-server-start/command.ts');
+    const { env } = this.context;
+    const { name } = ServerStart.table;
+    if (needsJpsEntry(name, [], env, nodeProcesses.platform)) listInJps(name, [config], env);
     const node = new ServerStart(this.context, new ParsedOptions([], new Map(), [config]));
     await node.run();
     this.exitCode = node.exitCode;
@@ -95,8 +100,11 @@ export default class ZkServer extends Command<void> {
     const address = member.clientAddress === LOOPBACK ? 'localhost' : member.clientAddress;
     this.context.output.err(`Client port found: ${member.clientPort}. Client address: ${address}.\n`);
     const mode = await member.mode();
-    this.print(mode === null ? 'Error contacting service. It is probably not running.' : `Mode: ${mode}`);
-    if (mode === null) this.exitCode = 1;
+    if (mode !== null && mode !== 'silent') return this.print(`Mode: ${mode}`);
+    // Scripts search for ZooKeeper's line, so it is printed after a timeout too.
+    this.print('Error contacting service. It is probably not running.');
+    if (mode === 'silent') this.report('the port accepts connections, but the request timed out; try again');
+    this.exitCode = 1;
   }
 
   /** Prints at once, without a line break. */

@@ -6,6 +6,7 @@ import { dirname, join, resolve } from 'node:path';
 import { readZooConfig } from '../../addons/zookeeper/config/zoo-config.ts';
 import { ENSEMBLE_CLASS, ensembleMembers } from '../../addons/zookeeper/ensemble-processes.ts';
 import { isFromKts, sendFourLetterWord } from '../../addons/zookeeper/four-letter-client.ts';
+import { spanText } from '../../base/duration.ts';
 import { causeWithHint } from '../../cli/nodes/reporting-start.ts';
 import { kill, ownProcesses, terminate } from '../../runtime/node/node-children.ts';
 import { WatchedStart } from '../../runtime/node/watched-start.ts';
@@ -84,7 +85,9 @@ export class EnsembleMember {
     });
     const report = start.finish();
     if (report?.state === 'failed') return causeWithHint({ hint: `see ${outputFile}`, ...report });
-    return started ? null : `see ${outputFile} for the cause`;
+    if (started) return null;
+    if (started === false) return `see ${outputFile} for the cause`;
+    return `timed out after ${spanText(START_TIMEOUT_MS)}; process ${start.pid} is still starting, see ${outputFile}`;
   }
 
   /** Removes the pid file of a process that was killed. */
@@ -98,14 +101,15 @@ export class EnsembleMember {
     const ended = await this.#until(STOP_TIMEOUT_MS, async () => (this.pid === null ? true : null));
     if (!ended) kill(pid);
     this.forget();
-    return ended;
+    return ended === true;
   }
 
-  /** Returns null if the member does not respond or its ensemble has no leader. */
-  async mode(): Promise<MemberMode | null> {
+  /** Returns null if the member is not running or its ensemble has no leader, and `silent` after a timeout. */
+  async mode(): Promise<MemberMode | 'silent' | null> {
     const { runtime } = this.#options;
     const address = { host: this.clientAddress, port: this.clientPort };
     const response = await sendFourLetterWord(address, 'srvr', runtime);
+    if (response === null) return 'silent';
     const mode = /^Mode: (\w+)$/m.exec(response)?.[1] as MemberMode | undefined;
     return mode !== undefined && isFromKts(response) ? mode : null;
   }
@@ -120,8 +124,8 @@ export class EnsembleMember {
     }
   }
 
-  /** Repeats `check` until it returns a result other than null. Returns false on timeout. */
-  async #until(timeoutMs: number, check: () => Promise<boolean | null>): Promise<boolean> {
+  /** Repeats `check` until it returns a result other than null. Returns null on timeout. */
+  async #until(timeoutMs: number, check: () => Promise<boolean | null>): Promise<boolean | null> {
     const { runtime } = this.#options;
     const deadline = new Deadline(runtime, timeoutMs);
     while (!deadline.passed) {
@@ -129,7 +133,7 @@ export class EnsembleMember {
       if (result !== null) return result;
       await pause(runtime, STEP_MS);
     }
-    return false;
+    return null;
   }
 }
 

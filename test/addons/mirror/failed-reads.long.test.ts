@@ -80,7 +80,9 @@ describe('a takeover from MirrorMaker', () => {
     const stored = new MirroredPartition(new MirrorState(), ORDERS, OffsetMap.startingAt(1, 1), 1);
     stored.inherited = { source: 1, target: 1 };
     await expect(findInherited(source.connect(), target.connect(), stored, 0)).rejects.toThrow('before the takeover');
-    await expect(firstRecord(impatientClient(), ORDERS, 0, 1)).rejects.toThrow('cannot be read from offset 0');
+    await expect(firstRecord(impatientClient(), ORDERS, 0, 1)).rejects.toThrow(
+      'timed out reading orders-0 from offset 0',
+    );
     await producer.abortTransaction();
   });
 });

@@ -35,10 +35,10 @@ export interface SessionOptions {
   readonly maxRecordBytes: number;
 }
 
-/** A topic does not exist, and the brokers do not create it. */
+/** A topic does not exist, and the brokers have not created it in time. They may be slow, or create no topics. */
 export class MissingTopicError extends KtsError {
   constructor(topic: string) {
-    super(`topic ${topic} does not exist`, {
+    super(`topic ${topic} does not exist, and was not created automatically within ${AUTO_CREATE_MS / 1000} s`, {
       hint: `create it with: kts topics --create --topic ${topic}`,
       exitCode: EXIT.notFound,
     });

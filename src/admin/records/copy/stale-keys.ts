@@ -57,7 +57,10 @@ async function visitKeys(
       },
       onIdle: () => {
         if (!deadline.passed) return;
-        throw toKafkaError(ErrorCode.REQUEST_TIMED_OUT, `${name} has an offline partition or an open transaction`);
+        throw toKafkaError(
+          ErrorCode.REQUEST_TIMED_OUT,
+          `timed out reading ${name}; it may have an offline partition or an open transaction`,
+        );
       },
       acceptsBatch: (records, at) => {
         writer = isTransactionalAt(records, at) ? producerIdAt(records, at) : undefined;

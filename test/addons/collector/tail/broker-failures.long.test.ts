@@ -92,5 +92,7 @@ it('takes no lines for a topic that the brokers do not create', async () => {
   const client = connect();
   vi.spyOn(client, 'deadline').mockImplementation((ms = 60_000) => new Deadline(nodeRuntime, ms === 3_000 ? 0 : ms));
   await cluster.addFault({ api: 'Metadata', topic: 'logs', error: 'UNKNOWN_TOPIC_OR_PARTITION' });
-  await expect(plainSession(client).openTopic('logs')).rejects.toThrow('topic logs does not exist');
+  await expect(plainSession(client).openTopic('logs')).rejects.toThrow(
+    'topic logs does not exist, and was not created automatically within 3 s',
+  );
 });

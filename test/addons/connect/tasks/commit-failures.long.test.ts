@@ -228,7 +228,7 @@ it('does not skip the records of a missing topic, even if the source tolerates e
   await eventually(() => {
     runtime.skip(200);
     return host.log.join();
-  }).toContain('the topic orders does not exist');
+  }).toContain('the topic orders does not exist, and was not created automatically within 10 s');
   await task.stop();
   expect([source.committed, await host.offsets.read('source')]).toEqual([[], []]);
 });

@@ -129,7 +129,7 @@ export class BatchSender {
     const options = { timeoutMs: AUTO_CREATE_TIMEOUT_MS, create: true };
     if (!(await pollTopics(this.#producer.cluster, [topic], isUnknownTopic, options))) {
       throw new RetriableError(
-        `the topic ${topic} does not exist and the brokers do not create it; create it, or set topic.creation.default.partitions and topic.creation.default.replication.factor`,
+        `the topic ${topic} does not exist, and was not created automatically within ${AUTO_CREATE_TIMEOUT_MS / 1000} s; create it, or set topic.creation.default.partitions and topic.creation.default.replication.factor`,
       );
     }
     await this.#producer.partitionsOf(topic);
