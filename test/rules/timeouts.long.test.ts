@@ -10,7 +10,7 @@ import { countStaleKeys } from '../../src/admin/records/copy/stale-keys.ts';
 import { ensureStateTopic } from '../../src/admin/state-topic/prepare.ts';
 import { SILENT_LOGGER } from '../../src/base/logger.ts';
 import { ClusterClient } from '../../src/client/cluster/cluster-client.ts';
-import { brokerFinder } from '../../src/commands/ui/imported-setup.ts';
+import { brokerFinder, type ImportedCluster } from '../../src/commands/ui/imported-setup.ts';
 import { containerConfig } from '../../src/config/sources/container-environment.ts';
 import { startCluster } from '../../src/entry/testing.ts';
 import { kill } from '../../src/runtime/node/node-children.ts';
@@ -70,13 +70,15 @@ describe('a controller that accepts connections but does not respond', () => {
 
   it("does not make a container's broker form a cluster of its own", async () => {
     const env = { KAFKA_BROKER_ID: '1', KAFKA_ZOOKEEPER_CONNECT: address };
-    const container = containerConfig(env, { files: runtime.files });
+    const container = containerConfig(env, { files: runtime.files }) ?? expect.unreachable();
     const options = { dataDirectory: path.join(root, 'b'), overrides: new Map() };
     await expect(joinEnsemble(commandContext({ env, runtime }), container, options)).rejects.toThrow(TIMED_OUT);
   });
 
   it('is reported as a timeout by the dashboard and by zkServer.sh status', async () => {
-    await expect(brokerFinder({ name: 'a', servers: address }, '', runtime, () => {})()).rejects.toThrow('timed out');
+    await expect(
+      brokerFinder({ name: 'a', servers: address } as ImportedCluster, '', runtime, () => {})(),
+    ).rejects.toThrow('timed out');
     const file = path.join(root, 'silent.cfg');
     fs.writeFileSync(file, `dataDir=${root}/zk\nclientPort=${silent.port}\n`);
     const run = await runTool(['zk-server', 'status', file], { runtime });

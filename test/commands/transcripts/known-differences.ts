@@ -14,6 +14,7 @@ export const ELSEWHERE: Readonly<Record<string, string>> = {
 export const DIFFERENT: Readonly<Record<string, string>> = {
   'legacy-zookeeper': "Kafka's message, followed by the equivalent current command",
   'legacy-authorizer-properties': "Kafka's message, followed by the equivalent current command",
+  'legacy-formatter-class': "Kafka's message, followed by the current class",
   'legacy-broker-list': 'still works, with one hint on stderr',
   'legacy-new-consumer': 'still works, with one hint on stderr',
   'offsets-formatter': 'fewer commits: an unchanged offset is not committed again',
