@@ -45,8 +45,8 @@ export function Quorum({ state: { quorum, nodes } }: Snapshot): VNode | null {
             { label: text.epoch, cell: ({ epoch }) => epoch },
             { label: text.knownLeader, cell: ({ leader }) => leader ?? '–' },
             { label: text.votedFor, cell: ({ votedFor }) => votedFor ?? '–' },
-            { label: text.logEndOffset, cell: ({ logEndOffset }) => logEndOffset },
-            { label: text.highWatermark, cell: ({ highWatermark }) => highWatermark ?? '–' },
+            { label: text.quorumColumns.logEndOffset, cell: ({ logEndOffset }) => logEndOffset },
+            { label: text.quorumColumns.highWatermark, cell: ({ highWatermark }) => highWatermark ?? '–' },
             { label: text.actions, cell: ({ id }) => <FaultButtons node={nodeOf(id)} /> },
           ]}
         />

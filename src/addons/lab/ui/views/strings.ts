@@ -95,6 +95,8 @@ const en = {
   actions: 'Actions',
   metadataLog: 'Metadata log',
   record: 'Record',
+  /** Without the abbreviations, for which the table has no room. */
+  quorumColumns: { logEndOffset: 'Log end offset', highWatermark: 'High watermark' },
   knownLeader: 'Last leader',
   roles:
     'An observer copies the log but does not vote. A prospective controller is checking whether it could win an election.',
@@ -188,6 +190,7 @@ const zh: typeof en = {
   actions: '操作',
   metadataLog: '元数据日志',
   record: '记录',
+  quorumColumns: { logEndOffset: '日志末端偏移量', highWatermark: '高水位' },
   knownLeader: '已知 Leader',
   roles: 'observer 只复制日志，不参与投票。prospective 表示控制器正在试探自己能否赢得选举。',
   uncommitted: '未提交',
