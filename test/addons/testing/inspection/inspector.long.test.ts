@@ -77,7 +77,9 @@ it.each(['killBroker', 'stopBroker'] as const)('shows transactions and their mar
   const files = filesOf(topic, { broker: 1, lookupTimestamp: 0 });
   await cluster[topic](1);
   expect(outcomes()).toBe(expected);
-  expect(filesOf(topic, { broker: 1, lookupTimestamp: 0 })).toEqual({ ...files, state: 'stopped' });
+  // Only a clean stop flushes the log.
+  const recoveryPoint = topic === 'stopBroker' ? 7 : 0;
+  expect(filesOf(topic, { broker: 1, lookupTimestamp: 0 })).toEqual({ ...files, state: 'stopped', recoveryPoint });
   expect(views.quorum({ node: 1 }).records).toHaveLength(20);
   await cluster.restartBroker(1);
 });
