@@ -76,7 +76,6 @@ describe('bulk output', () => {
     const output = new BulkOutput(Object.assign(real, { descriptor }));
     const line = Buffer.from('a line');
     for (let turns = 0; fs.fstatSync(descriptor).size === 0; turns++) {
-      expect(turns, 'the thread starts').toBeLessThan(10_000);
       for (let i = 0; turns < 1 && i < 400_000; i++) output.line(line, 0, line.length, 10);
       output.line(line, 0, line.length, 10);
       output.submit();

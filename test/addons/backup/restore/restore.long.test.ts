@@ -192,7 +192,11 @@ it('commits no offsets if the cluster has lost acknowledged records', async () =
   await source.commit('billing', 1);
   await backUp();
   const fault = await target.cluster.addFault({ api: 'ListOffsets', error: 'NOT_LEADER_OR_FOLLOWER' });
-  const failing = rejects(restore(), 6, 'orders-0 has lost records, and ends at offset 0 instead of 2');
+  // A retry between the deletion and the creation finds no topic, and otherwise an empty one.
+  const failing = expect(restore()).rejects.toMatchObject({
+    exitCode: 6,
+    message: expect.stringMatching(/^the restore is incomplete.*orders/s),
+  });
   await fault.wait();
   await deleteTopics(target.connect(), ['orders']);
   await target.cluster.createTopics({ orders: {} });
