@@ -11,6 +11,9 @@ const READABLE_WIDTH = 16;
 /** Matches topics, ids, addresses, paths and times. */
 const NAME = /^[\w.:/@+*-]{1,255}$/;
 
+/** Matches short runs of ASCII between spaces, and the words within longer runs, such as JSON. */
+const WORDS = /(?<!\S)[!-~]{1,20}(?!\S)|"?(?<![a-zA-Z])[a-zA-Z]{1,20}(?![a-zA-Z])/g;
+
 export type Texts = readonly (readonly string[])[];
 
 /** A name is never broken, so that it can be copied. */
@@ -45,12 +48,18 @@ function longestNameIn(text: string): number {
   return text.split(' ').reduce((most, word) => Math.max(most, isName(word) ? word.length : 0), 0);
 }
 
-/** `minimum` keeps numbers and heading words unbroken. `preferred` also keeps names in the column. */
+/** A name that does not fit is moved out of its column, so only the words of other cells need room. */
+function widestWordIn(text: string): number {
+  return isName(text) ? 0 : (text.match(WORDS) ?? []).reduce((most, word) => Math.max(most, word.length), 0);
+}
+
+/** `minimum` keeps numbers and words unbroken. `preferred` also keeps names in the column. */
 function limitsOf({ head, right }: Column, texts: Texts, at: number) {
   const width = widest(texts, at, 0);
   const cells = texts.map((row) => row[at] as string).filter((text) => text !== '' && text !== '-');
   const isNumber = right || cells.every((text) => /^[\d.-]+$/.test(text));
-  const minimum = Math.max(1, longestWord(head), isNumber ? width : Math.min(width, MIN_WIDTH));
+  const least = isNumber ? width : cells.reduce((most, text) => Math.max(most, widestWordIn(text)), MIN_WIDTH);
+  const minimum = Math.max(1, longestWord(head), Math.min(width, least));
   const longestName = cells.reduce((most, text) => Math.max(most, longestNameIn(text)), 0);
   const shortestName = cells.reduce((least, text) => Math.min(least, isName(text) ? text.length : 0), width);
   return { minimum, shortestName, preferred: Math.max(minimum, longestName, Math.min(width, READABLE_WIDTH)) };

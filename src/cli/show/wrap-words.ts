@@ -18,7 +18,15 @@ export function wrapWords(text: string, columns: number): string[] {
   return lines;
 }
 
-/** Breaks a word after a comma if there is one near the end of the line, and otherwise between any two characters. */
+/** Returns where to end a full line: after a comma near its end, or else before the word that `next` continues. */
+function breakPosition(line: string, next: string): number {
+  const afterComma = line.lastIndexOf(',') + 1;
+  if (afterComma > line.length / 2) return afterComma;
+  const wordStart = /[a-zA-Z]/.test(next) ? line.search(/"?[a-zA-Z]{0,19}$/) : -1;
+  return wordStart > 0 && !/[a-zA-Z]/.test(line[wordStart - 1] as string) ? wordStart : line.length;
+}
+
+/** Breaks text without spaces, such as JSON or a Chinese sentence. */
 function breakWord(word: string, columns: number): string[] {
   const lines: string[] = [];
   let line = '';
@@ -26,8 +34,7 @@ function breakWord(word: string, columns: number): string[] {
   for (const character of word) {
     const width = displayWidth(character);
     if (used + width > columns) {
-      const afterComma = line.lastIndexOf(',') + 1;
-      const end = afterComma > line.length / 2 ? afterComma : line.length;
+      const end = breakPosition(line, character);
       lines.push(line.slice(0, end));
       line = line.slice(end);
       used = displayWidth(line);
