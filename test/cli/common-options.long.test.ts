@@ -41,6 +41,15 @@ const RULES: readonly Rule[] = [
   { options: ['--help', '-h', '--version', '--debug'], appliesTo: () => true },
   { options: ['--where'], appliesTo: ({ has }) => has('--from') || has('--grep') },
   { options: ['-b'], appliesTo: ({ has }) => has('--bootstrap-server') },
+  { options: ['-t'], appliesTo: ({ has }) => has('--topic') },
+  { options: ['-g'], appliesTo: ({ has }) => has('--group') },
+  { options: ['-n'], appliesTo: ({ has }) => ['--max-messages', '--num-records', '--max-count', '--lines'].some(has) },
+  {
+    options: ['-p'],
+    appliesTo: ({ has }) => has('--partition') || has('--partitions'),
+    exceptions: each('--partitions is a switch', 'lag'),
+  },
+  { options: ['-o'], appliesTo: ({ has }) => has('--output'), exceptions: each('--output names a topic', 'chaos') },
   { options: ['--profile', '--command-config', '--command-property'], appliesTo: isClient, exceptions: NO_CLIENT },
   {
     options: ['--bootstrap-server'],
@@ -162,6 +171,28 @@ describe('the connection options take effect in', () => {
   });
 });
 
+describe('the option, the variable and the active profile select the cluster, in this order, in', () => {
+  const clients = ENTRIES.filter(({ name, has }) => has('--bootstrap-server') && !(name in NOT_RUN));
+  const config = { active: 'test', profiles: { test: { bootstrapServer: 'of-profile' } } };
+  const { runtime } = commandContext({ files: { '/home/kts/config.json': JSON.stringify(config) } });
+
+  it.each(clients.map(({ name }) => name))('%s', async (name) => {
+    const argv = [name, ARGUMENTS[name] ?? []].flat().join(' ').split(' ');
+    const run = async (env: NodeJS.ProcessEnv, ...more: string[]) =>
+      (
+        await runTool([...argv, ...more], {
+          runtime,
+          env: { XDG_CONFIG_HOME: '/home', XDG_DATA_HOME: '/home', ...env },
+        })
+      ).stderr;
+    // An address without a port is rejected by name.
+    const variable = { KTS_BOOTSTRAP_SERVER: 'of-variable' };
+    expect(await run({})).toMatch(/'of-profile'.*the active profile 'test'/);
+    expect(await run(variable)).toMatch(/'of-variable'.*KTS_BOOTSTRAP_SERVER/);
+    expect(await run(variable, '-b', 'of-option')).toContain("'of-option'");
+  });
+});
+
 describe('parsing', () => {
   it.each(['topics -h', 'server-start -h', 'tail t -h', 'storage --version', 'storage format --version'])(
     'accepts %s',
@@ -171,6 +202,8 @@ describe('parsing', () => {
   it.each([
     ['topics -h', 'h is not a recognized option'],
     ['topics --list --command-property a=b', 'command-property is not a recognized option'],
+    ['topics --list -t x', 't is not a recognized option'],
+    ['topics list --bootstrap-server h:1', 'exactly one action'],
     ['log-dirs --topic t', 'topic is not a recognized option'],
     ['storage --version', "unrecognized arguments: '--version'"],
     ['verifiable-consumer --group g', 'ambiguous option'],
@@ -191,6 +224,10 @@ describe('parsing', () => {
   it.each([
     ['tail t --max-messages 1', 'did you mean --lines?'],
     ['tail t --watch', 'did you mean --follow?'],
+    ['topics --list -topics', 'unknown option --topics'],
+    ['producer-perf-test -topic=x', "unrecognized arguments: '-topic=x'"],
+    ['console-consumer t -o beginning', 'use --from'],
+    ['topics -- list', 'action'],
     ['topics -host h', 'unknown option --host'],
     ['tail t --from-beginning --from 1h', '--from-beginning cannot be combined with --from 1h'],
     ['copy --topic a --topic b', '--topic was given more than once'],

@@ -111,13 +111,16 @@ it.each([
   ['grep missing orders', 'no matching records'],
   ['export empty', 'no records'],
 ])('%s reports its empty result only on a terminal', async (line, notice) => {
-  expect(await kts(line, { terminal })).toMatchObject({ stdout: '', stderr: `kts: ${notice}\n` });
+  expect(await kts(line, { terminal })).toMatchObject({
+    stdout: '',
+    stderr: expect.stringMatching(`^kts: using .*\nkts: ${notice}\n$`),
+  });
   expect((await kts(line)).stderr).toBe('');
 });
 
 it.each(['tail orders', 'tail orders -n 0', 'grep -q missing orders', 'acls --list --topic orders --json'])(
   '%s has no notice on a terminal',
-  async (line) => expect((await kts(line, { terminal })).stderr).toBe(''),
+  async (line) => expect((await kts(line, { terminal })).stderr).toMatch(/^kts: using .*\n$/),
 );
 
 describe('common options', () => {
@@ -186,7 +189,7 @@ describe('errors', () => {
   });
 
   it.each([
-    'topics list --command-property sasl.password=hunter2',
+    'topics show --command-property sasl.password=hunter2',
     'features --describe --command-property sasl.password=hunter2',
     'features describe --command-prop=sasl.password=hunter2',
     'consumer-groups --reset-offsets billing --from-file @/client --dry-run',

@@ -5,6 +5,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { shellWords } from '../../src/base/shell-words.ts';
+import { ALIASES } from '../../src/cli/oclif/aliases.ts';
 import { connect } from '../../src/entry/client.ts';
 import { startCluster } from '../../src/entry/testing.ts';
 import { untilMetadataApplied } from '../support/metadata-barrier.ts';
@@ -63,7 +64,8 @@ async function run(line: string): Promise<string> {
   const words = shellWords(command);
   const piped = { echo: `${words[1]}\n`, printf: words[1] }[words[0] as string];
   const stdin = file === undefined ? piped : FILE_CONTENT;
-  const { stdout, stderr, exitCode } = await runTool(words.slice(words.indexOf('kts') + 1), { env, stdin });
+  const [name = '', ...rest] = words.slice(words.indexOf('kts') + 1);
+  const { stdout, stderr, exitCode } = await runTool([...(ALIASES.get(name) ?? [name]), ...rest], { env, stdin });
   expect(exitCode, `${line}\n${stderr}`).toBe(0);
   await untilMetadataApplied(client.admin, cluster.bootstrapServers.split(','));
   return stdout + stderr;

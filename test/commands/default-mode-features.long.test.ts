@@ -13,7 +13,6 @@ import { watch } from '../../src/cli/show/watch.ts';
 import { candidates } from '../../src/commands/completion/candidates.ts';
 import { topicsTable } from '../../src/commands/topics/options.ts';
 import { type Broker, startBroker } from '../../src/entry/broker.ts';
-import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 import { commandContext, runTool, type ToolOptions } from '../support/run-tool.ts';
 
 const TERMINAL = { columns: 100, rows: 30 };
@@ -253,7 +252,7 @@ describe('a missing topic', () => {
   it('is prompted for on a terminal, and accepted by name, number or prefix', async () => {
     const ask = (stdin: string) => kts('console-consumer --to now --output text', { terminal: TERMINAL, stdin });
     const byNumber = await ask('1\n');
-    expect(byNumber.stderr).toMatch(/^ +1 {2}1st\n +2 {2}many\n +3 {2}orders\nTopic to read: /);
+    expect(byNumber.stderr).toMatch(/\n +1 {2}1st\n +2 {2}many\n +3 {2}orders\nTopic to read: /);
     expect(byNumber.stdout).toContain('值1');
     expect((await ask('ordrs\n1s\n')).stderr).toContain('no such topic; did you mean orders?');
     expect(await ask('')).toMatchObject({ exitCode: 2 });
@@ -329,17 +328,7 @@ describe('an unknown topic', () => {
 
 describe('completion', () => {
   const complete = async (...words: string[]) => {
-    const found = await candidates(
-      {
-        mode: 'default',
-        env,
-        output: undefined as never,
-        runtime: nodeRuntime,
-        input: undefined as never,
-        onStop: () => () => undefined,
-      },
-      words,
-    );
+    const found = await candidates(commandContext({ env }), words);
     return found.map(({ word }) => word);
   };
 

@@ -6,7 +6,7 @@ import { candidates } from '../../src/commands/completion/candidates.ts';
 import { type Broker, startBroker } from '../../src/entry/broker.ts';
 import { type Client, type ClientEvents, connect } from '../../src/entry/client.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
-import { runTool, type ToolOptions } from '../support/run-tool.ts';
+import { commandContext, runTool, type ToolOptions } from '../support/run-tool.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -314,7 +314,7 @@ describe('grep', () => {
 });
 
 it('completes topic names after the pattern', async () => {
-  const context = { env, runtime: nodeRuntime, mode: 'default' } as Parameters<typeof candidates>[0];
+  const context = commandContext({ env });
   const found = async (words: string[]) => (await candidates(context, words)).map(({ word }) => word);
   expect(await found(['grep', 'ord'])).toEqual([]);
   expect(await found(['grep', 'ord', 'ord'])).toEqual(['orders-eu', 'orders-us']);

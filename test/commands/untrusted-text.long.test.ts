@@ -100,6 +100,9 @@ describe('topics --delete on a terminal', () => {
     ['piped', 'piped.*', {}],
   ])('does not ask if the topics are %s', async (prefix, rest, options) => {
     await create(prefix);
-    expect(await kts(`topics --delete ${rest}`, options)).toMatchObject({ exitCode: 0, stderr: '' });
+    expect(await kts(`topics --delete ${rest}`, options)).toMatchObject({
+      exitCode: 0,
+      stderr: expect.not.stringContaining('?'),
+    });
   });
 });

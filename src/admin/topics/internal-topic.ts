@@ -3,6 +3,14 @@
 /** The metadata of tiered storage. Also defined beside its record schemas, which most commands must not load. */
 export const REMOTE_METADATA_TOPIC = '__remote_log_metadata';
 
+/** The topics in which the brokers keep their own state. */
+export const BROKER_STATE_TOPICS: readonly string[] = [
+  '__consumer_offsets',
+  REMOTE_METADATA_TOPIC,
+  '__share_group_state',
+  '__transaction_state',
+];
+
 /** MirrorMaker skips names with two leading underscores, so the silences stay in their cluster. */
 export const SILENCES_TOPIC: string = '__kts-silences';
 

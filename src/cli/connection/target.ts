@@ -12,16 +12,18 @@
  *
  * A profile's client properties usually hold credentials, so they are used only with that profile's own servers.
  */
+
 import type { AddressSource, CommandContext } from '../command.ts';
 import { MISSING_BOOTSTRAP, usageError } from '../command-error.ts';
 import { parsePairs, readPropertiesFile } from '../files/properties-file.ts';
+import type { Output } from '../output.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { type NamedProfile, type Profile, profileSource, selectedProfile } from './profiles.ts';
 
 type Properties = ReadonlyMap<string, string>;
 
 export const COMMAND_LINE = 'the command line';
-const DEFAULT_BOOTSTRAP = 'localhost:9092';
+export const DEFAULT_BOOTSTRAP = 'localhost:9092';
 const SERVERS_KEY = 'bootstrap.servers';
 /** --command-config and its deprecated names. */
 const FILE_OPTIONS = [
@@ -111,6 +113,21 @@ async function requestedServers(context: CommandContext, options?: ParsedOptions
   return variable ? { addresses: variable, origin: 'KTS_BOOTSTRAP_SERVER' } : undefined;
 }
 
+/** Returns the servers from sources 1 to 6, or undefined if the command is to use its default. */
+export async function selectedServers(context: CommandContext, options: ParsedOptions): Promise<Servers | undefined> {
+  return (await requestedServers(context, options)) ?? selectedProfileServers(context);
+}
+
+/** Each repetition of --watch has its own output. */
+const announced = new WeakSet<Output>();
+
+/** Tells a person at a terminal which cluster the command uses, for a cluster that the command line does not show. */
+export function announceCluster({ output }: CommandContext, cluster: string): void {
+  if (!output.outIsTerminal || announced.has(output)) return;
+  announced.add(output);
+  output.err(`kts: using ${cluster}\n`);
+}
+
 /** Returns the bootstrap servers. `strictMissing` is the message of Kafka's tool for a missing --bootstrap-server. */
 export async function bootstrapOf(
   context: CommandContext,
@@ -122,15 +139,19 @@ export async function bootstrapOf(
     if (given === undefined) throw usageError(strictMissing);
     return given;
   }
-  const servers = (await requestedServers(context, options)) ?? (await selectedProfileServers(context));
-  if (servers?.origin !== undefined) context.addressSources?.set(servers.addresses, servers);
+  const servers = await selectedServers(context, options);
+  if (servers?.origin !== undefined) {
+    context.addressSources?.set(servers.addresses, servers);
+    announceCluster(context, `${servers.addresses} from ${servers.origin}`);
+  }
   const addresses = servers?.addresses ?? context.localNode?.address ?? DEFAULT_BOOTSTRAP;
   const fallback = context.localNode === undefined ? 'the defaults' : 'the node in this container';
   context.debug?.setting(SERVERS_KEY, addresses, servers === undefined ? fallback : (servers.origin ?? COMMAND_LINE));
   return addresses;
 }
 
-function addressesOf(servers: string): string[] {
+/** Splits bootstrap servers into addresses in lower case, without their protocols. */
+export function addressesOf(servers: string): string[] {
   const addresses = servers.split(',').map((address) =>
     address
       .trim()

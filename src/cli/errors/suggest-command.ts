@@ -133,6 +133,8 @@ function withCorrectedAction(table: ToolTable, argv: readonly string[]): readonl
   }
   if (first.startsWith('-') || table.takesCommand) return undefined;
   const action = actionOf(table, first);
+  // The parser accepts this form, so the error has another cause.
+  if (table.actions?.includes(first === 'ls' ? 'list' : first)) return undefined;
   if (action !== undefined) return [`--${action}`, ...rest];
   const isGiven = argv.some((word) => word.startsWith('--') && Object.hasOwn(ACTIONS, plainName(word)));
   return first !== '' && !isGiven && optionNamed(table, 'describe') ? ['--describe', ...argv] : undefined;

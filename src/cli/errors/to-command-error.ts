@@ -56,7 +56,7 @@ function describeOptionError(error: OptionError, table: ToolTable): CommandError
     case 'unknown': {
       const { option } = error;
       const names = optionNames(table);
-      const longer = names.filter((name) => name.startsWith(option));
+      const longer = option.length > 1 ? names.filter((name) => name.startsWith(option)) : [];
       const synonym = SYNONYMS.find((group) => group.includes(option))?.find((name) => names.includes(name));
       const near = synonym ?? nearestWord(option, names) ?? (longer.length === 1 ? longer[0] : undefined);
       const typed = option.length === 1 ? `-${option}` : `--${option}`;

@@ -27,14 +27,22 @@ export function noCoordinator(group: string, error: KafkaError): CommandError {
   });
 }
 
+/** Returns the consumer group whose name is most similar to that of a missing group. */
+export async function similarGroup(client: GroupsClient, group: string): Promise<string | undefined> {
+  const { found } = await listConsumerGroups(client, {}, { waits: BRIEF_WAITS });
+  return nearestWord(
+    group,
+    found.map(({ id }) => id).filter((id) => id !== group),
+  );
+}
+
 /** Suggests the most similar name when the group does not exist. Other errors are returned unchanged. */
 export async function groupError(client: GroupsClient, group: string, error: unknown): Promise<unknown> {
   if (!(error instanceof KafkaError)) return error;
   const missing = error.code === ErrorCode.GROUP_ID_NOT_FOUND;
   let hint = 'kts consumer-groups --list shows the groups';
   if (missing) {
-    const names = (await listConsumerGroups(client, {}, { waits: BRIEF_WAITS })).found.map((g) => g.id);
-    const near = nearestWord(group, names);
+    const near = await similarGroup(client, group);
     if (near !== undefined) hint = `did you mean ${near}?`;
   }
   if (isCoordinatorGone(error.code)) return noCoordinator(group, error);

@@ -21,8 +21,6 @@ import { commitOffsets } from '../../client/admin/committed-offsets.ts';
 import { describeGroup } from '../../client/admin/groups.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import { partitionKey, type TopicPartition } from '../../client/offsets.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
-import { hasErrorCode } from '../../protocol/kafka-error.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { javaText } from '../errors/java-exceptions.ts';
@@ -30,6 +28,7 @@ import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { longest } from '../show/longest.ts';
 import { noSuchTopic } from '../topics/select.ts';
 import { requireConsumerGroup } from './group-error.ts';
+import { checkGroupExists } from './new-group.ts';
 import { type NewOffset, readOffsetsFile } from './offsets-file.ts';
 
 export interface ResetResult {
@@ -183,13 +182,18 @@ function parseReset(
   }
 }
 
+/** Kafka's tools call such a partition empty, although it may have older records. */
+export function noLaterRecordText(partition: TopicPartition): string {
+  return `${namesOf([partition])} has no record at or after that time, so its end offset is used`;
+}
+
 /** Reports offsets that differ from the requested ones. */
 function reportAdjustedOffsets({ mode, output }: CommandContext, offsets: readonly PlannedOffset[]): void {
   for (const { topic, partition, requested } of offsets) {
     if (requested !== null) continue;
-    const text = `\nWarn: Partition ${partition} from topic ${topic} is empty. Falling back to latest known offset.\n`;
-    if (mode === 'strict') output.out(text);
-    else output.err(text);
+    if (mode === 'default') output.err(`kts: ${noLaterRecordText({ topic, partition })}\n`);
+    else
+      output.out(`\nWarn: Partition ${partition} from topic ${topic} is empty. Falling back to latest known offset.\n`);
   }
   for (const { topic, partition, offset, requested } of offsets) {
     if (requested === null || requested === offset) continue;
@@ -215,27 +219,6 @@ async function offsetsOf(client: GroupsClient, plan: ResetPlan): Promise<readonl
     case 'nothing committed':
       throw nothingCommitted(plan.partitions);
   }
-}
-
-/** A reset of named topics creates the group. One of all its topics would do nothing, which would hide a wrong name. */
-export async function rejectMissingGroup(
-  client: GroupsClient,
-  { mode }: CommandContext,
-  options: ParsedOptions,
-  group: string,
-  keeper: GroupOffsetStore,
-): Promise<void> {
-  if (mode === 'strict' || options.has('all-groups')) return;
-  const state = await keeper.stateOf(client, group).catch((error: unknown) => {
-    if (hasErrorCode(error, ErrorCode.GROUP_ID_NOT_FOUND)) return 'Dead';
-    throw error;
-  });
-  if (state !== 'Dead') return;
-  throw new CommandError(`there is no group '${group}'`, {
-    stage: 'run',
-    exitCode: EXIT.notFound,
-    hint: 'kts groups --list shows the groups',
-  });
 }
 
 /** The operations needed to reset the offsets of one group type. */
@@ -270,7 +253,7 @@ export async function resetOffsets(
     else if (rows !== undefined && groupRows.length === 0) refused.push(`No reset plan for group ${group} found.`);
     else {
       if (fault !== undefined) throw fault;
-      if (planned.length === 0) await rejectMissingGroup(client, context, options, group, kind.keeper);
+      await checkGroupExists(client, context, options, { group, keeper: kind.keeper, planned });
       reportAdjustedOffsets(context, planned);
       plans.push({ group, planned });
     }

@@ -42,6 +42,8 @@ export interface OptionRow {
   readonly onlyWith: readonly string[];
   /** Another name that only default mode accepts. */
   readonly ktsAlias?: string;
+  /** A one-letter name that only default mode accepts. */
+  readonly ktsShort?: string;
   /** The option cannot be abbreviated, because it would make a released abbreviation of another option ambiguous. */
   readonly isExact?: boolean;
   /** The option is one of those that `tool` adds to many commands. */
@@ -121,6 +123,8 @@ export interface ToolTable {
   readonly hasStrictMode?: true;
   readonly options: readonly OptionRow[];
   readonly subcommands: readonly Subcommand[];
+  /** The options, without dashes, that select what the command does. Default mode also takes one as the first argument. */
+  readonly actions?: readonly string[];
   /** Groups of mutually exclusive options among those that precede the subcommand. */
   readonly exclusive?: readonly Exclusive[];
   /** The positional argument that default mode accepts. */
@@ -200,8 +204,16 @@ interface ToolOptions extends Omit<ToolTable, 'subcommands' | 'word' | 'options'
 }
 
 /** Returns the names of an option in default mode. */
-export function defaultModeNames({ names, ktsAlias }: OptionRow): readonly string[] {
-  return ktsAlias === undefined ? names : [...names, ktsAlias];
+export function defaultModeNames({ names, ktsAlias, ktsShort }: OptionRow): readonly string[] {
+  return [...names, ktsAlias, ktsShort].filter((name) => name !== undefined);
+}
+
+/**
+ * Whether `text` can be the value of the short option `letter` in the same argument, as in `-n5` or `-ojson`. Kafka's
+ * tools take long options with one dash, so a mistyped `-topics` must not be read as `-t opics`.
+ */
+export function canBeAttached({ ktsShort }: OptionRow, letter: string, text: string): boolean {
+  return ktsShort !== `-${letter}` || /^(?:$|=|\d+$|[^=]*:\d|(?:json|yaml|csv)$)/.test(text);
 }
 
 function common(row: OptionRow): OptionRow {
@@ -228,11 +240,33 @@ const DEBUG = common(flag('--debug', 'log the source of each setting, each conne
 export const FIELDS = common(
   value('--fields', 'NAME,…', 'print only these columns or JSON fields; an unknown name lists them', { many: true }),
 );
-const ALIASES: Readonly<Record<string, string>> = {
-  '--help': '-h',
-  '--bootstrap-server': '-b',
-  '--group-id': '--group',
+/** Each short option has one meaning, and belongs to the first of these options that a command has. */
+const SHORT_OPTIONS: Readonly<Record<string, readonly string[]>> = {
+  '-h': ['--help'],
+  '-b': ['--bootstrap-server'],
+  '-t': ['--topic', '--input-topic'],
+  '-g': ['--group', '--group-id'],
+  '-p': ['--partition', '--partitions'],
+  '-n': ['--max-messages', '--num-records', '--max-count', '--limit'],
+  '-o': ['--output'],
 };
+
+/** `lag --partitions` is a switch, and `chaos --output` names a topic. */
+function hasCommonMeaning({ names: [name], arg, metavar }: OptionRow): boolean {
+  return name === '--output' ? metavar === 'FORMAT' : arg !== 'none' || name === '--help';
+}
+
+/** A command's own short options keep their meaning. */
+function withShortOptions(rows: readonly OptionRow[]): OptionRow[] {
+  const taken = new Set(rows.flatMap(defaultModeNames));
+  const byName = new Map(rows.map((row) => [row.names[0], row]));
+  for (const [ktsShort, names] of Object.entries(SHORT_OPTIONS)) {
+    const name = names.find((one) => byName.has(one));
+    const row = byName.get(name);
+    if (row !== undefined && hasCommonMeaning(row) && !taken.has(ktsShort)) byName.set(name, { ...row, ktsShort });
+  }
+  return [...byName.values()];
+}
 
 /** Returns the options that every command with `row` also has. `target` is the option that names what it connects to. */
 function companionsOf({ names: [name], help }: OptionRow, target: string | undefined): readonly OptionRow[] {
@@ -257,11 +291,11 @@ function withCommonOptions({ options, word }: Pick<ToolOptions, 'options' | 'wor
   const noun = /\b(?:TOPIC|GROUP)\b(?!:)/.exec(word?.name ?? '')?.[0];
   const named = noun === undefined ? [] : [argumentOption(`--${noun.toLowerCase()}`)].filter(isFree);
   const all = rows.flatMap((row) => {
-    const alias = ALIASES[row.names[0] as string];
     const companions = companionsOf(row, connects && row.arg !== 'none' ? target : undefined).filter(isFree);
-    return [alias === undefined || taken.has(alias) ? row : { ...row, ktsAlias: alias }, ...companions];
+    const isGroup = row.names[0] === '--group-id' && !taken.has('--group');
+    return [isGroup ? { ...row, ktsAlias: '--group' } : row, ...companions];
   });
-  return [...named, ...all, ...[DEBUG].filter(isFree)];
+  return withShortOptions([...named, ...all, ...[DEBUG].filter(isFree)]);
 }
 
 export function tool(table: ToolOptions): ToolTable {

@@ -3,7 +3,7 @@
  * be combined, and unique prefixes of long options and subcommands. Anything else is an error. Some tools, such as
  * kafka-producer-perf-test.sh, have no subcommands.
  */
-import type { OptionRow, OptionType, Subcommand, ToolTable } from '../options/table.ts';
+import { canBeAttached, type OptionRow, type OptionType, type Subcommand, type ToolTable } from '../options/table.ts';
 import { OptionError, rejectFalseFlag } from './option-error.ts';
 import { ParsedOptions, plainName } from './parsed-options.ts';
 
@@ -98,7 +98,9 @@ class ArgparseParse {
   #short(token: string): void {
     for (let at = 1; at < token.length; at++) {
       const row = this.#rows.find((candidate) => candidate.names.includes(`-${token[at]}`));
-      if (row === undefined) throw usage(`unrecognized arguments: '${at === 1 ? token : `-${token.slice(at)}`}'`);
+      if (row === undefined || !(this.#isStrict || canBeAttached(row, token[at] as string, token.slice(at + 1)))) {
+        throw usage(`unrecognized arguments: '${at === 1 ? token : `-${token.slice(at)}`}'`);
+      }
       if (row.arg === 'none') {
         this.#take(row, undefined);
         continue;

@@ -3,7 +3,7 @@
  * options with one dash (`-list`), options with an optional value, and `--` to end the options. Positional arguments
  * are not an error.
  */
-import type { OptionRow } from '../options/table.ts';
+import { canBeAttached, type OptionRow } from '../options/table.ts';
 import { OptionError, rejectFalseFlag } from './option-error.ts';
 import { ParsedOptions, plainName } from './parsed-options.ts';
 
@@ -36,18 +36,29 @@ class JoptsimpleParse {
     this.#argv = argv;
   }
 
-  run(rows: readonly OptionRow[]): ParsedOptions {
+  run(rows: readonly OptionRow[], actions: readonly string[]): ParsedOptions {
+    let literal: readonly string[] = [];
     while (this.#next < this.#argv.length) {
       const token = this.#argv[this.#next++] as string;
       if (token === '--') {
-        this.#words.push(...this.#argv.slice(this.#next));
+        literal = this.#argv.slice(this.#next);
         break;
       }
       if (isOption(token)) this.#option(token);
       else this.#words.push(token);
     }
+    this.#takeAction(actions);
     this.#checkAvailable(rows);
-    return new ParsedOptions(rows, this.#given, this.#words, undefined, this.#sequence);
+    return new ParsedOptions(rows, this.#given, [...this.#words, ...literal], undefined, this.#sequence);
+  }
+
+  /** Reads `create orders` as `--create orders`. Beside an action option, the first argument is an ordinary name. */
+  #takeAction(actions: readonly string[]): void {
+    const [word = ''] = this.#words;
+    const action = word === 'ls' ? 'list' : word;
+    if (!actions.includes(action) || actions.some((name) => this.#given.has(name))) return;
+    this.#words.shift();
+    this.#option(`--${action}`);
   }
 
   #option(token: string): void {
@@ -75,8 +86,7 @@ class JoptsimpleParse {
     const row = this.#byName.get(first);
     if (row === undefined || !row.names.includes(`-${first}`)) return false;
     const remaining = rest.join('');
-    // `-broker-list` is a long option with one dash, not `-b` with an address.
-    if (row.ktsAlias === `-${first}` && remaining !== '' && !/^(?:\d+$|[^=]*:\d)/.test(remaining)) return false;
+    if (!canBeAttached(row, first, remaining)) return false;
     if (row.arg !== 'none') this.#take(row, first, remaining || undefined);
     else if (remaining === '' || this.#combinedShortOptions(remaining)) this.#take(row, first, '');
     else return false;
@@ -127,6 +137,11 @@ class JoptsimpleParse {
   }
 }
 
-export function parseJoptsimple(rows: readonly OptionRow[], argv: readonly string[], isStrict = false): ParsedOptions {
-  return new JoptsimpleParse(rows, argv, isStrict).run(rows);
+export function parseJoptsimple(
+  rows: readonly OptionRow[],
+  argv: readonly string[],
+  isStrict = false,
+  actions: readonly string[] = [],
+): ParsedOptions {
+  return new JoptsimpleParse(rows, argv, isStrict).run(rows, isStrict ? [] : actions);
 }

@@ -1,19 +1,13 @@
 /**
- * Waits until a topic exists or has been auto-created, so that a missing topic fails quickly instead of after
- * `max.block.ms`.
+ * Waits until a topic exists or has been created automatically, so that a missing topic fails quickly instead of after
+ * `max.block.ms`. A topic that the command causes to be created is reported, because its name may be a typo.
  */
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { isUnknownTopic, pollTopics } from '../../client/cluster/wait-for-topics.ts';
+import type { CommandContext } from '../command.ts';
 
-/** How long the brokers may take to create a topic. */
-const AUTO_CREATE_TIMEOUT_MS = 3_000;
-
-export async function awaitTopic(cluster: ClusterClient, topic: string): Promise<void> {
-  if (await pollTopics(cluster, [topic], isUnknownTopic, { timeoutMs: AUTO_CREATE_TIMEOUT_MS, create: true })) return;
-  const { listTopics } = await import('../../client/admin/topics.ts');
-  const { noSuchTopic } = await import('../topics/select.ts');
-  throw noSuchTopic(
-    topic,
-    (await listTopics(cluster)).map((t) => t.name),
-  );
+export async function awaitTopic(context: CommandContext, cluster: ClusterClient, topic: string): Promise<void> {
+  if (await pollTopics(cluster, [topic], isUnknownTopic, { timeoutMs: 0 })) return;
+  const { createAutomatically } = await import('./auto-creation.ts');
+  await createAutomatically(context, cluster, topic);
 }

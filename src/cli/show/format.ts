@@ -18,5 +18,7 @@ export function formatOf(
   if (word === undefined) return context.output.outIsTerminal ? 'table' : 'text';
   const found = known.find((format) => format === word.toLowerCase());
   if (found !== undefined) return found;
-  throw usageError(`unknown output format '${word}'`, `use one of ${known.join(', ')}`);
+  // In kcat and rpk, -o is the offset to start at.
+  const start = options.row('from') === undefined ? '' : '; to choose the first record, use --from';
+  throw usageError(`unknown output format '${word}'`, `use one of ${known.join(', ')}${start}`);
 }

@@ -41,7 +41,11 @@ function suggestTopic(pattern: string, names: readonly string[]): string | undef
 }
 
 export function noSuchTopic(pattern: string, names: Iterable<string>): CommandError {
-  const near = suggestTopic(pattern, [...names]);
+  // The names may be newer than the response that lacked the topic.
+  const near = suggestTopic(
+    pattern,
+    [...names].filter((name) => name !== pattern),
+  );
   return new CommandError(`there is no topic '${pattern}'`, {
     stage: 'run',
     exitCode: EXIT.notFound,

@@ -20,6 +20,7 @@ export const aclsTable = tool({
   summary: 'list, add and remove access control rules',
   javaClasses: ['org.apache.kafka.tools.AclCommand', 'kafka.admin.AclCommand'],
   word: { name: 'TOPIC', help: 'same as --topic', notWith: ['topic'] },
+  actions: ['list', 'add', 'remove'],
   options: [
     flag('--list', 'list the rules of the given resources, or all rules'),
     flag('--add', 'add rules'),

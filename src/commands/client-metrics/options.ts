@@ -22,6 +22,7 @@ export const clientMetricsTable = tool({
   summary: 'subscribe to client metrics, and show them',
   javaClasses: ['org.apache.kafka.tools.ClientMetricsCommand'],
   word: { name: 'NAME', help: 'same as --name; with --clients, a client id', notWith: ['name', 'list'] },
+  actions: ['list', 'describe', 'clients', 'alter', 'delete'],
   options: [
     flag('--list', 'list the subscription names'),
     flag('--describe', 'show the settings of subscriptions'),

@@ -1,13 +1,17 @@
 /** Routes the subcommands that manage nodes to the local cluster, or to the hosts of an inventory. */
 
 import type { Gap } from '../../admin/completeness/gap.ts';
+import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { CommandContext } from '../../cli/command.ts';
+import { announceCluster, bootstrapOf, selectedServers } from '../../cli/connection/target.ts';
 import { namesCluster } from '../../cli/options/global-options.ts';
 import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import type { Shown } from '../../cli/show/shown.ts';
+import { UnreachableError } from '../../client/unreachable-error.ts';
 import { rolesOf, timeoutMsOf } from './arguments.ts';
 import { stepsResult } from './dry-run.ts';
-import { localFleet, selectFleet } from './fleet/select-cluster.ts';
+import { fleetPath, localFleet, selectFleet } from './fleet/select-cluster.ts';
+import { inspectsBrokers } from './inspected-cluster.ts';
 import { LocalCluster } from './local/local-cluster.ts';
 import { type ClusterStatus, showStatus, statusText } from './status.ts';
 
@@ -45,12 +49,27 @@ function statusResult(status: ClusterStatus): ClusterResult {
   return { text: statusText(status), shown: showStatus(status), gaps: status.gaps };
 }
 
-/** Without options, `doctor` checks the hosts of a cluster that kts manages, or else asks the default brokers. */
-function diagnosesBrokers(context: CommandContext, options: ParsedOptions): boolean {
-  if (namesCluster(options) || ['duration', 'connect-url', 'backup'].some((name) => options.has(name))) return true;
-  if (['dir', 'file', 'node-id', 'parallel'].some((name) => options.has(name))) return false;
-  const local = new LocalCluster(context, options);
-  return local.nodes.length === 0 && selectFleet(context, options, local) === undefined;
+async function inspectBrokers(
+  context: CommandContext,
+  options: ParsedOptions,
+  directory: string,
+): Promise<ClusterResult> {
+  const isDefault = (await selectedServers(context, options)) === undefined;
+  if (isDefault) announceCluster(context, `the default address ${await bootstrapOf(context, options)}`);
+  if (options.subcommand === 'doctor') return (await import('./doctor.ts')).remoteDoctor(context, options);
+  const { remoteStatus } = await import('./remote-status.ts');
+  try {
+    return statusResult(await remoteStatus(context, options));
+  } catch (error) {
+    if (!isDefault || namesCluster(options) || !(error instanceof UnreachableError)) throw error;
+    throw new KtsError(
+      `there is no cluster in ${directory}, and no broker responds at ${await bootstrapOf(context, options)}`,
+      {
+        hint: 'create a cluster with kts cluster start, or select one with --bootstrap-server or --dir',
+        exitCode: EXIT.notFound,
+      },
+    );
+  }
 }
 
 export async function runNodeCommand(context: CommandContext, options: ParsedOptions): Promise<ClusterResult> {
@@ -61,15 +80,15 @@ export async function runNodeCommand(context: CommandContext, options: ParsedOpt
     const { initFleet } = await import('./fleet/init-command.ts');
     return initFleet(context, options, options.has('roles') ? rolesOf(options) : undefined);
   }
-  if (subcommand === 'doctor' && diagnosesBrokers(context, options)) {
-    return (await import('./doctor.ts')).remoteDoctor(context, options);
-  }
-  if (namesCluster(options)) {
-    const { remoteStatus } = await import('./remote-status.ts');
-    return statusResult(await remoteStatus(context, options));
-  }
   const local = new LocalCluster(context, options);
+  const isInspection = subcommand === 'status' || subcommand === 'doctor';
+  if (isInspection && (await inspectsBrokers(context, options, local)))
+    return inspectBrokers(context, options, local.directory);
   const fleet = selectFleet(context, options, local);
+  if (!options.has('dir') && !options.has('file') && (fleet !== undefined || local.nodes.length > 0)) {
+    const inventory = fleet && `the inventory ${fleetPath(context, options)}`;
+    announceCluster(context, inventory ?? `the local cluster in ${local.directory}`);
+  }
   if (fleet === undefined && LOCAL_SUBCOMMANDS.has(subcommand)) return runLocally(local, options);
   const { FleetCommand } = await import('./fleet/fleet-command.ts');
   const result = await new FleetCommand(context, options, fleet ?? localFleet(local.requireNodes())).run();

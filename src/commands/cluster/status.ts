@@ -264,6 +264,7 @@ export function showStatus(status: ClusterStatus): Shown {
     head,
     key: head.toLowerCase(),
     right: head === 'NODE' || head === 'PID' || head === 'LEADS',
+    isOptional: head === 'CONTROLLER',
     ...(head === 'STATE' ? { mark: (cell: Cell) => STATE_MARKS[String(cell)] } : {}),
   }));
   const data = {

@@ -76,7 +76,7 @@ function optionOf(rows: readonly OptionRow[], word: string): OptionRow | undefin
   return rows.find((row) => defaultModeNames(row).includes(word));
 }
 
-function rowsOf({ table, before }: CompletionRequest): readonly OptionRow[] {
+function rowsOf({ table, before }: Pick<CompletionRequest, 'table' | 'before'>): readonly OptionRow[] {
   const sub = table.subcommands.find((command) => command.name === before[0]);
   return sub?.options ?? table.options;
 }
@@ -205,6 +205,9 @@ async function wordCandidates(request: CompletionRequest): Promise<Candidate[]> 
   if (table.subcommands.length > 0 && words.length === 0) {
     return subcommandCandidates(table);
   }
+  if (table.actions !== undefined && before.length === 0) {
+    return table.actions.map((word) => ({ word, what: optionOf(table.options, `--${word}`)?.help ?? '' }));
+  }
   if (table.name === 'profile' && words.length === 1) return profileNames(request);
   // These commands accept several topics. For grep, the topics follow the pattern.
   if (table.name === 'topics' && before.includes('--create')) return [];
@@ -226,6 +229,14 @@ function optionAndValue(word: string): string[] {
   return option === undefined || value === undefined ? [word] : [option, value];
 }
 
+/** Writes short options and a leading action as long options, so that the other functions know only that form. */
+function inLongForm(table: ToolTable, typed: readonly string[]): string[] {
+  const rows = rowsOf({ table, before: typed });
+  return typed.map((word, at) =>
+    at === 0 && table.actions?.includes(word) ? `--${word}` : (optionOf(rows, word)?.names[0] ?? word),
+  );
+}
+
 /** `words` are the arguments after `kts`. The last one is being typed. */
 export async function candidates(context: CommandContext, words: readonly string[]): Promise<Candidate[]> {
   const current = words.at(-1) ?? '';
@@ -236,7 +247,7 @@ export async function candidates(context: CommandContext, words: readonly string
     const command = ALIASES.get(words[0] as string);
     return command === undefined ? [] : candidates(context, [...command, ...words.slice(1)]);
   }
-  const before = words.slice(1, -1).flatMap(optionAndValue);
+  const before = inLongForm(table, words.slice(1, -1).flatMap(optionAndValue));
   const request: CompletionRequest = { context, table, before, current };
   const previous = optionOf(rowsOf(request), before.at(-1) ?? '');
   if (previous?.arg === 'required') return starting(await valueCandidates(request, previous), current);

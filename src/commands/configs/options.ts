@@ -22,6 +22,7 @@ export const configsTable = tool({
   summary: 'show and change configs, quotas and SCRAM users',
   javaClasses: ['org.apache.kafka.tools.ConfigCommand', 'kafka.admin.ConfigCommand'],
   word: { name: 'NAME', help: 'the entity name; a topic unless --entity-type is given' },
+  actions: ['describe', 'alter'],
   options: [
     flag('--describe', 'show the configs that are set'),
     flag('--alter', 'set and remove configs'),

@@ -28,12 +28,14 @@ import { stopExitCode } from '../../cli/stop-exit-code.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import type { TimerHandle } from '../../runtime/runtime.ts';
 import { type ConsumePlan, planConsume } from './check-options.ts';
 import { formatterDecoder, withDecoder } from './decoding.ts';
 import { consoleConsumerTable } from './options.ts';
 import { startConsumer } from './start-consumer.ts';
 
 const INFINITE = -1;
+const IDLE_NOTICE_MS = 1_500;
 const NO_FILE = 'java.nio.file.NoSuchFileException';
 
 type Printing = Pick<Parameters<typeof consumeTo>[0], 'formatter' | 'accepts' | 'prepare'> & {
@@ -134,12 +136,14 @@ export default class ConsoleConsumer extends Command<void> {
     const spinner = context.output.outIsTerminal
       ? undefined
       : startProgress(context, () => `${counted(progress.count, 'record')} so far`);
+    let notice: TimerHandle | undefined;
     try {
       const printed = new PrintedOffsets(work.output, consumer, work.bufferedFormat);
       const listener = { onRevoked: () => printed.flush() };
       const starting = startConsumer(context, consumer, work.plan, { waitMs: work.timeoutMs, listener });
       // If no broker responds, starting can take a minute. A stop signal must not wait for that.
       const range = await Promise.race([starting, stopping.promise]);
+      if (range === undefined) notice = this.#noticeWhileIdle(work.plan, progress);
       const skipErrors = options.has('skip-message-on-error');
       const reading = { ...work, printed, context, consumer, progress, skipErrors };
       if (range === undefined) await consumeTo(reading);
@@ -154,12 +158,25 @@ export default class ConsoleConsumer extends Command<void> {
       await consumer.close({ timeoutMs: STOP_MS }).catch(() => undefined);
       throw error;
     } finally {
+      notice?.cancel();
       spinner?.stop();
       release();
       consumer.abort();
       cluster.close();
       if (!progress.quiet) this.#totals(progress.count);
     }
+  }
+
+  /** A consumer that starts at the end of a topic prints nothing, which looks like a failure to a new user. */
+  #noticeWhileIdle({ offset }: ConsumePlan, progress: { readonly count: number }): TimerHandle | undefined {
+    if (this.strict || !this.context.output.outIsTerminal) return undefined;
+    const existing = this.options.has('group')
+      ? 'to see the existing ones, replace --group with --from-beginning'
+      : 'to see the existing ones, add --from-beginning';
+    const text = offset === 'latest' ? `waiting for new records; ${existing}` : 'waiting for records';
+    return this.context.runtime.timers.after(IDLE_NOTICE_MS, () => {
+      if (progress.count === 0) this.report(text);
+    });
   }
 
   /** A range without an end reports its gaps at once. They do not make the result partial if --max-messages is reached. */

@@ -119,7 +119,7 @@ export default class ConsoleProducer extends Command<LineDelivery | undefined> {
     // Kafka's tool reads its input without waiting for the topic.
     if (!this.strict) {
       const canCount = background.chunks === undefined && delimiter === undefined;
-      await awaitTopic(cluster, topic).catch((error: unknown) => this.#reportUnread(error, canCount));
+      await awaitTopic(this.context, cluster, topic).catch((error: unknown) => this.#reportUnread(error, canCount));
     }
     const producer = new Producer(cluster, settings);
     this.#topic = topic;

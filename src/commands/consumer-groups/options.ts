@@ -9,6 +9,7 @@ export const consumerGroupsTable = tool({
   summary: 'list, describe, reset and delete consumer groups',
   javaClasses: ['org.apache.kafka.tools.consumer.group.ConsumerGroupCommand', 'kafka.admin.ConsumerGroupCommand'],
   word: { name: 'GROUP…', help: 'same as --group', notWith: ['group', 'all-groups', 'list', 'validate-regex'] },
+  actions: ['list', 'describe', 'reset-offsets', 'delete', 'delete-offsets'],
   options: [
     flag('--list', 'list the consumer groups'),
     flag('--describe', 'show offsets and lag; see also --members and --state'),

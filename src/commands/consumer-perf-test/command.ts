@@ -60,7 +60,7 @@ export default class ConsumerPerfTest extends PerfCommand<Read> {
     let records = 0;
     const progress = startProgress(context, () => `${counted(records, 'record')} read`);
     try {
-      if (!this.strict && Array.isArray(topics)) await awaitTopic(cluster, topics[0] as string);
+      if (!this.strict && Array.isArray(topics)) await awaitTopic(this.context, cluster, topics[0] as string);
       const consumer = new Consumer(cluster, { ...settings, ...this.#settings() });
       const timeoutMs = this.#timeoutMs(wanted);
       const limits = { records: wanted, timeoutMs, ...(this.strict ? {} : { joinMs: JOIN_MS }) };

@@ -18,6 +18,7 @@ export const delegationTokensTable = tool({
   group: 'Security',
   summary: 'create, renew, expire and list delegation tokens',
   javaClasses: ['org.apache.kafka.tools.DelegationTokenCommand', 'kafka.admin.DelegationTokenCommand'],
+  actions: ['describe', 'create', 'renew', 'expire'],
   options: [
     flag('--create', 'create a token'),
     flag('--renew', 'extend the expiry time of a token'),

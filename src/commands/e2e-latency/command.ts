@@ -81,7 +81,7 @@ export default class E2eLatency extends PerfCommand<Latencies | LoadPreview> {
     const progress = startProgress(context, () => `${counted(latencies.count, 'round trip')} completed`);
     try {
       if (this.strict) await this.#create(cluster, topic);
-      else await awaitTopic(cluster, topic);
+      else await awaitTopic(this.context, cluster, topic);
       const producer = new Producer(cluster, { ...settings, lingerMs: 0 });
       // The broker responds to a waiting fetch as soon as a record arrives.
       const consumer = new Consumer(cluster, { offsetReset: 'latest', autoCommit: false });

@@ -109,7 +109,7 @@ export default class Generate extends Command<Summary | undefined> {
     let failure: Error | undefined;
     const spinner = startProgress(context, () => `${counted(written, 'record')} written to ${topic}`);
     try {
-      await awaitTopic(cluster, topic);
+      await awaitTopic(this.context, cluster, topic);
       const producer = new Producer(cluster, settings);
       const bulk = await producer.bulk(topic, ({ count, error }) => {
         if (error === null) written += count;

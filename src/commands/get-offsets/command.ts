@@ -14,6 +14,7 @@ import { connectAdmin } from '../../cli/connection/connect.ts';
 import { javaText, timeoutText } from '../../cli/errors/java-exceptions.ts';
 import { reportGaps } from '../../cli/errors/report-gaps.ts';
 import type { Shown } from '../../cli/show/shown.ts';
+import { internalSummary, summarizedTopics } from '../../cli/topics/internal-summary.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { errorText, toKafkaError } from '../../client/error-text.ts';
@@ -133,7 +134,11 @@ export default class GetOffsets extends Command<readonly TopicOffset[]> {
       { head: 'OFFSET', key: 'offset', right: true },
       ...(rows.some(({ error }) => error !== null) ? [{ head: 'ERROR', key: 'error' }] : []),
     ];
-    const cells = rows.map((row) => columns.map(({ key }) => row[key as keyof typeof row]));
-    return { data: rows, sheets: [{ columns, rows: cells }] };
+    const isSummarized = summarizedTopics(this);
+    const isFolded = ({ topic, error }: (typeof rows)[number]) => isSummarized(topic) && error === null;
+    const cells = rows
+      .filter((row) => !isFolded(row))
+      .map((row) => columns.map(({ key }) => row[key as keyof typeof row]));
+    return { data: rows, sheets: [{ columns, rows: cells }, ...internalSummary(rows.filter(isFolded))] };
   }
 }

@@ -8,6 +8,7 @@ export const groupsTable = tool({
   summary: 'list groups of every type',
   javaClasses: ['org.apache.kafka.tools.GroupsCommand'],
   worksBare: true,
+  actions: ['list'],
   options: [
     flag('--list', 'list the groups (the default; required in strict mode)'),
     flag('--consumer', 'only consumer groups, with either protocol'),

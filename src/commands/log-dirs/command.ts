@@ -10,6 +10,7 @@ import { connectAdmin } from '../../cli/connection/connect.ts';
 import { failureText } from '../../cli/errors/java-exceptions.ts';
 import { reportGaps } from '../../cli/errors/report-gaps.ts';
 import type { Shown } from '../../cli/show/shown.ts';
+import { summarizedTopics } from '../../cli/topics/internal-summary.ts';
 import { noSuchTopic } from '../../cli/topics/select.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -84,6 +85,6 @@ export default class LogDirs extends Command<LogDirectories> {
   }
 
   override async show(found: LogDirectories): Promise<Shown> {
-    return showDirectories(found);
+    return showDirectories(found, summarizedTopics(this));
   }
 }

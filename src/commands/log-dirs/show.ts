@@ -1,4 +1,5 @@
 /** Formats log directories as the JSON of kafka-log-dirs.sh, or as tables with the largest partitions first. */
+
 import type { LogDirectories } from '../../admin/cluster/log-directories.ts';
 import { partitionText } from '../../admin/topics/partition-list.ts';
 import { partitionsInSetOrder } from '../../base/java/order.ts';
@@ -6,6 +7,7 @@ import { plural } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
 import { compareNames } from '../../base/sorted.ts';
 import type { Cell, Column, Sheet, Shown } from '../../cli/show/shown.ts';
+import { internalSummary } from '../../cli/topics/internal-summary.ts';
 import type { LogDirectory } from '../../client/admin/cluster.ts';
 import { errorText } from '../../client/error-text.ts';
 import { errorRow } from '../../protocol/error-codes.ts';
@@ -29,6 +31,8 @@ export function directoriesJson({ asked, directories }: LogDirectories): string 
   }));
   return JSON.stringify({ brokers, version: 1 });
 }
+
+type Replica = LogDirectory['replicas'][number];
 
 const COLUMNS: readonly Column[] = [
   { head: 'TOPIC', key: 'topic' },
@@ -54,12 +58,12 @@ function cellsOf(directory: LogDirectory, size: (bytes: number) => Cell): Cell[]
   return bySize(directory).map((one) => [one.topic, one.partition, size(one.sizeBytes), one.offsetLag, one.isFuture]);
 }
 
-function sheetOf(directory: LogDirectory): Sheet {
+function sheetOf(directory: LogDirectory, isFolded: (replica: Replica) => boolean): Sheet {
   const { brokerId, path, errorCode, totalBytes, usableBytes, isCordoned, replicas } = directory;
   const held = replicas.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
   const disk = totalBytes < 0 ? '' : `; ${sizeText(usableBytes)} of ${sizeText(totalBytes)} free`;
   const cordon = isCordoned ? '; cordoned: new replicas go elsewhere' : '';
-  const rows = cellsOf(directory, sizeText);
+  const rows = cellsOf({ ...directory, replicas: replicas.filter((one) => !isFolded(one)) }, sizeText);
   // The last column is shown only if at least one replica is being moved.
   const isMoving = replicas.some(({ isFuture }) => isFuture);
   return {
@@ -71,7 +75,7 @@ function sheetOf(directory: LogDirectory): Sheet {
   };
 }
 
-export function showDirectories({ directories }: LogDirectories): Shown {
+export function showDirectories({ directories }: LogDirectories, isSummarized: (topic: string) => boolean): Shown {
   const first: Column[] = [
     { head: 'BROKER', key: 'broker' },
     { head: 'DIRECTORY', key: 'log_dir' },
@@ -83,5 +87,12 @@ export function showDirectories({ directories }: LogDirectories): Shown {
     ...directory,
     error: errorCode === 0 ? null : errorText(errorCode),
   }));
-  return { data, sheets: directories.map(sheetOf), csv: { columns: [...first, ...COLUMNS], rows } };
+  const isFolded = ({ topic, offsetLag, isFuture }: Replica) => isSummarized(topic) && offsetLag === 0 && !isFuture;
+  const folded = directories.flatMap(({ replicas }) => replicas.filter(isFolded));
+  const foldedBytes = folded.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  const sheets = [
+    ...directories.map((directory) => sheetOf(directory, isFolded)),
+    ...internalSummary(folded, `, ${sizeText(foldedBytes)}`),
+  ];
+  return { data, sheets, csv: { columns: [...first, ...COLUMNS], rows } };
 }

@@ -3,6 +3,7 @@
 import { EXIT } from '../../base/kts-error.ts';
 import { Command, type StrictFailure } from '../../cli/command.ts';
 import { type CommandError, usageError } from '../../cli/command-error.ts';
+import { announceCluster, selectedServers } from '../../cli/connection/target.ts';
 import { defaultDataDirectory } from '../../cli/data-directory.ts';
 import { inputLines } from '../../cli/input-lines.ts';
 import { namesCluster } from '../../cli/options/global-options.ts';
@@ -59,8 +60,12 @@ export default class MetadataShellCommand extends Command<void> {
 
   async #image(): Promise<MetadataImage> {
     const { context, options } = this;
-    if (!namesCluster(options)) {
-      const path = options.value('snapshot') ?? defaultDataDirectory(context.env, nodeProcesses.homeDirectory);
+    const snapshot = options.value('snapshot');
+    const isSelected =
+      !this.strict && snapshot === undefined && (await selectedServers(context, options)) !== undefined;
+    if (!namesCluster(options) && !isSelected) {
+      const path = snapshot ?? defaultDataDirectory(context.env, nodeProcesses.homeDirectory);
+      if (snapshot === undefined) announceCluster(context, `the data directory ${path}`);
       return readImage(context.runtime.files, path);
     }
     if (options.has('snapshot'))

@@ -14,7 +14,7 @@ export const metadataShellTable = tool({
     value(
       '--snapshot',
       'FILE|DIR',
-      "a snapshot, a log segment, or a node's log directory (default: the default data directory of kts server-start)",
+      "a snapshot, a log segment, or a node's log directory (default: the selected cluster, or else the default data directory)",
       {
         short: '-s',
         required: true,

@@ -87,7 +87,7 @@ export default class ProducerPerfTest extends PerfCommand<Measured | LoadPreview
     const cluster = connect(context, { bootstrap, clientId: CLIENT_ID, checked: plan.checked });
     if (options.has('dry-run')) return LoadPreview.of(cluster, topic, load.records);
     try {
-      if (!this.strict) await awaitTopic(cluster, topic);
+      if (!this.strict) await awaitTopic(this.context, cluster, topic);
       const producer = new Producer(cluster, plan.settings);
       if (properties.has('transactional.id')) await producer.initTransactions();
       const measured = await this.#measure(producer, { topic, load });

@@ -19,6 +19,7 @@ export const reassignPartitionsTable = tool({
   summary: 'move partitions between brokers and directories',
   javaClasses: ['org.apache.kafka.tools.reassign.ReassignPartitionsCommand', 'kafka.admin.ReassignPartitionsCommand'],
   word: { name: 'TOPIC…', help: 'with --generate: a topic to move, instead of --topics-to-move-json-file' },
+  actions: ['list', 'generate', 'execute', 'verify', 'cancel'],
   options: [
     flag('--generate', 'propose a reassignment plan without moving anything'),
     flag('--execute', 'start the reassignments in a plan'),

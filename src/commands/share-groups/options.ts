@@ -9,6 +9,7 @@ export const shareGroupsTable = tool({
   summary: 'list, describe, reset and delete share groups',
   javaClasses: ['org.apache.kafka.tools.consumer.group.ShareGroupCommand'],
   word: { name: 'GROUP…', help: 'same as --group', notWith: ['group', 'all-groups', 'list'] },
+  actions: ['list', 'describe', 'reset-offsets', 'delete', 'delete-offsets'],
   options: [
     flag('--list', 'list the share groups'),
     flag('--describe', 'show start offsets and lag; see also --members and --state'),

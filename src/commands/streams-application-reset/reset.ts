@@ -1,4 +1,5 @@
 /** The steps of `streams-application-reset`. Each prints the same messages as Kafka's tool. */
+
 import { requireGroups } from '../../admin/groups/all-groups.ts';
 import type { GroupsClient } from '../../admin/groups/groups.ts';
 import type { PlannedOffset, ResetTarget } from '../../admin/groups/offset-reset.ts';
@@ -10,7 +11,7 @@ import { plural } from '../../base/plural.ts';
 import type { CommandContext } from '../../cli/command.ts';
 import { CommandError } from '../../cli/command-error.ts';
 import { type NewOffset, readOffsetsFile } from '../../cli/groups/offsets-file.ts';
-import { targetOf, warnIfReadAsUtc } from '../../cli/groups/reset.ts';
+import { noLaterRecordText, targetOf, warnIfReadAsUtc } from '../../cli/groups/reset.ts';
 import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import { commitOffsets } from '../../client/admin/committed-offsets.ts';
 import { describeGroup, removeMembers } from '../../client/admin/groups.ts';
@@ -103,9 +104,10 @@ async function plannedOffsets(
   throw new CommandError(`offsets cannot be reset: ${plan.outcome}`, { stage: 'run', exitCode: EXIT.refused });
 }
 
-function printOffsets(offsets: readonly PlannedOffset[], print: (line: string) => void): void {
+function printOffsets(offsets: readonly PlannedOffset[], { context, print }: ResetContext): void {
   for (const { topic, partition, offset, requested } of offsets) {
-    if (requested === null) {
+    if (requested === null && context.mode === 'default') print(noLaterRecordText({ topic, partition }));
+    else if (requested === null) {
       const what = `Partition ${partition} from topic ${topic} is empty, without a committed record.`;
       print(`${what} Falling back to latest known offset.`);
     } else if (requested !== offset) {
@@ -142,7 +144,7 @@ export async function resetTopics(work: ResetContext, topics: ReadonlySet<string
   if (read.length > 0) {
     print(`Following input topics offsets will be reset to (for consumer group ${id})`);
     offsets.push(...(await plannedOffsets(work, read)));
-    printOffsets(offsets, print);
+    printOffsets(offsets, work);
   }
   if (ended.length > 0) {
     print(`Following intermediate topics offsets will be reset to end (for consumer group ${id})`);

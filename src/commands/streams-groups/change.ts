@@ -25,15 +25,10 @@ import { columns } from '../../cli/groups/columns.ts';
 import { deleteOffsetsText, deleteText } from '../../cli/groups/delete.ts';
 import { failureHint, withDenials } from '../../cli/groups/group-error.ts';
 import { missingGroup } from '../../cli/groups/missing-group.ts';
+import { checkGroupExists } from '../../cli/groups/new-group.ts';
 import { type NewOffset, readOffsetsFile } from '../../cli/groups/offsets-file.ts';
 import { previewDeletion } from '../../cli/groups/preview-deletion.ts';
-import {
-  expectedOffsetOf,
-  parseTopicArgument,
-  rejectMissingGroup,
-  targetOf,
-  warnIfReadAsUtc,
-} from '../../cli/groups/reset.ts';
+import { expectedOffsetOf, parseTopicArgument, targetOf, warnIfReadAsUtc } from '../../cli/groups/reset.ts';
 import type { GroupActionResult } from '../../cli/groups/result.ts';
 import { showReset } from '../../cli/groups/show.ts';
 import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
@@ -145,7 +140,7 @@ export async function resetStreamsGroups(change: StreamsChange): Promise<GroupAc
     if (plan === 'foreign topics' || plan.outcome !== 'planned') refused.push(rejectionReason(plan, group));
     else if (fileRows?.length === 0) refused.push(`No reset plan for group ${group} found.`);
     else {
-      if (plan.offsets.length === 0) await rejectMissingGroup(client, context, options, group, STREAMS_GROUPS);
+      await checkGroupExists(client, context, options, { group, keeper: STREAMS_GROUPS, planned: plan.offsets });
       plans.push({ group, planned: plan.offsets });
     }
   }

@@ -9,6 +9,7 @@ export const streamsGroupsTable = tool({
   summary: 'list, describe, reset and delete streams groups',
   javaClasses: ['org.apache.kafka.tools.streams.StreamsGroupCommand'],
   word: { name: 'GROUP…', help: 'same as --group', notWith: ['group', 'all-groups', 'list'] },
+  actions: ['list', 'describe', 'reset-offsets', 'delete', 'delete-offsets'],
   options: [
     flag('--list', 'list the streams groups'),
     flag('--describe', 'show offsets and lag; see also --members, --state and --topology'),

@@ -159,7 +159,9 @@ export default class Topics extends Command<TopicsResult> {
 
   override async show({ listed, described, changed }: TopicsResult): Promise<Shown> {
     const { showDescribed, showList } = await import('./show.ts');
-    const shown = listed === undefined ? described && showDescribed(described) : showList(listed);
+    const { summarizedTopics } = await import('../../cli/topics/internal-summary.ts');
+    const shown =
+      listed === undefined ? described && showDescribed(described, summarizedTopics(this)) : showList(listed);
     if (shown === undefined) return { data: changed, sheets: [] };
     const { options } = this;
     const isFiltered = options.words.length > 0 || TOPIC_FILTERS.some((name) => options.has(name));

@@ -24,6 +24,7 @@ export const topicsTable = tool({
     notWith: ['topic', 'topic-id'],
     rejectsStrayValues: true,
   },
+  actions: ['list', 'describe', 'create', 'alter', 'empty', 'delete'],
   options: [
     flag('--create', 'create topics'),
     flag('--list', 'list topic names'),
@@ -36,12 +37,7 @@ export const topicsTable = tool({
     flag('--delete', 'delete the matching topics'),
     value('--topic', 'NAME', 'the topic name; except with --create, a regex that matches whole names'),
     value('--topic-id', 'ID', 'describe the topic with this id'),
-    {
-      ...value('--partitions', 'N', "the number of partitions (default: the broker's num.partitions)", {
-        type: 'int32',
-      }),
-      ktsAlias: '-p',
-    },
+    value('--partitions', 'N', "the number of partitions (default: the broker's num.partitions)", { type: 'int32' }),
     {
       ...value(
         '--replication-factor',
@@ -51,7 +47,7 @@ export const topicsTable = tool({
           type: 'int32',
         },
       ),
-      ktsAlias: '-r',
+      ktsShort: '-r',
     },
     value(
       '--replica-assignment',

@@ -5,6 +5,7 @@ import { isInternalTopic } from '../../admin/topics/internal-topic.ts';
 import { partitionText } from '../../admin/topics/partition-list.ts';
 import { replicationFactor, type TopicStatus } from '../../admin/topics/topics.ts';
 import type { Cell, Mark, Sheet, Shown } from '../../cli/show/shown.ts';
+import { internalSummary } from '../../cli/topics/internal-summary.ts';
 import { type DescribeResult, overridesOf } from './describe.ts';
 import { tieredData, withTieredColumns } from './show-tiered.ts';
 
@@ -112,8 +113,15 @@ function topicData(topic: TopicStatus, show: DescribeResult['show'], tiered: rea
   };
 }
 
-/** A topic without matching partitions is left out. */
-export function showDescribed({ topics, show, tiered }: DescribeResult): Shown {
+function isHealthy({ partitions }: TopicStatus): boolean {
+  return partitions.every((p) => p.leader >= 0 && p.isr.length >= replicationFactor(p));
+}
+
+/** A topic without matching partitions is left out. A topic with a problem is never summarized. */
+export function showDescribed(
+  { topics, show, tiered }: DescribeResult,
+  isSummarized: (topic: string) => boolean,
+): Shown {
   const tieredOf = ({ name: topic, partitions }: TopicStatus) =>
     partitions.map(({ partition }) => tiered?.get(partitionText({ topic, partition })));
   const kept = show.topics ? topics : topics.filter((topic) => topic.partitions.length > 0);
@@ -136,9 +144,19 @@ export function showDescribed({ topics, show, tiered }: DescribeResult): Shown {
         columns: configs.map((key) => ({ head: key, key })),
         rows: kept.map((topic) => [topic.name, topic.id, configsText(topic)]),
       };
+  const isFolded = (topic: TopicStatus) =>
+    show.topics && show.partitions && isSummarized(topic.name) && isHealthy(topic);
+  const drawn = kept.filter((topic) => !isFolded(topic));
   return {
     data: kept.map((topic) => topicData(topic, show, tieredOf(topic))),
-    sheets: kept.map((topic) => withTieredColumns(topicSheet(topic, show), tieredOf(topic))),
+    sheets: [
+      ...drawn.map((topic) => withTieredColumns(topicSheet(topic, show), tieredOf(topic))),
+      ...internalSummary(
+        kept
+          .filter(isFolded)
+          .flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition }))),
+      ),
+    ],
     csv,
     empty: show.topics ? 'no topics; create one with: kts topics --create NAME' : 'no matching partitions',
   };

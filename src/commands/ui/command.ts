@@ -8,7 +8,13 @@ import { checkProperties } from '../../cli/connection/connect.ts';
 import { connectOptions, profileConnectOptions } from '../../cli/connection/connect-cluster.ts';
 import { profileNamed, selectedProfile } from '../../cli/connection/profiles.ts';
 import { profileRegistryOptions, registryOptions } from '../../cli/connection/registry.ts';
-import { bootstrapOf, clientProperties, profileProperties, profileServers } from '../../cli/connection/target.ts';
+import {
+  bootstrapOf,
+  clientProperties,
+  DEFAULT_BOOTSTRAP,
+  profileProperties,
+  profileServers,
+} from '../../cli/connection/target.ts';
 import { defaultDashboardFile } from '../../cli/data-directory.ts';
 import { readProperties } from '../../cli/files/properties-file.ts';
 import { replacedConsole } from '../../cli/image/dashboard-container.ts';
@@ -22,7 +28,6 @@ import { MAX_HISTORY_DAYS, uiTable } from './options.ts';
 import { readLocalSchemas } from './schema-files.ts';
 
 const DEFAULT_PORT = 8048;
-const DEFAULT_SERVERS = 'localhost:9092';
 const CLUSTER_OPTIONS = [
   'cluster',
   'bootstrap-server',
@@ -168,7 +173,7 @@ export default class Ui extends Command<void> {
       return this.#cluster(name, servers, new Map(), ['--bootstrap-server', servers]);
     }
     const profile = profileNamed(context, text);
-    const servers = (await profileServers(context, profile)) ?? DEFAULT_SERVERS;
+    const servers = (await profileServers(context, profile)) ?? DEFAULT_BOOTSTRAP;
     const cluster = await this.#cluster(text, servers, await profileProperties(context, profile, undefined), [
       '--profile',
       text,

@@ -136,7 +136,10 @@ it('shows the sizes in the table of topics --describe, and an unknown size as su
   const fake = offloaded();
   const shown = async () => {
     const result = await fake.until(describe(fake.admin.cluster, 't', parseJoptsimple(topicsTable.options, [])));
-    return showDescribed({ ...result, tiered: new Map((await described(fake)).found.map((one) => ['t-0', one])) });
+    return showDescribed(
+      { ...result, tiered: new Map((await described(fake)).found.map((one) => ['t-0', one])) },
+      () => false,
+    );
   };
   expect((await shown()).sheets[0]?.rows[0]?.slice(4)).toEqual([0, 40, '500 B', '2.9 KiB']);
   fake.metadataError = ErrorCode.TOPIC_AUTHORIZATION_FAILED;

@@ -23,10 +23,10 @@ describe('a command that does not exist', () => {
     ['create topic x --partitions 3', 'kts topics --create x --partitions 3'],
     ['describe orders', 'kts topics --describe orders'],
     ['rm topic x', 'kts topics --delete x'],
-    ['topic list', 'kts topics --list'],
+    ['topic list', 'kts topics list'],
     ['tpics --list', 'kts topics --list'],
-    ['group describe billing', 'kts consumer-groups --describe billing'],
-    ['config describe orders', 'kts configs --describe orders'],
+    ['group describe billing', 'kts consumer-groups describe billing'],
+    ['config describe orders', 'kts configs describe orders'],
     ['start', 'kts server-start'],
     ['server.properties', 'kts server-start server.properties'],
     ['status', 'kts cluster status'],
@@ -51,8 +51,7 @@ describe('a command that does not exist', () => {
 
 describe('an action in the wrong form', () => {
   it.each([
-    ['topics create x --partitions 3', 'kts topics --create x --partitions 3'],
-    ['topics ls', 'kts topics --list'],
+    ['topics new x --partitions 3', 'kts topics --create x --partitions 3'],
     ['topics orders', 'kts topics --describe orders'],
     ['consumer-groups reset billing', 'kts consumer-groups --reset-offsets billing'],
     ['configs set orders', 'kts configs --alter orders'],

@@ -95,7 +95,10 @@ it('warns about a remaining throttle, and asks on a terminal before it removes t
   });
   expect((await kts('balance --cancel', { terminal, stdin: 'y\n' })).stdout).toContain('throttles of 1 broker');
   await throttle();
-  expect(await kts('balance --cancel --force', { terminal })).toMatchObject({ exitCode: 0, stderr: '' });
+  expect(await kts('balance --cancel --force', { terminal })).toMatchObject({
+    exitCode: 0,
+    stderr: expect.not.stringContaining('?'),
+  });
   expect((await kts('balance')).stderr).toBe('');
 });
 

@@ -43,7 +43,7 @@ afterAll(async () => {
 
 describe.skipIf(process.platform === 'win32')('kts cluster', () => {
   it('reports that no cluster exists', async () => {
-    expect(await cluster('status')).toMatchObject({
+    expect(await cluster('status', '--dir', home)).toMatchObject({
       code: 3,
       stderr: expect.stringContaining('there is no cluster in'),
     });

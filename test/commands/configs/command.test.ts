@@ -5,9 +5,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { candidates } from '../../../src/commands/completion/candidates.ts';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
-import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
 import { freePort } from '../../support/free-port.ts';
-import { runTool, type ToolOptions } from '../../support/run-tool.ts';
+import { commandContext, runTool, type ToolOptions } from '../../support/run-tool.ts';
 import { readTranscript } from '../../support/transcripts.ts';
 
 const TERMINAL = { columns: 120, rows: 40 };
@@ -270,14 +269,21 @@ describe('the recorded config list of a Kafka broker', () => {
 
 describe('shell completion', () => {
   const complete = async (line: string) => {
-    const context = { env, mode: 'default', runtime: nodeRuntime } as unknown as Parameters<typeof candidates>[0];
+    const context = commandContext({ env });
     return (await candidates(context, line.split(' '))).map(({ word }) => word);
   };
 
   it('offers entity types, entity names and config keys', async () => {
     expect(await complete('configs --describe --entity-type b')).toEqual(['brokers', 'broker-loggers']);
-    expect(await complete('configs --describe --topic o')).toEqual(['orders']);
-    expect(await complete('configs --describe o')).toEqual(['orders']);
+    expect(await complete('configs d')).toEqual(['describe']);
+    for (const line of [
+      'configs --describe --topic o',
+      'configs --describe o',
+      'configs describe o',
+      'configs describe -t o',
+    ]) {
+      expect(await complete(line)).toEqual(['orders']);
+    }
     expect(await complete('configs --alter orders --add-config retention.m')).toEqual(['retention.ms=']);
     expect(await complete('configs --alter --broker 1 --delete-config log.cleaner.th')).toEqual([
       'log.cleaner.threads',

@@ -1,4 +1,5 @@
 /** Decides what a set of roles allows. The browser code shares this file, to hide what the server would deny. */
+import { BROKER_STATE_TOPICS } from '../../../admin/topics/internal-topic.ts';
 import { matchesPattern } from '../../../base/name-pattern.ts';
 
 /** Every permission includes `view`, and `admin` includes all others. */
@@ -27,14 +28,6 @@ export interface Resource {
 export const WHOLE_CLUSTER: Resource = { topic: '*', group: '*' };
 export const EVERYTHING: Resource = { cluster: '*', ...WHOLE_CLUSTER };
 
-/** The records of these topics describe every group and topic. */
-const COORDINATOR_TOPICS = [
-  '__consumer_offsets',
-  '__remote_log_metadata',
-  '__share_group_state',
-  '__transaction_state',
-];
-
 function builtIn(name: string, ...permissions: Permission[]): Role {
   return { name, permissions, clusters: ['*'], topics: ['*'], groups: ['*'] };
 }
@@ -56,7 +49,8 @@ function covers(patterns: readonly string[], name: string | undefined): boolean 
 }
 
 export function permits(roles: readonly Role[], permission: Permission, resource: Resource): boolean {
-  const readsEverything = permission === 'read-messages' && COORDINATOR_TOPICS.includes(resource.topic ?? '');
+  // The records of these topics describe every group and topic.
+  const readsEverything = permission === 'read-messages' && BROKER_STATE_TOPICS.includes(resource.topic ?? '');
   const { topic, group } = readsEverything ? WHOLE_CLUSTER : resource;
   return roles.some(
     ({ permissions, clusters, topics, groups }) =>

@@ -29,6 +29,12 @@ export function readFleet({ runtime: { files } }: CommandContext, path: string):
   return parseFleet(decodeText(files.readFileSync(path), 'utf8'), path);
 }
 
+/** Returns the cluster in the file of `fleetPath`, if that file exists. */
+export function inventoryFleet(context: CommandContext, options: ParsedOptions): Fleet | undefined {
+  const path = fleetPath(context, options);
+  return path === undefined ? undefined : readFleet(context, path);
+}
+
 /** Returns undefined if the command applies to the local cluster. `local.nodes` may be empty. */
 export function selectFleet(
   context: CommandContext,
@@ -38,7 +44,7 @@ export function selectFleet(
   const isNamed = options.has('file') || Boolean(context.env['KTS_CLUSTER_FILE']);
   if (!options.has('file') && LOCAL_OPTIONS.some((name) => options.has(name))) return undefined;
   const path = fleetPath(context, options);
-  const fleet = path === undefined ? undefined : readFleet(context, path);
+  const fleet = inventoryFleet(context, options);
   if (fleet === undefined && isNamed) {
     throw new KtsError(`the inventory ${path} does not exist`, {
       hint: 'create it with kts cluster init h1 h2 h3, or choose another --file',
