@@ -53,7 +53,8 @@ describe.skipIf(!hasScript).concurrent('the shown output', () => {
     const printed = session.map(({ command }, i) => ({
       command,
       exitCode: typed[i]?.exitCode,
-      lines: comparable(command, typed[i]?.stdout ?? ''),
+      // The reader needs no variable, because the node has the default port.
+      lines: comparable(command, typed[i]?.stdout.replace(/kts: using .*KTS_BOOTSTRAP_SERVER\r?\n/, '') ?? ''),
     }));
     expect(printed).toEqual(
       session.map(({ command, output }) => ({ command, exitCode: 0, lines: comparable(command, output) })),
