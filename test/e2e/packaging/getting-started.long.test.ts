@@ -25,6 +25,12 @@ function comparable(command: string, output: string): string[] {
 
 const GUIDE = 'docs/guides/getting-started.md';
 
+/** The reader needs no variable, because the node has the default port. A spinner appears only on a slow machine. */
+function withoutNotices(output: string): string {
+  const spinner = /\x1b\[\?25l.*\x1b\[\?25h/s;
+  return output.replace(/kts: using .*KTS_BOOTSTRAP_SERVER\r?\n/, '').replace(spinner, '');
+}
+
 describe.skipIf(!hasScript).concurrent('the shown output', () => {
   it.for([GUIDE, 'README.md', 'README.zh-CN.md'])('is real in %s', async (page, { onTestFinished }) => {
     // The READMEs start the node with `npm start`, and do not show its output.
@@ -53,8 +59,7 @@ describe.skipIf(!hasScript).concurrent('the shown output', () => {
     const printed = session.map(({ command }, i) => ({
       command,
       exitCode: typed[i]?.exitCode,
-      // The reader needs no variable, because the node has the default port.
-      lines: comparable(command, typed[i]?.stdout.replace(/kts: using .*KTS_BOOTSTRAP_SERVER\r?\n/, '') ?? ''),
+      lines: comparable(command, withoutNotices(typed[i]?.stdout ?? '')),
     }));
     expect(printed).toEqual(
       session.map(({ command, output }) => ({ command, exitCode: 0, lines: comparable(command, output) })),
