@@ -2,9 +2,9 @@
  * Finds the current user's kts processes by their command lines, in the way that scripts find Kafka's. A program that
  * merely has kts among its arguments, such as a shell, an editor or grep, is not included.
  */
-import { basename, resolve } from 'node:path';
+import { basename } from 'node:path';
 import { parseProperties } from '../../config/sources/properties.ts';
-import { type OtherProcess, workingDirectoryOf } from '../../runtime/node/node-children.ts';
+import { type OtherProcess, resolveArgument } from '../../runtime/node/node-children.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import { parsePairs } from '../files/properties-file.ts';
 import { classOfTool, toolOfClass } from '../java-classes.ts';
@@ -76,10 +76,10 @@ export function propertiesArgumentOf({ words }: KtsProcess): string | undefined 
   return words.find((arg, at) => !arg.startsWith('-') && !words[at - 1]?.startsWith('--'));
 }
 
-/** Returns the absolute path of a running node's properties file, if it was started with one. */
+/** Returns the absolute path of a running node's properties file, if it has one and the path is known. */
 export function propertiesPathOf(node: KtsProcess): string | undefined {
   const file = propertiesArgumentOf(node);
-  return file === undefined ? undefined : resolve(workingDirectoryOf(node.pid) ?? '.', file);
+  return file === undefined ? undefined : resolveArgument(node.pid, file);
 }
 
 /** Reads the command line of a running node. Returns undefined if its properties file cannot be read. */
@@ -87,6 +87,7 @@ export function nodeArguments(node: KtsProcess, files: Pick<Files, 'readFileSync
   const { words } = node;
   const valuesOf = (option: string): string[] => words.filter((_, at) => words[at - 1] === option);
   const path = propertiesPathOf(node);
+  if (path === undefined && propertiesArgumentOf(node) !== undefined) return undefined;
   try {
     return {
       fileProperties: path === undefined ? undefined : parseProperties(files.readFileSync(path)),

@@ -1,7 +1,7 @@
 /** Other processes on this machine: starting them detached, finding them by command line, and signalling them. */
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
-import { basename, delimiter, dirname, join } from 'node:path';
+import { basename, delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
 import { succeeds, tryOr } from '../../base/try-or.ts';
 import { makeDirectories } from '../files/make-directories.ts';
 import { EXECUTABLE_SCRIPT, isExecutable, ktsLaunch } from '../process/executable.ts';
@@ -118,13 +118,25 @@ function processesFromPs(): OtherProcess[] {
   });
 }
 
-/**
- * Returns the working directory of a process, for resolving its relative arguments, or null if the system does not
- * expose it.
- */
-export function workingDirectoryOf(pid: number): string | null {
-  if (!hasProc) return recordOf(pid)?.workingDirectory ?? null;
-  return tryOr(() => fs.readlinkSync(`/proc/${pid}/cwd`), null);
+/** Returns the working directory of a process, or null if the system does not expose it. */
+function workingDirectoryOf(pid: number): string | null {
+  if (hasProc) return tryOr(() => fs.readlinkSync(`/proc/${pid}/cwd`), null);
+  return recordOf(pid)?.workingDirectory ?? (isWindows ? null : workingDirectoryFromLsof(pid));
+}
+
+/** A server has no record if it cannot write to its home directory, or was started with another one. */
+function workingDirectoryFromLsof(pid: number): string | null {
+  // macOS has lsof in /usr/sbin, which is not on cron's PATH.
+  const env = { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin` };
+  const { stdout } = spawnSync('lsof', ['-a', '-p', String(pid), '-d', 'cwd', '-Fn'], { env, encoding: 'utf8' });
+  return /^n(\/.*)$/m.exec(stdout ?? '')?.[1] ?? null;
+}
+
+/** Resolves a path in another process's arguments. Returns undefined if that needs an unknown working directory. */
+export function resolveArgument(pid: number, path: string): string | undefined {
+  if (isAbsolute(path)) return resolve(path);
+  const directory = workingDirectoryOf(pid);
+  return directory === null ? undefined : resolve(directory, path);
 }
 
 /** The environment that a process was started with; undefined if the system does not expose it. */

@@ -88,13 +88,13 @@ describe('bulk output', () => {
   });
 
   it('reports a write error from the worker', () => {
-    const full = fs.openSync('/dev/full', 'w');
-    const writer = new BackgroundWriter(full, 1_024);
+    const readOnly = fs.openSync(import.meta.filename, 'r');
+    const writer = new BackgroundWriter(readOnly, 1_024);
     writer.chunk().fill(1);
     writer.submit(1_024);
-    expect(() => writer.drain()).toThrow(expect.objectContaining({ code: 'ENOSPC' }));
-    expect(() => writer.submit(1_024)).toThrow(/ENOSPC/);
-    fs.closeSync(full);
+    expect(() => writer.drain()).toThrow(expect.objectContaining({ code: 'EBADF' }));
+    expect(() => writer.submit(1_024)).toThrow(/EBADF/);
+    fs.closeSync(readOnly);
   });
 
   it('reports that the worker has died', () => {

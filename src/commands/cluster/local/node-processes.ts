@@ -2,16 +2,10 @@
  * Manages the processes of a local cluster. They are started detached, identified by their command line, and stopped in
  * order.
  */
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
 import { NODE_CLASS } from '../../../cli/java-classes.ts';
 import { ktsNodes } from '../../../cli/nodes/kts-processes.ts';
-import {
-  kill,
-  ownProcesses,
-  startDetached,
-  terminate,
-  workingDirectoryOf,
-} from '../../../runtime/node/node-children.ts';
+import { kill, ownProcesses, resolveArgument, startDetached, terminate } from '../../../runtime/node/node-children.ts';
 import type { Runtime } from '../../../runtime/runtime.ts';
 import { pause } from '../../../runtime/scheduling/deadline.ts';
 import { hasBroker, hasController, type LocalNode } from '../layout.ts';
@@ -24,7 +18,7 @@ export function runningNodes(nodes: readonly LocalNode[]): Map<number, number> {
   const running = new Map<number, number>();
   for (const { pid, words } of ktsNodes(ownProcesses())) {
     const word = words[0] ?? '';
-    const id = byFile.get(word) ?? byFile.get(resolve(workingDirectoryOf(pid) ?? '.', word));
+    const id = byFile.get(word) ?? byFile.get(resolveArgument(pid, word) ?? '');
     if (id !== undefined) running.set(id, pid);
   }
   return running;
