@@ -88,8 +88,9 @@ resources:
 # How long a starting node may take to recover its logs and catch up, before Kubernetes restarts it.
 startupTimeoutSeconds: 21600
 # How long a deleted pod keeps running while stopping it would cost the quorum, or take a partition below its minimum ISR.
-safeStopTimeoutSeconds: 3600
-# The time for the shutdown itself. Kubernetes kills a pod after the sum of the two.
+safeStopTimeoutSeconds: 480
+# The time for the shutdown itself. Kubernetes kills a pod after the sum of the two. Keep the sum at 600 or less if
+# an autoscaler removes machines, because by default it waits no longer.
 terminationGracePeriodSeconds: 120
 # Allows `helm upgrade` while a pod is not ready, for example to repair that pod.
 upgradeWhileNodesAreDown: false

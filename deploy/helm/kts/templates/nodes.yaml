@@ -1,7 +1,7 @@
 {{- $ports := .Values.ports }}
 {{- $host := printf "$(POD_NAME).%s" (include "kts.domain" .) }}
 {{- /* The values of a release that was installed by an earlier chart lack this key. */}}
-{{- $stopWait := ternary .Values.safeStopTimeoutSeconds 3600 (hasKey .Values "safeStopTimeoutSeconds") | int }}
+{{- $stopWait := ternary .Values.safeStopTimeoutSeconds 480 (hasKey .Values "safeStopTimeoutSeconds") | int }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
