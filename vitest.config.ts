@@ -68,11 +68,12 @@ const PROJECTS = {
   browser: { maxWorkers: 2, sequence: { groupOrder: 1 } },
   conformance: { ...CONFORMANCE, maxWorkers: Math.max(2, CORES), sequence: { groupOrder: 2 } },
   exclusive: { ...CONFORMANCE, fileParallelism: false, sequence: { groupOrder: 3 } },
+  containers: { testTimeout: 600_000, maxWorkers: 3, sequence: { groupOrder: 4 } },
 };
 
 function projectOf(file: string): keyof typeof PROJECTS {
   const suite = suiteOf(file);
-  if (suite === 'browser') return 'browser';
+  if (suite === 'browser' || suite === 'containers') return suite;
   if (suite === 'conformance' || suite === 'heavy') return EXCLUSIVE.test(file) ? 'exclusive' : 'conformance';
   const source = fs.readFileSync(file, 'utf8');
   if (source.includes('vi.mock(')) return 'mocking';

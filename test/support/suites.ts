@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 
-export type Suite = 'main' | 'long' | 'browser' | 'conformance' | 'heavy';
+export type Suite = 'main' | 'long' | 'browser' | 'conformance' | 'heavy' | 'containers';
 
 /** Lists the test files below the working directory. */
 export function testFiles(): string[] {
@@ -12,6 +12,7 @@ export function testFiles(): string[] {
 
 export function suiteOf(file: string): Suite {
   if (file.startsWith('test/e2e/browser/')) return 'browser';
+  if (file.startsWith('test/e2e/containers/')) return 'containers';
   // These conformance tests need large libraries, so no command runs them unless they are named.
   if (file.endsWith('.heavy.test.ts')) return 'heavy';
   if (file.startsWith('test/e2e/conformance/')) return 'conformance';

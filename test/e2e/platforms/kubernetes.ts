@@ -1,6 +1,6 @@
 /**
  * Installs the Helm chart into a real API server that enforces the restricted security profile. No kubelet is needed:
- * the pods that the server accepts are run by containers.ts, with their commands, variables, volumes and startup probe.
+ * the pods that the server accepts are run by pod.ts, with their commands, variables, volumes and startup probe.
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -8,7 +8,7 @@ import fs from 'node:fs';
 import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { principalRules } from '../../../src/security/kerberos/principal-rules.ts';
-import { addressOf, Container, createNetwork, volume, WORK } from './containers.ts';
+import { Pod, volume, WORK } from './pod.ts';
 import { output, works } from './programs.ts';
 
 interface Variable {
@@ -30,7 +30,6 @@ const SECURED = [
   'tls.secretName=tls,tls.clientAuth=required,sasl.secretName=sasl,sasl.users={app}',
   'dashboard.enabled=true,dashboard.secretName=ui,dashboard.tlsSecretName=ui-tls',
 ].join(',');
-const DASHBOARD = 4;
 
 const kubectl = (line: string, input = '') => output('kubectl', line.split(' '), { input });
 const helm = (line: string) => output('helm', [...line.split(' '), CHART, '--set=image.repository=kts']);
@@ -142,6 +141,9 @@ function install(): void {
   };
   for (const text of ['9223372036854775807', '9007199254740991', '-1', '0.5']) assert.equal(withNumber(text), text);
   assert.throws(() => withNumber('9007199254740993'), /log.roll.ms in config exactly/);
+  // Autoscalers allow a pod ten minutes.
+  for (const values of ['replicas=3', 'safeStopTimeoutSeconds=null'])
+    assert.match(helm(`template kts --set=${values}`), /terminationGracePeriodSeconds: 600\n/);
   installTiered();
   checkKerberos();
   helm('install plain --set=replicas=1,controllers=1,metrics.enabled=false');
@@ -184,7 +186,7 @@ function filesOf({ configMap, secret }: Partial<Volume> = {}): Record<string, st
 }
 
 /** Starts a pod of a StatefulSet as the kubelet would. */
-function startPod(set: string, ordinal: number, index = ordinal): Promise<Container> {
+function startPod(set: string, ordinal: number): Pod {
   const { containers, volumes } = resource(`StatefulSet/${set}`).spec.template.spec;
   const [{ command, args = [], env: variables, volumeMounts }] = containers;
   const fields: Record<string, string> = {
@@ -202,27 +204,26 @@ function startPod(set: string, ordinal: number, index = ordinal): Promise<Contai
     const files = filesOf(volumes.find((one: Volume) => one.name === name));
     mounts[mountPath] = volume(`${set}-${ordinal}-${name}`, files);
   }
-  return Container.start(index, { command: [...command, ...args], env, mounts });
+  const nodeNames = [`kts-${ordinal}.kts-nodes.${DOMAIN}`, `kts-nodes.${DOMAIN}`];
+  // The clients' service has one address.
+  if (ordinal === 0) nodeNames.push(`kts.${DOMAIN}`);
+  return new Pod({ command: command.concat(args), env, mounts, hostNames: set === 'kts' ? nodeNames : [set] });
 }
 
-function untilStarted(pod: Container): Promise<void> {
+function untilStarted(pod: Pod): Promise<void> {
   const { command } = resource('StatefulSet/kts').spec.template.spec.containers[0].startupProbe.exec;
   return until('the startup probe', () => pod.exec(command).status === 0);
 }
 
 /** Starts the preStop hook, and returns a function that reports whether it has ended. */
-function startPreStop(pod: Container): () => boolean {
+function startPreStop(pod: Pod): () => boolean {
   const { command } = resource('StatefulSet/kts').spec.template.spec.containers[0].lifecycle.preStop.exec;
   const detached = 'rm -f /tmp/hook-ended; ("$@"; touch /tmp/hook-ended) >/dev/null 2>&1 &';
   pod.exec(['sh', '-c', detached, 'sh', ...command]);
   return () => pod.exec(['test', '-e', '/tmp/hook-ended']).status === 0;
 }
 
-// Both services lead to the first pod.
-const nodeHosts = [0, 1, 2, 3].map(
-  (id) => `kts-${id}.kts-nodes.${DOMAIN}${id === 0 ? ` kts.${DOMAIN} kts-nodes.${DOMAIN}` : ''}`,
-);
-createNetwork([...nodeHosts, 'kts-dashboard']);
+output('ip', ['link', 'set', 'lo', 'up']);
 process.chdir(WORK);
 const stopApiServer = await startApiServer();
 install();
@@ -230,11 +231,11 @@ checkUpgrades();
 stopApiServer();
 console.log('passed: helm install, with the restricted security profile');
 
-const pods = await Promise.all([0, 1, 2].map((ordinal) => startPod('kts', ordinal)));
-const kts = (args: string[], input = '') => (pods[0] as Container).kts([...args, ...CLIENT], input);
+const pods = [0, 1, 2].map((ordinal) => startPod('kts', ordinal));
+const kts = (args: string[], input = '') => (pods[0] as Pod).kts([...args, ...CLIENT], input);
 for (const pod of pods) await untilStarted(pod);
 kts(['console-producer', '--topic', 'orders'], 'before\n');
-assert.match(await (await fetch(`http://${addressOf(1)}:9308/metrics`)).text(), /^kafka_/m);
+assert.match(pods[0]?.get(`http://kts-1.kts-nodes.${DOMAIN}:9308/metrics`).body ?? '', /^kafka_/m);
 const admin = fs.readFileSync('kts-0-config/client.properties', 'utf8');
 fs.writeFileSync('kts-0-tmp/app.properties', admin.replaceAll('admin', 'app'));
 const denied = pods[0]?.exec(['kts', 'topics', '--create', 'other', ...CLIENT.with(-1, '/tmp/app.properties')]);
@@ -242,13 +243,13 @@ assert.match(denied?.stderr ?? '', /authoriz|permission|denied/i);
 console.log('passed: three nodes with TLS, SASL, ACLs and metrics');
 
 for (const ordinal of [2, 1, 0]) {
-  await until('the preStop hook', startPreStop(pods[ordinal] as Container));
-  await pods[ordinal]?.stop();
+  await until('the preStop hook', startPreStop(pods[ordinal] as Pod));
+  pods[ordinal]?.stop();
   if (ordinal === 2) {
     kts(['console-producer', '--topic', 'orders'], 'meanwhile\n');
     assert.throws(() => kts(['ready', '--in-sync', '2', '--timeout', '8s']), /broker 2 was not ready/);
   }
-  const pod = await startPod('kts', ordinal);
+  const pod = startPod('kts', ordinal);
   pods[ordinal] = pod;
   await untilStarted(pod);
   assert.match(kts(['topics', '--describe', '--topic', 'orders']), /Isr: \d,\d,\d/);
@@ -256,29 +257,29 @@ for (const ordinal of [2, 1, 0]) {
 assert.match(kts(['tail', 'orders']), /before\n.*meanwhile\n$/);
 console.log('passed: a rolling update');
 
-await pods[0]?.stop();
-const last = pods[2] as Container;
+pods[0]?.stop();
+const last = pods[2] as Pod;
 const hasHookEnded = startPreStop(last);
 await until('the reason to wait', () => /node 2 cannot stop now: the quorum would lose/.test(last.log));
 assert.equal(hasHookEnded(), false);
-pods[0] = await startPod('kts', 0);
+pods[0] = startPod('kts', 0);
 await until('the preStop hook', hasHookEnded);
 assert.match(kts(['topics', '--describe', '--topic', 'orders']), /Isr: \d,\d,\d/);
 console.log('passed: a deleted pod keeps running while another is down');
 
-await untilStarted(await startPod('kts', 3));
+await untilStarted(startPod('kts', 3));
 console.log('passed: a fourth node, which is only a broker');
 
-const dashboard = await startPod('kts-dashboard', 0, DASHBOARD);
+const dashboard = startPod('kts-dashboard', 0);
 assert.notDeepEqual(fs.readFileSync('kts-dashboard-0-tls/tls.key'), fs.readFileSync('kts-0-tls/tls.key'));
 const token = () =>
   dashboard.exec('kts ui-access add-token check --role viewer --data-file /var/lib/kts/dashboard.db'.split(' '));
 await until('the dashboard', () => dashboard.exec(['true']).status === 0 && dashboard.log.includes(':8048'));
 const api = 'http://kts-dashboard:8048/api';
-assert.equal((await fetch(`${api}/session`)).status, 401);
+assert.equal(last.get(`${api}/session`).status, 401);
 const headers = { authorization: `Bearer ${token().stdout.trim()}` };
-const get = async (path: string) => (await fetch(`${api}/${path}`, { headers })).text();
-const [cluster] = JSON.parse(await get('session')).clusters;
-assert.match(await get(`clusters/${encodeURIComponent(cluster.name)}/topics`), /orders/);
+const get = (path: string) => last.get(`${api}/${path}`, headers).body;
+const [cluster] = JSON.parse(get('session')).clusters;
+assert.match(get(`clusters/${encodeURIComponent(cluster.name)}/topics`), /orders/);
 console.log('passed: the dashboard');
 process.exit(0);

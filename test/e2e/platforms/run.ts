@@ -4,7 +4,8 @@ import path from 'node:path';
 import process from 'node:process';
 import { cached, fetchNode, ROOT } from '../../../scripts/release/npm-packages.ts';
 import { KTS_VERSION } from '../../../src/base/versions.ts';
-import { checkImage } from './image.ts';
+import { prepareEngine, runWithEngine } from '../containers/engine.ts';
+import { installLibraries } from '../containers/libraries.ts';
 import { checkPowerShell } from './powershell.ts';
 import {
   aptInstall,
@@ -25,7 +26,7 @@ import { checkCloneUnderWine } from './wine-clone.ts';
 
 const { platform, arch, execPath } = process;
 const HOST = `${platform.replace('win32', 'win')}-${arch}`;
-const FLAGS = ['--quick', '--no-pull', '--required'];
+const FLAGS = ['--quick', '--required'];
 const args = process.argv.slice(2);
 const quick = args.includes('--quick') ? ['--quick'] : [];
 
@@ -76,12 +77,6 @@ function checkExample(name: string, program: string, words: readonly string[]): 
   });
 }
 
-/** Runs a script of this folder with a network, mounts and processes of its own. */
-function isolated(script: string): void {
-  const namespaces = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
-  run('unshare', [...namespaces, execPath, path.join(import.meta.dirname, script)]);
-}
-
 const CHECKS: Readonly<Record<string, () => unknown>> = {
   node22: () => run(node('22.16.0', platform), [TOUR, ...quick]),
   bun: () => run(runtime('bun', '1.5.0'), [TOUR, ...quick]),
@@ -108,19 +103,20 @@ const CHECKS: Readonly<Record<string, () => unknown>> = {
   },
   'wine-clone': () => checkCloneUnderWine(node(process.versions.node, 'win32')),
   powershell: checkPowerShell,
-  image: () => checkImage(quick, !args.includes('--no-pull')),
-  compose() {
-    needNamespaces();
-    need(works('which', 'wget'), 'wget');
-    condaInstall(['weed'], ['seaweedfs']);
-    isolated('compose.ts');
+  image() {
+    prepareEngine();
+    if (!works('docker', 'compose', 'version')) condaInstall(['docker-compose'], ['docker-compose']);
+    process.env['KTS_TEST_LIBRARIES'] = JSON.stringify(installLibraries());
+    runWithEngine([execPath, 'node_modules/vitest/vitest.mjs', 'run', '--mode=containers', '--reporter=verbose']);
   },
   kubernetes() {
     needNamespaces();
     need(works('openssl', 'version'), 'openssl');
     const packages = ['kubernetes-helm', 'kubernetes-client', 'kubernetes-server', 'etcd'];
     condaInstall(['helm', 'kubectl', 'kube-apiserver', 'etcd'], packages);
-    isolated('kubernetes.ts');
+    // The API server and etcd have fixed ports.
+    const isolated = ['unshare', '--net', '--pid', '--fork', '--kill-child'];
+    runWithEngine([...isolated, execPath, path.join(import.meta.dirname, 'kubernetes.ts')]);
   },
   workflow() {
     condaInstall(['actionlint'], ['actionlint']);
@@ -136,10 +132,9 @@ const CHECKS: Readonly<Record<string, () => unknown>> = {
 
 const given = args.filter((arg) => !FLAGS.includes(arg));
 if (given.some((name) => !Object.hasOwn(CHECKS, name))) {
-  console.error(`usage: npm run test:platforms -- [--quick] [--no-pull] [--required] [NAME…]
+  console.error(`usage: npm run test:platforms -- [--quick] [--required] [NAME…]
   NAME        ${Object.keys(CHECKS).join(', ')}
   --quick     run only the first steps of the tour
-  --no-pull   contact no image registry: build the base image with debootstrap, and use buildah
   --required  fail a check that this machine cannot run, instead of leaving it out`);
   process.exit(2);
 }
