@@ -64,7 +64,8 @@ describe('an empty directory', () => {
     unmount(replaced);
     await failureOf(home, { 'kts.replaced.log.dirs': other });
     const first = await home.start({ 'kts.replaced.log.dirs': replaced });
-    for (const partition of [0, 1]) expect(await first.produce('t', ['b'], partition)).toBe(0);
+    // The lost replica gets its leader after the start.
+    for (const partition of [0, 1]) await expect.poll(() => first.produce('t', ['b'], partition)).toBe(0);
     await first.stop();
     const second = await home.start({ 'kts.replaced.log.dirs': replaced });
     expect(second.lines.join()).toContain('WARN Remove kts.replaced.log.dirs');
@@ -76,7 +77,7 @@ describe('an empty directory', () => {
     const options = { ...NO_FORMAT_OPTIONS, clusterId: CLUSTER_ID, ignoreFormatted: true };
     formatDirectories(nodeRuntime, home.config(), options, () => {});
     const node = await home.start();
-    for (const partition of [0, 1]) expect(await node.produce('t', ['b'], partition)).toBe(0);
+    for (const partition of [0, 1]) await expect.poll(() => node.produce('t', ['b'], partition)).toBe(0);
   });
 
   it('is formatted if it is added while all disks are present', async () => {
