@@ -62,6 +62,12 @@ export interface CompatibilityOptions {
  */
 export type JsonStyle = 'readable' | 'confluent' | 'confluent-field-names';
 
+/** The type of a value in the `readable` style, as far as columns need it. `any` is a union of several types. */
+export type Outline =
+  | { readonly kind: 'boolean' | 'integer' | 'double' | 'text' | 'date' | 'timestamp' | 'array' | 'map' | 'any' }
+  | { readonly kind: 'decimal'; readonly precision: number; readonly scale: number }
+  | { readonly kind: 'record'; readonly name: string; fields(): readonly (readonly [string, Outline])[] };
+
 /** Converts payloads, without the schema id or message indexes. Data that does not fit throws a `SchemaDataError`. */
 export interface Codec {
   /** The full name of the Avro type or Protobuf message, or the title of the JSON Schema. */
@@ -70,6 +76,8 @@ export interface Codec {
   readonly messageIndexes: readonly number[] | undefined;
   /** Decodes a payload to one line of JSON. The default style is `readable`. */
   toJson(payload: Buffer, style?: JsonStyle): string;
+  /** For Avro and Protobuf, the type of what `toJson` returns. */
+  readonly outline?: () => Outline;
   /** For Avro, whether the bytes are exactly one value of the schema. */
   fits?(payload: Buffer): boolean;
   /** Validates JSON text and encodes it. The default style is `readable`. */

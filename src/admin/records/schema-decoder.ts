@@ -216,6 +216,6 @@ export class SchemaDecoder implements RecordDecoder {
     id: SchemaId | undefined,
   ): DecodedPart {
     const bytes = Buffer.from(codec.toJson(payload, this.#options.style));
-    return { bytes, decoding: { schema: { type, id, name: codec.name } } };
+    return { bytes, decoding: { schema: { type, id, name: codec.name }, outline: codec.outline } };
   }
 }

@@ -10,6 +10,7 @@ import { compileDecoder } from './compiled-decoder.ts';
 import { compileEncoder } from './compiled-encoder.ts';
 import { type Decoder, jsonDecoder, valueDecoders } from './decoder.ts';
 import { encodeAvro } from './encoder.ts';
+import { avroOutline } from './outline.ts';
 import { resolver } from './resolution.ts';
 import { sampleAvro } from './sample.ts';
 import { type AvroType, branchName } from './types.ts';
@@ -44,6 +45,7 @@ export function avroCodec(root: AvroType, writer: AvroType): Codec {
   return {
     name: branchName(root),
     messageIndexes: undefined,
+    outline: () => avroOutline(root),
     fits: (payload) => fits(values, () => readerOf(payload, 0)),
     toJson: (payload, style = 'readable') => readAll(style === 'readable' ? readable : standard, readerOf(payload, 0)),
     fromJson(text, style = 'readable') {

@@ -17,6 +17,7 @@ import { fromDescriptor } from './from-descriptor.ts';
 import { isMessage, Linker, type MessageType } from './linker.ts';
 import { MessageSelector } from './message-selection.ts';
 import { normalizeProto } from './normalize.ts';
+import { messageOutline } from './outline.ts';
 import { parseProto } from './parser.ts';
 import { printProto } from './printer.ts';
 import { sampleMessage } from './sample.ts';
@@ -182,6 +183,7 @@ class ProtobufSchema implements ParsedSchema {
       type,
       name: type.fullName,
       messageIndexes: indexesOf(type, this.#messages),
+      outline: () => messageOutline(type),
       toJson: (payload, style = 'readable') => {
         const reader = new PayloadReader(payload);
         return this.#renderers[style].message(type)(parseMessage(type, reader), reader);

@@ -1,0 +1,166 @@
+/**
+ * The fields that JSON objects have had so far, and where the latest object has each of them. The records of a topic
+ * tend to list their keys in one order, so a key is first compared with the key that followed last time.
+ */
+import { tryJson } from '../../../base/try-json.ts';
+import {
+  ARRAY,
+  COLON,
+  COMMA,
+  hasBytesAt,
+  INVALID,
+  MAX_DEPTH,
+  OBJECT,
+  QUOTE,
+  scan,
+  skipLiteral,
+  skipSpace,
+  skipString,
+  TO_CLOSING,
+} from '../json-scan.ts';
+import { TypeSurvey } from './column-type.ts';
+
+/** Fields beyond this number are left out. SQLite allows 2,000 columns. */
+export const MAX_COLUMNS = 1_000;
+/** An object at this depth is one column. */
+export const MAX_COLUMN_DEPTH = 8;
+/** A nested object with more distinct keys is a map, and so one column, unless a schema declares the keys. */
+export const MAX_OBJECT_KEYS = 200;
+
+const BOM = Buffer.from('\ufeff');
+
+export class FieldNode {
+  readonly path: readonly string[];
+  readonly children: Map<string, FieldNode> = new Map();
+  readonly values: TypeSurvey = new TypeSurvey();
+  /** The key as JSON, with its colon. */
+  readonly key: Buffer;
+  /** Whether an object is read as one value. */
+  isOpaque: boolean;
+  isDeclared = false;
+  /** The number of the latest document that had the field, and the value's position in it. */
+  document = 0;
+  start = 0;
+  end = 0;
+  first: FieldNode | undefined = undefined;
+  next: FieldNode | undefined = undefined;
+
+  constructor(path: readonly string[]) {
+    this.path = path;
+    this.key = Buffer.from(`${JSON.stringify(path.at(-1) ?? '')}:`);
+    this.isOpaque = path.length >= MAX_COLUMN_DEPTH;
+  }
+
+  /** The nodes below this one, parents first. */
+  descendants(): FieldNode[] {
+    return [...this.children.values()].flatMap((child) => [child, ...child.descendants()]);
+  }
+}
+
+function skipValue(bytes: Buffer, start: number, end: number): number {
+  const first = bytes[start];
+  if (first === QUOTE) return skipString(bytes, start, end);
+  if (first !== OBJECT && first !== ARRAY) return skipLiteral(bytes, start, end);
+  const scanned = scan(bytes, start, end, MAX_DEPTH);
+  if (scanned !== INVALID) return scanned;
+  // `scan` also rejects valid JSON that is very large or deep, or has an escape in a key.
+  for (let at = start, depth = 0; at < end; ) {
+    const byte = bytes[at];
+    at = byte === QUOTE ? skipString(bytes, at, end) : at + 1;
+    if (byte === OBJECT || byte === ARRAY) depth++;
+    else if ((byte === OBJECT + TO_CLOSING || byte === ARRAY + TO_CLOSING) && --depth === 0)
+      return tryJson(bytes.toString('utf8', start, at)) === undefined ? INVALID : at;
+  }
+  return INVALID;
+}
+
+export class FieldTree {
+  readonly root: FieldNode = new FieldNode([]);
+  /** The number of the latest document. */
+  document = 0;
+  /** The first `foundCount` nodes are the fields of the latest document. */
+  readonly found: FieldNode[] = [];
+  foundCount = 0;
+  /** Whether a field was left out because of `MAX_COLUMNS`. */
+  isFull = false;
+  #size = 0;
+  readonly #grows: boolean;
+
+  /** With `paths`, other fields are skipped. */
+  constructor(paths?: readonly (readonly string[])[]) {
+    this.#grows = paths === undefined;
+    for (const path of paths ?? []) this.nodeAt(path);
+  }
+
+  /** Returns the node of a path, which is added if necessary. */
+  nodeAt(path: readonly string[]): FieldNode {
+    return path.reduce((parent, name) => parent.children.get(name) ?? this.#add(parent, name), this.root);
+  }
+
+  /** Returns a node's child, which is added if the limits allow it. */
+  childOf(parent: FieldNode, name: string): FieldNode | undefined {
+    const known = parent.children.get(name);
+    if (known !== undefined || !this.#grows || parent.isOpaque) return known;
+    if (parent !== this.root && !parent.isDeclared && parent.children.size >= MAX_OBJECT_KEYS) {
+      this.#size -= parent.descendants().length;
+      parent.children.clear();
+      parent.isOpaque = true;
+      return undefined;
+    }
+    if (this.#size < MAX_COLUMNS) return this.#add(parent, name);
+    this.isFull = true;
+    return undefined;
+  }
+
+  #add(parent: FieldNode, name: string): FieldNode {
+    const node = new FieldNode([...parent.path, name]);
+    parent.children.set(name, node);
+    this.#size++;
+    return node;
+  }
+
+  /** Finds the fields of a document. Returns false, and finds none, unless the bytes are one JSON object. */
+  read(bytes: Buffer, start: number, end: number): boolean {
+    this.document++;
+    this.foundCount = 0;
+    const at = skipSpace(bytes, hasBytesAt(bytes, start, BOM) ? start + BOM.length : start, end);
+    if (at < end && bytes[at] === OBJECT && skipSpace(bytes, this.#object(this.root, bytes, at, end), end) === end)
+      return true;
+    this.document++;
+    this.foundCount = 0;
+    return false;
+  }
+
+  #object(parent: FieldNode, bytes: Buffer, start: number, end: number): number {
+    let at = skipSpace(bytes, start + 1, end);
+    if (bytes[at] === OBJECT + TO_CLOSING) return at + 1;
+    for (let previous: FieldNode | undefined; at < end; at = skipSpace(bytes, at + 1, end)) {
+      let node = previous === undefined ? parent.first : previous.next;
+      if (node !== undefined && hasBytesAt(bytes, at, node.key)) at += node.key.length;
+      else {
+        const keyEnd = bytes[at] === QUOTE ? skipString(bytes, at, end) : INVALID;
+        const colon = skipSpace(bytes, keyEnd, end);
+        if (colon >= end || bytes[colon] !== COLON) return INVALID;
+        node = this.childOf(parent, JSON.parse(bytes.toString('utf8', at, keyEnd)));
+        if (previous === undefined) parent.first = node;
+        else previous.next = node;
+        at = colon + 1;
+      }
+      const valueStart = skipSpace(bytes, at, end);
+      if (node !== undefined && bytes[valueStart] === OBJECT && !node.isOpaque)
+        at = this.#object(node, bytes, valueStart, end);
+      else at = skipValue(bytes, valueStart, end);
+      if (at >= end) return INVALID;
+      if (node !== undefined) {
+        if (node.document !== this.document) this.found[this.foundCount++] = node;
+        node.document = this.document;
+        node.start = valueStart;
+        node.end = at;
+        previous = node;
+      }
+      at = skipSpace(bytes, at, end);
+      if (bytes[at] !== COMMA) return bytes[at] === OBJECT + TO_CLOSING ? at + 1 : INVALID;
+    }
+    return INVALID;
+  }
+}
