@@ -75,7 +75,7 @@ export {
   translateMirrorOffsets,
   verifyMirror,
 } from '../addons/mirror/functions.ts';
-export { type QueryTopicsOptions, queryTopics } from '../addons/sql/functions.ts';
+export { type QueryTopicsOptions, queryTopics } from '../addons/sql/library.ts';
 export type { QueryResult } from '../addons/sql/query.ts';
 export {
   type AclAdditions,

@@ -60,6 +60,16 @@ export function queriesOf({ bootstrap, topic, count, file, duckDb }: Setup): Que
       maxMegabytes: 200,
     },
     {
+      key: 'query-columns',
+      title: 'sql with columns',
+      own: {
+        words: own('sql', '--output', 'csv', `select status s, count(*), sum(amount) from "${topic}" group by s`),
+      },
+      rival: { words: own('sql', '--output', 'csv', groupBy) },
+      rivalName: 'JSON()',
+      maxRatio: 1.05,
+    },
+    {
       key: 'query-grep',
       title: 'grep --where',
       own: { words: own('grep', topic, '--count', '--where', 'value.amount > 900 and value.status = paid') },

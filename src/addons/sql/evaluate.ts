@@ -1,4 +1,5 @@
 /** Receives the rows of one query, and evaluates it with SQLite. That blocks, so it runs in a worker. */
+
 import { getOrCreate } from '../../base/maps.ts';
 import { LOCAL_ZONE } from '../../base/time-zone.ts';
 import { tryOr } from '../../base/try-or.ts';
@@ -9,6 +10,7 @@ import type { SqlFunction, SqlValue } from '../../runtime/sqlite/values.ts';
 import { DateColumn } from './date-column.ts';
 import { ExactSum, isPartialSum } from './exact-sum.ts';
 import { valuesOfCell } from './field-cell.ts';
+import { defineEverydayFunctions } from './functions/define.ts';
 import { chooseIndexes, createIndexes, type IndexedStatement } from './join-indexes.ts';
 import type { JoinRewrites } from './join-rewrites.ts';
 import { JSON_FUNCTIONS, toSql } from './json-functions.ts';
@@ -61,7 +63,8 @@ export interface QueryResponse {
   readonly errorCode?: number | undefined;
 }
 
-function defineFunctions(database: TemporaryDatabase, sql: string): void {
+function defineFunctions(database: TemporaryDatabase, { sql, nowMs }: QueryPlan): void {
+  defineEverydayFunctions(database, sql, nowMs);
   for (const [name, run] of Object.entries(JSON_FUNCTIONS)) database.defineFunction(name, run);
   database.defineFunction(FIRST_VALUE, (cell) => (isPartialSum(cell) ? cell : toSql(valuesOfCell(cell)[0])));
   database.defineAggregate(EXACT_SUM, () => new ExactSum());
@@ -106,7 +109,7 @@ class Evaluation {
   constructor(plan: QueryPlan) {
     this.#plan = plan;
     this.#database = new TemporaryDatabase(plan.directory);
-    defineFunctions(this.#database, plan.sql);
+    defineFunctions(this.#database, plan);
     this.tables = new Map(
       plan.topics.map((topic) => [topic, new TopicTable(this.#database, topic, plan.layout, this.#dates)]),
     );

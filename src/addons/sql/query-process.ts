@@ -3,10 +3,15 @@ import { KtsError } from '../../base/kts-error.ts';
 import { ChildTask, type ChildTaskEnd, type ChildTaskOptions } from '../../runtime/process/child-task.ts';
 import { RESULT } from '../../runtime/sqlite/exports.ts';
 import type { QueryRequest, QueryResponse } from './evaluate.ts';
-import { sqlError } from './statement.ts';
+import { sqlError } from './sql-error.ts';
 
 const MALFORMED_HINT = "if some records are not JSON, use JSON(msg, 'name'), which is null for them";
-const COLUMNS_HINT = "use partition, offset, key, msg, timespan, date or headers, or JSON(msg, 'name') for a field";
+const HINTS: readonly (readonly [start: string, hint: string])[] = [
+  ['no such column', 'describe TOPIC lists the columns; a subquery passes on only those that it selects'],
+  ['cannot join using column', 'for a field, write the condition: on a.id = b.id'],
+  ['no such function', 'docs/reference/records/queries.md lists the functions'],
+  ['near "', 'if a column is named like a keyword, put it in double quotes, as in "order"'],
+];
 const START_HINT = 'run Node without --jitless; under ulimit -v, set NODE_OPTIONS=--disable-wasm-trap-handler';
 const FEWER_RECORDS = 'select fewer records by partition, offset or timespan';
 
@@ -31,7 +36,7 @@ export class QueryProcess implements Disposable {
       if (errorCode === RESULT.noMemory) throw this.#errorOf('memory', limitMs);
       if (error === 'malformed JSON') throw sqlError(error, MALFORMED_HINT);
       if (error.startsWith('too many columns')) throw sqlError(error, 'select only the columns that you need');
-      throw sqlError(error, error.startsWith('no such column') ? COLUMNS_HINT : undefined);
+      throw sqlError(error, HINTS.find(([start]) => error.startsWith(start))?.[1]);
     });
   }
 

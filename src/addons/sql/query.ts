@@ -3,14 +3,16 @@
  * worker, which is killed when it exceeds its limits.
  */
 
-import { RecordBrowser, type RecordRewriter } from '../../admin/records/browser.ts';
+import { type BrowserOptions, RecordBrowser, type RecordRewriter } from '../../admin/records/browser.ts';
 import type { RecordDecoder } from '../../admin/records/record-view.ts';
 import { NoMatchingTopicError } from '../../admin/records/topic-selection.ts';
 import { rejectHiddenTopic } from '../../admin/topics/hidden-topic.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { scratchDirectory } from '../../runtime/files/scratch-directory.ts';
+import { describeTopic } from './describe.ts';
 import type { QueryRequest, ResultRows } from './evaluate.ts';
+import { bindFields } from './fields/bind.ts';
 import { loadTable, type QueryProgress, type TopicCoverage } from './load-table.ts';
 import { planPushdown } from './pushdown.ts';
 import { QueryProcess } from './query-process.ts';
@@ -79,26 +81,38 @@ function withQuotedColumns(coverage: TopicCoverage, quotes: QuoteWatch): TopicCo
   return quotedColumns.length === 0 ? coverage : { ...coverage, quotedColumns };
 }
 
-export async function runQuery(
-  cluster: ClusterClient,
-  statement: Statement,
-  options: QueryOptions,
-): Promise<QueryResult> {
+export async function runQuery(cluster: ClusterClient, parsed: Statement, options: QueryOptions): Promise<QueryResult> {
   const { maxRows, maxRecords, maxBytes = UNLIMITED, timeoutMs, signal, ownsProcess } = options;
   const { progress = { count: 0, total: 0, stopped: false, isEvaluating: false } } = options;
   const stop = () => Object.assign(progress, { stopped: true });
   signal?.addEventListener('abort', stop, { once: true });
   const nowMs = cluster.runtime.clock.nowMs();
-  const topics = [...new Set(statement.tables)];
+  const topics = [...new Set(parsed.tables)];
   // The names become part of SQL statements, so only those of existing topics may reach the worker.
   await requireTopics(cluster, topics);
-  const layout = planLayout(statement);
-  const readsContent = layout.columns.includes('key') || readsValues(layout);
+  if (parsed.isDescription) return describeTopic(cluster, topics[0] as string, options);
   const requested = Math.max(maxBytes === UNLIMITED ? maxRows : 0, maxRecords === UNLIMITED ? 0 : maxRecords);
   const scale = Math.max(1, requested / SHARED_QUERY_LIMITS.maxRecords);
   const directory = maxBytes === UNLIMITED ? scratchDirectory() : undefined;
   using child = new QueryProcess({ maxMemoryBytes: MAX_MEMORY_BYTES * scale, directory, signal, ownsProcess });
-  let spentMs = 0;
+  const open = (topic: string, reading: Pick<BrowserOptions, 'decoder' | 'readsContent'>) =>
+    RecordBrowser.open(cluster, {
+      topics: [topic],
+      settings: CONSUMER_SETTINGS,
+      rewrite: options.rewriterOf?.(topic),
+      ...reading,
+    });
+  const startMs = cluster.runtime.clock.monotonicMs();
+  const elapsedMs = () => cluster.runtime.clock.monotonicMs() - startMs;
+  const statement = await bindFields(parsed, {
+    open: (topic) => open(topic, { decoder: options.decoder, readsContent: true }),
+    maxRecords: maxRecords / topics.length,
+    maxBytes: maxBytes / topics.length,
+    mustStop: () => progress.stopped || elapsedMs() > timeoutMs / 4,
+  });
+  let spentMs = parsed.fields === undefined ? 0 : elapsedMs();
+  const layout = planLayout(statement);
+  const readsContent = layout.columns.includes('key') || readsValues(layout);
   const send = (request: QueryRequest, readMs = 0) =>
     timeoutMs === UNLIMITED
       ? child.send(request, MIN_EVALUATION_MS + 1000 * Math.floor(progress.count / RECORDS_PER_SECOND), 0)
@@ -111,13 +125,8 @@ export async function runQuery(
   const quotes = new QuoteWatch(statement, layout);
   const coverage: TopicCoverage[] = [];
   for (const topic of topics) {
-    const browser = await RecordBrowser.open(cluster, {
-      topics: [topic],
-      settings: CONSUMER_SETTINGS,
-      decoder: readsContent || layout.columns.includes('headers') ? options.decoder : undefined,
-      readsContent,
-      rewrite: options.rewriterOf?.(topic),
-    });
+    const decoder = readsContent || layout.columns.includes('headers') ? options.decoder : undefined;
+    const browser = await open(topic, { decoder, readsContent });
     const findCutoff = async (readMs: number) => (await send({ kind: 'cutoff', topic }, readMs)).cutoffMs;
     const table = await loadTable(browser, topic, {
       layout,

@@ -30,7 +30,7 @@ export type ResolvedColumn = BaseColumn | DerivedColumn;
 export type ColumnSource = BaseColumn | SqlNode;
 type Columns = readonly ResolvedColumn[];
 
-const FUNCTION_COLUMNS = ['key', 'value', 'type', 'atom', 'id', 'parent', 'fullkey', 'path'];
+export const FUNCTION_COLUMNS: readonly string[] = ['key', 'value', 'type', 'atom', 'id', 'parent', 'fullkey', 'path'];
 /** Limits the work for one statement, because nested queries with `*` can multiply the columns. */
 export const MAX_COLUMN_VISITS = 200_000;
 /** SQLite rejects a query with more columns, so they need no names. */

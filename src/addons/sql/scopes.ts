@@ -1,11 +1,12 @@
 /** Finds the tables of each SELECT, which the syntax tree omits. It takes one pass over the tokens. */
-import { ENDS_FROM } from './statement.ts';
-import { is, opensQuery, type Token } from './tokens.ts';
+import { ENDS_FROM, is, opensQuery, type Token } from './tokens.ts';
 
 export interface TableReference {
   /** The name of a topic, a WITH query or a function. Undefined for a subquery or a join in parentheses. */
   readonly name: string | undefined;
   readonly isFunction: boolean;
+  /** Its position in the statement's text. */
+  readonly start: number;
   /** The position at which its subquery or WITH query starts. */
   queryStart: number | undefined;
   /** The tables of a join in parentheses. */
@@ -155,6 +156,7 @@ class ScopeFinder {
     const table: TableReference = {
       name,
       isFunction,
+      start: token.start,
       queryStart: opensQuery(tokens, i) ? tokens[i + 1]?.start : undefined,
       members: isJoin ? [] : undefined,
       alias,

@@ -22,10 +22,13 @@ const MEASURES: ReadonlyMap<string, Measure> = new Map([
   ['min', 'min'],
   ['max', 'max'],
 ]);
-export const OTHER_AGGREGATE: RegExp = /group_|_agg$|^median$|^percentile/;
+export const OTHER_AGGREGATE: RegExp = /group_|_agg$|^median$|^percentile|^(?:stddev|var|arg)_/;
 
 export const isOrderFreeAggregate = (node: SqlNode): boolean =>
   node.type === 'call' && node.arity <= 1 && MEASURES.has(node.name);
+
+export const isAggregate = (node: SqlNode): boolean =>
+  isOrderFreeAggregate(node) || (node.type === 'call' && OTHER_AGGREGATE.test(node.name));
 
 /** Positions in the statement's text. A clause includes its keyword. */
 type Clauses = Partial<Record<(typeof CLAUSES)[number], { readonly start: number; readonly end: number }>>;

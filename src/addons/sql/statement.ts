@@ -1,9 +1,19 @@
 /**
- * Analyzes a SELECT statement before SQLite runs it: finds the topics that it reads, and adapts the forms that EFAK
- * accepts and SQLite does not. SQLite does the actual parsing.
+ * Analyzes a SELECT statement before SQLite runs it: finds the topics that it reads and the names that may be fields, and
+ * adapts the forms that SQLite lacks. SQLite does the actual parsing.
  */
-import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { is, opensQuery, type Token, tokenize } from './tokens.ts';
+import { tryOr } from '../../base/try-or.ts';
+import { rewriteHabits } from './dialect/habits.ts';
+import { expandLatest } from './dialect/latest.ts';
+import { withOriginalNames } from './dialect/result-names.ts';
+import { applyEdits, type Edit, Source } from './dialect/source.ts';
+import { rejectUnsupported, rejectWildcardValues } from './dialect/unsupported.ts';
+import { findReferences, type Reference } from './fields/references.ts';
+import { resolveFields } from './fields/resolve.ts';
+import type { SeenFields } from './fields/seen-fields.ts';
+import { parseSyntax } from './parser.ts';
+import { sqlError } from './sql-error.ts';
+import { ENDS_FROM, is, opensQuery, type Token, tokenize } from './tokens.ts';
 
 export const MAX_SQL_LENGTH = 16_384;
 export const MAX_TOPICS = 8;
@@ -14,16 +24,13 @@ export interface Statement {
   readonly tokens: readonly Token[];
   /** The topic of each table reference. A topic may occur more than once. */
   readonly tables: readonly string[];
+  /** Set for `describe TOPIC`. */
+  readonly isDescription?: true;
+  /** Set if the statement names fields. It is then valid only after `withFields`. */
+  readonly fields?: { readonly original: Source; readonly source: Source; readonly references: readonly Reference[] };
 }
 
-export const ENDS_FROM: ReadonlySet<string> = new Set(
-  'where group having order limit window union except intersect select'.split(' '),
-);
 const WRITES = ['insert', 'update', 'delete', 'replace'];
-
-export function sqlError(problem: string, hint = 'for example: select * from orders limit 10'): KtsError {
-  return new KtsError(`invalid query: ${problem}`, { exitCode: EXIT.usage, hint });
-}
 
 function closingIndex(tokens: readonly Token[], open: number): number {
   return tokens.findIndex((token, i) => i > open && is(token, ')') && token.depth === tokens[open]?.depth);
@@ -55,29 +62,52 @@ function tablePositions(tokens: readonly Token[]): number[] {
   });
 }
 
-type Edit = readonly [start: number, end: number, text: string];
+/** Returns the statement with its topic names in quotes, because SQLite accepts dots and hyphens only there. */
+function withQuotedTopics({ sql, tokens }: Source): { readonly source: Source; readonly tables: string[] } {
+  const edits: Edit[] = [];
+  const tables = tablePositions(tokens).map((position) => {
+    const { kind, start, end } = tokens[position] as Token;
+    if (kind !== 'word' && kind !== 'number') return sql.slice(start + 1, end - 1);
+    const name = /^[\w.-]+/.exec(sql.slice(start))?.[0] ?? sql.slice(start, end);
+    edits.push([start, start + name.length, `"${name}"`]);
+    return name;
+  });
+  if (new Set(tables).size > MAX_TOPICS) throw sqlError(`it reads more than ${MAX_TOPICS} topics`, 'split it');
+  return { source: new Source(applyEdits(sql.slice(0, tokens.at(-1)?.end), edits)), tables };
+}
+
+function finished(original: Source, rewritten: string, tables: readonly string[]): Statement {
+  const sql = withOriginalNames(original, rewritten);
+  // SQLite gives the better message for a syntax error.
+  const root = sql.includes('[*]') ? tryOr(() => parseSyntax(sql).root, undefined) : undefined;
+  if (root !== undefined) rejectWildcardValues(root);
+  return { sql, tokens: tokenize(sql), tables };
+}
 
 export function parseStatement(text: string): Statement {
   if (text.length > MAX_SQL_LENGTH) throw sqlError(`it exceeds ${MAX_SQL_LENGTH} characters`, 'shorten it');
-  const tokens = tokenize(text);
+  const described = /^\s*desc(?:ribe)?\s+(["'`]?)([\w.-]+)\1[\s;]*$/i.exec(text)?.[2];
+  if (described !== undefined) return { sql: text, tokens: [], tables: [described], isDescription: true };
+  const typed = new Source(text);
+  const { tokens } = typed;
   const isWrite = (token: Token, i: number) => WRITES.some((word) => is(token, word)) && !is(tokens[i + 1], '(');
   if (!(is(tokens[0], 'select') || (is(tokens[0], 'with') && !tokens.some(isWrite)))) {
     throw sqlError('only SELECT statements are supported');
   }
   if (tokens.some((token) => is(token, ';'))) throw sqlError('it has more than one statement', 'run one at a time');
-  const edits: Edit[] = [];
-  const tables = tablePositions(tokens).map((position) => {
-    const { kind, start, end } = tokens[position] as Token;
-    if (kind !== 'word' && kind !== 'number') return text.slice(start + 1, end - 1);
-    // Topic names may contain dots and hyphens, which SQLite accepts only in quotes.
-    const name = /^[\w.-]+/.exec(text.slice(start))?.[0] ?? text.slice(start, end);
-    edits.push([start, start + name.length, `"${name}"`]);
-    return name;
-  });
-  if (new Set(tables).size > MAX_TOPICS) throw sqlError(`it reads more than ${MAX_TOPICS} topics`, 'split it');
-  let sql = text.slice(0, tokens.at(-1)?.end);
-  for (const [start, end, replacement] of edits.sort((a, b) => b[0] - a[0])) {
-    sql = sql.slice(0, start) + replacement + sql.slice(end);
-  }
-  return { sql, tokens: tokenize(sql), tables };
+  rejectUnsupported(typed);
+  const original = expandLatest(typed);
+  const rewritten = rewriteHabits(original);
+  const { source, tables } = withQuotedTopics(rewritten);
+  const references = findReferences(source);
+  if (references.length > 0)
+    return { sql: source.sql, tokens: source.tokens, tables, fields: { original, source, references } };
+  return finished(rewritten === original ? source : original, source.sql, tables);
+}
+
+/** Replaces the names of fields. `topics` has the fields of each topic, by its name in lower case. */
+export function withFields(statement: Statement, topics: ReadonlyMap<string, SeenFields>): Statement {
+  if (statement.fields === undefined) return statement;
+  const { original, source, references } = statement.fields;
+  return finished(original, resolveFields(source, references, topics), statement.tables);
 }

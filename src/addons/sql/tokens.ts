@@ -26,6 +26,11 @@ const TOKEN = new RegExp(
 );
 const KINDS = ['string', 'name', 'blob', 'number', 'word'] as const;
 
+/** The keywords that end a FROM clause. */
+export const ENDS_FROM: ReadonlySet<string> = new Set(
+  'where group having order limit window union except intersect select'.split(' '),
+);
+
 /** Returns whether the token is one of these keywords or symbols, and not a quoted name or a string. */
 export function is(token: Token | undefined, ...texts: readonly string[]): boolean {
   return (token?.kind === 'word' || token?.kind === 'symbol') && texts.includes(token.text);

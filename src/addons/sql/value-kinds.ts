@@ -1,5 +1,7 @@
 /** Infers what the expressions of a statement hold, so that SQLite keeps the comparisons that it gets right. */
+
 import { getOrCreate } from '../../base/maps.ts';
+import { TIME_RESULTS } from './functions/times.ts';
 import { branchesOf, type ColumnNode, type QueryNode, type SqlNode } from './syntax-tree.ts';
 
 export type ValueKind =
@@ -20,13 +22,14 @@ export type ValueKind =
 
 const NUMERIC_FUNCTIONS = new Set(
   `abs avg ceil ceiling count cume_dist dense_rank floor instr json_array_length julianday length ntile octet_length
-   percent_rank random rank round row_number sign total unicode unixepoch`.split(/\s+/),
+   percent_rank random rank round row_number sign total unicode unixepoch date_diff timestampdiff date_part epoch year quarter
+   month week day hour minute second stddev_samp stddev_pop var_samp var_pop`.split(/\s+/),
 );
 /** Functions that return one of their arguments. */
 const SELECTING_FUNCTIONS = new Set(['min', 'max', 'coalesce', 'ifnull', 'iif', 'if']);
 /** Functions that return their first argument, or a default that is their third. */
 const PASSING_FUNCTIONS = new Set(
-  'nullif first_value last_value nth_value lag lead likely unlikely likelihood'.split(' '),
+  'nullif first_value last_value nth_value lag lead likely unlikely likelihood arg_max arg_min'.split(' '),
 );
 
 export function holdsFields(kind: ValueKind | undefined): boolean {
@@ -98,7 +101,7 @@ export abstract class ValueKinds {
   }
 
   #ofCall(name: string, args: readonly SqlNode[]): ValueKind {
-    if (name === 'json') return 'field';
+    if (name === 'json' || TIME_RESULTS.includes(name)) return 'field';
     if (name === 'json_extract' || name === 'jsonb_extract') return 'mixed';
     if (name === 'unquote' && isWholeText(this.ofAll(args))) return 'unquoted';
     if (NUMERIC_FUNCTIONS.has(name)) return 'number';

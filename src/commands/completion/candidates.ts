@@ -92,16 +92,15 @@ function optionCandidates(request: CompletionRequest): Candidate[] {
   return open.map((row) => ({ word: row.names[0] as string, what: row.help }));
 }
 
-/** Returns the servers that the command would connect to with the arguments typed so far. */
-function bootstrapIn(request: CompletionRequest): Promise<string> {
+/** Returns the context in which the command would run with the arguments typed so far. */
+function contextOf(request: CompletionRequest): CommandContext & { readonly options: ParsedOptions } {
   const { context, before } = request;
   const given = new Map<string, string[]>();
-  for (const name of ['bootstrap-server', 'profile', 'command-config']) {
+  for (const name of ['bootstrap-server', 'profile', 'command-config', 'schema-registry']) {
     const at = before.lastIndexOf(`--${name}`);
     if (at >= 0) given.set(name, before.slice(at + 1, at + 2));
   }
-  const options = new ParsedOptions(rowsOf(request), given, []);
-  return bootstrapOf({ ...context, mode: 'default', options }, options, '');
+  return { ...context, mode: 'default', options: new ParsedOptions(rowsOf(request), given, []) };
 }
 
 function profileNames({ context }: CompletionRequest): Candidate[] {
@@ -112,7 +111,8 @@ async function fetchNames(
   request: CompletionRequest,
   query: (cluster: ClusterClient) => Promise<string[]>,
 ): Promise<Candidate[]> {
-  const bootstrapServers = await bootstrapIn(request).catch(() => undefined);
+  const context = contextOf(request);
+  const bootstrapServers = await bootstrapOf(context, context.options, '').catch(() => undefined);
   if (bootstrapServers === undefined) return [];
   const cluster = new ClusterClient({
     runtime: request.context.runtime,
@@ -145,6 +145,12 @@ function topicNames(request: CompletionRequest): Promise<Candidate[]> {
     const topics = await listTopics(cluster);
     return topics.filter((topic) => internal || !topic.isInternal).map((topic) => topic.name);
   });
+}
+
+async function queryCandidates(request: CompletionRequest): Promise<Candidate[]> {
+  const { completeQuery } = await import('./query.ts');
+  const context = contextOf(request);
+  return fetchNames(request, (cluster) => completeQuery(context, cluster, request.current, TIMEOUT_MS));
 }
 
 function groupNames(request: CompletionRequest): Promise<Candidate[]> {
@@ -205,9 +211,9 @@ async function wordCandidates(request: CompletionRequest): Promise<Candidate[]> 
   if (table.subcommands.length > 0 && words.length === 0) {
     return subcommandCandidates(table);
   }
-  if (table.actions !== undefined && before.length === 0) {
-    return table.actions.map((word) => ({ word, what: optionOf(table.options, `--${word}`)?.help ?? '' }));
-  }
+  const actions = before.length === 0 ? (table.actions ?? []).filter((word) => word.startsWith(request.current)) : [];
+  if (actions.length > 0)
+    return actions.map((word) => ({ word, what: optionOf(table.options, `--${word}`)?.help ?? '' }));
   if (table.name === 'profile' && words.length === 1) return profileNames(request);
   // These commands accept several topics. For grep, the topics follow the pattern.
   if (table.name === 'topics' && before.includes('--create')) return [];
@@ -251,6 +257,7 @@ export async function candidates(context: CommandContext, words: readonly string
   const request: CompletionRequest = { context, table, before, current };
   const previous = optionOf(rowsOf(request), before.at(-1) ?? '');
   if (previous?.arg === 'required') return starting(await valueCandidates(request, previous), current);
+  if (table.name === 'sql' && /^["']?(?:select|with|describe)\s/i.test(current)) return queryCandidates(request);
   if (current.startsWith('-')) {
     const equals = current.indexOf('=');
     const row = equals < 0 ? undefined : optionOf(rowsOf(request), current.slice(0, equals));

@@ -19,12 +19,19 @@ _kts() {
     rest="\${rest#"\${rest%%[![:space:]]*}"}"
     rest="\${rest#"$word"}"
   done
+  # A query is one word in an open quote, and bash replaces all of it.
+  local query=
+  [[ \${words[1]} == sql && $word == [\\"\\']* ]] && query=1 cur="\${rest:-$word}"
   words[\${#words[@]}-1]="$cur"
   COMPREPLY=()
   while IFS= read -r line; do
     if [ "$line" = ":file" ]; then
       compopt -o filenames 2>/dev/null
       COMPREPLY+=($(compgen -f -- "$cur"))
+    elif [ -n "$query" ]; then
+      # When bash only lists the candidates, show their last words.
+      [ "$COMP_TYPE" = 63 ] && line="\${line% }" && line="\${line##*[[:space:],(]}"
+      COMPREPLY+=("$line")
     else
       line="\${line%%$'\\t'*}"
       line="\${line#"$skip"}"

@@ -9,7 +9,7 @@ export const sqlTable = tool({
   summary: 'query the records of topics with SQL',
   word: {
     name: 'QUERY',
-    help: 'a SELECT statement; each topic is a table with the columns partition, offset, key, msg, timespan, date and headers',
+    help: 'a SELECT statement, or describe TOPIC; each topic is a table, and the fields of its records are columns',
     hint: 'the query must be one argument; put it in quotes',
   },
   exitCodes: '0 success, 2 invalid query, 3 not found, 4 rejected, 5 unreachable, 6 incomplete result',
@@ -27,6 +27,7 @@ export const sqlTable = tool({
   ],
   examples: [
     { what: 'print the newest ten records', line: "kts sql 'select * from orders limit 10'" },
-    { what: 'select a JSON field', line: `kts sql "select JSON(msg, 'status') from orders"` },
+    { what: 'list the columns', line: "kts sql 'describe orders'" },
+    { what: 'add up a field', line: "kts sql 'select status, sum(total) from orders group by status'" },
   ],
 });

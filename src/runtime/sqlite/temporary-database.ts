@@ -11,7 +11,7 @@ import { bindValue, readValue, returnValue, type SqlFunction, type SqlValue } fr
 /** The state of an aggregate for one group. */
 export interface Aggregate {
   /** `sign` is -1 for a value that leaves the frame of a window. */
-  add(value: SqlValue, sign: 1 | -1): unknown;
+  add(value: SqlValue, sign: 1 | -1, second?: SqlValue): unknown;
   readonly result: SqlValue;
 }
 
@@ -93,13 +93,15 @@ export class TemporaryDatabase implements Disposable {
     this.#check(this.#exports.sqlite3_create_function(this.#database, text, arity, FUNCTION_FLAGS, 0, call, 0, 0));
   }
 
-  /** Defines an aggregate with one argument, which also works as a window function. */
-  defineAggregate(name: string, create: () => Aggregate): void {
+  /** Defines an aggregate, which also works as a window function. */
+  defineAggregate(name: string, create: () => Aggregate, arity: 1 | 2 = 1): void {
     const groups = new Map<Pointer, Aggregate>();
     const keyOf = (context: Pointer) => this.#exports.sqlite3_aggregate_context(context, 1) || outOfMemory();
     const groupOf = (context: Pointer) => getOrCreate(groups, keyOf(context), create);
     const adding = (sign: 1 | -1) =>
-      this.#callback('iii:', (context, _count, values) => groupOf(context).add(this.#argument(values, 0), sign));
+      this.#callback('iii:', (context, _count, values) =>
+        groupOf(context).add(this.#argument(values, 0), sign, arity === 2 ? this.#argument(values, 1) : undefined),
+      );
     const current = this.#callback('i:', (context) => returnValue(this.#instance, context, groupOf(context).result));
     const final = this.#callback('i:', (context) => {
       const group = groupOf(context);
@@ -108,7 +110,9 @@ export class TemporaryDatabase implements Disposable {
     });
     const callbacks = [adding(1), final, current, adding(-1), 0];
     const text = this.#instance.toCString(name);
-    this.#check(this.#exports.sqlite3_create_window_function(this.#database, text, 1, FUNCTION_FLAGS, 0, ...callbacks));
+    this.#check(
+      this.#exports.sqlite3_create_window_function(this.#database, text, arity, FUNCTION_FLAGS, 0, ...callbacks),
+    );
   }
 
   /** The garbage collector frees the memory of the instance. */

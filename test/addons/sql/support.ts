@@ -1,11 +1,14 @@
 /** Runs SQL over records in memory, without a broker or a child process. */
+
 import { queryServer, type ResultRows } from '../../../src/addons/sql/evaluate.ts';
+import { SeenFields } from '../../../src/addons/sql/fields/seen-fields.ts';
 import { planPushdown } from '../../../src/addons/sql/pushdown.ts';
 import { RowChunks } from '../../../src/addons/sql/row-chunks.ts';
 import { planSieves } from '../../../src/addons/sql/simple-select.ts';
-import { parseStatement } from '../../../src/addons/sql/statement.ts';
+import { parseStatement, withFields } from '../../../src/addons/sql/statement.ts';
 import { COLUMNS } from '../../../src/addons/sql/syntax-tree.ts';
 import { planLayout } from '../../../src/addons/sql/table-layout.ts';
+import { parseJson } from '../../../src/admin/records/json-path.ts';
 
 export const NOW_MS = Date.parse('2026-03-01T12:30:00Z');
 
@@ -34,7 +37,10 @@ interface TestOptions {
 /** The records are the topic `t`. */
 export function query(text: string, records: readonly TestRecord[], options: TestOptions = {}): ResultRows {
   const { isNewestFirst = false, isNaive = false, maxRows = 5_000 } = options;
-  const statement = parseStatement(text);
+  const seen = new SeenFields();
+  const parsed = parseStatement(text);
+  if (parsed.fields !== undefined) for (const { value } of records) seen.add(parseJson(value ?? ''));
+  const statement = withFields(parsed, new Map([['t', seen]]));
   const planned = isNaive ? { columns: COLUMNS, fields: [], isMerged: false, isOrdered: true } : planLayout(statement);
   const layout = { ...planned, isOrdered: planned.isOrdered && isNewestFirst };
   const sieves = isNewestFirst && !isNaive ? planSieves(statement, maxRows) : [];

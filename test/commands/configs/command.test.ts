@@ -280,6 +280,7 @@ describe('shell completion', () => {
       'configs --describe --topic o',
       'configs --describe o',
       'configs describe o',
+      'configs o',
       'configs describe -t o',
     ]) {
       expect(await complete(line)).toEqual(['orders']);

@@ -94,6 +94,13 @@ it('runs SQL and explains an invalid query', async () => {
   await dashboard.page.getByLabel('Query').fill('select partition, count(*) from orders group by 1');
   await press('Run');
   await shown('3 rows');
+  const editor = dashboard.page.getByLabel('Query');
+  await editor.fill('select count(*) from orders group by ');
+  await dashboard.page
+    .getByLabel('Columns of orders')
+    .getByRole('button', { name: /^partition/ })
+    .click();
+  expect(await editor.inputValue()).toBe('select count(*) from orders group by partition');
   await expectAccessible(dashboard.page);
   expect(dashboard.errors).toEqual([]);
 });

@@ -16,6 +16,8 @@ export interface TopicColumns {
   readonly columns: readonly TopicColumn[];
   /** The number of records that were read. */
   readonly records: number;
+  /** The number of offsets in the topic. */
+  readonly total: number;
   /** Whether every record was read and decoded, and every field is listed. */
   readonly isComplete: boolean;
   readonly hasTooManyFields: boolean;
@@ -40,13 +42,14 @@ export async function topicColumns(
       survey.addRecord(record, topic);
     };
     const range = await browser.plan({ from: undefined, to: { kind: 'latest' } });
-    const readsAll = offsetCount(spansOf(range, topic)) <= maxRecords;
+    const total = offsetCount(spansOf(range, topic));
+    const readsAll = total <= maxRecords;
     await (readsAll ? browser.read(range, { progress, visit }) : browser.readNewest(maxRecords, visit, progress));
     // `readNewest` plans again, and so reports the gaps of the plan a second time.
     const gaps = browser.gaps.slice(readsAll ? 0 : range.gaps.length);
     const { columns, hasTooManyFields } = survey;
     const isWhole = (readsAll || records < maxRecords) && !progress.stopped && gaps.length === 0;
-    return { columns, records, isComplete: isWhole && !hasTooManyFields, hasTooManyFields, gaps };
+    return { columns, records, total, isComplete: isWhole && !hasTooManyFields, hasTooManyFields, gaps };
   } finally {
     signal?.removeEventListener('abort', stop);
     browser.close();

@@ -161,8 +161,20 @@ class Parser {
     }
     if (path.length > 0 && !['key', 'value', 'header'].includes(name)) throw filterError(`${name} has no fields`);
     const operator = ALIASES[written] ?? written;
-    const expression = this.#operation(field, operator.replace('not ', ''));
+    const expression = written.startsWith('is')
+      ? this.#identity(field)
+      : this.#operation(field, operator.replace('not ', ''));
     return operator.startsWith('not ') ? { kind: 'not', operand: expression } : expression;
+  }
+
+  /** As in SQL, `is null` is also true for a missing field. */
+  #identity(field: Field): Expression {
+    const isNull = this.#take(/null(?=[\s)]|$)/iy) !== undefined;
+    const literal = isNull ? { text: 'null', isQuoted: false } : this.#literal();
+    const equality: Expression = { kind: 'compare', field, operator: '=', literal };
+    return isNull
+      ? { kind: 'or', operands: [equality, { kind: 'not', operand: { kind: 'exists', field } }] }
+      : equality;
   }
 
   #operation(field: Field, operator: string): Expression {

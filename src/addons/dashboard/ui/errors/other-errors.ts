@@ -147,8 +147,10 @@ export const OTHER_ERRORS = {
   "'{}' is not a regular expression: {}": '“{1}”不是有效的正则表达式：{2}',
   "the order of day and month in '{}' is ambiguous; write the date as 2026-01-31":
     '无法确定“{1}”中日和月的顺序；请写成 2026-01-31',
-  "use partition, offset, key, msg, timespan, date or headers, or JSON(msg, 'name') for a field":
-    "可用的列有 partition、offset、key、msg、timespan、date 和 headers，字段用 JSON(msg, 'name') 读取",
+  "there is no column '{}'": '没有列“{1}”',
+  "there is no column '{}', judging by {} records": '在已读取的 {2} 条消息中没有列“{1}”',
+  "describe TOPIC lists the columns; the record's timestamp is date, or timespan in milliseconds":
+    '用 describe TOPIC 列出所有列；消息的时间戳是 date，毫秒数是 timespan',
   'for example: {}': '例如：{1}',
   "expected {} at position {}, near '{}'": '第 {2} 个字符（“{3}”附近）应为{1t}',
   'expected {} at the end': '末尾缺少{1t}',

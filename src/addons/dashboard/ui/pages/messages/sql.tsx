@@ -10,6 +10,7 @@ import { errorText } from '../../components/loaded.tsx';
 import { type Column, Pager, Table } from '../../components/table.tsx';
 import { formatCount, formatDuration } from '../../format.ts';
 import { currentCluster, currentQuery, href, navigate } from '../../router.ts';
+import { SqlColumns } from './sql-columns.tsx';
 import { strings } from './strings.ts';
 
 const SQL = '/clusters/:cluster/sql';
@@ -142,6 +143,14 @@ export function SqlPage() {
     run();
     return () => running.current?.abort();
   }, [query, currentCluster()]);
+  const editor = useRef<HTMLTextAreaElement>(null);
+  const insert = (text: string) => {
+    const field = editor.current;
+    if (field === null) return;
+    field.setRangeText(text, field.selectionStart, field.selectionEnd, 'end');
+    field.focus();
+    setDraft(field.value);
+  };
   const submit = (event: Event) => {
     event.preventDefault();
     if (draft.trim() === query) run();
@@ -152,6 +161,7 @@ export function SqlPage() {
       <PageHeader title="SQL" />
       <form class="sql-editor" onSubmit={submit}>
         <textarea
+          ref={editor}
           class="field mono"
           rows={4}
           spellcheck={false}
@@ -161,6 +171,7 @@ export function SqlPage() {
           onInput={(event) => setDraft(event.currentTarget.value)}
           onKeyDown={(event) => event.key === 'Enter' && (event.ctrlKey || event.metaKey) && submit(event)}
         />
+        <SqlColumns draft={draft} onChoose={insert} />
         <div class="row">
           <p class="grow dim">{strings.columns}</p>
           {state.isRunning && (

@@ -104,7 +104,8 @@ export const strings = defineStrings({
     query: 'Query',
     run: 'Run',
     columns:
-      "Columns: partition, offset, key, msg, timespan, date, headers. JSON(msg, 'name') reads a field. Ctrl-Enter runs the query.",
+      'The fields of a message are columns. So are key, msg, date, timespan, partition, offset and headers. Ctrl-Enter runs the query.',
+    columnsOf: (topic: string) => `Columns of ${topic}`,
     sqlIntro: 'Query topics with SQL',
     sqlIntroHint: 'Each topic is a table, newest messages first. Start with an example:',
     rows: (count: number, text: string): string => `${text} ${count === 1 ? 'row' : 'rows'}`,
@@ -207,8 +208,8 @@ export const strings = defineStrings({
     produceAgain: '重新发送…',
     query: '查询语句',
     run: '运行',
-    columns:
-      "列：partition、offset、key、msg、timespan、date、headers。JSON(msg, 'name') 读取字段。按 Ctrl-Enter 运行。",
+    columns: '消息的字段就是列，另有 key、msg、date、timespan、partition、offset 和 headers。按 Ctrl-Enter 运行。',
+    columnsOf: (topic: string) => `${topic} 的列`,
     sqlIntro: '用 SQL 查询主题',
     sqlIntroHint: '每个主题是一张表，最新的消息在前。可以从示例开始：',
     rows: (_, text) => `${text} 行`,

@@ -1,0 +1,56 @@
+/** Rejects the syntax of other dialects that has no translation, and shows the form that works. */
+import { sqlError } from '../sql-error.ts';
+import { fieldCall, type SqlNode, withoutParentheses } from '../syntax-tree.ts';
+import type { Source } from './source.ts';
+
+export const UNNEST_FORM = 'select item.sku from orders, unnest(items) as item';
+const BUCKET_HINT =
+  "group by a time bucket, as in: select time_bucket('5 minutes', date), count(*) from orders group by 1";
+
+/** Each pattern matches the statement's tokens, joined by spaces. No valid statement matches any of them. */
+const UNSUPPORTED: readonly (readonly [pattern: RegExp, name: string, hint: string])[] = [
+  [/ window (?:tumbling|hopping|session) \( | (?:tumble|hop|cumulate) \( /, 'a streaming window', BUCKET_HINT],
+  [/ emit (?:changes|final) /, 'EMIT', 'remove it; --watch repeats a query'],
+  [
+    / (?:latest|earliest)_by_offset \( /,
+    'LATEST_BY_OFFSET',
+    'use from latest(orders) for the newest record of each key, or arg_max(status, timespan)',
+  ],
+  [
+    / qualify \w+ [(<=>]/,
+    'QUALIFY',
+    'filter in an outer query, as in: select id from (select *, row_number() over (…) as n from orders) where n = 1',
+  ],
+  [/ select distinct on \( /, 'DISTINCT ON', 'use arg_max(status, created_at) with GROUP BY, or from latest(orders)'],
+  [/ by all /, 'BY ALL', 'list the columns by number, as in: group by 1, 2'],
+  [/ within group \( /, 'WITHIN GROUP', 'use median(total), or percentile_cont(total, 0.95)'],
+  [/ select top \d| fetch (?:first|next) \d/, 'this row limit', 'end the query with limit 10'],
+  [/ \* (?:exclude|replace) \( \w+ (?:\)|as) /, 'changing *', 'list the columns; describe TOPIC shows them'],
+  [/ explode \( /, 'EXPLODE', `use: ${UNNEST_FORM}`],
+  [/ unnest \( [^()]* \) (?:as )?\w+ \( \w+ , /, 'UNNEST with several columns', `use: ${UNNEST_FORM}`],
+  [/ (?:greatest|least) \( /, 'GREATEST or LEAST', 'use max(a, b) or min(a, b), which are null if an argument is null'],
+];
+
+export function rejectUnsupported({ tokens }: Source): void {
+  const words = ` ${tokens.map(({ kind, text }) => (kind === 'string' || kind === 'name' ? 'quoted' : text)).join(' ')} `;
+  for (const [pattern, name, hint] of UNSUPPORTED)
+    if (pattern.test(words)) throw sqlError(`${name} is not supported`, hint);
+}
+
+const COMPARISONS = ['=', '<', '<=', '>', '>=', 'is', 'between', 'in'];
+const isLiteral = (node: SqlNode) => ['string', 'number', 'boolean', 'null'].includes(withoutParentheses(node).type);
+
+/** A path with `[*]` has several values. A comparison with literals tests them all; anything else would see only the first. */
+export function rejectWildcardValues(node: SqlNode): void {
+  const path = fieldCall(node)?.path;
+  if (path?.includes('[*]')) {
+    throw sqlError(
+      `${path} has a value for each element of the array, so it can only be compared with a literal`,
+      `for one row per element, use: ${UNNEST_FORM}`,
+    );
+  }
+  const values = node.children.filter((child) => !isLiteral(child));
+  const isTest =
+    COMPARISONS.includes(node.type) && values.length === 1 && fieldCall(withoutParentheses(values[0] as SqlNode));
+  if (!isTest) node.children.forEach(rejectWildcardValues);
+}

@@ -1,0 +1,80 @@
+/** The forms and functions of other dialects give their usual result, or an error with the form that works. */
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { MAX_REWRITES } from '../../../../src/addons/sql/dialect/habits.ts';
+import { query } from '../support.ts';
+
+beforeAll(() => vi.stubEnv('TZ', 'Europe/Berlin'));
+afterAll(() => vi.unstubAllEnvs());
+
+it.each([
+  ["cast('2026-03-01T23:30:00Z' as date)", '2026-03-02'],
+  ["'2026-03-01 10:00'::timestamp::time", '10:00:00'],
+  ["cast('abc' as string)", 'abc'],
+  ['1.26::decimal(9, 1)', 1.3],
+  ["date_trunc('week', '2026-03-29T12:00:00Z')", '2026-03-23T00:00:00+01:00'],
+  ["date_trunc('quarter', 1780000000000)", '2026-04-01T00:00:00+02:00'],
+  ["date_trunc('hour', '2026-10-25T01:30:00Z')", '2026-10-25T02:00:00+01:00'],
+  ["time_bucket(interval '5 minutes', 1772366999)", '2026-03-01T13:05:00+01:00'],
+  ["time_bucket('1h30m', '2026-03-01 02:00')", '2026-03-01T01:30:00+01:00'],
+  ["date '2026-01-31' + interval 1 month - interval '2 hours 30 minutes'", '2026-02-27T21:30:00+01:00'],
+  ["timestamp '2026-03-28 12:00' + interval '1' day", '2026-03-29T12:00:00+02:00'],
+  ["current_timestamp - interval '1 hour'", '2026-03-01T12:30:00+01:00'],
+  ["now() > '2026-03-01T13:00:00Z'", 0],
+  ["date_diff('hour', '2026-03-01 10:59', '2026-03-01 11:01')", 1],
+  ["timestampdiff(hour, '2026-03-01 10:59', '2026-03-01 11:01')", 0],
+  ["timestampdiff(month, '2026-01-15', '2026-03-14')", 1],
+  ["date_diff('day', '2026-03-30', '2026-03-28')", -2],
+  ["extract(week from '2027-01-01')", 53],
+  ["hour('2026-07-01T10:00:00Z')", 12],
+  ["strftime('2026-03-01T23:30:00Z'::timestamp, '%d %H')", '02 00'],
+  ["date_format('2026-03-01', 'EEE, d MMM')", 'Sun, 1 Mar'],
+  ["date_trunc('day', null)", null],
+  ["upper('straße привет') || lower('É')", 'STRASSE ПРИВЕТé'],
+  ["'x' || 'MÜLLER' ilike '%ü' || '%'", 1],
+  ["split_part('a.b.c', '.', 2)", 'b'],
+  ["array_contains('[1,\"a\"]', 'a')", 1],
+  ['(select stddev(column1) + var_pop(column1) from (values (2), (4), (6), (null)))', 2 + 8 / 3],
+  ["(select arg_max(column1, column2) from (values ('a', 9), ('b', 10), (null, 11)))", 'b'],
+  ['(select count_if(column1 > 1) from (values (1), (2)))', 1],
+])('%s', (expression, expected) => expect(query(`select ${expression}`, []).rows).toEqual([[expected]]));
+
+it('compares the timestamp of a record with a computed time', () => {
+  const records = ['2026-03-01T11:00:00Z', '2026-03-01T12:00:00Z'].map((time) => ({
+    value: '',
+    timestamp: Date.parse(time),
+  }));
+  for (const column of ['date', 'timespan']) {
+    expect(query(`select offset from t where ${column} > now() - interval '1 hour'`, records).rows).toEqual([[1]]);
+  }
+});
+
+it('has the newest record of each key in latest(), and none for a deleted key', () => {
+  const pairs = [
+    ['a', 1],
+    ['b', 2],
+    ['a', 3],
+    ['b', null],
+    [null, 4],
+  ] as const;
+  const records = pairs.map(([key, n], i) => ({ key, value: n === null ? null : `{"n":${n}}`, timestamp: 9 - i }));
+  expect(query('select key, t.n from latest(t) where n > 0', records).rows).toEqual([['a', 3]]);
+});
+
+it.each([
+  ['select a from t qualify row_number() over () = 1', 'outer query'],
+  ['select a, count(*) from t group by all', 'group by 1'],
+  ['select count(*) from t window tumbling (size 1 hour)', 'time_bucket'],
+  ['select a from t emit changes', '--watch'],
+  ['select percentile_cont(0.5) within group (order by a) from t', 'median'],
+  ["select 1 from t where b - a > interval '1 hour'", 'date_diff'],
+  ["select strftime('%A', date) from t", 'date_format'],
+  [`select 1${'::int'.repeat(MAX_REWRITES + 1)}`, 'split it'],
+])('shows the form that works for query %#', (sql, hint) => {
+  expect(() => query(sql, [])).toThrow(expect.objectContaining({ exitCode: 2, hint: expect.stringContaining(hint) }));
+});
+
+it.each([
+  ["date_trunc('day', 'soon')", "'soon' is not a time"],
+  ["date_trunc('fortnight', now())", 'is not a unit'],
+  ["time_bucket('0 days', now())", 'positive'],
+])('rejects %s', (expression, message) => expect(() => query(`select ${expression}`, [])).toThrow(message));

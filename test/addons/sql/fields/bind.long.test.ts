@@ -1,0 +1,74 @@
+/** Columns are found in real topics: in old records, in schemas, and within the limits of a query. */
+import { afterAll, expect, it } from 'vitest';
+import { candidates } from '../../../../src/commands/completion/candidates.ts';
+import { connect, queryTopics } from '../../../../src/entry/client.ts';
+import { startCluster } from '../../../../src/entry/testing.ts';
+import { commandContext, runTool } from '../../../support/run-tool.ts';
+
+const records = ['{"id":0,"rare":"x"}', ...Array.from({ length: 3_000 }, (_, i) => `{"id":${i + 1},"coupon":null}`)];
+const cluster = await startCluster({
+  schemaRegistry: true,
+  topics: { events: { partitions: 1, records }, empty: {}, clicks: {} },
+});
+const client = connect(cluster.clientSettings().kts);
+const env = { KTS_BOOTSTRAP_SERVER: cluster.bootstrapServers, KTS_SCHEMA_REGISTRY: cluster.schemaRegistryUrl };
+const rows = async (sql: string, options = {}) => (await queryTopics(client.admin, sql, options)).rows;
+
+afterAll(async () => {
+  await client.close();
+  await cluster.stop();
+});
+
+it('finds a field that only the oldest record has', async () => {
+  expect(await rows("select id from events where rare = 'x'")).toEqual([[0]]);
+});
+
+it('says how many records it has searched for a column, unless it has seen all', async () => {
+  await expect(rows('select nothing_ from events')).rejects.toThrow(/no column 'nothing_'$/);
+  await expect(rows('select rare from events', { maxRecords: 500 })).rejects.toThrow(/judging by 500 records$/);
+});
+
+it('accepts any column of an empty topic, and prefers a topic that has it', async () => {
+  expect(await rows('select count(x), sum(y) from empty')).toEqual([[0, null]]);
+  expect(await rows('select max(id) from events left join empty')).toEqual([[3_000]]);
+});
+
+it.each([
+  ['"select * from ev', ['select * from events', 'select * from events ']],
+  [
+    "'select * from events where max(",
+    expect.arrayContaining(['select * from events where max(coupon', 'select * from events where max(key']),
+  ],
+])('completes %s', async (typed, expected) => {
+  const complete = async () => (await candidates(commandContext({ env }), ['sql', typed])).map(({ word }) => word);
+  // Completion gives up on a slow broker.
+  await expect.poll(complete, { timeout: 20_000 }).toEqual(expected);
+});
+
+it('describes a topic', async () => {
+  expect((await rows('describe events')).slice(0, 4)).toEqual([
+    ['id', 'integer', '0'],
+    ['rare', 'text', 'x'],
+    ['coupon', 'text', null],
+    ['key', 'text', expect.any(String)],
+  ]);
+  expect((await runTool(['sql', 'describe events', '--max-records', '9'], { env })).exitCode).toBe(6);
+});
+
+it('knows a field of a schema that no record sets, and asks for the schema without a registry', async () => {
+  const schema = 'syntax = "proto3"; message Click { int32 n = 1; optional string source = 2; }';
+  await fetch(`${cluster.schemaRegistryUrl}/subjects/clicks-value/versions`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ schemaType: 'PROTOBUF', schema }),
+  });
+  await runTool(['console-producer', 'clicks', '--value-schema', 'latest'], { env, stdin: '{"n":300}\n' });
+  expect((await runTool(['sql', 'select n, source from clicks', '-o', 'csv'], { env })).stdout).toMatch(/^300,\r?$/m);
+  await expect(rows('select n from clicks')).rejects.toMatchObject({ hint: expect.stringContaining('schema') });
+});
+
+it('counts missing fields as null in a filter, as SQL does', async () => {
+  const count = async (filter: string) => (await runTool(['grep', '-c', '--where', filter, 'events'], { env })).stdout;
+  expect(await rows('select count(*) from events where coupon is null')).toEqual([[3_001]]);
+  expect([await count('value.coupon is null'), await count('value.rare is not null')]).toEqual(['3001\n', '1\n']);
+});

@@ -1,0 +1,99 @@
+/** Fields are columns, and mean what their `JSON()` form means. */
+import { describe, expect, it } from 'vitest';
+import { parseStatement } from '../../../../src/addons/sql/statement.ts';
+import { fc } from '../../../support/fast-check.ts';
+import { query } from '../support.ts';
+
+const ORDERS = [
+  '{"id":9007199254740993,"status":"paid","total":20,"gift":true,"at":"2026-03-01T09:00:00Z","key":"k","customer":{"firstName":"Zoë"},"items":[{"sku":"tea","qty":1},{"sku":"mug","qty":4}],"tags":["a"],"unit price":2}',
+  '{"id":2,"status":"open","total":"5.5","gift":false,"at":"2026-03-02T09:00:00Z","items":[{"sku":"tea","qty":2}],"tags":["a","b"]}',
+  '{"id":3,"status":"paid","total":1.5,"gift":true,"at":"2026-03-02T10:00:00Z","items":[],"sentMs":1772445600000}',
+].map((value, i) => ({ key: `k${i}`, value }));
+const cells = (sql: string) => query(sql, ORDERS).rows.flat();
+
+it.each([
+  ['select status, sum(total) from t group by status order by 1', ['open', 5.5, 'paid', 21.5]],
+  ['select id from t where id > 9007199254740992', ['9007199254740993']],
+  [
+    'SELECT CUSTOMER.FIRSTNAME, customer->firstName, "customer.firstName" FROM t WHERE total = 20',
+    ['Zoë', 'Zoë', 'Zoë'],
+  ],
+  ['select key, value.key, t.value.key, "unit price" from t where total = 20', ['k0', 'k', 'k', 2]],
+  ['select items[1].sku, length(items) from t where total = 20', ['tea', 2]],
+  ["select key from t where items[*].sku = 'mug'", ['k0']],
+  ['select total / 8 from t where total = 20', [2.5]],
+  ['select sum(gift), median(total) from t', [2, 5.5]],
+  ['select date(sentMs) from t where sentMs is not null', ['2026-03-02']],
+  ['select item.sku, sum(qty) from t, unnest(items) as item group by 1 order by 1', ['mug', 4, 'tea', 3]],
+  ["select key, id from t cross join unnest(tags) as u (tag) where u.tag = 'b'", ['k1', 2]],
+  ["select e.value.qty from t, json_each(items) e where status = 'open'", [2]],
+  ['select a.id from t a join t b on a.status = b.status and b.total = 20 and a.total < 2', [3]],
+  ['select id from (select *, row_number() over (order by at desc) n from t) where n = 1', [3]],
+  ['select c.firstName from (select customer as c from t) where c is not null', ['Zoë']],
+  ['select id from t a where exists (select 1 from t where status = a.status and total > a.total)', [3]],
+])('%s', (sql, expected) => expect(cells(sql)).toEqual(expected));
+
+describe('an alias with the name of a field', () => {
+  it.each([
+    ["select upper(status) as status from t where status = 'open'", ['OPEN']],
+    ['select sum(total) as total from t group by status having total > 21', [21.5]],
+    ['select sum(total) as total from t group by status having min(total) < 2', [21.5]],
+    ['select -total as total from t order by total', [-20, -5.5, -1.5]],
+    // This query names no field, so the alias keeps its meaning.
+    ["select key as status from t where status = 'k1'", ['k1']],
+  ])('%s', (sql, expected) => expect(cells(sql)).toEqual(expected));
+});
+
+it('names result columns as they were written', () => {
+  const { columns } = query(
+    'select status, customer.firstName, value.key, count(at::date), sum(total) as s from t',
+    ORDERS,
+  );
+  expect(columns).toEqual(['status', 'firstName', 'value.key', 'count(at::date)', 's']);
+});
+
+it.each([
+  ['select stauts from t', "there is no column 'stauts'", 'did you mean status?'],
+  ['select firstName from t', "there is no column 'firstName'", 'customer.firstName'],
+  ['select item.qtty from t, unnest(items) as item', "there is no column 'item.qtty'", 'did you mean qty?'],
+  ['select 1 from t where status = "paid"', 'there is no column', 'single quotes'],
+  ['select status from t a join t b', "more than one table has the column 'status'", 'TABLE.status'],
+  ['select at - at from t', "'at' holds times", 'date_diff'],
+  ['select sum(status) from t', "'status' holds text", 'count()'],
+  ['select items[0].sku from t', 'is [1]', 'items[1]'],
+  ['select sum(items[*].qty) from t', 'each element', 'unnest(items)'],
+  ["select sum(JSON(msg, 'items[*].qty')) from t", 'each element', 'unnest(items)'],
+  ['select unnest(tags) from t', 'must follow the topic', 'from orders, unnest(items)'],
+])('rejects %s', (sql, message, hint) => {
+  expect(() => cells(sql)).toThrow(
+    expect.objectContaining({
+      exitCode: 2,
+      message: expect.stringContaining(message),
+      hint: expect.stringContaining(hint),
+    }),
+  );
+});
+
+it.each([
+  'select rowid, oid, current_date, main.t.key from t',
+  'select e.value, e.type, id, root from t, json_each(msg) e',
+  'with c(a) as (select key from t) select a / 2 from c order by a',
+  'select msg->key, count(*) n from t group by 1 having n > 0',
+])('leaves %s to SQLite', (sql) => expect(parseStatement(sql).fields).toBeUndefined());
+
+it('gives the result of the JSON() form for generated records', () => {
+  const value = fc.oneof(fc.integer({ min: -3, max: 3 }), fc.constantFrom(1.5, '2', 'x', null, true));
+  const records = fc.array(fc.record({ a: value, b: fc.record({ c: value }) }), { maxLength: 12 });
+  const templates = fc.constantFrom(
+    'select A, count(*), max(B) from t group by A order by 1',
+    "select A from t where B > 1 or A = 'x' order by B, A",
+    'select distinct B from t where A in (select B from t) order by 1',
+  );
+  fc.assert(
+    fc.property(records, templates, (values, template) => {
+      const all = [{ a: 0, b: { c: 0 } }, ...values].map((one) => ({ value: JSON.stringify(one) }));
+      const rows = (a: string, b: string) => query(template.replaceAll('A', a).replaceAll('B', b), all).rows;
+      expect(rows('a', 'b.c')).toEqual(rows("JSON(msg, 'a')", "JSON(msg, 'b.c')"));
+    }),
+  );
+});
