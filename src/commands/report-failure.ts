@@ -60,9 +60,13 @@ async function withSuggestion(
 ): Promise<CommandError> {
   const known = withExitCode(error, errorExitCode);
   const isParserError = table.parser === 'joptsimple' && error.cause instanceof OptionError;
-  // Where the action is optional, as in `kts log-dirs describe`, its name is first taken for a topic.
+  // Where the action is optional, as in `kts balance execute`, its name is first taken for a topic.
   const isActionName = table.options.some(({ names, arg }) => arg === 'none' && names[0] === `--${argv[0]}`);
-  if (isActionName && !table.actions && error.message.startsWith(`there is no topic '${argv[0]}'`)) {
+  if (
+    isActionName &&
+    (!table.actions || table.isActionOptional) &&
+    error.message.startsWith(`there is no topic '${argv[0]}'`)
+  ) {
     const hint = `did you mean --${argv[0]}?`;
     return new CommandError(known.message, { stage: known.stage, exitCode: known.exitCode, hint, cause: error });
   }

@@ -26,7 +26,7 @@ async function parse(table: ToolTable, argv: readonly string[], context: Command
   const options =
     table.parser === 'argparse4j'
       ? (await import('../cli/parser/argparse4j.ts')).parseArgparse4j(accepted, argv, isStrict)
-      : parseJoptsimple(accepted.options, argv, isStrict, table.actions);
+      : parseJoptsimple(accepted.options, argv, isStrict, table);
   return options.expand('json', 'output', 'json').expand('from-beginning', 'from', 'earliest').withArgumentOptions();
 }
 

@@ -28,6 +28,8 @@ describe('short forms', () => {
     ['topics describe orders', 'topics --describe --topic orders'],
     ['consumer-groups describe -g billing --offsets', 'consumer-groups --describe --group billing --offsets'],
     ['configs describe -t orders', 'configs --describe --topic orders'],
+    ['dead-letters list -t orders', 'dead-letters --list orders'],
+    ['log-dirs describe orders', 'log-dirs --describe orders'],
     ['dead-letters list orders', 'dead-letters --list orders'],
     [
       'console-consumer orders -p 0 -n2 --offset 1',
@@ -44,9 +46,9 @@ describe('short forms', () => {
   });
 
   it('suggests the action where its name could also be a topic', async () => {
-    expect(await kts('log-dirs describe')).toMatchObject({
+    expect(await kts('dead-letters list')).toMatchObject({
       exitCode: 3,
-      stderr: expect.stringContaining('--describe?'),
+      stderr: expect.stringContaining('--list?'),
     });
   });
 });
@@ -102,7 +104,7 @@ it('says on a terminal that the consumer waits for new records', async () => {
 });
 
 it.each(['topics describe', 'log-dirs', 'get-offsets'])('%s summarizes internal topics on a terminal', async (line) => {
-  const summary = /^Internal, shown if named: __consumer_offsets \(\d+ partition/m;
+  const summary = /^Internal topics: __consumer_offsets \(\d+ partition/m;
   const { stdout } = await kts(line, { terminal });
   expect(stdout).toMatch(summary);
   expect(stdout.match(/__consumer_offsets/g)).toHaveLength(1);
@@ -136,5 +138,9 @@ describe('cluster status', () => {
     expect(await status(undefined)).toMatchObject(local);
     expect(await status('localhost:1')).toMatchObject(local);
     expect(await status(cluster.bootstrapServers, `--dir ${directory}`)).toMatchObject({ ...local, stderr: '' });
+    // Another broker has taken the address of the stopped node.
+    const file = path.join(directory, 'node-1', 'server.properties');
+    fs.writeFileSync(file, properties.join('\n').replace('127.0.0.1:1', cluster.bootstrapServers));
+    expect((await status(cluster.bootstrapServers)).stdout).toContain('ready');
   });
 });

@@ -121,7 +121,7 @@ export async function selectedServers(context: CommandContext, options: ParsedOp
 /** Each repetition of --watch has its own output. */
 const announced = new WeakSet<Output>();
 
-/** Tells a person at a terminal which cluster the command uses, for a cluster that the command line does not show. */
+/** Reports on a terminal which cluster the command uses, if the command line does not show it. */
 export function announceCluster({ output }: CommandContext, cluster: string): void {
   if (!output.outIsTerminal || announced.has(output)) return;
   announced.add(output);

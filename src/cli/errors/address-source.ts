@@ -8,6 +8,8 @@ import { CommandError } from '../command-error.ts';
 /** With these exit codes, the cause may be that the command went to another cluster than the user had in mind. */
 const CLUSTER_CODES: readonly number[] = [EXIT.notFound, EXIT.refused, EXIT.unreachable];
 
+const OTHER_PROFILE_HINT = 'start that cluster, or select another with kts profile use NAME or kts profile leave';
+
 function isNamedIn({ message, cause }: CommandError, { addresses }: AddressSource): boolean {
   const text = message.toLowerCase();
   return addresses.split(',').some((address) => {
@@ -32,6 +34,9 @@ function noteOf(error: CommandError, sources: readonly AddressSource[]): string 
 export function withAddressSource(error: CommandError, sources: readonly AddressSource[]): CommandError {
   const note = noteOf(error, sources);
   if (note === undefined) return error;
-  const { stage, exitCode, hint, cause } = error;
+  const { stage, exitCode, cause } = error;
+  const isProfileDown =
+    exitCode === EXIT.unreachable && sources.some((one) => one.isImplicitProfile && isNamedIn(error, one));
+  const hint = isProfileDown && error.hint?.includes('kts server-start') ? OTHER_PROFILE_HINT : error.hint;
   return new CommandError(`${error.message} (${printable(note)})`, { stage, exitCode, hint, cause });
 }

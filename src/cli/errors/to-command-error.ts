@@ -35,6 +35,7 @@ const SYNONYMS: readonly (readonly string[])[] = [
   ['max-messages', 'num-records', 'max-count', 'max-rows', 'lines', 'count', 'limit'],
   ['follow', 'watch'],
   ['force', 'yes'],
+  ['e', 'exit', 'to'],
   ['timeout', 'timeout-ms', 'max-time'],
   ['topic', 'input-topic', 'input-topics', 'topics-include'],
   ['group', 'application-id', 'group-id'],

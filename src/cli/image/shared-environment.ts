@@ -1,5 +1,5 @@
 /**
- * Tells a ZooKeeper service from the broker when both have the same variables, as with one `env_file`. Only the addresses
+ * Distinguishes a ZooKeeper service from the broker when both have the same variables, as with one `env_file`. Only the addresses
  * show which container this is. A broker may also name its own container as ZooKeeper, so it stays a broker in doubt.
  */
 import { isFree } from '../../runtime/net/free-address.ts';

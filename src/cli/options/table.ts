@@ -125,6 +125,8 @@ export interface ToolTable {
   readonly subcommands: readonly Subcommand[];
   /** The options, without dashes, that select what the command does. Default mode also takes one as the first argument. */
   readonly actions?: readonly string[];
+  /** The command also runs without an action, so a single argument is its topic, whatever its name. */
+  readonly isActionOptional?: true;
   /** Groups of mutually exclusive options among those that precede the subcommand. */
   readonly exclusive?: readonly Exclusive[];
   /** The positional argument that default mode accepts. */
@@ -213,7 +215,7 @@ export function defaultModeNames({ names, ktsAlias, ktsShort }: OptionRow): read
  * tools take long options with one dash, so a mistyped `-topics` must not be read as `-t opics`.
  */
 export function canBeAttached({ ktsShort }: OptionRow, letter: string, text: string): boolean {
-  return ktsShort !== `-${letter}` || /^(?:$|=|\d+$|[^=]*:\d|(?:json|yaml|csv)$)/.test(text);
+  return ktsShort !== `-${letter}` || /^(?:$|=|\d+$|[^=]*:\d|(?:json|yaml|csv|table|text)$)/.test(text);
 }
 
 function common(row: OptionRow): OptionRow {
@@ -247,7 +249,7 @@ const SHORT_OPTIONS: Readonly<Record<string, readonly string[]>> = {
   '-t': ['--topic', '--input-topic'],
   '-g': ['--group', '--group-id'],
   '-p': ['--partition', '--partitions'],
-  '-n': ['--max-messages', '--num-records', '--max-count', '--limit'],
+  '-n': ['--max-messages', '--num-records', '--max-count', '--max-rows', '--limit'],
   '-o': ['--output'],
 };
 

@@ -3,9 +3,11 @@
  * options with one dash (`-list`), options with an optional value, and `--` to end the options. Positional arguments
  * are not an error.
  */
-import { canBeAttached, type OptionRow } from '../options/table.ts';
+import { canBeAttached, type OptionRow, type ToolTable } from '../options/table.ts';
 import { OptionError, rejectFalseFlag } from './option-error.ts';
 import { ParsedOptions, plainName } from './parsed-options.ts';
+
+type Actions = Pick<ToolTable, 'actions' | 'isActionOptional'>;
 
 function isOption(token: string): boolean {
   return token.startsWith('-') && token !== '-' && token !== '--';
@@ -36,7 +38,7 @@ class JoptsimpleParse {
     this.#argv = argv;
   }
 
-  run(rows: readonly OptionRow[], actions: readonly string[]): ParsedOptions {
+  run(rows: readonly OptionRow[], table: Actions): ParsedOptions {
     let literal: readonly string[] = [];
     while (this.#next < this.#argv.length) {
       const token = this.#argv[this.#next++] as string;
@@ -47,16 +49,17 @@ class JoptsimpleParse {
       if (isOption(token)) this.#option(token);
       else this.#words.push(token);
     }
-    this.#takeAction(actions);
+    this.#takeAction(table);
     this.#checkAvailable(rows);
     return new ParsedOptions(rows, this.#given, [...this.#words, ...literal], undefined, this.#sequence);
   }
 
   /** Reads `create orders` as `--create orders`. Beside an action option, the first argument is an ordinary name. */
-  #takeAction(actions: readonly string[]): void {
+  #takeAction({ actions = [], isActionOptional }: Actions): void {
     const [word = ''] = this.#words;
     const action = word === 'ls' ? 'list' : word;
     if (!actions.includes(action) || actions.some((name) => this.#given.has(name))) return;
+    if (isActionOptional && this.#words.length === 1 && !this.#given.has('topic')) return;
     this.#words.shift();
     this.#option(`--${action}`);
   }
@@ -141,7 +144,7 @@ export function parseJoptsimple(
   rows: readonly OptionRow[],
   argv: readonly string[],
   isStrict = false,
-  actions: readonly string[] = [],
+  table: Actions = {},
 ): ParsedOptions {
-  return new JoptsimpleParse(rows, argv, isStrict).run(rows, isStrict ? [] : actions);
+  return new JoptsimpleParse(rows, argv, isStrict).run(rows, isStrict ? {} : table);
 }

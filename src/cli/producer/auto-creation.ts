@@ -1,6 +1,6 @@
 /**
  * Asks the brokers to create a missing topic. They report the topic as unknown both while they create it and if they
- * never will, so only their config tells a slow creation from a missing topic.
+ * never will, so only their config distinguishes a slow creation from a missing topic.
  */
 import { spanText } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';

@@ -1,4 +1,4 @@
-/** On a terminal, one line stands for the internal topics, whose many partitions would bury the user's own. */
+/** On a terminal, one line summarizes the internal topics, whose many partitions would bury the user's own. */
 
 import { BROKER_STATE_TOPICS } from '../../admin/topics/internal-topic.ts';
 import { counted } from '../../base/plural.ts';
@@ -21,6 +21,10 @@ export function internalSummary(partitions: readonly TopicPartition[], extra = '
   const names = [...new Set(partitions.map(({ topic }) => topic))].sort().join(', ');
   const count = new Set(partitions.map(({ topic, partition }) => `${topic}-${partition}`)).size;
   return [
-    { detail: `Internal, shown if named: ${names} (${counted(count, 'partition')}${extra})`, columns: [], rows: [] },
+    {
+      detail: `Internal topics: ${names} (${counted(count, 'partition')}${extra}); name one for details`,
+      columns: [],
+      rows: [],
+    },
   ];
 }

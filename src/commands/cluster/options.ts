@@ -168,7 +168,7 @@ const DOCTOR: Subcommand = {
     {
       ...BROKERS,
       ...KTS_ONLY,
-      help: 'diagnose the cluster of these brokers, instead of checking the hosts of one that kts cluster manages',
+      help: 'the brokers (default: those of the variable or the profile, or else check the hosts that kts cluster manages)',
     },
     { ...COMMAND_CONFIG, ...KTS_ONLY },
     value(
@@ -302,7 +302,11 @@ const STATUS: Subcommand = {
     PARALLEL,
     OUTPUT,
     WATCH,
-    { ...BROKERS, ...KTS_ONLY, help: 'show the cluster of these brokers, instead of one that kts cluster manages' },
+    {
+      ...BROKERS,
+      ...KTS_ONLY,
+      help: 'the brokers (default: those of the variable or the profile, or else the cluster that kts cluster manages)',
+    },
     { ...COMMAND_CONFIG, ...KTS_ONLY },
   ],
   exclusive: [],

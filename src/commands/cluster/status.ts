@@ -12,6 +12,7 @@ import {
 } from '../../client/admin/cluster.ts';
 import { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { ClientSettings } from '../../client/settings.ts';
+import { UnreachableError } from '../../client/unreachable-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { hasErrorCode } from '../../protocol/kafka-error.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
@@ -61,6 +62,8 @@ export interface ClusterReport {
   readonly underReplicated: number | undefined;
   readonly leaderless: number | undefined;
   readonly quorumGap?: Gap | undefined;
+  /** Set if the brokers listen but did not respond in time, so that nothing is known about the running nodes. */
+  readonly isTimedOut?: boolean;
 }
 
 const EMPTY_REPORT: ClusterReport = {
@@ -91,7 +94,12 @@ async function queryCluster(
     },
   });
   try {
-    return await completeReport(view, await ignoreFailure(describeCluster(view, { includeFenced: true })));
+    let isTimedOut = false;
+    const cluster = await describeCluster(view, { includeFenced: true }).catch((error: Error) => {
+      isTimedOut = error instanceof UnreachableError && !/connection refused/.test(error.message);
+      return undefined;
+    });
+    return { ...(await completeReport(view, cluster)), isTimedOut };
   } finally {
     view.close();
   }
@@ -157,6 +165,7 @@ function caughtUpVoters(quorum: QuorumDescription | undefined, nowMs: number): S
 
 export function stateOf(node: LocalNode, pid: number | undefined, report: ClusterReport, nowMs: number): NodeState {
   if (pid === undefined) return 'stopped';
+  if (report.isTimedOut && report.quorum === undefined) return 'unreached';
   if (hasController(node.roles) && !followsQuorum(node, report, nowMs)) return 'starting';
   if (!hasBroker(node.roles)) return 'ready';
   const registered = brokerIdsOf(node, report).map((own) => report.cluster?.nodes.find(({ id }) => id === own));

@@ -143,7 +143,7 @@ export default class ConsoleConsumer extends Command<void> {
       const starting = startConsumer(context, consumer, work.plan, { waitMs: work.timeoutMs, listener });
       // If no broker responds, starting can take a minute. A stop signal must not wait for that.
       const range = await Promise.race([starting, stopping.promise]);
-      if (range === undefined) notice = this.#noticeWhileIdle(work.plan, progress);
+      if (range !== 'late' && range?.ends === undefined) notice = this.#noticeWhileIdle(work.plan, progress);
       const skipErrors = options.has('skip-message-on-error');
       const reading = { ...work, printed, context, consumer, progress, skipErrors };
       if (range === undefined) await consumeTo(reading);
@@ -168,12 +168,13 @@ export default class ConsoleConsumer extends Command<void> {
   }
 
   /** A consumer that starts at the end of a topic prints nothing, which looks like a failure to a new user. */
-  #noticeWhileIdle({ offset }: ConsumePlan, progress: { readonly count: number }): TimerHandle | undefined {
+  #noticeWhileIdle({ offset, range }: ConsumePlan, progress: { readonly count: number }): TimerHandle | undefined {
     if (this.strict || !this.context.output.outIsTerminal) return undefined;
     const existing = this.options.has('group')
       ? 'to see the existing ones, replace --group with --from-beginning'
       : 'to see the existing ones, add --from-beginning';
-    const text = offset === 'latest' ? `waiting for new records; ${existing}` : 'waiting for records';
+    const text =
+      offset === 'latest' && range === undefined ? `waiting for new records; ${existing}` : 'waiting for records';
     return this.context.runtime.timers.after(IDLE_NOTICE_MS, () => {
       if (progress.count === 0) this.report(text);
     });

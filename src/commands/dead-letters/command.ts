@@ -31,12 +31,6 @@ type Result = Shown & { readonly text?: string };
 export default class DeadLetters extends Command<Result> {
   static readonly table = deadLettersTable;
 
-  /** Accepts `list TOPIC` and `replay TOPIC`. A single argument is always the topic. */
-  static withNames(argv: readonly string[]): readonly string[] {
-    const [first = '', second = '-'] = argv;
-    return ['list', 'replay'].includes(first) && !second.startsWith('-') ? [`--${first}`, ...argv.slice(1)] : argv;
-  }
-
   async run(): Promise<Result> {
     const { options } = this;
     const [topic] = options.words;

@@ -23,6 +23,8 @@ export const deadLettersTable: ToolTable = tool({
   group: 'Copies and backups',
   summary: 'group failed records by error, and replay them',
   word: { name: 'TOPIC', help: 'the dead-letter or retry topic' },
+  actions: ['list', 'replay'],
+  isActionOptional: true,
   options: [
     { ...argumentOption('--topic', 'the topic, instead of the argument'), many: false, once: true },
     flag('--list', 'print each dead letter instead of one row per error', { ktsOnly: true }),

@@ -8,6 +8,7 @@ export const logDirsTable = tool({
   summary: 'show the disk usage of brokers and partitions',
   javaClasses: ['org.apache.kafka.tools.LogDirsCommand', 'kafka.admin.LogDirsCommand'],
   word: { name: 'TOPIC…', help: 'a topic, in addition to --topic-list; may be repeated' },
+  actions: ['describe'],
   options: [
     flag('--describe', 'describe the log directories (the default; required in strict mode)'),
     value('--topic-list', 'TOPIC,…', 'only these topics (default: all)', { default: '' }),

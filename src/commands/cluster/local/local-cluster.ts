@@ -1,5 +1,7 @@
 /** `kts cluster start`, `stop` and `status` for a cluster whose nodes all run on this machine. */
+
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { shellQuoted } from '../../../base/shell-words.ts';
 import type { CommandContext } from '../../../cli/command.ts';
 import { usageError } from '../../../cli/command-error.ts';
 import { parsePairs } from '../../../cli/files/properties-file.ts';
@@ -143,7 +145,7 @@ export class LocalCluster {
         const late = status.nodes.filter(({ node, state }) => ids.has(node.id) && state !== 'ready');
         const states = late.map(({ node, state }) => `node ${node.id} is ${state}`).join(', ');
         throw new KtsError(`timed out waiting for the cluster: ${states}`, {
-          hint: `startup continues in the background; check kts cluster status and ${logOf(late[0]?.node as LocalNode)}`,
+          hint: `startup continues in the background; check kts cluster status --dir ${shellQuoted(this.directory)} and ${logOf(late[0]?.node as LocalNode)}`,
           exitCode: EXIT.partial,
         });
       }
