@@ -11,11 +11,11 @@ const NUMBER = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
 /** Spreadsheets in some locales also split at semicolons and tabs, which must not expose a formula. */
 const NEEDS_QUOTES = /[",\r\n]|^\s|\s$|[;\t]\s*[=+\-@]/;
 
-function isFormula(text: string): boolean {
+export function isFormula(text: string): boolean {
   return FORMULA.test(text) && !NUMBER.test(text);
 }
 
-function csvCell(cell: Cell, isRaw: boolean): string {
+export function csvCell(cell: Cell, isRaw: boolean): string {
   if (cell === null) return '';
   if (typeof cell === 'number' || typeof cell === 'boolean') return String(cell);
   const plain = typeof cell === 'string' ? cell : cell.join(' ');

@@ -116,7 +116,7 @@ export abstract class Command<Data = void> {
   }
 
   /** Writes a notice to stderr, which keeps it out of the output for scripts. */
-  protected report(line: string): void {
+  report(line: string): void {
     this.context.output.err(`kts: ${line}\n`);
   }
 }

@@ -64,7 +64,9 @@ export type JsonStyle = 'readable' | 'confluent' | 'confluent-field-names';
 
 /** The type of a value in the `readable` style, as far as columns need it. `any` is a union of several types. */
 export type Outline =
-  | { readonly kind: 'boolean' | 'integer' | 'double' | 'text' | 'date' | 'timestamp' | 'array' | 'map' | 'any' }
+  /** `isRequired` is set if the encoder rejects null. */
+  | { readonly kind: 'text'; readonly isRequired?: boolean }
+  | { readonly kind: 'boolean' | 'integer' | 'double' | 'date' | 'timestamp' | 'array' | 'map' | 'any' }
   | { readonly kind: 'decimal'; readonly precision: number; readonly scale: number }
   | { readonly kind: 'record'; readonly name: string; fields(): readonly (readonly [string, Outline])[] };
 

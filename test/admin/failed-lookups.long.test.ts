@@ -4,6 +4,8 @@ import { DEFAULT_WAITS } from '../../src/admin/completeness/offset-lookup.ts';
 import { requireGroups } from '../../src/admin/groups/all-groups.ts';
 import { readReplayState } from '../../src/admin/records/copy/replay-state.ts';
 import { Importer } from '../../src/admin/records/import/importer.ts';
+import { parseRecordLine } from '../../src/admin/records/import/record-lines.ts';
+import { type TextLine, textOf } from '../../src/admin/records/import/text-lines.ts';
 import { mayHoldCommittedRecords } from '../../src/admin/records/open-transactions.ts';
 import { StallWatch } from '../../src/admin/records/stall-watch.ts';
 import { commitOffsets, fetchOffsets } from '../../src/client/admin/committed-offsets.ts';
@@ -101,13 +103,12 @@ it('does not report a denied deletion of offsets as done', async () => {
 
 it('counts the lines that an import cannot read completely', async () => {
   const importer = new Importer({ cluster: connect(), topic: 'orders', notify() {} } as never);
-  await importer.send(
-    [
-      { number: 1, text: undefined, isTooLong: true },
-      { number: 2, text: '{"value":"c","headers":1}' },
-    ],
-    'in',
-  );
+  const lines: TextLine[] = [
+    { number: 1, text: undefined, isTooLong: true },
+    { number: 2, text: '{"value":"c","headers":1}' },
+  ];
+  const recordAt = (index: number) => parseRecordLine(textOf(lines[index] as TextLine));
+  await importer.send({ lines, unit: 'line', isPlain: false, recordAt }, 'in');
   await importer.close();
   expect([importer.invalidLines, importer.storedCount]).toEqual([2, 0]);
 });

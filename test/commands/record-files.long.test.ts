@@ -153,8 +153,8 @@ describe('import', () => {
   });
 
   it('stops early if the file has another format', async () => {
-    const file = join(folder, 'other.csv');
-    writeFileSync(file, 'id;name\n'.repeat(1000));
+    const file = join(folder, 'other.log');
+    writeFileSync(file, 'some text\n'.repeat(1000));
     const run = await kts(['import', '--topic', 'payments', file]);
     expect(run).toMatchObject({ exitCode: 2 });
     expect(run.stderr).toContain('does not contain records');

@@ -14,6 +14,7 @@ import { defineEverydayFunctions } from './functions/define.ts';
 import { chooseIndexes, createIndexes, type IndexedStatement } from './join-indexes.ts';
 import type { JoinRewrites } from './join-rewrites.ts';
 import { JSON_FUNCTIONS, toSql } from './json-functions.ts';
+import { spoolRows } from './result-spool.ts';
 import type { Chunk } from './row-chunks.ts';
 import { valuesDependOnRowOrder } from './row-order.ts';
 import type { Sieve } from './simple-select.ts';
@@ -34,6 +35,8 @@ export interface QueryPlan {
   readonly nowMs: number;
   readonly maxRows: number;
   readonly maxResultBytes: number;
+  /** The descriptor of a `SpoolFile` that gets the rows instead of the response, without a limit on their size. */
+  readonly spool?: number | undefined;
 }
 
 /** Integers beyond 2^53, and decimals that a double cannot hold, are strings, so that they keep their digits. Blobs are hex digits. */
@@ -76,9 +79,10 @@ function cellOf(value: SqlValue): ResultCell {
   return value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value;
 }
 
-function readRows(database: TemporaryDatabase, sql: string, { maxRows, maxResultBytes }: QueryPlan) {
+function readRows(database: TemporaryDatabase, sql: string, { maxRows, maxResultBytes, spool }: QueryPlan) {
   database.exec('pragma query_only = true');
   const rows: ResultCell[][] = [];
+  if (spool !== undefined) return { rows, isTruncated: spoolRows(database.rowsOf(sql), spool, maxRows) };
   let bytes = 0;
   for (const values of database.rowsOf(sql)) {
     const row = values.map(cellOf);

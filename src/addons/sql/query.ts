@@ -56,6 +56,8 @@ export interface QueryOptions extends QueryLimits {
   readonly maxBytes?: number;
   /** Whether this process has no other work, so that a thread can evaluate the query. */
   readonly ownsProcess?: boolean;
+  /** The descriptor of a `SpoolFile` for the rows. It requires `ownsProcess`. */
+  readonly spool?: number | undefined;
   readonly progress?: QueryProgress;
   readonly signal?: AbortSignal;
   readonly decoder?: RecordDecoder | undefined;
@@ -91,7 +93,10 @@ export async function runQuery(cluster: ClusterClient, parsed: Statement, option
   // The names become part of SQL statements, so only those of existing topics may reach the worker.
   await requireTopics(cluster, topics);
   if (parsed.isDescription) return describeTopic(cluster, topics[0] as string, options);
-  const requested = Math.max(maxBytes === UNLIMITED ? maxRows : 0, maxRecords === UNLIMITED ? 0 : maxRecords);
+  const requested = Math.max(
+    maxBytes === UNLIMITED && maxRows !== UNLIMITED ? maxRows : 0,
+    maxRecords === UNLIMITED ? 0 : maxRecords,
+  );
   const scale = Math.max(1, requested / SHARED_QUERY_LIMITS.maxRecords);
   const directory = maxBytes === UNLIMITED ? scratchDirectory() : undefined;
   using child = new QueryProcess({ maxMemoryBytes: MAX_MEMORY_BYTES * scale, directory, signal, ownsProcess });
@@ -118,7 +123,12 @@ export async function runQuery(cluster: ClusterClient, parsed: Statement, option
       ? child.send(request, MIN_EVALUATION_MS + 1000 * Math.floor(progress.count / RECORDS_PER_SECOND), 0)
       : child.send(request, timeoutMs, spentMs + readMs);
   const sieves = planSieves(statement, maxRows);
-  const sizes = { sieveBytes: SIEVE_BYTES, maxRows, maxResultBytes: MAX_RESULT_BYTES * scale };
+  const sizes = {
+    sieveBytes: SIEVE_BYTES,
+    maxRows: Math.min(maxRows, Number.MAX_SAFE_INTEGER),
+    maxResultBytes: MAX_RESULT_BYTES * scale,
+    spool: options.spool,
+  };
   // Reading starts while the worker does. A failure recurs with the next request.
   send({ kind: 'plan', plan: { sql: statement.sql, topics, layout, sieves, directory, nowMs, ...sizes } }).catch(stop);
   const wantsNewest = sieves.some(({ newestCount }) => newestCount !== undefined);

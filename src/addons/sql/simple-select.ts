@@ -140,6 +140,7 @@ export function planSieves(statement: Statement, maxRows: number): Sieve[] {
   if (bounds === null || group !== undefined || having !== undefined || is(tokens[1], 'distinct')) return filters;
   // One more row shows that the result is cut off.
   const count = Math.min(Number(bounds[1] ?? maxRows + 1), maxRows + 1) + Number(bounds[2] ?? 0);
+  if (!Number.isFinite(count)) return filters;
   const ranking = `${sql.slice(0, from.start)},
     timespan as kts_time, "offset" as kts_offset, "partition" as kts_partition, rowid as kts_row ${source}
     ${order === undefined ? 'order by' : `${sql.slice(order.start, order.end)},`}

@@ -25,7 +25,8 @@ export const TO_CLOSING = 2;
 /** The result of a `skip` function for invalid JSON. It is past the end of every document that is indexed. */
 export const INVALID: number = 2 ** 30 - 1;
 
-function byteSet(pattern: RegExp): Uint8Array {
+/** Returns a table with a 1 for each byte that matches. */
+export function byteSet(pattern: RegExp): Uint8Array {
   return new Uint8Array(256).map((_, byte) => Number(pattern.test(String.fromCharCode(byte))));
 }
 

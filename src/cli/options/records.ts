@@ -81,3 +81,13 @@ export const FORMATTER_OPTIONS: readonly OptionRow[] = [
   value('--key-deserializer', 'CLASS', 'the deserializer for keys'),
   value('--value-deserializer', 'CLASS', 'the deserializer for values'),
 ];
+
+export const OUTPUT_FILE = [
+  value('--file', 'FILE', 'write to this .json, .csv, .tsv or .parquet file; add .gz or .zst to compress it', {
+    type: 'file',
+    ktsOnly: true,
+  }),
+  value('--format', 'FORMAT', "json (one object per line), csv, tsv or parquet (default: by the file's name)", {
+    ktsOnly: true,
+  }),
+];

@@ -235,7 +235,7 @@ export const COMMAND_PROPERTY = common(
     many: true,
   }),
 );
-const RAW_CSV = common(flag('--raw-csv', 'do not protect CSV cells against being read as spreadsheet formulas'));
+export const RAW_CSV = common(flag('--raw-csv', 'do not protect CSV cells against being read as spreadsheet formulas'));
 const JSON_OUTPUT = common(flag('--json', 'same as --output json'));
 const FROM_BEGINNING = common(flag('--from-beginning', 'same as --from earliest'));
 const DEBUG = common(flag('--debug', 'log the source of each setting, each connection and each request to stderr'));

@@ -1,16 +1,16 @@
-/** `kts export`: writes the records of topics as JSON lines, for `kts import` and other programs. */
+/** `kts export`: writes the records of topics as JSON lines for `kts import`, or as a table for other programs. */
 import { describeTopicSettings, ExportWriter } from '../../admin/records/export-format.ts';
 import type { TopicSettings } from '../../admin/records/topic-settings.ts';
 import { counted } from '../../base/plural.ts';
 import { Command } from '../../cli/command.ts';
-import { CommandError, usageError } from '../../cli/command-error.ts';
+import { usageError } from '../../cli/command-error.ts';
 import { BulkOutput } from '../../cli/consumer/bulk-output.ts';
+import { openExportFile } from '../../cli/files/export-file.ts';
+import { fileFormat, outputPath } from '../../cli/files/file-format.ts';
 import { type RecordReader, topicArguments, withRecordReader } from '../../cli/records/record-reader.ts';
 import { noRecordsNotice } from '../../cli/records/selection-options.ts';
-import { ExportFile, type ExportSource } from './export-file.ts';
+import type { ExportSource } from './export-source.ts';
 import { exportTable } from './options.ts';
-
-const STANDARD_OUTPUT = ['/dev/stdout', '/dev/fd/1'];
 
 export default class Export extends Command<void> {
   static readonly table = exportTable;
@@ -18,7 +18,10 @@ export default class Export extends Command<void> {
 
   async run(): Promise<void> {
     const setAside = this.options.value('set-aside');
+    const format = fileFormat(this);
     if (setAside !== undefined) {
+      if (format !== 'json')
+        throw usageError('--set-aside writes only JSON lines', 'end the name of the file in .json');
       const { setAsideSource } = await import('./set-aside.ts');
       return this.#export(setAsideSource(this, setAside), new BulkOutput(this.context.output));
     }
@@ -26,20 +29,28 @@ export default class Export extends Command<void> {
     // Records of aborted transactions are in the log, but are not part of the topic's data.
     const settings = { readCommitted: true };
     // A filter sees decoded fields, even if the stored bytes are written.
-    const isRaw = !['decode', 'where'].some((name) => this.options.has(name));
-    const readsContent = this.options.has('decode');
+    const readsContent = this.options.has('decode') || format !== 'json';
+    const isRaw = !readsContent && !this.options.has('where');
     await withRecordReader(this, { topics, clientId: 'kts-export', settings, isRaw, readsContent }, async (reader) => {
-      if (readsContent && reader.browser.decoder === undefined) {
+      if (this.options.has('decode') && reader.browser.decoder === undefined) {
         throw usageError('--decode requires a schema', 'pass --schema-registry URL or --value-schema FILE');
       }
-      const write = (output: BulkOutput) => this.#write(reader, output).then(() => isWhole(reader));
+      if (format !== 'json' && reader.topics.length > 1) {
+        const message = `a ${format} file holds one topic, but ${reader.topics.length} are selected`;
+        throw usageError(message, 'export each topic to its own file, or use JSON lines');
+      }
+      const write = async (output: BulkOutput) => {
+        if (format === 'json') await this.#write(reader, output);
+        else await (await import('./table-export.ts')).exportTableRows(this, reader, output, format);
+        return isWhole(reader);
+      };
       await this.#export({ topics: reader.topics, progress: reader.progress, write }, reader.output);
     });
   }
 
   async #export(source: ExportSource, standardOutput: BulkOutput): Promise<void> {
-    const path = this.options.value('file');
-    if (path === undefined || STANDARD_OUTPUT.includes(path)) await source.write(standardOutput);
+    const path = outputPath(this);
+    if (path === undefined) await source.write(standardOutput);
     else await this.#writeFile(source, path);
   }
 
@@ -71,7 +82,7 @@ export default class Export extends Command<void> {
   }
 
   async #writeFile(source: ExportSource, path: string): Promise<void> {
-    const file = this.#open(path);
+    const file = openExportFile(this.context.runtime.files, path);
     let isComplete = false;
     try {
       const bulk = new BulkOutput(file);
@@ -95,21 +106,6 @@ export default class Export extends Command<void> {
     const records = `${counted(source.progress.count, 'record')} of ${source.topics.join(', ')}`;
     const size = runtime.files.statSync(path)?.size ?? 0;
     output.err(`kts: wrote ${records} to ${target} (${size.toLocaleString('en-US')} bytes)\n`);
-  }
-
-  #open(path: string): ExportFile {
-    const { files } = this.context.runtime;
-    const existing = files.statSync(path);
-    // The finished file is renamed over the path, which must not replace a device such as /dev/null.
-    if (existing?.isDirectory || existing?.isSpecial) {
-      const problem = existing.isDirectory ? 'a directory' : 'not a regular file';
-      throw usageError(`${path} is ${problem}`, 'name a regular file, or redirect the output: kts export TOPIC > FILE');
-    }
-    try {
-      return new ExportFile(files, path);
-    } catch (error) {
-      throw new CommandError(`cannot write ${path}: ${(error as Error).message}`, { stage: 'run', cause: error });
-    }
   }
 
   render(): void {}

@@ -1,7 +1,7 @@
 /** The options of `kts export`. */
-import { FROM, PARTITION, TO, TOPIC_PATTERNS, WHERE } from '../../cli/options/records.ts';
+import { FROM, OUTPUT_FILE, PARTITION, TO, TOPIC_PATTERNS, WHERE } from '../../cli/options/records.ts';
 import { SCHEMA_SOURCES } from '../../cli/options/schemas.ts';
-import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, tool, VERSION, value } from '../../cli/options/table.ts';
+import { BOOTSTRAP, COMMAND_CONFIG, flag, HELP, RAW_CSV, tool, VERSION, value } from '../../cli/options/table.ts';
 
 /** The options that apply only to an export from a cluster. */
 export const CLUSTER_OPTIONS = [
@@ -21,13 +21,11 @@ export const exportTable = tool({
   name: 'export',
   parser: 'joptsimple',
   group: 'Copies and backups',
-  summary: 'write the records of topics as JSON lines',
+  summary: 'write the records of topics as JSON lines, CSV or Parquet',
   word: { name: 'TOPIC…', help: TOPIC_PATTERNS },
   options: [
-    value('--file', 'FILE', 'write to this file, compressed if its name ends in .gz or .zst', {
-      type: 'file',
-      ktsOnly: true,
-    }),
+    ...OUTPUT_FILE,
+    RAW_CSV,
     flag('--records-only', "omit each topic's partition count and configs from its first record", { ktsOnly: true }),
     value('--set-aside', 'DIR', 'read the records that replicas had to truncate, from a log or partition directory', {
       type: 'file',
@@ -39,6 +37,7 @@ export const exportTable = tool({
   ],
   examples: [
     { what: 'back up a topic', line: 'kts export orders --file orders.json.gz' },
+    { what: 'save its fields as columns', line: 'kts export orders --file orders.parquet' },
     { what: 'export several topics to one file', line: "kts export 'orders-*' payments > all.json" },
     { what: 'print the values of the last hour', line: 'kts export orders --from 1h | jq -r .value' },
   ],

@@ -4,7 +4,7 @@ import { EXIT } from '../../base/kts-error.ts';
 import type { Command } from '../../cli/command.ts';
 import { CommandError, usageError } from '../../cli/command-error.ts';
 import { findSetAside, readSetAside } from '../../storage/set-aside/read-set-aside.ts';
-import type { ExportSource } from './export-file.ts';
+import type { ExportSource } from './export-source.ts';
 import { CLUSTER_OPTIONS } from './options.ts';
 
 export function setAsideSource(command: Command, path: string): ExportSource {

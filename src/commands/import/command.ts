@@ -1,4 +1,4 @@
-/** `kts import`: restores topics from JSON lines. */
+/** `kts import`: restores topics from exports, and loads CSV, JSON and Avro files. */
 
 import { CorruptInputError } from '../../admin/records/import/decompress.ts';
 import {
@@ -8,11 +8,13 @@ import {
   UnreadableFormatError,
 } from '../../admin/records/import/importer.ts';
 import { inferPartitionCounts } from '../../admin/records/import/partitioning.ts';
+import { type InputBatch, type InputOptions, readInput, type Source } from '../../admin/records/import/read-input.ts';
 import { UnsupportedVersionError } from '../../admin/records/import/record-lines.ts';
-import { textLines } from '../../admin/records/import/text-lines.ts';
+import { type Encoders, encodeRecord } from '../../admin/records/import/value-records.ts';
 import { expandUnits } from '../../base/config-units.ts';
-import { EXIT } from '../../base/kts-error.ts';
+import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
+import { printable } from '../../base/printable.ts';
 import { Command } from '../../cli/command.ts';
 import { CommandError, usageError } from '../../cli/command-error.ts';
 import { connect } from '../../cli/connection/connect.ts';
@@ -20,23 +22,36 @@ import { bootstrapOf, clientProperties } from '../../cli/connection/target.ts';
 import { parsePairs } from '../../cli/files/properties-file.ts';
 import { producerPlan } from '../../cli/producer/producer-settings.ts';
 import { startProgress } from '../../cli/progress.ts';
+import { rejectSchemaOptions } from '../../cli/schemas/framing.ts';
 import type { Shown } from '../../cli/show/shown.ts';
 import { SIGNAL_EXIT, stopExitCode } from '../../cli/stop-exit-code.ts';
+import { inputOptions } from './input-options.ts';
 import { noticeText } from './notice-text.ts';
 import { importTable } from './options.ts';
-import { type Source, sourcesOf } from './sources.ts';
+import { sourcesOf } from './sources.ts';
 
 type UserOptions = Pick<ImportOptions, 'topic' | 'partitions' | 'configs' | 'partitionBy' | 'resetTimestamps'>;
+
+/** The number of records that a dry run shows. */
+const PREVIEW_RECORDS = 5;
 
 export default class Import extends Command<Importer> {
   static readonly table = importTable;
   readonly #stop = new AbortController();
+  readonly #firstRecords: { readonly timestamp: string | null; readonly key: string | null; readonly value: string }[] =
+    [];
+  #encoders: Encoders = { key: undefined, value: undefined };
+  #isPlain = false;
 
   async run(): Promise<Importer> {
     const { context, options } = this;
     const { signal } = this.#stop;
     const sources = sourcesOf(context, options.words, signal);
     const userOptions = this.#userOptions();
+    const given = inputOptions(options);
+    await this.#prepareEncoders();
+    const outline = this.#encoders.value?.codec.outline?.();
+    const input = { ...given, outline, signal, warn: (text: string) => this.report(text) };
     const plan = await producerPlan(context, await clientProperties(context, options.value('command-config')));
     const bootstrap = await bootstrapOf(context, options, '');
     const cluster = connect(context, { bootstrap, clientId: 'kts-import', checked: plan.checked });
@@ -53,9 +68,22 @@ export default class Import extends Command<Importer> {
         isAtRisk ||= notice.kind === 'configs-not-set' || ('isRisk' in notice && notice.isRisk);
       },
     });
-    await this.#import(importer, sources).finally(() => cluster.close());
+    await this.#import(importer, sources, input).finally(() => cluster.close());
     if (isAtRisk && this.#failure(importer) === undefined) this.exitCode ||= EXIT.partial;
     return importer;
+  }
+
+  async #prepareEncoders(): Promise<void> {
+    const { context, options } = this;
+    const parts = ['value', 'key'] as const;
+    const part = parts.find((one) => options.has(`${one}-schema`));
+    const topic = options.value('topic');
+    if (part === undefined) for (const one of parts) rejectSchemaOptions(options, one);
+    else if (topic === undefined) throw usageError(`--${part}-schema requires --topic`);
+    else {
+      const { optionEncoders } = await import('../../cli/schemas/encoder.ts');
+      this.#encoders = await optionEncoders(context, options, topic, { first: 'value' });
+    }
   }
 
   #userOptions(): UserOptions {
@@ -79,7 +107,7 @@ export default class Import extends Command<Importer> {
     };
   }
 
-  async #import(importer: Importer, sources: readonly Source[]): Promise<void> {
+  async #import(importer: Importer, sources: readonly Source[], input: InputOptions): Promise<void> {
     const { context } = this;
     const release = context.onStop((reason) => {
       this.#stop.abort();
@@ -93,7 +121,7 @@ export default class Import extends Command<Importer> {
     try {
       for (const source of sources) {
         current = source.name;
-        if (!this.#stop.signal.aborted) await this.#send(importer, source);
+        if (!this.#stop.signal.aborted) await this.#send(importer, source, input);
       }
       await importer.close();
     } catch (error) {
@@ -101,31 +129,46 @@ export default class Import extends Command<Importer> {
       await importer.close();
       const isPartial = importer.storedCount > 0 && !isDryRun;
       if (isPartial) this.report(storedText(importer));
-      throw inputError(error, current, isPartial) ?? error;
+      throw inputError(error, current, isPartial, this.#isPlain) ?? error;
     } finally {
       spinner.stop();
       release();
     }
   }
 
-  async #send(importer: Importer, { name, open }: Source): Promise<void> {
+  async #send(importer: Importer, source: Source, input: InputOptions): Promise<void> {
     const { signal } = this.#stop;
-    let last = 0;
+    let last: string | undefined;
     try {
-      for await (const lines of textLines(open())) {
+      for await (const batch of readInput(source, input)) {
         // A stop may have cut the last line short.
         if (signal.aborted) break;
-        await importer.send(lines, name);
-        last = lines.at(-1)?.number ?? last;
+        this.#isPlain = batch.isPlain;
+        await importer.send({ ...batch, recordAt: this.#recordReader(batch) }, source.name);
+        if (batch.lines.length > 0) last = `after ${batch.unit} ${batch.lines.at(-1)?.number}`;
       }
     } catch (error) {
       if (!signal.aborted || !(error instanceof CorruptInputError)) throw error;
     }
-    if (signal.aborted)
-      this.report(`stopped ${last === 0 ? 'before the first line' : `after line ${last}`} of ${name}`);
+    if (signal.aborted) this.report(`stopped ${last ?? 'before the first line'} of ${source.name}`);
+  }
+
+  #recordReader({ recordAt, isPlain }: InputBatch): InputBatch['recordAt'] {
+    const isShown = isPlain && this.options.has('dry-run');
+    return (index) => {
+      const record = recordAt(index);
+      const encoded = encodeRecord(record, this.#encoders);
+      if (isShown && this.#firstRecords.length < PREVIEW_RECORDS) {
+        const timestamp = record.timestamp === undefined ? null : new Date(record.timestamp).toISOString();
+        this.#firstRecords.push({ timestamp, key: record.key?.toString() ?? null, value: String(record.value) });
+      }
+      return encoded;
+    };
   }
 
   render(importer: Importer): void {
+    for (const { timestamp, key, value } of this.#firstRecords)
+      this.print([timestamp, key, value].flatMap((part) => (part === null ? [] : printable(part))).join('\t'));
     if (!this.options.has('dry-run')) this.report(storedText(importer));
     else this.print(`Would store ${importer.storedCount === 0 ? 'nothing' : recordsByTopic(importer)}.`);
     const failure = this.#failure(importer);
@@ -136,7 +179,8 @@ export default class Import extends Command<Importer> {
     const { stored, storedCount: records, invalidLines, rejectedRecords } = importer;
     const topics = [...stored].map(([topic, count]) => ({ topic, records: count }));
     const data = { dryRun: this.options.has('dry-run'), records, topics, invalidLines, rejectedRecords };
-    return { data, sheets: [], failure: this.#failure(importer) };
+    const preview = this.#firstRecords.length > 0 && { firstRecords: this.#firstRecords };
+    return { data: { ...data, ...preview }, sheets: [], failure: this.#failure(importer) };
   }
 
   #failure({ invalidLines, rejectedRecords, storedCount }: Importer): CommandError | undefined {
@@ -170,16 +214,18 @@ function recordsByTopic({ stored, storedCount }: Importer): string {
 }
 
 /** Returns the error to show if the input is at fault, and undefined for any other failure. */
-function inputError(error: unknown, name: string, isPartial: boolean): CommandError | undefined {
+function inputError(error: unknown, name: string, isPartial: boolean, isPlain: boolean): CommandError | undefined {
   const fail = (message: string, exitCode: number, hint?: string) =>
     new CommandError(message, { stage: 'run', exitCode: isPartial ? EXIT.partial : exitCode, hint, cause: error });
   if (error instanceof UnreadableFormatError) {
     if (error.cause instanceof UnsupportedVersionError)
       return fail(error.message, EXIT.usage, 'upgrade kts to import this file');
-    const hint = 'write one record per line (jq -c does that): {"topic": "orders", "key": "a", "value": "text"}';
+    if (isPlain) return fail(`stopped, because the first rows are all invalid: ${error.message}`, EXIT.usage);
+    const hint = 'write one JSON object per line, or pass --format csv for a table';
     return fail(`the input does not contain records: ${error.message}`, EXIT.usage, hint);
   }
   if (error instanceof CorruptInputError) return fail(`${name} is corrupt or truncated: ${error.message}`, EXIT.failed);
+  if (error instanceof KtsError && isPartial) return fail(error.message, error.exitCode, error.hint);
   // File system errors have a string as their code, and broker errors have a number.
   if (typeof (error as NodeJS.ErrnoException).code !== 'string') return undefined;
   return fail(`cannot read ${name}: ${(error as Error).message}`, EXIT.failed);

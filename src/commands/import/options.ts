@@ -1,4 +1,5 @@
 /** The options of `kts import`. */
+import { ENCODING } from '../../cli/options/schemas.ts';
 import {
   BOOTSTRAP,
   COMMAND_CONFIG,
@@ -15,7 +16,7 @@ export const importTable = tool({
   name: 'import',
   parser: 'joptsimple',
   group: 'Copies and backups',
-  summary: 'load JSON lines into topics',
+  summary: 'load exports, CSV, JSON and Avro files into topics',
   word: { name: 'FILE…', help: 'files or pipes, optionally compressed with gzip or zstd (default: standard input)' },
   options: [
     value('--topic', 'NAME', 'send all records to this topic instead of the topics that they name', { ktsOnly: true }),
@@ -36,6 +37,19 @@ export const importTable = tool({
     flag('--reset-timestamps', 'give every record the current time instead of its exported timestamp', {
       ktsOnly: true,
     }),
+    ...[
+      ['--format', 'FORMAT', 'records (as exported), values (plain JSON), csv, tsv or avro (default: by the content)'],
+      ['--key-column', 'NAME', "the column or field that becomes the record's key"],
+      ['--timestamp-column', 'NAME', "the column or field that becomes the record's timestamp"],
+      ['--columns', 'NAME,…', 'CSV: the names of the columns, if the file has no header'],
+      ['--text-columns', 'NAME,…', 'CSV: columns that stay text although they look like numbers'],
+      ['--delimiter', 'CHARACTER', 'CSV: the character between cells (default: a comma, semicolon, tab or |)'],
+      ['--decimal-separator', 'NAME', 'CSV: point or comma; also allows thousands separators'],
+      ['--encoding', 'NAME', 'CSV: the encoding, such as windows-1252 or gbk, if it is not UTF-8 or UTF-16'],
+    ].map(([name = '', metavar = '', help = '']) =>
+      value(name, metavar, help, { many: metavar.endsWith('…'), ktsOnly: true }),
+    ),
+    ...ENCODING,
     DRY_RUN,
     SUMMARY_OUTPUT,
     BOOTSTRAP,
@@ -46,6 +60,7 @@ export const importTable = tool({
   examples: [
     { what: 'restore the exported topics', line: 'kts import orders.json.gz' },
     { what: 'restore under another name', line: 'kts import --topic orders-copy orders.json.gz' },
+    { what: 'load a spreadsheet', line: 'kts import --topic people --key-column id people.csv' },
     {
       what: 'send a record written by hand',
       line: `echo '{"key": "a", "value": {"id": 1}}' | kts import --topic orders`,

@@ -1,5 +1,6 @@
 /** The inputs of `kts import`: regular files, pipes and standard input. */
 import type { Chunks } from '../../admin/records/import/decompress.ts';
+import type { Source } from '../../admin/records/import/read-input.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import type { CommandContext } from '../../cli/command.ts';
 import { CommandError } from '../../cli/command-error.ts';
@@ -8,13 +9,6 @@ import { readSpecialFile } from '../../runtime/terminal/special-file.ts';
 
 const CHUNK_BYTES = 1 << 20;
 const STANDARD_INPUT = ['-', '/dev/stdin', '/dev/fd/0'];
-
-export interface Source {
-  readonly name: string;
-  readonly open: () => Chunks;
-  /** Whether `open` may be called more than once. */
-  readonly isRegularFile: boolean;
-}
 
 /** Checks that every path exists before anything is imported. `signal` ends the reading of pipes. */
 export function sourcesOf(context: CommandContext, paths: readonly string[], signal: AbortSignal): readonly Source[] {

@@ -10,12 +10,18 @@ import { counted } from '../../base/plural.ts';
 import { Command } from '../../cli/command.ts';
 import { usageError } from '../../cli/command-error.ts';
 import { connectAdmin } from '../../cli/connection/connect.ts';
+import { BulkOutput } from '../../cli/consumer/bulk-output.ts';
 import { reportGaps } from '../../cli/errors/report-gaps.ts';
+import { openExportFile } from '../../cli/files/export-file.ts';
+import { fileFormat, outputPath } from '../../cli/files/file-format.ts';
 import { startProgress } from '../../cli/progress.ts';
 import { DECODING_HINT, KEY_DECODING_HINT, recordDecoder } from '../../cli/schemas/decoding.ts';
+import { formatOf } from '../../cli/show/format.ts';
 import type { Shown } from '../../cli/show/shown.ts';
 import { noSuchTopic } from '../../cli/topics/select.ts';
+import { SpoolFile } from '../../runtime/files/spool-file.ts';
 import { sqlTable } from './options.ts';
+import type { ResultFormat } from './result-file.ts';
 
 const MAX_TIME_MS = 86_400_000;
 
@@ -23,7 +29,63 @@ export default class Sql extends Command<QueryResult> {
   static readonly table = sqlTable;
   static readonly isReadOnly = true;
 
+  #isWritten = false;
+
   async run(): Promise<QueryResult> {
+    const format = this.#streamedFormat();
+    if (format !== undefined) return this.#stream(format);
+    const result = await this.#query(undefined);
+    this.#warn(result, result.rows.length);
+    return result;
+  }
+
+  get #writesFile(): boolean {
+    return this.options.has('file') || this.options.has('format');
+  }
+
+  /** Returns undefined for a result that is small, or that must be in memory to be laid out. */
+  #streamedFormat(): ResultFormat | undefined {
+    const { context, options } = this;
+    const layout = ['fields', 'watch'].find((name) => options.has(name));
+    if (this.#writesFile) {
+      const other = layout ?? ['output', 'json'].find((name) => options.has(name));
+      if (other === undefined) return fileFormat(this);
+      const option = options.has('file') ? '--file' : '--format';
+      throw usageError(
+        `${option} cannot be combined with --${other}`,
+        "the file's name or --format selects the format",
+      );
+    }
+    if (layout !== undefined || this.#limits().maxRows <= DEFAULT_QUERY_LIMITS.maxRows) return undefined;
+    const format = formatOf(context, options);
+    return format === 'json' ? 'array' : format === 'csv' ? format : undefined;
+  }
+
+  async #stream(format: ResultFormat): Promise<QueryResult> {
+    const { output, runtime } = this.context;
+    const { writeResult } = await import('./result-file.ts');
+    using spool = SpoolFile.create();
+    const path = outputPath(this);
+    const file = path === undefined ? undefined : openExportFile(runtime.files, path);
+    let [count, isComplete] = [0, false];
+    try {
+      const result = await this.#query(spool.descriptor);
+      const named = { ...result, columns: uniqueNames(result.columns) };
+      count = await writeResult(this, named, spool, new BulkOutput(file ?? output), format);
+      this.#warn(result, count);
+      this.#isWritten = true;
+      // As in an export, a result that lacks unreadable records must not replace a complete file.
+      isComplete = result.topics.every(({ gaps }) => gaps.every(({ reason }) => reason === 'open-transaction'));
+      return result;
+    } finally {
+      file?.close(isComplete);
+      if (file !== undefined && !this.#isWritten) runtime.files.removeSync(file.partPath);
+      else if (file !== undefined)
+        this.report(`wrote ${counted(count, 'row')} to ${isComplete ? path : `the incomplete file ${file.partPath}`}`);
+    }
+  }
+
+  async #query(spool: number | undefined): Promise<QueryResult> {
     const { context, options } = this;
     if (options.words.length === 0) throw usageError('missing query', "usage: kts sql 'select * from TOPIC limit 10'");
     const statement = parseStatement(options.words[0] as string);
@@ -33,11 +95,9 @@ export default class Sql extends Command<QueryResult> {
     const progress = { count: 0, total: 0, stopped: false, isEvaluating: false };
     const spinner = startProgress(context, () => progressText(progress));
     try {
-      const result = await runQuery(cluster, statement, { ...limits, progress, decoder, ownsProcess: true }).finally(
+      return await runQuery(cluster, statement, { ...limits, progress, decoder, spool, ownsProcess: true }).finally(
         () => spinner?.stop(),
       );
-      this.#warn(result, limits);
-      return result;
     } catch (error) {
       throw error instanceof NoMatchingTopicError ? noSuchTopic(error.pattern, error.existing) : error;
     } finally {
@@ -57,10 +117,11 @@ export default class Sql extends Command<QueryResult> {
       throw usageError(`invalid value '${time}' for --max-time`, 'use a time of up to one day, such as 30s or 5m');
     }
     const maxRecords = options.has('max-records') ? positive('max-records') : DEFAULT_QUERY_LIMITS.maxRecords;
-    return { maxRows: positive('max-rows'), maxRecords, timeoutMs };
+    const hasRowLimit = !this.#writesFile || options.has('max-rows');
+    return { maxRows: hasRowLimit ? positive('max-rows') : Number.POSITIVE_INFINITY, maxRecords, timeoutMs };
   }
 
-  #warn({ topics, rows, isTruncated }: QueryResult, { maxRows }: QueryLimits): void {
+  #warn({ topics, isTruncated }: QueryResult, rowCount: number): void {
     const warn = (text: string) => this.report(text);
     for (const coverage of topics) {
       const { topic, missingPartitions, stoppedBy, quotedColumns = [] } = coverage;
@@ -72,8 +133,8 @@ export default class Sql extends Command<QueryResult> {
       if (topics.some(({ mayNeedSchema }) => mayNeedSchema)) warn(DECODING_HINT);
       else if (topics.some(({ mayNeedKeySchema }) => mayNeedKeySchema)) warn(KEY_DECODING_HINT);
     }
-    const remedy = rows.length < maxRows ? 'select fewer or shorter columns' : 'raise --max-rows';
-    if (isTruncated) warn(`the result was cut off after ${counted(rows.length, 'row')}; add a LIMIT or ${remedy}`);
+    const remedy = rowCount < this.#limits().maxRows ? 'select fewer or shorter columns' : 'raise --max-rows';
+    if (isTruncated) warn(`the result was cut off after ${counted(rowCount, 'row')}; add a LIMIT or ${remedy}`);
     if (isTruncated || topics.some(({ stoppedBy }) => stoppedBy !== null)) this.exitCode = EXIT.partial;
     reportGaps(
       this,
@@ -83,9 +144,9 @@ export default class Sql extends Command<QueryResult> {
 
   render(): void {}
 
-  override async show({ columns, rows, dateOffsets }: QueryResult): Promise<Shown> {
-    // Joins can repeat a column name, which an object cannot.
-    const keys = columns.map((name, i) => (columns.indexOf(name) === i ? name : `${name}:${i + 1}`));
+  override async show({ columns, rows, dateOffsets }: QueryResult): Promise<Shown | undefined> {
+    if (this.#isWritten) return undefined;
+    const keys = uniqueNames(columns);
     const data = rows.map((row) => Object.fromEntries(keys.map((key, i) => [key, row[i]])));
     const heads = keys.map((key, i) => ({ head: key, key, right: rows.some((row) => typeof row[i] === 'number') }));
     // People copy times from the table, so it adds the zone. The formats for programs have the values of the query.
@@ -94,6 +155,11 @@ export default class Sql extends Command<QueryResult> {
     );
     return { data, sheets: [{ columns: heads, rows: zoned }], csv: { columns: heads, rows }, empty: 'no rows' };
   }
+}
+
+/** Joins can repeat a column name, which an object or a file cannot. */
+function uniqueNames(columns: readonly string[]): string[] {
+  return columns.map((name, i) => (columns.indexOf(name) === i ? name : `${name}:${i + 1}`));
 }
 
 function progressText({ count, total, isEvaluating }: QueryProgress): string {

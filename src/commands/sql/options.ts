@@ -1,4 +1,5 @@
 /** The options of `kts sql`. */
+import { OUTPUT_FILE } from '../../cli/options/records.ts';
 import { DECODING } from '../../cli/options/schemas.ts';
 import { BOOTSTRAP, COMMAND_CONFIG, HELP, OUTPUT, tool, VERSION, value, WATCH } from '../../cli/options/table.ts';
 
@@ -14,10 +15,15 @@ export const sqlTable = tool({
   },
   exitCodes: '0 success, 2 invalid query, 3 not found, 4 rejected, 5 unreachable, 6 incomplete result',
   options: [
-    value('--max-rows', 'N', 'print at most N rows', { type: 'int32', default: '5000', ktsOnly: true }),
+    value('--max-rows', 'N', 'print at most N rows; with --file or --format, the default is all', {
+      type: 'int32',
+      default: '5000',
+      ktsOnly: true,
+    }),
     value('--max-records', 'N', 'read only the newest N records, instead of all', { type: 'int32', ktsOnly: true }),
     value('--max-time', 'TIME', 'limit the time for reading and evaluating', { ktsOnly: true }),
     { ...OUTPUT, help: 'table, json, yaml or csv' },
+    ...OUTPUT_FILE,
     WATCH,
     ...DECODING,
     BOOTSTRAP,

@@ -18,7 +18,8 @@ export function avroOutline(type: AvroType): Outline {
       };
     case 'union': {
       const [only, other] = type.branches.filter(({ kind }) => kind !== 'null');
-      return only === undefined || other !== undefined ? { kind: 'any' } : avroOutline(only);
+      const outline: Outline = only === undefined || other !== undefined ? { kind: 'any' } : avroOutline(only);
+      return outline.kind === 'text' ? { kind: 'text' } : outline;
     }
     case 'int':
     case 'long':
@@ -31,6 +32,6 @@ export function avroOutline(type: AvroType): Outline {
     case 'map':
       return { kind: type.kind };
     default:
-      return { kind: 'text' };
+      return { kind: 'text', isRequired: true };
   }
 }

@@ -25,6 +25,8 @@ export interface ColumnShape {
   /** For a timestamp: whether any value has a zone, and whether any is more precise than a microsecond. */
   readonly hasZone?: boolean;
   readonly hasNanos?: boolean;
+  /** For such a precise timestamp: whether any value lies beyond what 64 bits of nanoseconds can count. */
+  readonly exceedsNanos?: boolean;
 }
 
 const KIND = { boolean: 1, integer: 2, decimal: 4, double: 8, text: 16, date: 32, timestamp: 64, array: 128, map: 256 };
@@ -32,6 +34,7 @@ const NUMBERS = KIND.integer | KIND.decimal | KIND.double;
 const TIMES = KIND.date | KIND.timestamp;
 const MAX_EXAMPLE_LENGTH = 80;
 const INT64_DIGITS = 19;
+const MAX_NANOS_SECONDS = 9_223_372_036;
 const NOT_FINITE = /^"(?:NaN|-?Infinity)"$/;
 
 export class TypeSurvey {
@@ -47,6 +50,7 @@ export class TypeSurvey {
   #scale = 0;
   #hasZone = false;
   #hasNanos = false;
+  #exceedsNanos = false;
 
   /** Whether every value is an object or null, and one is an object. */
   get isObject(): boolean {
@@ -83,6 +87,7 @@ export class TypeSurvey {
     if (readIsoTime(bytes, start + 1, end - 1)) {
       this.#kinds |= isoTime.hasTime ? KIND.timestamp : KIND.date;
       this.#hasZone ||= isoTime.hasZone;
+      this.#exceedsNanos ||= Math.abs(isoTime.seconds) >= MAX_NANOS_SECONDS;
       this.#hasNanos ||= isoTime.nanos % 1000 !== 0;
     } else if (!this.#isDeclaredDouble || !NOT_FINITE.test(bytes.toString('latin1', start, end)))
       this.#kinds |= KIND.text;
@@ -120,7 +125,8 @@ export class TypeSurvey {
     const isOnly = (allowed: number) => (kinds & ~allowed) === 0;
     if (kinds === 0) return { type: 'text' };
     for (const type of ['boolean', 'integer', 'date', 'array'] as const) if (kinds === KIND[type]) return { type };
-    if (isOnly(TIMES)) return { type: 'timestamp', hasZone: this.#hasZone, hasNanos: this.#hasNanos };
+    const nanos = this.#hasNanos && { hasNanos: true, exceedsNanos: this.#exceedsNanos };
+    if (isOnly(TIMES)) return { type: 'timestamp', hasZone: this.#hasZone, ...nanos };
     if (!isOnly(NUMBERS)) return { type: isOnly(TIMES | KIND.text) ? 'text' : 'json' };
     if ((kinds & KIND.double) !== 0 && !this.#needsDigits) return { type: 'double' };
     return { type: 'decimal', precision: this.#wholeDigits + this.#scale, scale: this.#scale };

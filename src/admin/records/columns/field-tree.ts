@@ -2,6 +2,7 @@
  * The fields that JSON objects have had so far, and where the latest object has each of them. The records of a topic
  * tend to list their keys in one order, so a key is first compared with the key that followed last time.
  */
+import { isUtf8 } from 'node:buffer';
 import { tryJson } from '../../../base/try-json.ts';
 import {
   ARRAY,
@@ -9,6 +10,7 @@ import {
   COMMA,
   hasBytesAt,
   INVALID,
+  lastScan,
   MAX_DEPTH,
   OBJECT,
   QUOTE,
@@ -61,6 +63,8 @@ function skipValue(bytes: Buffer, start: number, end: number): number {
   const first = bytes[start];
   if (first === QUOTE) return skipString(bytes, start, end);
   if (first !== OBJECT && first !== ARRAY) return skipLiteral(bytes, start, end);
+  // A `JsonIndex` must notice that the shared table no longer has its document.
+  lastScan.id++;
   const scanned = scan(bytes, start, end, MAX_DEPTH);
   if (scanned !== INVALID) return scanned;
   // `scan` also rejects valid JSON that is very large or deep, or has an escape in a key.
@@ -124,7 +128,9 @@ export class FieldTree {
     this.document++;
     this.foundCount = 0;
     const at = skipSpace(bytes, hasBytesAt(bytes, start, BOM) ? start + BOM.length : start, end);
-    if (at < end && bytes[at] === OBJECT && skipSpace(bytes, this.#object(this.root, bytes, at, end), end) === end)
+    lastScan.needsUtf8Check = false;
+    const after = at < end && bytes[at] === OBJECT ? this.#object(this.root, bytes, at, end) : INVALID;
+    if (skipSpace(bytes, after, end) === end && (!lastScan.needsUtf8Check || isUtf8(bytes.subarray(at, end))))
       return true;
     this.document++;
     this.foundCount = 0;

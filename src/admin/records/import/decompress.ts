@@ -7,7 +7,7 @@ export type Chunks = AsyncIterable<Buffer>;
 const MAGIC_BYTES = 4;
 const OUTPUT_CHUNK_BYTES = 1 << 16;
 
-/** The input is compressed, and is corrupt or truncated. */
+/** The input is corrupt or truncated, so that the rest of it cannot be read. */
 export class CorruptInputError extends Error {}
 
 /** Lets the first bytes of a stream be inspected before the stream is read. */

@@ -1,27 +1,26 @@
 /**
- * Sends the records of JSON lines to their topics. Every line has exactly one outcome: stored, rejected by the brokers,
+ * Sends the records of an input's lines to their topics. Every line has exactly one outcome: stored, rejected by the brokers,
  * or invalid. Lines that are not stored are counted, and the first few are reported with their line numbers.
  */
 import { gzipSync } from 'node:zlib';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
+import type { Waiter } from '../../../client/producer/accumulator.ts';
 import { Producer } from '../../../client/producer/producer.ts';
-import type { ProducerRecord, RecordMetadata } from '../../../client/producer/record.ts';
+import type { ProducerRecord } from '../../../client/producer/record.ts';
 import type { ProducerSettings } from '../../../client/producer/settings.ts';
 import { CODEC } from '../../../protocol/compression/compression.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { hasErrorCode, KafkaError } from '../../../protocol/kafka-error.ts';
-import { MAX_IMPORT_LINE_BYTES } from '../export-format.ts';
 import type { TopicSettings } from '../topic-settings.ts';
+import { LEADING_LINES } from './input-format.ts';
 import type { ImportNotice } from './notices.ts';
 import { type InferredCount, isMisplaced, type PartitionBy, Placement } from './partitioning.ts';
-import { type ImportedRecord, InvalidLineError, parseRecordLine, UnsupportedVersionError } from './record-lines.ts';
+import type { InputBatch } from './read-input.ts';
+import { type ImportedRecord, InvalidLineError, UnsupportedVersionError } from './record-lines.ts';
 import { TargetTopic } from './target-topic.ts';
-import type { TextLine } from './text-lines.ts';
 
 /** The number of invalid lines, and of rejected records, that are reported individually. */
 export const MAX_REPORTED_LINES = 10;
-/** If this many lines at the start are all invalid, the input is assumed to be another kind of file. */
-const MAX_LEADING_INVALID_LINES = 10;
 /** Limits on unacknowledged records and bytes. */
 const MAX_PENDING_RECORDS = 50_000;
 const MAX_PENDING_BYTES = 1 << 26;
@@ -59,6 +58,14 @@ interface Route {
   readonly target: TargetTopic;
   /** Undefined while the source's partition count is unknown and every record is in the partition of its key. */
   placement: Placement | undefined;
+}
+
+/** Names a line. The text is built only if the line is reported. */
+type Where = () => string;
+
+/** A closure in the loop would keep its batch of lines in memory. */
+function whereAt(place: string, number: number | undefined): Where {
+  return () => `${place} ${number}`;
 }
 
 function sizeOf(data: unknown): number {
@@ -115,10 +122,11 @@ export class Importer {
   }
 
   /** Sends lines without waiting for their acknowledgement. `file` is the name of the input in notices. */
-  async send(lines: readonly TextLine[], file: string): Promise<void> {
-    for (const line of lines) {
-      const where = `${file}, line ${line.number}`;
-      const record = this.#parse(line, where);
+  async send({ lines, unit, recordAt }: InputBatch, file: string): Promise<void> {
+    const place = `${file}, ${unit}`;
+    for (let index = 0; index < lines.length; index++) {
+      const where = whereAt(place, lines[index]?.number);
+      const record = this.#parse(recordAt, index, where);
       if (record === undefined) continue;
       const route =
         (record.topics === undefined && this.#routes.get(record.topic)) || (await this.#route(record, where));
@@ -144,7 +152,8 @@ export class Importer {
       };
       const bytes = batchSizeOf(record);
       if (this.#options.isDryRun) await this.#count({ ...record, partition: outgoing.partition }, target, bytes, where);
-      else if (bytes <= target.maxMessageBytes) this.#track(this.#producer.send(outgoing), target, bytes, where);
+      else if (bytes <= target.maxMessageBytes)
+        this.#producer.submit(target.name, [outgoing], this.#track(target, bytes, where));
       else await this.#sendOversized(outgoing, target, bytes, where);
     }
   }
@@ -157,11 +166,9 @@ export class Importer {
     for (const target of this.#targets.values()) if (target instanceof TargetTopic) await target.finish();
   }
 
-  #parse({ text, isTooLong }: TextLine, where: string): ImportedRecord | undefined {
+  #parse(recordAt: InputBatch['recordAt'], index: number, where: Where): ImportedRecord | undefined {
     try {
-      if (isTooLong) throw new InvalidLineError(`is longer than the limit of ${MAX_IMPORT_LINE_BYTES >> 20} MiB`);
-      if (text === undefined) throw new InvalidLineError('is not UTF-8');
-      const record = parseRecordLine(text);
+      const record = recordAt(index);
       if ((record.topic ?? this.#options.topic) === undefined) {
         throw new InvalidLineError('has no "topic"; use --topic NAME to set it for all lines');
       }
@@ -170,17 +177,17 @@ export class Importer {
     } catch (error) {
       if (!(error instanceof InvalidLineError)) throw error;
       this.invalidLines++;
-      const isOtherFormat = !this.#hasRecords && this.invalidLines >= MAX_LEADING_INVALID_LINES;
+      const isOtherFormat = !this.#hasRecords && this.invalidLines >= LEADING_LINES;
       if (isOtherFormat || error instanceof UnsupportedVersionError) {
-        throw new UnreadableFormatError(`${where} ${error.message}`, { cause: error });
+        throw new UnreadableFormatError(`${where()} ${error.message}`, { cause: error });
       }
       if (this.invalidLines <= MAX_REPORTED_LINES)
-        this.#options.notify({ kind: 'invalid-line', where, reason: error.message });
+        this.#options.notify({ kind: 'invalid-line', where: where(), reason: error.message });
       return undefined;
     }
   }
 
-  async #route(record: ImportedRecord, where: string): Promise<Route | KafkaError> {
+  async #route(record: ImportedRecord, where: Where): Promise<Route | KafkaError> {
     const { topic, partitionBy } = this.#options;
     // The record's own topic comes first, even if the user has edited the line's "topic".
     const [source, ...emptyTopics] = record.topics ?? [];
@@ -191,7 +198,7 @@ export class Importer {
       if (result instanceof KafkaError) {
         this.#options.notify({
           kind: 'not-stored',
-          where: `${where}: the empty topic ${empty.name}`,
+          where: `${where()}: the empty topic ${empty.name}`,
           reason: result.message,
         });
       }
@@ -249,7 +256,7 @@ export class Importer {
    * The source topic may have accepted such a record because it was compressed, so compression is tried before the
    * limit is raised. No other record is in flight meanwhile, which preserves the order.
    */
-  async #sendOversized(record: ProducerRecord, target: TargetTopic, bytes: number, where: string): Promise<void> {
+  async #sendOversized(record: ProducerRecord, target: TargetTopic, bytes: number, where: Where): Promise<void> {
     const { cluster, settings } = this.#producer;
     this.#compressingProducer ??= new Producer(cluster, {
       ...settings,
@@ -262,12 +269,16 @@ export class Importer {
       if (!isTooLarge || bytes > settings.maxRequestBytes || !(await target.allowSize(bytes))) throw error;
       return this.#producer.send(record);
     });
-    this.#track(sent, target, bytes, where);
+    const waiter = this.#track(target, bytes, where);
+    sent.then(
+      (stored) => waiter.ended(null, stored, stored.offset, stored.timestamp),
+      (error: Error) => waiter.ended(error, { topic: target.name, partition: -1 }, -1, -1),
+    );
     await this.#allAcknowledged();
   }
 
   /** Counts a record of a dry run as stored, unless it is too large for the topic. */
-  async #count(record: ImportedRecord, target: TargetTopic, bytes: number, where: string): Promise<void> {
+  async #count(record: ImportedRecord, target: TargetTopic, bytes: number, where: Where): Promise<void> {
     const { name, maxMessageBytes } = target;
     if (bytes <= maxMessageBytes || compressedSizeOf(record) <= maxMessageBytes || (await target.allowSize(bytes))) {
       // A record without a partition is assumed to be spread evenly.
@@ -284,30 +295,24 @@ export class Importer {
     );
   }
 
-  #track(sent: Promise<RecordMetadata>, target: TargetTopic, bytes: number, where: string): void {
+  #track(target: TargetTopic, bytes: number, where: Where): Waiter {
     this.#pendingRecords++;
     this.#pendingBytes += bytes;
-    const settle = () => {
-      this.#pendingRecords--;
-      this.#pendingBytes -= bytes;
-      if (!this.#exceeds(1 / 2)) this.#wake();
+    return {
+      ended: (error, { partition }) => {
+        if (error === null) this.#countStored(target, partition, bytes);
+        else this.#reject(error, where);
+        this.#pendingRecords--;
+        this.#pendingBytes -= bytes;
+        if (!this.#exceeds(1 / 2)) this.#wake();
+      },
     };
-    sent.then(
-      ({ partition }) => {
-        this.#countStored(target, partition, bytes);
-        settle();
-      },
-      (error: Error) => {
-        this.#reject(error, where);
-        settle();
-      },
-    );
   }
 
-  #reject(error: Error, where: string): void {
+  #reject(error: Error, where: Where): void {
     this.rejectedRecords++;
     if (this.rejectedRecords <= MAX_REPORTED_LINES)
-      this.#options.notify({ kind: 'not-stored', where, reason: error.message });
+      this.#options.notify({ kind: 'not-stored', where: where(), reason: error.message });
   }
 
   /** Returns whether the unacknowledged records reach this fraction of either limit. */

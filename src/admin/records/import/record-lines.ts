@@ -189,6 +189,15 @@ function topicsOf(data: unknown): readonly TopicSettings[] | undefined {
   throw new InvalidLineError(`has an invalid "${EXPORT_FIELD}" field`);
 }
 
+/** Whether an object is meant as a record, even an invalid one, and not as the value of a record. */
+export function looksLikeRecord(fields: Fields): boolean {
+  const has = (name: string) => Object.hasOwn(fields, name);
+  if (has(EXPORT_FIELD)) return true;
+  if (!has('value') && !has('payload')) return false;
+  const known = has('value') ? KTS_FIELDS : KCAT_FIELDS;
+  return ['topic', 'partition', 'offset'].every(has) || Object.keys(fields).every((name) => known.has(name));
+}
+
 function checkFieldNames(fields: Fields, isKcat: boolean): void {
   if (!isKcat && !Object.hasOwn(fields, 'value')) throw new InvalidLineError('has no "value"');
   const unknown = Object.keys(fields).find((name) => !(isKcat ? KCAT_FIELDS : KTS_FIELDS).has(name));

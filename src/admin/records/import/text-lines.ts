@@ -6,6 +6,7 @@ import { isUtf8 } from 'node:buffer';
 import { looksLikeUtf16, textMark } from '../../../base/text-encoding.ts';
 import { MAX_IMPORT_LINE_BYTES } from '../export-format.ts';
 import { ChunkReader, type Chunks, decompress } from './decompress.ts';
+import { InvalidLineError } from './record-lines.ts';
 
 export interface TextLine {
   /** The first line is 1. */
@@ -15,12 +16,19 @@ export interface TextLine {
   readonly isTooLong?: true;
 }
 
+/** Throws `InvalidLineError` for a line without text. */
+export function textOf({ text, isTooLong }: TextLine): string {
+  if (isTooLong) throw new InvalidLineError(`is longer than the limit of ${MAX_IMPORT_LINE_BYTES >> 20} MiB`);
+  if (text === undefined) throw new InvalidLineError('is not UTF-8');
+  return text;
+}
+
 const NEWLINE = 10;
 const CARRIAGE_RETURN = 13;
 const MARK_BYTES = 4;
 
 /** Converts UTF-16 to UTF-8 and removes the byte-order mark. Other input is passed on unchanged. */
-async function* toUtf8(chunks: Chunks): Chunks {
+export async function* toUtf8(chunks: Chunks): Chunks {
   const reader = new ChunkReader(chunks);
   const head = await reader.peek(MARK_BYTES);
   const mark = textMark(head);

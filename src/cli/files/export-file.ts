@@ -1,11 +1,11 @@
 /**
- * The output file of an export, compressed if its name ends in `.gz` or `.zst`. It is written under a temporary name and
+ * The output file of an export or a query, compressed if its name ends in `.gz` or `.zst`. It is written under a temporary name and
  * renamed when it is complete, so that a failed export leaves the previous file intact.
  */
 import { gzipSync, zstdCompressSync } from 'node:zlib';
-import type { BulkOutput } from '../../cli/consumer/bulk-output.ts';
-import type { Output } from '../../cli/output.ts';
 import type { FileHandle, Files } from '../../runtime/runtime.ts';
+import { CommandError, usageError } from '../command-error.ts';
+import type { Output } from '../output.ts';
 
 /** The amount of data that is compressed as one gzip member or zstd frame. Both formats allow concatenation. */
 const BLOCK_BYTES = 1 << 22;
@@ -80,10 +80,16 @@ export class ExportFile implements Output {
   }
 }
 
-/** The records for an export. */
-export interface ExportSource {
-  readonly topics: readonly string[];
-  readonly progress: { readonly count: number };
-  /** Resolves with whether the output may replace an earlier export. */
-  write(output: BulkOutput): Promise<boolean>;
+export function openExportFile(files: Files, path: string): ExportFile {
+  const existing = files.statSync(path);
+  // The finished file is renamed over the path, which must not replace a device such as /dev/null.
+  if (existing?.isDirectory || existing?.isSpecial) {
+    const problem = existing.isDirectory ? 'a directory' : 'not a regular file';
+    throw usageError(`${path} is ${problem}`, 'name a regular file, or redirect the output with > FILE');
+  }
+  try {
+    return new ExportFile(files, path);
+  } catch (error) {
+    throw new CommandError(`cannot write ${path}: ${(error as Error).message}`, { stage: 'run', cause: error });
+  }
 }

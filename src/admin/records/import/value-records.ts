@@ -1,0 +1,84 @@
+/** Makes records of plain JSON values: it takes their key and timestamp from a column, and encodes them with schemas. */
+import { excerpt } from '../../../base/excerpt.ts';
+import { KtsError } from '../../../base/kts-error.ts';
+import { tryJson } from '../../../base/try-json.ts';
+import type { RecordEncoder } from '../../../schemas/record-encoder.ts';
+import type { SchemaPart } from '../../../schemas/wire-format.ts';
+import { FieldTree } from '../columns/field-tree.ts';
+import { DATE_TIME_FORMS, looksLikeEpochMillis, looksLikeEpochSeconds, parseDateTime } from '../time.ts';
+import { type ImportedRecord, InvalidLineError } from './record-lines.ts';
+
+export type Encoders = Readonly<Record<SchemaPart, RecordEncoder | undefined>>;
+
+export interface RecordColumns {
+  readonly keyColumn: string | undefined;
+  readonly timestampColumn: string | undefined;
+}
+
+const NO_HEADERS: ImportedRecord['headers'] = [];
+
+/** Other numbers may be a spreadsheet's day numbers, or dates such as 20260131. */
+function timestampOf(text: string): number {
+  const number = /^\d+(?:\.\d+)?$/.test(text) ? Number(text) : undefined;
+  if (number !== undefined && looksLikeEpochMillis(number)) return Math.floor(number);
+  if (number !== undefined && looksLikeEpochSeconds(number)) return Math.round(number * 1000);
+  const ms = number === undefined ? parseDateTime(text, /^\d{4}-\d\d-\d\d$/.test(text) ? 'utc' : 'local') : undefined;
+  if (ms !== undefined && ms >= 0) return ms;
+  const quoted = JSON.stringify(excerpt(text, 60));
+  throw new InvalidLineError(`has the invalid or ambiguous timestamp ${quoted}; use ${DATE_TIME_FORMS}`);
+}
+
+/** An empty key or time is none. */
+export function valueRecord(value: string, key: string | undefined, time: string | undefined): ImportedRecord {
+  const timestamp = time?.trim() ? timestampOf(time.trim()) : undefined;
+  const [topic, partition, topics] = [undefined, undefined, undefined];
+  return { topic, partition, timestamp, key: key || null, value, headers: NO_HEADERS, isExported: false, topics };
+}
+
+/** Returns a function that checks a JSON object and makes it a record. A name with dots may be a nested field. */
+export function objectReader({ keyColumn, timestampColumn }: RecordColumns): (json: string) => ImportedRecord {
+  const tree = new FieldTree([]);
+  const [readKey, readTime] = [keyColumn, timestampColumn].map((name) => {
+    if (name === undefined) return undefined;
+    const nodes = [tree.nodeAt([name]), tree.nodeAt(name.split('.'))];
+    return (bytes: Buffer): string | undefined => {
+      const node = nodes.find(({ document }) => document === tree.document);
+      if (node === undefined) throw new InvalidLineError(`has no field '${name}'`);
+      const json = bytes.toString('utf8', node.start, node.end);
+      return json === 'null' ? undefined : json.startsWith('"') ? JSON.parse(json) : json;
+    };
+  });
+  return (json) => {
+    const bytes = Buffer.from(json);
+    if (tree.read(bytes, 0, bytes.length)) return valueRecord(json.trim(), readKey?.(bytes), readTime?.(bytes));
+    throw new InvalidLineError(tryJson(json) === undefined ? 'is not JSON' : 'is not a JSON object');
+  };
+}
+
+function encodePart(encoder: RecordEncoder | undefined, data: ImportedRecord['key'], part: SchemaPart) {
+  if (encoder === undefined || data === null) return data;
+  if (typeof data !== 'string')
+    throw new InvalidLineError(`has a binary ${part}, which --${part}-schema cannot encode`);
+  // A key is text without quotes, so only the schema can tell whether 12 is a number.
+  const isText = part === 'key' && (encoder.codec.outline?.().kind === 'text' || tryJson(data) === undefined);
+  try {
+    return encoder.fromJson(isText ? JSON.stringify(data) : data);
+  } catch (error) {
+    if (!(error instanceof KtsError)) throw error;
+    throw new InvalidLineError(`does not fit the ${part} schema: ${error.message}`);
+  }
+}
+
+export function encodeRecord(record: ImportedRecord, { key, value }: Encoders): ImportedRecord {
+  if (key === undefined && value === undefined) return record;
+  const idHeaders = [
+    record.key === null ? [] : (key?.headers ?? []),
+    record.value === null ? [] : (value?.headers ?? []),
+  ];
+  return {
+    ...record,
+    key: encodePart(key, record.key, 'key'),
+    value: encodePart(value, record.value, 'value'),
+    headers: [...record.headers, ...idHeaders.flat()],
+  };
+}

@@ -1,0 +1,83 @@
+/**
+ * Turns the records of a topic into the rows of a table with the columns of SQL. A file states its columns first, so the
+ * records are read twice: by `survey`, and then by the function that `rowWriter` returns.
+ */
+import { MAX_DATE_MS } from '../../../base/time-zone.ts';
+import { headerText } from '../../../client/worker/spring-headers.ts';
+import { ColumnSurvey, readFields } from '../columns/column-survey.ts';
+import { FieldTree } from '../columns/field-tree.ts';
+import { decodedText } from '../decode.ts';
+import { type RecordView, type RecordVisitor, seemsToHaveSchema } from '../record-view.ts';
+import type { TableColumn, TableWriter } from './table-writer.ts';
+
+const FIRST_COLUMNS: readonly TableColumn[] = [
+  { name: 'partition', type: 'integer' },
+  { name: 'offset', type: 'integer' },
+  { name: 'key', type: 'text' },
+  { name: 'timespan', type: 'integer' },
+  { name: 'date', type: 'timestamp', hasZone: true },
+];
+
+function partText(record: RecordView, part: 'key' | 'value', topic: string): string | null {
+  const bytes = record[part];
+  return bytes === null ? null : decodedText(bytes, { topic, part, key: part === 'key' ? bytes : record.key });
+}
+
+function headersText({ headers }: RecordView): string | null {
+  if (headers.length === 0) return null;
+  return JSON.stringify(Object.fromEntries(headers.map((header) => [header.key, headerText(header)])));
+}
+
+export class RecordTable {
+  /** Whether a value has stayed undecoded, although it seems to have a schema. */
+  mayNeedSchema = false;
+  /** Whether a value's schema was not available. */
+  hasUndecodedValues = false;
+  readonly #fields = new ColumnSurvey();
+  #hasHeaders = false;
+  #hasOtherValues = false;
+
+  readonly survey: RecordVisitor = (record, _partition, topic) => {
+    this.#hasHeaders ||= record.headers.length > 0;
+    if (this.#fields.addRecord(record, topic) || record.value === null) return;
+    this.#hasOtherValues = true;
+    this.hasUndecodedValues ||= record.decoding?.value?.error !== undefined;
+    this.mayNeedSchema ||= seemsToHaveSchema(record.value);
+  };
+
+  /** Whether the fields do not hold all of the values. */
+  get #hasMsg(): boolean {
+    return this.#hasOtherValues || this.#fields.hasTooManyFields;
+  }
+
+  get columns(): TableColumn[] {
+    const optional = [...(this.#hasHeaders ? ['headers'] : []), ...(this.#hasMsg ? ['msg'] : [])];
+    const fields = this.#fields.columns.map(({ path, example, ...column }) => column);
+    return [...FIRST_COLUMNS, ...optional.map((name) => ({ name, type: 'text' as const })), ...fields];
+  }
+
+  /** The writer must have the current `columns`, and each record must have been surveyed. */
+  rowWriter(writer: TableWriter): RecordVisitor {
+    const paths = this.#fields.columns.map(({ path }) => path);
+    const tree = new FieldTree(paths);
+    const nodes = paths.map((path) => tree.nodeAt(path));
+    const [hasHeaders, hasMsg] = [this.#hasHeaders, this.#hasMsg];
+    return (record, partition, topic) => {
+      const { timestamp } = record;
+      writer.integer(partition);
+      writer.integer(record.offset);
+      writer.text(partText(record, 'key', topic));
+      writer.integer(timestamp);
+      if (timestamp < 0 || timestamp > MAX_DATE_MS) writer.text(null);
+      else writer.integer(timestamp);
+      if (hasHeaders) writer.text(headersText(record));
+      if (hasMsg) writer.text(partText(record, 'value', topic));
+      const bytes = readFields(tree, record, topic);
+      for (const node of nodes) {
+        if (bytes !== undefined && node.document === tree.document) writer.json(bytes, node.start, node.end);
+        else writer.text(null);
+      }
+      writer.endRow();
+    };
+  }
+}

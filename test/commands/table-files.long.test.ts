@@ -1,0 +1,195 @@
+/** Imports of CSV, JSON and Avro files, and exports of topics and query results as CSV and Parquet. */
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { gzipSync, zstdDecompressSync } from 'node:zlib';
+import avro from 'avsc';
+import { parquetReadObjects } from 'hyparquet';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { type Broker, startBroker } from '../../src/entry/broker.ts';
+import { runTool, type ToolOptions } from '../support/run-tool.ts';
+
+let broker: Broker;
+let folder: string;
+let topics = 0;
+
+const kts = (words: readonly string[], options: ToolOptions = {}) =>
+  runTool(words, { env: { KTS_BOOTSTRAP_SERVER: broker.bootstrapServers }, ...options });
+
+function fileWith(name: string, content: string | Buffer): string {
+  writeFileSync(join(folder, name), content);
+  return join(folder, name);
+}
+
+/** Imports a file into a new topic, and returns the topic's records too. */
+async function imported(name: string, content: string | Buffer, ...options: string[]) {
+  const topic = `topic${++topics}`;
+  const run = await kts(['import', '--topic', topic, fileWith(name, content), ...options]);
+  const lines = (await kts(['export', topic])).stdout.split('\n').slice(0, -1);
+  const records: { key: string; value: string; timestamp: string }[] = lines.map((line) => JSON.parse(line));
+  return { ...run, topic, records, values: records.map(({ value }) => value) };
+}
+
+function readParquet(path: string) {
+  const compressors = { ZSTD: (bytes: Uint8Array) => new Uint8Array(zstdDecompressSync(bytes)) };
+  return parquetReadObjects({ file: new Uint8Array(readFileSync(path)).buffer, compressors });
+}
+
+beforeAll(async () => {
+  broker = await startBroker();
+  folder = mkdtempSync(join(tmpdir(), 'kts-tables-'));
+});
+
+afterAll(async () => {
+  await broker?.stop();
+  if (folder !== undefined) rmSync(folder, { recursive: true, force: true });
+});
+
+describe('importing CSV', () => {
+  it.each([
+    ['a mark and CRLF', '\ufeffid,city\r\n1.50,"Köln, Süd"\r\n'],
+    ['semicolons and a decimal comma', 'id;city\n1,50;Köln, Süd'],
+    ['UTF-16 with tabs', Buffer.from('\ufeffid\tcity\r\n1.50\tKöln, Süd\r\n', 'utf16le')],
+    ['a title, blank rows and padding', 'Report,,\r,,\rid, city,\r 1.50,"Köln, Süd",\r\r'],
+    ['a line that names the delimiter', 'sep=|\nid|city\n1.50|Köln, Süd\n'],
+    ['spaces after the commas', 'id, city\n1.50, "Köln, Süd"\n'],
+    ['gzip', gzipSync('id,city\n1.50,"Köln, Süd"\n')],
+  ])('reads %s', async (_, content) => {
+    expect(await imported('in.txt', content)).toMatchObject({
+      exitCode: 0,
+      values: ['{"id":1.50,"city":"Köln, Süd"}'],
+    });
+  });
+
+  it('keeps a whole column as text if a late cell of a pipe needs that', async () => {
+    const stdin = `zip,id,n\n${'12345,1,1\n'.repeat(9_000)}01234,12345678901234567890,n/a\n`;
+    const run = await kts(['import', '--topic', 'late', '--dry-run'], { stdin });
+    expect(run.stdout).toBe(`${'{"zip":"12345","id":"1","n":"1"}\n'.repeat(5)}Would store 9,001 records in late.\n`);
+    expect(run.stderr).toContain(`the column 'n' is text, because line 9002 has "n/a"`);
+  });
+
+  it('names a first cell that makes a column of numbers text', async () => {
+    const { stderr } = await imported('in.csv', 'name,price\nx,EUR\ny,1.50\n');
+    expect(stderr.match(/the column.*/g)).toEqual([`the column 'price' is text, because line 2 has "EUR"`]);
+  });
+
+  it('does not guess what a separator means', async () => {
+    const unclear = await imported('in.csv', 'a;b\n1.234;x\n');
+    expect(unclear.values).toEqual(['{"a":"1.234","b":"x"}']);
+    expect(unclear.stderr).toContain('--decimal-separator point or comma');
+    const chosen = await imported('in.csv', 'a;b\n1.234;x\n', '--decimal-separator', 'comma');
+    expect(chosen.values).toEqual(['{"a":1234,"b":"x"}']);
+  });
+
+  it('reports bad rows with their lines, and stores the others', async () => {
+    const content = 'id,at\n"a\nb",2026-01-31\nc\nd,01/02/2026\ne,1790000000\n"f,2026-01-31\n';
+    const run = await imported('in.csv', content, '--key-column', 'id', '--timestamp-column', 'at');
+    expect(run.exitCode).toBe(6);
+    expect(run.stderr).toMatch(/line 4 has 1 cell.*line 5 has the invalid.*line 7 has a misplaced.*stored 2 records/s);
+    expect(run.records).toMatchObject([
+      { key: 'a\nb', timestamp: '2026-01-31T00:00:00.000Z' },
+      { key: 'e', timestamp: '2026-09-21T14:13:20.000Z' },
+    ]);
+  });
+
+  it('stores nothing from a file in another encoding, unless that is named', async () => {
+    const content = Buffer.from('a,b\n1,x\n2,Köln\n', 'latin1');
+    const run = await imported('in.csv', content);
+    expect(run).toMatchObject({ exitCode: 2, values: [], stderr: expect.stringContaining('line 3 is not UTF-8') });
+    expect((await imported('in.csv', content, '--encoding', 'windows-1252')).values[1]).toBe('{"a":2,"b":"Köln"}');
+  });
+
+  it("uses a schema's types and nested fields", async () => {
+    const address = { type: 'record', name: 'Address', fields: [{ name: 'zip', type: 'string' }] };
+    const fields = Object.entries({ id: 'long', note: 'string', to: address }).map(([name, type]) => ({ name, type }));
+    const schema = ['--value-schema', fileWith('s.avsc', JSON.stringify({ type: 'record', name: 'Order', fields }))];
+    const run = await imported('in.csv', 'id,note,to.zip\n9007199254740993,,12345\nx,a,1\n', ...schema);
+    expect(run.stderr).toContain('line 3 does not fit the value schema');
+    const { stdout } = await kts(['export', run.topic, '--format', 'csv', ...schema]);
+    expect(stdout).toMatch(/date,id,note,to\.zip\n.*Z,9007199254740993,"",12345\n$/);
+  });
+});
+
+describe('importing JSON and Avro', () => {
+  it.each([
+    '{"value":1.0,"u":{"id":"a ]"}}\n{"value":12345678901234567890,"u":{"id":2}}\n',
+    '[\n {"value": 1.0, "u": {"id": "a ]"}},\n {"value": 12345678901234567890,\n "u": {"id": 2}}\n]',
+  ])('stores each object of %j as a value', async (content) => {
+    expect((await imported('in.json', content, '--key-column', 'u.id')).records).toMatchObject([
+      { key: 'a ]', value: '{"value":1.0,"u":{"id":"a ]"}}' },
+      { key: '2', value: '{"value":12345678901234567890,"u":{"id":2}}' },
+    ]);
+  });
+
+  it('reads records from a file of any name, unless they are declared as values', async () => {
+    expect((await imported('old.csv', 'note, first\n{"value":"a"}\n')).values).toEqual(['a']);
+    expect((await imported('old.parquet', '{"value":"a"}\n')).values).toEqual(['a']);
+    expect((await imported('in.json', '{"value":"a"}\n', '--format', 'values')).values).toEqual(['{"value":"a"}']);
+  });
+
+  it('reports an array that is cut off', async () => {
+    const run = await imported('in.json', '[{"a":1},\n{"a":');
+    expect(run).toMatchObject({ exitCode: 6, values: ['{"a":1}'], stderr: expect.stringContaining('line 2') });
+  });
+
+  it.each(['null', 'deflate'])('reads an Avro container with the codec %s', async (codec) => {
+    const type = avro.Type.forSchema({ type: 'record', name: 'R', fields: [{ name: 'n', type: ['null', 'int'] }] });
+    const encoder = new avro.streams.BlockEncoder(type, { codec, blockSize: 4 });
+    for (const n of [1, null, 3, 4]) encoder.write({ n });
+    const content = await buffer(encoder.end());
+    expect((await imported('in', content)).values).toEqual(['{"n":1}', '{"n":null}', '{"n":3}', '{"n":4}']);
+    expect((await imported('in', content.subarray(0, -3))).stderr).toContain('is corrupt or truncated');
+  });
+});
+
+describe('writing tables', () => {
+  const VALUES = [
+    '{"id":9007199254740993,"price":-19.5,"at":"1969-12-31T12:00:00.5+02:00","c":{"s":"=a\\"\\n"},"ok":true,"key":[1]}',
+    '{"id":-2,"price":3,"c":null,"ok":false,"late":"2026-01-31"}',
+  ].join('\n');
+
+  it('exports fields as typed columns of Parquet', async () => {
+    const path = join(folder, 'out.parquet');
+    await kts(['export', (await imported('in.json', VALUES)).topic, '--file', path]);
+    expect(await readParquet(path)).toMatchObject([
+      { id: 9007199254740993n, price: -19.5, at: new Date('1969-12-31T10:00:00.5Z'), 'c.s': '=a"\n', 'value.key': [1] },
+      { offset: 1n, id: -2n, price: 3, at: null, 'c.s': null, ok: false, late: new Date('2026-01-31') },
+    ]);
+  });
+
+  it('exports CSV that a spreadsheet does not evaluate, and that import reads back', async () => {
+    const run = await kts(['export', (await imported('in.json', VALUES)).topic, '--format', 'csv']);
+    expect(run.stdout).toContain(`,9007199254740993,-19.5,1969-12-31T12:00:00.5+02:00,"'=a""\n",true,[1],\n`);
+    expect(run.stderr).toContain('added an apostrophe to 1 cell');
+    expect((await imported('back.csv', run.stdout)).values[0]).toContain('"c.s":"=a\\"\\n"');
+  });
+
+  it('says so if the name selects no format', async () => {
+    const run = await kts(['export', (await imported('in.json', VALUES)).topic, '--file', join(folder, 'out.xlsx')]);
+    expect(run.stderr).toContain('out.xlsx gets JSON lines');
+  });
+
+  it('writes every row of a query, over several row groups', async () => {
+    const { topic } = await imported(
+      'in.csv',
+      `n,pad\n${Array.from({ length: 6_000 }, (_, n) => `${n},x\n`).join('')}`,
+    );
+    const path = join(folder, 'rows.parquet');
+    const query = `select offset as n, offset / 2.0 as n, printf('%2000d', offset) as pad from ${topic} order by 1`;
+    expect(await kts(['sql', query, '--file', path])).toMatchObject({ exitCode: 0, stdout: '' });
+    const rows = await readParquet(path);
+    expect([rows.length, rows.at(-1)]).toEqual([6_000, { n: 5999n, 'n:2': 2999.5, pad: '5999'.padStart(2000) }]);
+    expect((await kts(['sql', query, '--file', path, '--max-rows', '2'])).exitCode).toBe(6);
+    expect((await kts(['sql', `select nope(1) from ${topic}`, '--file', path])).exitCode).toBe(2);
+    expect([(await readParquet(path)).length, existsSync(`${path}.part`)]).toEqual([2, false]);
+  });
+
+  it.each(['csv', 'json'])('prints the same %s whether or not a result streams', async (format) => {
+    const { topic } = await imported('in.json', VALUES);
+    for (const rest of ['', 'where offset > 9']) {
+      const query = ['sql', `select *, 1 << 60, 0.5, '', '-a', x'ff', '-5' from ${topic} ${rest}`, '--output', format];
+      expect((await kts([...query, '--max-rows', '9999'])).stdout).toBe((await kts(query)).stdout);
+    }
+  });
+});
