@@ -51,8 +51,9 @@ export interface ResultRows {
   readonly dateOffsets?: Record<number, (string | null)[]>;
 }
 
-/** A query consists of these requests, in this order. `rows` and `cutoff` may repeat. */
+/** A query consists of these requests, in this order. `rows` and `cutoff` may repeat, and `open` is optional. */
 export type QueryRequest =
+  | { readonly kind: 'open'; readonly directory: string | undefined }
   | { readonly kind: 'plan'; readonly plan: QueryPlan }
   | { readonly kind: 'rows'; readonly topic: string; readonly chunk: Chunk }
   | { readonly kind: 'cutoff'; readonly topic: string }
@@ -110,9 +111,9 @@ class Evaluation {
   readonly #functionNames = new Map<SqlFunction, string>();
 
   /** Throws if the statement is invalid, so that no topic is read in vain. */
-  constructor(plan: QueryPlan) {
+  constructor(plan: QueryPlan, database = new TemporaryDatabase(plan.directory)) {
     this.#plan = plan;
-    this.#database = new TemporaryDatabase(plan.directory);
+    this.#database = database;
     defineFunctions(this.#database, plan);
     this.tables = new Map(
       plan.topics.map((topic) => [topic, new TopicTable(this.#database, topic, plan.layout, this.#dates)]),
@@ -185,13 +186,15 @@ class Evaluation {
 /** Returns the handler for the requests of one query. After a failure, it repeats that failure. */
 export function queryServer(): (request: QueryRequest) => QueryResponse {
   let evaluation: Evaluation | undefined;
+  let database: TemporaryDatabase | undefined;
   let failure: QueryResponse | undefined;
   return (request) => {
     if (failure !== undefined) return failure;
     try {
       if (request.kind === 'result') return { result: evaluation?.result() };
       if (request.kind === 'cutoff') return { cutoffMs: evaluation?.tables.get(request.topic)?.cutoffMs() };
-      if (request.kind === 'plan') evaluation = new Evaluation(request.plan);
+      if (request.kind === 'open') database = new TemporaryDatabase(request.directory);
+      else if (request.kind === 'plan') evaluation = new Evaluation(request.plan, database);
       else evaluation?.tables.get(request.topic)?.add(request.chunk);
       return {};
     } catch (error) {

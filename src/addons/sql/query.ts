@@ -3,7 +3,7 @@
  * worker, which is killed when it exceeds its limits.
  */
 
-import { type BrowserOptions, RecordBrowser, type RecordRewriter } from '../../admin/records/browser.ts';
+import { RecordBrowser, type RecordRewriter } from '../../admin/records/browser.ts';
 import type { RecordDecoder } from '../../admin/records/record-view.ts';
 import { NoMatchingTopicError } from '../../admin/records/topic-selection.ts';
 import { rejectHiddenTopic } from '../../admin/topics/hidden-topic.ts';
@@ -78,6 +78,16 @@ async function requireTopics(cluster: ClusterClient, topics: readonly string[]):
   throw new NoMatchingTopicError(missing, existing);
 }
 
+function openTopic(
+  cluster: ClusterClient,
+  topic: string,
+  { decoder, rewriterOf }: QueryOptions,
+  readsContent: boolean,
+) {
+  const rewrite = rewriterOf?.(topic);
+  return RecordBrowser.open(cluster, { topics: [topic], settings: CONSUMER_SETTINGS, decoder, readsContent, rewrite });
+}
+
 function withQuotedColumns(coverage: TopicCoverage, quotes: QuoteWatch): TopicCoverage {
   const quotedColumns = [...new Set([...quotes.quotedColumnsOf(coverage.topic), ...(coverage.quotedColumns ?? [])])];
   return quotedColumns.length === 0 ? coverage : { ...coverage, quotedColumns };
@@ -100,28 +110,24 @@ export async function runQuery(cluster: ClusterClient, parsed: Statement, option
   const scale = Math.max(1, requested / SHARED_QUERY_LIMITS.maxRecords);
   const directory = maxBytes === UNLIMITED ? scratchDirectory() : undefined;
   using child = new QueryProcess({ maxMemoryBytes: MAX_MEMORY_BYTES * scale, directory, signal, ownsProcess });
-  const open = (topic: string, reading: Pick<BrowserOptions, 'decoder' | 'readsContent'>) =>
-    RecordBrowser.open(cluster, {
-      topics: [topic],
-      settings: CONSUMER_SETTINGS,
-      rewrite: options.rewriterOf?.(topic),
-      ...reading,
-    });
-  const startMs = cluster.runtime.clock.monotonicMs();
-  const elapsedMs = () => cluster.runtime.clock.monotonicMs() - startMs;
-  const statement = await bindFields(parsed, {
-    open: (topic) => open(topic, { decoder: options.decoder, readsContent: true }),
-    maxRecords: maxRecords / topics.length,
-    maxBytes: maxBytes / topics.length,
-    mustStop: () => progress.stopped || elapsedMs() > timeoutMs / 4,
-  });
-  let spentMs = parsed.fields === undefined ? 0 : elapsedMs();
-  const layout = planLayout(statement);
-  const readsContent = layout.columns.includes('key') || readsValues(layout);
+  let spentMs = 0;
   const send = (request: QueryRequest, readMs = 0) =>
     timeoutMs === UNLIMITED
       ? child.send(request, MIN_EVALUATION_MS + 1000 * Math.floor(progress.count / RECORDS_PER_SECOND), 0)
       : child.send(request, timeoutMs, spentMs + readMs);
+  // SQLite starts while the fields are looked up. A failure recurs with the next request.
+  send({ kind: 'open', directory }).catch(() => undefined);
+  const startMs = cluster.runtime.clock.monotonicMs();
+  const elapsedMs = () => cluster.runtime.clock.monotonicMs() - startMs;
+  const statement = await bindFields(parsed, {
+    open: (topic) => openTopic(cluster, topic, options, true),
+    maxRecords: maxRecords / topics.length,
+    maxBytes: maxBytes / topics.length,
+    mustStop: () => progress.stopped || elapsedMs() > timeoutMs / 4,
+  });
+  if (parsed.fields !== undefined) spentMs = elapsedMs();
+  const layout = planLayout(statement);
+  const readsContent = layout.columns.includes('key') || readsValues(layout);
   const sieves = planSieves(statement, maxRows);
   const sizes = {
     sieveBytes: SIEVE_BYTES,
@@ -129,14 +135,13 @@ export async function runQuery(cluster: ClusterClient, parsed: Statement, option
     maxResultBytes: MAX_RESULT_BYTES * scale,
     spool: options.spool,
   };
-  // Reading starts while the worker does. A failure recurs with the next request.
   send({ kind: 'plan', plan: { sql: statement.sql, topics, layout, sieves, directory, nowMs, ...sizes } }).catch(stop);
   const wantsNewest = sieves.some(({ newestCount }) => newestCount !== undefined);
   const quotes = new QuoteWatch(statement, layout);
   const coverage: TopicCoverage[] = [];
   for (const topic of topics) {
     const decoder = readsContent || layout.columns.includes('headers') ? options.decoder : undefined;
-    const browser = await open(topic, { decoder, readsContent });
+    const browser = await openTopic(cluster, topic, { ...options, decoder }, readsContent);
     const findCutoff = async (readMs: number) => (await send({ kind: 'cutoff', topic }, readMs)).cutoffMs;
     const table = await loadTable(browser, topic, {
       layout,

@@ -15,7 +15,7 @@ import { tryOr } from '../../../base/try-or.ts';
 import { type Statement, withFields } from '../statement.ts';
 import { SeenFields } from './seen-fields.ts';
 
-const FIRST_WINDOW = 200;
+const FIRST_WINDOW = 64;
 const MAX_WINDOW = 100_000;
 const SCHEMA_HINT = 'the values seem to have a schema; decode them with --schema-registry URL or --value-schema FILE';
 
