@@ -35,6 +35,7 @@ import { memory } from './loads/memory.ts';
 import { noNeighbour, partitionsNeighbour, slowDiskNeighbour, zstdNeighbour } from './loads/neighbours.ts';
 import { DEFAULT_PARTITIONS, manyPartitions } from './loads/partitions.ts';
 import { growingConnections, kcatProduce, perf1k, perf100, perfLatency, small } from './loads/produce.ts';
+import { files } from './loads/queries/files.ts';
 import { queries } from './loads/queries/load.ts';
 import { DEFAULT_MINUTES, retention } from './loads/retention.ts';
 import { schemaCodecs } from './loads/schema-codecs/load.ts';
@@ -114,6 +115,7 @@ const LOADS: Readonly<Record<string, Load>> = {
   'schema-codecs': { run: schemaCodecs },
   commands: { needs: 'kcat', run: commands },
   queries: { needs: 'kcat', run: queries },
+  files: { run: files },
   short: { needs: 'java', run: short },
   tools: { needs: 'java', run: tools },
   'tail-source': { needs: 'java', run: tailSourceLoad },

@@ -287,6 +287,13 @@ export const TABLES: Readonly<Record<string, string>> = {
 | \`kts export\` | {query-export.kts} s | {query-export-cpu.kts} s | {query-export-memory.kts} MB |
 | \`kcat -J\` | {query-export.rival} s | {query-export-cpu.rival} s | {query-export-memory.rival} MB |
 `,
+  files: `
+| A million rows | CPU time | Peak memory |
+| \`kts import\` of CSV | {files-import-cpu.kts} s | {files-import-memory.kts} MB |
+| DuckDB, CSV to JSON lines | {files-import-cpu.rival} s | {files-import-memory.rival} MB |
+| \`kts export\` to Parquet | {files-parquet-cpu.kts} s | {files-parquet-memory.kts} MB |
+| DuckDB, JSON lines to Parquet | {files-parquet-cpu.rival} s | {files-parquet-memory.rival} MB |
+`,
   'schema-codecs': `
 | CPU ns per record | Encode, kts | Encode, library | Decode, kts | Decode, library |
 | Avro, small and flat | {avro-encode-small.kts} | {avro-encode-small.rival} | {avro-decode-small.kts} | {avro-decode-small.rival} |

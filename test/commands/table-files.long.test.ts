@@ -185,6 +185,21 @@ describe('writing tables', () => {
     expect([(await readParquet(path)).length, existsSync(`${path}.part`)]).toEqual([2, false]);
   });
 
+  it("gives a query's columns their types in Parquet", async () => {
+    const path = join(folder, 'typed.parquet');
+    const { topic } = await imported('in.json', VALUES);
+    await kts([
+      'sql',
+      `select id, ok, late, iif(offset, 'a', 1) as mixed from ${topic} order by offset`,
+      '--file',
+      path,
+    ]);
+    expect(await readParquet(path)).toEqual([
+      { id: 9007199254740993n, ok: true, late: null, mixed: '1' },
+      { id: -2n, ok: false, late: new Date('2026-01-31'), mixed: 'a' },
+    ]);
+  });
+
   it.each(['csv', 'json'])('prints the same %s whether or not a result streams', async (format) => {
     const { topic } = await imported('in.json', VALUES);
     for (const rest of ['', 'where offset > 9']) {

@@ -1,10 +1,18 @@
 /** The records of the query benchmarks: orders of about 260 bytes, with nested fields, escapes and non-ASCII text. */
 import { crc32 } from 'node:zlib';
+import { csvLine } from '../../../src/base/csv.ts';
 
 const STATUSES = ['paid', 'paid', 'paid', 'shipped', 'shipped', 'created', 'cancelled', 'refunded'];
 const CITIES = ['Berlin', 'London', 'New York', 'São Paulo', 'Mumbai', '杭州', 'Lagos', 'Sydney', 'Paris', 'Toronto'];
 const NOTES = ['Leave it at the door', 'Ring twice, and ask for "Sam"', 'Second floor\nNo lift'];
 const START_MS = Date.UTC(2026, 0, 1);
+
+/** Returns a line of a CSV file of orders, which starts with a header. */
+export function orderRowAt(line: number): string {
+  if (line === 0) return 'id,createdAt,status,customer,email,city,amount,express,note';
+  const { id, createdAt, status, customer, amount, express, note } = JSON.parse(orderAt(line - 1));
+  return csvLine([id, createdAt, status, customer.id, customer.email, customer.city, amount, express, note]).trimEnd();
+}
 
 /** Returns the same JSON for the same index. */
 export function orderAt(index: number): string {

@@ -29,7 +29,7 @@ import { parseRangeOptions, warnIfBeyondEnd } from './range-options.ts';
 import { ReadProgress } from './read-progress.ts';
 import { isolationOption, keyOption, warnIfKeyMissed, whereFilter } from './selection-options.ts';
 
-export type PrintOptions = Pick<ScanOptions, 'accepts' | 'acceptsBatch' | 'maxRecords' | 'onFetched'>;
+export type PrintOptions = Pick<ScanOptions, 'accepts' | 'acceptsBatch' | 'maxRecords' | 'onFetched' | 'onDeleted'>;
 
 export class RecordReader {
   readonly browser: RecordBrowser;

@@ -19,7 +19,9 @@ export async function exportTableRows(
 ): Promise<void> {
   const range = await reader.range({ follows: false });
   const table = new RecordTable();
-  await reader.print(range, { format: table.survey, flush: () => undefined });
+  // The second pass reports the records that were deleted meanwhile.
+  const selection = { accepts: reader.filter?.matches, onDeleted: () => undefined };
+  await reader.print(range, { format: table.survey, flush: () => undefined }, selection);
   reader.progress.count = 0;
   if (reader.progress.stopped) return;
   if (table.mayNeedSchema && reader.browser.decoder === undefined) command.report(DECODING_HINT);

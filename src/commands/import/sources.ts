@@ -7,7 +7,8 @@ import { CommandError } from '../../cli/command-error.ts';
 import type { Files } from '../../runtime/runtime.ts';
 import { readSpecialFile } from '../../runtime/terminal/special-file.ts';
 
-const CHUNK_BYTES = 1 << 20;
+/** Acknowledgements arrive between two reads. With small chunks, few pending records survive a garbage collection. */
+const CHUNK_BYTES = 1 << 17;
 const STANDARD_INPUT = ['-', '/dev/stdin', '/dev/fd/0'];
 
 /** Checks that every path exists before anything is imported. `signal` ends the reading of pipes. */

@@ -34,7 +34,8 @@ class ResultColumn {
   add(cell: SpooledCell): void {
     if (cell === null) return;
     if (typeof cell === 'string') {
-      encode(cell);
+      // SQLite has no booleans, so a query returns them as text.
+      encode(cell, cell === 'true' || cell === 'false');
       this.#strings.add(scratch.bytes, 0, scratch.length);
       // An exact sum is a string if a double cannot hold it.
       this.#hasText ||= !/^-?[1-9]|^-?0\./.test(cell) || !(numberOf(cell) instanceof LongNumber);
@@ -48,8 +49,8 @@ class ResultColumn {
   }
 
   get shape(): ColumnShape {
-    if (!this.#hasNumber) return this.#strings.shape;
-    return this.#hasText ? { type: 'text' } : this.#numbers.shape;
+    const { shape } = this.#hasNumber ? this.#numbers : this.#strings;
+    return shape.type === 'json' || (this.#hasNumber && this.#hasText) ? { type: 'text' } : shape;
   }
 }
 

@@ -177,6 +177,9 @@ const FURTHER_STEPS = {
     kts(['topics', '--delete', '--topic', 'packed', ...profile]);
     kts(['import', '--topic', 'restored', at('my export.ndjson'), ...profile]);
     assert.equal(values(['tail', 'restored', '-n', '12', ...profile]), LINES.repeat(4));
+    // The libraries for Parquet and CSV are loaded only here.
+    for (const name of ['rows.parquet', 'rows.csv']) kts(['export', 'restored', '--file', at(name), ...profile]);
+    assert.match(kts(['import', '--topic', 'rows', '--dry-run', at('rows.csv'), ...profile]), /"msg":"third"/);
   },
 
   async "Kafka's scripts"() {

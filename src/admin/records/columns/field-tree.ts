@@ -37,6 +37,8 @@ export class FieldNode {
   readonly values: TypeSurvey = new TypeSurvey();
   /** The key as JSON, with its colon. */
   readonly key: Buffer;
+  /** The key in words of four bytes, the last of which may overlap the one before. */
+  readonly #words: Int32Array;
   /** Whether an object is read as one value. */
   isOpaque: boolean;
   isDeclared = false;
@@ -50,13 +52,29 @@ export class FieldNode {
   constructor(path: readonly string[]) {
     this.path = path;
     this.key = Buffer.from(`${JSON.stringify(path.at(-1) ?? '')}:`);
+    const { key } = this;
+    const count = key.length < 4 ? 0 : Math.ceil(key.length / 4);
+    this.#words = Int32Array.from({ length: count }, (_, i) => key.readInt32LE(Math.min(4 * i, key.length - 4)));
     this.isOpaque = path.length >= MAX_COLUMN_DEPTH;
+  }
+
+  isKeyAt(view: DataView, at: number, end: number): boolean {
+    const words = this.#words;
+    const last = at + this.key.length - 4;
+    if (words.length === 0 || last + 4 > end) return false;
+    for (let i = 0; i < words.length; i++)
+      if (view.getInt32(Math.min(at + 4 * i, last), true) !== words[i]) return false;
+    return true;
   }
 
   /** The nodes below this one, parents first. */
   descendants(): FieldNode[] {
     return [...this.children.values()].flatMap((child) => [child, ...child.descendants()]);
   }
+}
+
+function afterSpace(bytes: Buffer, at: number, end: number): number {
+  return (bytes[at] as number) > 0x20 ? at : skipSpace(bytes, at, end);
 }
 
 function skipValue(bytes: Buffer, start: number, end: number): number {
@@ -88,6 +106,8 @@ export class FieldTree {
   /** Whether a field was left out because of `MAX_COLUMNS`. */
   isFull = false;
   #size = 0;
+  #bytes: Buffer | undefined;
+  #view: DataView = new DataView(new ArrayBuffer(0));
   readonly #grows: boolean;
 
   /** With `paths`, other fields are skipped. */
@@ -128,6 +148,8 @@ export class FieldTree {
     this.document++;
     this.foundCount = 0;
     const at = skipSpace(bytes, hasBytesAt(bytes, start, BOM) ? start + BOM.length : start, end);
+    if (bytes !== this.#bytes) this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    this.#bytes = bytes;
     lastScan.needsUtf8Check = false;
     const after = at < end && bytes[at] === OBJECT ? this.#object(this.root, bytes, at, end) : INVALID;
     if (skipSpace(bytes, after, end) === end && (!lastScan.needsUtf8Check || isUtf8(bytes.subarray(at, end))))
@@ -138,11 +160,12 @@ export class FieldTree {
   }
 
   #object(parent: FieldNode, bytes: Buffer, start: number, end: number): number {
-    let at = skipSpace(bytes, start + 1, end);
+    const view = this.#view;
+    let at = afterSpace(bytes, start + 1, end);
     if (bytes[at] === OBJECT + TO_CLOSING) return at + 1;
-    for (let previous: FieldNode | undefined; at < end; at = skipSpace(bytes, at + 1, end)) {
+    for (let previous: FieldNode | undefined; at < end; at = afterSpace(bytes, at + 1, end)) {
       let node = previous === undefined ? parent.first : previous.next;
-      if (node !== undefined && hasBytesAt(bytes, at, node.key)) at += node.key.length;
+      if (node?.isKeyAt(view, at, end)) at += node.key.length;
       else {
         const keyEnd = bytes[at] === QUOTE ? skipString(bytes, at, end) : INVALID;
         const colon = skipSpace(bytes, keyEnd, end);
@@ -152,7 +175,7 @@ export class FieldTree {
         else previous.next = node;
         at = colon + 1;
       }
-      const valueStart = skipSpace(bytes, at, end);
+      const valueStart = afterSpace(bytes, at, end);
       if (node !== undefined && bytes[valueStart] === OBJECT && !node.isOpaque)
         at = this.#object(node, bytes, valueStart, end);
       else at = skipValue(bytes, valueStart, end);
@@ -164,7 +187,7 @@ export class FieldTree {
         node.end = at;
         previous = node;
       }
-      at = skipSpace(bytes, at, end);
+      at = afterSpace(bytes, at, end);
       if (bytes[at] !== COMMA) return bytes[at] === OBJECT + TO_CLOSING ? at + 1 : INVALID;
     }
     return INVALID;

@@ -21,11 +21,15 @@ const WITH_COMMA = /^-?(?:0|[1-9]\d*),\d+(?:e[+-]?\d+)?$/i;
 const GROUPS_AND_POINT = /^-?[1-9]\d{0,2}(?:,\d\d)*(?:[,'’ \u00a0\u202f]\d{3})+(?:\.\d+)?$/;
 const GROUPS_AND_COMMA = /^-?[1-9]\d{0,2}(?:[.'’ \u00a0\u202f]\d{3})+(?:,\d+)?$/;
 const GROUP_SEPARATORS = { '.': /[,'’\s]/g, ',': /[.'’\s]/g };
+/** An apostrophe may guard a formula. */
+const NEEDS_ESCAPES = /["'\\\x00-\x1f]/;
 const TRUE_OR_FALSE = /^(?:true|false)$/i;
-const NEEDS_ESCAPES = /["\\\x00-\x1f]|^'/;
 
 function readingsOf(cell: string): number {
   if (INTEGER.test(cell)) return NUMBER;
+  if (cell === 'true' || cell === 'false') return BOOLEAN;
+  // The usual price. Without three decimals, it cannot be a group of thousands.
+  if (cell[cell.length - 4] !== '.' && WITH_POINT.test(cell)) return POINT | GROUPED_POINT;
   const comma = GROUPS_AND_COMMA.test(cell) ? GROUPED_COMMA : 0;
   if (WITH_POINT.test(cell)) return POINT | GROUPED_POINT | comma;
   const point = GROUPS_AND_POINT.test(cell) ? GROUPED_POINT : 0;
@@ -37,9 +41,8 @@ export const textJson: CellEncoder = (cell) => {
   if (cell === '') return 'null';
   return NEEDS_ESCAPES.test(cell) ? JSON.stringify(withoutFormulaGuard(cell)) : `"${cell}"`;
 };
-
 const plainJson: CellEncoder = (cell) => cell.trim() || 'null';
-const booleanJson: CellEncoder = (cell) => plainJson(cell).toLowerCase();
+const booleanJson: CellEncoder = (cell) => (cell === 'true' || cell === 'false' ? cell : plainJson(cell).toLowerCase());
 
 function numberJson(separator: DecimalSeparator): CellEncoder {
   return (cell) => cell.replace(GROUP_SEPARATORS[separator], '').replace(',', '.') || 'null';

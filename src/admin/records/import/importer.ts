@@ -60,12 +60,27 @@ interface Route {
   placement: Placement | undefined;
 }
 
-/** Names a line. The text is built only if the line is reported. */
-type Where = () => string;
+/** A line of the input, which also waits for the outcome of its record. One object serves both, because there are many. */
+class Line implements Waiter {
+  target: TargetTopic | undefined = undefined;
+  bytes = 0;
+  readonly #place: string;
+  readonly #number: number;
+  readonly #onEnded: (line: Line, error: Error | null, partition: number) => void;
 
-/** A closure in the loop would keep its batch of lines in memory. */
-function whereAt(place: string, number: number | undefined): Where {
-  return () => `${place} ${number}`;
+  constructor(place: string, number: number, onEnded: (line: Line, error: Error | null, partition: number) => void) {
+    this.#place = place;
+    this.#number = number;
+    this.#onEnded = onEnded;
+  }
+
+  get where(): string {
+    return `${this.#place} ${this.#number}`;
+  }
+
+  ended(error: Error | null, { partition }: { readonly partition: number }): void {
+    this.#onEnded(this, error, partition);
+  }
 }
 
 function sizeOf(data: unknown): number {
@@ -125,13 +140,13 @@ export class Importer {
   async send({ lines, unit, recordAt }: InputBatch, file: string): Promise<void> {
     const place = `${file}, ${unit}`;
     for (let index = 0; index < lines.length; index++) {
-      const where = whereAt(place, lines[index]?.number);
-      const record = this.#parse(recordAt, index, where);
+      const line = new Line(place, lines[index]?.number ?? 0, this.#onEnded);
+      const record = this.#parse(recordAt, index, line);
       if (record === undefined) continue;
       const route =
-        (record.topics === undefined && this.#routes.get(record.topic)) || (await this.#route(record, where));
+        (record.topics === undefined && this.#routes.get(record.topic)) || (await this.#route(record, line));
       if (route instanceof KafkaError) {
-        this.#reject(route, where);
+        this.#reject(route, line);
         continue;
       }
       const { target } = route;
@@ -151,10 +166,10 @@ export class Importer {
         timestamp,
       };
       const bytes = batchSizeOf(record);
-      if (this.#options.isDryRun) await this.#count({ ...record, partition: outgoing.partition }, target, bytes, where);
+      if (this.#options.isDryRun) await this.#count({ ...record, partition: outgoing.partition }, target, bytes, line);
       else if (bytes <= target.maxMessageBytes)
-        this.#producer.submit(target.name, [outgoing], this.#track(target, bytes, where));
-      else await this.#sendOversized(outgoing, target, bytes, where);
+        this.#producer.submit(target.name, [outgoing], this.#track(target, bytes, line));
+      else await this.#sendOversized(outgoing, target, bytes, line);
     }
   }
 
@@ -166,7 +181,7 @@ export class Importer {
     for (const target of this.#targets.values()) if (target instanceof TargetTopic) await target.finish();
   }
 
-  #parse(recordAt: InputBatch['recordAt'], index: number, where: Where): ImportedRecord | undefined {
+  #parse(recordAt: InputBatch['recordAt'], index: number, line: Line): ImportedRecord | undefined {
     try {
       const record = recordAt(index);
       if ((record.topic ?? this.#options.topic) === undefined) {
@@ -179,15 +194,15 @@ export class Importer {
       this.invalidLines++;
       const isOtherFormat = !this.#hasRecords && this.invalidLines >= LEADING_LINES;
       if (isOtherFormat || error instanceof UnsupportedVersionError) {
-        throw new UnreadableFormatError(`${where()} ${error.message}`, { cause: error });
+        throw new UnreadableFormatError(`${line.where} ${error.message}`, { cause: error });
       }
       if (this.invalidLines <= MAX_REPORTED_LINES)
-        this.#options.notify({ kind: 'invalid-line', where: where(), reason: error.message });
+        this.#options.notify({ kind: 'invalid-line', where: line.where, reason: error.message });
       return undefined;
     }
   }
 
-  async #route(record: ImportedRecord, where: Where): Promise<Route | KafkaError> {
+  async #route(record: ImportedRecord, line: Line): Promise<Route | KafkaError> {
     const { topic, partitionBy } = this.#options;
     // The record's own topic comes first, even if the user has edited the line's "topic".
     const [source, ...emptyTopics] = record.topics ?? [];
@@ -198,7 +213,7 @@ export class Importer {
       if (result instanceof KafkaError) {
         this.#options.notify({
           kind: 'not-stored',
-          where: `${where()}: the empty topic ${empty.name}`,
+          where: `${line.where}: the empty topic ${empty.name}`,
           reason: result.message,
         });
       }
@@ -256,7 +271,7 @@ export class Importer {
    * The source topic may have accepted such a record because it was compressed, so compression is tried before the
    * limit is raised. No other record is in flight meanwhile, which preserves the order.
    */
-  async #sendOversized(record: ProducerRecord, target: TargetTopic, bytes: number, where: Where): Promise<void> {
+  async #sendOversized(record: ProducerRecord, target: TargetTopic, bytes: number, line: Line): Promise<void> {
     const { cluster, settings } = this.#producer;
     this.#compressingProducer ??= new Producer(cluster, {
       ...settings,
@@ -269,21 +284,21 @@ export class Importer {
       if (!isTooLarge || bytes > settings.maxRequestBytes || !(await target.allowSize(bytes))) throw error;
       return this.#producer.send(record);
     });
-    const waiter = this.#track(target, bytes, where);
+    const waiter = this.#track(target, bytes, line);
     sent.then(
-      (stored) => waiter.ended(null, stored, stored.offset, stored.timestamp),
-      (error: Error) => waiter.ended(error, { topic: target.name, partition: -1 }, -1, -1),
+      (stored) => waiter.ended(null, stored),
+      (error: Error) => waiter.ended(error, { partition: -1 }),
     );
     await this.#allAcknowledged();
   }
 
   /** Counts a record of a dry run as stored, unless it is too large for the topic. */
-  async #count(record: ImportedRecord, target: TargetTopic, bytes: number, where: Where): Promise<void> {
+  async #count(record: ImportedRecord, target: TargetTopic, bytes: number, line: Line): Promise<void> {
     const { name, maxMessageBytes } = target;
     if (bytes <= maxMessageBytes || compressedSizeOf(record) <= maxMessageBytes || (await target.allowSize(bytes))) {
       // A record without a partition is assumed to be spread evenly.
       this.#countStored(target, record.partition ?? (this.stored.get(name) ?? 0) % target.partitions, bytes);
-    } else this.#reject(new Error(`the record is larger than max.message.bytes=${maxMessageBytes} of ${name}`), where);
+    } else this.#reject(new Error(`the record is larger than max.message.bytes=${maxMessageBytes} of ${name}`), line);
   }
 
   #countStored(target: TargetTopic, partition: number, batchBytes: number): void {
@@ -295,24 +310,26 @@ export class Importer {
     );
   }
 
-  #track(target: TargetTopic, bytes: number, where: Where): Waiter {
+  #track(target: TargetTopic, bytes: number, line: Line): Line {
     this.#pendingRecords++;
     this.#pendingBytes += bytes;
-    return {
-      ended: (error, { partition }) => {
-        if (error === null) this.#countStored(target, partition, bytes);
-        else this.#reject(error, where);
-        this.#pendingRecords--;
-        this.#pendingBytes -= bytes;
-        if (!this.#exceeds(1 / 2)) this.#wake();
-      },
-    };
+    line.target = target;
+    line.bytes = bytes;
+    return line;
   }
 
-  #reject(error: Error, where: Where): void {
+  readonly #onEnded = (line: Line, error: Error | null, partition: number): void => {
+    if (error === null) this.#countStored(line.target as TargetTopic, partition, line.bytes);
+    else this.#reject(error, line);
+    this.#pendingRecords--;
+    this.#pendingBytes -= line.bytes;
+    if (!this.#exceeds(1 / 2)) this.#wake();
+  };
+
+  #reject(error: Error, line: Line): void {
     this.rejectedRecords++;
     if (this.rejectedRecords <= MAX_REPORTED_LINES)
-      this.#options.notify({ kind: 'not-stored', where: where(), reason: error.message });
+      this.#options.notify({ kind: 'not-stored', where: line.where, reason: error.message });
   }
 
   /** Returns whether the unacknowledged records reach this fraction of either limit. */

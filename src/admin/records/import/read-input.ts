@@ -90,10 +90,12 @@ function arePlain(lines: readonly TextLine[], name: string, options: InputOption
   const texts = lines.slice(0, LEADING_LINES).map(({ text }) => text);
   const hasColumn = (options.keyColumn ?? options.timestampColumn) !== undefined;
   if (options.format !== undefined) return options.format !== 'records';
-  if (hasColumn) return true;
-  if (hasRecord(texts) || !texts.some((text) => text?.trimStart().startsWith('{'))) return false;
-  if (options.hasTopic && texts.some((text) => /^\s*\{\s*"(?:key|value)"\s*:/.test(text ?? '')))
-    options.warn(`${name} has other fields than a record, so each whole object becomes a value`);
+  const areRecords = hasRecord(texts);
+  if (!hasColumn && (areRecords || !texts.some((text) => text?.trimStart().startsWith('{')))) return false;
+  if (options.hasTopic && (areRecords || texts.some((text) => /^\s*\{\s*"(?:key|value)"\s*:/.test(text ?? '')))) {
+    const reason = hasColumn ? 'an option names a column' : "its fields are not those of an export's records";
+    options.warn(`each whole object of ${name} becomes a value, because ${reason}`);
+  }
   return true;
 }
 

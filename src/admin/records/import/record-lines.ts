@@ -213,7 +213,7 @@ function checkFieldNames(fields: Fields, isKcat: boolean): void {
   if (!isKcat && /^(?:key|value|header)Decoder$/.test(unknown)) {
     throw new InvalidLineError('was read with a decoder, so its original bytes are lost; use kts export');
   }
-  throw new InvalidLineError(`has the unknown field ${quote(unknown)}`);
+  throw new InvalidLineError(`has the unknown field ${quote(unknown)}; to store whole objects, pass --format values`);
 }
 
 /** Throws `InvalidLineError` if the line is not a record. */
