@@ -15,8 +15,8 @@ export function topicOfQuery(sql: string): string | undefined {
 /** Writes a column's name as a query must spell it. */
 export function columnReference(name: string): string {
   const isPlain = (part: string) => /^[\p{L}_][\p{L}\p{N}_]*$/u.test(part) && !KEYWORDS.has(part.toLowerCase());
-  return name
-    .split('.')
+  const parts = name.split('.');
+  return (parts.includes('') ? [name] : parts)
     .map((part) => (isPlain(part) ? part : `"${part.replaceAll('"', '""')}"`))
     .join('.');
 }

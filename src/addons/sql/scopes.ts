@@ -1,5 +1,5 @@
 /** Finds the tables of each SELECT, which the syntax tree omits. It takes one pass over the tokens. */
-import { ENDS_FROM, is, opensQuery, type Token } from './tokens.ts';
+import { ENDS_FROM, is, opensQuery, partnersOf, type Token } from './tokens.ts';
 
 export interface TableReference {
   /** The name of a topic, a WITH query or a function. Undefined for a subquery or a join in parentheses. */
@@ -52,18 +52,6 @@ interface Block {
 
 const JOIN_TYPES = ['natural', 'left', 'right', 'full', 'outer', 'inner', 'cross'];
 const FOLLOWS_TABLE = [...JOIN_TYPES, 'join', 'on', 'using', 'not', 'indexed'];
-
-/** Maps the index of each parenthesis to that of its partner. */
-function partnersOf(tokens: readonly Token[]): Map<number, number> {
-  const partners = new Map<number, number>();
-  const open: number[] = [];
-  for (const [i, token] of tokens.entries()) {
-    if (is(token, '(')) open.push(i);
-    const first = is(token, ')') ? open.pop() : undefined;
-    if (first !== undefined) partners.set(first, i).set(i, first);
-  }
-  return partners;
-}
 
 function combinationAfter(token: Token | undefined, mayBeGrouped: boolean): Scope['combination'] {
   if (is(token, 'intersect', 'except')) return 'filter';

@@ -2,11 +2,13 @@
  * Analyzes a SELECT statement before SQLite runs it: finds the topics that it reads and the names that may be fields, and
  * adapts the forms that SQLite lacks. SQLite does the actual parsing.
  */
+
 import { tryOr } from '../../base/try-or.ts';
 import { rewriteHabits } from './dialect/habits.ts';
 import { expandLatest } from './dialect/latest.ts';
 import { withOriginalNames } from './dialect/result-names.ts';
 import { applyEdits, type Edit, Source } from './dialect/source.ts';
+import { rejectTimeArithmetic } from './dialect/time-arithmetic.ts';
 import { rejectUnsupported, rejectWildcardValues } from './dialect/unsupported.ts';
 import { findReferences, type Reference } from './fields/references.ts';
 import { resolveFields } from './fields/resolve.ts';
@@ -76,11 +78,17 @@ function withQuotedTopics({ sql, tokens }: Source): { readonly source: Source; r
   return { source: new Source(applyEdits(sql.slice(0, tokens.at(-1)?.end), edits)), tables };
 }
 
-function finished(original: Source, rewritten: string, tables: readonly string[]): Statement {
+function finished(
+  original: Source,
+  rewritten: string,
+  tables: readonly string[],
+  timePaths?: ReadonlySet<string>,
+): Statement {
   const sql = withOriginalNames(original, rewritten);
   // SQLite gives the better message for a syntax error.
-  const root = sql.includes('[*]') ? tryOr(() => parseSyntax(sql).root, undefined) : undefined;
-  if (root !== undefined) rejectWildcardValues(root);
+  const tree = tryOr(() => parseSyntax(sql), undefined);
+  if (tree !== undefined) rejectTimeArithmetic(tree, timePaths);
+  if (tree !== undefined && sql.includes('[*]')) rejectWildcardValues(tree.root);
   return { sql, tokens: tokenize(sql), tables };
 }
 
@@ -97,6 +105,8 @@ export function parseStatement(text: string): Statement {
   if (tokens.some((token) => is(token, ';'))) throw sqlError('it has more than one statement', 'run one at a time');
   rejectUnsupported(typed);
   const original = expandLatest(typed);
+  if (original.sql.length > 2 * MAX_SQL_LENGTH)
+    throw sqlError('it uses latest() too often', 'name it once in a WITH clause');
   const rewritten = rewriteHabits(original);
   const { source, tables } = withQuotedTopics(rewritten);
   const references = findReferences(source);
@@ -109,5 +119,6 @@ export function parseStatement(text: string): Statement {
 export function withFields(statement: Statement, topics: ReadonlyMap<string, SeenFields>): Statement {
   if (statement.fields === undefined) return statement;
   const { original, source, references } = statement.fields;
-  return finished(original, resolveFields(source, references, topics), statement.tables);
+  const { sql, timePaths } = resolveFields(source, references, topics);
+  return finished(original, sql, statement.tables, timePaths);
 }

@@ -41,6 +41,18 @@ export function opensQuery(tokens: readonly Token[], index: number): boolean {
   return is(tokens[index], '(') && is(tokens[index + 1], 'select', 'with', 'values');
 }
 
+/** Maps the index of each parenthesis to that of its partner. */
+export function partnersOf(tokens: readonly Token[]): Map<number, number> {
+  const partners = new Map<number, number>();
+  const open: number[] = [];
+  for (const [i, token] of tokens.entries()) {
+    if (is(token, '(')) open.push(i);
+    const first = is(token, ')') ? open.pop() : undefined;
+    if (first !== undefined) partners.set(first, i).set(i, first);
+  }
+  return partners;
+}
+
 /** Comments and trailing semicolons are omitted. */
 export function tokenize(sql: string): Token[] {
   const tokens: Token[] = [];

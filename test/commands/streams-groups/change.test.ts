@@ -20,6 +20,7 @@ const deleted = vi.fn(async (): Promise<readonly KeptTopic[]> => []);
 const removed = vi.fn();
 vi.mock('../../../src/client/admin/committed-offsets.ts', () => ({ commitOffsets: () => committed() }));
 vi.mock('../../../src/admin/groups/streams-groups.ts', () => ({
+  STREAMS_GROUPS: { stateOf: async () => 'Empty' },
   internalTopics: async (_client: unknown, group: string) => [`${group}-counts-changelog`, `${group}-by-repartition`],
   deleteInternalTopics: (_client: unknown, ...topics: unknown[]) => deleted(...(topics as [])),
   deleteStreamsGroups: () => removed(),

@@ -2,13 +2,15 @@
  * Rewrites the everyday syntax of PostgreSQL, DuckDB, Flink and ksqlDB to calls of functions. Each rule matches only text
  * that SQLite rejects, or for which its result is nonsense, and it does not match its own output.
  */
+
 import { sqlError } from '../sql-error.ts';
 import { COLUMNS } from '../syntax-tree.ts';
 import { is } from '../tokens.ts';
 import { applyEdits, type Edit, isName, quotedName, quotedText, Source } from './source.ts';
+import { TIME_HINT } from './time-arithmetic.ts';
 
 /** The statement is split into tokens again after each rewrite. */
-export const MAX_REWRITES = 200;
+export const MAX_REWRITES = 100;
 
 type Rule = (source: Source, at: number) => readonly Edit[] | undefined;
 
@@ -67,17 +69,19 @@ const call: Rule = (source, at) => {
   return hasUnit && source.has(at + 3, ',') ? [source.replace(at + 2, at + 2, quotedText(unit.text))] : undefined;
 };
 
+/** As in `timestamp(3) without time zone`. */
+const MAX_TYPE_TOKENS = 8;
+
 const cast: Rule = (source, at) => {
   if (source.calledAt(at) !== 'cast') return undefined;
   const { tokens } = source;
   const end = source.partner(at + 1);
-  const depth = (tokens[at]?.depth ?? 0) + 1;
-  const as = tokens.findLastIndex((token, i) => i < end && token.depth === depth && is(token, 'as'));
+  const as = Array.from({ length: MAX_TYPE_TOKENS }, (_, i) => end - 2 - i).find((i) => source.has(i, 'as')) ?? -1;
   if (as < at) return undefined;
   const [value, type = ''] = [source.text(at + 2, as - 1), tokens[as + 1]?.text];
   if (Object.hasOwn(CASTS, type)) return [source.replace(at, end, CASTS[type]?.(value) ?? '')];
   const hasScale = (type === 'decimal' || type === 'numeric') && source.has(as + 4, ',');
-  return hasScale ? [source.replace(at, end, `round(${value}, ${source.text(as + 5)})`)] : undefined;
+  return hasScale ? [source.replace(at, end, `to_decimal(${value}, ${source.text(as + 5)})`)] : undefined;
 };
 
 const colonCast: Rule = (source, at) => {
@@ -90,7 +94,11 @@ const colonCast: Rule = (source, at) => {
 const timeLiteral: Rule = (source, at) => {
   const [type, literal] = [source.tokens[at], source.tokens[at + 1]];
   const isTime = literal?.kind === 'string' && /^\d{4}-\d/.test(literal.text);
-  return isTime && is(type, 'date', 'timestamp', 'timestamptz') ? [source.replace(at, at, '')] : undefined;
+  if (!isTime || !is(type, 'date', 'timestamp', 'timestamptz')) return undefined;
+  const isOperand =
+    is(source.tokens[at - 1], '-') || (is(source.tokens[at + 2], '+', '-') && !source.has(at + 3, 'interval'));
+  if (isOperand) throw sqlError('arithmetic does not apply to times', TIME_HINT);
+  return [source.replace(at, at, '')];
 };
 
 /** SQLite's own current time is UTC without a zone, which the time functions would take for local time. */
@@ -181,7 +189,21 @@ const strftime: Rule = (source, at) => {
   ];
 };
 
-const RULES: readonly Rule[] = [call, cast, colonCast, timeLiteral, interval, ilike, unnestAlias, strftime];
+const SQLITE_TIMES = ['date', 'time', 'datetime', 'julianday', 'unixepoch', 'strftime'];
+
+/** SQLite's own time functions return null for milliseconds. Returns the conversion that their time argument needs, if any. */
+export function timeConversion(source: Source, first: number, last: number): string | undefined {
+  const called = source.calledAt(first - 2) ?? (source.calledAt(first - 4) === 'strftime' ? 'strftime' : '');
+  if (!SQLITE_TIMES.includes(called) || !is(source.tokens[last + 1], ')', ',')) return undefined;
+  return source.tokens[last + 2]?.text === 'unixepoch' ? 'epoch' : 'kts_time';
+}
+
+const timespan: Rule = (source, at) => {
+  const conversion = source.has(at, 'timespan') ? timeConversion(source, at, at) : undefined;
+  return conversion === undefined ? undefined : [source.replace(at, at, `${conversion}(timespan)`)];
+};
+
+const RULES: readonly Rule[] = [call, cast, colonCast, timeLiteral, interval, ilike, unnestAlias, strftime, timespan];
 
 function firstEdits(source: Source): readonly Edit[] | undefined {
   for (const at of source.tokens.keys()) {

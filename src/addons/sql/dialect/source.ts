@@ -1,5 +1,5 @@
 /** A statement's text with its tokens, for rewriting parts of it. */
-import { is, type Token, tokenize } from '../tokens.ts';
+import { is, partnersOf, type Token, tokenize } from '../tokens.ts';
 
 export type Edit = readonly [start: number, end: number, text: string];
 
@@ -27,6 +27,7 @@ export const isName = (token: Token | undefined): boolean => token?.kind === 'wo
 export class Source {
   readonly sql: string;
   readonly tokens: readonly Token[];
+  #partners: ReadonlyMap<number, number> | undefined;
 
   constructor(sql: string) {
     this.sql = sql;
@@ -61,11 +62,8 @@ export class Source {
 
   /** Returns the partner of a parenthesis, or a position outside the statement if it has none. */
   partner(at: number): number {
-    const step = this.has(at, '(') ? 1 : -1;
-    const depth = this.tokens[at]?.depth ?? 0;
-    let other = at + step;
-    while ((this.tokens[other]?.depth ?? depth) > depth) other += step;
-    return other;
+    this.#partners ??= partnersOf(this.tokens);
+    return this.#partners.get(at) ?? (this.has(at, '(') ? this.tokens.length : -1);
   }
 
   /** Returns the first token of the name, literal, call, CASE or parenthesized expression that ends at `last`. */

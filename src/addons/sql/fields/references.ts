@@ -13,7 +13,15 @@ import { FUNCTION_COLUMNS, type ResolvedColumn } from '../result-columns.ts';
 import { type Scope, type TableReference, withMembers } from '../scopes.ts';
 import { isAggregate } from '../simple-select.ts';
 import { sqlError } from '../sql-error.ts';
-import { type QueryNode, ROW_IDS, type SqlNode, type SyntaxTree, withoutParentheses } from '../syntax-tree.ts';
+import {
+  callsIn,
+  type QueryNode,
+  ROW_IDS,
+  type SelectItem,
+  type SqlNode,
+  type SyntaxTree,
+  withoutParentheses,
+} from '../syntax-tree.ts';
 import { is } from '../tokens.ts';
 
 /** A column that holds JSON, and the path within it. */
@@ -34,6 +42,8 @@ export interface Reference {
   readonly readings: readonly (readonly Reading[])[];
   /** Whether the name also means something else, such as an alias, which applies if there is no such field. */
   readonly isOptional: boolean;
+  /** For an alias in GROUP BY: the number of its result column. */
+  readonly position?: number;
 }
 
 const OWN_NAMES = [...ROW_IDS, 'current_date', 'current_time', 'current_timestamp'];
@@ -47,10 +57,7 @@ class ReferenceFinder {
   readonly #source: Source;
   readonly #resolver: ColumnResolver;
   readonly #indexes: ReadonlyMap<number, number>;
-  readonly #aliases = new Map<
-    Scope | undefined,
-    { readonly names: readonly (string | undefined)[]; readonly end: number }
-  >();
+  readonly #aliases = new Map<Scope | undefined, { readonly items: readonly SelectItem[]; readonly end: number }>();
   readonly #columns = new Map<TableReference, readonly ResolvedColumn[]>();
   readonly #arrays = new Map<TableReference, Reference>();
 
@@ -61,7 +68,7 @@ class ReferenceFinder {
     if (this.#resolver.columns.isIncomplete) return;
     for (const items of [...tree.queries.keys()].flatMap(({ selects }) => selects)) {
       const last = items.findLast(({ value }) => value !== undefined)?.value;
-      if (last) this.#aliases.set(this.#scopeAt(last.start), { names: items.map(({ alias }) => alias), end: last.end });
+      if (last) this.#aliases.set(this.#scopeAt(last.start), { items, end: last.end });
     }
     for (const at of source.tokens.keys()) if (TABLE_FUNCTIONS.includes(source.calledAt(at) ?? '')) this.#addArray(at);
     this.#visit(tree.root, tree.root, false);
@@ -100,7 +107,23 @@ class ReferenceFinder {
     const isAfterGrouping = node.type === 'sort' || this.#source.has(first - 1, 'having');
     const inner = node.type === 'query' ? node : query;
     const prefers = node.type !== 'query' && !isAggregate(node) && (prefersAlias || isAfterGrouping);
-    for (const child of node.children) this.#visit(child, inner, prefers);
+    for (const child of node.children) {
+      if (node.type !== 'query' || !this.#addGroupedAlias(child)) this.#visit(child, inner, prefers);
+    }
+  }
+
+  /** In `created_at::date as date … group by date`, SQLite would group by the topic's column and merge the days. */
+  #addGroupedAlias(term: SqlNode): boolean {
+    const own = this.#aliases.get(this.#scopeAt(term.start));
+    if (term.type !== 'column' || term.table !== undefined || own === undefined || term.start < own.end) return false;
+    const index = own.items.findIndex(({ alias, value }) => alias === term.name || value === undefined);
+    const value = own.items[index]?.value;
+    const isWindowTerm =
+      this.#source.tokens[this.#indexes.get(term.start) ?? 0]?.depth !== this.#scopeAt(term.start)?.depth;
+    if (value === undefined || isWindowTerm || callsIn(value).some(isAggregate)) return false;
+    const first = this.#indexes.get(term.start) ?? 0;
+    this.found.push({ first, last: first, readings: [], isOptional: true, position: index + 1 });
+    return true;
   }
 
   #columnOf(table: TableReference, name: string): ResolvedColumn | undefined {
@@ -124,7 +147,8 @@ class ReferenceFinder {
     const innermost = this.#scopeAt(start);
     for (let scope = innermost; scope !== undefined && !isOptional; scope = scope.outer) {
       const own = this.#aliases.get(scope);
-      const isAlias = name !== undefined && own !== undefined && start >= own.end && own.names.includes(name);
+      const isAlias =
+        name !== undefined && own !== undefined && start >= own.end && own.items.some(({ alias }) => alias === name);
       const found = this.#inScope(scope, parts, scope !== innermost);
       if (found !== 'column' && !(isAlias && prefersAlias)) readings.push(found);
       isOptional = isAlias || found === 'column';

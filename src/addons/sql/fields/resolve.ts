@@ -4,8 +4,9 @@
  */
 import { getOrCreate } from '../../../base/maps.ts';
 import { nearestWord } from '../../../base/nearest.ts';
-import { CURRENT_TIMES } from '../dialect/habits.ts';
+import { CURRENT_TIMES, timeConversion } from '../dialect/habits.ts';
 import { applyEdits, type Edit, quotedText, type Source } from '../dialect/source.ts';
+import { TIME_HINT } from '../dialect/time-arithmetic.ts';
 import { sqlError } from '../sql-error.ts';
 import { COLUMNS } from '../syntax-tree.ts';
 import { is } from '../tokens.ts';
@@ -23,11 +24,9 @@ const NUMERIC = [
   ...PERCENTILES,
   ...'sum total avg abs round floor ceil stddev_samp stddev_pop var_samp var_pop'.split(' '),
 ];
-/** SQLite's own time functions return null for milliseconds since 1970. */
-const SQLITE_TIMES = ['date', 'time', 'datetime', 'julianday', 'unixepoch', 'strftime'];
 
 const NOT_NUMERIC: Readonly<Partial<Record<FieldKind, readonly [what: string, hint: string]>>> = {
-  time: ['times', "use date_diff('minute', a, b), or date_add(a, '1 day')"],
+  time: ['times', TIME_HINT],
   array: ['arrays', 'use length() for their size, or unnest() for one row per element'],
   object: ['objects', 'name one of their fields, as in customer.id'],
   text: ['text', 'join text with ||, and count it with count()'],
@@ -61,6 +60,7 @@ function follow(root: SeenFields, steps: readonly string[]): { steps: string[]; 
 }
 
 class FieldResolver {
+  readonly timePaths = new Set<string>();
   readonly #source: Source;
   readonly #topics: ReadonlyMap<string, SeenFields>;
   readonly #fields = new Map<Reference, Field | undefined>();
@@ -71,6 +71,8 @@ class FieldResolver {
   }
 
   edits(reference: Reference): Edit[] {
+    if (reference.position !== undefined)
+      return [this.#source.replace(reference.first, reference.last, String(reference.position))];
     const field = this.#fieldOf(reference);
     if (field === undefined) return [];
     const { first, last } = reference;
@@ -89,11 +91,13 @@ class FieldResolver {
   }
 
   #read(reading: Reading): Field[] {
-    // A quoted name may be a whole path, as the columns of an exported file are.
-    const paths = [reading.steps, reading.steps.flatMap((step) => step.split('.'))];
+    // The columns of an exported file are named by their paths, and keep those names when it is imported.
+    const paths = [reading.steps, reading.steps.flatMap((step) => step.split('.')), [reading.steps.join('.')]];
     const [found] = paths.flatMap((steps) => this.#rootsOf(reading).flatMap((root) => follow(root, steps) ?? []));
     if (found === undefined) return [];
     const { column } = reading;
+    const { kinds } = found.tree;
+    if (kinds.has('time') && !kinds.has('number')) this.timePaths.add(pathText(found.steps));
     return [
       {
         sql: found.steps.length === 0 ? column : `JSON(${column}, ${quotedText(pathText(found.steps))})`,
@@ -137,9 +141,9 @@ class FieldResolver {
     const source = this.#source;
     const [before, after] = [source.tokens[first - 1], source.tokens[last + 1]];
     const isArgument = is(after, ')', ',', 'as');
-    const isTimeOfFormat = source.calledAt(first - 4) === 'strftime' && is(before, ',');
-    const called = (isArgument && source.calledAt(isTimeOfFormat ? first - 4 : first - 2)) || '';
-    if (SQLITE_TIMES.includes(called) && kinds.has('number')) return `kts_time(${sql})`;
+    const called = (isArgument && source.calledAt(is(before, 'distinct') ? first - 3 : first - 2)) || '';
+    const conversion = kinds.has('number') ? timeConversion(source, first, last) : undefined;
+    if (conversion !== undefined) return `${conversion}(${sql})`;
     const isNumericCast = called === 'cast' && !/char|clob|text|blob/.test(source.tokens[last + 2]?.text ?? '');
     const isArithmetic = [before, after].some((token) => is(token, '+', '-', '*', '/', '%'));
     if (!isArithmetic && !isNumericCast && !NUMERIC.includes(called)) return sql;
@@ -155,7 +159,8 @@ class FieldResolver {
 function dialectEdits(source: Source): Edit[] {
   return source.tokens.flatMap((token, at): Edit[] => {
     // JSON does not tell 20 from 20.0, so SQLite would truncate the quotients of some prices.
-    if (is(token, '/')) return [source.replace(at, at, '* 1.0 /')];
+    const isOfInteger = is(source.tokens[at - 1], 'timespan', 'offset', 'partition');
+    if (is(token, '/') && !isOfInteger) return [source.replace(at, at, '* 1.0 /')];
     if (source.calledAt(at) === 'unnest') return [source.replace(at, at, 'json_each')];
     const now = token.kind === 'word' && !source.has(at - 1, '.') ? CURRENT_TIMES.get(token.text) : undefined;
     return now === undefined ? [] : [source.replace(at, at, now)];
@@ -167,10 +172,11 @@ export function resolveFields(
   source: Source,
   references: readonly Reference[],
   topics: ReadonlyMap<string, SeenFields>,
-): string {
+): { readonly sql: string; readonly timePaths: ReadonlySet<string> } {
   const resolver = new FieldResolver(source, topics);
-  return applyEdits(source.sql, [
+  const sql = applyEdits(source.sql, [
     ...references.flatMap((reference) => resolver.edits(reference)),
     ...dialectEdits(source),
   ]);
+  return { sql, timePaths: resolver.timePaths };
 }

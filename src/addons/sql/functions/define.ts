@@ -1,11 +1,16 @@
 /** Gives a database the everyday functions of other SQL dialects. */
+
 import { JsonDocument, valuesAt } from '../../../admin/records/json-path.ts';
 import { valuesRelate } from '../../../admin/records/values/compare.ts';
+import { digitsOf, exactNumber, numberOf } from '../../../admin/records/values/number.ts';
+import { excerpt } from '../../../base/excerpt.ts';
 import type { TemporaryDatabase } from '../../../runtime/sqlite/temporary-database.ts';
 import type { SqlFunction, SqlValue } from '../../../runtime/sqlite/values.ts';
-import { fromSql } from '../json-functions.ts';
+import { fromSql, toSql } from '../json-functions.ts';
 import { AGGREGATES } from './aggregates.ts';
 import { timeFunctions } from './times.ts';
+
+const MAX_SCALE = 1_000;
 
 /** Converts a value to text as SQLite does. */
 function textOf(value: SqlValue): string {
@@ -13,7 +18,24 @@ function textOf(value: SqlValue): string {
   return typeof value === 'number' && /^-?\d+$/.test(String(value)) ? `${value}.0` : String(value);
 }
 
-const TEXT_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
+/** Rounds half away from zero. SQLite's round() would lose the digits that a double cannot hold. */
+function toDecimal(value: SqlValue, scale: number): SqlValue {
+  const number = numberOf(String(value));
+  if (number === undefined) throw new Error(`'${excerpt(textOf(value), 40)}' is not a number`);
+  const { isNegative, digits, exponent } = digitsOf(number);
+  const kept = exponent + scale;
+  if (kept >= digits.length) return typeof number === 'number' ? number : toSql(number);
+  const units = kept < 0 ? 0n : BigInt(digits.slice(0, kept) || 0) + BigInt((digits[kept] as string) >= '5');
+  const text = String(units).padStart(scale + 1, '0');
+  const point = text.length - scale;
+  const rounded = exactNumber(
+    `${isNegative && units > 0n ? '-' : ''}${text.slice(0, point)}.${text.slice(point) || 0}`,
+  );
+  return typeof rounded === 'number' ? rounded : toSql(rounded);
+}
+
+const VALUE_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
+  to_decimal: (value, scale) => toDecimal(value, Math.min(MAX_SCALE, Math.max(0, Math.floor(Number(scale)) || 0))),
   // SQLite's own change only the letters of ASCII.
   upper: (text) => textOf(text).toUpperCase(),
   lower: (text) => textOf(text).toLowerCase(),
@@ -38,7 +60,7 @@ const TEXT_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
 export function defineEverydayFunctions(database: TemporaryDatabase, sql: string, nowMs: number): void {
   // Each definition costs time at the start of every query.
   const words = new Set(sql.toLowerCase().match(/\w+/g));
-  for (const [name, run] of Object.entries({ ...TEXT_FUNCTIONS, ...timeFunctions(nowMs) })) {
+  for (const [name, run] of Object.entries({ ...VALUE_FUNCTIONS, ...timeFunctions(nowMs) })) {
     if (words.has(name))
       database.defineFunction(name, (...values) => (values.includes(null) ? null : run(...values)), run.length);
   }

@@ -139,7 +139,13 @@ function datePart(name: SqlValue, time: SqlValue): SqlValue {
   return BigInt(part(wallOf(instant(time))));
 }
 
-const formatterOf = cached((pattern) => dateFormatter(pattern, { isLocal: true }));
+const formatterOf = cached((pattern) => {
+  // In Java's patterns, DD is the day of the year.
+  if (/%[a-z]|(?<!D)DD(?!D)|HH24/i.test(pattern.replaceAll('dd', ''))) {
+    throw new Error(`date_format takes Java's patterns, such as 'yyyy-MM-dd HH:mm', not '${excerpt(pattern, 40)}'`);
+  }
+  return dateFormatter(pattern, { isLocal: true });
+});
 
 /** The functions whose results are times. */
 export const TIME_RESULTS: readonly string[] =
@@ -166,7 +172,8 @@ export function timeFunctions(nowMs: number): Record<string, SqlFunction> {
       return BigInt(wholeUnits(unit, bucketStart(instant(from), unit), bucketStart(instant(to), unit)));
     },
     timestampdiff: (name, from, to) => BigInt(wholeUnits(unitOf(name), instant(from), instant(to))),
-    // For SQLite's own time functions, which take any other number for a Julian day or, on request, for seconds.
-    kts_time: (time) => (looksLikeEpochMillis(Number(time)) ? timeText(instant(time)) : time),
+    // For SQLite's own time functions, which take a number for a Julian day.
+    kts_time: (time) =>
+      [looksLikeEpochMillis, looksLikeEpochSeconds].some((test) => test(Number(time))) ? timeText(instant(time)) : time,
   };
 }

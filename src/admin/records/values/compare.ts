@@ -2,8 +2,10 @@
  * The comparison of values that filters and SQL share. docs/reference/records/queries.md states its rules. A value is
  * what `JsonDocument` returns, and an operand is the other side of the comparison, prepared once for all records.
  */
+
 import { mayBeJsonString, stringContent } from '../../../base/json-escapes.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { looksLikeEpochSeconds } from '../time.ts';
 import { compareMoments, type Moment, momentOf, momentsOf, type TimeContext, writtenMoment } from './moment.ts';
 import { compareNumbers, type ExactNumber, nearestDouble, numberKey, numberOf } from './number.ts';
 
@@ -46,7 +48,8 @@ function compareText(a: string, b: string): number {
 }
 
 function compareAsTimes(value: unknown, moments: readonly Moment[]): number | undefined {
-  const moment = moments.length === 0 ? undefined : momentOf(value);
+  const isSeconds = typeof value === 'number' && looksLikeEpochSeconds(value);
+  const moment = moments.length === 0 ? undefined : momentOf(isSeconds ? value * 1000 : value);
   const other = moment && moments.find(({ kind }) => kind === moment.kind);
   return moment && other && compareMoments(moment, other);
 }

@@ -11,6 +11,9 @@ it.each([
   ["'2026-03-01 10:00'::timestamp::time", '10:00:00'],
   ["cast('abc' as string)", 'abc'],
   ['1.26::decimal(9, 1)', 1.3],
+  ['(-0.005)::numeric(9, 2)', -0.01],
+  ["'12345678901234567.895'::decimal(38, 2)", '12345678901234567.90'],
+  ['(select date(timespan) from (select 1772445600000 as timespan))', '2026-03-02'],
   ["date_trunc('week', '2026-03-29T12:00:00Z')", '2026-03-23T00:00:00+01:00'],
   ["date_trunc('quarter', 1780000000000)", '2026-04-01T00:00:00+02:00'],
   ["date_trunc('hour', '2026-10-25T01:30:00Z')", '2026-10-25T02:00:00+01:00'],
@@ -76,5 +79,7 @@ it.each([
 it.each([
   ["date_trunc('day', 'soon')", "'soon' is not a time"],
   ["date_trunc('fortnight', now())", 'is not a unit'],
+  ["date_format(now(), '%Y-%m')", "Java's patterns"],
+  ["date_format(now(), 'YYYY-MM-DD')", "Java's patterns"],
   ["time_bucket('0 days', now())", 'positive'],
 ])('rejects %s', (expression, message) => expect(() => query(`select ${expression}`, [])).toThrow(message));

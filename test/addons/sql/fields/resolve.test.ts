@@ -7,7 +7,7 @@ import { query } from '../support.ts';
 const ORDERS = [
   '{"id":9007199254740993,"status":"paid","total":20,"gift":true,"at":"2026-03-01T09:00:00Z","key":"k","customer":{"firstName":"Zoë"},"items":[{"sku":"tea","qty":1},{"sku":"mug","qty":4}],"tags":["a"],"unit price":2}',
   '{"id":2,"status":"open","total":"5.5","gift":false,"at":"2026-03-02T09:00:00Z","items":[{"sku":"tea","qty":2}],"tags":["a","b"]}',
-  '{"id":3,"status":"paid","total":1.5,"gift":true,"at":"2026-03-02T10:00:00Z","items":[],"sentMs":1772445600000}',
+  '{"id":3,"status":"paid","total":1.5,"gift":true,"at":"2026-03-02T10:00:00Z","items":[],"sentMs":1772445600000,"s":1772445600,"a.b":7}',
 ].map((value, i) => ({ key: `k${i}`, value }));
 const cells = (sql: string) => query(sql, ORDERS).rows.flat();
 
@@ -22,6 +22,15 @@ it.each([
   ['select items[1].sku, length(items) from t where total = 20', ['tea', 2]],
   ["select key from t where items[*].sku = 'mug'", ['k0']],
   ['select total / 8 from t where total = 20', [2.5]],
+  ['select offset / 2 from t where total > 0 order by 1', [0, 0, 1]],
+  ['select count(*) from (select substr(at, 1, 10) as date from t group by date)', [2]],
+  ['select status as key, count(*) from t group by key order by 1', ['open', 1, 'paid', 2]],
+  [
+    "select date(s), s > '2026-01-01', date(sentMs, 'unixepoch') from t where s > now() - interval '1 day'",
+    ['2026-03-02', 1, '2026-03-02'],
+  ],
+  ['select a.b from t where total = 1.5', [7]],
+  ['select id::decimal(38, 2) from t where total = 20', ['9007199254740993']],
   ['select sum(gift), median(total) from t', [2, 5.5]],
   ['select date(sentMs) from t where sentMs is not null', ['2026-03-02']],
   ['select item.sku, sum(qty) from t, unnest(items) as item group by 1 order by 1', ['mug', 4, 'tea', 3]],
@@ -59,6 +68,10 @@ it.each([
   ['select 1 from t where status = "paid"', 'there is no column', 'single quotes'],
   ['select status from t a join t b', "more than one table has the column 'status'", 'TABLE.status'],
   ['select at - at from t', "'at' holds times", 'date_diff'],
+  ['select max(at) - min(at) from t', 'arithmetic', 'date_diff'],
+  ['select 1 from t where at > current_date - 7', 'arithmetic', 'date_add'],
+  ["select date '2026-01-01' + 30", 'arithmetic', 'date_add'],
+  ['select sum(distinct status) from t', "'status' holds text", 'count()'],
   ['select sum(status) from t', "'status' holds text", 'count()'],
   ['select items[0].sku from t', 'is [1]', 'items[1]'],
   ['select sum(items[*].qty) from t', 'each element', 'unnest(items)'],
