@@ -69,6 +69,11 @@ describe('importing CSV', () => {
     expect(run.stderr).toContain(`the column 'n' is text, because line 9002 has "n/a"`);
   });
 
+  it('removes the space after a comma if the header has it too', async () => {
+    const { records } = await imported('in.csv', 'id, zip, note\n1, 01234,"a, b"\n', '--key-column', 'zip');
+    expect(records).toMatchObject([{ key: '01234', value: '{"id":1,"zip":"01234","note":"a, b"}' }]);
+  });
+
   it('names a first cell that makes a column of numbers text', async () => {
     const { stderr } = await imported('in.csv', 'name,price\nx,EUR\ny,1.50\n');
     expect(stderr.match(/the column.*/g)).toEqual([`the column 'price' is text, because line 2 has "EUR"`]);

@@ -78,6 +78,7 @@ import { ELECTION_MS, FAILOVER_MS } from '../../src/admin/completeness/offset-lo
 import { MAX_ORIGINAL_TOPICS } from '../../src/admin/records/copy/replay-preview.ts';
 import { MAX_IMPORT_LINE_BYTES } from '../../src/admin/records/export-format.ts';
 import { MAX_DEPTH as MAX_FILTER_DEPTH, MAX_FILTER_LENGTH } from '../../src/admin/records/filter/parse.ts';
+import { MAX_ROW_LENGTH } from '../../src/admin/records/import/csv-rows.ts';
 import { MAX_REPORTED_LINES } from '../../src/admin/records/import/importer.ts';
 import { MAX_IMPORT_DEPTH } from '../../src/admin/records/import/record-lines.ts';
 import { MAX_HELD_BYTES as NEWEST_RECORDS_MAX_HELD_BYTES } from '../../src/admin/records/newest-records.ts';
@@ -170,6 +171,7 @@ This page is generated from the constants in \`src\` by \`npx vitest run test/ti
 | Limit | Value | When it is exceeded |
 |---|---|---|
 | Line read by \`import\` | ${size(MAX_IMPORT_LINE_BYTES)} | The line is reported by number and skipped. In Base64, the limit is enough for a record of almost 96 MiB. |
+| A CSV row read by \`import\` | ${size(MAX_ROW_LENGTH)} | Nothing of the file is stored. |
 | Nesting of a line read by \`import\` | ${count(MAX_IMPORT_DEPTH)} levels | The line is reported by number and skipped. |
 | Invalid lines that \`import\` reports individually | ${count(MAX_REPORTED_LINES)} | Further ones are only counted. The same applies to rejected records. |
 | Record sent by \`console-producer\` (\`max.request.size\`) | ${size(DEFAULT_PRODUCER_SETTINGS.maxRequestBytes)} | The record is counted as not delivered, and the following lines are sent. |

@@ -52,7 +52,10 @@ export async function findDialect(
   const reader = new ChunkReader(chunks);
   const head = (await reader.peek(HEAD_BYTES)).toString('latin1', 0, HEAD_BYTES);
   const newline = /\r\n/.test(head) || countOf(head, '\n') >= countOf(head, '\r') ? '\n' : '\r';
-  const scores = DELIMITERS.map((one) => scoreOf(head, one, newline));
+  // A space belongs to the delimiter only if it precedes a quote, which the parser would otherwise take as text.
+  const scores = DELIMITERS.map((one) =>
+    one.length > 1 && !head.includes(`${one}"`) ? 0 : scoreOf(head, one, newline),
+  );
   const best = Math.max(...scores);
   // Excel reads the delimiter from a first line such as `sep=;`.
   const found = /^"?sep=(.)"?[\r\n]/i.exec(head)?.[1] ?? (best === 0 ? ',' : DELIMITERS[scores.indexOf(best)]);

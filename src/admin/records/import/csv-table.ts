@@ -176,9 +176,12 @@ export class CsvTable {
       return [{ path: field?.path ?? [name], index, encode: encode ?? textJson }];
     });
     const encode = objectEncoder(members, 0);
+    // A header such as `id, name` shows that a space after the delimiter is not part of a cell.
+    const isSpaced = this.#width > 1 && this.#header.slice(1, this.#width).every((name) => name.startsWith(' '));
     return (row) => {
       const problem = this.#problemOf(row);
       if (problem !== undefined) throw new InvalidLineError(problem);
+      if (isSpaced) for (const [i, cell] of row.cells.entries()) row.cells[i] = cell.replace(/^ /, '');
       return encode(row.cells);
     };
   }
