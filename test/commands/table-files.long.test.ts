@@ -62,6 +62,24 @@ describe('importing CSV', () => {
     });
   });
 
+  it('does not skip the rows of a single column as a title', async () => {
+    const comments = await imported('in.csv', 'comment\ngood\nok; thanks\nbad\n');
+    expect(comments.values).toEqual(['{"comment":"good"}', '{"comment":"ok; thanks"}', '{"comment":"bad"}']);
+    const amounts = await imported('in.csv', 'amount\n1,5\n2,25\n', '--delimiter', ';');
+    expect(amounts.values).toEqual(['{"amount":1.5}', '{"amount":2.25}']);
+    expect(await imported('in.csv', 'amount\n1,5\n2,25\n')).toMatchObject({
+      stderr: expect.stringContaining('line 2'),
+      values: [],
+    });
+  });
+
+  it.each([
+    ['[{"timestamp":"2026-01-01T00:00:00Z","value":21.5}]', '{"timestamp":"2026-01-01T00:00:00Z","value":21.5}'],
+    ['{\n"items": [\n{"a":1}\n]\n}', '{"items":[{"a":1}]}'],
+  ])('keeps all fields of the JSON document %j', async (content, value) => {
+    expect((await imported('in.json', content)).values.map((one) => JSON.parse(one))).toEqual([JSON.parse(value)]);
+  });
+
   it('keeps a whole column as text if a late cell of a pipe needs that', async () => {
     const stdin = `zip,id,n\n${'12345,1,1\n'.repeat(9_000)}01234,12345678901234567890,n/a\n`;
     const run = await kts(['import', '--topic', 'late', '--dry-run'], { stdin });

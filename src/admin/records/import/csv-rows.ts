@@ -39,6 +39,8 @@ function countOf(text: string, character: string, end = text.length): number {
 /** Counts the rows that are as wide as the first that the delimiter splits, or as the one after a title. */
 function scoreOf(head: string, delimiter: string, newline: CsvDialect['newline']): number {
   const widths = parse(head, { delimiter, newline }, false).data.map(({ length }) => length);
+  // A single column may have the character in a few of its cells.
+  if (widths.filter((width) => width > 1).length < Math.min(2, widths.length - 1)) return 0;
   const scores = widths
     .slice(0, 5)
     .map((width) => (width < 2 ? 0 : widths.filter((one) => one === width).length + width / 1e4));

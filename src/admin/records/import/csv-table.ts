@@ -30,6 +30,10 @@ function headerIndex(rows: readonly CsvRow[]): number {
     return !isComment && cells.filter((cell) => !isBlank(cell)).length > 1;
   };
   const index = rows.findIndex(isHeader);
+  // In a file of one column, such as amounts with a decimal comma, a wider row is not a header.
+  const cells = rows[index]?.cells ?? [];
+  if (cells.every((cell) => /^[\d\s-]+$/.test(cell)) || !rows.slice(index + 1).some((row) => row.cells.length > 1))
+    return 0;
   // The header of an index and one column, as pandas writes it, also fills one cell.
   const before = rows[index - 1]?.cells;
   return Math.max(0, before?.length === 2 && before[0] === '' ? index - 1 : index);

@@ -45,6 +45,7 @@ function layoutOf(head: string, name: string, format: InputFormat | undefined): 
   const lines = head.trimStart().split(/[\r\n]+/, LEADING_LINES);
   const [first = ''] = lines;
   if (/^\s*\[\s*(?:[{\]]|$)/.test(head)) return 'json';
+  if (first.trimEnd() === '{' && lines.length > 1 && !hasRecord(lines)) return 'json';
   if (first.startsWith('{')) {
     const isLine = (line: string) => line.startsWith('{') && line.trimEnd().endsWith('}');
     return lines.length === 1 || lines.some(isLine) || hasRecord(lines) ? 'json-lines' : 'json';

@@ -113,6 +113,9 @@ export async function* readInput(source: Source, options: InputOptions): AsyncGe
   let decided: boolean | undefined = isAvro || undefined;
   for await (const lines of read(chunks)) {
     if (lines.length === 0) continue;
+    // Measurements often have only a timestamp and a value, so in an array that is not enough for a record.
+    if (layout === 'json' && options.format === undefined && !/"(?:key|offset)"\s*:/.test(lines[0]?.text ?? ''))
+      decided ??= true;
     decided ??= arePlain(lines, name, options);
     if (decided) requireTopic(name, options);
     const parse = decided ? readValue : parseRecordLine;
