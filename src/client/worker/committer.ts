@@ -170,7 +170,7 @@ export class Committer {
   #nextProgress(): Progress[] {
     const { scheduler, transactions } = this.#options;
     const { assigned } = scheduler;
-    const maxBytes = transactions && transactions.maxBytes / assigned.filter(this.#hasFinishedJobs).length;
+    const maxBytes = transactions && transactions.size.maxBytes / assigned.filter(this.#hasFinishedJobs).length;
     const half = new Set(this.#suspects.slice(0, Math.ceil(this.#suspects.length / 2)));
     const isLeftOut = ({ finishedBy }: Job): boolean =>
       half.size > 0 && finishedBy?.output !== undefined && !half.has(finishedBy);

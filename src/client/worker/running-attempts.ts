@@ -4,6 +4,7 @@
  * Invariant: each attempt ends once. An attempt whose signal has aborted fails even if its handler returns normally,
  * because the handler may have returned early.
  */
+import { captureContext } from '../../runtime/process/async-context.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
 import type { Attempt } from './attempt.ts';
 import { HandlerTimeoutError, handlerErrorOf } from './errors.ts';
@@ -18,6 +19,8 @@ export class RunningAttempts {
   readonly #runtime: Runtime;
   readonly #settings: WorkerSettings;
   readonly #ended: Ended;
+  /** The next handler starts when the previous one ends, and would inherit its async context. */
+  readonly #inWorkerContext = captureContext();
   #timer: TimerHandle | undefined;
 
   constructor(runtime: Runtime, settings: WorkerSettings, ended: Ended) {
@@ -36,7 +39,7 @@ export class RunningAttempts {
     if (this.#timer === undefined) this.#checkIn(this.#settings.handlerTimeoutMs);
     let result: Promise<unknown>;
     try {
-      result = Promise.resolve(handle(attempt));
+      result = Promise.resolve(this.#inWorkerContext(handle, attempt));
     } catch (error) {
       result = Promise.reject(error);
     }

@@ -5,6 +5,7 @@
  * its producer as if another instance had taken over. Only such a slow transaction leads to a new producer. Otherwise two
  * instances with the same id would fence each other for ever.
  */
+
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Deadline } from '../../runtime/scheduling/deadline.ts';
@@ -21,6 +22,7 @@ import { TransactionError } from '../producer/transaction/transaction-error.ts';
 import { sizeOf } from './job.ts';
 import type { Obstacles } from './obstacles.ts';
 import { checkTargets } from './output.ts';
+import { TransactionSize } from './transaction-size.ts';
 
 /** Besides retriable errors and rebalances, these abort a transaction that can succeed when it is repeated. */
 const TEMPORARY_ABORTS: ReadonlySet<number> = new Set([
@@ -35,11 +37,8 @@ const TEMPORARY_ABORTS: ReadonlySet<number> = new Set([
   ErrorCode.GROUP_ID_NOT_FOUND,
 ]);
 
-const FIRST_TRANSACTION_BYTES = 256 * 1024;
-
 export class Transactions {
-  /** The most output for the next transaction. It adapts, so that a quota or a slow network does not cause timeouts. */
-  maxBytes = FIRST_TRANSACTION_BYTES;
+  readonly size = new TransactionSize();
   readonly #consumer: Consumer;
   readonly #obstacles: Obstacles;
   #producer: Producer;
@@ -88,9 +87,7 @@ export class Transactions {
 
   #adapt(output: readonly ProducerRecord[], timeout: Deadline): void {
     const bytes = output.reduce((sum, record) => sum + sizeOf(record), 0);
-    const usedShare = 1 - timeout.leftMs / this.#producer.settings.transactionTimeoutMs;
-    if (usedShare > 1 / 4) this.maxBytes = Math.max(1, Math.min(this.maxBytes, bytes) / 2);
-    else if (usedShare < 1 / 8) this.maxBytes = Math.max(this.maxBytes, 2 * bytes);
+    this.size.observe(bytes, 1 - timeout.leftMs / this.#producer.settings.transactionTimeoutMs);
   }
 
   async #write(offsets: readonly OffsetToCommit[], output: readonly ProducerRecord[]): Promise<void> {

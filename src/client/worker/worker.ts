@@ -154,7 +154,8 @@ export class Worker implements AsyncDisposable {
     const { attempts, counts } = this.#processor;
     const [hung] = attempts.hung;
     const fatal = [this.#failure?.message, hung && `the handler for ${positionText(hung.job.record)} is hung`];
-    const own = [this.#breaker?.problem, this.#obstacles.first ?? this.#committer.problem];
+    const tiny = this.#transactions?.size.isTiny && 'transactions are slow, and so hold only a few records each';
+    const own = [this.#breaker?.problem, this.#obstacles.first ?? this.#committer.problem ?? tiny];
     const waitingFor = this.#isStopping ? [] : [...own, ...consumerProblems(this.consumer)];
     const temporary = [state !== 'running' && state !== 'failed' && `the worker is ${state}`, ...waitingFor];
     const load = { running: attempts.count, buffered: this.#scheduler.bufferedRecords };

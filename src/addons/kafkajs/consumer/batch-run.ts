@@ -2,6 +2,7 @@
  * Passes batches to the handlers as kafkajs does. The client is polled even while all handlers are busy, so that a
  * rebalance is noticed. A partition is given up only after its handler has returned and its offsets are committed.
  */
+
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { Consumer } from '../../../client/consumer/consumer.ts';
 import type { OffsetToCommit } from '../../../client/consumer/record.ts';
@@ -10,6 +11,7 @@ import type { TopicPartition } from '../../../client/offsets.ts';
 import { waitAtMost } from '../../../client/wait-at-most.ts';
 import { consumerProblems, type Health, healthOf } from '../../../client/worker/health.ts';
 import { nodeTimers } from '../../../runtime/node/node-timers.ts';
+import { captureContext } from '../../../runtime/process/async-context.ts';
 import { BatchScheduler } from './batch-scheduler.ts';
 import { Committer } from './committer.ts';
 import type { RunContext, RunMode } from './run-mode.ts';
@@ -43,6 +45,7 @@ export class BatchRun implements RunMode {
       retry: connection.retry,
       tracing: () => connection.tracing?.consumer(settings.groupId),
       convert: (error) => connection.convert(error),
+      inRunContext: captureContext(),
       onIdle: this.#idle.set,
     });
   }
@@ -66,6 +69,7 @@ export class BatchRun implements RunMode {
     this.resubscribe();
     // Polling continues while `stop` waits for the handlers, because their commits may need a rebalance to complete.
     while (!client.isClosed) {
+      if (this.#committer.hasNewStarts) this.#commitSeeks();
       if (isRunning() && this.#mustHandOver) await this.#handOver(client);
       else if (isRunning() && this.#scheduler.hasCapacity) {
         const chunk = await client.nextBatches(POLL_MS);
@@ -86,6 +90,7 @@ export class BatchRun implements RunMode {
     client.subscribe(this.#context.subscriptions.topics, {
       onAssigned: (added) => {
         this.#context.onAssigned(client, added);
+        this.#committer.awaitStarts(added);
         // Commits the seeks that were waiting for this assignment. The client accepts commits once this callback returns.
         nodeTimers.soon(this.#commitSeeks);
       },

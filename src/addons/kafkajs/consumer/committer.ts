@@ -1,12 +1,14 @@
 /** Commits a running consumer's offsets: after each batch, by interval or threshold, and on request. */
+
 import type { Consumer } from '../../../client/consumer/consumer.ts';
 import type { OffsetToCommit } from '../../../client/consumer/record.ts';
+import type { TopicPartition } from '../../../client/offsets.ts';
 import { isRetriable } from '../../../client/unreachable-error.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import { nodeClock } from '../../../runtime/node/node-time.ts';
 import type { ConsumerRunConfig } from '../types/consumer.ts';
-import type { Partitions } from './partitions.ts';
+import type { OwnedPartition, Partitions } from './partitions.ts';
 
 /** The errors of a commit that a rebalance has overtaken. */
 const REBALANCED: ReadonlySet<number> = new Set([
@@ -30,6 +32,9 @@ export class Committer {
   readonly #config: ConsumerRunConfig;
   readonly #onCommitted: (offsets: readonly OffsetToCommit[]) => void;
   #committedAtMs = nodeClock.monotonicMs();
+  /** The partitions whose starting point is not committed yet. */
+  readonly #unstarted = new Set<OwnedPartition>();
+  #isCommittingStarts = false;
   #automatic: Promise<void> = Promise.resolve();
 
   constructor(
@@ -62,6 +67,35 @@ export class Committer {
     this.#onCommitted(offsets);
   }
 
+  /** Without a committed offset, the next owner would start at a later end of the log, and skip the records before it. */
+  awaitStarts(added: readonly TopicPartition[]): void {
+    for (const owned of this.isAutomatic ? added.flatMap((one) => this.#partitions.find(one) ?? []) : []) {
+      if (this.client?.settings.offsetResetOf?.(owned.topic) === 'latest') this.#unstarted.add(owned);
+    }
+  }
+
+  get hasNewStarts(): boolean {
+    return this.#unstarted.size > 0 && !this.#isCommittingStarts && this.#starts().length > 0;
+  }
+
+  #starts(): OffsetToCommit[] {
+    return [...this.#unstarted].flatMap((owned) => {
+      const { topic, partition, resolved } = owned;
+      const state = this.#partitions.find(owned) === owned ? this.client?.stateOf(owned) : undefined;
+      const isNeeded = state !== undefined && state.committedOffset === undefined && resolved === undefined;
+      if (!isNeeded) this.#unstarted.delete(owned);
+      return isNeeded && state.consumed !== undefined ? { topic, partition, offset: state.consumed.offset } : [];
+    });
+  }
+
+  /** Programs take COMMIT_OFFSETS for processed messages, so the starting points cause no event. */
+  async #commitWithStarts(): Promise<void> {
+    await this.commit();
+    const starts = this.#starts();
+    this.#isCommittingStarts = starts.length > 0;
+    if (starts.length > 0) await this.client?.commit(starts).finally(() => (this.#isCommittingStarts = false));
+  }
+
   /**
    * Commits the resolved offsets if `autoCommit` is on. Calls run in sequence, so that concurrent handlers share
    * requests. Temporary failures are ignored, because the next commit covers the same offsets.
@@ -69,7 +103,7 @@ export class Committer {
   auto(): Promise<void> {
     if (!this.isAutomatic) return Promise.resolve();
     const commit = () =>
-      this.commit().catch((error: unknown) => {
+      this.#commitWithStarts().catch((error: unknown) => {
         if (!isRebalanceError(error) && !isRetriable(error)) throw error;
       });
     this.#automatic = this.#automatic.then(commit, commit);

@@ -5,6 +5,7 @@ import type { ConsumerTracing } from '../../../client/tracing/consumer-tracing.t
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { nodeClock } from '../../../runtime/node/node-time.ts';
 import { nodeTimers } from '../../../runtime/node/node-timers.ts';
+import type { InContext } from '../../../runtime/process/async-context.ts';
 import { nextTurn } from '../../../runtime/scheduling/deadline.ts';
 import { protocolError } from '../convert-error.ts';
 import type { Emitter } from '../events.ts';
@@ -28,6 +29,8 @@ export interface DeliveryContext {
   readonly isRunning: () => boolean;
   readonly setPaused: (topic: string, partitions: number[], isPaused: boolean) => void;
   readonly convert: (error: unknown) => Error;
+  /** Keeps a handler from inheriting the async context of the previous one. */
+  readonly inRunContext: InContext;
 }
 
 export class HandlerDelivery {
@@ -116,11 +119,11 @@ export class HandlerDelivery {
   };
 
   async #eachMessage({ topic, partition, messages }: Batch, handler: EachMessageHandler): Promise<void> {
-    const { committer } = this.#context;
+    const { committer, inRunContext } = this.#context;
     for (const message of messages) {
       if (this.#mustStop()) return;
       const offset = Number(message.offset);
-      await handler({ topic, partition, message, heartbeat: this.#heartbeat, pause: this.#pause });
+      await inRunContext(handler, { topic, partition, message, heartbeat: this.#heartbeat, pause: this.#pause });
       this.#resolve(offset);
       if (committer.isDue) await whileCommitting([this.#owned], committer.auto());
       if (this.#isTurnOver()) await nextTurn(nodeTimers);
@@ -128,8 +131,8 @@ export class HandlerDelivery {
   }
 
   async #eachBatch(batch: Batch, handler: EachBatchHandler): Promise<void> {
-    const { config, committer, partitions, isRunning, convert } = this.#context;
-    await handler({
+    const { config, committer, partitions, isRunning, convert, inRunContext } = this.#context;
+    await inRunContext(handler, {
       batch,
       isRunning,
       isStale: () => this.isStale,
