@@ -59,6 +59,8 @@ export interface TopicCoverage {
   readonly mayNeedKeySchema?: true;
   /** The columns with JSON strings, such as `"a"`, whose quotes can change the result. `unquote()` removes them. */
   readonly quotedColumns?: ('key' | 'msg')[];
+  /** The built-in columns, such as `date`, that the query uses although the records have a field of that name. */
+  readonly hiddenFields?: string[];
 }
 
 const FIRST_WINDOW = 1_000;

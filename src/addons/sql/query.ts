@@ -88,9 +88,14 @@ function openTopic(
   return RecordBrowser.open(cluster, { topics: [topic], settings: CONSUMER_SETTINGS, decoder, readsContent, rewrite });
 }
 
-function withQuotedColumns(coverage: TopicCoverage, quotes: QuoteWatch): TopicCoverage {
+function withWarnings(coverage: TopicCoverage, quotes: QuoteWatch, statement: Statement): TopicCoverage {
   const quotedColumns = [...new Set([...quotes.quotedColumnsOf(coverage.topic), ...(coverage.quotedColumns ?? [])])];
-  return quotedColumns.length === 0 ? coverage : { ...coverage, quotedColumns };
+  const hiddenFields = statement.hiddenFields?.get(coverage.topic.toLowerCase()) ?? [];
+  return {
+    ...coverage,
+    ...(quotedColumns.length > 0 && { quotedColumns }),
+    ...(hiddenFields.length > 0 && { hiddenFields }),
+  };
 }
 
 export async function runQuery(cluster: ClusterClient, parsed: Statement, options: QueryOptions): Promise<QueryResult> {
@@ -163,6 +168,6 @@ export async function runQuery(cluster: ClusterClient, parsed: Statement, option
   progress.isEvaluating = true;
   return {
     ...((await send({ kind: 'result' })).result as ResultRows),
-    topics: coverage.map((one) => withQuotedColumns(one, quotes)),
+    topics: coverage.map((one) => withWarnings(one, quotes, statement)),
   };
 }

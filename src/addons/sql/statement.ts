@@ -7,7 +7,7 @@ import { tryOr } from '../../base/try-or.ts';
 import { rewriteHabits } from './dialect/habits.ts';
 import { expandLatest } from './dialect/latest.ts';
 import { withOriginalNames } from './dialect/result-names.ts';
-import { applyEdits, type Edit, Source } from './dialect/source.ts';
+import { applyEdits, type Edit, isName, Source } from './dialect/source.ts';
 import { rejectTimeArithmetic } from './dialect/time-arithmetic.ts';
 import { rejectUnsupported, rejectWildcardValues } from './dialect/unsupported.ts';
 import { findReferences, type Reference } from './fields/references.ts';
@@ -15,6 +15,7 @@ import { resolveFields } from './fields/resolve.ts';
 import type { SeenFields } from './fields/seen-fields.ts';
 import { parseSyntax } from './parser.ts';
 import { sqlError } from './sql-error.ts';
+import { COLUMNS } from './syntax-tree.ts';
 import { ENDS_FROM, is, opensQuery, type Token, tokenize } from './tokens.ts';
 
 export const MAX_SQL_LENGTH = 16_384;
@@ -26,6 +27,8 @@ export interface Statement {
   readonly tokens: readonly Token[];
   /** The topic of each table reference. A topic may occur more than once. */
   readonly tables: readonly string[];
+  /** The built-in columns that the statement uses although a field has the same name, by the topic in lower case. */
+  readonly hiddenFields?: ReadonlyMap<string, string[]>;
   /** Set for `describe TOPIC`. */
   readonly isDescription?: true;
   /** Set if the statement names fields. It is then valid only after `withFields`. */
@@ -120,5 +123,13 @@ export function withFields(statement: Statement, topics: ReadonlyMap<string, See
   if (statement.fields === undefined) return statement;
   const { original, source, references } = statement.fields;
   const { sql, timePaths } = resolveFields(source, references, topics);
-  return finished(original, sql, statement.tables, timePaths);
+  const names = original.tokens.filter(
+    (token, at) =>
+      isName(token) && !original.calledAt(at) && !original.has(at - 1, 'as') && !original.has(at - 2, 'value', '.'),
+  );
+  const used = COLUMNS.filter((column) => names.some(({ text }) => text === column));
+  const hiddenFields = new Map(
+    [...topics].map(([topic, seen]) => [topic, used.filter((name) => seen.child(name)?.[1].kinds.size)]),
+  );
+  return { ...finished(original, sql, statement.tables, timePaths), hiddenFields };
 }

@@ -124,9 +124,11 @@ export default class Sql extends Command<QueryResult> {
   #warn({ topics, isTruncated }: QueryResult, rowCount: number): void {
     const warn = (text: string) => this.report(text);
     for (const coverage of topics) {
-      const { topic, missingPartitions, stoppedBy, quotedColumns = [] } = coverage;
+      const { topic, missingPartitions, stoppedBy, quotedColumns = [], hiddenFields = [] } = coverage;
       if (missingPartitions.length > 0) warn(`${topic} has no partition ${missingPartitions.join(', ')}`);
       if (stoppedBy !== null) warn(incompleteText(coverage));
+      for (const name of hiddenFields)
+        warn(`${name} is the built-in column; for the field of ${topic}, write value.${name}`);
       for (const column of quotedColumns) warn(quotesText(topic, column));
     }
     if (!this.options.has('no-decode')) {

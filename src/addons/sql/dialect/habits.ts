@@ -60,6 +60,8 @@ const call: Rule = (source, at) => {
   const renamed = RENAMED.get(name);
   if (renamed !== undefined) return [source.replace(at, at + 1, renamed)];
   if (name === 'count_if') return [source.replace(at, at + 1, 'count(*) filter (where ')];
+  // SQLite takes a negative number of digits for 0.
+  if (name === 'round' && source.has(end - 3, ',', '-')) return [source.replace(at, at, 'to_decimal')];
   const unit = source.tokens[at + 2];
   if (unit?.kind !== 'word') return undefined;
   if (name === 'extract' && source.has(at + 3, 'from')) {

@@ -151,7 +151,9 @@ class FieldResolver {
     const [kind] = kinds;
     const [what, hint] = (kind && !kinds.has('number') && NOT_NUMERIC[kind]) || [];
     if (what !== undefined) throw sqlError(`the column '${this.#nameOf(reference)}' holds ${what}, not numbers`, hint);
-    return PERCENTILES.includes(called) ? `(${sql} + 0)` : sql;
+    // SQLite would read '1,250.50' as 1.
+    const number = kinds.has('text') ? `kts_number(${sql})` : sql;
+    return PERCENTILES.includes(called) ? `(${number} + 0)` : number;
   }
 }
 

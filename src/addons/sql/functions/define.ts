@@ -2,7 +2,7 @@
 
 import { JsonDocument, valuesAt } from '../../../admin/records/json-path.ts';
 import { valuesRelate } from '../../../admin/records/values/compare.ts';
-import { digitsOf, exactNumber, numberOf } from '../../../admin/records/values/number.ts';
+import { digitsOf, type ExactNumber, exactNumber, numberOf } from '../../../admin/records/values/number.ts';
 import { excerpt } from '../../../base/excerpt.ts';
 import type { TemporaryDatabase } from '../../../runtime/sqlite/temporary-database.ts';
 import type { SqlFunction, SqlValue } from '../../../runtime/sqlite/values.ts';
@@ -18,16 +18,21 @@ function textOf(value: SqlValue): string {
   return typeof value === 'number' && /^-?\d+$/.test(String(value)) ? `${value}.0` : String(value);
 }
 
+function requireNumber(value: SqlValue): ExactNumber {
+  const number = numberOf(String(value));
+  if (number !== undefined) return number;
+  throw new Error(`'${excerpt(textOf(value), 40)}' is not a number; clean it with replace(), or exclude it with WHERE`);
+}
+
 /** Rounds half away from zero. SQLite's round() would lose the digits that a double cannot hold. */
 function toDecimal(value: SqlValue, scale: number): SqlValue {
-  const number = numberOf(String(value));
-  if (number === undefined) throw new Error(`'${excerpt(textOf(value), 40)}' is not a number`);
+  const number = requireNumber(value);
   const { isNegative, digits, exponent } = digitsOf(number);
   const kept = exponent + scale;
   if (kept >= digits.length) return typeof number === 'number' ? number : toSql(number);
   const units = kept < 0 ? 0n : BigInt(digits.slice(0, kept) || 0) + BigInt((digits[kept] as string) >= '5');
-  const text = String(units).padStart(scale + 1, '0');
-  const point = text.length - scale;
+  const text = scale < 0 ? String(units * 10n ** BigInt(-scale)) : String(units).padStart(scale + 1, '0');
+  const point = text.length - Math.max(0, scale);
   const rounded = exactNumber(
     `${isNegative && units > 0n ? '-' : ''}${text.slice(0, point)}.${text.slice(point) || 0}`,
   );
@@ -35,7 +40,12 @@ function toDecimal(value: SqlValue, scale: number): SqlValue {
 }
 
 const VALUE_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
-  to_decimal: (value, scale) => toDecimal(value, Math.min(MAX_SCALE, Math.max(0, Math.floor(Number(scale)) || 0))),
+  to_decimal: (value, scale) =>
+    toDecimal(value, Math.min(MAX_SCALE, Math.max(-MAX_SCALE, Math.floor(Number(scale)) || 0))),
+  kts_number: (value) => {
+    requireNumber(value);
+    return value;
+  },
   // SQLite's own change only the letters of ASCII.
   upper: (text) => textOf(text).toUpperCase(),
   lower: (text) => textOf(text).toLowerCase(),

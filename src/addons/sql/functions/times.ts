@@ -2,11 +2,13 @@
  * The time functions. They take text in any form that filters understand, or seconds or milliseconds since 1970. They
  * work in the local zone, and return times with their offset, so that a result means the same instant to every comparison.
  */
+
 import { looksLikeEpochMillis, looksLikeEpochSeconds, parseDateTime } from '../../../admin/records/time.ts';
 import { numberOf } from '../../../admin/records/values/number.ts';
 import { parseSpan, UNIT_MS } from '../../../base/duration.ts';
 import { excerpt } from '../../../base/excerpt.ts';
 import { dateFormatter } from '../../../base/java/date-format.ts';
+import { jodaParser } from '../../../base/java/date-parser.ts';
 import { getOrCreate } from '../../../base/maps.ts';
 import { DAY_MS, instantOf, LOCAL_ZONE, zonedTimeText } from '../../../base/time-zone.ts';
 import type { SqlFunction, SqlValue } from '../../../runtime/sqlite/values.ts';
@@ -44,7 +46,9 @@ function instant(value: SqlValue): number {
   if (typeof number === 'number' && looksLikeEpochSeconds(number)) return Math.round(number * 1000);
   const ms = number === undefined ? parseDateTime(String(value), 'local') : undefined;
   if (ms === undefined)
-    throw new Error(`'${excerpt(String(value), 40)}' is not a time; exclude such records with WHERE`);
+    throw new Error(
+      `'${excerpt(String(value), 40)}' is not a time; use parse_timestamp(text, 'M/d/yyyy'), or exclude it with WHERE`,
+    );
   return ms;
 }
 
@@ -147,9 +151,23 @@ const formatterOf = cached((pattern) => {
   return dateFormatter(pattern, { isLocal: true });
 });
 
+const parserOf = cached((pattern) => {
+  const parse = jodaParser(pattern);
+  if (parse === undefined)
+    throw new Error(`cannot parse times with '${excerpt(pattern, 40)}'; use a pattern such as 'M/d/yyyy HH:mm'`);
+  return parse;
+});
+
+function parseTimestamp(text: SqlValue, pattern: SqlValue): string {
+  const ms = parserOf(pattern)(String(text));
+  if (ms === undefined)
+    throw new Error(`'${excerpt(String(text), 40)}' does not have the form '${excerpt(String(pattern), 40)}'`);
+  return timeText(ms);
+}
+
 /** The functions whose results are times. */
 export const TIME_RESULTS: readonly string[] =
-  'now to_timestamp to_date date_trunc time_bucket date_add date_sub'.split(' ');
+  'now to_timestamp parse_timestamp to_date date_trunc time_bucket date_add date_sub'.split(' ');
 
 /** The caller makes each function return null for a null argument. */
 export function timeFunctions(nowMs: number): Record<string, SqlFunction> {
@@ -158,6 +176,7 @@ export function timeFunctions(nowMs: number): Record<string, SqlFunction> {
     ...Object.fromEntries(parts.map((name) => [name, (time: SqlValue) => datePart(name, time)])),
     now: () => timeText(nowMs),
     to_timestamp: (time) => timeText(instant(time)),
+    parse_timestamp: parseTimestamp,
     to_date: (time) => timeText(instant(time)).slice(0, 10),
     epoch: (time) => datePart('epoch', time),
     date_part: datePart,

@@ -8,7 +8,12 @@ import { commandContext, runTool } from '../../../support/run-tool.ts';
 const records = ['{"id":0,"rare":"x"}', ...Array.from({ length: 3_000 }, (_, i) => `{"id":${i + 1},"coupon":null}`)];
 const cluster = await startCluster({
   schemaRegistry: true,
-  topics: { events: { partitions: 1, records }, empty: {}, clicks: {} },
+  topics: {
+    events: { partitions: 1, records },
+    empty: {},
+    sales: { records: ['{"Date":"2026-03-01","total":2}'] },
+    clicks: {},
+  },
 });
 const client = connect(cluster.clientSettings().kts);
 const env = { KTS_BOOTSTRAP_SERVER: cluster.bootstrapServers, KTS_SCHEMA_REGISTRY: cluster.schemaRegistryUrl };
@@ -43,6 +48,14 @@ it.each([
   const complete = async () => (await candidates(commandContext({ env }), ['sql', typed])).map(({ word }) => word);
   // Completion gives up on a slow broker.
   await expect.poll(complete, { timeout: 20_000 }).toEqual(expected);
+});
+
+it('warns if a built-in column hides a field', async () => {
+  const stderrOf = async (sql: string) => (await runTool(['sql', sql], { env })).stderr;
+  expect(await stderrOf('select date, key, total from sales')).toMatch(
+    /^kts: date is the built-in.*write value.date\n$/,
+  );
+  expect(await stderrOf('select date(value.date) as date from sales')).toBe('');
 });
 
 it('describes a topic', async () => {

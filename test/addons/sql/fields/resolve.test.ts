@@ -53,6 +53,12 @@ describe('an alias with the name of a field', () => {
   ])('%s', (sql, expected) => expect(cells(sql)).toEqual(expected));
 });
 
+it('does not add text by its leading digits', () => {
+  const records = ['"0.1"', '0.2', '"1,250.50"'].map((amount) => ({ value: `{"amount":${amount}}` }));
+  expect(() => query('select sum(amount) from t', records)).toThrow("'1,250.50' is not a number");
+  expect(query("select sum(amount) from t where amount not like '%,%'", records).rows).toEqual([[0.3]]);
+});
+
 it('names result columns as they were written', () => {
   const { columns } = query(
     'select status, customer.firstName, value.key, count(at::date), sum(total) as s from t',

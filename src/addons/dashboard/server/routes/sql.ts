@@ -43,6 +43,7 @@ export const sqlRoutes = [
           total: z.number(),
           stoppedBy: z.enum(['records', 'bytes', 'time']).nullable(),
           missingPartitions: z.array(z.number()),
+          hiddenFields: z.array(z.string()).optional().describe('The built-in columns in the query that hide a field'),
           quotedColumns: z
             .array(z.enum(['key', 'msg']))
             .optional()

@@ -36,11 +36,14 @@ function download(result: Result): void {
 const asArgument = (query: string): string => (query.startsWith('-') ? ` ${query}` : query);
 
 function warningsOf({ topics, isTruncated }: Result): string[] {
-  const warnings = topics.flatMap(({ topic, scanned, total, stoppedBy, missingPartitions, quotedColumns = [] }) => [
-    ...(stoppedBy === null ? [] : [strings.incomplete(topic, formatCount(scanned), formatCount(total))]),
-    ...(missingPartitions.length === 0 ? [] : [strings.missingPartitions(topic, missingPartitions.join(', '))]),
-    ...quotedColumns.map((column) => strings.quotedColumn(topic, column)),
-  ]);
+  const warnings = topics.flatMap(
+    ({ topic, scanned, total, stoppedBy, missingPartitions, quotedColumns = [], hiddenFields = [] }) => [
+      ...(stoppedBy === null ? [] : [strings.incomplete(topic, formatCount(scanned), formatCount(total))]),
+      ...(missingPartitions.length === 0 ? [] : [strings.missingPartitions(topic, missingPartitions.join(', '))]),
+      ...hiddenFields.map((name) => strings.hiddenField(topic, name)),
+      ...quotedColumns.map((column) => strings.quotedColumn(topic, column)),
+    ],
+  );
   return isTruncated ? [...warnings, strings.truncated] : warnings;
 }
 

@@ -116,6 +116,8 @@ export const strings = defineStrings({
     incomplete: (topic: string, scanned: string, total: string) =>
       `The result covers only ${scanned} of ${total} messages of ${topic}. Restrict partition, offset or timespan.`,
     missingPartitions: (topic: string, partitions: string) => `${topic} has no partition ${partitions}.`,
+    hiddenField: (topic: string, name: string) =>
+      `${name} is the built-in column. For the field of ${topic}, write value.${name}.`,
     quotedColumn: (topic: string, column: string) =>
       `The ${column} column of topic '${topic}' has JSON quotes or escapes that can change the result of this query. To work with the content, use unquote(${column}).`,
     quotedPart: (part: 'key' | 'value') =>
@@ -220,6 +222,7 @@ export const strings = defineStrings({
     incomplete: (topic, scanned, total) =>
       `结果仅涵盖 ${topic} 的 ${total} 条消息中的 ${scanned} 条。请限定 partition、offset 或 timespan。`,
     missingPartitions: (topic, partitions) => `${topic} 没有分区 ${partitions}。`,
+    hiddenField: (topic, name) => `${name} 是内置列。如需 ${topic} 的同名字段，请写 value.${name}。`,
     quotedColumn: (topic, column) =>
       `主题 ${topic} 的 ${column} 列带有 JSON 引号或转义字符，可能影响此查询的结果。如需按内容查询，请使用 unquote(${column})。`,
     quotedPart: (part) =>
