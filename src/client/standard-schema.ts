@@ -1,11 +1,9 @@
 /** Turns a validator that implements Standard Schema (standardschema.dev) into a deserializer. */
-
 import { isUtf8 } from 'node:buffer';
 import { excerpt } from '../base/excerpt.ts';
 import { KtsError } from '../base/kts-error.ts';
 import { printable } from '../base/printable.ts';
 import { tryOr } from '../base/try-or.ts';
-import { UnreadableDataError } from '../base/unreadable-data-error.ts';
 import type { Deserializer } from './serdes.ts';
 
 interface Issue {
@@ -30,7 +28,7 @@ export interface StandardSchema<T> {
 }
 
 /** A key or value does not fit its validator. This is the `cause` of a `RecordDeserializationError`. */
-export class ValidationError extends UnreadableDataError {
+export class ValidationError extends KtsError {
   /** All issues, as the validator has reported them. The message shows the first three. */
   readonly issues: readonly Issue[];
 

@@ -1,9 +1,7 @@
 /** The errors of the schema formats. Their messages are single lines without control characters. */
-
 import { KtsError } from '../base/kts-error.ts';
 import { nearestWord } from '../base/nearest.ts';
 import { printable } from '../base/printable.ts';
-import { UnreadableDataError } from '../base/unreadable-data-error.ts';
 
 /** A schema is malformed, refers to something unknown, or exceeds a limit. */
 export class InvalidSchemaError extends KtsError {
@@ -16,7 +14,7 @@ export class InvalidSchemaError extends KtsError {
 export type FieldPath = readonly (string | number)[];
 
 /** A value does not fit its schema, or a payload cannot be decoded with it. */
-export class SchemaDataError extends UnreadableDataError {
+export class SchemaDataError extends KtsError {
   /** The field at fault, such as `items[2].price`. Empty if the problem concerns the whole record. */
   readonly field: string;
 
@@ -25,6 +23,14 @@ export class SchemaDataError extends UnreadableDataError {
     const field = steps.join('');
     super(printable(field === '' ? problem : `field ${quoted(field, 200)}: ${problem}`));
     this.field = field;
+  }
+
+  /**
+   * A worker does not retry a record with this error. `kts/client` is another bundle, in which `instanceof` would fail.
+   * @internal
+   */
+  get isUnreadableData(): boolean {
+    return true;
   }
 }
 

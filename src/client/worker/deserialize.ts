@@ -1,11 +1,10 @@
 /** Waits for the promises that a worker's deserializers return. */
-
-import { UnreadableDataError } from '../../base/unreadable-data-error.ts';
 import { RecordDeserializationError } from '../consumer/deserialization-error.ts';
 import type { ConsumerRecord } from '../consumer/record.ts';
 import type { Deserializers } from '../consumer/record-copier.ts';
 import { ignoreRejection } from '../ignore-rejection.ts';
 import type { Deserializer } from '../serdes.ts';
+import { ValidationError } from '../standard-schema.ts';
 
 type AnyRecord = ConsumerRecord<unknown, unknown>;
 
@@ -38,7 +37,7 @@ export async function awaited(record: AnyRecord): Promise<AnyRecord> {
   const settle = (part: 'key' | 'value'): Promise<unknown> =>
     Promise.resolve(record[part]).catch((cause: unknown) => {
       const error = new RecordDeserializationError({ ...record, part, cause });
-      if (!(cause instanceof UnreadableDataError)) rejections.add(error);
+      if (!(cause instanceof ValidationError) && Object(cause).isUnreadableData !== true) rejections.add(error);
       throw error;
     });
   return { ...record, key: await settle('key'), value: await settle('value') };

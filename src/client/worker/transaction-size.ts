@@ -28,9 +28,11 @@ export class TransactionSize {
 
   observe(bytes: number, share: number): void {
     const previous = this.#slow;
+    // No transaction can be smaller than one without output, or one whose first records already exceed the limit.
+    const isSmallest = bytes === 0 || bytes > this.maxBytes;
     const isSameDelay = previous !== undefined && bytes <= previous.bytes / 1.5 && share > 0.8 * previous.share;
     // A transaction that has nearly timed out must be followed by a smaller one, whatever the reason.
-    this.#fixedShare = share > 0.9 ? 0 : isSameDelay ? share : Math.min(this.#fixedShare, share);
+    this.#fixedShare = share > 0.9 ? 0 : isSmallest || isSameDelay ? share : Math.min(this.#fixedShare, share);
     const ownShare = (share - this.#fixedShare) / (1 - this.#fixedShare);
     this.#largestBytes = Math.max(this.#largestBytes, bytes);
     this.#slow = ownShare > 1 / 4 ? { bytes, share } : undefined;

@@ -16,6 +16,12 @@ it.each([0.26, 0.6, 0.85])('stays large if every transaction takes %f of the tim
   expect(settled(() => share).size.maxBytes).toBeGreaterThan(1 << 20);
 });
 
+it.each([0, 300])('grows after a slow first transaction of %i bytes', (bytes) => {
+  const size = new TransactionSize();
+  size.observe(bytes, 0.26);
+  expect(settled(() => 0.26, size).size.maxBytes).toBeGreaterThan(1 << 20);
+});
+
 it.each([0, 0.3])('stays well within the timeout under a quota, with a fixed delay of %f', (fixed) => {
   const { size, longest } = settled((bytes) => fixed + bytes / 100_000);
   expect(longest).toBeLessThan(0.75);
