@@ -119,7 +119,8 @@ async function tour(api: Api, file: string): Promise<Record<string, unknown>> {
   await send('PATCH', '/connectors/t/offsets', { offsets });
   await send('GET', '/connectors/t/offsets');
   await send('DELETE', '/connectors/t/offsets');
-  await send('GET', '/connectors/t/offsets');
+  // Java's worker lists the partition with a null offset until it has read its own tombstone.
+  await expect.poll(() => api.get('/connectors/t/offsets'), WAIT).toEqual({ offsets: [] });
   await send('DELETE', '/connectors/t');
   return responses;
 }
