@@ -21,7 +21,7 @@ export const exportTable = tool({
   name: 'export',
   parser: 'joptsimple',
   group: 'Copies and backups',
-  summary: 'write the records of topics as JSON lines, CSV or Parquet',
+  summary: 'write records as JSON lines, CSV or Parquet',
   word: { name: 'TOPIC…', help: TOPIC_PATTERNS },
   options: [
     ...OUTPUT_FILE,
