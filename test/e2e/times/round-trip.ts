@@ -129,6 +129,8 @@ const ACCEPTORS: Record<string, (text: string) => Promise<number | undefined>> =
 
 const lines = timestamps.map((timestamp) => JSON.stringify({ timestamp, value: { at: timestamp } }));
 await kts('import --topic t', undefined, { stdin: lines.join('\n') });
+// A reset warns of a group that does not exist.
+await kts('consumer-groups --group g --topic t --reset-offsets --to-earliest --execute');
 const trips: Trip[] = [];
 const acceptedByText = new Map<string | undefined, Trip['accepted']>([[undefined, {}]]);
 for (const ms of instants) {
