@@ -1,5 +1,7 @@
 /** The consumer with manual assignment, against in-memory brokers and a manual clock. */
-import { afterEach, describe, expect, it } from 'vitest';
+
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { Metadata } from '../../../src/client/cluster/metadata.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import { CorruptBatchError } from '../../../src/client/consumer/corrupt-batch-error.ts';
 import { RecordDeserializationError } from '../../../src/client/consumer/deserialization-error.ts';
@@ -253,6 +255,19 @@ describe('reading', () => {
     topic.partitions[2]?.log.write(['z']);
     expect(await take(1)).toEqual(['z']);
     expect(fetches().filter(({ sessionEpoch }) => sessionEpoch === 0)).toHaveLength(1);
+  });
+
+  it('does no work for idle partitions when records arrive', async () => {
+    const { log, take, poll } = start({}, { brokers: 3, partitions: 300, records: 10 });
+    await take(10);
+    await poll(2_000);
+    const lookups = vi.spyOn(Metadata.prototype, 'partition');
+    onTestFinished(() => lookups.mockRestore());
+    for (const value of numbers(10, 20)) {
+      log.write([value]);
+      expect(await take(1)).toEqual([value]);
+    }
+    expect(lookups.mock.calls.filter(([, partition]) => partition !== 0)).toEqual([]);
   });
 
   it('opens a new session when the broker has evicted it', async () => {

@@ -1,5 +1,4 @@
 /** Applies Fetch responses to the state of the assigned partitions, and handles each partition's error. */
-import { ZERO_UUID } from '../../../base/uuid.ts';
 import { BATCH_INCOMPLETE, wholeBatchSize } from '../../../protocol/batch/batch.ts';
 import { ErrorCode, errorRow } from '../../../protocol/error-codes.ts';
 import type { FetchResponse } from '../../../protocol/messages/fetch.ts';
@@ -10,7 +9,7 @@ import { isUnreadable } from '../../unreadable.ts';
 import type { TopicPartitionState } from '../topic-partition-state.ts';
 import type { Chunk } from './fetch-buffer.ts';
 import type { FetchOwner } from './fetch-owner.ts';
-import type { FetchTarget } from './fetch-sessions.ts';
+import type { BrokerSession } from './fetch-sessions.ts';
 import { endOf, type FetchedPartition } from './fetched-partition.ts';
 import type { Retries } from './retries.ts';
 
@@ -18,6 +17,12 @@ import type { Retries } from './retries.ts';
 const UNREADABLE_AFTER = 3;
 
 type PartitionData = FetchResponse['responses'][number]['partitions'][number];
+
+export interface AppliedResponse {
+  readonly chunks: Chunk[];
+  /** Every partition is still to be fetched from the same broker, at the offset that its session now has. */
+  readonly isRoutine: boolean;
+}
 
 export class FetchResponses {
   readonly #owner: FetchOwner;
@@ -30,27 +35,33 @@ export class FetchResponses {
     this.#retries = retries;
   }
 
-  /** Returns the chunks of records in the response. */
-  apply(response: FetchResponse, wanted: readonly FetchTarget[]): Chunk[] {
-    const asked = new Map(wanted.map((entry) => [partitionKey(entry.topic, entry.partition), entry]));
+  /** Returns the response's records, and moves the session past them. */
+  apply(response: FetchResponse, session: BrokerSession): AppliedResponse {
     const chunks: Chunk[] = [];
+    let isRoutine = true;
     for (const topic of response.responses) {
       const name = topic.topic !== '' ? topic.topic : (this.#cluster.metadata.topicName(topic.topicId) ?? '');
       for (const data of topic.partitions) {
         const key = partitionKey(name, data.partitionIndex);
         const state = this.#owner.states().get(key);
+        const asked = session.find(key);
         // Ignore the data if the partition was revoked or repositioned while the request was in flight.
-        if (state === undefined || state.isValidating) continue;
-        if (state.fetchOffset !== asked.get(key)?.offset) continue;
-        if (data.errorCode !== 0) this.#partitionError(state, data);
-        else {
-          state.topicId = asked.get(key)?.topicId ?? ZERO_UUID;
+        if (state === undefined || asked === undefined || state.isValidating || state.fetchOffset !== asked.offset) {
+          isRoutine = false;
+        } else if (data.errorCode !== ErrorCode.NONE) {
+          this.#partitionError(state, data);
+          isRoutine = false;
+        } else {
+          state.topicId = asked.topicId;
           const fetched = this.#fetched(state, data);
-          if (fetched !== undefined) chunks.push({ state, fetched });
+          if (data.preferredReadReplica >= 0 || state.failures > 0) isRoutine = false;
+          if (fetched === undefined) continue;
+          chunks.push({ state, fetched });
+          session.advance(key, { ...asked, offset: fetched.nextOffset });
         }
       }
     }
-    return chunks;
+    return { chunks, isRoutine };
   }
 
   /** Returns undefined if the response has no records for the partition. */

@@ -13,6 +13,7 @@ import { type FetchResponse, fetchRequest, fetchResponse } from '../../../protoc
 import type { Encodable } from '../../../protocol/schema.ts';
 import { groupByTopic } from '../../admin/committed-offsets.ts';
 import type { ClusterClient } from '../../cluster/cluster-client.ts';
+import { partitionKey } from '../../offsets.ts';
 import type { ConsumerSettings } from '../settings.ts';
 
 const FETCH = api(fetchRequest, fetchResponse);
@@ -26,36 +27,59 @@ export interface FetchSessionsOptions {
   readonly allocate: (size: number) => Buffer;
 }
 
+/** The partitions that are fetched from one broker. They must not change while a request is in flight. */
+export class BrokerSession {
+  readonly handler = new FetchSessionHandler(targetKey);
+  #targets = new Map<string, FetchTarget>();
+
+  find(key: string): FetchTarget | undefined {
+    return this.#targets.get(key);
+  }
+
+  replaceAll(wanted: readonly FetchTarget[]): void {
+    this.#targets = new Map(wanted.map((target) => [partitionKey(target.topic, target.partition), target]));
+    this.handler.replaceAll(wanted, isSameTarget);
+  }
+
+  advance(key: string, target: FetchTarget): void {
+    this.#targets.set(key, target);
+    this.handler.put(target);
+  }
+}
+
 export class FetchSessions {
   readonly #options: FetchSessionsOptions;
   readonly #purpose: string;
-  readonly #byNode = new Map<number, FetchSessionHandler<FetchTarget>>();
+  readonly #byNode = new Map<number, BrokerSession>();
 
   constructor(options: FetchSessionsOptions) {
     this.#options = options;
     this.#purpose = options.cluster.newPurpose('fetch');
   }
 
-  /**
-   * Fetches exactly these partitions from a broker. Call `answered` or `failed` before the next request to that
-   * broker.
-   */
-  fetch(node: number, wanted: readonly FetchTarget[]): Promise<FetchResponse> {
+  of(node: number): BrokerSession {
+    return getOrCreate(this.#byNode, node, () => new BrokerSession());
+  }
+
+  /** Fetches the partitions of a broker's session. Call `answered` or `failed` before the next request to that broker. */
+  fetch(node: number): Promise<FetchResponse> {
     const { cluster, settings } = this.#options;
-    const session = getOrCreate(this.#byNode, node, () => new FetchSessionHandler(targetKey));
-    session.replaceAll(wanted, isSameTarget);
-    return this.#request(node, session.next(), cluster.settings.requestTimeoutMs + settings.fetchMaxWaitMs);
+    return this.#request(
+      node,
+      this.of(node).handler.next(),
+      cluster.settings.requestTimeoutMs + settings.fetchMaxWaitMs,
+    );
   }
 
   answered(node: number, { errorCode, sessionId }: FetchResponse): void {
-    const session = this.#byNode.get(node);
-    if (errorCode === ErrorCode.NONE) session?.answered(sessionId);
-    else if (errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND) session?.refused();
-    else session?.failed();
+    const session = this.of(node).handler;
+    if (errorCode === ErrorCode.NONE) session.answered(sessionId);
+    else if (errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND) session.refused();
+    else session.failed();
   }
 
   failed(node: number): void {
-    this.#byNode.get(node)?.failed();
+    this.of(node).handler.failed();
   }
 
   /** Closes the sessions that have no request in flight. This is a courtesy: brokers also evict sessions themselves. */
@@ -63,7 +87,7 @@ export class FetchSessions {
     const { cluster } = this.#options;
     const endings: Promise<unknown>[] = [];
     for (const [node, session] of this.#byNode) {
-      const final = session.final();
+      const final = session.handler.final();
       if (final !== null && !busy.has(node) && !cluster.isClosed) {
         endings.push(this.#request(node, final, CLOSE_TIMEOUT_MS));
       }
@@ -139,11 +163,11 @@ export interface FetchTarget {
   readonly leaderEpoch: number;
 }
 
-export function targetKey({ topic, topicId, partition }: FetchTarget): string {
+function targetKey({ topic, topicId, partition }: FetchTarget): string {
   return `${topicId} ${topic} ${partition}`;
 }
 
 /** Whether the partition is unchanged, so that an incremental request can omit it. */
-export function isSameTarget(known: FetchTarget, wanted: FetchTarget): boolean {
+function isSameTarget(known: FetchTarget, wanted: FetchTarget): boolean {
   return known.offset === wanted.offset && known.leaderEpoch === wanted.leaderEpoch;
 }

@@ -2,6 +2,9 @@
  * Fetches from the leaders of the assigned partitions, with one request in flight per broker. The next request is sent
  * before the records are decoded, using the offsets in the batch headers. Unread data is bounded, so a slow reader
  * pauses fetching. Positions move only when records are returned, on `seek`, or after log truncation.
+ *
+ * Finding each partition's broker takes a pass over the whole assignment. The resulting routes are kept for as long as
+ * responses only move fetch offsets forward, so that a response costs only as much as it has records.
  */
 
 import { asError } from '../../../base/as-error.ts';
@@ -36,6 +39,16 @@ export interface StartOffset extends TopicPartition {
   readonly leaderEpoch?: number;
 }
 
+/** The partitions to fetch from each broker. Any change other than a fetch offset's advance discards the routes. */
+interface Routes {
+  readonly byNode: ReadonlyMap<number, readonly TopicPartitionState[]>;
+  /** The brokers whose sessions already hold these partitions. */
+  readonly synced: Set<number>;
+  readonly metadataVersion: number;
+  /** When the first preference for a read replica expires. */
+  readonly untilMs: number;
+}
+
 export class Fetcher {
   readonly #options: FetcherOptions;
   readonly #cluster: ClusterClient;
@@ -51,6 +64,7 @@ export class Fetcher {
    */
   readonly #replaced = new Set<string>();
   #states = new Map<string, TopicPartitionState>();
+  #routes: Routes | undefined;
   readonly #unread = new FetchBuffer();
   /** A fetch was postponed because too much data is unread. */
   #isHeld = false;
@@ -115,6 +129,7 @@ export class Fetcher {
   }
 
   #drop(states: readonly TopicPartitionState[]): void {
+    this.#routes = undefined;
     for (const state of states) {
       state.restarts++;
       state.fetchOffset = state.position?.offset;
@@ -174,7 +189,7 @@ export class Fetcher {
     for (;;) {
       const chunk = this.#unread.take();
       if (chunk === undefined) return undefined;
-      if (this.#isHeld) this.#pump();
+      if (this.#isHeld) this.#continue();
       if (chunk.state.position?.offset === chunk.fetched.offset) return chunk;
       this.rewind(chunk.state);
     }
@@ -208,10 +223,26 @@ export class Fetcher {
     this.#options.wake();
   }
 
+  /** Starts the requests that are due, after any change of the partitions' state. */
   #pump(): void {
+    this.#routes = undefined;
+    this.#continue();
+  }
+
+  #continue(): void {
     if (this.#closed || this.#cluster.isClosed) return;
     this.#isHeld = this.#unread.isFull(this.#options.settings.fetchMaxBytes);
     const now = this.#cluster.runtime.clock.monotonicMs();
+    const known = this.#routes;
+    const isCurrent = known?.metadataVersion === this.#cluster.metadata.version && now < known.untilMs;
+    const routes = isCurrent ? known : this.#route(now);
+    if (this.#isHeld) return;
+    for (const node of routes.byNode.keys()) if (!this.#busy.has(node)) void this.#fetch(node, routes);
+  }
+
+  /** Also starts the lookups for the partitions that cannot be fetched yet. */
+  #route(now: number): Routes {
+    let untilMs = Number.POSITIVE_INFINITY;
     const byNode = new Map<number, TopicPartitionState[]>();
     const unpositioned: TopicPartitionState[] = [];
     const leaderless: TopicPartitionState[] = [];
@@ -222,12 +253,15 @@ export class Fetcher {
       if (state === undefined) continue;
       if (state.position === undefined) unpositioned.push(state);
       else if (!state.paused && !state.isValidating) this.#place(state, now, { byNode, leaderless, unchecked });
+      if (state.replica !== undefined && state.replica.untilMs > now)
+        untilMs = Math.min(untilMs, state.replica.untilMs);
     }
+    const routes = { byNode, synced: new Set<number>(), metadataVersion: this.#cluster.metadata.version, untilMs };
+    this.#routes = routes;
     if (unpositioned.length > 0) void this.#positions.find(unpositioned);
     if (leaderless.length > 0) void this.#positions.lookUpLeaders(leaderless);
     for (const [node, states] of unchecked) void this.#positions.validate(node, states);
-    if (this.#isHeld) return;
-    for (const [node, states] of byNode) if (!this.#busy.has(node)) void this.#fetch(node, states);
+    return routes;
   }
 
   #topicIdOf({ topic }: TopicPartition): string {
@@ -293,22 +327,21 @@ export class Fetcher {
     appendTo(to.byNode, state.replica?.node ?? view.leader, state);
   }
 
-  async #fetch(node: number, states: readonly TopicPartitionState[]): Promise<void> {
+  async #fetch(node: number, { byNode, synced, metadataVersion }: Routes): Promise<void> {
     this.#busy.add(node);
-    const wanted: FetchTarget[] = states.map((state) => ({
-      topic: state.topic,
-      topicId: this.#topicIdOf(state),
-      partition: state.partition,
-      offset: state.fetchOffset as number,
-      leaderEpoch: this.#positions.epochOf(state),
-    }));
+    const states = byNode.get(node) as readonly TopicPartitionState[];
+    const session = this.#sessions.of(node);
+    if (!synced.has(node)) session.replaceAll(states.map((state) => this.#targetOf(state)));
+    synced.add(node);
+    let isRoutine = false;
     try {
-      const response = await this.#sessions.fetch(node, wanted);
+      const response = await this.#sessions.fetch(node);
       const { errorCode } = response;
       this.#sessions.answered(node, response);
       if (errorCode === ErrorCode.NONE) {
-        const upgraded = await upgradeFetchedRecords(response, -1);
-        this.#unread.add(this.#responses.apply(upgraded, wanted));
+        const applied = this.#responses.apply(await upgradeFetchedRecords(response, -1), session);
+        this.#unread.add(applied.chunks);
+        isRoutine = applied.isRoutine;
       } else if (!isSessionGone(errorCode)) this.#retries.handleError(states, toKafkaError(errorCode));
     } catch (error) {
       this.#sessions.failed(node);
@@ -316,9 +349,20 @@ export class Fetcher {
       this.#retries.handleError(states, error);
     } finally {
       this.#busy.delete(node);
-      this.#pump();
+      if (isRoutine && metadataVersion === this.#cluster.metadata.version) this.#continue();
+      else this.#pump();
       if (!this.#unread.isEmpty) this.#options.wake();
     }
+  }
+
+  #targetOf(state: TopicPartitionState): FetchTarget {
+    return {
+      topic: state.topic,
+      topicId: this.#topicIdOf(state),
+      partition: state.partition,
+      offset: state.fetchOffset as number,
+      leaderEpoch: this.#positions.epochOf(state),
+    };
   }
 }
 
