@@ -12,7 +12,7 @@ import type { Decoded, Encodable, Message } from '../protocol/schema.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 import type { Authorization } from '../security/authorizer/authorization.ts';
 import type { LogManager } from '../storage/directories/log-manager.ts';
-import type { FetchSessionCache } from './fetch/fetch-session.ts';
+import type { FetchSessionCache } from './fetch/fetch-session-cache.ts';
 import type { ReplicaManager } from './partition/replica-manager.ts';
 import type { AppendBacklog } from './produce/append-backlog.ts';
 import type { PooledValidation } from './produce/pooled-validation.ts';

@@ -6,7 +6,7 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { BrokerMetadataPublisher } from '../../src/broker/broker-metadata-publisher.ts';
-import { FetchSessionCache } from '../../src/broker/fetch/fetch-session.ts';
+import { FetchSessionCache } from '../../src/broker/fetch/fetch-session-cache.ts';
 import { alterConfigsRows } from '../../src/broker/handlers/alter-configs.ts';
 import { brokerRows } from '../../src/broker/handlers/broker-rows.ts';
 import { describeConfigsRow } from '../../src/broker/handlers/describe-configs.ts';

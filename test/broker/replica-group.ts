@@ -3,6 +3,7 @@
  * fetches and responses are delayed or lost, and proposals are applied without a response. The replication invariants
  * are checked after every step.
  */
+import { CachedPartition } from '../../src/broker/fetch/cached-partition.ts';
 import { FetchPlan, type PartitionRead } from '../../src/broker/fetch/plan-fetch.ts';
 import type { IsrProposal, IsrResult } from '../../src/broker/partition/isr-proposal.ts';
 import { Partition, type PartitionState } from '../../src/broker/partition/partition.ts';
@@ -220,7 +221,7 @@ export class ReplicaGroup {
       currentLeaderEpoch: request.leaderEpoch,
       maxBytes: 1 + this.#random.int(400),
     };
-    const entry = { key: '', request: wanted, partition: null, highWatermark: -1, logStartOffset: -1 };
+    const entry = new CachedPartition(wanted);
     const requester = {
       replicaId: replica.id,
       brokerEpoch: brokerEpochOf(replica.id),
@@ -232,7 +233,7 @@ export class ReplicaGroup {
         find: () => leader.partition,
         logger: this.#logger,
         requester: { ...requester, preferredReplica: null, isThrottled: null },
-        rejected: null,
+        mayRead: null,
       },
       { entries: [entry], incremental: false },
       { maxBytes: 1 << 20, arrivedMs: this.#clock.monotonicMs() },

@@ -1,5 +1,7 @@
 /** Planted bugs that prove that each checker can fail. They wrap methods of the product for the duration of one run. */
+import { CachedPartition } from '../../src/broker/fetch/cached-partition.ts';
 import { Partition } from '../../src/broker/partition/partition.ts';
+import { RemoteReplica } from '../../src/broker/partition/remote-replica.ts';
 import { ReplicaFetchers } from '../../src/broker/replication/replica-fetchers.ts';
 import { TxnMarkerSender } from '../../src/broker/transactions/txn-marker-sender.ts';
 import { PartitionQueue } from '../../src/client/producer/sender/partition-queue.ts';
@@ -55,6 +57,25 @@ export const CANARIES: readonly Canary[] = [
         // A loading coordinator keeps checking until the real high watermark arrives.
         value(this: Partition, offset: number) {
           return !isInternalTopic(this.topic) || isCommitted.call(this, offset);
+        },
+      });
+    },
+  },
+  {
+    name: 'a fetch session that does not wake its waiting fetch',
+    shape: 'combined',
+    says: /a fetch keeps waiting/,
+    plant: () => replace(CachedPartition.prototype, 'isWaitingFor', { value: () => false }),
+  },
+  {
+    name: 'a leader that takes an idle follower as caught up after its last fetch',
+    shape: 'combined',
+    says: /stays in the ISR without fetching/,
+    plant: () => {
+      const { stayedAt } = RemoteReplica.prototype;
+      return replace(RemoteReplica.prototype, 'stayedAt', {
+        value(this: RemoteReplica, offset: number, lastFetchMs: number) {
+          stayedAt.call(this, offset, lastFetchMs + 60_000);
         },
       });
     },

@@ -2,6 +2,7 @@
  * Observes the running nodes: the metadata that each considers committed, its quorum leader, and who appends to a
  * partition as leader. The methods are wrapped once in this process, without support from product code.
  */
+
 import { Partition } from '../../src/broker/partition/partition.ts';
 import { MetadataLoader } from '../../src/metadata/loader.ts';
 import { NO_LEADER_CHANGE } from '../../src/metadata/partition.ts';
@@ -11,6 +12,7 @@ import { QuorumStateFile } from '../../src/raft/election/quorum-state.ts';
 import type { CommittedBatch, LeaderAndEpoch } from '../../src/raft/raft-client.ts';
 import { RaftNode } from '../../src/raft/raft-node.ts';
 import { WORLD_OWNER, type World } from '../support/sim/world.ts';
+import { watchFetches } from './fetch-watch.ts';
 import { Terms } from './terms.ts';
 
 let current: Watch | null = null;
@@ -128,6 +130,10 @@ export class Watch {
     });
   }
 
+  onFetchProblem(reason: string): void {
+    if (!this.#world.isVoid) this.#world.fail(reason);
+  }
+
   onState(partition: Partition): void {
     if (!this.#world.isVoid) this.terms.onState(partition);
   }
@@ -152,6 +158,7 @@ let installed = false;
 function install(): void {
   if (installed) return;
   installed = true;
+  watchFetches((reason) => current?.onFetchProblem(reason));
   const { onCommit, onLeaderChange } = MetadataLoader.prototype;
   MetadataLoader.prototype.onCommit = function (batch) {
     current?.onCommit(batch);

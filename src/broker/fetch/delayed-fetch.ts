@@ -13,7 +13,14 @@ export const MIN_PREFETCH_WAIT_MS = 100;
 
 /** An event source that wakes delayed fetches, such as a partition or its appends. */
 export interface Wakeable {
-  readonly waiters: Set<DelayedFetch>;
+  readonly waiters: Set<Waiter>;
+}
+
+/** A delayed fetch, or the entry of a fetch session that stands in for one. */
+export interface Waiter {
+  wake(source: Wakeable): void;
+  /** Whether a fetch is waiting for this source now. */
+  isWaitingFor(source: Wakeable): boolean;
 }
 
 export interface DelayedFetchOptions {
@@ -26,7 +33,7 @@ export interface DelayedFetchOptions {
   readonly attempt: (final: boolean) => boolean;
 }
 
-export class DelayedFetch {
+export class DelayedFetch implements Waiter {
   readonly #options: DelayedFetchOptions;
   readonly #timer: TimerHandle;
   #scheduled = false;
@@ -46,6 +53,10 @@ export class DelayedFetch {
       this.#scheduled = false;
       this.#attempt(false);
     });
+  }
+
+  isWaitingFor(): boolean {
+    return true;
   }
 
   /** Completes the fetch with whatever is available, after pending events have run. */
@@ -74,5 +85,11 @@ export class DelayedFetch {
 }
 
 export function wakeAll(source: Wakeable): void {
-  for (const waiter of source.waiters) waiter.wake();
+  for (const waiter of source.waiters) waiter.wake(source);
+}
+
+export function waitingFetches(source: Wakeable): number {
+  let count = 0;
+  for (const waiter of source.waiters) if (waiter.isWaitingFor(source)) count++;
+  return count;
 }

@@ -7,7 +7,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { fetchResponse } from '../../protocol/messages/fetch.ts';
 import type { Encodable } from '../../protocol/schema.ts';
 import type { BrokerServices } from '../services.ts';
-import type { SessionContext } from './fetch-session.ts';
+import type { SessionContext } from './fetch-session-cache.ts';
 
 /**
  * Returns the largest response that the quota allows. A larger one would always be throttled, so the consumer would

@@ -13,7 +13,8 @@ import { endpointOf } from '../cluster-nodes.ts';
 import type { Partition } from '../partition/partition.ts';
 import type { RemoteReplica } from '../partition/remote-replica.ts';
 import { readRecords } from '../partition/remote-tier.ts';
-import type { CachedPartition, FetchPartitionRequest, SessionContext } from './fetch-session.ts';
+import type { CachedPartition, FetchPartitionRequest } from './cached-partition.ts';
+import type { SessionContext } from './fetch-session-cache.ts';
 
 export interface PartitionRead {
   readonly entry: CachedPartition;
@@ -64,8 +65,8 @@ export interface PartitionAccess {
   find(request: FetchPartitionRequest): Partition | number;
   readonly logger: Logger;
   readonly requester: FetchRequester;
-  /** Error codes for the partitions that the client is not authorized to read, or null if it may read all of them. */
-  readonly rejected: ReadonlyMap<CachedPartition, number> | null;
+  /** Reports whether the client is authorized to read the partition. Null if it may read all of them. */
+  readonly mayRead: ((entry: CachedPartition) => boolean) | null;
 }
 
 export interface ReadLimits {
@@ -105,19 +106,21 @@ export class FetchPlan {
   /** Records that are being loaded into the page cache. */
   readonly prefetches: PartitionPrefetch[] = [];
   readonly #access: PartitionAccess;
-  readonly #session: Pick<SessionContext, 'entries' | 'incremental'>;
+  readonly #entries: readonly CachedPartition[];
+  readonly #isIncremental: boolean;
   #limits: ReadLimits;
   #remoteBytes = 0;
   #next = 0;
 
   constructor(access: PartitionAccess, session: Pick<SessionContext, 'entries' | 'incremental'>, limits: ReadLimits) {
     this.#access = access;
-    this.#session = session;
+    this.#entries = [...session.entries];
+    this.#isIncremental = session.incremental;
     this.#limits = limits;
   }
 
   get isComplete(): boolean {
-    return this.#next === this.#session.entries.length;
+    return this.#next === this.#entries.length;
   }
 
   /** A first attempt counts its prefetches as read. It must not be sent, and the fetch must be planned again. */
@@ -127,17 +130,20 @@ export class FetchPlan {
 
   /** Plans the next partition. */
   advance(): void {
-    const entry = this.#session.entries[this.#next++] as CachedPartition;
-    const { rejected, requester } = this.#access;
-    const rejection = rejected?.get(entry);
-    if (rejection !== undefined) {
-      this.#add(failedRead(entry, rejection));
+    const entry = this.#entries[this.#next++] as CachedPartition;
+    const { mayRead, requester } = this.#access;
+    if (mayRead?.(entry) === false) {
+      this.#add(failedRead(entry, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
       return;
     }
     // In an incremental fetch, skip a partition whose state the client already knows.
-    const isSkipped = this.#session.incremental && isUnchanged(entry, requester, this.#limits.arrivedMs);
+    const isSkipped = this.#isIncremental && isUnchanged(entry, requester, this.#limits.arrivedMs);
     if (!isSkipped) this.#add(this.#plan(entry, this.#limits.maxBytes - this.bytes));
-    countRequest(entry, this.#limits);
+    entry.watch();
+    // A delayed fetch may check its partitions several times, but only its first attempt stands for the request.
+    if (entry.partition === null || this.#limits.arrivedMs === null) return;
+    entry.partition.metrics.fetchRequests++;
+    if (isSkipped && isSettled(entry.partition, requester)) entry.becomeIdle();
   }
 
   /**
@@ -186,22 +192,23 @@ function checkRole(partition: Partition, request: FetchPartitionRequest, request
   return requester.leaderOnly ? partition.checkLeader(epoch) : partition.checkReplica(epoch);
 }
 
-/** Counts a fetch request once, although a delayed fetch may check its partitions several times. */
-function countRequest({ partition }: CachedPartition, { arrivedMs }: ReadLimits): void {
-  if (partition !== null && arrivedMs !== null) partition.metrics.fetchRequests++;
+/**
+ * Reports whether further fetches from the log end would change nothing. Each fetch of a follower may let it join the ISR,
+ * and may advance a high watermark that has been held back.
+ */
+function isSettled({ log, isr }: Partition, { replicaId }: FetchRequester): boolean {
+  return log.highWatermark === log.logEndOffset && (replicaId < 0 || isr.includes(replicaId));
 }
 
-/**
- * Reports whether the client is at the log end and already knows the current offsets. This is the fast path: a session
- * with a thousand partitions has changes in only a few, yet is checked after every append to any of them.
- */
+/** Reports whether the client is at the log end and already knows the current offsets. */
 function isUnchanged(entry: CachedPartition, requester: FetchRequester, arrivedMs: number | null): boolean {
   const { partition, request } = entry;
-  if (partition === null || requester.preferredReplica !== null) return false;
+  if (partition === null) return false;
   const { log } = partition;
   if (request.fetchOffset !== log.logEndOffset || entry.logStartOffset !== log.logStartOffset) return false;
   if (!logsMatch(log, request)) return false;
   if (checkRole(partition, request, requester) !== ErrorCode.NONE) return false;
+  if ((requester.preferredReplica?.(partition, request.fetchOffset) ?? -1) >= 0) return false;
   const follows = requester.replicaId >= 0 && arrivedMs !== null;
   if (follows && recordFollowerFetch(partition, request, requester, arrivedMs) !== ErrorCode.NONE) return false;
   return entry.highWatermark === log.highWatermark;

@@ -4,6 +4,7 @@
  * enough, a DelayedFetch tries again when its partitions change.
  */
 
+import { getOrCreate } from '../../base/maps.ts';
 import type { Steps } from '../../base/steps.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { runChargedSteps } from '../../network/quotas/charged-work.ts';
@@ -14,15 +15,12 @@ import { type FetchRequest, fetchRequest } from '../../protocol/messages/fetch.t
 import { EMPTY_BYTES, type Encodable } from '../../protocol/schema.ts';
 import { CLUSTER_NAME, Operation, ResourceType } from '../../security/authorizer/acl.ts';
 import { CurrentLeaders, includesLeader } from '../current-leaders.ts';
+import type { CachedPartition, FetchPartitionRequest } from '../fetch/cached-partition.ts';
 import { DelayedFetch, MIN_PREFETCH_WAIT_MS, type Wakeable } from '../fetch/delayed-fetch.ts';
 import { maxBytesWithinQuota, maxResponseBytes, throttledResponse, throttleTimeOf } from '../fetch/fetch-limits.ts';
 import { FetchPacing } from '../fetch/fetch-pacing.ts';
-import type {
-  CachedPartition,
-  FetchPartitionRequest,
-  ForgottenPartitions,
-  SessionContext,
-} from '../fetch/fetch-session.ts';
+import type { ForgottenPartitions } from '../fetch/fetch-session.ts';
+import type { SessionContext } from '../fetch/fetch-session-cache.ts';
 import {
   FetchPlan,
   type FetchRequester,
@@ -82,13 +80,14 @@ function handleFetch(
 ): HandlerResult<Response> | Promise<HandlerResult<Response>> {
   const byTopicId = context.apiVersion >= 13;
   const requester = requesterOf(services, request, context);
+  const { replicaId, brokerEpoch } = requester;
   const nowMs = services.runtime.clock.monotonicMs();
   const sessionContext = services.fetchSessions.open(
     {
       sessionId: request.sessionId,
       epoch: request.sessionEpoch,
       byTopicId,
-      isFollower: requester.replicaId >= 0,
+      reader: { replicaId, brokerEpoch, aclVersion: services.authorization.version },
       partitions: partitionRequests(request),
       forgotten: request.forgottenTopicsData as readonly ForgottenPartitions[],
     },
@@ -96,13 +95,11 @@ function handleFetch(
   );
   if (sessionContext.errorCode !== ErrorCode.NONE)
     return { throttleTimeMs: 0, errorCode: sessionContext.errorCode, sessionId: 0, responses: [] };
-  const rejected = services.authorization.isEnforced
-    ? unauthorizedPartitions(services, context, sessionContext.entries, requester.replicaId >= 0)
-    : null;
-  const access = { find: finder(services, byTopicId), logger: services.logger, requester, rejected };
+  const mayRead = services.authorization.isEnforced ? readCheck(services, context, replicaId >= 0) : null;
+  const access = { find: finder(services, byTopicId), logger: services.logger, requester, mayRead };
   // As in Kafka, `fetch.max.bytes` limits only consumers. A follower's own limit applies unchanged.
   const maxBytes =
-    requester.replicaId >= 0
+    replicaId >= 0
       ? request.maxBytes
       : Math.min(request.maxBytes, services.config.fetchMaxBytes, maxBytesWithinQuota(services, context));
   const operation: FetchOperation = {
@@ -142,8 +139,8 @@ function* replyOncePrefetched(
 function replyOrWait(operation: FetchOperation, result: FetchPlan): Response | Promise<Response> {
   const { request, sessionContext, services } = operation;
   const maxWaitMs = Math.max(request.maxWaitMs, result.awaitsRemote ? services.config['remote.fetch.max.wait.ms'] : 0);
-  if (hasEnough(operation, result) || sessionContext.entries.length === 0 || maxWaitMs <= 0)
-    return reply(operation, result);
+  const isEmpty = sessionContext.session === null && result.reads.length === 0;
+  if (hasEnough(operation, result) || isEmpty || maxWaitMs <= 0) return reply(operation, result);
   return waitForMore(
     maxWaitMs === request.maxWaitMs ? operation : { ...operation, request: { ...request, maxWaitMs } },
   );
@@ -215,14 +212,11 @@ function waitForMore(ready: FetchOperation): Promise<Response> {
   const { services, request, context, sessionContext, access } = operation;
   return new Promise((resolve) => {
     const { replicaId } = access.requester;
-    const follows = replicaId >= 0;
     const { awaited } = services.replicas;
     const maxWaitMs = awaited.has(replicaId) ? Math.min(request.maxWaitMs, AWAITED_WAIT_MS) : request.maxWaitMs;
-    const sources: Wakeable[] = follows ? [awaited.parked(replicaId)] : [];
-    for (const entry of sessionContext.entries) {
-      const found = resolvePartition(access, entry);
-      if (typeof found !== 'number') sources.push(follows ? found.appended : found);
-    }
+    const sources: Wakeable[] =
+      sessionContext.session === null ? partitionSources(operation) : [sessionContext.session];
+    if (replicaId >= 0) sources.push(awaited.parked(replicaId));
     const attempt = (final: boolean): boolean => {
       const result = planNow(operation, null);
       if (!final && !hasEnough(operation, result)) return false;
@@ -233,6 +227,15 @@ function waitForMore(ready: FetchOperation): Promise<Response> {
     const waiter = new DelayedFetch({ timers: services.runtime.timers, context, maxWaitMs, sources, attempt });
     const removeCloseListener = context.onConnectionClosed(() => waiter.drop());
   });
+}
+
+function partitionSources({ sessionContext, access }: FetchOperation): Wakeable[] {
+  const sources: Wakeable[] = [];
+  for (const entry of sessionContext.entries) {
+    const found = resolvePartition(access, entry);
+    if (typeof found !== 'number') sources.push(access.requester.replicaId >= 0 ? found.appended : found);
+  }
+  return sources;
 }
 
 function reply(operation: FetchOperation, result: FetchPlan): Response | Promise<Response> {
@@ -388,41 +391,20 @@ function partitionResponse(read: PartitionRead): PartitionResponse {
   return read.compaction === null ? base : { ...base, ...read.compaction };
 }
 
-/** Error codes by partition, or null if every partition is authorized. */
-type UnauthorizedPartitions = ReadonlyMap<CachedPartition, number> | null;
-
-/** Finds the partitions that the client may not read. Runs for every request of a session, because ACLs can change. */
-function unauthorizedPartitions(
-  services: BrokerServices,
-  context: RequestContext,
-  entries: readonly CachedPartition[],
-  isFollower: boolean,
-): UnauthorizedPartitions {
+/** A topic is authorized when the request first reads it, so an idle partition that wakes is never read unchecked. */
+function readCheck(services: BrokerServices, context: RequestContext, isFollower: boolean): PartitionAccess['mayRead'] {
   const { authorization } = services;
-  const rejected = new Map<CachedPartition, number>();
   if (isFollower) {
-    if (authorization.authorize(context, Operation.CLUSTER_ACTION, ResourceType.CLUSTER, CLUSTER_NAME)) return null;
-    for (const entry of entries) rejected.set(entry, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-    return rejected;
+    const isBroker = authorization.authorize(context, Operation.CLUSTER_ACTION, ResourceType.CLUSTER, CLUSTER_NAME);
+    return isBroker ? null : () => false;
   }
-  const { topics } = services.image();
-  const names = new Map<CachedPartition, string>();
-  for (const entry of entries) {
-    const { topic, topicId } = entry.request;
-    const name = context.apiVersion < 13 ? topic : topics.byId(topicId)?.name;
-    if (name !== undefined) names.set(entry, name);
-    // The id may become known while the fetch waits for the disk, and the topic would then be read unauthorized.
-    else rejected.set(entry, ErrorCode.UNKNOWN_TOPIC_ID);
-  }
-  const readable = authorization.filterByAuthorized(
-    context,
-    Operation.READ,
-    ResourceType.TOPIC,
-    names.values(),
-    (name) => name,
-  );
-  for (const [entry, name] of names) {
-    if (!readable.has(name)) rejected.set(entry, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-  }
-  return rejected.size === 0 ? null : rejected;
+  const decisions = new Map<string, boolean>();
+  return ({ partition, request: { topic, topicId } }) => {
+    const name = partition?.topic ?? (context.apiVersion < 13 ? topic : services.image().topics.byId(topicId)?.name);
+    // An unknown id fails when it is resolved, later in this turn.
+    if (name === undefined) return true;
+    return getOrCreate(decisions, name, () =>
+      authorization.authorize(context, Operation.READ, ResourceType.TOPIC, name),
+    );
+  };
 }

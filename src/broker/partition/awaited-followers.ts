@@ -10,6 +10,7 @@ import type { DelayedFetch, Wakeable } from '../fetch/delayed-fetch.ts';
 export const AWAITED_WAIT_MS = 20;
 
 interface Parked extends Wakeable {
+  readonly waiters: Set<DelayedFetch>;
   /** The partitions that wait for the follower. */
   readonly partitions: Set<object>;
 }

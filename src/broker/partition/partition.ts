@@ -14,7 +14,7 @@ import type { Clock } from '../../runtime/runtime.ts';
 import type { AppendResult } from '../../storage/log/append-result.ts';
 import type { Completion } from '../../storage/log/completion.ts';
 import type { UnifiedLog } from '../../storage/log/unified-log.ts';
-import { type DelayedFetch, type Wakeable, wakeAll } from '../fetch/delayed-fetch.ts';
+import { type Waiter, type Wakeable, wakeAll } from '../fetch/delayed-fetch.ts';
 import type { ThrottledPartitions } from '../replication/replication-quota.ts';
 import type { AwaitedFollowers } from './awaited-followers.ts';
 import { CommitWaiters } from './commit-waiters.ts';
@@ -84,10 +84,10 @@ export class Partition implements Wakeable {
   readonly id: number;
   /** `topic-partition`. */
   readonly name: string;
-  /** Delayed fetches, woken when the high watermark or the leader changes, or the partition is closed. */
-  readonly waiters = new Set<DelayedFetch>();
+  /** Fetches, woken when the high watermark, the log start offset or the partition's state changes. */
+  readonly waiters = new Set<Waiter>();
   /** Follower fetches, woken on every append, because followers read uncommitted records too. */
-  readonly appended: Wakeable = { waiters: new Set<DelayedFetch>() };
+  readonly appended: Wakeable = { waiters: new Set<Waiter>() };
   /** The topic's current settings, which can change while the partition is in use. */
   readonly settings: () => TopicSettings;
   /** The topic's metrics, set when the broker starts hosting the partition. */
@@ -151,7 +151,9 @@ export class Partition implements Wakeable {
   replaceLog(replacement: UnifiedLog): void {
     this.#log = replacement;
     replacement.onWriteEnded(this.#onWriteEnded);
+    replacement.start.onChange = this.#wakeAllFetches;
     replacement.tombstones.replicas = this.compaction;
+    this.#wakeAllFetches();
   }
 
   get leader(): number {
@@ -237,7 +239,7 @@ export class Partition implements Wakeable {
     if (isNewEpoch) this.#awaitsTier = startsLeading && this.#recoverFromTier(before);
     if (state.leader === this.#context.nodeId && !this.#awaitsTier) this.#lead(isNewEpoch, ledContinuously);
     else this.#followFrom(led);
-    if (before.leader !== state.leader || isNewEpoch) this.#wakeAllFetches();
+    this.#wakeAllFetches();
   }
 
   /** Checks the request's leader epoch (KIP-320) and that this broker is the leader. Returns an error code, or 0. */
@@ -277,6 +279,8 @@ export class Partition implements Wakeable {
     }
     const appended = this.log.appendAsLeader(batch, this.#state.leaderEpoch, origin, mayDefer);
     if (appended.completion.isWritten) this.#afterWrite(appended.completion);
+    // Waking an idle follower records that it was caught up until now, which must precede any check of its lag.
+    else if (this.appended.waiters.size > 0) wakeAll(this.appended);
     return appended;
   }
 
@@ -334,6 +338,8 @@ export class Partition implements Wakeable {
     const leaderEnd = log.logEndOffset;
     if (fetch.fetchOffset > leaderEnd || fetch.fetchOffset < log.logStartOffset) return ErrorCode.OFFSET_OUT_OF_RANGE;
     if (remote.logEndOffset === UNKNOWN_OFFSET) this.#context.awaited?.delete(remote.brokerId, this);
+    // A request from an abandoned connection may arrive late. The follower's idle session must then correct its position.
+    if (remote.isAheadOf(fetch)) wakeAll(this.appended);
     remote.fetched(fetch, leaderEnd);
     if (!remote.inMaximalIsr) this.#maybeExpandIsr(remote);
     if (log.highWatermark < leaderEnd) this.#advanceHighWatermark();
@@ -374,7 +380,6 @@ export class Partition implements Wakeable {
       throw new KafkaError(ErrorCode.OFFSET_OUT_OF_RANGE, `offset ${offset} is above the high watermark`);
     }
     this.log.deleteRecordsBefore(before);
-    this.#wakeAllFetches();
     return before;
   }
 
@@ -576,6 +581,7 @@ export class Partition implements Wakeable {
     this.#replicas.commit(isr);
     this.#awaitFollowers();
     this.#advanceHighWatermark();
+    this.#wakeAllFetches();
   }
 
   #checkpointStart(): void {
@@ -592,8 +598,8 @@ export class Partition implements Wakeable {
     this.#lowWatermarkWaiters.settleAll(errorCode);
   }
 
-  #wakeAllFetches(): void {
+  readonly #wakeAllFetches = (): void => {
     wakeAll(this);
     wakeAll(this.appended);
-  }
+  };
 }

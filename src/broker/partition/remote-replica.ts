@@ -68,6 +68,17 @@ export class RemoteReplica {
     this.brokerEpoch = fetch.brokerEpoch;
   }
 
+  /** Records that the follower kept fetching from `offset` until `lastFetchMs`, while that was the log end offset. */
+  stayedAt(offset: number, lastFetchMs: number): void {
+    if (!this.inMaximalIsr || this.logEndOffset !== offset) return;
+    this.lastFetchMs = Math.max(this.lastFetchMs, lastFetchMs);
+    this.lastCaughtUpMs = Math.max(this.lastCaughtUpMs, lastFetchMs);
+  }
+
+  isAheadOf({ fetchOffset, logStartOffset, brokerEpoch }: ReplicaFetch): boolean {
+    return this.logEndOffset > fetchOffset || this.logStartOffset > logStartOffset || this.brokerEpoch > brokerEpoch;
+  }
+
   /**
    * Stops writes from waiting for this replica until it has caught up again. Kafka keeps waiting for
    * replica.lag.time.max.ms, even though the replica's log directory may have failed while its broker is alive.

@@ -10,7 +10,7 @@ import type { SharePartitionKey, SharePersister, ShareStateBatch } from '../../c
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Clock, TimerHandle, Timers } from '../../runtime/runtime.ts';
-import { type DelayedFetch, type Wakeable, wakeAll } from '../fetch/delayed-fetch.ts';
+import { type Waiter, type Wakeable, wakeAll } from '../fetch/delayed-fetch.ts';
 import type { Partition } from '../partition/partition.ts';
 import { type GivenUpRange, givenUpRanges } from './dead-letter-batches.ts';
 import type { DeadLetters } from './dead-letters.ts';
@@ -46,7 +46,7 @@ export class SharePartition implements Wakeable {
   /** The partition's key in the maps of a session. */
   readonly sessionKey: string;
   readonly leaderEpoch: number;
-  readonly waiters = new Set<DelayedFetch>();
+  readonly waiters = new Set<Waiter>();
   readonly #options: SharePartitionOptions;
   readonly #writer = new StateWriter((batches) => this.#write(batches));
   #inFlight: InFlight | null = null;

@@ -8,14 +8,10 @@
 import { SegmentState } from '../../protocol/records/remote-log-events.ts';
 import { epochAt, type RemoteSegment } from '../../storage/remote/remote-segments.ts';
 import { parseObjectKey, partitionPrefix, verifyObjects } from '../../storage/remote/segment-objects.ts';
-import { wakeAll } from '../fetch/delayed-fetch.ts';
 import type { TieredLog } from './tiered-log.ts';
 
-export function advanceLogStart({ log, partition }: TieredLog, offset: number, reason: string): void {
-  if (offset <= log.logStartOffset) return;
-  log.deleteRecordsBefore(offset, reason);
-  wakeAll(partition);
-  wakeAll(partition.appended);
+export function advanceLogStart({ log }: TieredLog, offset: number, reason: string): void {
+  if (offset > log.logStartOffset) log.deleteRecordsBefore(offset, reason);
 }
 
 /** Takes the leader epochs of the remote records from their segments, if the log has lost them and they are unambiguous. */

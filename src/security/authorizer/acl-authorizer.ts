@@ -29,6 +29,7 @@ export interface AclAuthorizerOptions {
 type Rule = Finding | 'SuperUser';
 
 export class AclAuthorizer implements Authorizer {
+  version = 0;
   readonly #options: AclAuthorizerOptions;
   readonly #logger: Logger;
   readonly #acls = new AclIndex();
@@ -48,6 +49,7 @@ export class AclAuthorizer implements Authorizer {
 
   /** Replaces the ACL with this id, or removes it if `acl` is null. */
   update(id: string, acl: Acl | null): void {
+    this.version++;
     this.#decided.clear();
     if (acl === null) this.#acls.delete(id);
     else this.#acls.set(id, acl);

@@ -39,6 +39,8 @@ export interface Action extends ActionOptions {
 
 /** Decides whether a principal may perform an action. */
 export interface Authorizer {
+  /** Changes whenever a decision may have changed. A broker's fetch sessions depend on it. */
+  readonly version?: number;
   authorize(context: AuthorizableContext, action: Action): boolean;
   /** Whether the client may perform the operation on at least one resource of this type, existing or not. */
   authorizeByResourceType(context: AuthorizableContext, operation: number, resourceType: number): boolean;
@@ -83,6 +85,11 @@ export class Authorization {
   /** False if every client may do everything. Hot paths check this first to avoid building an action. */
   get isEnforced(): boolean {
     return this.#authorizer !== null;
+  }
+
+  /** Changes whenever a decision may have changed. */
+  get version(): number {
+    return this.#authorizer?.version ?? 0;
   }
 
   authorize(

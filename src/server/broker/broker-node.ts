@@ -9,7 +9,7 @@ import { BrokerMetadataPublisher } from '../../broker/broker-metadata-publisher.
 import type { BrokerRequests } from '../../broker/broker-requests.ts';
 import { endpointOf } from '../../broker/cluster-nodes.ts';
 import type { Coordinators } from '../../broker/coordinators.ts';
-import { FetchSessionCache } from '../../broker/fetch/fetch-session.ts';
+import { FetchSessionCache } from '../../broker/fetch/fetch-session-cache.ts';
 import { startupRows } from '../../broker/handlers/startup-apis.ts';
 import { IsrExpiration } from '../../broker/partition/isr-expiration.ts';
 import { absentPartitionError } from '../../broker/partition/missing-partition-errors.ts';

@@ -2,6 +2,7 @@
  * Metrics of partitions, replicas and the requests waiting on them. Those that depend on leadership are reported by the
  * leader.
  */
+import { waitingFetches } from '../../broker/fetch/delayed-fetch.ts';
 import type { Partition } from '../../broker/partition/partition.ts';
 import type { BrokerParts } from '../broker/broker-node.ts';
 import { type Metric, metricsOf } from './metric.ts';
@@ -59,7 +60,7 @@ function count(partition: Partition, counts: PartitionCounts): void {
   const { produce, deleteRecords } = partition.waitingCounts;
   counts.waitingProduce += produce;
   counts.waitingDeleteRecords += deleteRecords;
-  counts.waitingFetch += partition.waiters.size + partition.appended.waiters.size;
+  counts.waitingFetch += waitingFetches(partition) + waitingFetches(partition.appended);
   if (partition.isClosed) counts.offline++;
   if (!partition.isLeader) return;
   counts.led++;

@@ -25,6 +25,7 @@ export const perTopic = (name: string, help: string, field: Field): Metric<Broke
     `${TOPIC_METRICS}${name},topic=*`,
     `${help}, per topic. The series without a topic is the total.`,
     function* (parts) {
+      if (field === 'fetchRequests') parts.services.fetchSessions.recordSkippedRequests();
       yield* ofAll(parts, field);
       yield* byTopic(parts, field);
     },

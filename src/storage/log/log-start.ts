@@ -8,6 +8,8 @@ import type { LogConfig } from './log-config.ts';
 import type { LogContext } from './log-context.ts';
 
 export class LogStart {
+  /** Called when the start offset has changed, and after every truncation. */
+  onChange: (() => void) | null = null;
   readonly #context: LogContext;
   readonly #log: { readonly config: LogConfig };
   readonly #epochs: LeaderEpochCache;
@@ -76,8 +78,10 @@ export class LogStart {
   }
 
   advanceTo(offset: number): void {
+    const hasChanged = offset !== this.#offset;
     this.#offset = offset;
     if (!this.#log.config.isTiered) this.#epochs.truncateFromStart(offset);
+    if (hasChanged) this.onChange?.();
   }
 
   /** Called when the log is truncated, which may lower its start. */
@@ -85,6 +89,7 @@ export class LogStart {
     this.#offset = offset;
     this.#durableOffset = Math.min(this.#durableOffset, offset);
     this.#tieredCheckpoint = Math.min(this.#tieredCheckpoint, offset);
+    this.onChange?.();
   }
 
   /** A log that is not tiered starts with its local records. */

@@ -1,11 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
-import {
-  type CachedPartition,
-  type FetchPartitionRequest,
-  FetchSessionCache,
-  type PartitionUpdate,
-} from '../../../src/broker/fetch/fetch-session.ts';
+import type { CachedPartition, FetchPartitionRequest } from '../../../src/broker/fetch/cached-partition.ts';
+import type { PartitionUpdate } from '../../../src/broker/fetch/fetch-session.ts';
+import { FetchSessionCache } from '../../../src/broker/fetch/fetch-session-cache.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 
 function wanted(topic: string, partition: number, fetchOffset = 0): FetchPartitionRequest {
@@ -22,13 +19,16 @@ const QUIET: PartitionUpdate = {
   isRedirected: false,
 };
 
+const CONSUMER = { replicaId: -1, brokerEpoch: -1, aclVersion: 0 };
+const FOLLOWER = { ...CONSUMER, replicaId: 2 };
+
 function cacheOf(slots: number) {
   let next = 0;
   return new FetchSessionCache({ slots, evictionMs: 120_000 }, () => next++);
 }
 
 function full(cache: FetchSessionCache, partitions: FetchPartitionRequest[], nowMs = 0, sessionId = 0) {
-  return cache.open({ sessionId, epoch: 0, byTopicId: false, isFollower: false, partitions, forgotten: [] }, nowMs);
+  return cache.open({ sessionId, epoch: 0, byTopicId: false, reader: CONSUMER, partitions, forgotten: [] }, nowMs);
 }
 
 describe('fetch sessions', () => {
@@ -36,7 +36,7 @@ describe('fetch sessions', () => {
     const cache = cacheOf(10);
     expect(full(cache, [wanted('a', 0)]).session?.id).toBe(1);
     const final = cache.open(
-      { sessionId: 1, epoch: -1, byTopicId: false, isFollower: false, partitions: [wanted('a', 0)], forgotten: [] },
+      { sessionId: 1, epoch: -1, byTopicId: false, reader: CONSUMER, partitions: [wanted('a', 0)], forgotten: [] },
       0,
     );
     expect(final.session).toBeNull();
@@ -47,25 +47,25 @@ describe('fetch sessions', () => {
     const cache = cacheOf(10);
     const first = full(cache, [wanted('a', 0), wanted('a', 1)]);
     const { session } = first;
-    const [zero] = first.entries as [CachedPartition, CachedPartition];
+    const [zero] = [...first.entries] as [CachedPartition, CachedPartition];
     expect(session?.recordResponse(zero, QUIET)).toBe(true);
     const next = cache.open(
-      { sessionId: 1, epoch: 1, byTopicId: false, isFollower: false, partitions: [], forgotten: [] },
+      { sessionId: 1, epoch: 1, byTopicId: false, reader: CONSUMER, partitions: [], forgotten: [] },
       0,
     );
     expect(next.incremental).toBe(true);
-    expect(next.entries.map(({ request }) => request.partition)).toEqual([0, 1]);
+    expect(Array.from(next.entries, ({ request }) => request.partition)).toEqual([0, 1]);
     expect(session?.recordResponse(zero, QUIET)).toBe(false);
     expect(session?.recordResponse(zero, { ...QUIET, isRedirected: true })).toBe(true);
     expect(session?.recordResponse(zero, { ...QUIET, highWatermark: 6 })).toBe(true);
     expect(session?.recordResponse(zero, { ...QUIET, highWatermark: 6, hasRecords: true })).toBe(true);
-    expect(session?.entries().map(({ request }) => request.partition)).toEqual([1, 0]);
+    expect(Array.from(next.entries, ({ request }) => request.partition)).toEqual([1, 0]);
   });
 
   it('repeats an error until it clears, then reports the partition once more', () => {
     const cache = cacheOf(10);
     const { session, entries } = full(cache, [wanted('a', 0)]);
-    const entry = entries[0] as CachedPartition;
+    const entry = [...entries][0] as CachedPartition;
     expect(session?.recordResponse(entry, QUIET)).toBe(true);
     const failed = { ...QUIET, errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER };
     expect(session?.recordResponse(entry, failed)).toBe(true);
@@ -76,7 +76,7 @@ describe('fetch sessions', () => {
 
   it('repeats the offsets after a diverging response, whose own offsets the follower ignores', () => {
     const { session, entries } = full(cacheOf(10), [wanted('a', 0)]);
-    const entry = entries[0] as CachedPartition;
+    const entry = [...entries][0] as CachedPartition;
     expect(session?.recordResponse(entry, { ...QUIET, diverging: true })).toBe(true);
     expect(session?.recordResponse(entry, QUIET)).toBe(true);
     expect(session?.recordResponse(entry, QUIET)).toBe(false);
@@ -86,7 +86,7 @@ describe('fetch sessions', () => {
     const cache = cacheOf(10);
     full(cache, [wanted('a', 0)]);
     const ask = (sessionId: number, epoch: number, byTopicId = false) =>
-      cache.open({ sessionId, epoch, byTopicId, isFollower: false, partitions: [], forgotten: [] }, 0).errorCode;
+      cache.open({ sessionId, epoch, byTopicId, reader: CONSUMER, partitions: [], forgotten: [] }, 0).errorCode;
     expect(ask(9, 1)).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
     expect(ask(1, 2)).toBe(ErrorCode.INVALID_FETCH_SESSION_EPOCH);
     expect(ask(1, 1, true)).toBe(ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR);
@@ -100,7 +100,7 @@ describe('fetch sessions', () => {
     full(cache, [wanted('a', 0)]);
     const forgotten = [{ topic: 'a', topicId: ZERO_UUID, partitions: [0] }];
     const ended = cache.open(
-      { sessionId: 1, epoch: 1, byTopicId: false, isFollower: false, partitions: [], forgotten },
+      { sessionId: 1, epoch: 1, byTopicId: false, reader: CONSUMER, partitions: [], forgotten },
       0,
     );
     expect(ended.session).toBeNull();
@@ -120,7 +120,7 @@ describe('fetch sessions', () => {
     const cache = cacheOf(1);
     const follow = () =>
       cache.open(
-        { sessionId: 0, epoch: 0, byTopicId: false, isFollower: true, partitions: [wanted('a', 0)], forgotten: [] },
+        { sessionId: 0, epoch: 0, byTopicId: false, reader: FOLLOWER, partitions: [wanted('a', 0)], forgotten: [] },
         1,
       );
     full(cache, [wanted('a', 0)], 0);

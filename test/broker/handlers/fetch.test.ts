@@ -486,7 +486,7 @@ describe('after a read that missed the page cache', () => {
     const [allowed, denied] = (await asked.answer).responses;
     expect(values(allowed.partitions[0])).toEqual(['old', 'new']);
     expect(values(denied.partitions[0])).toEqual([]);
-    expect(denied.partitions[0].errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_ID);
+    expect(denied.partitions[0].errorCode).toBe(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
   });
 
   it('a topic that is deleted during the prefetch is unknown', async () => {

@@ -91,7 +91,7 @@ export function factsOf(
 /** An incremental fetch lists only the partitions that have changed in its session (KIP-227). */
 function withSession(listed: readonly Part[], request: FetchRequest, services: Services): Part[] {
   const session = request.sessionEpoch > 0 ? services.fetchSessions.get(request.sessionId) : undefined;
-  const cached = (session?.entries() ?? []).map(({ request: one }) => ({
+  const cached = Array.from(session?.entries() ?? [], ({ request: one }) => ({
     topic: topicIn({ ...one }, services),
     partition: one.partition,
   }));
