@@ -1,4 +1,5 @@
 /** The measurements of a three-node cluster: their rows and how each value is obtained. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AckedProducers } from '../../test/e2e/cluster/support/acked-producer.ts';
 import type { TestCluster } from '../../test/e2e/cluster/support/nodes.ts';
@@ -6,6 +7,7 @@ import { lineOf } from '../harness/producing.ts';
 import { javaArguments, run } from '../harness/programs.ts';
 import { COST, type Row } from '../harness/rows.ts';
 import { endToEnd } from './end-to-end.ts';
+import { idleCluster, lightLoad } from './many-partitions.ts';
 import { replicatedPlaintext, replicatedTls } from './replicated.ts';
 
 export interface ClusterBench {
@@ -250,4 +252,6 @@ export const CLUSTER_LOADS: Readonly<Record<string, ClusterLoad>> = {
   topics,
   'controller-failover': controllerFailover,
   tls: replicatedTls,
+  light: lightLoad,
+  idle: idleCluster,
 };

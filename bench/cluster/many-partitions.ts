@@ -1,0 +1,136 @@
+/**
+ * Measures what idle partitions cost: a light keyed load with one consumer group on topics of two sizes, and a cluster
+ * in which a consumer only waits. All topics have three replicas, and the records are sent with acks=all.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { connect } from '../../src/entry/client.ts';
+import { range, sum } from '../harness/offsets.ts';
+import { cpuSeconds } from '../harness/programs.ts';
+import { COST, percentile, type Row } from '../harness/rows.ts';
+import type { ClusterBench, ClusterLoad } from './loads.ts';
+
+const SIZES = [100, 3_000];
+const RECORDS_PER_SECOND = 200;
+const RECORD_BYTES = 1_000;
+const WINDOW_MS = 12_000;
+const WINDOWS = 3;
+/** Runs on the smaller topic, until a JVM has compiled its request paths. */
+const WARM_UP = { perSecond: 2_000, durationMs: 60_000 };
+const IDLE_PARTITIONS = 10_000;
+const CREATE_TIMEOUT_MS = 300_000;
+
+/** A new topic with a producer, and a consumer that notes each record's time from send to receive. */
+async function openTopic({ cluster, topicName }: ClusterBench, partitions: number) {
+  const topic = topicName();
+  await cluster.probe.createTopics([{ name: topic, partitions, replicas: 3 }]);
+  await cluster.probe.until(
+    `${topic} is fully replicated`,
+    (all) => all.length === partitions && all.every(({ isr, leader }) => leader > 0 && isr.length === 3),
+    [topic],
+    CREATE_TIMEOUT_MS,
+  );
+  const client = connect({ bootstrapServers: cluster.bootstrap() });
+  const producer = client.producer({ lingerMs: 1 });
+  const consumer = client.consumer({ groupId: topic, offsetReset: 'earliest' });
+  consumer.subscribe([topic]);
+  const latencies: number[] = [];
+  const consuming = (async () => {
+    for await (const { value } of consumer) latencies.push(performance.now() - (value as Buffer).readDoubleBE(0));
+  })();
+  let keys = 0;
+  const send = (partition?: number): Promise<unknown> => {
+    const value = Buffer.alloc(RECORD_BYTES);
+    value.writeDoubleBE(performance.now());
+    return producer.send({ topic, partition, key: `k${keys++}`, value });
+  };
+  /** Returns the latencies of the records. */
+  const receive = async (sent: readonly Promise<unknown>[]): Promise<number[]> => {
+    await Promise.all(sent);
+    while (latencies.length < sent.length) await Promise.race([sleep(10), consuming]);
+    return latencies.splice(0);
+  };
+  // The first write to a partition creates its files.
+  await receive(range(partitions).map(send));
+  return {
+    sendSteadily: async (perSecond: number, durationMs: number): Promise<number[]> => {
+      const sent: Promise<unknown>[] = [];
+      for (const startMs = performance.now(); performance.now() - startMs < durationMs; await sleep(1)) {
+        while (sent.length < ((performance.now() - startMs) * perSecond) / 1000) sent.push(send());
+      }
+      return receive(sent);
+    },
+    close: () => client.close(),
+  };
+}
+
+/** Returns the result of `work`, and the cores that the three nodes have used meanwhile. */
+async function withCores<T>({ cluster }: ClusterBench, work: () => Promise<T>): Promise<[T, number]> {
+  const cpu = () => sum(cluster.nodes.map(({ pid }) => cpuSeconds(pid)));
+  const [cpuBefore, startMs] = [cpu(), performance.now()];
+  const result = await work();
+  return [result, (cpu() - cpuBefore) / ((performance.now() - startMs) / 1000)];
+}
+
+function lightRows(partitions: number): Row[] {
+  const key = `light-${partitions}`;
+  return [
+    { key: `${key}-p50`, title: `200 records/s, ${partitions} partitions, end to end, p50, ms`, ...COST },
+    { key: `${key}-p99`, title: '  p99, ms', ...COST },
+    { key: `${key}-cpu`, title: '  cores of the three nodes', ...COST, must: { ratio: 0.33 } },
+  ];
+}
+
+/** Other loads would leave their topics behind, so these get clusters of their own. */
+const OWN_CLUSTER = { runs: 1, configure: async () => {} };
+
+export const lightLoad: ClusterLoad = {
+  ...OWN_CLUSTER,
+  rows: SIZES.flatMap(lightRows),
+  run: async (bench) => {
+    const share = bench.isQuick ? 1 / 5 : 1;
+    // Deleting the smaller topic would compete with the second measurement, so it stays, without clients.
+    for (const partitions of SIZES) {
+      const topic = await openTopic(bench, partitions);
+      try {
+        if (partitions === SIZES[0]) await topic.sendSteadily(WARM_UP.perSecond, WARM_UP.durationMs * share);
+        const send = () => topic.sendSteadily(RECORDS_PER_SECOND, WINDOW_MS * share);
+        await send();
+        for (let window = 0; window < WINDOWS; window++) {
+          const [latencies, cores] = await withCores(bench, send);
+          bench.record(`light-${partitions}-p50`, percentile(latencies, 0.5));
+          bench.record(`light-${partitions}-p99`, percentile(latencies, 0.99));
+          bench.record(`light-${partitions}-cpu`, cores);
+        }
+      } finally {
+        await topic.close();
+      }
+    }
+  },
+};
+
+/** Several checkpoints are written once a minute, so the measurement lasts that long. */
+const IDLE_MS = 60_000;
+
+export const idleCluster: ClusterLoad = {
+  ...OWN_CLUSTER,
+  rows: [
+    {
+      key: 'idle-cpu',
+      title: '10,000 idle partitions and a consumer, cores of three nodes',
+      ...COST,
+      must: { value: 0.1 },
+    },
+  ],
+  run: async (bench) => {
+    const share = bench.isQuick ? 1 / 5 : 1;
+    const topic = await openTopic(bench, IDLE_PARTITIONS);
+    try {
+      // The first checkpoint after the writes stores each partition's leader epochs.
+      await sleep(IDLE_MS * share);
+      const [, cores] = await withCores(bench, () => sleep(IDLE_MS * share));
+      bench.record('idle-cpu', cores);
+    } finally {
+      await topic.close();
+    }
+  },
+};
