@@ -10,11 +10,15 @@ import type { FileHandle, Files, OpenMode } from '../runtime/runtime.ts';
 import { isOutOfDescriptors } from './log/log-context.ts';
 
 export const MIN_POOL_SIZE = 16;
-export const MAX_POOL_SIZE = 2000;
+/** Writes that go round more partitions than the pool holds must reopen a file each time, which costs a fifth of their time. */
+export const MAX_POOL_SIZE = 20_000;
+/** Applies if the process's limit is unknown, as on Windows, whose C runtime allows 8,192 files. */
+const SAFE_POOL_SIZE = 2000;
 /** Descriptors that Node itself, the listeners, the locks and the metadata log need. */
 const RESERVED_DESCRIPTORS = 64;
 /** One flush for each thread of Node's default thread pool. */
 const MIN_CONCURRENT_FLUSHES = 4;
+const MAX_CONCURRENT_FLUSHES = 250;
 const POOLED_FILES_PER_FLUSH = 8;
 
 /** Returns the number of descriptors that connections and pooled files share. */
@@ -184,7 +188,8 @@ export class FilePool {
     this.#flushes.set(disk, flushes);
     const { running } = flushes;
     const hasTurn =
-      running < MIN_CONCURRENT_FLUSHES || running < this.#size() / POOLED_FILES_PER_FLUSH / this.#flushes.size;
+      running < MIN_CONCURRENT_FLUSHES ||
+      running < Math.min(this.#size() / POOLED_FILES_PER_FLUSH, MAX_CONCURRENT_FLUSHES) / this.#flushes.size;
     if (hasTurn) flushes.running++;
     else await new Promise<void>((start) => flushes.queued.push(start));
     try {
@@ -210,6 +215,7 @@ export class FilePool {
   #size(): number {
     if (this.#limit !== undefined) return this.#limit;
     const spare = spareDescriptors(this.files);
+    if (!Number.isFinite(spare)) return SAFE_POOL_SIZE;
     const size = Math.min(Math.floor(spare / 2), spare - this.#connections, MAX_POOL_SIZE);
     return Math.max(size, MIN_POOL_SIZE);
   }

@@ -12,11 +12,11 @@ describe('FilePool', () => {
     [64, 16],
     [256, 96],
     [1024, 480],
-    [1_048_576, 2000],
+    [1_048_576, 20_000],
     [null, 2000],
   ])('under a process limit of %s keeps %i files open', (limit, expected) => {
     const pool = poolWithProcessLimit(limit);
-    for (let i = 0; i < 3000; i++) pool.file(`${i}.log`).get();
+    for (let i = 0; i < expected + 100; i++) pool.file(`${i}.log`).get();
     expect(pool.openCount).toBe(expected);
   });
 
