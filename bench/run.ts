@@ -26,7 +26,7 @@ import { drain } from './loads/drain.ts';
 import { consume1k, consume100, consumeCold, kcatDefaults, kcatRaised } from './loads/fetch.ts';
 import { groupCommits } from './loads/group-commits.ts';
 import { kerberosLogins } from './loads/kerberos.ts';
-import { keyedNeighbour, keyedProducers } from './loads/keyed.ts';
+import { keyedKcatNeighbour, keyedNeighbour, keyedProducers } from './loads/keyed.ts';
 import { latency } from './loads/latency.ts';
 import { library } from './loads/library.ts';
 import { growth, restart, start } from './loads/lifecycle.ts';
@@ -99,6 +99,7 @@ const LOADS: Readonly<Record<string, Load>> = {
   'beside-threads': { run: wideBacklogWithThreads },
   'beside-keyed': shared('beside keyed writes', keyedNeighbour('none')),
   'beside-keyed-lz4': shared('beside keyed lz4 writes', keyedNeighbour('lz4')),
+  'beside-keyed-kcat': shared('beside keyed writes from kcat', keyedKcatNeighbour),
   keyed: shared('50 producers with keys', keyedProducers),
   drain: shared('drain', drain),
   'cpu-produce': shared('CPU per GB, produce', produceCost(PLAINTEXT)),

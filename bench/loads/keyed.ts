@@ -2,6 +2,7 @@
  * Measures idempotent producers whose records have keys. Keys spread the records over all partitions, so each
  * request carries many small batches instead of one large batch.
  */
+
 import { partitionForKey } from '../../src/client/producer/partitioner.ts';
 import { BASE_SEQUENCE_AT, recordCountAt, sealCrc, setInt32At } from '../../src/protocol/batch/batch.ts';
 import { buildBatch, type RecordInput } from '../../src/protocol/batch/batch-builder.ts';
@@ -11,6 +12,7 @@ import { beside, rowsOf, WINDOW_MS } from '../harness/beside.ts';
 import type { Broker } from '../harness/broker.ts';
 import { checkRecordCount, listOffsets, range } from '../harness/offsets.ts';
 import { batchesFrame, checkProduced, jsonLine, type PartitionBatch } from '../harness/producing.ts';
+import { run } from '../harness/programs.ts';
 import { COST, percentile } from '../harness/rows.ts';
 import type { SharedLoad } from '../harness/session.ts';
 import { WireConnection } from '../harness/wire.ts';
@@ -147,3 +149,35 @@ export function keyedNeighbour(codec: 'none' | 'lz4'): SharedLoad {
     },
   };
 }
+
+const KCAT_RECORDS = 200_000;
+
+/** librdkafka sends a request for each partition, so its keyed writes are many small requests instead of a wide one. */
+export const keyedKcatNeighbour: SharedLoad = {
+  rows: [
+    ...rowsOf('beside-keyed-kcat', 'kcat -P with keys, 2,000 partitions'),
+    { key: 'beside-keyed-kcat-rate', title: "  kcat's records/s", better: 'more', ratio: 'times' },
+  ],
+  run: async (broker, session) => {
+    const lines = session.count(KCAT_RECORDS);
+    const inputFile = session.inputFile(lines, (index) => `customer-${index}|${jsonLine(RECORD_BYTES, index)}`);
+    const topic = session.topicName();
+    const all = [{ topic, partitions: range(session.count(WIDE_PARTITIONS)) }];
+    await broker.createTopic(topic, session.count(WIDE_PARTITIONS));
+    await listOffsets(broker.port, all);
+    const write = () => run('kcat', ['-P', '-b', broker.bootstrap, '-t', topic, '-K', '|'], { inputFile });
+    try {
+      // The first append to a partition creates files, so it is not timed.
+      await write();
+      let records = 0;
+      const readings = await beside(broker, session, { key: 'beside-keyed-kcat' }, async () => {
+        for (const untilMs = performance.now() + WINDOW_MS; performance.now() < untilMs; records += lines)
+          await write();
+      });
+      await checkRecordCount(broker.port, all, lines + records);
+      return { ...readings, 'beside-keyed-kcat-rate': records / (readings['beside-keyed-kcat-time'] as number) };
+    } finally {
+      await broker.deleteTopic(topic);
+    }
+  },
+};
