@@ -3,7 +3,7 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Plugin } from 'esbuild';
 import { DIST, entryFile, NODE_PARTS, SOURCE, writeFile } from './files.ts';
-import { withBuiltins, withErrorNames } from './rewrite.ts';
+import { withBuiltins, withErrorNames, withoutWording } from './rewrite.ts';
 import { buildSingleFiles } from './single-files.ts';
 import { buildSplitBundle } from './split-bundle.ts';
 
@@ -11,7 +11,8 @@ export const RE2_LOADER: string = path.join(SOURCE, 'runtime', 'modules', 're2.t
 export const LIBRARY_DEFINES = { __KTS_LIBRARY__: 'true' };
 
 export function rewriteForLibrary(text: string, file: string): string {
-  return file === RE2_LOADER ? "export { loadRe2 } from '#re2';" : withErrorNames(withBuiltins(text));
+  if (file === RE2_LOADER) return "export { loadRe2 } from '#re2';";
+  return withErrorNames(withBuiltins(withoutWording(text, file)));
 }
 
 export async function exportsOf(entry: string): Promise<string[]> {

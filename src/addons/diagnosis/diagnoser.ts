@@ -6,30 +6,25 @@ import type { Gap } from '../../admin/completeness/gap.ts';
 import { gapsOf } from '../../admin/completeness/measured.ts';
 import { compareNames } from '../../base/sorted.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { CLUSTER_ORDER, CLUSTER_RISKS } from './cluster/causes.ts';
+import { CAUSES } from './causes/all.ts';
 import { checkCluster } from './cluster/check.ts';
 import { repeatsGroupFinding } from './cluster/rejection-checks.ts';
 import { checkResponseTimes } from './cluster/response-times.ts';
 import { Examination, type Viewer } from './examination.ts';
 import type { Diagnosis, Finding, Severity, SkippedCheck } from './finding.ts';
-import { FLOW_ORDER } from './flows/causes.ts';
 import { checkFlows } from './flows/check.ts';
-import { GROUP_ORDER } from './groups/causes.ts';
 import { checkGroups } from './groups/check.ts';
 import { openPositions } from './groups/positions.ts';
 import { attributeToTopics } from './groups/topic-faults.ts';
 import { linkIncidents } from './incidents.ts';
-import { LOG_ORDER, LOG_RISKS } from './logs/causes.ts';
 import { checkLogs } from './logs/check.ts';
 import { checkTieredStorage } from './logs/tiered-checks.ts';
 import { LookupCache } from './lookup-cache.ts';
 import { allLookups, type Lookups } from './lookups.ts';
-import { SERVICE_ORDER } from './services/causes.ts';
 import { checkServices } from './services/check.ts';
 import type { Services } from './services/lookups.ts';
 import { applySilences, isSilencedGap } from './silences/silence.ts';
 import { SilenceWatch } from './silences/watch.ts';
-import { TRAFFIC_ORDER, TRAFFIC_RISKS } from './traffic/causes.ts';
 import { checkTraffic } from './traffic/check.ts';
 import { Trends } from './trends.ts';
 
@@ -48,18 +43,6 @@ export const ORDINARY_GAPS: readonly Gap['reason'][] = [
   'deleted',
 ];
 const SEVERITIES: readonly Severity[] = ['critical', 'warning', 'notice'];
-/** Within a severity, a cause comes before the causes that it can lead to. */
-const CAUSES: readonly Finding['cause'][] = [
-  ...CLUSTER_ORDER,
-  ...LOG_ORDER,
-  ...SERVICE_ORDER,
-  ...FLOW_ORDER,
-  ...TRAFFIC_ORDER,
-  ...GROUP_ORDER,
-  ...LOG_RISKS,
-  ...CLUSTER_RISKS,
-  ...TRAFFIC_RISKS,
-];
 
 export interface DiagnoserOptions {
   /** How long a state must last before it counts as a problem. The default is a minute. */
@@ -75,7 +58,7 @@ export interface DiagnoserOptions {
 
 function worstFirst(a: Finding, b: Finding): number {
   const bySeverity = SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity);
-  return bySeverity || CAUSES.indexOf(a.cause) - CAUSES.indexOf(b.cause) || compareNames(a.id, b.id);
+  return bySeverity || CAUSES[a.cause].rank - CAUSES[b.cause].rank || compareNames(a.id, b.id);
 }
 
 function gapsIn({ quorum, brokers, topics, groups, groupGaps, mayView }: Snapshot): Gap[] {

@@ -4,32 +4,20 @@
  */
 
 import type { Gap } from '../../admin/completeness/gap.ts';
-import type { ClusterArea } from './cluster/causes.ts';
+import type { Cause } from './causes/all.ts';
 import type { AffectedPartitions, BrokerShare, Place } from './evidence.ts';
-import type { FlowArea } from './flows/causes.ts';
-import type { Condition, GroupArea } from './groups/causes.ts';
-import type { LogArea } from './logs/causes.ts';
-import type { ServiceArea } from './services/causes.ts';
 import type { Silence, SilencedFinding } from './silences/silence.ts';
-import type { TrafficArea } from './traffic/causes.ts';
+import type { CHECK_NAMES } from './wording/checks.ts';
+import type { Condition } from './wording/conditions.ts';
+import type { PossibleCause } from './wording/possible-causes.ts';
+import type { Advice } from './wording/words.ts';
 
-export type { AffectedPartitions, BrokerShare };
+export type { AffectedPartitions, BrokerShare, Cause, PossibleCause };
 
 /** `critical`: data is unavailable or being lost. `warning`: action is needed. `notice`: may be intended or pass. */
 export type Severity = 'critical' | 'warning' | 'notice';
 
-export type Area = ClusterArea | FlowArea | GroupArea | LogArea | ServiceArea | TrafficArea;
-
-/** What is wrong, with the evidence. */
-export type Cause = Area['cause'];
-
-/** An explanation that the evidence neither proves nor excludes. */
-export type PossibleCause = Area['possibleCause'];
-
-/** An action for which the dashboard has no dialog. */
-export type Advice = Area['advice'];
-
-export type Check = Area['check'] | 'trends' | 'silences';
+export type Check = keyof typeof CHECK_NAMES | 'trends' | 'silences';
 
 /** A consequence of a cause. The lists of names have the first ten. */
 export type Symptom =

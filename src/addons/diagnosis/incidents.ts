@@ -3,8 +3,8 @@
  * alert rules still apply to each.
  */
 
+import { definitionOf } from './causes/all.ts';
 import type { Finding, Severity, Symptom } from './finding.ts';
-import { stallCause } from './groups/causes.ts';
 import { affectedTopic } from './groups/topic-faults.ts';
 
 export interface Incident {
@@ -23,29 +23,8 @@ export interface Subjects {
   readonly brokers: ReadonlySet<number>;
 }
 
-/** These describe a group's clients, whichever topic shows it. */
-const OF_CLIENTS: readonly Finding['cause'][] = [
-  'consumer-throttled',
-  'consumer-stuck',
-  'consumer-stopped',
-  'consumer-slow',
-];
-const OF_DATA: readonly string[] = ['bad-record', 'topic-fault', 'oversized-batch'];
-
 /** Findings with the same key describe the same fault in different places. */
-function faultOf(one: Finding): string {
-  if ('producerId' in one && (one.cause === 'open-transaction' || one.cause === 'compaction-blocked'))
-    return `producer ${one.producerId}`;
-  if (one.cause === 'consumer-stuck' && stallCause(one) === 'unsupported-codec') return `codec ${one.topic}`;
-  if (one.cause === 'disk-full' || one.cause === 'disk-filling') return `disk ${one.broker} ${one.path}`;
-  if (one.cause === 'broker-down' || one.cause === 'broker-flapping') return `absence ${one.broker}`;
-  if (one.cause === 'disk-slow' || one.cause === 'broker-slow') return `slowness ${one.broker}`;
-  if (one.cause === 'requests-rejected')
-    return one.principal ? `${one.error} ${one.principal} ${one.clientId}` : one.id;
-  if (!OF_CLIENTS.includes(one.cause) || !('group' in one) || !('topic' in one)) return one.id;
-  const likeliest = one.possibleCauses?.[0] ?? '';
-  return `${one.cause} ${one.group} ${likeliest} ${OF_DATA.includes(likeliest) ? one.topic : ''}`;
-}
+const faultOf = (one: Finding): string => definitionOf(one).fault?.(one) ?? one.id;
 
 /** Returns the finding that the evidence names as the cause of this one, if any. A loss of data is never folded away. */
 function causeOf(one: Finding, all: readonly Finding[]): Finding | undefined {
@@ -60,11 +39,14 @@ export function linkIncidents(findings: readonly Finding[]): Finding[] {
   const byFault = Map.groupBy(findings, faultOf);
   const leadOf = (one: Finding): Finding => {
     const same = byFault.get(faultOf(one)) ?? [one];
-    const first = same.find(({ cause }) => cause === 'open-transaction') ?? same[0] ?? one;
+    const first = same.find((other) => definitionOf(other).leadsIncident) ?? same[0] ?? one;
     const cause = causeOf(first, findings);
     return cause === undefined ? first : leadOf(cause);
   };
-  return findings.map((one) => (leadOf(one) === one ? one : { ...one, partOf: leadOf(one).id }));
+  return findings.map((one) => {
+    const lead = leadOf(one);
+    return lead === one ? one : { ...one, partOf: lead.id };
+  });
 }
 
 /** The incidents have the order of their worst findings. */
@@ -105,14 +87,14 @@ export function subjectsOf({ lead, related }: Incident): Subjects {
 
 /** Returns how long a finding's state has lasted. Unless the cluster knows its start, that is only what the samples show. */
 export function durationOf(one: Finding, atMs: number): { readonly ms: number; readonly isExact: boolean } | undefined {
-  if (one.cause === 'open-transaction' && one.startedAtMs !== undefined)
-    return { ms: Math.max(0, atMs - one.startedAtMs), isExact: true };
-  if ('firstAgoMs' in one) return { ms: one.firstAgoMs, isExact: true };
-  const [, ms] = Object.entries(one).find(([field]) => field.endsWith('ForMs')) ?? [];
+  const { duration, exactDuration } = definitionOf(one);
+  const exactMs = exactDuration?.(one, atMs);
+  if (exactMs !== undefined) return { ms: exactMs, isExact: true };
+  const ms: unknown = duration && one[duration];
   return typeof ms === 'number' && ms > 0 ? { ms, isExact: false } : undefined;
 }
 
 /** Whether the headline already names the first of the finding's possible causes. */
 export function namesLikeliest(one: Finding): boolean {
-  return one.cause === 'consumer-stuck' && stallCause(one) !== undefined;
+  return definitionOf(one).namesLikeliest?.(one) ?? false;
 }

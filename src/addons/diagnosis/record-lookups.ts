@@ -1,4 +1,5 @@
 /** The lookups of a diagnosis that read records. They need the Read permission on the topic. */
+
 import { isUtf8 } from 'node:buffer';
 import { failedTopicsOf } from '../../admin/records/dead-letters/headers.ts';
 import { fetchReplicas, type ReplicaRecords } from '../../client/admin/replica-fetch.ts';
@@ -13,6 +14,7 @@ import { readRetryHeaders } from '../../client/worker/spring-headers.ts';
 import { wholeBatchSize } from '../../protocol/batch/batch.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError, ProtocolError } from '../../protocol/kafka-error.ts';
+import { CAUSES } from './causes/all.ts';
 
 const MAX_KEY_BYTES = 200;
 const FETCH_BYTES = 1 << 20;
@@ -22,8 +24,6 @@ const FIRST_FETCH_BYTES = 16 << 10;
 export const MAX_FETCHES = 8;
 const REMOTE_WAIT_MS = 500;
 const MAX_REMOTE_WAITS = 8;
-/** Kafka also fails a remote read while its reader threads are busy, so one failure is no evidence. */
-const PROBE_ATTEMPTS = 3;
 
 /** What follows a committed offset, up to the last stable offset. */
 export interface NextRecord {
@@ -142,7 +142,7 @@ export async function remoteReadError(cluster: ClusterClient, place: RemoteProbe
       // Retention has deleted the segment since the sample.
       if (error.code === ErrorCode.OFFSET_OUT_OF_RANGE) return null;
       if (!isUnreadable(error.code)) throw error;
-      if (attempt === PROBE_ATTEMPTS) return error.errorName;
+      if (attempt === CAUSES['remote-read-failing'].thresholds.attempts) return error.errorName;
     }
     await cluster.pause(attempt, cluster.deadline());
   }

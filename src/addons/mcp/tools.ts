@@ -10,11 +10,11 @@ import { nodeRoutes } from '../dashboard/server/routes/nodes.ts';
 import { schemaRoutes } from '../dashboard/server/routes/schemas.ts';
 import { sqlRoutes } from '../dashboard/server/routes/sql.ts';
 import { topicRoutes } from '../dashboard/server/routes/topics.ts';
-import { type Style, wordCause } from '../diagnosis/area-text.ts';
-import { ENGLISH } from '../diagnosis/english.ts';
+import type { Style } from '../diagnosis/wording/style.ts';
+import { wordCause } from '../diagnosis/wording/words.ts';
 import { routeTool, type Tool } from './route-tool.ts';
 
-const STYLE: Style = { record: 'record', bytes: sizeText, span: spanText };
+const STYLE: Style = { variant: 'en', record: 'record', bytes: sizeText, span: spanText };
 
 function pageLimits({ total, page, pageSize }: { total: number; page: number; pageSize: number }): (string | false)[] {
   return [total > pageSize && `this is page ${page} of ${Math.ceil(total / pageSize)}; pass page for another`];
@@ -32,7 +32,7 @@ export const TOOLS: readonly Tool[] = [
       'command of a repair lists arguments for the kts program, for the user to run. A repair with `loss` loses data.',
     present: (diagnosis) => ({
       ...diagnosis,
-      findings: diagnosis.findings.map((finding) => ({ text: wordCause(ENGLISH, finding, STYLE), ...finding })),
+      findings: diagnosis.findings.map((finding) => ({ text: wordCause(finding, STYLE), ...finding })),
     }),
     limits: ({ omitted }) => [omitted > 0 && `${counted(omitted, 'further finding')} omitted`],
   }),

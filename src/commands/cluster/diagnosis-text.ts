@@ -1,9 +1,6 @@
 /** Words a diagnosis for the terminal. */
 
-import { type Style, wordAdvice, wordCause } from '../../addons/diagnosis/area-text.ts';
-import { ENGLISH } from '../../addons/diagnosis/english.ts';
 import type { Check, Diagnosis, Finding, Repair, SkippedCheck, Symptom } from '../../addons/diagnosis/finding.ts';
-import { CONDITIONS } from '../../addons/diagnosis/groups/text.ts';
 import {
   durationOf,
   type Incident,
@@ -11,7 +8,12 @@ import {
   namesLikeliest,
   symptomsOf,
 } from '../../addons/diagnosis/incidents.ts';
-import { partitionsText, someOf } from '../../addons/diagnosis/phrases.ts';
+import { CHECK_NAMES } from '../../addons/diagnosis/wording/checks.ts';
+import { CONDITIONS } from '../../addons/diagnosis/wording/conditions.ts';
+import { partitionsText, someOf } from '../../addons/diagnosis/wording/phrases.ts';
+import { POSSIBLE_CAUSES } from '../../addons/diagnosis/wording/possible-causes.ts';
+import type { Style } from '../../addons/diagnosis/wording/style.ts';
+import { wordAdvice, wordCause } from '../../addons/diagnosis/wording/words.ts';
 import { spanText } from '../../base/duration.ts';
 import { counted, plural } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
@@ -22,11 +24,11 @@ import { utcText } from './silences.ts';
 type CommandLine = (args: readonly string[]) => string;
 
 const LIST_WIDTH = 100;
-const STYLE: Style = { record: 'record', bytes: sizeText, span: spanText };
+const STYLE: Style = { variant: 'en', record: 'record', bytes: sizeText, span: spanText };
 
 /** Returns the headline, and the evidence if the headline does not have it all. */
 export function causeText(one: Finding): readonly string[] {
-  return wordCause(ENGLISH, one, STYLE);
+  return wordCause(one, STYLE);
 }
 
 function symptomText(one: Symptom): string {
@@ -49,7 +51,7 @@ function repairText(one: Repair): string {
   const { records } = one.loss;
   const text =
     one.onlyIf && one.onlyIf !== 'records-unneeded'
-      ? `${CONDITIONS[one.onlyIf]}, ${actionText(one).replace(/^./, (first) => first.toLowerCase())}`
+      ? `${CONDITIONS[one.onlyIf].en}, ${actionText(one).replace(/^./, (first) => first.toLowerCase())}`
       : actionText(one);
   return `[LOSES DATA: ${records === null ? 'amount unknown' : counted(records, 'record')}] ${text}`;
 }
@@ -86,15 +88,16 @@ function actionText(one: Repair): string {
     case 'add-partitions':
       return 'Only if more consumers must work at once, add partitions. This cannot be undone, and changes the partition of existing keys';
     default:
-      return wordAdvice(ENGLISH, one, STYLE);
+      return wordAdvice(one, STYLE);
   }
 }
 
-const CHECKS: Readonly<Record<SkippedCheck['check'], string>> = {
-  trends:
-    'lagging followers, open transactions, stuck or idle consumers, rebalances, compaction, record samples and hot partitions',
-  silences: 'silences',
-  ...ENGLISH.checks,
+const CHECKS: Readonly<Record<Check, { readonly en: string }>> = {
+  trends: {
+    en: 'lagging followers, open transactions, stuck or idle consumers, rebalances, compaction, record samples and hot partitions',
+  },
+  silences: { en: 'silences' },
+  ...CHECK_NAMES,
 };
 
 const REASONS: Readonly<Record<SkippedCheck['reason'], string>> = {
@@ -147,7 +150,7 @@ function findingLines(finding: Finding, commandLine: CommandLine): string[] {
     ...evidence.map((text) => `  ${text}`),
     ...finding.symptoms.map((symptom) => `  - ${symptomText(symptom)}`),
     ...(finding.possibleCauses
-      ? ['  Possible causes:', ...finding.possibleCauses.map((name) => `  - ${ENGLISH.possibleCauses[name]}`)]
+      ? ['  Possible causes:', ...finding.possibleCauses.map((name) => `  - ${POSSIBLE_CAUSES[name].en}`)]
       : []),
     ...(read === undefined ? [] : ['  Read the record:', commandLine(read)]),
     ...finding.repairs.flatMap((repair) => {
@@ -172,7 +175,7 @@ function incidentLines(incident: Incident, atMs: number, commandLine: CommandLin
   const { lead, related, severity } = incident;
   const [repair, likeliest] = [lead.repairs[0], namesLikeliest(lead) ? undefined : lead.possibleCauses?.[0]];
   const extent = [sinceText(lead, atMs), symptomsOf(incident).map(symptomText).join('; ')].filter(Boolean).join(': ');
-  const guess = likeliest && `Most likely: ${ENGLISH.possibleCauses[likeliest].split(/(?<=\.) /)[0]}`;
+  const guess = likeliest && `Most likely: ${POSSIBLE_CAUSES[likeliest].en.split(/(?<=\.) /)[0]}`;
   const facts = [extent && `${extent.replace(/^./, (first) => first.toUpperCase())}.`, guess].filter(Boolean).join(' ');
   const read = repair?.command ? undefined : recordCommand(lead);
   const command = repair?.command ?? read;
@@ -223,12 +226,12 @@ export function diagnosisLines(
     lines.push(
       ...listLines(
         'checked:',
-        (Object.keys(CHECKS) as Check[]).filter((one) => checked.includes(one)).map((one) => CHECKS[one]),
+        (Object.keys(CHECKS) as Check[]).filter((one) => checked.includes(one)).map((one) => CHECKS[one].en),
       ),
     );
   for (const [reason, all] of Map.groupBy(skipped, ({ reason }) => reason)) {
     const why = hasStoppedEarly && reason === 'too-early' ? STOPPED_EARLY : REASONS[reason];
-    lines.push(`not checked: ${all.map(({ check }) => CHECKS[check]).join(', ')} (${why})`);
+    lines.push(`not checked: ${all.map(({ check }) => CHECKS[check].en).join(', ')} (${why})`);
   }
   const hasBackups = checked.includes('backups') || skipped.some(({ check }) => check === 'backups');
   if (isHealthy && !hasBackups) lines.push('not checked: backups (pass --backup DIR)');

@@ -185,7 +185,7 @@ it('aborts a hanging transaction', async () => {
 });
 
 it('shows the stuck message, and skips it as soon as the consumer stops', async () => {
-  const title = 'billing is making no progress in orders';
+  const title = 'Group billing is stuck at offset 1 of orders-0';
   await reveal(title);
   await click(finding(title).getByRole('link', { name: 'View the message' }));
   await page.waitForURL(/message=0%3A1/);
@@ -216,10 +216,10 @@ it('resets an offset that is past the end', async () => {
 });
 
 it('raises the retention before unread messages are deleted', async () => {
-  await openRepair('archive is about to lose unread messages', 'Change retention');
+  await openRepair('deleted before group archive reads them', 'Change retention');
   expect(await dialog().getByLabel('retention.ms').inputValue()).toBe('14 d');
   await submit();
-  await finding('archive is about to lose').waitFor({ state: 'detached' });
+  await finding('deleted before group archive reads them').waitFor({ state: 'detached' });
 });
 
 it('elects the preferred leaders', async () => {

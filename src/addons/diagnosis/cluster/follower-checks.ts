@@ -1,13 +1,14 @@
 /** Explains why running brokers are out of sync: a throttle, a stuck reassignment, or repeated dropouts. */
+
 import { FOLLOWER_RATE, FOLLOWERS, LEADER_RATE, LEADERS } from '../../../admin/reassignment/throttles.ts';
 import { getOrCreate } from '../../../base/maps.ts';
+import { CAUSES } from '../causes/all.ts';
 import type { Examination } from '../examination.ts';
 import { option } from '../repair-command.ts';
 import type { Statuses } from './broker-status.ts';
 import { affected, affectedTopics, impactOf, type LedPartition, type Move, type Trouble } from './replication.ts';
 import type { Policies } from './topic-policies.ts';
 
-const MIN_DROPOUTS = 3;
 /** Twice the default window over which a throttle is measured. */
 const QUOTA_WINDOW_MS = 22_000;
 /** A throttle below this rate is a mistake if the move takes longer than this. The unit is easily taken for MB/s. */
@@ -155,7 +156,7 @@ export function checkIdleThrottles(exam: Examination, configs: Configs): void {
 
 export function checkFlapping(exam: Examination, broker: number): void {
   const dropoutsMs = exam.trends.replicas.dropoutsMs(broker);
-  if (dropoutsMs.length < MIN_DROPOUTS) return;
+  if (dropoutsMs.length < CAUSES['broker-flapping'].thresholds.minDropouts) return;
   exam.report(
     {
       cause: 'broker-flapping',

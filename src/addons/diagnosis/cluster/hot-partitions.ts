@@ -1,11 +1,12 @@
 /** Finds the partitions that get most of their topic's records, and the key that causes it. */
+
 import type { TopicSnapshot } from '../../../admin/cluster/snapshot.ts';
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { partitionText } from '../../../admin/topics/partition-list.ts';
+import { CAUSES } from '../causes/all.ts';
 import type { Examination } from '../examination.ts';
 
-/** A hot partition has this multiple of an even share, within these bounds. */
-const HOT = { factor: 3, minShare: 0.25, maxShare: 0.9 };
+const HOT = CAUSES['hot-partition'].thresholds;
 /** A producer fills a batch for one partition before it moves on, so a few batches say nothing. */
 const MIN_BYTES = 128 * 1024;
 const MIN_RECORDS = 500;

@@ -6,6 +6,7 @@
 import { hasControllerRole } from '../../../admin/cluster/observers.ts';
 import { quorumGaps, quorumLeader } from '../../../admin/cluster/quorum-watch.ts';
 import type { BrokerSnapshot } from '../../../admin/cluster/snapshot.ts';
+import { CAUSES } from '../causes/all.ts';
 import type { Examination } from '../examination.ts';
 import type { Action, Cause, PossibleCause } from '../finding.ts';
 import { isFenced } from './address-checks.ts';
@@ -14,13 +15,7 @@ import { type Configs, checkFlapping, checkFollower } from './follower-checks.ts
 import { affected, impactOf, lowerMinIsr, stopWaiting, type Trouble } from './replication.ts';
 import type { Policies } from './topic-policies.ts';
 
-/** A voter fetches several times per second. */
-const VOTER_SILENCE_MS = 5_000;
-/** A disk is reported when this share of it is left, unless that is still plenty. */
-const LOW_SPACE = { share: 0.1, bytes: 100 * 2 ** 30 };
-const NO_SPACE = { share: 0.02, bytes: 2 ** 30 };
-/** A shorter period of slow writes is a burst, or a pause of the process. */
-const SLOW_DISK_MS = 10_000;
+const SPACE = CAUSES['disk-full'].thresholds;
 
 /** Deleting records of a topic with a smaller share of the used space would not help. */
 const MIN_TOPIC_SHARE = 0.05;
@@ -113,7 +108,7 @@ export async function checkVoters(exam: Examination): Promise<void> {
   );
   for (const [node, reportedMs] of await exam.lookUp('voterSilenceMs', 'voters', controllers, Number)) {
     const silenceMs = reportedMs ?? exam.trends.durationOf(`quorum leader ${leaderId}`);
-    if (silenceMs < VOTER_SILENCE_MS) continue;
+    if (silenceMs < CAUSES['voter-down'].thresholds.silenceMs) continue;
     const severity = silenceMs >= exam.graceMs ? 'warning' : 'notice';
     const actions: Action[] = [{ action: 'start-nodes', nodes: [node] }];
     exam.report({ cause: 'voter-down', node, voters }, { subject: node, severity, link: { to: 'quorum' }, actions });
@@ -153,7 +148,7 @@ function reportDown(exam: Examination, broker: BrokerSnapshot, troubles: readonl
   );
 }
 
-function isBelow({ totalBytes, usableBytes }: Directory, { share, bytes }: typeof LOW_SPACE): boolean {
+function isBelow({ totalBytes, usableBytes }: Directory, { share, bytes }: typeof SPACE.low): boolean {
   return totalBytes > 0 && usableBytes < Math.min(share * totalBytes, bytes);
 }
 
@@ -227,10 +222,10 @@ function checkDisks(
     if (errorCode !== 0)
       report({ cause: 'disk-failed', broker, path }, [check, ...stopWaiting(broker, troubles), ...drain]);
   }
-  for (const directory of directories.filter((one) => one.errorCode === 0 && isBelow(one, LOW_SPACE))) {
+  for (const directory of directories.filter((one) => one.errorCode === 0 && isBelow(one, SPACE.low))) {
     const { path, totalBytes, usableBytes } = directory;
     const largest = exam.viewer.isRestricted ? null : largestTopic(exam, directory);
-    const isFull = isBelow(directory, NO_SPACE);
+    const isFull = isBelow(directory, SPACE.critical);
     report(
       { cause: 'disk-full', broker, path, totalBytes, usableBytes, largest },
       freeSpace(exam, policies, directory, largest),
@@ -242,7 +237,7 @@ function checkDisks(
     );
   }
   for (const [path, slowForMs] of Object.entries(statuses.get(broker)?.slowDisks ?? {})) {
-    if (slowForMs >= Math.min(SLOW_DISK_MS, exam.graceMs))
+    if (slowForMs >= Math.min(CAUSES['disk-slow'].thresholds.minMs, exam.graceMs))
       report({ cause: 'disk-slow', broker, path }, [check, ...drain]);
   }
   return isExplained;

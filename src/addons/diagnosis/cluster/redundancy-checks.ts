@@ -5,6 +5,7 @@ import type { BrokerSnapshot, TopicSnapshot } from '../../../admin/cluster/snaps
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { hostCount, hostIdOf } from '../../../base/broker-hosts.ts';
 import { escapeTopicName } from '../../../client/topic-name.ts';
+import { CAUSES } from '../causes/all.ts';
 import type { Examination } from '../examination.ts';
 import type { Action } from '../finding.ts';
 import { option, setConfig } from '../repair-command.ts';
@@ -142,7 +143,8 @@ function checkUncleanElections(exam: Examination, topics: readonly TopicSnapshot
 function checkQuorum(exam: Examination): void {
   const { quorum, brokers } = exam.snapshot;
   const voters = quorumLeader(quorum)?.voterIds ?? [];
-  const isSpread = countHosts(brokers) >= REDUNDANT_HOSTS && !brokers.some(({ address }) => isLoopback(address));
+  const { minHosts } = CAUSES['quorum-fragile'].thresholds;
+  const isSpread = countHosts(brokers) >= minHosts && !brokers.some(({ address }) => isLoopback(address));
   if (voters.length !== 2 && !(voters.length === 1 && isSpread)) return;
   exam.report(
     { cause: 'quorum-fragile', voters },

@@ -1,22 +1,24 @@
 /** Reports the clients that brokers keep rejecting or throttling, whatever the error. Only kts has this evidence. */
+
 import type { Rejection } from '../../../config/status-keys.ts';
+import { CAUSES } from '../causes/all.ts';
 import type { Examination } from '../examination.ts';
 import type { Finding, Link, Severity } from '../finding.ts';
+import type { REJECTION_ADVICE } from '../wording/advice/rejections.ts';
 import type { Statuses } from './broker-status.ts';
-import type { RejectionAdvice } from './readiness-causes.ts';
+
+type RejectionAdvice = keyof typeof REJECTION_ADVICE;
 
 /** One client that tries many names must not displace all other findings. */
 const MAX_PER_ERROR = 5;
 const MIN_SECONDS = 3;
 const MIN_BURST = 10;
 const MIN_TRANSIENT_SECONDS = 5;
-const MIN_THROTTLED_SHARE = 0.5;
+const THROTTLED = CAUSES['clients-throttled'].thresholds;
 const MIN_THROTTLED_MS = 3_000;
-/** A quota is meant to slow a client down. Delays of this length put its requests at risk of timing out. */
-const HARMFUL_DELAY_MS = 10_000;
 
-/** librdkafka asks for a denied topic once, and then waits for five minutes. */
-const METADATA_REFRESH_MS = 330_000;
+/** The margin covers a refresh that is late. */
+const METADATA_REFRESH_MS = CAUSES['requests-rejected'].thresholds.refreshMs + 30_000;
 
 /** The consequences of an election, a reassignment or an outage. */
 const UNAVAILABLE = /LEADER|COORDINATOR|NOT_ENOUGH_REPLICAS|TIMED_OUT|STORAGE|NETWORK/;
@@ -124,9 +126,10 @@ function severityOf(series: Series, graceMs: number): Severity | undefined {
   const { error, count, seconds, firstAgoMs, lastAgoMs, throttleMs = 0 } = series;
   const spanMs = firstAgoMs - lastAgoMs;
   if (error === 'THROTTLED') {
-    const isHeld = throttleMs >= Math.max(MIN_THROTTLED_MS, graceMs / 2, MIN_THROTTLED_SHARE * spanMs);
+    const isHeld =
+      throttleMs >= Math.max(MIN_THROTTLED_MS, THROTTLED.minPeriods * graceMs, THROTTLED.minShare * spanMs);
     if (!isHeld || lastAgoMs >= MIN_THROTTLED_MS) return undefined;
-    return throttleMs / count >= HARMFUL_DELAY_MS ? 'warning' : 'notice';
+    return throttleMs / count >= THROTTLED.harmfulDelayMs ? 'warning' : 'notice';
   }
   const continues = lastAgoMs <= (3 * spanMs) / Math.max(1, seconds - 1);
   if (series.isTransient) {

@@ -1,10 +1,12 @@
 /** What earlier snapshots say about replicas: how fast logs grow, and whether brokers catch up or keep dropping out. */
+
 import type { Snapshot } from '../../../admin/cluster/snapshot.ts';
 import { numberOf } from '../../../admin/completeness/gap.ts';
+import { CAUSES } from '../causes/all.ts';
 
 /** Growth is averaged over one to two such periods, once the samples cover them. */
 const GROWTH_PERIOD_MS = 3_600_000;
-const FLAPPING_PERIODS = 10;
+const FLAPPING = CAUSES['broker-flapping'].thresholds;
 /** Growth in fewer samples is a burst. */
 const MIN_GROWING_SAMPLES = 3;
 
@@ -138,7 +140,7 @@ export class ReplicaTrends {
         }
       }
     }
-    this.#dropouts = this.#dropouts.filter((one) => atMs - one.atMs <= FLAPPING_PERIODS * this.#graceMs);
+    this.#dropouts = this.#dropouts.filter((one) => atMs - one.atMs <= FLAPPING.periods * this.#graceMs);
     for (const broker of removed.difference(this.#outOfSync)) this.#dropouts.push({ broker, from: 'isr', atMs });
     for (const { id: broker } of brokers.filter(({ isOnline }) => !isOnline)) {
       const wasDown = previous?.brokers.some(({ id, isOnline }) => id === broker && !isOnline);

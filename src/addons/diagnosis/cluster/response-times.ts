@@ -2,17 +2,15 @@
  * Finds brokers that respond much more slowly than their peers. Each round probes all brokers at once, so a slow link or
  * a busy machine on this side delays them all alike.
  */
+
 import { type ClusterClient, METADATA } from '../../../client/cluster/cluster-client.ts';
 import { waitAtMost } from '../../../client/wait-at-most.ts';
+import { CAUSES } from '../causes/all.ts';
 import type { Examination } from '../examination.ts';
 
-/** All rounds must end well within the eight seconds for which the doctor waits for a lookup. */
-const ROUNDS = 4;
+const SLOW = CAUSES['broker-slow'].thresholds;
 const MIN_SLOW_PROBES = 3;
 const MAX_WAIT_MS = 1_000;
-/** A round trip between continents takes less. */
-const MIN_SLOW_MS = 500;
-const MIN_RATIO = 5;
 
 /** Returns undefined if the request fails, which says nothing about the broker's speed. */
 export async function timeResponse(cluster: ClusterClient, node: number): Promise<number | undefined> {
@@ -42,8 +40,8 @@ export async function bestResponseTimes(
   probe: (broker: number) => Promise<number | undefined>,
 ): Promise<Map<number, number>> {
   const samples = brokers.map((broker) => ({ broker, timesMs: [] as number[] }));
-  const isFast = ({ timesMs }: (typeof samples)[number]) => Math.min(...timesMs) < MIN_SLOW_MS;
-  for (let round = 0; round < ROUNDS && !samples.every(isFast); round++) {
+  const isFast = ({ timesMs }: (typeof samples)[number]) => Math.min(...timesMs) < SLOW.minMs;
+  for (let round = 0; round < SLOW.probes && !samples.every(isFast); round++) {
     await Promise.all(
       samples.map(async ({ broker, timesMs }) => {
         const ms = await probe(broker);
@@ -66,7 +64,7 @@ export async function checkResponseTimes(exam: Examination): Promise<void> {
   const peerMs = [...times.values()].sort((a, b) => a - b)[Math.floor(times.size / 2) - 1];
   if (peerMs === undefined) return;
   for (const [broker, responseMs] of times) {
-    if (responseMs < Math.max(MIN_SLOW_MS, MIN_RATIO * peerMs)) {
+    if (responseMs < Math.max(SLOW.minMs, SLOW.minRatio * peerMs)) {
       // The probes stopped waiting, so the broker may be much slower.
       if (responseMs >= MAX_WAIT_MS) exam.skip('response-times', 'not-covered');
       continue;

@@ -3,15 +3,16 @@
 import { OFFSETS_TOPIC } from '../../../admin/topics/internal-topic.ts';
 import { hostCount } from '../../../base/broker-hosts.ts';
 import type { Validity } from '../../../config/status-keys.ts';
+import { CAUSES } from '../causes/all.ts';
 import type { Examination } from '../examination.ts';
 import type { Severity } from '../finding.ts';
 import { hostedBrokers, isFenced, type Probes } from './address-checks.ts';
 import { FACTOR_KEYS, type Statuses, UNIFORM_KEYS } from './broker-status.ts';
 
-const CERTIFICATE_HORIZON_MS = 30 * 86_400_000;
+const CERTIFICATE = CAUSES['certificate-expiring'].thresholds;
+const CLOCK = CAUSES['clock-skewed'].thresholds;
 /** Automatic renewal usually happens when a third of the lifetime is left. */
 const OVERDUE_SHARE = 0.25;
-const MAX_CLOCK_SKEW_MS = 30_000;
 /** For this many grace periods after a restart, a rolling change of configs may be in progress. */
 const ROLLOUT_PERIODS = 10;
 
@@ -68,7 +69,7 @@ export function checkConfigs(exam: Examination, statuses: Statuses): void {
 }
 
 function renewalDueMs({ fromMs, untilMs }: Validity): number {
-  return untilMs - Math.min(CERTIFICATE_HORIZON_MS, OVERDUE_SHARE * (untilMs - fromMs));
+  return untilMs - Math.min(CERTIFICATE.horizonMs, OVERDUE_SHARE * (untilMs - fromMs));
 }
 
 export function checkCertificates(exam: Examination, statuses: Statuses, probes: Probes): void {
@@ -84,7 +85,7 @@ export function checkCertificates(exam: Examination, statuses: Statuses, probes:
     all.sort((a, b) => a.untilMs - b.untilMs);
     const overdue = all.find((one) => renewalDueMs(one) <= atMs);
     const first = overdue ?? all[0];
-    if (first === undefined || first.untilMs - atMs > CERTIFICATE_HORIZON_MS) continue;
+    if (first === undefined || first.untilMs - atMs > CERTIFICATE.horizonMs) continue;
     const inMs = first.untilMs - atMs;
     exam.report(
       { cause: 'certificate-expiring', broker, listener: first.listener, inMs },
@@ -106,8 +107,8 @@ export function checkClocks(exam: Examination, statuses: Statuses): void {
   if (clocks.length < statuses.size) exam.skip('clocks', 'unsupported');
   const offsets = clocks.map(({ aheadMs }) => aheadMs);
   // If several brokers agree, the wrong clock is most likely that of this machine.
-  const areInStep = clocks.length > 1 && Math.max(...offsets) - Math.min(...offsets) < MAX_CLOCK_SKEW_MS;
-  const skewed = clocks.filter(({ aheadMs }) => Math.abs(aheadMs) >= MAX_CLOCK_SKEW_MS);
+  const areInStep = clocks.length > 1 && Math.max(...offsets) - Math.min(...offsets) < CLOCK.minSkewMs;
+  const skewed = clocks.filter(({ aheadMs }) => Math.abs(aheadMs) >= CLOCK.minSkewMs);
   for (const { broker, aheadMs } of areInStep ? skewed.slice(0, 1) : skewed) {
     exam.report(
       { cause: 'clock-skewed', broker, aheadMs },

@@ -1,9 +1,10 @@
 /** How leaders and replicas are spread over the brokers. */
+
 import type { BrokerSnapshot, PartitionSnapshot, Snapshot } from '../../../admin/cluster/snapshot.ts';
+import { CAUSES } from '../causes/all.ts';
 import type { BrokerShare } from '../finding.ts';
 
-/** A broker stands out if it is this far from the mean, relative to the mean. */
-const MIN_DEVIATION = 0.5;
+const SKEW = CAUSES['replicas-skewed'].thresholds;
 /** Small clusters are uneven by a few partitions without harm. */
 const MIN_PARTITIONS = 5;
 
@@ -45,5 +46,5 @@ export function replicaShares(snapshot: Snapshot): BrokerShare[] {
 /** Returns a broker that is far from the mean, and at least by `minDifference`. */
 export function outlier(shares: readonly BrokerShare[], minDifference = MIN_PARTITIONS): BrokerShare | undefined {
   const mean = shares.reduce((sum, { value }) => sum + value, 0) / shares.length;
-  return shares.find(({ value }) => Math.abs(value - mean) >= Math.max(minDifference, MIN_DEVIATION * mean));
+  return shares.find(({ value }) => Math.abs(value - mean) >= Math.max(minDifference, SKEW.minDeviation * mean));
 }

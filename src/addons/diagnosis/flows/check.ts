@@ -1,15 +1,18 @@
 /** Runs the checks of what is written: split keys, loops and dead letters. */
+
 import { topicsNamedBy } from '../../../admin/records/dead-letters/headers.ts';
+import { CAUSES } from '../causes/all.ts';
+import type { Loop } from '../evidence.ts';
 import type { Examination } from '../examination.ts';
-import type { Loop } from './causes.ts';
 import { type Flow, flowsOf, type SampledFlows, sampleFlows } from './flow.ts';
 import type { FlowSample } from './lookups.ts';
 import type { Split } from './split-keys.ts';
 
-/** A prefix of up to three aliases, three times. Twice is common, as in Debezium's `shop.shop.orders`. */
-const REPEATED_PREFIX = /^((?:[a-z][^.]*\.){1,3}?)\1\1/i;
+const { repeats } = CAUSES['topics-looping'].thresholds;
+/** A prefix has up to three aliases. */
+const REPEATED_PREFIX = new RegExp(`^((?:[a-z][^.]*\\.){1,3}?)\\1{${repeats - 1}}`, 'i');
 const RETRY_TOPIC = /retry[-_.\d]*(?:ms|s|sec|m|min|h|d)?$/i;
-const FLOOD = { minRecords: 20, minShare: 0.25 };
+const FLOOD = CAUSES['dead-letter-flood'].thresholds;
 
 const about = (topic: string) => ({ subject: topic, severity: 'warning', link: { to: 'topic', topic } }) as const;
 

@@ -1,8 +1,8 @@
 /** Samples a topic once for all symptoms. Only the conclusions are cached. */
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
+import type { Loop } from '../evidence.ts';
 import { each, type Lookup, seldom } from '../lookup-cache.ts';
 import { judgeSample, type Traffic } from '../traffic/judge.ts';
-import type { Loop } from './causes.ts';
 import { findLoop } from './loops.ts';
 import { type SampledRecord, type SampleRange, sampleRecords } from './sample.ts';
 import { findSplit, type Split } from './split-keys.ts';

@@ -2,14 +2,12 @@
  * Finds records that are written again and again. Heartbeats and load generators repeat their payloads too, so a copy
  * must also have the same timestamp, or name the same offset as its first failure.
  */
-import type { Loop } from './causes.ts';
+import { CAUSES } from '../causes/all.ts';
+import type { Loop } from '../evidence.ts';
 import type { SampledRecord } from './sample.ts';
 
-/** More attempts than a finite retry policy usually allows. */
-const MIN_FAILED_COPIES = 25;
-const MIN_COPIES = 3;
+const LOOP = CAUSES['records-looping'].thresholds;
 const MIN_VALUES = 3;
-const MIN_SHARE = 0.25;
 
 type Copies = readonly SampledRecord[];
 
@@ -29,7 +27,7 @@ function endlessFailures(records: readonly SampledRecord[]): Copies[] {
       `${keyHashes} ${value?.hash} ${failure?.first} ${failure?.partition} ${failure?.topic}`,
   );
   return [...byOrigin.values()].filter(
-    (copies) => copies.length >= MIN_FAILED_COPIES && copies.some(({ isNew }) => isNew),
+    (copies) => copies.length >= LOOP.minFailedCopies && copies.some(({ isNew }) => isNew),
   );
 }
 
@@ -43,12 +41,12 @@ export async function findLoop(
   const added = records.filter(({ isNew }) => isNew);
   const isMuch = (repeated: readonly Copies[]) =>
     new Set(repeated.map(([first]) => first?.value?.hash)).size >= MIN_VALUES &&
-    repeated.flat().length >= MIN_SHARE * added.length;
+    repeated.flat().length >= LOOP.minShare * added.length;
   const byIdentity = Map.groupBy(
     added.filter(({ failure, timestamp }) => !failure && timestamp > 0),
     identityOf,
   );
-  const repeated = [...byIdentity.values()].filter(({ length }) => length >= MIN_COPIES);
+  const repeated = [...byIdentity.values()].filter(({ length }) => length >= LOOP.minCopies);
   if (!isMuch(repeated)) return null;
   // A fast producer repeats a payload within one millisecond, but not for a whole observation.
   const earlier = new Set((await readEarlier()).map(identityOf));

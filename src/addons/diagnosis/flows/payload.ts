@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { crc32 } from 'node:zlib';
 import { tryOr } from '../../../base/try-or.ts';
-import type { Format } from '../traffic/causes.ts';
+import type { Format } from '../evidence.ts';
 
 const MAX_PARSED_BYTES = 16 << 10;
 const MAX_FIELDS = 64;

@@ -2,7 +2,7 @@
  * Finds keys that are in two partitions although a producer places them by their hash. Round-robin and broadcasting
  * producers spread a key too, but the partitions that they choose match its hash only by chance.
  */
-import type { SplitKeys } from './causes.ts';
+import type { SplitKeys } from '../evidence.ts';
 import type { SampledRecord } from './sample.ts';
 
 const MAX_CHANCE = 1e-5;

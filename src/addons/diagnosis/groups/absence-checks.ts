@@ -1,15 +1,17 @@
 /** Checks the groups that nobody uses now. How the last run ended distinguishes a dead consumer from a finished job. */
+
 import { exactValue, lowerBound } from '../../../admin/completeness/measured.ts';
 import type { GroupDelay } from '../../../admin/groups/group-delays.ts';
 import { mayHaveMembers } from '../../../client/group-state.ts';
+import { CAUSES } from '../causes/all.ts';
 import type { Examination } from '../examination.ts';
 import { findHistories } from './find-histories.ts';
 import { CLOSE_MS, type GroupHistory } from './history.ts';
 import { NEVER } from './position-trends.ts';
 import { byGroupAndTopic, isToolGroup, type OpenPosition } from './positions.ts';
 
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
+const EXPIRY = CAUSES['offsets-expiring'].thresholds;
+const DAY_MS = 86_400_000;
 /** A batch job exits when it has caught up. A group that keeps running for this many grace periods counts as a service. */
 const SERVICE_PERIODS = 10;
 
@@ -115,7 +117,8 @@ export async function checkOffsetExpiry(exam: Examination): Promise<void> {
   const retentionMs = (await exam.lookUp('offsetsRetentionMs', 'retention', [broker], Number)).get(broker);
   if (retentionMs === undefined) return;
   const activeAtMs = (id: string) => exam.trends.group(id)?.run.activeAtMs ?? NEVER;
-  const safeMs = Math.max(Math.min(exam.graceMs, retentionMs / 2), retentionMs - Math.max(retentionMs / 5, HOUR_MS));
+  const lastMs = Math.max(EXPIRY.lastShare * retentionMs, EXPIRY.lastMs);
+  const safeMs = Math.max(Math.min(exam.graceMs, retentionMs / 2), retentionMs - lastMs);
   // A group that has read everything, and has not returned for days, is most likely retired.
   const suspects = empty.filter(
     ({ id, lag }) => atMs - activeAtMs(id) >= safeMs && (retentionMs < DAY_MS || (lowerBound(lag) ?? 0) > 0),

@@ -3,8 +3,8 @@ import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import type { RecordPlace } from '../../../client/record-times.ts';
 import { baseOffsetAt, codecAt, isControlAt, wholeBatchSize } from '../../../protocol/batch/batch.ts';
 import { codecName } from '../../../protocol/compression/compression.ts';
+import type { BatchChange } from '../evidence.ts';
 import { fetchChunk } from '../record-lookups.ts';
-import type { BatchChange } from './causes.ts';
 
 const FETCH = { maxBytes: 64 << 10, readCommitted: false };
 const EARLIER_OFFSETS = 100;

@@ -11,10 +11,10 @@ import { toKafkaError } from '../../../client/error-text.ts';
 import { OffsetSpec, partitionKey, type TopicPartition } from '../../../client/offsets.ts';
 import type { RecordPlace } from '../../../client/record-times.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { BatchChange } from '../evidence.ts';
 import { each, type Lookup, seldom } from '../lookup-cache.ts';
 import { type NextRecord, nextRecord } from '../record-lookups.ts';
 import { batchChange, type StallPlace } from './batch-change.ts';
-import type { BatchChange } from './causes.ts';
 import { type GroupHistory, type HistoryRange, readHistories } from './history.ts';
 
 const OFFSETS_RETENTION_KEY = 'offsets.retention.minutes';

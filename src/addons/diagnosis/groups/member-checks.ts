@@ -1,7 +1,9 @@
 /** Checks the members of groups. */
+
 import { lowerBound } from '../../../admin/completeness/measured.ts';
 import type { GroupDelay } from '../../../admin/groups/group-delays.ts';
 import { isCopyGroup } from '../../../admin/records/copy/progress.ts';
+import { CAUSES } from '../causes/all.ts';
 import type { Examination } from '../examination.ts';
 import type { Action } from '../finding.ts';
 import { findHistories } from './find-histories.ts';
@@ -9,7 +11,7 @@ import type { GroupHistory } from './history.ts';
 import { reportLeaps } from './leaps.ts';
 import { REBALANCE_PERIODS, type RebalanceTrend } from './rebalance-trends.ts';
 
-const MIN_REBALANCES = 3;
+const REBALANCING = CAUSES['group-rebalancing'].thresholds;
 
 export async function checkMembers(exam: Examination): Promise<void> {
   const isSettled = (id: string) => exam.snapshot.atMs - (exam.trends.group(id)?.settledSinceMs ?? 0) >= exam.graceMs;
@@ -34,7 +36,7 @@ export async function checkMembers(exam: Examination): Promise<void> {
 /** Members that start together cause several rebalances within seconds, which does not count. */
 function keepsHappening({ snapshot: { atMs }, graceMs }: Examination, timesMs: readonly number[]): boolean {
   const [firstMs = atMs, lastMs = atMs] = [timesMs[0], timesMs.at(-1)];
-  return timesMs.length >= MIN_REBALANCES && lastMs - firstMs >= graceMs / 2 && atMs - lastMs <= graceMs;
+  return timesMs.length >= REBALANCING.minRebalances && lastMs - firstMs >= graceMs / 2 && atMs - lastMs <= graceMs;
 }
 
 /** Returns the times of a series of restarts. Snapshots miss brief members, and take an empty group for a finished job. */

@@ -4,8 +4,8 @@ import { exactValue, gapsOf } from '../../../admin/completeness/measured.ts';
 import { isCopyGroup } from '../../../admin/records/copy/progress.ts';
 import { mayHaveMembers } from '../../../client/group-state.ts';
 import type { TopicPartition } from '../../../client/offsets.ts';
+import type { Member, Position } from '../evidence.ts';
 import type { Examination } from '../examination.ts';
-import type { Member, Position } from './causes.ts';
 import { type GroupTrend, lagOf } from './group-trends.ts';
 import type { PositionTrend } from './position-trends.ts';
 

@@ -1,9 +1,9 @@
 /** Decides whether a quota explains why a member is slow or stalled. */
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import type { ClientQuotas } from '../../../client/admin/quotas.ts';
+import type { Member } from '../evidence.ts';
 import type { Examination } from '../examination.ts';
 import type { Finding } from '../finding.ts';
-import type { Member } from './causes.ts';
 import type { OpenPosition, TopicPositions } from './positions.ts';
 
 const BYTE_RATE = 'consumer_byte_rate';

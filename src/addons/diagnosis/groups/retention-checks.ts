@@ -1,13 +1,12 @@
 /** Checks for committed offsets that are outside their log, or that retention is about to pass. */
+
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { remoteLogOf } from '../../../admin/tiered/tiered-partition.ts';
+import { CAUSES } from '../causes/all.ts';
 import type { Examination } from '../examination.ts';
 import type { Action } from '../finding.ts';
 import type { TopicLimits } from '../logs/lookups.ts';
 import { byGroupAndTopic, isToolGroup, type OpenPosition, type TopicPositions } from './positions.ts';
-
-/** Unread records are at risk once they have used this share of the retention. */
-const AT_RISK = 0.8;
 
 /** A group without members that has committed within this many grace periods assigns its partitions itself. */
 const ACTIVE_PERIODS = 5;
@@ -112,7 +111,7 @@ async function checkExpiry(exam: Examination, positions: readonly OpenPosition[]
     return Math.max(time, size);
   };
   for (const { subject, worst, evidence } of byGroupAndTopic(
-    suspects.filter((one) => riskOf(one) >= AT_RISK),
+    suspects.filter((one) => riskOf(one) >= CAUSES['records-expiring'].thresholds.usedShare),
     riskOf,
   )) {
     const { group, topic, lag, ageMs } = worst;

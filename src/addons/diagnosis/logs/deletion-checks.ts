@@ -2,6 +2,7 @@
  * Checks that retention deletes records neither much later nor much sooner than the configs say. A broker deletes whole
  * segments, oldest first, by the largest timestamp in each.
  */
+import { CAUSES } from '../causes/all.ts';
 import type { Examination } from '../examination.ts';
 import { setConfig } from '../repair-command.ts';
 import { type Log, lookUpRecords } from './log.ts';
@@ -14,10 +15,6 @@ const DAY_SECONDS = 86_400;
 const MARGIN_MS = 30_000;
 /** A longer log.retention.check.interval.ms is no excuse for late deletion. */
 const USUAL_INTERVAL_MS = 600_000;
-/** A rebalance takes longer than this retention. */
-const TINY_RETENTION_MS = 5_000;
-/** March 1973. A smaller timestamp is in seconds, or was never set. */
-const MIN_TIMESTAMP = 1e11;
 /** With Kafka's defaults, a log may keep twice what its retention says. */
 const USUAL_FACTOR = 2;
 const GROSS_FACTOR = 10;
@@ -44,7 +41,7 @@ function tinyRetention(log: Log): Problem | undefined {
     configs: { retentionMs },
   } = log;
   const isWholeDays = retentionMs % DAY_SECONDS === 0 && retentionMs % 60_000 !== 0 && retentionMs < HOUR_MS;
-  if (retentionMs > TINY_RETENTION_MS && !isWholeDays) return undefined;
+  if (retentionMs > CAUSES['retention-too-short'].thresholds.maxMs && !isWholeDays) return undefined;
   const value = isWholeDays ? 1000 * retentionMs : Math.max(log.broker.retentionMs, 24 * HOUR_MS);
   return {
     log,
@@ -63,7 +60,7 @@ function deletedEarly(log: Log, newest: Found): Problem | undefined {
   if (newest && newest.ageMs > retentionMs + MARGIN_MS) {
     const arrivedExpired =
       before && newest.offset >= before.end && newest.ageMs > retentionMs + before.agoMs + MARGIN_MS;
-    if (!arrivedExpired && newest.timestamp >= MIN_TIMESTAMP) return undefined;
+    if (!arrivedExpired && newest.timestamp >= CAUSES['past-timestamps'].thresholds.minTimestamp) return undefined;
     return {
       log,
       evidence: { cause: 'past-timestamps', timestamp: newest.timestamp, retentionMs },
@@ -84,7 +81,7 @@ function futureTimestamp(log: Log, newest: Found): Problem | undefined {
   const { retentionMs, retentionBytes, deletes } = log.configs;
   const aheadMs = -(newest?.ageMs ?? 0);
   const toleratedMs = hasTimeLimit(log) ? retentionMs + slackMs(log) : 24 * HOUR_MS;
-  if (!newest || aheadMs <= Math.min(HOUR_MS, toleratedMs)) return undefined;
+  if (!newest || aheadMs <= Math.min(CAUSES['future-timestamps'].thresholds.aheadMs, toleratedMs)) return undefined;
   return {
     log,
     evidence: { cause: 'future-timestamps', offset: newest.offset, timestamp: newest.timestamp },

@@ -1,13 +1,14 @@
 /** Reports the problems of single logs as one finding for each topic and cause. */
 
+import type { Without } from '../causes/definition.ts';
+import type { LogPlace } from '../evidence.ts';
 import type { Examination, Report } from '../examination.ts';
 import type { Cause } from '../finding.ts';
-import type { LogEvidence } from './causes.ts';
 import type { Log } from './log.ts';
 
 export interface Problem extends Pick<Report, 'actions' | 'possibleCauses'> {
   readonly log: Log;
-  readonly evidence: LogEvidence;
+  readonly evidence: Without<Extract<Cause, LogPlace>, LogPlace>;
   readonly isNotice?: boolean;
 }
 

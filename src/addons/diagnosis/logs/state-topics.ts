@@ -1,8 +1,9 @@
 /** Finds the topics in which a service keeps its state, and from which retention deletes that state. */
+
+import type { StateOwner } from '../evidence.ts';
 import type { Examination } from '../examination.ts';
 import { setConfig } from '../repair-command.ts';
 import { DELETES_RECORDS } from '../repair-terms.ts';
-import type { StateOwner } from './causes.ts';
 import type { LogConfigs } from './lookups.ts';
 
 /** No API names these topics, so the customary names have to do. */

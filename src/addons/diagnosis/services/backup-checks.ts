@@ -1,6 +1,8 @@
 /** Checks that the newest backup in each given location is usable and recent. A backup leaves no trace in the cluster. */
+import { CAUSES } from '../causes/all.ts';
 import type { Examination } from '../examination.ts';
 
+const OVERDUE = CAUSES['backup-overdue'].thresholds;
 /** Without a schedule, daily backups are assumed. */
 const DEFAULT_MAX_AGE_MS = 2 * 86_400_000;
 const SCHEDULE = { minIntervals: 3, minIntervalMs: 55_000, tolerance: 0.1 };
@@ -15,7 +17,7 @@ function isScheduled(intervals: readonly number[]): boolean {
 /** Twice the longest recent interval, so that weekends and one slow run are no reason for a warning. */
 function maxAgeOf(timesMs: readonly number[]): number {
   const intervals = timesMs.slice(1).map((atMs, at) => atMs - (timesMs[at] as number));
-  return Math.max(2 * Math.max(...intervals), isScheduled(intervals) ? 0 : DEFAULT_MAX_AGE_MS);
+  return Math.max(OVERDUE.factor * Math.max(...intervals), isScheduled(intervals) ? 0 : DEFAULT_MAX_AGE_MS);
 }
 
 export async function checkBackups(exam: Examination, locations: readonly string[]): Promise<void> {

@@ -11,8 +11,8 @@ import { tryJson } from '../../../base/try-json.ts';
 import { memberBytes } from '../../../client/admin/groups.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../../client/cluster/coordinator.ts';
+import type { BackupFault } from '../evidence.ts';
 import { each, type Lookup, seldom } from '../lookup-cache.ts';
-import type { BackupFault } from './causes.ts';
 
 export const MAX_STATUS_RECORDS: number = 200_000;
 const REJECTED_MS = 600_000;

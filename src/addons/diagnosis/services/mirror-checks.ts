@@ -1,23 +1,22 @@
 /** Checks the mirrors that write to the cluster: those of kts by their reports, and MirrorMaker by its heartbeats. */
+
 import { MIRROR_SILENT_MS, MIRROR_TOPIC_PREFIX } from '../../../admin/topics/mirror-topic.ts';
+import { CAUSES } from '../causes/all.ts';
 import type { Examination } from '../examination.ts';
 import type { MirrorReport } from './lookups.ts';
 import { isAvailable, isMirrorSource, RETIRED_MS, versionOf } from './service-topics.ts';
 
-/** A smaller growth of the lag is ordinary fluctuation. */
-const MIN_GROWTH = 1_000;
-const MIN_REPORTS = 6;
-/** MirrorMaker sends a heartbeat every second by default. */
-const MAX_HEARTBEAT_AGE_MS = 60_000;
+const STALLED = CAUSES['mirror-stalled'].thresholds;
+const BEHIND = CAUSES['mirror-behind'].thresholds;
 
 /** The lag grows if each third of the reports has larger lags than the third before it. */
 function lagGrowth(reports: readonly MirrorReport[]) {
   const [first, last] = [reports[0], reports.at(-1)];
-  if (reports.length < MIN_REPORTS || first?.lag === undefined || last?.lag === undefined) return undefined;
+  if (reports.length < BEHIND.minReports || first?.lag === undefined || last?.lag === undefined) return undefined;
   const third = (at: number) =>
     reports.slice((at * reports.length) / 3, ((at + 1) * reports.length) / 3).map(({ lag = 0 }) => lag);
   const grows = [1, 2].every((at) => Math.min(...third(at)) > Math.max(...third(at - 1)));
-  return grows && last.lag - first.lag >= MIN_GROWTH
+  return grows && last.lag - first.lag >= BEHIND.minGrowth
     ? { lag: last.lag, earlierLag: first.lag, observedMs: last.atMs - first.atMs }
     : undefined;
 }
@@ -28,8 +27,8 @@ function checkMirror(exam: Examination, mirror: string, reports: readonly Mirror
   const about = { subject: mirror, link: { to: 'mirror', mirror } } as const;
   const silentForMs = Math.max(0, exam.snapshot.atMs - last.atMs);
   const isStopped = last.phase === 'stopped';
-  if (isStopped || silentForMs > MIRROR_SILENT_MS) {
-    const severity = silentForMs > MIRROR_SILENT_MS && silentForMs < RETIRED_MS ? 'warning' : 'notice';
+  if (isStopped || silentForMs > STALLED.silenceMs) {
+    const severity = silentForMs > STALLED.silenceMs && silentForMs < RETIRED_MS ? 'warning' : 'notice';
     exam.report(
       { cause: 'mirror-stalled', mirror, silentForMs, isStopped },
       { ...about, severity, actions: [{ action: 'start-mirror', mirror }] },
@@ -60,7 +59,7 @@ async function checkHeartbeats(exam: Examination): Promise<void> {
     return isMirrored && isAvailable(one) ? ({ topic: one.name, partition: 0, at: 'newest' } as const) : [];
   });
   for (const [topic, newest] of await exam.lookUp('records', 'mirrors', queries, ({ topic }) => topic)) {
-    if (newest === null || newest.ageMs <= MAX_HEARTBEAT_AGE_MS) continue;
+    if (newest === null || newest.ageMs <= CAUSES['heartbeats-missing'].thresholds.maxAgeMs) continue;
     exam.report(
       { cause: 'heartbeats-missing', topic, silentForMs: newest.ageMs },
       {

@@ -1,15 +1,17 @@
 /** Reads the state of mirrors and backups for a diagnosis. */
+
 import { KtsError } from '../../../base/kts-error.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import type { BackupStore } from '../../backup/store/backup-store.ts';
 import { boundOf, readRange } from '../../mirror/read-range.ts';
 import { MirrorState, PARTITIONS, type StatusEntry } from '../../mirror/state/state.ts';
 import { stateTopicOf } from '../../mirror/state/state-topic.ts';
+import { CAUSES } from '../causes/all.ts';
 import type { BackupState, Services } from './lookups.ts';
 
 /** The reports of a few minutes, with their transaction markers. */
 const RECENT_OFFSETS = 200;
-const RECENT_BACKUPS = 10;
+const OVERDUE = CAUSES['backup-overdue'].thresholds;
 
 async function readMirror(cluster: ClusterClient, name: string): Promise<StatusEntry[]> {
   const place = { topic: stateTopicOf(name), partition: PARTITIONS.control };
@@ -40,10 +42,10 @@ async function stateOf(store: BackupStore, clusterId: string | null): Promise<Ba
   const full = (await examine(store, [last], false))[0]?.summary?.full ?? last;
   const backups = await examine(
     store,
-    ids.filter((id) => id >= full || id > last - RECENT_BACKUPS),
+    ids.filter((id) => id >= full || id > last - OVERDUE.recentBackups),
     false,
   );
-  const timesMs = backups.slice(-RECENT_BACKUPS).flatMap(({ summary }) => summary?.atMs ?? []);
+  const timesMs = backups.slice(-OVERDUE.recentBackups).flatMap(({ summary }) => summary?.atMs ?? []);
   const { fault, summary } = backups.at(-1) ?? {};
   if (fault) return { timesMs, fault: { kind: 'corrupt', detail: fault } };
   if (clusterId && summary?.clusterId && summary.clusterId !== clusterId) {

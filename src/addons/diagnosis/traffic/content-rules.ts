@@ -1,9 +1,10 @@
 /** The rules that ask whether consumers and compaction can use the keys and values. */
-import type { Format, Part } from './causes.ts';
+import { CAUSES } from '../causes/all.ts';
+import type { Format, Part } from '../evidence.ts';
 import { byKey, byTime, MIN_RECORDS, type Rule } from './rule.ts';
 
 const MIN_PLACEHOLDERS = 3;
-const MIN_CONSTANT_KEYS = 100;
+const KEYS = CAUSES['keys-unsuitable'].thresholds;
 const MIN_UNIQUE_KEYS = 200;
 
 const placeholders =
@@ -89,7 +90,7 @@ const keys: Rule = ({ records }, { isCompacted, partitionCount }) => {
     return undefined;
   const distinct = (part: Part) => new Set(records.map((one) => one[part]?.hash)).size;
   const isConstant =
-    (isCompacted || partitionCount > 1) && distinct('key') === 1 && distinct('value') >= MIN_CONSTANT_KEYS;
+    (isCompacted || partitionCount > 1) && distinct('key') === 1 && distinct('value') >= KEYS.minValues;
   // A gap in the offsets may be a repeated key that compaction has removed.
   const hasGaps = records.some(
     ({ partition, offset }, at) => records[at - 1]?.partition === partition && records[at - 1]?.offset !== offset - 1,

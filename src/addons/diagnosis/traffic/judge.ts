@@ -1,9 +1,9 @@
 /** Applies all rules to a topic's sample. Only these conclusions are cached. */
 import type { FlowProbe } from '../flows/lookups.ts';
 import type { Entry, Sample, SampledRecord } from '../flows/sample.ts';
-import type { SampleCause } from './causes.ts';
 import { CONTENT_RULES } from './content-rules.ts';
 import { PRODUCER_RULES } from './producer-rules.ts';
+import type { SampleCause } from './rule.ts';
 import { byKey, byTime, type Match } from './rule.ts';
 
 const KEPT_KEYS = 200;

@@ -1,17 +1,20 @@
 /** Finds groups, topics, members and commits that keep piling up. A deployment adds many at once, and then stops. */
+
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { MAX_PLACES } from '../../../admin/completeness/gap-summary.ts';
 import { OFFSETS_TOPIC } from '../../../admin/topics/internal-topic.ts';
 import { partitionFor } from '../../../base/java/partition-for.ts';
 import { mayHaveMembers } from '../../../client/group-state.ts';
+import { CAUSES } from '../causes/all.ts';
 import type { Examination } from '../examination.ts';
 import { isToolGroup } from '../groups/positions.ts';
 import { NEW_PERIODS } from './arrivals.ts';
 
 const MIN_SAMPLES = 3;
 const MIN_LEAKED = 10;
-const MIN_ABANDONED_GROUPS = 100;
-const COMMITS = { minPerSecond: 100, minPerPartition: 20 };
+const GROUPS = CAUSES['groups-leaking'].thresholds;
+const MEMBERS = CAUSES['members-leaking'].thresholds;
+const COMMITS = CAUSES['commits-flooding'].thresholds;
 const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/gi;
 /** A part of a UUID, a hash or a timestamp, but not a date. */
 const GENERATED = /(?!20\d\d[01]\d[0-3]\d)[\da-f]{8}/i;
@@ -44,7 +47,7 @@ function checkNames(exam: Examination, kind: 'groups' | 'topics'): void {
     const times = names.flatMap((name) => trends.arrivals[kind].get(name) ?? []);
     const isGrowing = keepsGrowing(exam, times);
     const leaked = names.filter((name) => (kind === 'groups' ? isAbandoned(name) : GENERATED.test(name)));
-    if (!isGrowing && (kind === 'topics' || pattern === '*' || leaked.length < MIN_ABANDONED_GROUPS)) continue;
+    if (!isGrowing && (kind === 'topics' || pattern === '*' || leaked.length < GROUPS.minEmpty)) continue;
     exam.report(
       { cause: `${kind}-leaking`, pattern, count: names.length, added: times.length },
       {
@@ -62,12 +65,12 @@ function checkMembers(exam: Examination): void {
   const { snapshot, trends, graceMs } = exam;
   for (const { id: group, type, partitions } of snapshot.groups.values()) {
     const joined = [...(trends.group(group)?.rebalances.joinedAtMs?.values() ?? [])];
-    if (type === 'Share' || joined.length < MIN_LEAKED) continue;
+    if (type === 'Share' || joined.length < MEMBERS.minMembers) continue;
     const topics = [...new Set(partitions.map(({ topic }) => topic))];
     const useful = topics.reduce((sum, topic) => sum + (snapshot.topics.get(topic)?.partitions.length ?? Infinity), 0);
     const times = joined.filter((ms) => snapshot.atMs - ms <= NEW_PERIODS * graceMs);
     const hasGrown = joined.length - (trends.group(group)?.rebalances.fewestMembers ?? 0) >= times.length;
-    if (useful === 0 || joined.length <= 2 * useful || !hasGrown || !keepsGrowing(exam, times)) continue;
+    if (useful === 0 || joined.length <= MEMBERS.factor * useful || !hasGrown || !keepsGrowing(exam, times)) continue;
     exam.report(
       { cause: 'members-leaking', group, count: joined.length, added: times.length },
       { subject: group, severity: 'warning', link: { to: 'group', group }, actions: [{ action: 'reuse-clients' }] },

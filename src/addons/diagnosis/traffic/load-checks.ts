@@ -1,11 +1,11 @@
 /** Finds leaked connections and floods of requests before a limit rejects them. Only kts brokers report these. */
+import { CAUSES } from '../causes/all.ts';
 import type { Statuses } from '../cluster/broker-status.ts';
 import type { Examination } from '../examination.ts';
 import { keepsGrowing } from './leak-checks.ts';
 
-/** Many clients behind one address have idle connections too, but about as many busy ones. */
-const IDLE = { notice: 100, warning: 200, minShare: 0.8 };
-const LOOKUPS_PER_SECOND = { notice: 100, warning: 500 };
+const IDLE = CAUSES['connections-leaking'].thresholds;
+const LOOKUPS_PER_SECOND = CAUSES['requests-flooding'].thresholds;
 
 export function checkClientLoad(exam: Examination, statuses: Statuses): void {
   if (exam.viewer.isRestricted) return;

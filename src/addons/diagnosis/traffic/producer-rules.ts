@@ -1,15 +1,15 @@
 /** The rules that ask whether producers write each record once and in order, commit it, and keep their IDs. */
 
+import { CAUSES } from '../causes/all.ts';
 import type { SampledRecord } from '../flows/sample.ts';
 import { byKey, byTime, MIN_RECORDS, type Rule, spanMs } from './rule.ts';
 
-/** More attempts than a finite retry policy usually allows. */
-const MIN_LOOP_COPIES = 25;
 const MIN_REPEATED_VALUES = 3;
 /** A heartbeat is slower than this. */
 const RAPID = { minCopies: 200, intervalMs: 90 };
-const NEW_IDS = { notice: 10, warning: 50, minRising: 0.8, maxSchemaStep: 100 };
-const ABORTS = { minCount: 3, noticeShare: 0.5, warningShare: 0.9 };
+const COPIES = CAUSES['records-repeated'].thresholds;
+const NEW_IDS = CAUSES['ids-churning'].thresholds;
+const ABORTS = CAUSES['transactions-aborting'].thresholds;
 
 const REPEATED = { pattern: { cause: 'records-repeated' }, advice: 'find-resender' } as const;
 
@@ -27,13 +27,13 @@ function copiesOf(records: readonly SampledRecord[]): SampledRecord[][] {
 /** Finds a few records that keep returning. Unlike heartbeats, they have failed, or look like the events around them. */
 const loops: Rule = ({ records }, { topic }) => {
   const all = copiesOf(records);
-  const frequent = all.filter(({ length }) => length >= MIN_LOOP_COPIES);
+  const frequent = all.filter(({ length }) => length >= COPIES.minCopies);
   const failed = frequent.filter((copies) => copies.at(-1)?.failedIn.length).flat();
   const found = { ...REPEATED, possibleCauses: ['failure-requeued', 'source-reread'] } as const;
   if (failed.length > 0) {
     // Equal records that have failed at different offsets of another topic may each be retried only once.
     const attempts = Map.groupBy(failed, ({ failure, failedIn }) => failedIn.includes(topic) || failure?.first);
-    return { ...found, entries: failed, isFault: attempts.values().some(({ length }) => length >= MIN_LOOP_COPIES) };
+    return { ...found, entries: failed, isFault: attempts.values().some(({ length }) => length >= COPIES.minCopies) };
   }
   const events = all.filter(({ length }) => length === 1).flat();
   if (events.length < Math.max(MIN_RECORDS, 0.8 * all.length)) return undefined;
@@ -52,7 +52,7 @@ const loops: Rule = ({ records }, { topic }) => {
 /** A counter in the value may be an application's own statistic. */
 const retries: Rule = ({ records }) => {
   const counterOf = ({ attempts, value }: SampledRecord) => attempts || value?.attempts || 0;
-  const entries = records.filter((one) => counterOf(one) >= MIN_LOOP_COPIES);
+  const entries = records.filter((one) => counterOf(one) >= COPIES.minCopies);
   if (new Set(entries.map(counterOf)).size < MIN_RECORDS) return undefined;
   return {
     ...REPEATED,
@@ -71,7 +71,7 @@ const duplicates: Rule = ({ records }, { topic }) => {
     (copies) =>
       copies[0]?.value?.fields && copies.length >= RAPID.minCopies && spanMs(copies) < RAPID.intervalMs * copies.length,
   );
-  if (!(isRapid && all.length < MIN_RECORDS) && values.size < Math.max(MIN_REPEATED_VALUES, all.length / 10))
+  if (!(isRapid && all.length < MIN_RECORDS) && values.size < Math.max(MIN_REPEATED_VALUES, all.length / COPIES.oneIn))
     return undefined;
   const entries = repeated.flatMap((copies) => copies.slice(1));
   if (entries.length < MIN_RECORDS || !entries.some(({ isNew }) => isNew)) return undefined;
@@ -92,7 +92,7 @@ const order: Rule = ({ records }) => {
   const entries = byKey(records).flatMap((own) =>
     own.filter((one, at) => one.isNew && one.timestamp < (own[at - 1]?.timestamp ?? -1)),
   );
-  if (entries.length < MIN_RECORDS) return undefined;
+  if (entries.length < CAUSES['records-unordered'].thresholds.minRecords) return undefined;
   return { pattern: { cause: 'records-unordered' }, entries, isFault: false, advice: 'keep-order' };
 };
 

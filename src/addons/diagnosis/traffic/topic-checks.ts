@@ -1,28 +1,27 @@
 /** Checks that the topics which producers write fit the groups that read them. */
+
 import { exactValue } from '../../../admin/completeness/measured.ts';
 import { topicsNamedBy } from '../../../admin/records/dead-letters/headers.ts';
 import { getOrCreate } from '../../../base/maps.ts';
 import { nearestWord } from '../../../base/nearest.ts';
+import { CAUSES } from '../causes/all.ts';
 import type { Examination, Report } from '../examination.ts';
 import type { Flow } from '../flows/flow.ts';
 import { isToolGroup } from '../groups/positions.ts';
-import type { TrafficArea } from './causes.ts';
+import type { PlainAdvice } from '../wording/words.ts';
 import type { Traffic } from './judge.ts';
 import { hasAllGroups } from './leak-checks.ts';
-import { MIN_RECORDS } from './rule.ts';
 
 const MAX_COMPARED_NAMES = 20;
-const SILENCE = { minSteadyMs: 5_000, minPauses: 10, maxMs: 3_600_000 };
-/** With this many keys per partition, hashing leaves no partition out. */
-const KEYS_PER_PARTITION = 12;
-/** Each segment needs several file descriptors and memory maps. */
-const SEGMENTS = { maxCount: 10_000, minMs: 60_000 };
+const SILENCE = CAUSES['traffic-stopped'].thresholds;
+const UNUSED = CAUSES['partitions-unused'].thresholds;
+const SEGMENTS = CAUSES['segments-too-small'].thresholds;
 
 export type Samples = ReadonlyMap<Flow, Traffic>;
 /** The running groups of each topic. */
 type Readers = ReadonlyMap<string, ReadonlySet<string>>;
 
-export function aboutTopic(topic: string, action: TrafficArea['advice']['action'], isFault = false): Report {
+export function aboutTopic(topic: string, action: PlainAdvice, isFault = false): Report {
   return {
     subject: topic,
     severity: isFault ? 'warning' : 'notice',
@@ -99,7 +98,7 @@ function checkArrivals(
   const earlier = exam.trends.baseline?.topics.get(topic)?.partitions;
   const count = partitions.filter(({ highWatermark }, at) => highWatermark === earlier?.[at]?.highWatermark).length;
   // The sample may be older than the baseline.
-  if (count > 0 && Math.min(newKeys, added) >= KEYS_PER_PARTITION * partitions.length)
+  if (count > 0 && Math.min(newKeys, added) >= UNUSED.keysPerPartition * partitions.length)
     exam.report(
       { cause: 'partitions-unused', topic, count, partitionCount: partitions.length },
       aboutTopic(topic, 'refresh-partitions'),
@@ -121,7 +120,7 @@ function checkAlignment(
     if (other <= topic || group === undefined) continue;
     if ([topic, other].some((name) => name.endsWith('-repartition') || topicsNamedBy(name).length > 0)) continue;
     const apart = [...homes].filter(([key, partition]) => (theirs.homes.get(key) ?? partition) !== partition);
-    if (apart.length < MIN_RECORDS) continue;
+    if (apart.length < CAUSES['keys-misaligned'].thresholds.minKeys) continue;
     exam.report({ cause: 'keys-misaligned', topic, group, other }, aboutTopic(topic, 'co-partition'));
     return;
   }

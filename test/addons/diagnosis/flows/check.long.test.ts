@@ -1,8 +1,8 @@
 /** Each topic of a real node gets one workload: a round before the observation, and a round during it. */
 import { crc32 } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { FLOW_CAUSES } from '../../../../src/addons/diagnosis/causes/flows.ts';
 import { Diagnoser, type Viewer } from '../../../../src/addons/diagnosis/diagnoser.ts';
-import { FLOW_ORDER } from '../../../../src/addons/diagnosis/flows/causes.ts';
 import { SnapshotBuilder } from '../../../../src/admin/cluster/snapshot.ts';
 import { toKafkaError } from '../../../../src/client/error-text.ts';
 import { type Broker, startBroker } from '../../../../src/entry/broker.ts';
@@ -52,7 +52,7 @@ describe('on a real node', () => {
   let client: Client;
   let diagnose: (viewer?: Viewer) => ReturnType<Diagnoser['diagnose']>;
   const findingsFor = async (viewer?: Viewer) =>
-    (await diagnose(viewer)).findings.filter(({ cause }) => FLOW_ORDER.some((own) => own === cause));
+    (await diagnose(viewer)).findings.filter(({ cause }) => cause in FLOW_CAUSES);
 
   beforeAll(async () => {
     broker = await startBroker();

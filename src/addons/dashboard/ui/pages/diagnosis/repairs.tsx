@@ -14,7 +14,7 @@ import { AbortDialog, TerminateDialog } from '../../changes/transactions.tsx';
 import { DurationField } from '../../components/duration-field.tsx';
 import { formatBytes, formatDuration } from '../../format.ts';
 import { isAllowed, type Session } from '../../session.ts';
-import { adviceText, CONDITIONS } from './causes.ts';
+import { adviceText, conditionText } from './causes.ts';
 import { text } from './strings.ts';
 
 /** A repair that the dashboard can make. */
@@ -36,7 +36,7 @@ export function buttonClass({ loss, action }: Change, isPrimary: boolean): strin
 
 export function adviceOf(repair: Repair): string | undefined {
   if (repair.action === 'elect-unclean') return text.electUnclean(repair.broker, `kts ${repair.command?.join(' ')}`);
-  if (repair.onlyIf && repair.onlyIf !== 'records-unneeded') return CONDITIONS[repair.onlyIf];
+  if (repair.onlyIf && repair.onlyIf !== 'records-unneeded') return conditionText(repair.onlyIf);
   const advice = adviceText(repair);
   return advice && repair.loss ? text.losesData + advice : advice;
 }

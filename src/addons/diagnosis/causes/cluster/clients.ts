@@ -1,0 +1,138 @@
+/** The causes that concern whether a cluster serves its clients. */
+
+import { counted, countText } from '../../../../base/plural.ts';
+import type { Rejection } from '../../../../config/status-keys.ts';
+import { brokers, spacedPercent } from '../../wording/phrases.ts';
+import { define } from '../definition.ts';
+
+/** The fields of the client are missing if the viewer may not see them. */
+type Rejected = Omit<Rejection, 'isTransient' | 'seconds' | 'throttleMs'> & { readonly brokers: readonly number[] };
+
+const NEEDED_BY: Readonly<Record<string, string>> = {
+  __consumer_offsets: 'Consumers cannot join a group or commit offsets.',
+  __transaction_state: 'Transactional producers cannot start.',
+  __share_group_state: 'Share groups cannot read.',
+};
+
+function target({ api, topic, group, transactionalId, listener }: Rejected): string {
+  if (listener !== undefined) return `connections to listener ${listener}`;
+  const owner = group ? ` of group ${group}` : transactionalId ? ` of transactional id ${transactionalId}` : '';
+  return `${api} requests${owner}${topic ? ` for topic ${topic}` : ''}`;
+}
+
+/** Such as `shop, User:alice, 10.0.0.7`. Empty if the viewer may not see the client. */
+function clientText({ clientId, principal, address }: Rejected): string {
+  return [clientId, principal, address].filter(Boolean).join(', ');
+}
+
+const NEEDED_BY_IN_CHINESE: Readonly<Record<string, string>> = {
+  __consumer_offsets: '消费者无法加入消费者组，也无法提交偏移量。',
+  __transaction_state: '事务生产者无法启动。',
+  __share_group_state: '共享组无法读取消息。',
+};
+
+export const CLIENT_CAUSES = {
+  'address-shared': define<{ brokers: readonly number[]; address: string }>('addresses', 20).as({
+    title: ['Several brokers advertise {name}', '多个 Broker 公布了同一地址 {name}'],
+    en: (one) => [
+      `${brokers(one.brokers)} advertise the same address, ${one.address}`,
+      'Clients and followers reach only one of them, so the partitions of the others cannot be used.',
+    ],
+    zh: (one) => [
+      `Broker ${one.brokers.join('、')} 公布了同一个地址 ${one.address}`,
+      '客户端和 Follower 只能连接到其中一个，其余 Broker 的分区无法使用。',
+    ],
+    reference: ['Two brokers advertise the same address.', 'Correct `advertised.listeners`.'],
+  }),
+  /** The broker runs, but its advertised address does not lead to it. `reason` is null if another node responds. */
+  'broker-unreachable': define<{ broker: number; address: string | null; reason: string | null }>('addresses', 30).as({
+    title: ['Clients cannot reach broker {broker}', '客户端无法连接 Broker {broker}'],
+    en: (one) => [
+      `broker ${one.broker} is running, but cannot be reached at its advertised address ${one.address}`,
+      one.reason === null
+        ? 'The address leads to another broker or another cluster.'
+        : `The connection fails: ${one.reason}.`,
+    ],
+    zh: (one) => [
+      `Broker ${one.broker} 正在运行，但无法通过其公布的地址 ${one.address} 访问`,
+      one.reason === null ? '该地址指向另一个 Broker 或另一个集群。' : `连接失败：${one.reason}。`,
+    ],
+    reference: [
+      'A broker runs, but its address does not respond, fails the handshake or leads to another node.',
+      'Correct the address or the network.',
+    ],
+  }),
+  /** `config` asks for more replicas than there are brokers. */
+  'internal-topic-missing': define<{
+    topic: string;
+    config: string;
+    replicationFactor: number;
+    brokerCount: number;
+    /** Present if some of those brokers share a host. */
+    hostCount?: number;
+  }>('broker-configs', 100).as({
+    title: ['{name} cannot be created', '无法创建 {name}'],
+    en: (one) => [
+      `the internal topic ${one.topic} cannot be created`,
+      `${one.config} is ${one.replicationFactor}, but the cluster has ${counted(one.hostCount ?? one.brokerCount, one.hostCount ? 'running host' : 'running broker')}. ${NEEDED_BY[one.topic]}`,
+    ],
+    zh: (one) => [
+      `无法创建内部主题 ${one.topic}`,
+      `${one.config} 为 ${one.replicationFactor}，但集群只有 ${one.hostCount ? `${one.hostCount} 台运行中的主机` : `${one.brokerCount} 个运行中的 Broker`}。${NEEDED_BY_IN_CHINESE[one.topic]}`,
+    ],
+    reference: [
+      'The topic of a coordinator needs more replicas than there are brokers.',
+      'Add brokers, or lower the replication factor.',
+    ],
+  }),
+  'requests-rejected': define<Rejected>('rejections', 780).as({
+    thresholds: {
+      /** librdkafka asks for a denied topic once, and then waits for this time. */
+      refreshMs: 300_000,
+    },
+    fault: (one) => (one.principal ? `${one.error} ${one.principal} ${one.clientId}` : undefined),
+    exactDuration: (one) => one.firstAgoMs,
+    title: ['Requests keep failing', '请求持续被拒绝'],
+    en: (one, say) => [
+      `${target(one)} were rejected with ${one.error}`,
+      `This happened ${counted(one.count, 'time')} in ${say.span(one.firstAgoMs)} on ${brokers(one.brokers)}, most recently ${say.span(one.lastAgoMs)} ago.` +
+        (clientText(one) && ` Latest client: ${clientText(one)}.`) +
+        (one.detail ? ` Reason: ${one.detail.replace(/\.$/, '')}.` : ''),
+    ],
+    zh: (one, say) => [
+      `${one.listener ? `监听器 ${one.listener} 的连接` : `${one.topic ? `主题 ${one.topic} 的 ` : ''}${one.api} 请求`}被拒绝：${one.error}`,
+      `${say.span(one.firstAgoMs)}内在 Broker ${one.brokers.join('、')} 上发生 ${countText(one.count)} 次，最近一次在 ${say.span(one.lastAgoMs)}前。`,
+      one.group !== undefined && `消费者组：${one.group}。`,
+      one.transactionalId !== undefined && `事务 ID：${one.transactionalId}。`,
+      clientText(one) && `最近的客户端：${clientText(one)}。`,
+      one.detail !== undefined && `原因：${one.detail}`,
+    ],
+    reference: ({ refreshMs }, say) => [
+      `Brokers keep rejecting requests or connections with the same error, or have denied a client's topic in the last ${say.span(refreshMs)}.`,
+      'The finding has advice for the error.',
+    ],
+  }),
+  /** The client has waited for `share` of the time, from 0 to 1. */
+  'clients-throttled': define<{ quota: string; share: number } & Rejected>('rejections', 790).as({
+    thresholds: {
+      minShare: 0.5,
+      minPeriods: 0.5,
+      /** A quota is meant to slow a client down. Delays of this length put its requests at risk of timing out. */
+      harmfulDelayMs: 10_000,
+    },
+    exactDuration: (one) => one.firstAgoMs,
+    title: ['A quota throttles clients', '客户端被配额限流'],
+    en: (one, say) => [
+      `a quota throttles the ${one.api} requests of a client${clientText(one) && ` (${clientText(one)})`}`,
+      `The client has waited for ${Math.round(100 * one.share)}% of the last ${say.span(one.firstAgoMs)} on ${brokers(one.brokers)}. The likely quota is ${one.quota}.`,
+    ],
+    zh: (one, say) => [
+      `客户端${clientText(one) && `（${clientText(one)}）`}的 ${one.api} 请求被配额限流`,
+      `最近 ${say.span(one.firstAgoMs)}内，它在 Broker ${one.brokers.join('、')} 上有 ${spacedPercent(one.share)} 的时间在等待。相关配额很可能是 ${one.quota}。`,
+    ],
+    reference: ({ minShare, minPeriods, harmfulDelayMs }, say) => [
+      `A quota delays a client for ${say.fraction(minShare)} of the time, and for at least ${say.fraction(minPeriods)} a grace period. It is a notice unless the average delay reaches ${say.span(harmfulDelayMs)}.`,
+      'Raise the quota, unless it is intended.',
+    ],
+  }),
+};

@@ -1,0 +1,135 @@
+/** The causes that concern compaction and tiered storage. */
+
+import { partitionText } from '../../../../admin/topics/partition-list.ts';
+import { countText } from '../../../../base/plural.ts';
+import type { LogPlace, Place } from '../../evidence.ts';
+import { alsoInChinese, placeText } from '../../wording/phrases.ts';
+import type { Style } from '../../wording/style.ts';
+import { define } from '../definition.ts';
+
+const unaffected = (say: Style) => `Producers, and consumers of local ${say.record}s, are not affected.`;
+
+export const COMPACTION_CAUSES = {
+  'cleaner-stopped': define<{ broker: number; isDisabled: boolean }>('compaction', 700).as({
+    title: ['Broker {broker} does not compact logs', 'Broker {broker} 的日志压实已停止'],
+    en: (one) => [
+      `the log cleaner of broker ${one.broker} ${one.isDisabled ? 'is disabled' : 'has died'}`,
+      'Compacted topics grow without limit on this broker.',
+    ],
+    zh: (one) => [
+      `Broker ${one.broker} 的日志清理器${one.isDisabled ? '已禁用' : '已崩溃'}`,
+      '该 Broker 上的压实主题会无限增长。',
+    ],
+    reference: [
+      'A broker has compacted logs, but its cleaner is disabled or has died.',
+      'Enable the cleaner, or fix its error.',
+    ],
+  }),
+  'partition-uncleanable': define<{ broker: number } & LogPlace>('compaction', 710).as({
+    title: ['A partition of {topic} cannot be compacted', '{topic} 有分区无法压实'],
+    en: (one) => [
+      `the log cleaner has given up on ${placeText(one)}`,
+      `After an error, broker ${one.broker} has marked the partition as uncleanable, so it grows without limit.`,
+    ],
+    zh: (one) => [
+      `日志清理器已放弃压实 ${partitionText(one)}`,
+      `Broker ${one.broker} 在出错后将该分区标记为不可清理，它会无限增长。`,
+      alsoInChinese(one),
+    ],
+    reference: ['The cleaner has given up on a partition.', "Fix the error in the broker's log, and restart it."],
+  }),
+  /** The record at `offset` replaced an earlier one `ageMs` ago, which still exists. */
+  'compaction-overdue': define<
+    {
+      offset: number;
+      ageMs: number;
+      sizeBytes: number;
+      broker: number;
+    } & LogPlace
+  >('compaction', 730).as({
+    needsGrace: true,
+    title: ['The compaction of {topic} is overdue', '{topic} 长时间未压实'],
+    en: (one, say) => [
+      `the compaction of ${placeText(one)} is overdue`,
+      `Broker ${one.broker} still has a ${say.record} that offset ${one.offset} replaced ${say.span(one.ageMs)} ago.`,
+    ],
+    zh: (one, say) => [
+      `${partitionText(one)} 未按时压实`,
+      `Broker ${one.broker} 仍存有一条在 ${say.span(one.ageMs)}前就已被位移 ${one.offset} 取代的消息。`,
+      alsoInChinese(one),
+    ],
+    reference: ['A part of a log that should be compacted has two records with one key.', "Check the cleaner's log."],
+  }),
+  'compaction-blocked': define<{ offset: number; producerId: number } & LogPlace>('compaction', 720).as({
+    needsGrace: true,
+    fault: (one) => `producer ${one.producerId}`,
+    title: ['The compaction of {topic} is blocked', '{topic} 的压实被阻塞'],
+    en: (one) => [
+      `an open transaction blocks the compaction of ${placeText(one)}`,
+      `Producer ${one.producerId} began it at offset ${one.offset}, and the cleaner stops there.`,
+    ],
+    zh: (one) => [
+      `未结束的事务阻塞了 ${partitionText(one)} 的压实`,
+      `生产者 ${one.producerId} 在位移 ${one.offset} 开始了该事务，清理器只能处理到此处。`,
+      alsoInChinese(one),
+    ],
+    reference: ['Compaction is overdue, and a transaction is open in the partition.', 'End the transaction.'],
+  }),
+};
+
+export const TIERED_CAUSES = {
+  /** A fetch of the remote `offset` fails. `partitionCount` counts only the partitions that were probed. */
+  'remote-read-failing': define<
+    {
+      offset: number;
+      /** Set if only a `read_committed` fetch fails. */
+      readCommitted?: boolean;
+      partitionCount: number;
+      errorName: string;
+    } & Place
+  >('remote-reads', 170).as({
+    thresholds: {
+      /** Kafka also fails a remote read while its reader threads are busy, so one failure is no evidence. */
+      attempts: 3,
+    },
+    title: ['Remote reads of {topic} fail', '无法从远程存储读取 {topic}'],
+    en: (one, say) => [
+      `old ${say.record}s of ${placeText(one)} cannot be read from remote storage`,
+      `A ${one.readCommitted ? 'read_committed ' : ''}fetch at offset ${one.offset} fails with ${one.errorName}${one.errorName === 'CORRUPT_MESSAGE' ? ', so an object is missing or corrupt' : ''}.`,
+      `${one.readCommitted ? 'Only read_committed consumers' : 'Consumers'} stop at this offset. ${unaffected(say)}`,
+    ],
+    zh: (read) => [
+      `无法从远程存储读取 ${read.topic} 的旧消息`,
+      `${read.readCommitted ? '以 read_committed ' : ''}拉取 ${partitionText(read)} 的位移 ${countText(read.offset)} 时返回 ${read.errorName}。${read.readCommitted ? '只有 read_committed ' : ''}消费者会停在此处。写入和本地消息的读取不受影响。`,
+    ],
+    reference: ({ attempts }, say) => [
+      `A fetch from remote storage fails ${say.times(attempts)}.`,
+      "Find the store's error in the broker's log.",
+    ],
+  }),
+  /** The segment that starts at `offset` has not reached remote storage. Kafka counts `attempts`; kts repeats one. */
+  'remote-upload-failing': define<
+    {
+      offset: number;
+      partitionCount: number;
+      attempts: number;
+      failingForMs: number;
+    } & Place
+  >('remote-uploads', 180).as({
+    duration: 'failingForMs',
+    title: ['Uploads of {topic} fail', '{topic} 无法上传到远程存储'],
+    en: (one, say) => [
+      `segments of ${placeText(one)} are not reaching remote storage`,
+      `The upload from offset ${one.offset} has not finished for ${say.span(one.failingForMs)}${one.attempts > 1 ? `, in ${countText(one.attempts)} attempts` : ''}.`,
+      'Local segments are kept until they are uploaded, so the disks fill up.',
+      `If the store is down, old ${say.record}s cannot be read either. ${unaffected(say)}`,
+    ],
+    zh: (upload, say) => [
+      `${upload.topic} 的日志段未能上传到远程存储`,
+      `${partitionText(upload)} 从位移 ${countText(upload.offset)} 开始的上传已持续 ${say.span(upload.failingForMs)}仍未完成。`,
+      alsoInChinese(upload),
+      '本地日志段在上传前不会删除，磁盘占用会持续增长。如果存储服务不可用，旧消息也无法读取。写入和本地消息的读取不受影响。',
+    ],
+    reference: ["The upload of a partition's next segment is overdue.", "Find the store's error in the broker's log."],
+  }),
+};
