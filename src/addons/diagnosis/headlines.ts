@@ -2,7 +2,6 @@
  * What a finding's id says by itself, for alerts and silences, which outlive the evidence. An id is a cause and the
  * parts of its subject, joined by colons in the order of `PARTS`.
  */
-
 import { excerpt } from '../../base/excerpt.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { matchesPattern } from '../../base/name-pattern.ts';

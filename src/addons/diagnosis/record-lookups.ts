@@ -1,5 +1,4 @@
 /** The lookups of a diagnosis that read records. They need the Read permission on the topic. */
-
 import { isUtf8 } from 'node:buffer';
 import { failedTopicsOf } from '../../admin/records/dead-letters/headers.ts';
 import { fetchReplicas, type ReplicaRecords } from '../../client/admin/replica-fetch.ts';

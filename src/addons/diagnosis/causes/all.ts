@@ -1,5 +1,4 @@
 /** All causes by name. The dashboard bundles them, so a definition must not import a check or a Node module. */
-
 import { CLIENT_CAUSES } from './cluster/clients.ts';
 import { NODE_CAUSES } from './cluster/nodes.ts';
 import { REPLICATION_CAUSES } from './cluster/replication.ts';
@@ -15,7 +14,26 @@ import { BACKUP_CAUSES, CONNECTOR_CAUSES, MIRROR_CAUSES } from './services.ts';
 import { PAYLOAD_CAUSES, PRODUCER_CAUSES } from './traffic/records.ts';
 import { LEAK_CAUSES, TOPIC_CAUSES } from './traffic/usage.ts';
 
-export const CAUSES = {
+/** The type is spelled out, because an inferred one would lose the comments in the published declarations. */
+export const CAUSES: typeof NODE_CAUSES &
+  typeof REPLICATION_CAUSES &
+  typeof CLIENT_CAUSES &
+  typeof RESILIENCE_CAUSES &
+  typeof PROGRESS_CAUSES &
+  typeof MEMBER_CAUSES &
+  typeof OFFSET_CAUSES &
+  typeof EARLY_DELETION_CAUSES &
+  typeof LATE_DELETION_CAUSES &
+  typeof COMPACTION_CAUSES &
+  typeof TIERED_CAUSES &
+  typeof FLOW_CAUSES &
+  typeof CONNECTOR_CAUSES &
+  typeof MIRROR_CAUSES &
+  typeof BACKUP_CAUSES &
+  typeof PAYLOAD_CAUSES &
+  typeof PRODUCER_CAUSES &
+  typeof TOPIC_CAUSES &
+  typeof LEAK_CAUSES = {
   ...NODE_CAUSES,
   ...REPLICATION_CAUSES,
   ...CLIENT_CAUSES,

@@ -1,5 +1,4 @@
 /** The causes that concern split keys, loops and dead letters. A finding never quotes a record. */
-
 import { counted, countText } from '../../../base/plural.ts';
 import type { Loop, SplitKeys } from '../evidence.ts';
 import { percent } from '../wording/phrases.ts';

@@ -1,5 +1,4 @@
 /** The causes that concern connectors, mirrors and backups. A `detail` is null unless the viewer may see everything. */
-
 import { MIRROR_SILENT_MS } from '../../../admin/topics/mirror-topic.ts';
 import { counted, countText } from '../../../base/plural.ts';
 import type { BackupFault } from '../evidence.ts';

@@ -1,5 +1,4 @@
 /** Explains why running brokers are out of sync: a throttle, a stuck reassignment, or repeated dropouts. */
-
 import { FOLLOWER_RATE, FOLLOWERS, LEADER_RATE, LEADERS } from '../../../admin/reassignment/throttles.ts';
 import { getOrCreate } from '../../../base/maps.ts';
 import { CAUSES } from '../causes/all.ts';

@@ -1,5 +1,4 @@
 /** Finds the partitions that get most of their topic's records, and the key that causes it. */
-
 import type { TopicSnapshot } from '../../../admin/cluster/snapshot.ts';
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { partitionText } from '../../../admin/topics/partition-list.ts';

@@ -1,5 +1,4 @@
 /** Reports the clients that brokers keep rejecting or throttling, whatever the error. Only kts has this evidence. */
-
 import type { Rejection } from '../../../config/status-keys.ts';
 import { CAUSES } from '../causes/all.ts';
 import type { Examination } from '../examination.ts';

@@ -1,5 +1,4 @@
 /** What earlier snapshots say about replicas: how fast logs grow, and whether brokers catch up or keep dropping out. */
-
 import type { Snapshot } from '../../../admin/cluster/snapshot.ts';
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { CAUSES } from '../causes/all.ts';

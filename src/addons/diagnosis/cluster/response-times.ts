@@ -2,7 +2,6 @@
  * Finds brokers that respond much more slowly than their peers. Each round probes all brokers at once, so a slow link or
  * a busy machine on this side delays them all alike.
  */
-
 import { type ClusterClient, METADATA } from '../../../client/cluster/cluster-client.ts';
 import { waitAtMost } from '../../../client/wait-at-most.ts';
 import { CAUSES } from '../causes/all.ts';

@@ -1,5 +1,4 @@
 /** How leaders and replicas are spread over the brokers. */
-
 import type { BrokerSnapshot, PartitionSnapshot, Snapshot } from '../../../admin/cluster/snapshot.ts';
 import { CAUSES } from '../causes/all.ts';
 import type { BrokerShare } from '../finding.ts';

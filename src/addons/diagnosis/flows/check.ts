@@ -1,5 +1,4 @@
 /** Runs the checks of what is written: split keys, loops and dead letters. */
-
 import { topicsNamedBy } from '../../../admin/records/dead-letters/headers.ts';
 import { CAUSES } from '../causes/all.ts';
 import type { Loop } from '../evidence.ts';

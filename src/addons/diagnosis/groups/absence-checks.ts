@@ -1,5 +1,4 @@
 /** Checks the groups that nobody uses now. How the last run ended distinguishes a dead consumer from a finished job. */
-
 import { exactValue, lowerBound } from '../../../admin/completeness/measured.ts';
 import type { GroupDelay } from '../../../admin/groups/group-delays.ts';
 import { mayHaveMembers } from '../../../client/group-state.ts';

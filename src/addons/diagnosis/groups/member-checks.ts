@@ -1,5 +1,4 @@
 /** Checks the members of groups. */
-
 import { lowerBound } from '../../../admin/completeness/measured.ts';
 import type { GroupDelay } from '../../../admin/groups/group-delays.ts';
 import { isCopyGroup } from '../../../admin/records/copy/progress.ts';

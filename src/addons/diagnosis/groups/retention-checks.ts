@@ -1,5 +1,4 @@
 /** Checks for committed offsets that are outside their log, or that retention is about to pass. */
-
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { remoteLogOf } from '../../../admin/tiered/tiered-partition.ts';
 import { CAUSES } from '../causes/all.ts';

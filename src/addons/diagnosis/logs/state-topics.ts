@@ -1,5 +1,4 @@
 /** Finds the topics in which a service keeps its state, and from which retention deletes that state. */
-
 import type { StateOwner } from '../evidence.ts';
 import type { Examination } from '../examination.ts';
 import { setConfig } from '../repair-command.ts';

@@ -1,5 +1,4 @@
 /** Checks the mirrors that write to the cluster: those of kts by their reports, and MirrorMaker by its heartbeats. */
-
 import { MIRROR_SILENT_MS, MIRROR_TOPIC_PREFIX } from '../../../admin/topics/mirror-topic.ts';
 import { CAUSES } from '../causes/all.ts';
 import type { Examination } from '../examination.ts';

@@ -1,5 +1,4 @@
 /** Reads the state of mirrors and backups for a diagnosis. */
-
 import { KtsError } from '../../../base/kts-error.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import type { BackupStore } from '../../backup/store/backup-store.ts';

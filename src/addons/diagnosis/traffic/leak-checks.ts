@@ -1,5 +1,4 @@
 /** Finds groups, topics, members and commits that keep piling up. A deployment adds many at once, and then stops. */
-
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { MAX_PLACES } from '../../../admin/completeness/gap-summary.ts';
 import { OFFSETS_TOPIC } from '../../../admin/topics/internal-topic.ts';

@@ -1,5 +1,4 @@
 /** What the rules for a sample have in common. */
-
 import type { Without } from '../causes/definition.ts';
 import type { Sampled } from '../evidence.ts';
 import type { Cause, PossibleCause } from '../finding.ts';

@@ -1,5 +1,4 @@
 /** Checks that the topics which producers write fit the groups that read them. */
-
 import { exactValue } from '../../../admin/completeness/measured.ts';
 import { topicsNamedBy } from '../../../admin/records/dead-letters/headers.ts';
 import { getOrCreate } from '../../../base/maps.ts';

@@ -1,11 +1,11 @@
 /** The phrases that the wording of several subjects shares. */
-
 import { partitionText } from '../../../admin/topics/partition-list.ts';
 import { counted, countText, plural } from '../../../base/plural.ts';
 import type { AffectedPartitions, AffectedTopics } from '../evidence.ts';
 import type { Style } from './style.ts';
 
 const NAMED = 3;
+
 export const percent = (share: number): string => `${Math.round(100 * share)}%`;
 
 export function someOf(names: readonly string[], count: number): string {

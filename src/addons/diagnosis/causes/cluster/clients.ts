@@ -1,5 +1,4 @@
 /** The causes that concern whether a cluster serves its clients. */
-
 import { counted, countText } from '../../../../base/plural.ts';
 import type { Rejection } from '../../../../config/status-keys.ts';
 import { brokers, spacedPercent } from '../../wording/phrases.ts';

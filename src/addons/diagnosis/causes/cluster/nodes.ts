@@ -1,5 +1,4 @@
 /** The causes that concern brokers, controllers and their disks. */
-
 import { type NonVoter, nonVoterText } from '../../../../base/non-voter.ts';
 import { countText } from '../../../../base/plural.ts';
 import { percent, spacedPercent } from '../../wording/phrases.ts';

@@ -1,5 +1,4 @@
 /** The causes that concern replication and balance. */
-
 import { partitionText } from '../../../../admin/topics/partition-list.ts';
 import { counted, countText } from '../../../../base/plural.ts';
 import type { AffectedPartitions, AffectedTopics, BrokerShare, Place } from '../../evidence.ts';
@@ -20,6 +19,7 @@ function sharesText(shares: readonly BrokerShare[], format: (value: number) => s
 }
 
 const MAX_SPLIT_BROKERS = 6;
+const unbroken = (text: string) => text.replaceAll(' ', '\u00a0');
 
 /** Such as `97 / 2 / 1`, or the range if there are many brokers. */
 function split(shares: readonly BrokerShare[], format: (value: number) => string = countText): string {
@@ -29,8 +29,6 @@ function split(shares: readonly BrokerShare[], format: (value: number) => string
   if (values.length <= MAX_SPLIT_BROKERS) return values.map((value) => unbroken(format(value))).join(separator);
   return `${format(Math.min(...values))} – ${format(Math.max(...values))}`;
 }
-
-const unbroken = (text: string) => text.replaceAll(' ', '\u00a0');
 
 /** A broker stands out if it is this far from the mean, relative to the mean. */
 const SKEW = { minDeviation: 0.5 };

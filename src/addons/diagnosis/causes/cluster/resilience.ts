@@ -1,5 +1,4 @@
 /** The causes that concern whether a cluster would survive a failure. */
-
 import { counted } from '../../../../base/plural.ts';
 import type { AffectedPartitions, AffectedTopics } from '../../evidence.ts';
 import { brokers, partitions, partitionsInChinese, topics, topicsInChinese } from '../../wording/phrases.ts';

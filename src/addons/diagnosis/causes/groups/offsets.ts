@@ -1,5 +1,4 @@
 /** The causes that concern committed offsets that move, expire or leave the log. */
-
 import { partitionText } from '../../../../admin/topics/partition-list.ts';
 import { counted, countText } from '../../../../base/plural.ts';
 import type { Place, Position } from '../../evidence.ts';
@@ -104,7 +103,7 @@ export const OFFSET_CAUSES = {
       `Broker 只将闲置组的位移保留 ${say.span(one.retentionMs)}。过期后，其消费者会跳过或重复处理消息。`,
     ],
     reference: ({ lastShare, lastMs }, say) => [
-      `An unused group with unread records is within ${say.percent(lastShare)} or ${say.span(lastMs)} of the end of \`offsets.retention.minutes\`.`,
+      `An unused group with unread records has at most ${say.percent(lastShare)} or ${say.span(lastMs)} of \`offsets.retention.minutes\` left.`,
     ],
   }),
 };

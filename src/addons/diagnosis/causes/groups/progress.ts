@@ -1,5 +1,4 @@
 /** The causes that concern consumers that stall or fall behind. */
-
 import { partitionText } from '../../../../admin/topics/partition-list.ts';
 import { counted, countText } from '../../../../base/plural.ts';
 import type { BatchChange, Member, Place, Position } from '../../evidence.ts';

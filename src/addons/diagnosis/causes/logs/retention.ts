@@ -1,5 +1,4 @@
 /** The causes that concern records that are deleted too soon or kept too long. */
-
 import { partitionText } from '../../../../admin/topics/partition-list.ts';
 import type { LogPlace, StateOwner } from '../../evidence.ts';
 import { alsoInChinese, amount, placeText } from '../../wording/phrases.ts';

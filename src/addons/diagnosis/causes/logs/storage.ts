@@ -1,5 +1,4 @@
 /** The causes that concern compaction and tiered storage. */
-
 import { partitionText } from '../../../../admin/topics/partition-list.ts';
 import { countText } from '../../../../base/plural.ts';
 import type { LogPlace, Place } from '../../evidence.ts';

@@ -1,5 +1,4 @@
 /** The causes that concern what producers write. A finding never quotes a record. */
-
 import { counted, countText } from '../../../../base/plural.ts';
 import type { Format, Part, Sampled } from '../../evidence.ts';
 import type { Style } from '../../wording/style.ts';

@@ -1,5 +1,4 @@
 /** The causes that concern how clients use topics, and what they leak. */
-
 import { counted, countText } from '../../../../base/plural.ts';
 import type { ClientLoad } from '../../../../config/status-keys.ts';
 import { define } from '../definition.ts';

@@ -1,5 +1,4 @@
 /** The advice for consumers, producers, connectors, mirrors and backups. */
-
 import { shellQuoted } from '../../../../base/shell-words.ts';
 import { adviceWith } from '../style.ts';
 

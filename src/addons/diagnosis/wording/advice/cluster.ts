@@ -1,5 +1,4 @@
 /** The advice for brokers and their logs. */
-
 import { type NonVoter, voterCommands, voterRepairText } from '../../../../base/non-voter.ts';
 import { plural } from '../../../../base/plural.ts';
 import { adviceWith } from '../style.ts';
