@@ -19,6 +19,13 @@ it.each<[string, object[], string[]]>([
     ['a', 'b'].map((topic) => position('consumer-stopped', 'g', topic)),
     ['0+1'],
   ],
+  [
+    'a group that leaves partitions unread, for two reasons',
+    Object.entries({ a: 'different-subscriptions', b: 'different-subscriptions', c: 'added-partitions' }).map(
+      ([topic, likeliest]) => position('partitions-unassigned', 'g', topic, { possibleCauses: [likeliest] }),
+    ),
+    ['0+1', '2'],
+  ],
   ['two groups that are stuck', ['g', 'h'].map((group) => position('consumer-stuck', group, 't')), ['0', '1']],
   [
     'two groups that a new codec stops',

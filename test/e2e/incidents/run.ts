@@ -2,6 +2,8 @@
 import path from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
+import { incidentsOf } from '../../../src/addons/diagnosis/incidents.ts';
+import type { Finding } from '../../../src/entry/client.ts';
 import { KTS_SOURCE } from '../../support/kts-source.ts';
 import { KTS_BIN } from '../cluster/support/nodes.ts';
 import { CATALOGUE } from './catalogue/all.ts';
@@ -34,13 +36,17 @@ function select(): Case[] {
   return values.only?.split(',').map(find) ?? available;
 }
 
+const nameOf = ({ cause, severity }: Finding) => (severity === 'notice' ? `(${cause})` : cause);
+
 async function runTrial(one: Case): Promise<readonly [verdict: string, details: string]> {
   await using scene = new Scene(one.name, shared ?? (await startCluster(one.brokers ?? [{}], bin)), bin);
   const verify = await stage(one, scene);
   const [all, text] = await Promise.all([diagnose(scene, positionals), values.verbose && doctor(scene, positionals)]);
   await verify();
   const findings = shared === undefined ? all : about(one, all);
-  const causes = findings.map(({ cause, severity }) => (severity === 'notice' ? `(${cause})` : cause)).join(', ');
+  const causes = incidentsOf(findings)
+    .map(({ lead, related }) => [lead, ...related].map(nameOf).join(' + '))
+    .join(', ');
   return [judge(one, findings), text ? `${causes}\n${JSON.stringify(findings)}\n${text}` : causes];
 }
 

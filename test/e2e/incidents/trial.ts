@@ -1,6 +1,8 @@
 /** Stages a case, runs `kts cluster doctor`, and judges its findings. */
 import assert from 'node:assert';
 import process from 'node:process';
+import { incidentsOf } from '../../../src/addons/diagnosis/incidents.ts';
+import { diagnosisLines } from '../../../src/commands/cluster/diagnosis-text.ts';
 import type { Diagnosis, Finding } from '../../../src/entry/client.ts';
 import { until } from '../degraded/states.ts';
 import type { Properties, Scene } from './scene.ts';
@@ -25,6 +27,8 @@ export interface Incident extends Workload {
   readonly finding: Expected | Expected[];
   /** A repair that loses data, but is right for this incident. */
   readonly justifies?: Repair['action'];
+  /** The number of incidents, if the case really has several causes. */
+  readonly causes?: number;
 }
 
 export type Case = Workload | Incident;
@@ -34,9 +38,12 @@ export type Verdict =
   | 'symptom only'
   | 'called healthy'
   | 'harmful advice'
+  | 'not merged'
+  | 'too long'
   | 'false alarm'
   | 'no alarm';
 
+const MAX_LINES = 5;
 const LOSSY: readonly Repair['action'][] = [
   'skip-record',
   'abort-transaction',
@@ -83,6 +90,21 @@ function matches(finding: Finding, expected: Expected): boolean {
   }
 }
 
+/** Returns the number of lines that the doctor prints for the findings of one incident. */
+function countLines(findings: readonly Finding[]): number {
+  const rest = { silenced: [], silences: [], omitted: 0, checked: [], skipped: [], gaps: [], isComplete: true };
+  const lines = diagnosisLines({ ...rest, findings, atMs: Date.now(), observedMs: 0, coverage: 'full' }, []);
+  return lines.slice(0, lines.indexOf('')).join('\n').split('\n').length;
+}
+
+/** Notices count as incidents only if there is no alarm. */
+function judgeIncidents({ causes = 1 }: Incident, findings: readonly Finding[]): Verdict | undefined {
+  const all = incidentsOf(findings);
+  const alarms = all.filter(({ severity }) => severity !== 'notice');
+  if ((alarms.length > 0 ? alarms : all).length > causes) return 'not merged';
+  return all.some(({ lead, related }) => countLines([lead, ...related]) > MAX_LINES) ? 'too long' : undefined;
+}
+
 /** A notice is no alarm, and counts only where one is expected. Its advice can still be harmful. */
 export function judge(one: Case, findings: readonly Finding[]): Verdict {
   const justified = 'finding' in one ? one.justifies : undefined;
@@ -92,8 +114,8 @@ export function judge(one: Case, findings: readonly Finding[]): Verdict {
   if (!('finding' in one)) return alarms.length > 0 ? 'false alarm' : 'no alarm';
   const notice = [one.finding].flat().find(({ severity }) => severity === 'notice');
   if (notice && findings.some((finding) => matches(finding, notice)))
-    return alarms.length > 0 ? 'false alarm' : 'noticed';
+    return alarms.length > 0 ? 'false alarm' : (judgeIncidents(one, findings) ?? 'noticed');
   if (alarms.length === 0) return 'called healthy';
   const isNamed = [one.finding].flat().some((expected) => alarms.some((alarm) => matches(alarm, expected)));
-  return isNamed ? 'cause named' : 'symptom only';
+  return isNamed ? (judgeIncidents(one, findings) ?? 'cause named') : 'symptom only';
 }

@@ -65,6 +65,8 @@ export const ACCESS: readonly Incident[] = [
       cause: 'broker-down',
       symptoms: [{ symptom: 'offline', partitions: [{ topic: '__consumer_offsets' }] }],
     },
+    // The offsets topic still has only one replica after the broker has returned.
+    causes: 2,
     brokers: Array(3).fill({ 'offsets.topic.replication.factor': '1' }),
     async stage(scene) {
       await scene.topic([[1, 2, 3]]);

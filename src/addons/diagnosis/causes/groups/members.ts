@@ -1,5 +1,4 @@
 /** The causes that concern a group's members and their assignments. */
-
 import { partitionText } from '../../../../admin/topics/partition-list.ts';
 import { counted, countText } from '../../../../base/plural.ts';
 import type { Position } from '../../evidence.ts';
@@ -28,6 +27,7 @@ export const MEMBER_CAUSES = {
   }),
   'partitions-unassigned': define<{ lag: number } & Omit<Position, 'offset'>>('assignments', 550).as({
     needsGrace: true,
+    fault: (one) => `${one.cause} ${one.group} ${one.possibleCauses?.[0]}`,
     title: ['Group {group} reads only a part of {topic}', '消费者组 {group} 未读取 {topic} 的部分分区'],
     en: (one, say) => [`no consumer of group ${one.group} reads ${placeText(one)}`, lagText(one, say)],
     zh: (one, say) => [
