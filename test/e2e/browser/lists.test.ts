@@ -1,12 +1,13 @@
 /** The lists of topics, groups and configs, the data flow and the time zone, in a browser and against a real node. */
-import fs from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { type Client, connect } from '../../../src/entry/client.ts';
-import { expectAccessible, navigate, type OpenDashboard, openDashboard } from './support.ts';
+import { runTool } from '../../support/run-tool.ts';
+import { expectAccessible, exportTable, navigate, type OpenDashboard, openDashboard } from './support.ts';
 
 const FILLERS = Array.from({ length: 60 }, (_, index) => `filler-${index}`);
+const CLUSTER_OPERATIONS = ['Alter', 'ClusterAction', 'Create', 'DescribeConfigs', 'IdempotentWrite'];
 const SENT_AT_MS = Date.now() - 7_200_000;
 let broker: Broker;
 let client: Client;
@@ -14,17 +15,17 @@ let dashboard: OpenDashboard;
 const visit = (path: string) => navigate(dashboard.page, `/clusters/local/${path}`);
 const press = (name: string) => dashboard.page.getByRole('button', { name, exact: true }).last().click();
 const link = (name: string | RegExp) => dashboard.page.getByRole('main').getByRole('link', { name });
-
-async function exportedLines(): Promise<string[]> {
-  const [download] = await Promise.all([dashboard.page.waitForEvent('download'), press('Export CSV')]);
-  return fs
-    .readFileSync(await download.path(), 'utf8')
-    .trim()
-    .split('\n');
-}
+const exportedLines = async () => (await exportTable(dashboard.page.getByRole('main'))).lines;
 
 beforeAll(async () => {
-  broker = await startBroker({ ui: true, properties: { 'offsets.topic.num.partitions': 1 } });
+  broker = await startBroker({
+    ui: true,
+    properties: {
+      'offsets.topic.num.partitions': 1,
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'allow.everyone.if.no.acl.found': true,
+    },
+  });
   client = connect({ bootstrapServers: broker.bootstrapServers });
   await client.createTopics([
     { name: 'orders', partitions: 1, configs: { 'retention.ms': '259200000' } },
@@ -128,6 +129,7 @@ it('deletes several topics, and several groups, with one preview', async () => {
   await page.getByLabel('Select all on this page').check();
   await page.getByLabel('Select billing').uncheck();
   await press('Delete 2 groups…');
+  expect((await exportTable(page.getByRole('dialog'))).lines).toContain("'=1+1,orders,1");
   await page.getByLabel('Type delete 2 to confirm').fill('delete 2');
   await press('Delete 2 groups');
   await link('archive').waitFor({ state: 'detached' });
@@ -147,6 +149,31 @@ it('exports all pages of the tables that are a part of their response', async ()
     await dashboard.page.getByText('1–50 of 51').waitFor();
     expect(await exportedLines(), path).toHaveLength(52);
   }
+});
+
+it('exports the rows that a preview leaves out, and exact values', async () => {
+  const dialog = dashboard.page.getByRole('dialog');
+  await client.createTopics([{ name: 'widest', partitions: 201 }]);
+  await client.admin.alterGroupOffsets(
+    'widest',
+    Array.from({ length: 201 }, (_, partition) => ({ topic: 'widest', partition, offset: 0 })),
+  );
+  await visit('groups/widest');
+  await press('Reset offsets');
+  await dialog.getByText('1 more rows are not shown.').waitFor();
+  const { name, lines } = await exportTable(dialog);
+  expect([name, lines.length]).toEqual(['preview.csv', 202]);
+  await press('Cancel');
+
+  await visit('topics/orders?tab=configuration');
+  await dashboard.page
+    .getByRole('row', { name: /^retention\.ms/ })
+    .getByRole('button')
+    .first()
+    .click();
+  await dialog.getByLabel('retention.ms').fill('86400001');
+  expect((await exportTable(dialog)).lines).toEqual(['Name,Now,After', 'retention.ms,259200000,86400001']);
+  await press('Cancel');
 });
 
 it('shows and reads times in the chosen zone', async () => {

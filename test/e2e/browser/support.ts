@@ -1,7 +1,8 @@
 /** Opens the dashboard in Chromium. KTS_CHROMIUM names the browser if it is not Debian's. */
+import fs from 'node:fs';
 import process from 'node:process';
 import axe from 'axe-core';
-import { type BrowserContextOptions, chromium, type Page } from 'playwright-core';
+import { type BrowserContextOptions, chromium, type Locator, type Page } from 'playwright-core';
 import { expect } from 'vitest';
 
 export interface OpenDashboard extends AsyncDisposable {
@@ -26,6 +27,14 @@ export async function openDashboard(url: string, options: BrowserContextOptions 
 /** Opens a page as the browser's history does, which is much faster than loading the dashboard again. */
 export async function navigate(page: Page, url: string): Promise<void> {
   await page.evaluate(`history.pushState(null, '', ${JSON.stringify(url)}); dispatchEvent(new Event('popstate'))`);
+}
+
+/** Saves the last table in `scope` as CSV. */
+export async function exportTable(scope: Locator): Promise<{ name: string; lines: string[] }> {
+  const button = scope.getByRole('button', { name: 'Export CSV', exact: true }).last();
+  const [download] = await Promise.all([scope.page().waitForEvent('download'), button.click()]);
+  const content = fs.readFileSync(await download.path(), 'utf8');
+  return { name: download.suggestedFilename(), lines: content.trim().split('\n') };
 }
 
 /** Checks the current page against WCAG 2.1 AA. */

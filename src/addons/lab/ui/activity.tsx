@@ -8,7 +8,7 @@ import { language } from '../../dashboard/ui/language.ts';
 import type { PerformedAction } from '../action-types.ts';
 import type { TimelineEvent } from '../timeline/event-types.ts';
 import type { Snapshot } from './connection.ts';
-import { Button, Range, Rows } from './controls.tsx';
+import { Button, isWhole, Range, Rows } from './controls.tsx';
 import { text } from './strings.ts';
 
 /** A value that repeats one character would crowd out its command. The Copy button has the full text. */
@@ -104,6 +104,7 @@ export function Clients({ state }: Snapshot): VNode {
       <Rows
         label={text.clients}
         rows={clients.items}
+        isComplete={isWhole(clients)}
         columns={[
           { label: text.clientId, cell: ({ clientId }) => clientId },
           { label: text.software, cell: ({ software }) => software },

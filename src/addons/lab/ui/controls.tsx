@@ -1,6 +1,6 @@
 /** The small controls that the lab's views share. */
 import type { ComponentChildren, VNode } from 'preact';
-import { type Column, Table } from '../../dashboard/ui/components/table.tsx';
+import { Table, type TableProps } from '../../dashboard/ui/components/table.tsx';
 import { common } from '../../dashboard/ui/strings.ts';
 import type { Page } from '../../testing/inspection/view-types.ts';
 import { select } from './connection.ts';
@@ -109,10 +109,13 @@ export function LogWindow({
   );
 }
 
-export function Rows<Row>(props: { label: string; rows: readonly Row[]; columns: readonly Column<Row>[] }): VNode {
+/** The page holds only a window of a long list, so the export of such a window must be marked as not `isComplete`. */
+export function Rows<Row>(props: Pick<TableProps<Row>, 'label' | 'rows' | 'columns' | 'isComplete'>): VNode {
   if (props.rows.length === 0) return <p class="line dim">{text.none}</p>;
-  return <Table {...props} rowKey={(row) => props.rows.indexOf(row)} hasExport={false} />;
+  return <Table {...props} rowKey={(row) => props.rows.indexOf(row)} />;
 }
+
+export const isWhole = ({ items, total }: Page<unknown>): boolean => items.length === total;
 
 /** Says which part of a list is shown, unless all of it is. */
 export function Range({

@@ -4,7 +4,7 @@ import kafkajs from 'kafkajs';
 import type { Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { LESSONS } from '../../../../src/addons/lab/lessons/catalog.ts';
-import { expectAccessible } from '../support.ts';
+import { expectAccessible, exportTable } from '../support.ts';
 import { expectViewToBeTrue } from './evidence.ts';
 import { idle, type OpenLab, openLab, playStep, press, startLesson } from './support.ts';
 
@@ -74,6 +74,17 @@ it('plays freely in four accessible views, and shows each command', async () => 
   }
 });
 
+it('exports its tables, with a formula as text', async () => {
+  await submit('Compose', { Values: '=1+1', Partition: '0' });
+  await press(page.locator('.ruler button').last());
+  const record = await exportTable(page.locator('dialog'));
+  expect(record.name).toBe('records.csv');
+  expect(record.lines[1]).toContain(",'=1+1,");
+  await page.keyboard.press('Escape');
+  const { lines } = await exportTable(page.locator('.card:has(table[aria-label=Partitions])'));
+  expect(lines[1]).toMatch(/^0,.* B C =1\+1,Broker \d,5$/);
+});
+
 it('keeps a dialog open to show why its action failed, and drops the error after the next action', async () => {
   await submit('New topic', { Name: 'not a name' });
   expect(await page.locator('dialog [role=alert]').innerText()).toContain('not a name');
@@ -88,6 +99,8 @@ it('shows a window of many partitions and records, and keeps it over a reload', 
   await see('1–6 of 100');
   await page.getByLabel('Partition', { exact: true }).selectOption('99');
   await see('97–100 of 100');
+  const { name, lines } = await exportTable(page.locator('.card:has(table[aria-label=Partitions])'));
+  expect([name, lines.length]).toEqual(['partitions.incomplete.csv', 5]);
   await submit('New topic', { Name: 'long', 'Total partitions': '1' });
   await page.getByText('97–100 of 100').waitFor({ state: 'detached' });
   await submit('Send many', { Records: '1000000' });

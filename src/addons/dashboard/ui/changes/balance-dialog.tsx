@@ -6,6 +6,7 @@ import { Note } from '../components/layout.tsx';
 import { serverText } from '../components/loaded.tsx';
 import { formatBytes, formatCount, formatCountOf } from '../format.ts';
 import { defineStrings } from '../language.ts';
+import { text as pageText } from '../pages/strings.ts';
 import { href, navigate } from '../router.ts';
 import { type ChangeDetails, ChangeDialog } from './change-dialog.tsx';
 import { Bar, MovesTable, PreviewTable, TextField } from './fields.tsx';
@@ -117,7 +118,11 @@ function loadColumn(brokers: readonly Broker[], field: keyof Broker['before']) {
       {after[field] !== null && <Bar to={after[field] / most} />}
     </span>
   );
-  return { label: strings[field], cell };
+  const name = field === 'bytes' ? pageText.inBytes(strings[field]) : strings[field];
+  const csv = (['before', 'after'] as const).map(
+    (when) => [`${name} · ${text[when]}`, (broker: Broker) => broker[when][field]] as const,
+  );
+  return { label: strings[field], cell, csv };
 }
 
 function PlanPreview({ plan, whenEmpty }: { plan: Details; whenEmpty: string }) {

@@ -9,7 +9,7 @@ import { useAllowed } from '../session.ts';
 import { DrainDialog, drainLabel } from './balance-dialog.tsx';
 import { type ChangeBody, ChangeButton, ChangeDialog, ErrorNote, RequestedChange } from './change-dialog.tsx';
 import { ChangeMenu } from './change-menu.tsx';
-import { Checkbox, PreviewTable, TextField } from './fields.tsx';
+import { Checkbox, PreviewTable, settingColumns, TextField } from './fields.tsx';
 import { text } from './strings.ts';
 
 type EntityType = ChangeBody<'alter-configs'>['type'];
@@ -70,15 +70,7 @@ function ConfigDialog(props: { type: EntityType; name: string; title: string; in
       change="alter-configs"
       title={title}
       body={isComplete ? { type, name, ...change } : undefined}
-      preview={(rows) => (
-        <PreviewTable
-          rows={rows}
-          columns={[
-            { label: text.before, cell: (row) => readable(row.key, row.before) },
-            { label: text.after, cell: (row) => <b>{readable(row.key, row.after)}</b> },
-          ]}
-        />
-      )}
+      preview={(rows) => <PreviewTable rows={rows} columns={settingColumns(readable)} />}
       submit={text.save}
       done={strings.saved(key)}
     >

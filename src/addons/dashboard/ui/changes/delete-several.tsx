@@ -7,6 +7,7 @@ import { Note } from '../components/layout.tsx';
 import type { Column } from '../components/table.tsx';
 import { formatAtLeast, formatBytes, formatCount, formatCountOf } from '../format.ts';
 import { defineStrings } from '../language.ts';
+import { csvFigure } from '../pages/status.tsx';
 import { text as pageText } from '../pages/strings.ts';
 import { isAllowed, useSession } from '../session.ts';
 import { common } from '../strings.ts';
@@ -62,6 +63,7 @@ export function DeleteTopicsDialog({ rows, onDone }: DialogProps<{ name: string 
           <Note tone="bad">{strings.topicsLoss}</Note>
           <PreviewTable
             rows={losses}
+            isComplete={losses.every(({ gaps }) => gaps.length === 0)}
             columns={[
               { label: pageText.topic, cell: ({ topic }) => topic },
               {
@@ -72,6 +74,12 @@ export function DeleteTopicsDialog({ rows, onDone }: DialogProps<{ name: string 
               {
                 label: pageText.size,
                 cell: ({ sizeBytes, atLeast }) => formatAtLeast(formatBytes, sizeBytes, atLeast.sizeBytes),
+                csv: [
+                  [
+                    pageText.inBytes(pageText.size),
+                    ({ sizeBytes, atLeast }) => csvFigure(sizeBytes, atLeast.sizeBytes),
+                  ],
+                ],
                 isNumeric: true,
                 isOptional: true,
               },

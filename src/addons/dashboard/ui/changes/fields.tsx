@@ -4,6 +4,7 @@ import { useId } from 'preact/hooks';
 import { Field } from '../components/dialog.tsx';
 import { type Column, Pager, Table } from '../components/table.tsx';
 import { formatBytes, formatCount } from '../format.ts';
+import { text as pageText } from '../pages/strings.ts';
 import { currentQuery } from '../router.ts';
 import { text } from './strings.ts';
 
@@ -132,7 +133,8 @@ interface RowsProps<Row> {
   readonly columns: readonly Column<Row>[];
 }
 
-export function PreviewTable<Row>({ rows, columns }: RowsProps<Row>) {
+/** The export also has the rows that are not shown. */
+export function PreviewTable<Row>({ rows, columns, isComplete = true }: RowsProps<Row> & { isComplete?: boolean }) {
   const shown = rows.slice(0, MAX_PREVIEW_ROWS);
   return (
     <>
@@ -141,7 +143,9 @@ export function PreviewTable<Row>({ rows, columns }: RowsProps<Row>) {
         columns={columns}
         rows={shown}
         rowKey={(row) => shown.indexOf(row)}
-        hasExport={false}
+        allRows={rows}
+        fileName="preview"
+        isComplete={isComplete}
       />
       {rows.length > shown.length && <p class="dim">{text.moreRows(formatCount(rows.length - shown.length))}</p>}
     </>
@@ -156,6 +160,27 @@ interface Move {
   readonly copyBytes: number | null;
 }
 
+/** The columns of a setting before and after a change. The export has the setting's key and its exact values. */
+export function settingColumns<Value extends string | number | null>(
+  format: (key: string, value: Value) => string,
+): Column<{ key: string; before: Value; after: Value }>[] {
+  return [
+    {
+      label: text.before,
+      cell: ({ key, before }) => format(key, before),
+      csv: [
+        [pageText.name, ({ key }) => key],
+        [text.before, ({ before }) => before],
+      ],
+    },
+    {
+      label: text.after,
+      cell: ({ key, after }) => <b>{format(key, after)}</b>,
+      csv: [[text.after, ({ after }) => after]],
+    },
+  ];
+}
+
 export function MovesTable({ moves }: { moves: readonly Move[] }) {
   return (
     <PreviewTable
@@ -164,7 +189,12 @@ export function MovesTable({ moves }: { moves: readonly Move[] }) {
         { label: text.partition, cell: ({ topic, partition }) => `${topic}-${partition}` },
         { label: text.before, cell: ({ before }) => before.join(', ') },
         { label: text.after, cell: ({ after }) => <b>{after.join(', ')}</b> },
-        { label: text.copies, cell: ({ copyBytes }) => formatBytes(copyBytes), isNumeric: true },
+        {
+          label: text.copies,
+          cell: ({ copyBytes }) => formatBytes(copyBytes),
+          csv: [[pageText.inBytes(text.copies), ({ copyBytes }) => copyBytes]],
+          isNumeric: true,
+        },
       ]}
     />
   );

@@ -10,7 +10,15 @@ import { defineStrings } from '../language.ts';
 import { useAllowed } from '../session.ts';
 import { common } from '../strings.ts';
 import { ChangeButton, type ChangeDetails, ChangeDialog } from './change-dialog.tsx';
-import { matchesSearch, optionalNumber, PagedTable, PreviewTable, SelectField, TextField } from './fields.tsx';
+import {
+  matchesSearch,
+  optionalNumber,
+  PagedTable,
+  PreviewTable,
+  SelectField,
+  settingColumns,
+  TextField,
+} from './fields.tsx';
 import { text } from './strings.ts';
 
 type Quota = Output<'/clusters/:cluster/quotas'>[number];
@@ -92,9 +100,8 @@ function quotaPreview(rows: ChangeDetails<'alter-quotas'>) {
     <PreviewTable
       rows={rows}
       columns={[
-        { label: strings.quota, cell: ({ key }) => strings.keys[key] ?? key },
-        { label: text.before, cell: ({ key, before }) => formatQuota(key, before) },
-        { label: text.after, cell: ({ key, after }) => <b>{formatQuota(key, after)}</b> },
+        { label: strings.quota, cell: ({ key }) => strings.keys[key] ?? key, csv: [] },
+        ...settingColumns<number | null>(formatQuota),
       ]}
     />
   );

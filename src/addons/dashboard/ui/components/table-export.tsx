@@ -34,7 +34,7 @@ function textOf(content: ComponentChildren, omitted: string): string {
   const copy = holder.cloneNode(true) as HTMLElement;
   render(null, holder);
   for (const element of copy.querySelectorAll(omitted)) element.remove();
-  for (const element of copy.querySelectorAll('div, p, small, .tag, .list > *')) {
+  for (const element of copy.querySelectorAll('div, p, small, .tag, .chip, .list > *')) {
     element.before(' ');
     element.after(' ');
   }
@@ -42,7 +42,7 @@ function textOf(content: ComponentChildren, omitted: string): string {
 }
 
 function shownCell<Row>(column: Column<Row>, row: Row): CsvCell {
-  const text = textOf(column.cell(row), 'button, dialog, [role=tooltip]');
+  const text = textOf(column.cell(row), 'button, dialog, .badge, [role=tooltip]');
   if (text === '') return null;
   return column.isNumeric && /^-?[\d,.]+$/.test(text) ? text.replaceAll(',', '') : text;
 }
@@ -77,15 +77,15 @@ async function loadPages<Row>(url: string, { total = 0, columns, rowKey, rowsIn 
 export function TableExport<Row>(table: TableProps<Row>) {
   const source = useContext(TableSource);
   const [attempt, setAttempt] = useState<{ isRunning?: boolean; error?: ApiError }>({});
-  const { total = 0, pageSize = total } = table;
+  const { total = 0, pageSize = total, fileName = table.label.toLowerCase().replaceAll(' ', '-') } = table;
   const save = async () => {
     setAttempt({ isRunning: true });
     try {
       const { rows, isComplete } =
         source && total > pageSize
           ? await loadPages(source.url, table)
-          : { rows: table.allRows ?? table.rows, isComplete: !source?.gaps.length };
-      saveCsv(table.label.toLowerCase().replaceAll(' ', '-'), isComplete, csvLines(table.columns, rows));
+          : { rows: table.allRows ?? table.rows, isComplete: table.isComplete ?? !source?.gaps.length };
+      saveCsv(fileName, isComplete, csvLines(table.columns, rows));
       setAttempt({});
     } catch (error) {
       setAttempt({ error: error as ApiError });

@@ -26,8 +26,12 @@ export interface TableProps<Row> {
   readonly sort?: string;
   /** Returns the heading above a row. Rows with the same heading must be adjacent. */
   readonly sectionOf?: (row: Row) => string;
-  /** False for a preview, or for a table that has an export of its own. */
+  /** False for a table that has an export of its own. */
   readonly hasExport?: boolean;
+  /** The name of the exported file, without its suffix. By default, it follows the label. */
+  readonly fileName?: string;
+  /** Whether the export has all rows. By default, it does unless the enclosing `Loaded` has gaps. */
+  readonly isComplete?: boolean;
   /** If `total` exceeds `pageSize`, the export requests the other pages of the enclosing `Loaded`. */
   readonly total?: number;
   readonly pageSize?: number;

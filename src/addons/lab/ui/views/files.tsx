@@ -4,7 +4,7 @@ import { Card, EmptyState, Tag } from '../../../dashboard/ui/components/layout.t
 import { formatBytes } from '../../../dashboard/ui/format.ts';
 import type { FilesView, LookupStep } from '../../../testing/inspection/view-types.ts';
 import { type Snapshot, select } from '../connection.ts';
-import { Button, NumberForm, Picker, Range, Rows } from '../controls.tsx';
+import { Button, isWhole, NumberForm, Picker, Range, Rows } from '../controls.tsx';
 import { FaultTags } from './node-controls.tsx';
 import { text } from './strings.ts';
 
@@ -58,6 +58,7 @@ function Batches({ view }: { view: FilesView }) {
       <Rows
         label={text.batches}
         rows={view.batches}
+        isComplete={nextOffset === null && view.batches[0]?.position === 0}
         columns={[
           { label: text.position, cell: ({ position }) => numbered(view, position, reads(position)) },
           {
@@ -90,6 +91,7 @@ function Indexes({ view }: { view: FilesView }) {
         <Rows
           label={text.offsetIndex}
           rows={view.offsetIndex.items}
+          isComplete={isWhole(view.offsetIndex)}
           columns={[
             {
               label: text.offset,
@@ -111,6 +113,7 @@ function Indexes({ view }: { view: FilesView }) {
         <Rows
           label={text.timeIndex}
           rows={view.timeIndex.items}
+          isComplete={isWhole(view.timeIndex)}
           columns={[
             {
               label: text.timestamp,

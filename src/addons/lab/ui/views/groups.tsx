@@ -6,7 +6,7 @@ import { common } from '../../../dashboard/ui/strings.ts';
 import { PAGE_SIZE } from '../../../testing/inspection/page.ts';
 import type { GroupView, MemberView, PartitionName } from '../../../testing/inspection/view-types.ts';
 import { type Snapshot, select } from '../connection.ts';
-import { Button, Range, Rows } from '../controls.tsx';
+import { Button, isWhole, Range, Rows } from '../controls.tsx';
 import { text } from './strings.ts';
 
 const MAX_CHIPS = 12;
@@ -30,6 +30,10 @@ function chips(partitions: readonly PartitionName[]) {
   );
 }
 
+function partitionsColumn(label: string, of: (member: MemberView) => readonly PartitionName[]): Column<MemberView> {
+  return { label, cell: (member) => chips(of(member)), csv: [[label, (member) => of(member).map(nameOf)]] };
+}
+
 const MEMBER_COLUMNS: readonly Column<MemberView>[] = [
   {
     label: text.member,
@@ -39,10 +43,10 @@ const MEMBER_COLUMNS: readonly Column<MemberView>[] = [
       </>
     ),
   },
-  { label: text.assignment, cell: ({ assignment }) => chips(assignment) },
+  partitionsColumn(text.assignment, ({ assignment }) => assignment),
 ];
 const RECONCILIATION_COLUMNS: readonly Column<MemberView>[] = [
-  { label: text.target, cell: ({ target }) => chips(target ?? []) },
+  partitionsColumn(text.target, ({ target }) => target ?? []),
   { label: text.epoch, cell: ({ epoch }) => epoch, isNumeric: true },
 ];
 
@@ -53,6 +57,7 @@ function Commits({ partitions, members }: GroupView) {
       <Rows
         label={text.partitions}
         rows={items}
+        isComplete={isWhole(partitions)}
         columns={[
           { label: text.partition, cell: nameOf },
           {
@@ -102,6 +107,7 @@ export function Groups({ state: { group } }: Snapshot): VNode {
         <Rows
           label={text.members}
           rows={group.members.items}
+          isComplete={isWhole(group.members)}
           columns={isClassic ? MEMBER_COLUMNS : [...MEMBER_COLUMNS, ...RECONCILIATION_COLUMNS]}
         />
         <Range of={group.members} />

@@ -84,6 +84,7 @@ export function MetadataLog({ state: { quorum, nodes }, selection }: Snapshot): 
         <Rows
           label={text.metadataLog}
           rows={records.toReversed()}
+          isComplete={records.length === end}
           columns={[
             { label: text.offset, cell: ({ offset }) => offset },
             { label: text.epoch, cell: ({ epoch }) => epoch },

@@ -125,8 +125,12 @@ function Ruler({ view }: { view: ReplicasView }) {
             rows={rows}
             columns={[
               { label: text.node, cell: ({ broker }) => broker },
-              { label: text.key, cell: ({ key }) => key ?? <em>null</em> },
-              { label: text.value, cell: contentOf },
+              { label: text.key, cell: ({ key }) => key ?? <em>null</em>, csv: [[text.key, ({ key }) => key]] },
+              {
+                label: text.value,
+                cell: contentOf,
+                csv: [[text.value, ({ kind, value }) => (kind === 'data' ? value : text.kinds[kind])]],
+              },
               { label: text.epoch, cell: ({ leaderEpoch }) => leaderEpoch },
               { label: text.timestamp, cell: ({ timestamp }) => timestamp },
               { label: text.producerId, cell: ({ producerId }) => producerId ?? '–' },
@@ -243,6 +247,7 @@ function Partitions({ state: { logs }, selection }: Snapshot) {
       <Rows
         label={text.partitions}
         rows={logs}
+        isComplete={logs.length === selection.partitionCount}
         columns={[
           {
             label: text.partition,
@@ -254,6 +259,7 @@ function Partitions({ state: { logs }, selection }: Snapshot) {
                 {text.partition} {partition}
               </Button>
             ),
+            csv: [[text.partition, ({ partition }) => partition]],
           },
           { label: text.lastRecords, cell: (log) => <div class="chips">{chips(log)}</div> },
           { label: text.leaderColumn, cell: ({ leader }) => (leader === null ? text.noLeader : text.broker(leader)) },

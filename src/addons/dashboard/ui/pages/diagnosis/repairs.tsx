@@ -5,7 +5,7 @@ import { type Resource, WHOLE_CLUSTER } from '../../../server/permissions.ts';
 import { BalanceDialog, DrainDialog } from '../../changes/balance-dialog.tsx';
 import { ChangeDialog } from '../../changes/change-dialog.tsx';
 import { ElectionDialog } from '../../changes/elections.tsx';
-import { optionalNumber, PreviewTable, TextField } from '../../changes/fields.tsx';
+import { optionalNumber, PreviewTable, settingColumns, TextField } from '../../changes/fields.tsx';
 import { ResetDialog } from '../../changes/reset-dialog.tsx';
 import { SkipDialog } from '../../changes/skip-dialog.tsx';
 import { text as changeText } from '../../changes/strings.ts';
@@ -66,13 +66,7 @@ function TopicConfigDialog({ change }: { change: Change & { action: 'change-rete
           : { type: 'topics', name: topic, set: { [config]: String(value) }, ifConfig, ifBelowMinIsr, ifConsumed }
       }
       preview={(rows) => (
-        <PreviewTable
-          rows={rows}
-          columns={[
-            { label: changeText.before, cell: ({ before }) => readable(before) },
-            { label: changeText.after, cell: ({ after }) => <b>{readable(after)}</b> },
-          ]}
-        />
+        <PreviewTable rows={rows} columns={settingColumns<string | null>((_, setting) => readable(setting))} />
       )}
       submit={changeText.save}
       done={text.saved(config)}
