@@ -136,6 +136,37 @@ it('deletes several topics, and several groups, with one preview', async () => {
   expect(await page.locator('tbody tr').allInnerTexts()).toEqual([expect.stringContaining('billing')]);
 });
 
+it.each(['topic', 'group'])('keeps only the remaining %s selected after a partly failed deletion', async (kind) => {
+  const { page } = dashboard;
+  const dialog = page.getByRole('dialog');
+  const names = ['old-a', 'old-b', 'old-protected'];
+  for (const name of names) {
+    if (kind === 'topic') await client.createTopics([{ name, partitions: 1 }]);
+    else await client.admin.alterGroupOffsets(name, [{ topic: 'orders', partition: 0, offset: 0 }]);
+  }
+  for (const rule of [
+    // Without an ACL of its own, the cluster would permit deleting every topic.
+    `--allow-principal User:* --cluster ${CLUSTER_OPERATIONS.map((name) => `--operation ${name}`).join(' ')}`,
+    `--allow-principal User:* --${kind} old-protected --operation All`,
+    `--deny-principal User:* --${kind} old-protected --operation Delete`,
+  ]) {
+    const line = `acls --add ${rule} --bootstrap-server ${broker.bootstrapServers}`;
+    expect(await runTool(line.split(' '))).toMatchObject({ exitCode: 0 });
+  }
+  await visit(`${kind}s?q=old-`);
+  for (const name of names) await page.getByLabel(`Select ${name}`).check();
+  await press(`Delete 3 ${kind}s…`);
+  await page.getByLabel('Type delete 3 to confirm').fill('delete 3');
+  await press(`Delete 3 ${kind}s`);
+  await page.getByLabel('Type delete 1 to confirm').waitFor();
+  expect(await dialog.getByRole('alert').innerText()).toContain("Deleted 2 of 3, but not 'old-protected'");
+  expect(await dialog.locator('tbody td:first-child').allInnerTexts()).toEqual(['old-protected']);
+  await press('Cancel');
+  await link('old-a').waitFor({ state: 'detached' });
+  expect(await page.getByLabel('Select old-protected').isChecked()).toBe(true);
+  await page.getByRole('button', { name: `Delete 1 ${kind}…` }).waitFor();
+});
+
 it('exports all pages of the tables that are a part of their response', async () => {
   await client.createTopics([{ name: 'wide', partitions: 51 }]);
   await client.admin.alterGroupOffsets(

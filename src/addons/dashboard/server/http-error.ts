@@ -1,4 +1,4 @@
-/** Maps errors to HTTP responses. The body is always `{ error, hint?, code? }`, without a stack trace. */
+/** Maps errors to HTTP responses. The body is always `{ error, hint?, code?, gone? }`, without a stack trace. */
 import { z } from 'zod';
 import { AddressError } from '../../../base/address-error.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
@@ -10,6 +10,7 @@ export class HttpError extends Error {
   readonly status: number;
   readonly hint: string | undefined;
   readonly code: string | undefined;
+  gone: string[] | undefined;
 
   constructor(status: number, message: string, hint?: string, code?: string) {
     super(message);
@@ -24,6 +25,8 @@ export const errorBodySchema = z.object({
   hint: z.string().optional(),
   /** Kafka's name for the error, if a broker reported it, or the name of an error that the pages treat specially. */
   code: z.string().optional(),
+  /** After a deletion that has partly failed, the topics or groups that no longer exist. */
+  gone: z.array(z.string()).optional(),
 });
 
 export type ErrorBody = Readonly<z.output<typeof errorBodySchema>>;
@@ -44,8 +47,10 @@ function kafkaStatus({ errorName, retriable }: KafkaError): number {
 
 /** Returns undefined for an unexpected error, which is a bug. */
 export function describeError(error: unknown): { readonly status: number; readonly body: ErrorBody } | undefined {
-  if (error instanceof HttpError)
-    return { status: error.status, body: { error: error.message, hint: error.hint, code: error.code } };
+  if (error instanceof HttpError) {
+    const { status, message, hint, code, gone } = error;
+    return { status, body: { error: message, hint, code, gone } };
+  }
   const noController = noControllerCause(error);
   if (noController !== undefined) {
     return {

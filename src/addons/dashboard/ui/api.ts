@@ -29,13 +29,14 @@ export class ApiError extends Error {
   readonly status: number;
   readonly hint: string | undefined;
   readonly code: string | undefined;
+  readonly gone: ErrorBody['gone'];
 
-  constructor(status: number, { error, hint, code }: ErrorBody) {
+  constructor(status: number, { error, hint, code, gone }: ErrorBody) {
     super(error);
     this.code = code;
     this.status = status;
     this.hint = hint;
-    this.code = code;
+    this.gone = gone;
   }
 }
 

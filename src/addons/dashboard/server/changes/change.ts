@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { StateChangedError } from '../../../../base/state-changed.ts';
 import type { Access } from '../access.ts';
 import type { Cluster } from '../cluster.ts';
-import { HttpError } from '../http-error.ts';
+import { describeError, HttpError } from '../http-error.ts';
 import { type Permission, type Resource, WHOLE_CLUSTER } from '../permissions.ts';
 import { defineRoute } from '../route.ts';
 import { basisField, encodeBasis, pinnedIn } from './basis.ts';
@@ -171,5 +171,11 @@ export function throwIfAnyRemain(
   if (failures[0] === undefined) return;
   const names = failures.map(({ name }) => `'${name}'`).join(', ');
   const deleted = outcomes.length - failures.length;
-  throw new HttpError(409, `deleted ${deleted} of ${outcomes.length}, but not ${names}: ${failures[0].error.message}`);
+  const error = new HttpError(
+    409,
+    `deleted ${deleted} of ${outcomes.length}, but not ${names}: ${failures[0].error.message}`,
+  );
+  // Another client may have deleted a topic or group since the plan.
+  error.gone = outcomes.flatMap(([name, failure]) => (!failure || describeError(failure)?.status === 404 ? name : []));
+  throw error;
 }

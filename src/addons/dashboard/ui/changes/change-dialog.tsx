@@ -40,6 +40,11 @@ async function post<Data>(url: string, body: string, signal: AbortSignal | null 
   return (await fetchApi(url, { method: 'POST', headers, body, signal })).json();
 }
 
+function reloadAfterChange(): void {
+  reloadAllData();
+  setTimeout(reloadAllData, SECOND_RELOAD_MS);
+}
+
 /** Posts `body` whenever it or `round` changes. The previous result stays visible until the current one arrives. */
 export function usePreview<Data>(
   url: string,
@@ -172,6 +177,8 @@ interface ChangeDialogProps<Name extends ChangeName> {
   readonly submit: string;
   readonly done: string;
   readonly onDone?: () => void;
+  /** Receives the names that no longer exist after a deletion has partly failed. The dialog stays open. */
+  readonly onGone?: (names: readonly string[]) => void;
   readonly isWide?: boolean;
   readonly children?: ComponentChildren;
 }
@@ -209,13 +216,18 @@ export function ChangeDialog<Name extends ChangeName>(props: ChangeDialogProps<N
       const request = { ...(body as object), ...props.secrets, ...props.pinned?.(details), basis: data.basis };
       await post(apiUrl(path, { confirm: confirmation }), JSON.stringify(request));
     } catch (failure) {
+      const { gone } = failure as ApiError;
+      if (gone?.length) {
+        setTyped('');
+        props.onGone?.(gone);
+        reloadAfterChange();
+      }
       return setAttempt({ error: failure as ApiError });
     }
     (event.target as HTMLElement).closest('dialog')?.close();
     showToast(props.done);
     props.onDone?.();
-    reloadAllData();
-    setTimeout(reloadAllData, SECOND_RELOAD_MS);
+    reloadAfterChange();
   };
   return (
     <Dialog title={props.title} onClose={close}>

@@ -46,11 +46,12 @@ const strings = defineStrings({
 interface DialogProps<Row> {
   readonly rows: readonly Row[];
   readonly onDone: () => void;
+  readonly onGone: (names: readonly string[]) => void;
 }
 
 const nameList = (names: readonly string[]) => <span class="wrap">{names.join(', ') || '–'}</span>;
 
-export function DeleteTopicsDialog({ rows, onDone }: DialogProps<{ name: string }>) {
+export function DeleteTopicsDialog({ rows, onDone, onGone }: DialogProps<{ name: string }>) {
   const [token, setToken] = useState('');
   return (
     <ChangeDialog
@@ -95,6 +96,7 @@ export function DeleteTopicsDialog({ rows, onDone }: DialogProps<{ name: string 
       submit={strings.delete('topic', rows.length)}
       done={strings.deleted('topic', rows.length)}
       onDone={onDone}
+      onGone={onGone}
       isWide
     />
   );
@@ -105,7 +107,7 @@ export function groupKind(type: string) {
   return (['share', 'streams'] as const).find((name) => name === type.toLowerCase()) ?? 'consumer';
 }
 
-export function DeleteGroupsDialog({ rows, onDone }: DialogProps<{ name: string; type: string }>) {
+export function DeleteGroupsDialog({ rows, onDone, onGone }: DialogProps<{ name: string; type: string }>) {
   return (
     <ChangeDialog
       change="delete-groups"
@@ -131,6 +133,7 @@ export function DeleteGroupsDialog({ rows, onDone }: DialogProps<{ name: string;
       submit={strings.delete('group', rows.length)}
       done={strings.deleted('group', rows.length)}
       onDone={onDone}
+      onGone={onGone}
       isWide
     />
   );
@@ -181,7 +184,11 @@ export function useDeletion<Row extends { name: string }>(
         {strings.clear}
       </button>
       <ChangeButton label={`${strings.delete(kind, selected.length)}…`} class="button destructive" resource={{}}>
-        <DeleteDialog rows={selected} onDone={() => setSelected([])} />
+        <DeleteDialog
+          rows={selected}
+          onDone={() => setSelected([])}
+          onGone={(gone) => setSelected((rows) => rows.filter(({ name }) => !gone.includes(name)))}
+        />
       </ChangeButton>
     </>
   );
