@@ -148,8 +148,8 @@ function Summary({ finding }: { finding: Finding }) {
 }
 
 interface IncidentProps {
-  /** A silenced finding is an incident of its own. */
-  readonly incident: Incident & { readonly lead: Finding | SilencedFinding };
+  /** Either all of its findings are silenced, or none. */
+  readonly incident: Incident;
   readonly atMs: number;
   /** Undefined if the user may not change silences. */
   readonly onSilence: ((target: SilenceTarget) => void) | undefined;
@@ -165,7 +165,10 @@ export function IncidentRow({ incident, atMs, isExpanded, hasSummary, onToggle, 
   const session = useSession();
   const { lead: finding, related, severity } = incident;
   const { repairs } = finding;
-  const silence = 'silence' in finding ? finding.silence : undefined;
+  const silences = [finding, ...related].flatMap((one: Finding | SilencedFinding) =>
+    'silence' in one ? one.silence : [],
+  );
+  const [silence] = silences;
   const tone = silence ? 'plain' : TONES[severity];
   const [title] = wordingOf(finding);
   const link = allowedLink(session, finding.link);
@@ -210,12 +213,12 @@ export function IncidentRow({ incident, atMs, isExpanded, hasSummary, onToggle, 
             {text.silence}
           </button>
         )}
-        {link.to !== 'none' && <a href={urlOf(link)}>{text.links[link.to]} →</a>}
+        {link.to !== 'none' && urlOf(link) !== location.pathname && <a href={urlOf(link)}>{text.links[link.to]} →</a>}
         {buttons.map(buttonOf)}
       </div>
       {silence && (
         <div class="finding-body">
-          <SilenceNote silence={silence} mayEnd={onSilence !== undefined} />
+          <SilenceNote silences={silences} mayEnd={onSilence !== undefined} />
         </div>
       )}
       {hasSummary && !isExpanded && (
@@ -241,7 +244,7 @@ export function IncidentRow({ incident, atMs, isExpanded, hasSummary, onToggle, 
                     .filter(isChange)
                     .filter((change) => !adviceOf(change) && mayMake(session, change))
                     .map(buttonOf)}{' '}
-                {onSilence && (
+                {!silence && onSilence && (
                   <button type="button" class="link" onClick={() => onSilence([one])}>
                     {text.silence}
                   </button>

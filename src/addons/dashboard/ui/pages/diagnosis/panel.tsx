@@ -5,7 +5,7 @@
  */
 import { type Incident, incidentsOf, type Subjects, subjectsOf } from '../../../../diagnosis/incidents.ts';
 import { useAllowed } from '../../session.ts';
-import { SilenceFindingDialog, SilenceList, type SilenceTarget } from './silences.tsx';
+import { SilenceFindingDialog, SilenceList, type SilenceTarget, silencedIncidents } from './silences.tsx';
 import './diagnosis.css';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
@@ -189,7 +189,7 @@ interface PanelProps {
 
 export function DiagnosisPanel({ resource, gaps, isWall, children }: PanelProps) {
   const { silenced = [], silences = [], omitted = 0, checked = [], skipped = [] } = resource.data ?? {};
-  const incidents = [...variedFirst(incidentsOf(resource.data?.findings ?? [])), ...incidentsOf(silenced)];
+  const incidents = [...variedFirst(incidentsOf(resource.data?.findings ?? [])), ...silencedIncidents(silenced)];
   const maySilence = useAllowed('change') && !isWall;
   const [target, setTarget] = useState<SilenceTarget>();
   const [showsAll, setShowsAll] = useState(false);

@@ -2,12 +2,13 @@
 import '../alerts/alerts.css';
 import type { Finding } from '../../../../diagnosis/finding.ts';
 import { parseFindingId, sumsUpTopics } from '../../../../diagnosis/headlines.ts';
+import { type Incident, incidentsOf, linkIncidents } from '../../../../diagnosis/incidents.ts';
 import type { Silence, SilencedFinding } from '../../../../diagnosis/silences/silence.ts';
 import { reloadAllData, send } from '../../api.ts';
 import { Field } from '../../components/dialog.tsx';
 import { formatDuration, formatTime } from '../../format.ts';
 import { language } from '../../language.ts';
-import { timestampOf } from '../../time-zone.ts';
+import { timestampOf, zoneName } from '../../time-zone.ts';
 import { FormDialog, useRequest } from '../alerts/form.tsx';
 import { text as alertText } from '../alerts/strings.ts';
 import { text } from './strings.ts';
@@ -48,7 +49,7 @@ export function SilenceFindingDialog({ target, onClose }: { target: SilenceTarge
             <Field label={text.brokerId}>
               <input class="field" name="broker" type="number" min={0} required />
             </Field>
-            <Field label={text.start}>
+            <Field label={text.start} hint={zoneName}>
               <input class="field" name="start" type="datetime-local" />
             </Field>
           </div>
@@ -57,6 +58,7 @@ export function SilenceFindingDialog({ target, onClose }: { target: SilenceTarge
         <>
           <b class="alert-text">{parseFindingId(target[0].id).headline[language]}</b>
           <p>{text.silenceHint(target.some(({ severity }) => severity === 'critical'))}</p>
+          {target.length > 1 && <p>{text.coversRelated(target.length - 1)}</p>}
           {target.some(({ id }) => sumsUpTopics(id)) && <p>{text.coversLaterTopics}</p>}
         </>
       )}
@@ -76,11 +78,28 @@ export function SilenceFindingDialog({ target, onClose }: { target: SilenceTarge
   );
 }
 
-export function SilenceNote({ silence, mayEnd }: { silence: SilencedFinding['silence']; mayEnd: boolean }) {
-  const { id, untilMs, author, reason } = silence;
+/** Each finding has a silence of its own. Those of one incident stay in one card if they have the same author and reason. */
+export function silencedIncidents(silenced: readonly SilencedFinding[]): Incident[] {
+  const together = Map.groupBy(silenced, ({ silence }) => JSON.stringify([silence.author, silence.reason]));
+  return [...together.values()].flatMap((findings) => incidentsOf(linkIncidents(findings)));
+}
+
+/** Describes the first of the silences, and ends all of them. */
+export function SilenceNote({
+  silences,
+  mayEnd,
+}: {
+  silences: readonly SilencedFinding['silence'][];
+  mayEnd: boolean;
+}) {
+  const { untilMs, author, reason } = silences[0] as SilencedFinding['silence'];
   const { isBusy, run, failure } = useRequest();
-  const end = () =>
-    run(() => send('post', '/clusters/:cluster/diagnosis/silences/end', {}, { id }).then(reloadAllData));
+  const endAll = async () => {
+    for (const id of new Set(silences.map((silence) => silence.id))) {
+      await send('post', '/clusters/:cluster/diagnosis/silences/end', {}, { id });
+    }
+  };
+  const end = () => run(() => endAll().finally(reloadAllData));
   return (
     <div class="silence-note">
       <span class="dim">{[text.until(formatTime(untilMs)), author, reason].filter(Boolean).join(' · ')}</span>
@@ -103,7 +122,7 @@ export function SilenceList({ silences, mayEnd }: { silences: readonly Silence[]
         <div key={silence.id}>
           {silence.broker === null ? <code>{silence.finding}</code> : text.maintenanceOf(silence.broker)}
           {` · ${text.from(formatTime(silence.startMs))}`}
-          <SilenceNote silence={silence} mayEnd={mayEnd} />
+          <SilenceNote silences={[silence]} mayEnd={mayEnd} />
         </div>
       ))}
     </details>

@@ -20,6 +20,7 @@ export const text = defineStrings({
     silences: (count: number) => formatCountOf(count, 'silence'),
     silenceHint: (isCritical: boolean) =>
       `The finding stays visible, but sends no alert and does not fail kts cluster doctor. It returns when the silence ends${isCritical ? '' : ', or if it becomes more severe'}.`,
+    coversRelated: (count: number) => `The silence also covers ${formatCountOf(count, 'related finding')}.`,
     coversLaterTopics: 'The silence also covers topics that are affected later.',
     endSilence: 'End silence',
     planMaintenance: 'Plan maintenance',
@@ -115,6 +116,7 @@ export const text = defineStrings({
     silences: (count) => `${formatCount(count)} 条静默`,
     silenceHint: (isCritical) =>
       `该问题仍会显示，但不会发送告警，也不会使 kts cluster doctor 失败。静默结束${isCritical ? '' : '或问题级别升高'}时会重新报告。`,
+    coversRelated: (count) => `另有 ${formatCount(count)} 个相关问题也会被静默。`,
     coversLaterTopics: '之后受影响的主题也会被静默。',
     endSilence: '结束静默',
     planMaintenance: '计划维护',
