@@ -120,6 +120,26 @@ it('shows fields as columns, filters by a clicked value, and keeps that view in 
   await shown('{ … 1 }');
 });
 
+it('opens the next and the previous message with the arrow keys', async () => {
+  const { page } = dashboard;
+  await client.createTopics([{ name: 'steps', partitions: 1 }]);
+  await client.producer().sendAll(
+    'steps',
+    ['first', 'second', 'third'].map((value) => ({ value })),
+  );
+  await visit('topics/steps');
+  await page.locator('tbody a').first().click();
+  for (const [key, value] of [
+    ['ArrowDown', 'second'],
+    ['ArrowDown', 'first'],
+    ['ArrowDown', 'first'],
+    ['ArrowUp', 'second'],
+  ] as const) {
+    await page.keyboard.press(key);
+    await page.locator('.message-content').getByText(value).waitFor();
+  }
+});
+
 it('limits the list to a recent time', async () => {
   await client.createTopics([{ name: 'ages', partitions: 1 }]);
   const ages = [7_200_000, 0].map((ageMs) => ({ value: 'v', timestamp: nodeRuntime.clock.nowMs() - ageMs }));

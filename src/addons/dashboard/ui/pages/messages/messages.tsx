@@ -8,7 +8,7 @@ import { EmptyState, Note, Tag } from '../../components/layout.tsx';
 import { errorText } from '../../components/loaded.tsx';
 import { type Column, Table } from '../../components/table.tsx';
 import { formatCount, formatDuration, formatTime } from '../../format.ts';
-import { currentQuery, hrefWith } from '../../router.ts';
+import { currentQuery, hrefWith, navigate } from '../../router.ts';
 import { useAllowed } from '../../session.ts';
 import { zoneName } from '../../time-zone.ts';
 import type { TopicProps } from '../topic-tabs.ts';
@@ -116,6 +116,19 @@ function NoMessages({ hasGaps, isNarrowed, isLive }: { hasGaps: boolean; isNarro
   );
 }
 
+/** While a row's link has the focus, the up and down arrows open the message above or below it. */
+function openAdjacentMessage(event: KeyboardEvent): void {
+  const { key, target, altKey, ctrlKey, metaKey, shiftKey } = event;
+  if (!(target instanceof HTMLAnchorElement) || altKey || ctrlKey || metaKey || shiftKey) return;
+  const row = target.closest('tr');
+  const adjacent = { ArrowUp: row?.previousElementSibling, ArrowDown: row?.nextElementSibling }[key];
+  const link = adjacent?.querySelector<HTMLAnchorElement>('td.numeric a');
+  if (!link) return;
+  event.preventDefault();
+  link.focus();
+  navigate(link.href, { replace: currentQuery()['message'] !== undefined });
+}
+
 function queryOf(decoders: Decoders): MessageQuery {
   const { where, error, partition, from, to, order, isolation, timeZone } = currentQuery();
   return {
@@ -199,7 +212,8 @@ export function MessagesTab(props: TopicProps) {
         <ErrorGroups topic={props.topic} selection={matches} onReplay={mayReplay ? setReplay : undefined} />
       )}
       <div class={wide === undefined ? 'message-panels' : 'message-panels wide'}>
-        <section class="card message-list">
+        {/* biome-ignore lint/a11y/noStaticElementInteractions: the keys come from the links in the rows */}
+        <section class="card message-list" onKeyDown={openAdjacentMessage}>
           <div class="card-head">
             <Summary list={list} hasFilter={Boolean(where || group)} isLive={isLive} />
             {button}
