@@ -6,6 +6,9 @@ import { Note } from './layout.tsx';
 
 type Place = Gap['places'][number];
 
+/** With more names, the note of one stopped broker fills a phone's screen. */
+const MAX_NAMES = 3;
+
 const strings = defineStrings({
   en: {
     title: 'Incomplete',
@@ -108,7 +111,8 @@ function placeText({ topic = '', partition, group, broker, fromOffset, toOffset 
 }
 
 function gapText({ what, reason, errorName, places, count }: Gap): string {
-  const subject = strings.subjects[what](strings.places(places.map(placeText), count - places.length));
+  const names = places.slice(0, MAX_NAMES).map(placeText);
+  const subject = strings.subjects[what](strings.places(names, count - names.length));
   return strings.line(subject, `${strings.reasons[reason]}${errorName === undefined ? '' : ` (${errorName})`}`);
 }
 
