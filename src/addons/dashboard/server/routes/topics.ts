@@ -105,12 +105,21 @@ export const topicRoutes = [
     summary: 'Describe a topic',
     action: 'view',
     input: z.object({ topic: topicName }),
-    output: topicSchema.extend({ id: z.string(), outgoing: outgoingSchema, gaps: gapsSchema }),
+    output: topicSchema.extend({
+      id: z.string(),
+      missingBrokers: z.array(z.int()).describe('The brokers whose replicas are offline or out of sync'),
+      outgoing: outgoingSchema,
+      gaps: gapsSchema,
+    }),
     async handle({ cluster, access, input }) {
       const [snapshot, topic] = await findTopic(cluster, input.topic);
+      const missing = livePartitions(snapshot, topic).flatMap(({ leader, replicas, isr }) =>
+        replicas.filter((broker) => leader < 0 || !isr.includes(broker)),
+      );
       return {
         ...topicSummary(snapshot, topic),
         id: topic.id,
+        missingBrokers: [...new Set(missing)],
         outgoing: outgoingRate({ cluster, access }, [topic.name]),
         gaps: summarizeGaps(topicGaps(snapshot, [topic])),
       };

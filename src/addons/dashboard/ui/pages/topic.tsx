@@ -254,7 +254,11 @@ export function TopicPage({ name }: { name: string }) {
             <Action key={index} topic={name} partitionCount={data.partitionCount} />
           ))}
       </PageHeader>
-      <PageIncidents diagnosis={diagnosis} of={({ topics }) => topics.has(name)} />
+      {/* A broker's incident names only the first of the partitions that it affects. */}
+      <PageIncidents
+        diagnosis={diagnosis}
+        of={({ topics, brokers }) => topics.has(name) || !brokers.isDisjointFrom(new Set(data?.missingBrokers))}
+      />
       <Loaded resource={resource}>
         {(topic) => (
           <>
