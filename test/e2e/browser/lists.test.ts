@@ -1,12 +1,13 @@
 /** The lists of topics, groups and configs, the data flow and the time zone, in a browser and against a real node. */
-import fs from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../../src/entry/broker.ts';
 import { type Client, connect } from '../../../src/entry/client.ts';
-import { expectAccessible, navigate, type OpenDashboard, openDashboard } from './support.ts';
+import { runTool } from '../../support/run-tool.ts';
+import { expectAccessible, exportTable, navigate, type OpenDashboard, openDashboard } from './support.ts';
 
 const FILLERS = Array.from({ length: 60 }, (_, index) => `filler-${index}`);
+const CLUSTER_OPERATIONS = ['Alter', 'ClusterAction', 'Create', 'DescribeConfigs', 'IdempotentWrite'];
 const SENT_AT_MS = Date.now() - 7_200_000;
 let broker: Broker;
 let client: Client;
@@ -14,17 +15,17 @@ let dashboard: OpenDashboard;
 const visit = (path: string) => navigate(dashboard.page, `/clusters/local/${path}`);
 const press = (name: string) => dashboard.page.getByRole('button', { name, exact: true }).last().click();
 const link = (name: string | RegExp) => dashboard.page.getByRole('main').getByRole('link', { name });
-
-async function exportedLines(): Promise<string[]> {
-  const [download] = await Promise.all([dashboard.page.waitForEvent('download'), press('Export CSV')]);
-  return fs
-    .readFileSync(await download.path(), 'utf8')
-    .trim()
-    .split('\n');
-}
+const exportedLines = async () => (await exportTable(dashboard.page.getByRole('main'))).lines;
 
 beforeAll(async () => {
-  broker = await startBroker({ ui: true, properties: { 'offsets.topic.num.partitions': 1 } });
+  broker = await startBroker({
+    ui: true,
+    properties: {
+      'offsets.topic.num.partitions': 1,
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'allow.everyone.if.no.acl.found': true,
+    },
+  });
   client = connect({ bootstrapServers: broker.bootstrapServers });
   await client.createTopics([
     { name: 'orders', partitions: 1, configs: { 'retention.ms': '259200000' } },
@@ -128,10 +129,42 @@ it('deletes several topics, and several groups, with one preview', async () => {
   await page.getByLabel('Select all on this page').check();
   await page.getByLabel('Select billing').uncheck();
   await press('Delete 2 groups…');
+  expect((await exportTable(page.getByRole('dialog'))).lines).toContain("'=1+1,orders,1");
   await page.getByLabel('Type delete 2 to confirm').fill('delete 2');
   await press('Delete 2 groups');
   await link('archive').waitFor({ state: 'detached' });
   expect(await page.locator('tbody tr').allInnerTexts()).toEqual([expect.stringContaining('billing')]);
+});
+
+it.each(['topic', 'group'])('keeps only the remaining %s selected after a partly failed deletion', async (kind) => {
+  const { page } = dashboard;
+  const dialog = page.getByRole('dialog');
+  const names = ['old-a', 'old-b', 'old-protected'];
+  for (const name of names) {
+    if (kind === 'topic') await client.createTopics([{ name, partitions: 1 }]);
+    else await client.admin.alterGroupOffsets(name, [{ topic: 'orders', partition: 0, offset: 0 }]);
+  }
+  for (const rule of [
+    // Without an ACL of its own, the cluster would permit deleting every topic.
+    `--allow-principal User:* --cluster ${CLUSTER_OPERATIONS.map((name) => `--operation ${name}`).join(' ')}`,
+    `--allow-principal User:* --${kind} old-protected --operation All`,
+    `--deny-principal User:* --${kind} old-protected --operation Delete`,
+  ]) {
+    const line = `acls --add ${rule} --bootstrap-server ${broker.bootstrapServers}`;
+    expect(await runTool(line.split(' '))).toMatchObject({ exitCode: 0 });
+  }
+  await visit(`${kind}s?q=old-`);
+  for (const name of names) await page.getByLabel(`Select ${name}`).check();
+  await press(`Delete 3 ${kind}s…`);
+  await page.getByLabel('Type delete 3 to confirm').fill('delete 3');
+  await press(`Delete 3 ${kind}s`);
+  await page.getByLabel('Type delete 1 to confirm').waitFor();
+  expect(await dialog.getByRole('alert').innerText()).toContain("Deleted 2 of 3, but not 'old-protected'");
+  expect(await dialog.locator('tbody td:first-child').allInnerTexts()).toEqual(['old-protected']);
+  await press('Cancel');
+  await link('old-a').waitFor({ state: 'detached' });
+  expect(await page.getByLabel('Select old-protected').isChecked()).toBe(true);
+  await page.getByRole('button', { name: `Delete 1 ${kind}…` }).waitFor();
 });
 
 it('exports all pages of the tables that are a part of their response', async () => {
@@ -147,6 +180,31 @@ it('exports all pages of the tables that are a part of their response', async ()
     await dashboard.page.getByText('1–50 of 51').waitFor();
     expect(await exportedLines(), path).toHaveLength(52);
   }
+});
+
+it('exports the rows that a preview leaves out, and exact values', async () => {
+  const dialog = dashboard.page.getByRole('dialog');
+  await client.createTopics([{ name: 'widest', partitions: 201 }]);
+  await client.admin.alterGroupOffsets(
+    'widest',
+    Array.from({ length: 201 }, (_, partition) => ({ topic: 'widest', partition, offset: 0 })),
+  );
+  await visit('groups/widest');
+  await press('Reset offsets');
+  await dialog.getByText('1 more rows are not shown.').waitFor();
+  const { name, lines } = await exportTable(dialog);
+  expect([name, lines.length]).toEqual(['preview.csv', 202]);
+  await press('Cancel');
+
+  await visit('topics/orders?tab=configuration');
+  await dashboard.page
+    .getByRole('row', { name: /^retention\.ms/ })
+    .getByRole('button')
+    .first()
+    .click();
+  await dialog.getByLabel('retention.ms').fill('86400001');
+  expect((await exportTable(dialog)).lines).toEqual(['Name,Now,After', 'retention.ms,259200000,86400001']);
+  await press('Cancel');
 });
 
 it('shows and reads times in the chosen zone', async () => {

@@ -7,6 +7,7 @@ import { Note } from '../components/layout.tsx';
 import type { Column } from '../components/table.tsx';
 import { formatAtLeast, formatBytes, formatCount, formatCountOf } from '../format.ts';
 import { defineStrings } from '../language.ts';
+import { csvFigure } from '../pages/status.tsx';
 import { text as pageText } from '../pages/strings.ts';
 import { isAllowed, useSession } from '../session.ts';
 import { common } from '../strings.ts';
@@ -45,11 +46,12 @@ const strings = defineStrings({
 interface DialogProps<Row> {
   readonly rows: readonly Row[];
   readonly onDone: () => void;
+  readonly onGone: (names: readonly string[]) => void;
 }
 
 const nameList = (names: readonly string[]) => <span class="wrap">{names.join(', ') || '–'}</span>;
 
-export function DeleteTopicsDialog({ rows, onDone }: DialogProps<{ name: string }>) {
+export function DeleteTopicsDialog({ rows, onDone, onGone }: DialogProps<{ name: string }>) {
   const [token, setToken] = useState('');
   return (
     <ChangeDialog
@@ -62,6 +64,7 @@ export function DeleteTopicsDialog({ rows, onDone }: DialogProps<{ name: string 
           <Note tone="bad">{strings.topicsLoss}</Note>
           <PreviewTable
             rows={losses}
+            isComplete={losses.every(({ gaps }) => gaps.length === 0)}
             columns={[
               { label: pageText.topic, cell: ({ topic }) => topic },
               {
@@ -72,6 +75,12 @@ export function DeleteTopicsDialog({ rows, onDone }: DialogProps<{ name: string 
               {
                 label: pageText.size,
                 cell: ({ sizeBytes, atLeast }) => formatAtLeast(formatBytes, sizeBytes, atLeast.sizeBytes),
+                csv: [
+                  [
+                    pageText.inBytes(pageText.size),
+                    ({ sizeBytes, atLeast }) => csvFigure(sizeBytes, atLeast.sizeBytes),
+                  ],
+                ],
                 isNumeric: true,
                 isOptional: true,
               },
@@ -87,6 +96,7 @@ export function DeleteTopicsDialog({ rows, onDone }: DialogProps<{ name: string 
       submit={strings.delete('topic', rows.length)}
       done={strings.deleted('topic', rows.length)}
       onDone={onDone}
+      onGone={onGone}
       isWide
     />
   );
@@ -97,7 +107,7 @@ export function groupKind(type: string) {
   return (['share', 'streams'] as const).find((name) => name === type.toLowerCase()) ?? 'consumer';
 }
 
-export function DeleteGroupsDialog({ rows, onDone }: DialogProps<{ name: string; type: string }>) {
+export function DeleteGroupsDialog({ rows, onDone, onGone }: DialogProps<{ name: string; type: string }>) {
   return (
     <ChangeDialog
       change="delete-groups"
@@ -123,6 +133,7 @@ export function DeleteGroupsDialog({ rows, onDone }: DialogProps<{ name: string;
       submit={strings.delete('group', rows.length)}
       done={strings.deleted('group', rows.length)}
       onDone={onDone}
+      onGone={onGone}
       isWide
     />
   );
@@ -173,7 +184,11 @@ export function useDeletion<Row extends { name: string }>(
         {strings.clear}
       </button>
       <ChangeButton label={`${strings.delete(kind, selected.length)}…`} class="button destructive" resource={{}}>
-        <DeleteDialog rows={selected} onDone={() => setSelected([])} />
+        <DeleteDialog
+          rows={selected}
+          onDone={() => setSelected([])}
+          onGone={(gone) => setSelected((rows) => rows.filter(({ name }) => !gone.includes(name)))}
+        />
       </ChangeButton>
     </>
   );
