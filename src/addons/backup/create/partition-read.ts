@@ -1,8 +1,10 @@
 /** The progress of one partition during a backup: where the read starts, and what the manifest will say about it. */
+
 import { type BatchMark, compareBatch, type FoundBatch } from '../../../admin/records/same-log.ts';
+import { OFFSETS_TOPIC } from '../../../admin/topics/internal-topic.ts';
 import { ZERO_UUID } from '../../../base/uuid.ts';
 import { partitionKey, type TopicPartition } from '../../../client/offsets.ts';
-import { OFFSETS_TOPIC, type OpenPart } from '../moment/events.ts';
+import type { OpenPart } from '../moment/events.ts';
 import type { PartitionEntry } from '../store/manifest.ts';
 import { LogHoles } from './log-holes.ts';
 

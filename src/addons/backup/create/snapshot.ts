@@ -3,9 +3,10 @@
  * moment and reads up to it. If the cluster has changed in a way that spoils the moment, another round takes a later
  * moment and reads only the records since. Rounds therefore get short, and a quiet cluster needs one.
  */
+
 import type { Gap } from '../../../admin/completeness/gap.ts';
 import { deletedRecords } from '../../../admin/records/deletion-watch.ts';
-import { isRepartitionTopic } from '../../../admin/topics/internal-topic.ts';
+import { isRepartitionTopic, OFFSETS_TOPIC } from '../../../admin/topics/internal-topic.ts';
 import { partitionText } from '../../../admin/topics/partition-list.ts';
 import { partitionFor } from '../../../base/java/partition-for.ts';
 import { mapConcurrently } from '../../../base/map-concurrently.ts';
@@ -19,7 +20,7 @@ import { groupSelector, topicSelector } from '../../mirror/settings.ts';
 import { viewTopics } from '../../mirror/view-topics.ts';
 import { type Clocks, showsSkew } from '../moment/boundaries.ts';
 import { Cut, groupsOf, positionsOf, timedWarning } from '../moment/cut.ts';
-import { JournalWriter, OFFSETS_TOPIC, type Part } from '../moment/events.ts';
+import { JournalWriter, type Part } from '../moment/events.ts';
 import { isPurged } from '../moment/purging.ts';
 import { Timeline } from '../moment/timeline.ts';
 import type { Run } from '../run.ts';

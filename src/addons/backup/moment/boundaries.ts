@@ -3,7 +3,8 @@
  * before the next one may start, so the parts of a transaction are adjacent in the order of epochs and marker times.
  * Each marker has the time of its partition's leader, so that order is only as reliable as the brokers' clocks.
  */
-import { OFFSETS_TOPIC, type Part, topicOfLog } from './events.ts';
+import { OFFSETS_TOPIC } from '../../../admin/topics/internal-topic.ts';
+import { type Part, topicOfLog } from './events.ts';
 
 /** The markers of one transaction are written in parallel, and the next transaction needs several round trips. */
 const BURST_SHARE = 1 / 3;

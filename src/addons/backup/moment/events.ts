@@ -5,7 +5,6 @@
 import type { BackupStore, Link } from '../store/backup-store.ts';
 import type { RecordsWriter } from '../store/records-file.ts';
 
-export const OFFSETS_TOPIC = '__consumer_offsets';
 const JOURNAL = { topic: '', partition: 0, from: 0, to: 1 };
 const EVENTS_PER_BLOCK = 4_096;
 

@@ -1,10 +1,11 @@
 /** Computes the transactions and group offsets of a time between two backups from their journals. */
 
+import { OFFSETS_TOPIC } from '../../../admin/topics/internal-topic.ts';
 import { partitionFor } from '../../../base/java/partition-for.ts';
 import { partitionKey } from '../../../client/offsets.ts';
 import type { Clocks } from '../moment/boundaries.ts';
 import { Cut, groupsOf, type Position, positionsOf } from '../moment/cut.ts';
-import { type Commit, OFFSETS_TOPIC, type Part, readJournal } from '../moment/events.ts';
+import { type Commit, type Part, readJournal } from '../moment/events.ts';
 import { type Standing, Timeline } from '../moment/timeline.ts';
 import type { Run } from '../run.ts';
 import type { BackupStore } from '../store/backup-store.ts';

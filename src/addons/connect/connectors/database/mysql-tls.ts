@@ -1,13 +1,23 @@
 /** Turns the TLS settings of MySQL's JDBC driver, which name Java key stores, into the options of mysql2. */
+
 import type { SslOptions } from 'mysql2';
 import { causeText } from '../../../../base/logger.ts';
 import { ConfigError } from '../../../../config/config-error.ts';
 import type { Runtime } from '../../../../runtime/runtime.ts';
 import { pemCertificates, readKeyStore, type StoreEntry } from '../../../../security/tls/key-store.ts';
+import { toPem } from '../../../../security/tls/pem.ts';
 
 /** The values of Connector/J's `sslMode`, in lower case. */
 export const MYSQL_SSL_MODES = ['preferred', 'disabled', 'required', 'verify_ca', 'verify_identity'] as const;
 export type MySqlSslMode = (typeof MYSQL_SSL_MODES)[number];
+
+/** The names that MariaDB's driver has for these modes. */
+export const MARIADB_SSL_MODES: Readonly<Record<string, MySqlSslMode>> = {
+  disable: 'disabled',
+  trust: 'required',
+  'verify-ca': 'verify_ca',
+  'verify-full': 'verify_identity',
+};
 
 /** A JKS or PKCS12 file. A trust store may also be a PEM file. */
 export interface StoreLocation {
@@ -23,10 +33,6 @@ export interface MySqlTlsSettings {
 }
 
 const MAX_STORE_BYTES = 4 << 20;
-
-function pem(label: string, der: Uint8Array): string {
-  return `-----BEGIN ${label}-----\n${Buffer.from(der).toString('base64')}\n-----END ${label}-----\n`;
-}
 
 function readStore({ path, password }: StoreLocation, withKeys: boolean, { files }: Runtime): StoreEntry[] {
   let bytes: Buffer;
@@ -44,15 +50,15 @@ function readStore({ path, password }: StoreLocation, withKeys: boolean, { files
 function trustedCertificates(store: StoreLocation, runtime: Runtime): string[] {
   const certificates = readStore(store, false, runtime).flatMap((entry) => entry.certificates);
   if (certificates.length === 0) throw new ConfigError(`the trust store '${store.path}' has no certificate`);
-  return certificates.map((der) => pem('CERTIFICATE', der));
+  return certificates.map((der) => toPem('CERTIFICATE', der));
 }
 
 function clientIdentity(store: StoreLocation, runtime: Runtime): Pick<SslOptions, 'key' | 'cert'> {
   const entry = readStore(store, true, runtime).find(({ key }) => key !== null);
   if (!entry?.key) throw new ConfigError(`the key store '${store.path}' has no private key`);
   return {
-    key: pem('PRIVATE KEY', entry.key),
-    cert: entry.certificates.map((der) => pem('CERTIFICATE', der)).join(''),
+    key: toPem('PRIVATE KEY', entry.key),
+    cert: entry.certificates.map((der) => toPem('CERTIFICATE', der)).join(''),
   };
 }
 

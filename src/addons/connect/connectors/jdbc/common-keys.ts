@@ -1,8 +1,9 @@
 /** The config keys that the JDBC source and sinks share, and the connection that they describe. */
+
 import { excerpt } from '../../../../base/excerpt.ts';
 import { namedZone, parseOffset, type TimeZone, UTC } from '../../../../base/time-zone.ts';
 import { getString } from '../../plugin/config.ts';
-import { restrictedKey } from '../../plugin/config-keys.ts';
+import { defineKey, restrictedKey } from '../../plugin/config-keys.ts';
 import { KeyError, parseKey } from '../../plugin/key-error.ts';
 import type { ConfigKey, Properties } from '../../plugin/plugin.ts';
 import type { DatabaseOptions } from '../database/database.ts';
@@ -20,7 +21,7 @@ export function key(
   documentation: string,
   check?: ConfigKey['check'],
 ): ConfigKey {
-  return { name, type, defaultValue, documentation, ...(check && { check }) };
+  return defineKey(name, type, defaultValue, documentation, check && { check });
 }
 
 export const UTC_NAME: RegExp = /^(?:Z|(?:Etc\/)?(?:UTC|GMT)|[+-]00:?00)$/;

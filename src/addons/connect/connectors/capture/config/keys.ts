@@ -1,8 +1,9 @@
 /** The keys that all of Debezium's connectors have, and the functions that build a connector's own keys. */
+
 import { causeText } from '../../../../../base/logger.ts';
 import { NAME_ADJUSTMENTS } from '../../../data/avro-names.ts';
 import { atLeast } from '../../../plugin/config.ts';
-import { choiceKey } from '../../../plugin/config-keys.ts';
+import { choiceKey, defineKey } from '../../../plugin/config-keys.ts';
 import type { ConfigKey } from '../../../plugin/plugin.ts';
 import { keyColumnPatterns, namePatterns } from './name-patterns.ts';
 
@@ -10,7 +11,7 @@ type Check = NonNullable<ConfigKey['check']>;
 
 function key(type: ConfigKey['type']) {
   return (name: string, defaultValue: string | null, documentation: string, check?: Check): ConfigKey => {
-    return { name, type, defaultValue, documentation, ...(check && { check }) };
+    return defineKey(name, type, defaultValue, documentation, check && { check });
   };
 }
 

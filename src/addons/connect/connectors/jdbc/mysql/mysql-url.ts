@@ -5,7 +5,7 @@
 import { excerpt } from '../../../../../base/excerpt.ts';
 import { printable } from '../../../../../base/printable.ts';
 import type { MySqlOptions } from '../../database/mysql-database.ts';
-import { MYSQL_SSL_MODES, type MySqlSslMode, type StoreLocation } from '../../database/mysql-tls.ts';
+import { MARIADB_SSL_MODES, MYSQL_SSL_MODES, type MySqlSslMode, type StoreLocation } from '../../database/mysql-tls.ts';
 import { decode, invalid, parseAddress, parseParameters, parseUser, type UrlParameters } from '../url-parts.ts';
 
 export interface MySqlUrl extends MySqlOptions {
@@ -48,10 +48,7 @@ const KNOWN: ReadonlyMap<string, string> = new Map(
 );
 const SSL_MODES = new Map<string, MySqlSslMode>([
   ...MYSQL_SSL_MODES.map((mode) => [mode, mode] as const),
-  ['disable', 'disabled'],
-  ['trust', 'required'],
-  ['verify-ca', 'verify_ca'],
-  ['verify-full', 'verify_identity'],
+  ...Object.entries(MARIADB_SSL_MODES),
 ]);
 /** Other variables could change how the server reads or stores a value. */
 const SESSION_VARIABLE = /^(?:foreign_key_checks|time_zone|\w+_timeout) ?= ?(?:\w+|'[\w/:+-]+')$/i;

@@ -1,7 +1,9 @@
 /** The field type that Confluent's source gives to each of MySQL's types, as Connector/J 8 reports them. */
+
 import { DataError } from '../../../data/data-error.ts';
 import { REQUIRED } from '../../../data/schema-builders.ts';
 import { BINARY_COLLATION, type ResultColumn } from '../../database/mysql-database.ts';
+import { mismatch } from '../mismatch.ts';
 import {
   bytesType,
   DATE,
@@ -13,7 +15,6 @@ import {
   STRING,
   timestampType,
   timeType,
-  unfit,
 } from '../source/field-types.ts';
 import type { SourceColumn } from '../source/source-session.ts';
 import type { SourceSettings } from '../source/source-settings.ts';
@@ -27,7 +28,7 @@ const Types = {
 const [NOT_NULL, UNSIGNED, AUTO_INCREMENT] = [1, 32, 512];
 const BITS: FieldType = {
   schema: REQUIRED.int8,
-  parse: (text) => (/^\0*.$/s.test(text) ? (text.charCodeAt(text.length - 1) << 24) >> 24 : unfit('within 8 bits')),
+  parse: (text) => (/^\0*.$/s.test(text) ? (text.charCodeAt(text.length - 1) << 24) >> 24 : mismatch('within 8 bits')),
 };
 
 function withZeroDates(type: FieldType, { readsZeroDateAsNull }: MySqlUrl): FieldType {

@@ -1,8 +1,10 @@
 /** Turns Connect's values into MySQL's input text. No number passes through a float, and no time through the worker's zone. */
+
 import { DAY_MS } from '../../../../../base/time-zone.ts';
 import { DataError } from '../../../data/data-error.ts';
 import { LogicalType, type Schema } from '../../../data/schema.ts';
 import type { Value } from '../../../data/value.ts';
+import { mismatch } from '../mismatch.ts';
 import type { Formatter } from '../sink/sink-dialect.ts';
 import type { SinkSettings } from '../sink/sink-settings.ts';
 import { DEBEZIUM_TIMES, timeOfDayText } from '../sink/time-values.ts';
@@ -11,7 +13,6 @@ import {
   epochMs,
   float32Text,
   jsonFormatter,
-  mismatch,
   primitiveText,
   variableDecimalText,
 } from '../sink/values.ts';

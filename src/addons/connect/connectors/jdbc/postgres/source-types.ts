@@ -1,6 +1,8 @@
 /** The field type that Confluent's source gives to each of PostgreSQL's types. */
+
 import { Buffer } from 'node:buffer';
 import { REQUIRED } from '../../../data/schema-builders.ts';
+import { mismatch } from '../mismatch.ts';
 import {
   bytesType,
   DATE,
@@ -12,7 +14,6 @@ import {
   STRING,
   timestampType,
   timeType,
-  unfit,
 } from '../source/field-types.ts';
 import type { SourceSettings } from '../source/source-settings.ts';
 
@@ -23,7 +24,7 @@ const BOOLEAN: FieldType = { schema: REQUIRED.boolean, parse: (text) => text ===
 const MONEY: FieldType = {
   schema: REQUIRED.float64,
   parse: (text) =>
-    /^-?\D*[\d,]+\.\d+$/.test(text) ? Number(text.replace(/[^\d.-]/g, '')) : unfit('an amount such as $1.50'),
+    /^-?\D*[\d,]+\.\d+$/.test(text) ? Number(text.replace(/[^\d.-]/g, '')) : mismatch('an amount such as $1.50'),
 };
 
 function numericType(modifier: number, settings: SourceSettings): FieldType {

@@ -2,11 +2,13 @@
  * Turns Connect's values into PostgreSQL's input text. No number passes through a float, and no time through the
  * worker's time zone.
  */
+
 import { DAY_MS, offsetText } from '../../../../../base/time-zone.ts';
 import { tryOr } from '../../../../../base/try-or.ts';
 import { DataError } from '../../../data/data-error.ts';
 import { LogicalType, type Schema } from '../../../data/schema.ts';
 import type { Value } from '../../../data/value.ts';
+import { mismatch } from '../mismatch.ts';
 import type { Formatter } from '../sink/sink-dialect.ts';
 import type { SinkSettings } from '../sink/sink-settings.ts';
 import { DEBEZIUM_TIMES, timeOfDayText } from '../sink/time-values.ts';
@@ -16,7 +18,6 @@ import {
   epochMs,
   float32Text,
   jsonFormatter,
-  mismatch,
   primitiveText,
   structField,
   variableDecimalText,

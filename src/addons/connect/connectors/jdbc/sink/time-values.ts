@@ -1,9 +1,11 @@
 /** Formats the times of Debezium and Connect in PostgreSQL's syntax. MySQL reads the same within its narrower range. */
+
 import { DAY_MS, type TimeZone } from '../../../../../base/time-zone.ts';
 import type { Value } from '../../../data/value.ts';
+import { mismatch } from '../mismatch.ts';
 import { clockText, dateText, isoText, MS_NS, timestampText } from '../time-text.ts';
 import type { Formatter } from './sink-dialect.ts';
-import { epochMs, integer, mismatch } from './values.ts';
+import { epochMs, integer } from './values.ts';
 
 /** The numbers that Debezium sends for infinity. They differ between its versions and precision modes. */
 const INFINITE_DAYS = new Map([

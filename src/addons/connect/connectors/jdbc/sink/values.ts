@@ -1,19 +1,16 @@
 /** Reads the values of fields, and formats those whose text is the same for every database. */
+
 import { Buffer } from 'node:buffer';
 import { javaFloatText } from '../../../../../base/java/double.ts';
-import { DataError } from '../../../data/data-error.ts';
 import { decimalFromBytes, decimalPlainText } from '../../../data/decimal.ts';
 import { fieldIndex } from '../../../data/fields.ts';
 import type { Schema } from '../../../data/schema.ts';
 import { Decimal, Struct, type Value } from '../../../data/value.ts';
+import { mismatch } from '../mismatch.ts';
 import { numberParameter, UNLIMITED_BITS } from './field-schemas.ts';
 import type { Formatter } from './sink-dialect.ts';
 
 const MAX_BITS = 83_886_080;
-
-export function mismatch(expected: string): never {
-  throw new DataError(`the value is not ${expected}`);
-}
 
 export function integer(value: Value): bigint {
   if (typeof value === 'bigint') return value;

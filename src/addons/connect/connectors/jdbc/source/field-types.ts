@@ -1,11 +1,12 @@
 /** The schemas that Confluent's source gives to JDBC's types, each with a parser of the database's text. */
+
 import { Buffer } from 'node:buffer';
 import { DAY_MS, instantOf, type TimeZone, UTC } from '../../../../../base/time-zone.ts';
-import { DataError } from '../../../data/data-error.ts';
 import { parseDecimal } from '../../../data/decimal.ts';
 import type { PrimitiveSchema } from '../../../data/schema.ts';
 import { decimalSchema, REQUIRED } from '../../../data/schema-builders.ts';
 import { Decimal, type Value } from '../../../data/value.ts';
+import { mismatch } from '../mismatch.ts';
 import { MS_NS } from '../time-text.ts';
 import type { SourceSettings } from './source-settings.ts';
 
@@ -25,15 +26,11 @@ export interface Instant {
 
 const TIMESTAMP = /^(\d{4}-\d\d-\d\d)(?: (\d\d:\d\d:\d\d)(?:\.(\d+))?([+-]\d\d)?(:\d\d)?)?$/;
 
-export function unfit(expected: string): never {
-  throw new DataError(`the value is not ${expected}`);
-}
-
 /** `zone` applies to a text without an offset. */
 export function parseInstant(text: string, zone: TimeZone): Instant {
   const [, date, time = '00:00:00', fraction = '', hours, minutes = ':00'] = TIMESTAMP.exec(text) ?? [];
   const parsedMs = date === undefined ? Number.NaN : Date.parse(`${date}T${time}${hours ? hours + minutes : 'Z'}`);
-  if (Number.isNaN(parsedMs)) unfit("within the range of Connect's dates and times");
+  if (Number.isNaN(parsedMs)) mismatch("within the range of Connect's dates and times");
   const nanos = Number(fraction.padEnd(9, '0'));
   return { ms: (hours ? parsedMs : instantOf(parsedMs, zone)) + Math.floor(nanos / 1e6), nanos };
 }
@@ -43,11 +40,11 @@ export function epochNs({ ms, nanos }: Instant): bigint {
 }
 
 function int64(value: bigint): bigint {
-  return BigInt.asIntN(64, value) === value ? value : unfit('within the range of int64');
+  return BigInt.asIntN(64, value) === value ? value : mismatch('within the range of int64');
 }
 
 function finite(text: string): string {
-  return /\d/.test(text) ? text : unfit('a finite number');
+  return /\d/.test(text) ? text : mismatch('a finite number');
 }
 
 export const STRING: FieldType = { schema: REQUIRED.string, parse: (text) => text };
@@ -73,7 +70,7 @@ export function decimalType(precision: number, scale: number, { isAiven }: Sourc
     if (given.scale <= scale) return new Decimal(given.unscaled * factor, scale);
     return given.unscaled % factor === 0n
       ? new Decimal(given.unscaled / factor, scale)
-      : unfit(`within the scale of ${scale}`);
+      : mismatch(`within the scale of ${scale}`);
   };
   return { schema: isAiven ? schema : { ...schema, parameters }, parse, ...(scale === 0 && { role: 'id' }) };
 }

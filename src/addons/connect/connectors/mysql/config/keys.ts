@@ -16,15 +16,9 @@ import {
 } from '../../capture/config/keys.ts';
 import { commonProblems, JAVA_CLASS, otherKeys, type RejectedKey, USE_JAVA } from '../../capture/config/other-keys.ts';
 import { SIGNAL_KEYS } from '../../capture/incremental/config.ts';
-import { MYSQL_SSL_MODES } from '../../database/mysql-tls.ts';
+import { MARIADB_SSL_MODES, MYSQL_SSL_MODES } from '../../database/mysql-tls.ts';
 
 const MAX_SERVER_ID = 2 ** 32 - 1;
-const MARIADB_SSL_MODES: Readonly<Record<string, string>> = {
-  disable: 'disabled',
-  trust: 'required',
-  'verify-ca': 'verify_ca',
-  'verify-full': 'verify_identity',
-};
 /** kts has no schema history, so its keys are among these. */
 const IGNORED = `
   binlog.buffer.size binlog.net.read.timeout binlog.net.write.timeout connect.keep.alive connect.keep.alive.interval.ms
