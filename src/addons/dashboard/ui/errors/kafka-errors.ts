@@ -33,7 +33,7 @@ export const KAFKA_ERRORS: Readonly<Record<string, string>> = {
   NOT_ENOUGH_REPLICAS: '同步副本数少于 min.insync.replicas',
   NOT_ENOUGH_REPLICAS_AFTER_APPEND: '消息已写入，但同步副本数少于 min.insync.replicas',
   NOT_LEADER_OR_FOLLOWER: '分区的 Leader 已变更',
-  OFFSET_OUT_OF_RANGE: '偏移量超出范围',
+  OFFSET_OUT_OF_RANGE: '位移超出范围',
   POLICY_VIOLATION: '请求违反了集群的策略',
   PREFERRED_LEADER_NOT_AVAILABLE: '首选 Leader 不可用',
   REASSIGNMENT_IN_PROGRESS: '分区重分配正在进行',

@@ -51,7 +51,7 @@ export const OTHER_ERRORS = {
   "see the dashboard's log": '请查看控制台日志',
   // Replays
   'cannot replay {} to itself': '不能将 {1} 重放到其自身',
-  '{} was created again, so its offsets hold other records': '{1} 已被重新创建，这些偏移量对应的是其他消息',
+  '{} was created again, so its offsets hold other records': '{1} 已被重新创建，这些位移对应的是其他消息',
   'the replay from {} to {} no longer matches its preview, so nothing was sent':
     '从 {1} 到 {2} 的重放与预览不再一致，未发送任何消息',
   'a replay from {} to {} is already running, or has just crashed': '从 {1} 到 {2} 的重放已在运行，或刚刚崩溃',
@@ -63,7 +63,7 @@ export const OTHER_ERRORS = {
   'try again later; replayed records are skipped': '请稍后重试；已重放的消息会被跳过',
   "invalid error id '{}'": '错误 ID“{1}”无效',
   'kts dead-letters TOPIC lists the ids': '可用 kts dead-letters TOPIC 列出这些 ID',
-  'the mark at offset {} of {} has an unknown format': '{2} 中偏移量 {1} 处的标记格式未知',
+  'the mark at offset {} of {} has an unknown format': '{2} 中位移 {1} 处的标记格式未知',
   'use the release of kts that wrote it': '请使用写入该标记的 kts 版本',
   'start a new replay': '请重新发起重放',
   'choose another topic': '请选择其他主题',
@@ -143,7 +143,7 @@ export const OTHER_ERRORS = {
   '{} has no partition {}': '{1} 没有分区 {2}',
   'run kts topics --describe to list the partitions': '可用 kts topics --describe 查看分区',
   'the query was cancelled': '查询已取消',
-  'offset {} does not exist (the highest end offset is {})': '偏移量 {1} 不存在（最大的末端偏移量为 {2}）',
+  'offset {} does not exist (the highest end offset is {})': '位移 {1} 不存在（最大的末端位移为 {2}）',
   "'{}' is not a regular expression: {}": '“{1}”不是有效的正则表达式：{2}',
   "the order of day and month in '{}' is ambiguous; write the date as 2026-01-31":
     '无法确定“{1}”中日和月的顺序；请写成 2026-01-31',

@@ -52,7 +52,8 @@ function Role({
   if (!isOnline) return isRetired ? <Tag>{states.retired}</Tag> : <Tag tone="bad">{text.offline}</Tag>;
   if (own.some(({ cause }) => cause === 'broker-slow' || cause === 'disk-slow'))
     return <Tag tone="warn">{states.slow}</Tag>;
-  return <span class={role === 'leader' ? 'strong' : 'dim'}>{role === null ? text.online : text.roles[role]}</span>;
+  const status = role === null || role === 'observer' ? text.online : text.roles[role];
+  return <span class={role === 'leader' ? 'strong' : 'dim'}>{status}</span>;
 }
 
 export function BrokerTable({ brokers, diagnosis }: { brokers: readonly Broker[]; diagnosis: Diagnosis | undefined }) {

@@ -25,7 +25,7 @@ function clientText({ clientId, principal, address }: Rejected): string {
 }
 
 const NEEDED_BY_IN_CHINESE: Readonly<Record<string, string>> = {
-  __consumer_offsets: '消费者无法加入消费者组，也无法提交偏移量。',
+  __consumer_offsets: '消费者无法加入消费者组，也无法提交位移。',
   __transaction_state: '事务生产者无法启动。',
   __share_group_state: '共享组无法读取消息。',
 };

@@ -59,7 +59,7 @@ export const REJECTION_ADVICE = {
   },
   'check-fetch-offset': {
     en: 'Check where the consumer gets its offsets, and whether retention deletes records before it reads them',
-    zh: '检查消费者的偏移量来源，以及消息是否在读取之前就被保留策略删除',
+    zh: '检查消费者的位移来源，以及消息是否在读取之前就被保留策略删除',
   },
   'review-client-quota': {
     en: 'Unless the limit is intended, raise the quota of the user or client id with kts configs',

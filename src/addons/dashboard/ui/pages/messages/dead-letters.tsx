@@ -52,7 +52,7 @@ const strings = defineStrings({
     replay: '重放此组…',
     allErrors: '显示全部错误',
     more: (count) => `显示其余 ${count} 组`,
-    partly: (scanned, total) => `仅统计了 ${total} 个偏移量中的 ${scanned} 个。设置起点可统计较新的消息。`,
+    partly: (scanned, total) => `仅统计了 ${total} 个位移中的 ${scanned} 个。设置起点可统计较新的消息。`,
     others: (count) => `${count} 条消息不属于以下任何一组。`,
   },
 });
