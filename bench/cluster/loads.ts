@@ -1,5 +1,4 @@
 /** The measurements of a three-node cluster: their rows and how each value is obtained. */
-
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AckedProducers } from '../../test/e2e/cluster/support/acked-producer.ts';
 import type { TestCluster } from '../../test/e2e/cluster/support/nodes.ts';

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '../../src/entry/client.ts';
 import { range, sum } from '../harness/offsets.ts';
 import { cpuSeconds } from '../harness/programs.ts';
-import { COST, percentile, type Row } from '../harness/rows.ts';
+import { COST, median, percentile, type Row } from '../harness/rows.ts';
 import type { ClusterBench, ClusterLoad } from './loads.ts';
 
 const SIZES = [100, 3_000];
@@ -80,14 +80,22 @@ function lightRows(partitions: number): Row[] {
   ];
 }
 
+const GROWTH_ROWS = (['p50', 'cpu'] as const).map((figure) => ({
+  key: `light-growth-${figure}`,
+  title: `${figure} at 3000 partitions as a multiple of that at 100`,
+  ...COST,
+  must: { value: 1.5 },
+}));
+
 /** Other loads would leave their topics behind, so these get clusters of their own. */
 const OWN_CLUSTER = { runs: 1, configure: async () => {} };
 
 export const lightLoad: ClusterLoad = {
   ...OWN_CLUSTER,
-  rows: SIZES.flatMap(lightRows),
+  rows: [...SIZES.flatMap(lightRows), ...GROWTH_ROWS],
   run: async (bench) => {
     const share = bench.isQuick ? 1 / 5 : 1;
+    const figures = { p50: [] as number[], cpu: [] as number[] };
     // Deleting the smaller topic would compete with the second measurement, so it stays, without clients.
     for (const partitions of SIZES) {
       const topic = await openTopic(bench, partitions);
@@ -100,11 +108,15 @@ export const lightLoad: ClusterLoad = {
           bench.record(`light-${partitions}-p50`, percentile(latencies, 0.5));
           bench.record(`light-${partitions}-p99`, percentile(latencies, 0.99));
           bench.record(`light-${partitions}-cpu`, cores);
+          figures.p50.push(percentile(latencies, 0.5));
+          figures.cpu.push(cores);
         }
       } finally {
         await topic.close();
       }
     }
+    for (const [figure, values] of Object.entries(figures))
+      bench.record(`light-growth-${figure}`, median(values.slice(WINDOWS)) / median(values.slice(0, WINDOWS)));
   },
 };
 

@@ -2,7 +2,6 @@
  * Measures idempotent producers whose records have keys. Keys spread the records over all partitions, so each
  * request carries many small batches instead of one large batch.
  */
-
 import { partitionForKey } from '../../src/client/producer/partitioner.ts';
 import { BASE_SEQUENCE_AT, recordCountAt, sealCrc, setInt32At } from '../../src/protocol/batch/batch.ts';
 import { buildBatch, type RecordInput } from '../../src/protocol/batch/batch-builder.ts';

@@ -10,10 +10,13 @@ import type { FileHandle, Files, OpenMode } from '../runtime/runtime.ts';
 import { isOutOfDescriptors } from './log/log-context.ts';
 
 export const MIN_POOL_SIZE = 16;
-/** Writes that go round more partitions than the pool holds must reopen a file each time, which costs a fifth of their time. */
-export const MAX_POOL_SIZE = 20_000;
-/** Applies if the process's limit is unknown, as on Windows, whose C runtime allows 8,192 files. */
-const SAFE_POOL_SIZE = 2000;
+/** The pool may hold this many files if they are at most half of the process's limit, or if that is unknown. */
+const BASE_POOL_SIZE = 2000;
+/**
+ * If producers write to more files than the pool holds, each write reopens a file. So a pool grows further, but only to a
+ * quarter of the limit, because one process may run several nodes.
+ */
+export const MAX_POOL_SIZE = 8000;
 /** Descriptors that Node itself, the listeners, the locks and the metadata log need. */
 const RESERVED_DESCRIPTORS = 64;
 /** One flush for each thread of Node's default thread pool. */
@@ -215,9 +218,9 @@ export class FilePool {
   #size(): number {
     if (this.#limit !== undefined) return this.#limit;
     const spare = spareDescriptors(this.files);
-    if (!Number.isFinite(spare)) return SAFE_POOL_SIZE;
-    const size = Math.min(Math.floor(spare / 2), spare - this.#connections, MAX_POOL_SIZE);
-    return Math.max(size, MIN_POOL_SIZE);
+    if (!Number.isFinite(spare)) return BASE_POOL_SIZE;
+    const share = Math.max(Math.min(spare / 2, BASE_POOL_SIZE), Math.min(spare / 4, MAX_POOL_SIZE));
+    return Math.max(Math.floor(Math.min(share, spare - this.#connections)), MIN_POOL_SIZE);
   }
 
   #evictOne(): void {

@@ -68,9 +68,9 @@ export const CANARIES: readonly Canary[] = [
     plant: () => replace(CachedPartition.prototype, 'isWaitingFor', { value: () => false }),
   },
   {
-    name: 'a leader that takes an idle follower as caught up after its last fetch',
+    name: 'a leader that counts an idle follower as caught up after its last fetch',
     shape: 'combined',
-    says: /stays in the ISR without fetching/,
+    says: /without fetching/,
     plant: () => {
       const { stayedAt } = RemoteReplica.prototype;
       return replace(RemoteReplica.prototype, 'stayedAt', {

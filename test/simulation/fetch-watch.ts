@@ -43,7 +43,7 @@ function problemOf(session: FetchSession, entry: CachedPartition, partition: Par
   }
   for (const follower of partition.isLeader ? partition.followers : []) {
     if (follower.lastCaughtUpMs > (lastFetchMs.get(follower) ?? Number.NEGATIVE_INFINITY))
-      return `replica ${follower.brokerId} stays in the ISR without fetching`;
+      return `replica ${follower.brokerId} counts as caught up without fetching`;
   }
   return null;
 }
@@ -98,6 +98,14 @@ export function watchFetches(fail: (reason: string) => void): void {
   RemoteReplica.prototype.fetched = function (fetch, leaderEnd) {
     note(this, fetch.nowMs);
     fetched.call(this, fetch, leaderEnd);
+  };
+  const { isCaughtUp } = RemoteReplica.prototype;
+  RemoteReplica.prototype.isCaughtUp = function (leaderEnd, nowMs, maxLagMs) {
+    const verdict = isCaughtUp.call(this, leaderEnd, nowMs, maxLagMs);
+    const isSilent = nowMs - (lastFetchMs.get(this) ?? Number.NEGATIVE_INFINITY) > maxLagMs;
+    if (verdict && isSilent && this.logEndOffset !== leaderEnd)
+      fail(`replica ${this.brokerId} lacks records, and stays in the ISR without fetching`);
+    return verdict;
   };
   RemoteReplica.prototype.reset = function (inIsr, nowMs) {
     note(this, nowMs);

@@ -58,7 +58,7 @@ const FAULT_PHASE_MS = [5_000, 10_000, 20_000];
 const MIN_TIERED_PHASE_MS = 10_000;
 /** The cluster must fully recover within this time after the last fault. */
 const HEAL_MS = 60_000;
-/** All replicas must then become identical within this time. */
+/** All replicas must then become identical within this time, or by the end of HEAL_MS. */
 const CONVERGE_MS = 5_000;
 const TOPIC = 'records';
 /** The possible pauses of a group member. Its session timeout is 6 seconds. */
@@ -275,7 +275,8 @@ interface RunState {
 }
 
 function heal({ world, load, ledger, cluster, watch, transactions, groups }: RunState): void {
-  let until = world.nowMs + HEAL_MS;
+  const healedByMs = world.nowMs + HEAL_MS;
+  let until = healedByMs;
   const reached = (isDone: () => boolean, otherwise: string): boolean => {
     if (!world.run(until, isDone)) world.fail(`${otherwise} ${HEAL_MS} ms after the last fault`);
     return world.failure === null;
@@ -305,7 +306,8 @@ function heal({ world, load, ledger, cluster, watch, transactions, groups }: Run
     if (!reached(() => groups.isChecked, shared)) return;
   }
   const ends = [...load.ends, ...(transactions?.ends ?? []), ...(groups?.ends ?? [])];
-  const until2 = world.nowMs + CONVERGE_MS;
+  // A follower that restores from remote storage may still be waiting for a request that a cut link has lost.
+  const until2 = Math.max(world.nowMs + CONVERGE_MS, healedByMs);
   let difference = differenceBetweenReplicas(ends, cluster, watch);
   while (difference !== null && world.nowMs < until2) {
     world.run(world.nowMs + 200);

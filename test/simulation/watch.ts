@@ -2,7 +2,6 @@
  * Observes the running nodes: the metadata that each considers committed, its quorum leader, and who appends to a
  * partition as leader. The methods are wrapped once in this process, without support from product code.
  */
-
 import { Partition } from '../../src/broker/partition/partition.ts';
 import { MetadataLoader } from '../../src/metadata/loader.ts';
 import { NO_LEADER_CHANGE } from '../../src/metadata/partition.ts';

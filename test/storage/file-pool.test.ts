@@ -12,7 +12,9 @@ describe('FilePool', () => {
     [64, 16],
     [256, 96],
     [1024, 480],
-    [1_048_576, 20_000],
+    [4096, 2000],
+    [10_240, 2544],
+    [1_048_576, 8000],
     [null, 2000],
   ])('under a process limit of %s keeps %i files open', (limit, expected) => {
     const pool = poolWithProcessLimit(limit);

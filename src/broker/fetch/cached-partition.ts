@@ -1,7 +1,7 @@
 /**
  * One partition of a fetch, kept in a session or for a single sessionless request.
  *
- * In a session, an entry becomes idle once its client has everything that the partition could tell it. Requests skip an
+ * In a session, an entry becomes idle once its client has all records and the current offsets. Requests skip an
  * idle entry, so they cost only as much as has changed. The entry waits on its partition instead, like a delayed fetch.
  *
  * Invariant: an idle entry is among the waiters of its partition, which wakes it on any change that a fetch could see.

@@ -16,7 +16,7 @@ export interface Wakeable {
   readonly waiters: Set<Waiter>;
 }
 
-/** A delayed fetch, or the entry of a fetch session that stands in for one. */
+/** A delayed fetch, or the entry of a fetch session that represents one. */
 export interface Waiter {
   wake(source: Wakeable): void;
   /** Whether a fetch is waiting for this source now. */

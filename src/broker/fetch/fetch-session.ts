@@ -33,6 +33,8 @@ export interface SessionReader {
   readonly brokerEpoch: number;
   /** See `Authorization.version`. */
   readonly aclVersion: number;
+  /** A client that only claims to be a follower must not keep that follower counted as caught up. */
+  readonly isBroker: boolean;
 }
 
 export interface SessionRequest {
@@ -75,7 +77,7 @@ export class FetchSession implements Wakeable {
     return this.#partitions.values();
   }
 
-  /** Applies a request. Its time is set last, because it does not apply to the previous offsets of changed partitions. */
+  /** Applies a request. `lastUsedMs` is set last, so that changed partitions record the previous request's time. */
   update({ reader, partitions, forgotten }: SessionRequest, nowMs: number): void {
     if (!isSameReader(reader, this.reader)) for (const entry of this.entries()) entry.activate();
     this.reader = reader;
@@ -86,7 +88,7 @@ export class FetchSession implements Wakeable {
     this.lastUsedMs = nowMs;
   }
 
-  /** A fetch that is still waiting no longer hears from the partitions, so it is completed at once. */
+  /** A fetch that is still waiting is no longer woken by its partitions, so it is completed at once. */
   close(): void {
     for (const entry of this.entries()) {
       entry.activate();
@@ -141,6 +143,9 @@ export class FetchSession implements Wakeable {
 
 function isSameReader(one: SessionReader, other: SessionReader): boolean {
   return (
-    one.replicaId === other.replicaId && one.brokerEpoch === other.brokerEpoch && one.aclVersion === other.aclVersion
+    one.replicaId === other.replicaId &&
+    one.brokerEpoch === other.brokerEpoch &&
+    one.aclVersion === other.aclVersion &&
+    one.isBroker === other.isBroker
   );
 }

@@ -140,7 +140,7 @@ export class FetchPlan {
     const isSkipped = this.#isIncremental && isUnchanged(entry, requester, this.#limits.arrivedMs);
     if (!isSkipped) this.#add(this.#plan(entry, this.#limits.maxBytes - this.bytes));
     entry.watch();
-    // A delayed fetch may check its partitions several times, but only its first attempt stands for the request.
+    // A delayed fetch may check its partitions several times, but only its first attempt counts as a request.
     if (entry.partition === null || this.#limits.arrivedMs === null) return;
     entry.partition.metrics.fetchRequests++;
     if (isSkipped && isSettled(entry.partition, requester)) entry.becomeIdle();
@@ -193,8 +193,8 @@ function checkRole(partition: Partition, request: FetchPartitionRequest, request
 }
 
 /**
- * Reports whether further fetches from the log end would change nothing. Each fetch of a follower may let it join the ISR,
- * and may advance a high watermark that has been held back.
+ * Reports whether further fetches from the log end would change nothing. Each fetch of a follower may let it join the
+ * ISR, and may advance a high watermark that has been held back.
  */
 function isSettled({ log, isr }: Partition, { replicaId }: FetchRequester): boolean {
   return log.highWatermark === log.logEndOffset && (replicaId < 0 || isr.includes(replicaId));

@@ -81,13 +81,15 @@ function handleFetch(
   const byTopicId = context.apiVersion >= 13;
   const requester = requesterOf(services, request, context);
   const { replicaId, brokerEpoch } = requester;
+  const mayRead = services.authorization.isEnforced ? readCheck(services, context, replicaId >= 0) : null;
+  const isBroker = replicaId >= 0 && mayRead === null;
   const nowMs = services.runtime.clock.monotonicMs();
   const sessionContext = services.fetchSessions.open(
     {
       sessionId: request.sessionId,
       epoch: request.sessionEpoch,
       byTopicId,
-      reader: { replicaId, brokerEpoch, aclVersion: services.authorization.version },
+      reader: { replicaId, brokerEpoch, aclVersion: services.authorization.version, isBroker },
       partitions: partitionRequests(request),
       forgotten: request.forgottenTopicsData as readonly ForgottenPartitions[],
     },
@@ -95,7 +97,6 @@ function handleFetch(
   );
   if (sessionContext.errorCode !== ErrorCode.NONE)
     return { throttleTimeMs: 0, errorCode: sessionContext.errorCode, sessionId: 0, responses: [] };
-  const mayRead = services.authorization.isEnforced ? readCheck(services, context, replicaId >= 0) : null;
   const access = { find: finder(services, byTopicId), logger: services.logger, requester, mayRead };
   // As in Kafka, `fetch.max.bytes` limits only consumers. A follower's own limit applies unchanged.
   const maxBytes =
@@ -395,8 +396,8 @@ function partitionResponse(read: PartitionRead): PartitionResponse {
 function readCheck(services: BrokerServices, context: RequestContext, isFollower: boolean): PartitionAccess['mayRead'] {
   const { authorization } = services;
   if (isFollower) {
-    const isBroker = authorization.authorize(context, Operation.CLUSTER_ACTION, ResourceType.CLUSTER, CLUSTER_NAME);
-    return isBroker ? null : () => false;
+    const isAllowed = authorization.authorize(context, Operation.CLUSTER_ACTION, ResourceType.CLUSTER, CLUSTER_NAME);
+    return isAllowed ? null : () => false;
   }
   const decisions = new Map<string, boolean>();
   return ({ partition, request: { topic, topicId } }) => {

@@ -310,6 +310,7 @@ export class Partition implements Wakeable {
 
   /**
    * Calls `settle` with an error code once `lastOffset` is committed or never can be. The caller handles the timeout.
+   * `settle` may run inside a follower's fetch, which would miss an append, so it must defer any append.
    */
   onCommitted(lastOffset: number, settle: (errorCode: number) => void): () => void {
     if (this.isCommitted(lastOffset)) {
@@ -338,7 +339,7 @@ export class Partition implements Wakeable {
     const leaderEnd = log.logEndOffset;
     if (fetch.fetchOffset > leaderEnd || fetch.fetchOffset < log.logStartOffset) return ErrorCode.OFFSET_OUT_OF_RANGE;
     if (remote.logEndOffset === UNKNOWN_OFFSET) this.#context.awaited?.delete(remote.brokerId, this);
-    // A request from an abandoned connection may arrive late. The follower's idle session must then correct its position.
+    // A request from an abandoned connection may arrive late. The follower's idle session must then correct it.
     if (remote.isAheadOf(fetch)) wakeAll(this.appended);
     remote.fetched(fetch, leaderEnd);
     if (!remote.inMaximalIsr) this.#maybeExpandIsr(remote);

@@ -3,7 +3,16 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { waitingFetches } from '../../../src/broker/fetch/delayed-fetch.ts';
 import { Partition } from '../../../src/broker/partition/partition.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { BrokerHarness, brokerRecord, partitionChange, removeTopic, topicId, turn, unfence } from '../harness.ts';
+import {
+  BrokerHarness,
+  brokerRecord,
+  partitionChange,
+  records,
+  removeTopic,
+  topicId,
+  turn,
+  unfence,
+} from '../harness.ts';
 
 const FETCH = 1;
 const CONSUMER = -1;
@@ -70,7 +79,9 @@ describe('an idle partition', () => {
     const reads = vi.spyOn(Partition.prototype, 'checkReplica');
     const waiting = next({}, { maxWaitMs: 500 });
     await commit('a');
-    expect(await partitionsOf(waiting)).toMatchObject([{ partitionIndex: 0, records: expect.anything() }]);
+    const partitions = await partitionsOf(waiting);
+    expect(partitions).toMatchObject([{ partitionIndex: 0 }]);
+    expect(partitions[0].records.length).toBeGreaterThan(0);
     expect(new Set(reads.mock.contexts.map((partition) => (partition as Partition).id))).toEqual(new Set([0]));
   });
 
@@ -149,6 +160,39 @@ describe('a follower of idle partitions', () => {
     broker.append('t', 'a');
     broker.partition('t').maybeShrinkIsr();
     expect(proposedIsrs()).toEqual([[1]]);
+  });
+
+  it('stays in the ISR if its lag is checked before the write of a batch is reported', async () => {
+    const next = await idleSession(2);
+    broker.time.advance(10 * MAX_LAG_MS);
+    await next().answer;
+    const partition = broker.partition('t');
+    partition.append(records({}, 'a'), false, undefined, true);
+    partition.log.writePending();
+    partition.maybeShrinkIsr();
+    expect(proposedIsrs()).toEqual([]);
+  });
+
+  it('is not kept caught up by an unauthorized client that continues its session', async () => {
+    const next = await idleSession(2);
+    broker.time.advance(MAX_LAG_MS + 1);
+    authorizer.allows = false;
+    await next().answer;
+    broker.append('t', 'a');
+    broker.partition('t').maybeShrinkIsr();
+    expect(proposedIsrs()).toEqual([[1]]);
+  });
+
+  it('rejoins the ISR if it has caught up while its removal was being committed', async () => {
+    const next = await idleSession(2);
+    broker.append('t', 'a');
+    broker.time.advance(MAX_LAG_MS + 1);
+    broker.partition('t').maybeShrinkIsr();
+    for (const offsets of [{}, { 0: 1 }, {}]) await next(offsets).answer;
+    const shrunk = { errorCode: 0, leaderId: 1, leaderEpoch: 0, isr: [1], leaderRecoveryState: 0, partitionEpoch: 1 };
+    broker.proposals[0]?.onResult(shrunk);
+    await next().answer;
+    expect(proposedIsrs()).toEqual([[1], [1, 2]]);
   });
 
   it('rejoins an ISR from which the controller has removed it', async () => {

@@ -19,8 +19,8 @@ const QUIET: PartitionUpdate = {
   isRedirected: false,
 };
 
-const CONSUMER = { replicaId: -1, brokerEpoch: -1, aclVersion: 0 };
-const FOLLOWER = { ...CONSUMER, replicaId: 2 };
+const CONSUMER = { replicaId: -1, brokerEpoch: -1, aclVersion: 0, isBroker: false };
+const FOLLOWER = { ...CONSUMER, replicaId: 2, isBroker: true };
 
 function cacheOf(slots: number) {
   let next = 0;

@@ -325,6 +325,17 @@ describe('a consumer in a rack (KIP-392)', () => {
     expect(values(await consume(rack))).toEqual(['a']);
   });
 
+  it('is redirected in a session that was idle, once a replica in its rack has joined the ISR', async () => {
+    await fetch({ fetchOffset: 2, lastFetchedEpoch: 0 }, { replica: 2 });
+    broker.apply(partitionChange(topicId(0), 0, { isr: [1] }));
+    const shape = { replica: -1, replicaEpoch: -1, rackId: 'r2' };
+    const { sessionId } = await ask([{ fetchOffset: 2 }], { ...shape, session: [0, 0] }).answer;
+    expect((await ask([], { ...shape, session: [sessionId, 1] }).answer).responses).toEqual([]);
+    broker.apply(partitionChange(topicId(0), 0, { isr: [1, 3] }));
+    const { responses } = await ask([], { ...shape, session: [sessionId, 2] }).answer;
+    expect(responses[0].partitions[0].preferredReadReplica).toBe(3);
+  });
+
   it('is redirected only to ISR members that have the requested offset', async () => {
     broker.apply(partitionChange(topicId(0), 0, { isr: [1, 2] }));
     expect((await consume('r2')).preferredReadReplica).toBe(2);

@@ -1,5 +1,4 @@
 /** The consumer with manual assignment, against in-memory brokers and a manual clock. */
-
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Metadata } from '../../../src/client/cluster/metadata.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';

@@ -1,5 +1,4 @@
 /** The progress of one partition during a backup: where the read starts, and what the manifest will say about it. */
-
 import { type BatchMark, compareBatch, type FoundBatch } from '../../../admin/records/same-log.ts';
 import { OFFSETS_TOPIC } from '../../../admin/topics/internal-topic.ts';
 import { ZERO_UUID } from '../../../base/uuid.ts';

@@ -3,7 +3,6 @@
  * moment and reads up to it. If the cluster has changed in a way that spoils the moment, another round takes a later
  * moment and reads only the records since. Rounds therefore get short, and a quiet cluster needs one.
  */
-
 import type { Gap } from '../../../admin/completeness/gap.ts';
 import { deletedRecords } from '../../../admin/records/deletion-watch.ts';
 import { isRepartitionTopic, OFFSETS_TOPIC } from '../../../admin/topics/internal-topic.ts';

@@ -1,4 +1,6 @@
 /** Runs retention and compaction now. Both work on whole segments, so by default the active ones are closed first. */
+import { wakeAll } from '../../../broker/fetch/delayed-fetch.ts';
+import type { Partition } from '../../../broker/partition/partition.ts';
 import type { UnifiedLog } from '../../../storage/log/unified-log.ts';
 import type { RetainedRange } from '../api/cluster-types.ts';
 import { stateError } from '../errors.ts';
@@ -8,6 +10,7 @@ import { leaderOf } from './leaders.ts';
 
 interface Replica {
   readonly node: TestNode;
+  readonly partition: Partition;
   readonly log: UnifiedLog;
   readonly isLeader: boolean;
 }
@@ -16,7 +19,9 @@ interface Replica {
 function replicasOf(nodes: TestNodes, topic: string, policy?: 'compact' | 'delete'): Replica[] {
   const { partitions } = nodes.topic(topic);
   const replicas = nodes.connected.flatMap((node) =>
-    node.broker.services.replicas.partitionsOf(topic).map(({ log, isLeader }) => ({ node, log, isLeader })),
+    node.broker.services.replicas
+      .partitionsOf(topic)
+      .map((partition) => ({ node, partition, log: partition.log, isLeader: partition.isLeader })),
   );
   for (const { partitionId: partition } of partitions) {
     if (replicas.some(({ log, isLeader }) => isLeader && log.partition === partition)) continue;
@@ -58,9 +63,10 @@ export async function runCompaction(nodes: TestNodes, topic: string, { rolls = t
   if (rolls) rollSegments(nodes, topic);
   // A follower compacts only up to its high watermark, which would cover the rolled segment only after its next fetch.
   const leaders = new Map(replicas.flatMap(({ log, isLeader }) => (isLeader ? [[log.partition, log]] : [])));
-  for (const { node, log } of replicas) {
+  for (const { node, partition, log } of replicas) {
     const isInSync = nodes.partition(topic, log.partition).isr.includes(node.id);
-    if (rolls && isInSync) log.maybeIncrementHighWatermark(leaders.get(log.partition)?.highWatermark ?? 0);
+    const highWatermark = leaders.get(log.partition)?.highWatermark ?? 0;
+    if (rolls && isInSync && log.maybeIncrementHighWatermark(highWatermark)) wakeAll(partition);
     node.broker.services.logs.cleaner.request([log]);
   }
   await nodes.until(`the compaction of '${topic}'`, () => {

@@ -21,7 +21,7 @@ type PartitionData = FetchResponse['responses'][number]['partitions'][number];
 export interface AppliedResponse {
   readonly chunks: Chunk[];
   /** Every partition is still to be fetched from the same broker, at the offset that its session now has. */
-  readonly isRoutine: boolean;
+  readonly keepsRoutes: boolean;
 }
 
 export class FetchResponses {
@@ -38,7 +38,7 @@ export class FetchResponses {
   /** Returns the response's records, and moves the session past them. */
   apply(response: FetchResponse, session: BrokerSession): AppliedResponse {
     const chunks: Chunk[] = [];
-    let isRoutine = true;
+    let keepsRoutes = true;
     for (const topic of response.responses) {
       const name = topic.topic !== '' ? topic.topic : (this.#cluster.metadata.topicName(topic.topicId) ?? '');
       for (const data of topic.partitions) {
@@ -47,21 +47,21 @@ export class FetchResponses {
         const asked = session.find(key);
         // Ignore the data if the partition was revoked or repositioned while the request was in flight.
         if (state === undefined || asked === undefined || state.isValidating || state.fetchOffset !== asked.offset) {
-          isRoutine = false;
+          keepsRoutes = false;
         } else if (data.errorCode !== ErrorCode.NONE) {
           this.#partitionError(state, data);
-          isRoutine = false;
+          keepsRoutes = false;
         } else {
           state.topicId = asked.topicId;
           const fetched = this.#fetched(state, data);
-          if (data.preferredReadReplica >= 0 || state.failures > 0) isRoutine = false;
+          if (data.preferredReadReplica >= 0 || state.failures > 0) keepsRoutes = false;
           if (fetched === undefined) continue;
           chunks.push({ state, fetched });
           session.advance(key, { ...asked, offset: fetched.nextOffset });
         }
       }
     }
-    return { chunks, isRoutine };
+    return { chunks, keepsRoutes };
   }
 
   /** Returns undefined if the response has no records for the partition. */

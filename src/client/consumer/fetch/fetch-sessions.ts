@@ -61,7 +61,7 @@ export class FetchSessions {
     return getOrCreate(this.#byNode, node, () => new BrokerSession());
   }
 
-  /** Fetches the partitions of a broker's session. Call `answered` or `failed` before the next request to that broker. */
+  /** Fetches the partitions of a broker's session. Call `answered` or `failed` before its next request. */
   fetch(node: number): Promise<FetchResponse> {
     const { cluster, settings } = this.#options;
     return this.#request(

@@ -4,7 +4,7 @@
  * pauses fetching. Positions move only when records are returned, on `seek`, or after log truncation.
  *
  * Finding each partition's broker takes a pass over the whole assignment. The resulting routes are kept for as long as
- * responses only move fetch offsets forward, so that a response costs only as much as it has records.
+ * responses only move fetch offsets forward, so that a response's cost depends only on its own partitions.
  */
 
 import { asError } from '../../../base/as-error.ts';
@@ -189,7 +189,7 @@ export class Fetcher {
     for (;;) {
       const chunk = this.#unread.take();
       if (chunk === undefined) return undefined;
-      if (this.#isHeld) this.#continue();
+      if (this.#isHeld) this.#fetchDue();
       if (chunk.state.position?.offset === chunk.fetched.offset) return chunk;
       this.rewind(chunk.state);
     }
@@ -226,10 +226,10 @@ export class Fetcher {
   /** Starts the requests that are due, after any change of the partitions' state. */
   #pump(): void {
     this.#routes = undefined;
-    this.#continue();
+    this.#fetchDue();
   }
 
-  #continue(): void {
+  #fetchDue(): void {
     if (this.#closed || this.#cluster.isClosed) return;
     this.#isHeld = this.#unread.isFull(this.#options.settings.fetchMaxBytes);
     const now = this.#cluster.runtime.clock.monotonicMs();
@@ -257,7 +257,8 @@ export class Fetcher {
         untilMs = Math.min(untilMs, state.replica.untilMs);
     }
     const routes = { byNode, synced: new Set<number>(), metadataVersion: this.#cluster.metadata.version, untilMs };
-    this.#routes = routes;
+    // Some positions may be found long before the others, and their partitions join the next request.
+    this.#routes = unpositioned.length === 0 ? routes : undefined;
     if (unpositioned.length > 0) void this.#positions.find(unpositioned);
     if (leaderless.length > 0) void this.#positions.lookUpLeaders(leaderless);
     for (const [node, states] of unchecked) void this.#positions.validate(node, states);
@@ -333,7 +334,7 @@ export class Fetcher {
     const session = this.#sessions.of(node);
     if (!synced.has(node)) session.replaceAll(states.map((state) => this.#targetOf(state)));
     synced.add(node);
-    let isRoutine = false;
+    let keepsRoutes = false;
     try {
       const response = await this.#sessions.fetch(node);
       const { errorCode } = response;
@@ -341,7 +342,7 @@ export class Fetcher {
       if (errorCode === ErrorCode.NONE) {
         const applied = this.#responses.apply(await upgradeFetchedRecords(response, -1), session);
         this.#unread.add(applied.chunks);
-        isRoutine = applied.isRoutine;
+        keepsRoutes = applied.keepsRoutes;
       } else if (!isSessionGone(errorCode)) this.#retries.handleError(states, toKafkaError(errorCode));
     } catch (error) {
       this.#sessions.failed(node);
@@ -349,7 +350,7 @@ export class Fetcher {
       this.#retries.handleError(states, error);
     } finally {
       this.#busy.delete(node);
-      if (isRoutine && metadataVersion === this.#cluster.metadata.version) this.#continue();
+      if (keepsRoutes && metadataVersion === this.#cluster.metadata.version) this.#fetchDue();
       else this.#pump();
       if (!this.#unread.isEmpty) this.#options.wake();
     }

@@ -1,5 +1,4 @@
 /** Turns the TLS settings of MySQL's JDBC driver, which name Java key stores, into the options of mysql2. */
-
 import type { SslOptions } from 'mysql2';
 import { causeText } from '../../../../base/logger.ts';
 import { ConfigError } from '../../../../config/config-error.ts';

@@ -1,5 +1,4 @@
 /** The config keys that the JDBC source and sinks share, and the connection that they describe. */
-
 import { excerpt } from '../../../../base/excerpt.ts';
 import { namedZone, parseOffset, type TimeZone, UTC } from '../../../../base/time-zone.ts';
 import { getString } from '../../plugin/config.ts';

@@ -1,5 +1,4 @@
 /** The keys that all of Debezium's connectors have, and the functions that build a connector's own keys. */
-
 import { causeText } from '../../../../../base/logger.ts';
 import { NAME_ADJUSTMENTS } from '../../../data/avro-names.ts';
 import { atLeast } from '../../../plugin/config.ts';

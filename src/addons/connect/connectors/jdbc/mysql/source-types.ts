@@ -1,5 +1,4 @@
 /** The field type that Confluent's source gives to each of MySQL's types, as Connector/J 8 reports them. */
-
 import { DataError } from '../../../data/data-error.ts';
 import { REQUIRED } from '../../../data/schema-builders.ts';
 import { BINARY_COLLATION, type ResultColumn } from '../../database/mysql-database.ts';

@@ -1,5 +1,4 @@
 /** Turns Connect's values into MySQL's input text. No number passes through a float, and no time through the worker's zone. */
-
 import { DAY_MS } from '../../../../../base/time-zone.ts';
 import { DataError } from '../../../data/data-error.ts';
 import { LogicalType, type Schema } from '../../../data/schema.ts';

@@ -1,5 +1,4 @@
 /** The field type that Confluent's source gives to each of PostgreSQL's types. */
-
 import { Buffer } from 'node:buffer';
 import { REQUIRED } from '../../../data/schema-builders.ts';
 import { mismatch } from '../mismatch.ts';

@@ -2,7 +2,6 @@
  * Turns Connect's values into PostgreSQL's input text. No number passes through a float, and no time through the
  * worker's time zone.
  */
-
 import { DAY_MS, offsetText } from '../../../../../base/time-zone.ts';
 import { tryOr } from '../../../../../base/try-or.ts';
 import { DataError } from '../../../data/data-error.ts';

@@ -1,5 +1,4 @@
 /** Formats the times of Debezium and Connect in PostgreSQL's syntax. MySQL reads the same within its narrower range. */
-
 import { DAY_MS, type TimeZone } from '../../../../../base/time-zone.ts';
 import type { Value } from '../../../data/value.ts';
 import { mismatch } from '../mismatch.ts';

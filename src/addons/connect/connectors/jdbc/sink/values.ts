@@ -1,5 +1,4 @@
 /** Reads the values of fields, and formats those whose text is the same for every database. */
-
 import { Buffer } from 'node:buffer';
 import { javaFloatText } from '../../../../../base/java/double.ts';
 import { decimalFromBytes, decimalPlainText } from '../../../data/decimal.ts';

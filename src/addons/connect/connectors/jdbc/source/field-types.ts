@@ -1,5 +1,4 @@
 /** The schemas that Confluent's source gives to JDBC's types, each with a parser of the database's text. */
-
 import { Buffer } from 'node:buffer';
 import { DAY_MS, instantOf, type TimeZone, UTC } from '../../../../../base/time-zone.ts';
 import { parseDecimal } from '../../../data/decimal.ts';
