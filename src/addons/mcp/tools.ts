@@ -28,7 +28,8 @@ export const TOOLS: readonly Tool[] = [
   routeTool('diagnose_cluster', diagnosisRoutes, '/diagnosis', {
     description:
       'Find what is wrong with the cluster, why, and how to repair it. Start here for lag, stuck consumers or failing ' +
-      "producers. A check that was skipped as 'too-early' needs a longer observation: call again in a minute. The " +
+      "producers. While 'trends' is skipped as 'too-early', consumers, open transactions and lagging followers are " +
+      'unchecked: call again in two minutes. A sample is up to 30 seconds old. The ' +
       'command of a repair lists arguments for the kts program, for the user to run. A repair with `loss` loses data.',
     present: (diagnosis) => ({
       ...diagnosis,

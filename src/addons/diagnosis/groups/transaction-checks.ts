@@ -87,7 +87,7 @@ export async function checkTransactions(exam: Examination, holds: readonly Hold[
     const actions: Action[] = [
       isHanging
         ? { action: 'abort-transaction', topic, partition, startOffset: offset }
-        : { action: 'check-producer', producerId },
+        : { action: 'check-producer', producerId, ...(transactionalId !== null && { transactionalId }) },
     ];
     const mayTerminate = !isHanging && transactionalId !== null && stalls.length > 0;
     const [ifHanging, ifOpen] =

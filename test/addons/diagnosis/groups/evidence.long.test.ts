@@ -259,16 +259,16 @@ it.each([
 );
 
 it.each([
-  [true, 'warning', 'abort-transaction'],
-  [false, 'notice', 'check-producer'],
-])('reports an old transaction for which no group waits (hanging: %s)', async (isHanging, severity, action) => {
+  [true, 'warning', { action: 'abort-transaction' }],
+  [false, 'notice', { action: 'check-producer', transactionalId: 'pay' }],
+])('reports an old transaction for which no group waits (hanging: %s)', async (isHanging, severity, repair) => {
   const producer = { producerId: 7, producerEpoch: 0, lastSequence: 0, lastTimestamp: 0, coordinatorEpoch: 0 };
   const { diagnoseAfter } = setUp({
     stableOffsets: always(new Map([['t-0', 5]])),
     producers: always([{ ...producer, transactionStartOffset: 5 }]),
     transactionOwner: always({ transactionalId: 'pay', isHanging }),
   });
-  expect((await diagnoseAfter(7, {})).findings).toMatchObject([{ severity, repairs: [{ action }] }]);
+  expect((await diagnoseAfter(7, {})).findings).toMatchObject([{ severity, repairs: [repair] }]);
 });
 
 it('does not call transactions checked if the producer of an old one is unknown', async () => {

@@ -218,7 +218,7 @@ export const PROGRESS_CAUSES = {
         '其消费者此前一直在运行，或退出时仍有未完成的工作，因此不太可能是处于两次运行之间的批处理作业。',
     ],
     reference: [
-      'A group has unread records, but neither members nor commits. It is a notice if the group looks like a batch job.',
+      'A group has neither members nor commits while its lag grows, or after it had been running continuously. It is a notice if the group looks like a batch job.',
     ],
   }),
   /** If only one member of several loses ground, the figures are those of that `member`. */

@@ -41,8 +41,8 @@ export const APPLICATION_ADVICE = {
     zh: '更正订阅，或创建该主题',
   }),
   'fix-assignment': adviceWith<{ group: string }>({
-    en: 'Remove the cause, and restart a consumer. With auto.offset.reset=latest, it skips what a partition without an offset already holds',
-    zh: '排除原因后重启一个消费者。若 auto.offset.reset=latest，它会跳过没有位移的分区中已有的消息',
+    en: 'Correct any wrong subscription or assignment, and restart a consumer. With auto.offset.reset=latest, it skips what a partition without an offset already holds',
+    zh: '如订阅或分配有误请先更正，再重启一个消费者。若 auto.offset.reset=latest，它会跳过没有位移的分区中已有的消息',
   }),
   'keep-offsets': adviceWith<{ group: string }>({
     en: 'If the group is still needed, start a consumer or raise offsets.retention.minutes',
@@ -68,8 +68,9 @@ export const APPLICATION_ADVICE = {
     en: 'If the idle members are standbys, nothing needs to change. Otherwise run fewer consumers',
     zh: '减少消费者数量，除非空闲的消费者用作备用',
   }),
-  'check-producer': adviceWith<{ producerId: number }>({
-    en: (one) => `Have producer ${one.producerId} commit or abort, or wait for its transaction.timeout.ms`,
+  'check-producer': adviceWith<{ producerId: number; transactionalId?: string }>({
+    en: ({ producerId, transactionalId: id }) =>
+      `Have ${id === undefined ? `producer ${producerId}` : `the producer with transactional.id ${id}`} commit or abort, or wait for its transaction.timeout.ms`,
     zh: '让生产者提交或中止事务，或等待其 transaction.timeout.ms 超时',
   }),
   'separate-storage': {
