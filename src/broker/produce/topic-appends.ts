@@ -35,7 +35,8 @@ export function appendNow(
     if (partition === undefined)
       return rejection(data.index, services.absentPartitionError(append.name, data.index), null);
     if (!services.backlog.isEmpty) services.backlog.flush(partition);
-    return appendPartition(services, append, partition, data, mayDefer);
+    const isBatched = mayDefer && (partitions.length > 1 || services.appends.acceptsSingle(partition));
+    return appendPartition(services, append, partition, data, isBatched);
   });
 }
 

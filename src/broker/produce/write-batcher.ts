@@ -8,6 +8,12 @@ import type { Partition } from '../partition/partition.ts';
 /** A producer's burst often begins with one request in a turn of its own, so batching continues for a few such turns. */
 const BUSY_TURNS = 4;
 
+/**
+ * The writes at the end of a turn are not sliced. librdkafka sends a request for each partition, so a turn could collect
+ * hundreds of writes that have nothing to share.
+ */
+const MAX_SINGLE_PARTITIONS = 16;
+
 export interface BatchedRequest {
   /** Called at the end of the turn. `busyMs` is this request's share of the time spent writing. */
   turnEnded(busyMs: number): void;
@@ -32,6 +38,11 @@ export class WriteBatcher {
     this.#requests++;
     if (this.#requests === 1) this.#runtime.timers.soon(this.#end);
     return this.#busyTurns > 0 || this.#requests > 1;
+  }
+
+  /** Whether a topic's only batch may join a write batch. Otherwise its write counts against its connection's slice. */
+  acceptsSingle(partition: Partition): boolean {
+    return this.#partitions.size < MAX_SINGLE_PARTITIONS || this.#partitions.has(partition);
   }
 
   /** Writes the partitions' pending batches at the end of the turn, and then notifies the request. */

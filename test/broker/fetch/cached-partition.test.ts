@@ -17,6 +17,8 @@ import {
 const FETCH = 1;
 const CONSUMER = -1;
 const MAX_LAG_MS = 30_000;
+/** The requests in which a client gets the first record of partition 0, acknowledges it and becomes idle. */
+const CATCH_UP: Record<number, number>[] = [{}, { 0: 1 }, {}];
 
 let broker: BrokerHarness;
 const authorizer = {
@@ -88,7 +90,7 @@ describe('an idle partition', () => {
   it('is reported when its log start offset moves, as by retention', async () => {
     const next = await idleSession(CONSUMER);
     await commit('a');
-    for (const offsets of [{}, { 0: 1 }, {}]) await next(offsets).answer;
+    for (const offsets of CATCH_UP) await next(offsets).answer;
     broker.partition('t').log.start.advanceTo(1);
     expect(await partitionsOf(next())).toMatchObject([{ partitionIndex: 0, logStartOffset: 1 }]);
   });
@@ -188,7 +190,7 @@ describe('a follower of idle partitions', () => {
     broker.append('t', 'a');
     broker.time.advance(MAX_LAG_MS + 1);
     broker.partition('t').maybeShrinkIsr();
-    for (const offsets of [{}, { 0: 1 }, {}]) await next(offsets).answer;
+    for (const offsets of CATCH_UP) await next(offsets).answer;
     const shrunk = { errorCode: 0, leaderId: 1, leaderEpoch: 0, isr: [1], leaderRecoveryState: 0, partitionEpoch: 1 };
     broker.proposals[0]?.onResult(shrunk);
     await next().answer;
@@ -206,7 +208,7 @@ describe('a follower of idle partitions', () => {
   it('corrects its position after a request from an abandoned connection', async () => {
     const next = await idleSession(2);
     broker.append('t', 'a');
-    for (const offsets of [{}, { 0: 1 }, {}]) await next(offsets).answer;
+    for (const offsets of CATCH_UP) await next(offsets).answer;
     await request(2, { 0: 0 }).answer;
     await next().answer;
     expect(broker.partition('t').followers).toMatchObject([{ logEndOffset: 1 }]);

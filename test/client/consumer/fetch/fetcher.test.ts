@@ -7,10 +7,11 @@ import { FakeCluster } from '../../support/fake-cluster.ts';
 it('fetches a partition from its committed offset while the position of another one is still looked up', async () => {
   const cluster = new FakeCluster({ brokers: 2 });
   cluster.topic('t', 3).partitions[2]?.log.write(['x']);
+  const committed = { topic: 't', partition: 2, offset: 0, leaderEpoch: -1, metadata: '' };
   const fetcher = new Fetcher({
     cluster: cluster.view(),
     settings: { ...DEFAULT_CONSUMER_SETTINGS, offsetReset: 'earliest' },
-    fetchCommitted: async () => new Map([[partitionKey('t', 2), { offset: 0, leaderEpoch: -1 }]]),
+    fetchCommitted: async () => new Map([[partitionKey('t', 2), committed]]),
     wake: () => {},
   });
   onTestFinished(() => fetcher.close());
