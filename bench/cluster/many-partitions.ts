@@ -1,6 +1,6 @@
 /**
  * Measures what idle partitions cost: a light keyed load with one consumer group on topics of two sizes, and a cluster
- * in which a consumer only waits. All topics have three replicas, and the records are sent with acks=all.
+ * in which consumers only wait. All topics have three replicas, and the records are sent with acks=all.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '../../src/entry/client.ts';
@@ -16,7 +16,10 @@ const WINDOW_MS = 12_000;
 const WINDOWS = 3;
 /** Runs on the smaller topic, until a JVM has compiled its request paths. */
 const WARM_UP = { perSecond: 2_000, durationMs: 60_000 };
-const IDLE_PARTITIONS = 10_000;
+/** Checkpoints are written once a minute. The first one after a topic's creation also stores its leader epochs. */
+const CHECKPOINT_MS = 60_000;
+/** A controller does not create 10,000 partitions in one request. */
+const IDLE_TOPICS = [5_000, 5_000];
 const CREATE_TIMEOUT_MS = 300_000;
 
 /** A new topic with a producer, and a consumer that notes each record's time from send to receive. */
@@ -102,7 +105,7 @@ export const lightLoad: ClusterLoad = {
       try {
         if (partitions === SIZES[0]) await topic.sendSteadily(WARM_UP.perSecond, WARM_UP.durationMs * share);
         const send = () => topic.sendSteadily(RECORDS_PER_SECOND, WINDOW_MS * share);
-        await send();
+        await topic.sendSteadily(RECORDS_PER_SECOND, CHECKPOINT_MS * share);
         for (let window = 0; window < WINDOWS; window++) {
           const [latencies, cores] = await withCores(bench, send);
           bench.record(`light-${partitions}-p50`, percentile(latencies, 0.5));
@@ -120,29 +123,26 @@ export const lightLoad: ClusterLoad = {
   },
 };
 
-/** Several checkpoints are written once a minute, so the measurement lasts that long. */
-const IDLE_MS = 60_000;
-
 export const idleCluster: ClusterLoad = {
   ...OWN_CLUSTER,
   rows: [
     {
       key: 'idle-cpu',
-      title: '10,000 idle partitions and a consumer, cores of three nodes',
+      title: '10,000 idle partitions with consumers, cores of three nodes',
       ...COST,
       must: { value: 0.1 },
     },
   ],
   run: async (bench) => {
     const share = bench.isQuick ? 1 / 5 : 1;
-    const topic = await openTopic(bench, IDLE_PARTITIONS);
+    const topics: Awaited<ReturnType<typeof openTopic>>[] = [];
     try {
-      // The first checkpoint after the writes stores each partition's leader epochs.
-      await sleep(IDLE_MS * share);
-      const [, cores] = await withCores(bench, () => sleep(IDLE_MS * share));
+      for (const partitions of IDLE_TOPICS) topics.push(await openTopic(bench, partitions));
+      await sleep(1.5 * CHECKPOINT_MS * share);
+      const [, cores] = await withCores(bench, () => sleep(CHECKPOINT_MS * share));
       bench.record('idle-cpu', cores);
     } finally {
-      await topic.close();
+      for (const topic of topics) await topic.close();
     }
   },
 };

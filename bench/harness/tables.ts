@@ -31,6 +31,7 @@ export const TABLES: Readonly<Record<string, string>> = {
 | The same, with lz4 | {beside-keyed-lz4-first-p99.kts} / {beside-keyed-lz4-first-p99.rival} ms | |
 | Keep writing | {beside-keyed-p99.kts} / {beside-keyed-p99.rival} ms | {beside-keyed-rate.kts} / {beside-keyed-rate.rival} |
 | Keep writing, with lz4 | {beside-keyed-lz4-p99.kts} / {beside-keyed-lz4-p99.rival} ms | {beside-keyed-lz4-rate.kts} / {beside-keyed-lz4-rate.rival} |
+| kcat writes instead, with a request for each partition | {beside-keyed-kcat-p99.kts} / {beside-keyed-kcat-p99.rival} ms | {beside-keyed-kcat-rate.kts} / {beside-keyed-kcat-rate.rival} |
 `,
   'wide-admin': `
 | The request | The quiet client's longest wait, kts / Kafka | Time until done, kts / Kafka |
@@ -125,6 +126,12 @@ export const TABLES: Readonly<Record<string, string>> = {
 | The leader's CPU time per GB | {cluster-leader-cpu.kts} s | {cluster-leader-cpu.rival} s |
 | Produce over TLS with three replicas | {cluster-tls.kts} MB/s | {cluster-tls.rival} MB/s |
 | CPU time of the three nodes per GB | {cluster-tls-cpu.kts} s | {cluster-tls-cpu.rival} s |
+`,
+  'light-load': `
+| Partitions | Median latency, kts / Kafka | p99, kts / Kafka | Cores, kts / Kafka |
+| 100 | {cluster-light-100-p50.kts} / {cluster-light-100-p50.rival} ms | {cluster-light-100-p99.kts} / {cluster-light-100-p99.rival} ms | {cluster-light-100-cpu.kts} / {cluster-light-100-cpu.rival} |
+| 3,000 | {cluster-light-3000-p50.kts} / {cluster-light-3000-p50.rival} ms | {cluster-light-3000-p99.kts} / {cluster-light-3000-p99.rival} ms | {cluster-light-3000-cpu.kts} / {cluster-light-3000-cpu.rival} |
+| 10,000, without records | | | {cluster-idle-cpu.kts} |
 `,
   failover: `
 | Measurement | kts |
