@@ -1,6 +1,7 @@
 /** Fixed seeds of the recovery simulation. `node test/simulation/recovery/run.ts 1 100` runs more. */
 import { expect, it } from 'vitest';
 import { outside } from '../../support/sim/outside.ts';
+import { expectFound, SEARCH_TIMEOUT_MS } from '../seed-search.ts';
 import { runRecoverySeed } from './scenario.ts';
 
 const SEEDS = 8;
@@ -34,12 +35,22 @@ it('skips no work after a failover whose output is behind its state', { timeout:
   }),
 );
 
-it.each([
-  ['equalClocks', /exact/],
-  ['skewedClocks', /excused|warned/],
-] as const)('splits no transaction of the first protocol silently with %s', { timeout: 120_000 }, (trait, until) =>
+it('restores transactions of the first protocol exactly if the clocks agree', { timeout: 120_000 }, () =>
   outside(() => {
-    const result = runRecoverySeed('2', { traits: [trait], recoveries: ['latest', 'until'] });
-    expect(result).toMatchObject({ failure: null, verdicts: { latest: 'exact', until: expect.stringMatching(until) } });
+    const result = runRecoverySeed('2', { traits: ['equalClocks'], recoveries: ['latest', 'until'] });
+    expect(result).toMatchObject({ failure: null, verdicts: { latest: 'exact', until: 'exact' } });
+  }),
+);
+
+// The skew affects only some histories, so the test continues until it has met one.
+it('splits no transaction of the first protocol silently if the clocks differ', { timeout: SEARCH_TIMEOUT_MS }, () =>
+  expectFound(/excused|warned/, async (seed) => {
+    let until: string | null = null;
+    await outside(() => {
+      const result = runRecoverySeed(seed, { traits: ['skewedClocks'], recoveries: ['latest', 'until'] });
+      expect(result, `seed ${seed}`).toMatchObject({ failure: null, verdicts: { latest: 'exact' } });
+      until = result.verdicts.until ?? null;
+    });
+    return until;
   }),
 );
