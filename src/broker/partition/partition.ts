@@ -5,6 +5,7 @@
  * advances while the ISR is smaller than min(min.insync.replicas, number of replicas), and never decreases. Only the
  * leader appends for producers; other replicas return NOT_LEADER_OR_FOLLOWER.
  */
+
 import type { Logger } from '../../base/logger.ts';
 import { RECOVERED, RECOVERING } from '../../metadata/image.ts';
 import { type AppendOrigin, CLIENT_ORIGIN } from '../../protocol/batch/append-origin.ts';
@@ -13,6 +14,7 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Clock } from '../../runtime/runtime.ts';
 import type { AppendResult } from '../../storage/log/append-result.ts';
 import type { Completion } from '../../storage/log/completion.ts';
+import type { WriteMode } from '../../storage/log/log-writer.ts';
 import type { UnifiedLog } from '../../storage/log/unified-log.ts';
 import { type Waiter, type Wakeable, wakeAll } from '../fetch/delayed-fetch.ts';
 import type { ThrottledPartitions } from '../replication/replication-quota.ts';
@@ -258,13 +260,18 @@ export class Partition implements Wakeable {
   }
 
   /**
-   * Appends one validated batch. With `allReplicas`, the append fails if the ISR is too small. With `mayDefer`, the
+   * Appends one validated batch. With `allReplicas`, the append fails if the ISR is too small. After a `held` append, the
    * caller must call `writePending` in this event-loop turn.
    *
    * The offsets of a failed write are reused. So the caller must either call `onCommitted` before it appends again or
    * yields, or check the completion for an error first.
    */
-  append(batch: Buffer, allReplicas: boolean, origin: AppendOrigin = CLIENT_ORIGIN, mayDefer = false): AppendResult {
+  append(
+    batch: Buffer,
+    allReplicas: boolean,
+    origin: AppendOrigin = CLIENT_ORIGIN,
+    mode: WriteMode = 'immediate',
+  ): AppendResult {
     // A leader that is handing over a stalled partition rejects produce requests, instead of queueing their records.
     if (!this.isLeader || this.withdrawal === 'stalled') {
       const code = this.#closedWith ?? ErrorCode.NOT_LEADER_OR_FOLLOWER;
@@ -277,14 +284,14 @@ export class Partition implements Wakeable {
           `${this.settings().minInsyncReplicas} for partition ${this.name}`,
       );
     }
-    const appended = this.log.appendAsLeader(batch, this.#state.leaderEpoch, origin, mayDefer);
+    const appended = this.log.appendAsLeader(batch, this.#state.leaderEpoch, origin, mode);
     if (appended.completion.isWritten) this.#afterWrite(appended.completion);
     // Waking an idle follower records that it was caught up until now, which must precede any check of its lag.
     else if (this.appended.waiters.size > 0) wakeAll(this.appended);
     return appended;
   }
 
-  /** Writes the batches that were appended with `mayDefer`, and lets readers and waiting requests see them. */
+  /** Writes the held batches, and lets readers and waiting requests see them. */
   writePending(): void {
     this.log.writePending();
     this.recheck();

@@ -5,8 +5,10 @@
  * Invariant: a partition's batches are appended in the order of their arrival. A request that appends directly must
  * therefore call `flush` first.
  */
+
 import type { Runtime } from '../../runtime/runtime.ts';
 import { fairSliceMs } from '../../runtime/scheduling/time-slicer.ts';
+import type { WriteMode } from '../../storage/log/log-writer.ts';
 import type { Partition } from '../partition/partition.ts';
 import type { PendingAppend } from './produce-partition.ts';
 
@@ -22,7 +24,7 @@ const BATCH_OVERHEAD_BYTES = 256;
 export interface WaitingBatch {
   readonly bytes: number;
   /** Returns null if the batch's response is final. */
-  append(partition: Partition, mayDefer: boolean): PendingAppend | null;
+  append(partition: Partition, mode: WriteMode): PendingAppend | null;
   /** Called after the partition's write, with the result of `append` and the batch's share of the time. */
   written(pending: PendingAppend | null, busyMs: number): void;
 }
@@ -97,7 +99,8 @@ export class AppendBacklog {
   /** Returns the time at which the write ended. */
   #write(partition: Partition, batches: readonly WaitingBatch[], startMs: number): number {
     this.#waiting.delete(partition);
-    const pending = batches.map((batch) => batch.append(partition, batches.length > 1));
+    const mode = batches.length > 1 ? 'held' : 'immediate';
+    const pending = batches.map((batch) => batch.append(partition, mode));
     if (pending.some((append) => append?.wasHeld)) partition.writePending();
     const endMs = this.#runtime.clock.monotonicMs();
     batches.forEach((batch, index) => {

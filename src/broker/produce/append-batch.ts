@@ -2,6 +2,7 @@
  * Appends one produced batch to a partition: validates it, stamps it in place and writes it. The bytes are copied only
  * once, into the file, unless the topic's compression type forces the broker to rebuild the batch.
  */
+
 import type { AppendOrigin } from '../../protocol/batch/append-origin.ts';
 import {
   codecAt,
@@ -18,6 +19,7 @@ import {
 } from '../../protocol/batch/batch-validation.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { COMPLETE, type Completion } from '../../storage/log/completion.ts';
+import type { WriteMode } from '../../storage/log/log-writer.ts';
 import type { Partition } from '../partition/partition.ts';
 import { recompress } from './recompress.ts';
 import type { ValidatedBatch } from './validate-batches.ts';
@@ -30,8 +32,7 @@ export interface AppendRequest {
   readonly allowZstd: boolean;
   /** Set for requests with a transactional id. Other requests may not append transactional batches. */
   readonly origin?: AppendOrigin;
-  /** See `Partition.append`. */
-  readonly mayDefer?: boolean;
+  readonly mode?: WriteMode;
   /** Set if the batch has already been validated under the topic's current configuration. */
   readonly validated?: ValidatedBatch | undefined;
 }
@@ -86,7 +87,7 @@ export function appendBatch(partition: Partition, records: Buffer | null, reques
     return rejected(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
   }
   const batch = stamped(partition, bytes, found, request);
-  const result = partition.append(batch, request.allReplicas, request.origin, request.mayDefer);
+  const result = partition.append(batch, request.allReplicas, request.origin, request.mode);
   return {
     errorCode: ErrorCode.NONE,
     reachedLog: true,

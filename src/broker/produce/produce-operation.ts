@@ -157,7 +157,8 @@ export class ProduceOperation implements QueuedRequest, BatchedRequest, WideRequ
     const { apiVersion, clientId } = this.#context;
     const mayWait = isWide(services, topicData, apiVersion) && services.backlog.acceptsBatches;
     // An acks=0 request is not batched: with no response pending, its buffer would be released before the write.
-    const mayDefer = !mayWait && acks !== 0 && admissions === null && services.appends.begin();
+    const mayHold = !mayWait && acks !== 0 && admissions === null;
+    const mode = mayHold ? services.appends.begin() : 'immediate';
     this.#responses = topicData.map((topic) => {
       const name = this.#nameOf(topic);
       if (name === null) return rejectTopic(topic, ErrorCode.UNKNOWN_TOPIC_ID);
@@ -174,11 +175,11 @@ export class ProduceOperation implements QueuedRequest, BatchedRequest, WideRequ
       };
       const partitionResponses = mayWait
         ? appendLater(services, this, append, topic.partitionData)
-        : appendNow(services, append, topic.partitionData, mayDefer);
+        : appendNow(services, append, topic.partitionData, mode);
       return { name: topic.name, topicId: topic.topicId, partitionResponses };
     });
     if (this.waitingBatches > 0) return;
-    if (mayDefer && this.#pending.some(needsEndOfTurn)) services.appends.atEndOfTurn(this.#pending, this);
+    if (mode === 'held' && this.#pending.some(needsEndOfTurn)) services.appends.atEndOfTurn(this.#pending, this);
     else this.#awaitAcks();
   }
 

@@ -2,6 +2,7 @@
  * Handles one partition of a Produce request: appends its batch, updates metrics and builds the partition's response. If
  * the response is not final yet, a `PendingAppend` follows the records until they are written and committed.
  */
+
 import { isInternalTopic } from '../../coordinator/internal-topics.ts';
 import { CLIENT_ORIGIN } from '../../protocol/batch/append-origin.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -9,6 +10,7 @@ import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { produceResponse } from '../../protocol/messages/produce.ts';
 import type { Encodable } from '../../protocol/schema.ts';
 import type { Completion } from '../../storage/log/completion.ts';
+import type { WriteMode } from '../../storage/log/log-writer.ts';
 import type { Partition } from '../partition/partition.ts';
 import type { TopicMetrics } from '../partition/topic-metrics.ts';
 import type { BrokerServices } from '../services.ts';
@@ -51,7 +53,7 @@ export function appendPartition(
   append: TopicAppend,
   partition: Partition,
   data: PartitionData,
-  mayDefer: boolean,
+  mode: WriteMode,
 ): MutablePartitionResponse {
   const { name, acks, allowZstd, pending } = append;
   const { index, records } = data;
@@ -71,7 +73,7 @@ export function appendPartition(
       allReplicas: acks === -1,
       nowMs: append.nowMs,
       allowZstd,
-      mayDefer,
+      mode,
       validated: append.prevalidated?.validated(partition, records),
       ...(admission && { origin: { ...CLIENT_ORIGIN, guard: admission.guard } }),
     });

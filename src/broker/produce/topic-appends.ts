@@ -1,4 +1,5 @@
 /** Appends one topic's batches of a Produce request, at once or through the `AppendBacklog`, and collects their responses. */
+import type { WriteMode } from '../../storage/log/log-writer.ts';
 import type { Partition } from '../partition/partition.ts';
 import type { BrokerServices } from '../services.ts';
 import type { WaitingBatch } from './append-backlog.ts';
@@ -28,15 +29,15 @@ export function appendNow(
   services: BrokerServices,
   append: TopicAppend,
   partitions: readonly PartitionData[],
-  mayDefer: boolean,
+  mode: WriteMode,
 ): MutablePartitionResponse[] {
   return partitions.map((data) => {
     const partition = services.replicas.get(append.name, data.index);
     if (partition === undefined)
       return rejection(data.index, services.absentPartitionError(append.name, data.index), null);
     if (!services.backlog.isEmpty) services.backlog.flush(partition);
-    const isBatched = mayDefer && (partitions.length > 1 || services.appends.acceptsSingle(partition));
-    return appendPartition(services, append, partition, data, isBatched);
+    const mayHold = partitions.length > 1 || services.appends.acceptsSingle(partition);
+    return appendPartition(services, append, partition, data, mayHold ? mode : 'immediate');
   });
 }
 
@@ -75,12 +76,12 @@ class WaitingAppend implements WaitingBatch {
     this.#position = position;
   }
 
-  append(partition: Partition, mayDefer: boolean): PendingAppend | null {
+  append(partition: Partition, mode: WriteMode): PendingAppend | null {
     const { services, append, responses } = this.#topic;
     // The topic may have been deleted meanwhile, and a new one with its name must not get the batch.
     responses[this.#position] = partition.isClosed
       ? rejection(partition.id, partition.checkLeader(-1), null)
-      : appendPartition(services, append, partition, this.#data, mayDefer && append.admissions === null);
+      : appendPartition(services, append, partition, this.#data, append.admissions === null ? mode : 'immediate');
     return append.pending.pop() ?? null;
   }
 

@@ -2,7 +2,9 @@
  * Combines the appends of one event-loop turn into one write batch per partition. When requests arrive one at a time,
  * each is written immediately, because delaying it would gain nothing.
  */
+
 import type { Runtime } from '../../runtime/runtime.ts';
+import type { WriteMode } from '../../storage/log/log-writer.ts';
 import type { Partition } from '../partition/partition.ts';
 
 /** A producer's burst often begins with one request in a turn of its own, so batching continues for a few such turns. */
@@ -33,11 +35,11 @@ export class WriteBatcher {
     this.#runtime = runtime;
   }
 
-  /** Called for each request before it appends. Returns whether its appends may join a write batch. */
-  begin(): boolean {
+  /** Called for each request before it appends. Its appends are held if they may join a write batch. */
+  begin(): WriteMode {
     this.#requests++;
     if (this.#requests === 1) this.#runtime.timers.soon(this.#end);
-    return this.#busyTurns > 0 || this.#requests > 1;
+    return this.#busyTurns > 0 || this.#requests > 1 ? 'held' : 'immediate';
   }
 
   /** Whether a topic's only batch may join a write batch. Otherwise its write counts against its connection's slice. */

@@ -8,7 +8,7 @@ import type { KafkaError } from '../../protocol/kafka-error.ts';
 export interface Completion {
   /** Whether the records are in the log. Until they are, the log end offset does not include them. */
   readonly isWritten: boolean;
-  /** Whether the log is holding the caller's bytes until `writePending`. Only a caller's `mayDefer` allows that. */
+  /** Whether the log is holding the caller's bytes until `writePending`. See `WriteMode`. */
   readonly isHeld: boolean;
   /** True if the records are written and needed no flush, so that there is no reason to wait for `done`. */
   readonly isComplete: boolean;

@@ -9,7 +9,7 @@ import { MAX_RELATIVE_OFFSET } from '../segment/log-segment.ts';
 import { latestTimestamp } from './append-checks.ts';
 import type { Completion } from './completion.ts';
 import { DEFAULT_LOG_CONFIG } from './log-config.ts';
-import { applyWritten, type LogWriter, type WriterParts, wouldExceed } from './log-writer.ts';
+import { applyWritten, type LogWriter, type WriteMode, type WriterParts, wouldExceed } from './log-writer.ts';
 import { WriteBatch } from './write-batch.ts';
 
 /** A write batch is written as soon as it reaches this size. */
@@ -32,8 +32,8 @@ export class DirectWriter implements LogWriter {
   }
 
   /** The batch must be non-transactional, need no flush, and fit into the active segment with those that are held. */
-  accepts(bytes: Buffer, mayDefer: boolean): boolean {
-    if (!mayDefer || isTransactionalAt(bytes, 0) || isControlAt(bytes, 0)) return false;
+  accepts(bytes: Buffer, mode: WriteMode): boolean {
+    if (mode === 'immediate' || isTransactionalAt(bytes, 0) || isControlAt(bytes, 0)) return false;
     const { activeSegment, config } = this.#parts.local;
     const { nextOffset } = this;
     if (config.flushMessages !== DEFAULT_LOG_CONFIG.flushMessages || nextOffset < activeSegment.baseOffset)

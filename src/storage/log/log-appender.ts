@@ -14,7 +14,7 @@ import { assignOffsets, checkAssignedOffsets, checkBatchSizes } from './append-c
 import type { AppendResult } from './append-result.ts';
 import { afterFlush, type Completion } from './completion.ts';
 import { DirectWriter } from './direct-writer.ts';
-import type { LogWriter, WriterParts } from './log-writer.ts';
+import type { LogWriter, WriteMode, WriterParts } from './log-writer.ts';
 import { RetryCheck } from './retry-check.ts';
 import { ThreadedWriter } from './threaded-writer.ts';
 
@@ -70,14 +70,14 @@ export class LogAppender {
   }
 
   /** See `UnifiedLog.appendAsLeader`. */
-  appendAsLeader(bytes: Buffer, leaderEpoch: number, origin: AppendOrigin, mayDefer: boolean): AppendResult {
+  appendAsLeader(bytes: Buffer, leaderEpoch: number, origin: AppendOrigin, mode: WriteMode): AppendResult {
     const { log, local, health, epochs } = this.#parts;
     health.check();
     checkBatchSizes(bytes, local.config, log.name);
     const threaded = this.switchToThread();
     const writer: LogWriter = threaded ?? this.#direct;
     const isSingle = batchSizeAt(bytes, 0) === bytes.length;
-    const isAccepted = leaderEpoch === epochs.latestEpoch && isSingle && writer.accepts(bytes, mayDefer);
+    const isAccepted = leaderEpoch === epochs.latestEpoch && isSingle && writer.accepts(bytes, mode);
     // Write pending batches before validating the producer: a failed write rolls back producer state and may take the
     // log offline.
     if (!isAccepted) this.#finishBeforeAppend();

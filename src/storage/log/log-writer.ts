@@ -12,13 +12,20 @@ import type { LogContext } from './log-context.ts';
 import type { LogHealth } from './log-health.ts';
 import type { LogRolls } from './log-rolls.ts';
 
+/**
+ * When a leader's append is written. An `immediate` one needs nothing more from its caller. A `held` one may wait in memory,
+ * so that it shares a write with later appends: its caller lends the bytes to the log, and must call `writePending` in the
+ * same event-loop turn. While the disk is slow, the log leaves both kinds to a thread.
+ */
+export type WriteMode = 'immediate' | 'held';
+
 export interface LogWriter {
   /** Whether everything that the writer was given has been written or has failed. */
   readonly isEmpty: boolean;
   /** The offset after the last record, whether written or not. */
   readonly nextOffset: number;
-  /** Reports whether a leader's record batch may be added. `mayDefer` is the caller's; see `LogAppender`. */
-  accepts(bytes: Buffer, mayDefer: boolean): boolean;
+  /** Reports whether a leader's record batch may be added. */
+  accepts(bytes: Buffer, mode: WriteMode): boolean;
   /** Adds an accepted record batch whose offsets are assigned, and counts it in the producer state. */
   add(bytes: Buffer, nextOffset: number): Completion;
   /** Returns the completion of the record at `offset`, or null if the record is already written. */

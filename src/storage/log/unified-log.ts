@@ -36,6 +36,7 @@ import { LogGaps } from './log-gaps.ts';
 import { LogHealth } from './log-health.ts';
 import { LogRolls } from './log-rolls.ts';
 import { LogStart } from './log-start.ts';
+import type { WriteMode } from './log-writer.ts';
 import { findOffsetByTimestamp, findOffsetOfMaxTimestamp, type TimestampedOffset } from './offset-by-timestamp.ts';
 import type { OpenLogOptions, RemoteStart } from './open-log-options.ts';
 
@@ -261,16 +262,15 @@ export class UnifiedLog {
    * the epoch are written into `bytes`. An idempotent producer's batch must be appended on its own. On error, throws a
    * KafkaError and leaves the log unchanged.
    *
-   * The records may be written after the call returns; the result's completion reports the outcome. With `mayDefer`, the
-   * caller promises to call `writePending` in this event-loop turn, and lends `bytes` to the log until then.
+   * The records may be written after the call returns; the result's completion reports the outcome.
    */
   appendAsLeader(
     bytes: Buffer,
     leaderEpoch: number,
     origin: AppendOrigin = CLIENT_ORIGIN,
-    mayDefer = false,
+    mode: WriteMode = 'immediate',
   ): AppendResult {
-    return this.#appender.appendAsLeader(bytes, leaderEpoch, origin, mayDefer);
+    return this.#appender.appendAsLeader(bytes, leaderEpoch, origin, mode);
   }
 
   /**
@@ -282,7 +282,7 @@ export class UnifiedLog {
     return this.#appender.appendAsFollower(bytes, mayFinishLater);
   }
 
-  /** Writes, or starts to write, the batches that a leader has appended with `mayDefer`. */
+  /** Writes, or starts to write, the held batches. */
   writePending(): void {
     this.#appender.writePending();
   }

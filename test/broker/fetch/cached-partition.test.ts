@@ -169,7 +169,7 @@ describe('a follower of idle partitions', () => {
     broker.time.advance(10 * MAX_LAG_MS);
     await next().answer;
     const partition = broker.partition('t');
-    partition.append(records({}, 'a'), false, undefined, true);
+    partition.append(records({}, 'a'), false, undefined, 'held');
     partition.log.writePending();
     partition.maybeShrinkIsr();
     expect(proposedIsrs()).toEqual([]);

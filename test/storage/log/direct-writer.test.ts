@@ -18,7 +18,7 @@ const producer = (baseSequence: number, more = {}) => batch({ producerId: 9, pro
 function opened(context = testContext(), options = {}) {
   const log = openLog(context, directory, options);
   log.assignEpochStartOffset(3);
-  const defer = (bytes: Buffer) => log.appendAsLeader(bytes, 3, CLIENT_ORIGIN, true);
+  const defer = (bytes: Buffer) => log.appendAsLeader(bytes, 3, CLIENT_ORIGIN, 'held');
   return { log, defer };
 }
 
@@ -197,10 +197,10 @@ describe('record batches in a write batch', () => {
     expect(defer(batch()).completion.isWritten).toBe(false);
     const guard = log.producers.startVerification(8, 0, 0, false);
     const bytes = batch({ producerId: 8, producerEpoch: 0, baseSequence: 0, isTransactional: true });
-    expect(log.appendAsLeader(bytes, 3, { ...CLIENT_ORIGIN, guard }, true).completion.isWritten).toBe(true);
-    expect(log.appendAsLeader(batch(), 4, CLIENT_ORIGIN, true).completion.isWritten).toBe(true);
+    expect(log.appendAsLeader(bytes, 3, { ...CLIENT_ORIGIN, guard }, 'held').completion.isWritten).toBe(true);
+    expect(log.appendAsLeader(batch(), 4, CLIENT_ORIGIN, 'held').completion.isWritten).toBe(true);
     log.updateConfig(logConfig({ flushMessages: 5 }));
-    expect(log.appendAsLeader(batch(), 4, CLIENT_ORIGIN, true).completion.isWritten).toBe(true);
+    expect(log.appendAsLeader(batch(), 4, CLIENT_ORIGIN, 'held').completion.isWritten).toBe(true);
     log.abandon();
   });
 });
