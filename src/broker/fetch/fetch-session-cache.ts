@@ -3,13 +3,13 @@
  * that has been idle for `evictionMs`. A follower's session evicts a consumer's immediately, because replication fetches
  * thousands of partitions at least twice a second.
  */
+
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import { FINAL_EPOCH, INITIAL_EPOCH, nextSessionEpoch } from '../../protocol/session-epoch.ts';
 import { CachedPartition } from './cached-partition.ts';
 import { FetchSession, type SessionRequest } from './fetch-session.ts';
 
-const INITIAL_EPOCH = 0;
-const FINAL_EPOCH = -1;
-const MAX_EPOCH = 0x7fffffff;
+const MAX_SESSION_ID = 0x7fff_ffff;
 
 /** How to serve one request. For a sessionless request, `session` is null and `incremental` is false. */
 export interface SessionContext {
@@ -62,7 +62,7 @@ export class FetchSessionCache {
       this.close(session);
       return { errorCode: ErrorCode.NONE, session: null, incremental: false, entries: [] };
     }
-    session.epoch = session.epoch === MAX_EPOCH ? 1 : session.epoch + 1;
+    session.epoch = nextSessionEpoch(session.epoch);
     this.#touch(session);
     return contextOf(session, true);
   }
@@ -120,7 +120,7 @@ export class FetchSessionCache {
 
   #freeId(): number {
     for (;;) {
-      const id = 1 + this.#randomInt(MAX_EPOCH - 1);
+      const id = 1 + this.#randomInt(MAX_SESSION_ID - 1);
       if (!this.#sessions.has(id)) return id;
     }
   }

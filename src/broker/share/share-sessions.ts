@@ -5,13 +5,11 @@
  * This file only does bookkeeping. Epoch 0 opens a session, -1 closes it, and each request in between carries the next
  * epoch.
  */
+
 import type { Uuid } from '../../base/uuid.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-
-export const INITIAL_EPOCH = 0;
-export const FINAL_EPOCH = -1;
-const MAX_EPOCH = 0x7fffffff;
+import { FINAL_EPOCH, nextSessionEpoch } from '../../protocol/session-epoch.ts';
 
 export interface TopicIdPartition {
   readonly topicId: Uuid;
@@ -85,7 +83,7 @@ export class ShareSessions {
     flush(session);
     if (epoch === FINAL_EPOCH) return session;
     if (epoch !== session.epoch) throw rejection(ErrorCode.INVALID_SHARE_SESSION_EPOCH);
-    session.epoch = epoch === MAX_EPOCH ? 1 : epoch + 1;
+    session.epoch = nextSessionEpoch(epoch);
     return session;
   }
 

@@ -2,6 +2,7 @@
  * The requests to one broker that leads partitions of a share group. They are sent one at a time, as the session epoch
  * requires. Acknowledgements are sent with the next fetch or in a separate request.
  */
+
 import { asError } from '../../base/as-error.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import { api } from '../../network/api.ts';
@@ -10,12 +11,13 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
 import { shareAcknowledgeRequest, shareAcknowledgeResponse } from '../../protocol/messages/share-acknowledge.ts';
 import { type ShareFetchResponse, shareFetchRequest, shareFetchResponse } from '../../protocol/messages/share-fetch.ts';
+import { FINAL_EPOCH } from '../../protocol/session-epoch.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { errorOrNull, toKafkaError } from '../error-text.ts';
 import { partitionKey } from '../offsets.ts';
 import { type Acknowledgements, acknowledgementBatches, type SharePartition } from './acknowledgements.ts';
 import type { ShareConsumerSettings } from './settings.ts';
-import { FINAL_EPOCH, ShareSession } from './share-session.ts';
+import { ShareSession } from './share-session.ts';
 
 const SHARE_FETCH = api(shareFetchRequest, shareFetchResponse);
 const SHARE_ACKNOWLEDGE = api(shareAcknowledgeRequest, shareAcknowledgeResponse);

@@ -2,11 +2,9 @@
  * The share session with one broker. The broker remembers the partitions, so a request lists only those that were added
  * or removed. Each request carries the next epoch, and epoch 0 starts a new session.
  */
+import { nextSessionEpoch } from '../../protocol/session-epoch.ts';
 import { partitionKey } from '../offsets.ts';
 import type { SharePartition } from './acknowledgements.ts';
-
-export const FINAL_EPOCH = -1;
-const MAX_EPOCH = 2 ** 31 - 1;
 
 export interface SessionChange {
   readonly epoch: number;
@@ -40,7 +38,7 @@ export class ShareSession {
   }
 
   answered(): void {
-    this.#epoch = this.#epoch === MAX_EPOCH ? 1 : this.#epoch + 1;
+    this.#epoch = nextSessionEpoch(this.#epoch);
   }
 
   /** Resets the session, because the broker does not know it or the last request may not have arrived. */

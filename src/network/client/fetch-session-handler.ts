@@ -5,9 +5,7 @@
  * If a request may have been lost, the session ends: the next request lists all partitions, and the broker drops the
  * old session.
  */
-const FIRST_EPOCH = 0;
-const FINAL_EPOCH = -1;
-const MAX_EPOCH = 0x7fff_ffff;
+import { FINAL_EPOCH, INITIAL_EPOCH, nextSessionEpoch } from '../../protocol/session-epoch.ts';
 
 export interface SessionFetch<Member> {
   readonly sessionId: number;
@@ -21,7 +19,7 @@ export class FetchSessionHandler<Member> {
   /** The key identifies topic and partition. A topic that was deleted and recreated has a different key. */
   readonly #keyOf: (member: Member) => string;
   #sessionId = 0;
-  #epoch = FIRST_EPOCH;
+  #epoch = INITIAL_EPOCH;
   readonly #members = new Map<string, Member>();
   #moved = new Set<Member>();
   /** Members that are still in the broker's session and must be listed as forgotten. */
@@ -87,7 +85,7 @@ export class FetchSessionHandler<Member> {
   }
 
   next(): SessionFetch<Member> {
-    const isFull = this.#epoch === FIRST_EPOCH;
+    const isFull = this.#epoch === INITIAL_EPOCH;
     const members = isFull ? [...this.#members.values()] : [...this.#moved];
     const forgotten = isFull ? [] : [...this.#forgotten.values()];
     this.#moved = new Set();
@@ -105,7 +103,7 @@ export class FetchSessionHandler<Member> {
   answered(sessionId: number): void {
     if (sessionId === 0) this.refused();
     else {
-      this.#epoch = this.#epoch === MAX_EPOCH ? 1 : this.#epoch + 1;
+      this.#epoch = nextSessionEpoch(this.#epoch);
       this.#sessionId = sessionId;
     }
   }
@@ -115,12 +113,12 @@ export class FetchSessionHandler<Member> {
    * broker can drop that session.
    */
   failed(): void {
-    this.#epoch = FIRST_EPOCH;
+    this.#epoch = INITIAL_EPOCH;
   }
 
   /** Records that the broker does not know the session. */
   refused(): void {
     this.#sessionId = 0;
-    this.#epoch = FIRST_EPOCH;
+    this.#epoch = INITIAL_EPOCH;
   }
 }

@@ -8,9 +8,9 @@ import {
   shareAcknowledgeResponse,
 } from '../../../protocol/messages/share-acknowledge.ts';
 import type { Encodable } from '../../../protocol/schema.ts';
+import { FINAL_EPOCH, INITIAL_EPOCH } from '../../../protocol/session-epoch.ts';
 import { CurrentLeaders, includesLeader } from '../../current-leaders.ts';
 import type { BrokerServices } from '../../services.ts';
-import { FINAL_EPOCH, INITIAL_EPOCH } from '../../share/share-sessions.ts';
 import { type AcknowledgementOutcome, acknowledgeAll } from './acknowledgements.ts';
 import { byTopic, LedPartitions, namedPartitions, requesterOf } from './share-requests.ts';
 

@@ -14,6 +14,7 @@ import {
   shareFetchResponse,
 } from '../../../protocol/messages/share-fetch.ts';
 import { EMPTY_BYTES, type Encodable } from '../../../protocol/schema.ts';
+import { FINAL_EPOCH, INITIAL_EPOCH } from '../../../protocol/session-epoch.ts';
 import { nextTurn, pause } from '../../../runtime/scheduling/deadline.ts';
 import { CurrentLeaders, includesLeader } from '../../current-leaders.ts';
 import { maxBytesWithinQuota, maxResponseBytes } from '../../fetch/fetch-limits.ts';
@@ -21,14 +22,7 @@ import type { Partition } from '../../partition/partition.ts';
 import type { BrokerServices } from '../../services.ts';
 import { fetchShared, type SharedRecords } from '../../share/share-fetch.ts';
 import type { SharePartition } from '../../share/share-partition.ts';
-import {
-  FINAL_EPOCH,
-  INITIAL_EPOCH,
-  keyOf,
-  type ShareSession,
-  type TopicIdPartition,
-  updateSession,
-} from '../../share/share-sessions.ts';
+import { keyOf, type ShareSession, type TopicIdPartition, updateSession } from '../../share/share-sessions.ts';
 import { type AcknowledgementOutcome, type Acknowledging, acknowledgeAll } from './acknowledgements.ts';
 import { byTopic, LedPartitions, namedPartitions, requesterOf, type ShareRequester } from './share-requests.ts';
 
