@@ -169,10 +169,10 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
   /** Ignores failures: the remaining steps are retried, and the error logged, when the update is applied. */
   async #runPreparation(steps: readonly (() => void)[]): Promise<void> {
     const { timers, partitionContext } = this.#options;
-    const slicer = new TimeSlicer({ clock: partitionContext.clock, timers });
+    const slicer = new TimeSlicer({ clock: partitionContext.clock, timers }, 1, LOGS_PER_TURN);
     try {
       for (const [i, step] of steps.entries()) {
-        if (i % LOGS_PER_TURN === 0 || slicer.shouldYield) await slicer.next();
+        if (i === 0 || slicer.countItem()) await slicer.next();
         if (this.#isStopped) return;
         step();
       }

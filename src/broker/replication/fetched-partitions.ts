@@ -4,7 +4,6 @@ import type { Runtime } from '../../runtime/runtime.ts';
 import { fairSliceMs, TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
 import type { PartitionResponse, ReplicaFetchResponse } from './leader-endpoint.ts';
 
-/** Bounds a slice in a simulation, where computing takes no time. */
 const MAX_SLICE_PARTITIONS = 512;
 
 /**
@@ -16,15 +15,14 @@ export function* visitPartitions(
   response: ReplicaFetchResponse,
   visit: (topicId: string, data: PartitionResponse) => void,
 ): Generator<Promise<void>, void, void> {
-  let slicer = new TimeSlicer(time);
+  let slicer = new TimeSlicer(time, 1, MAX_SLICE_PARTITIONS);
   const last: [string, PartitionResponse][] = [];
-  let visited = 0;
   for (const { topicId, partitions } of response.responses) {
     for (const data of partitions) {
-      if (++visited % MAX_SLICE_PARTITIONS === 0 || slicer.shouldYield) {
+      if (slicer.countItem()) {
         const pausedMs = time.clock.monotonicMs();
         yield slicer.next();
-        slicer = new TimeSlicer(time, fairSliceMs(time.clock.monotonicMs() - pausedMs));
+        slicer = new TimeSlicer(time, fairSliceMs(time.clock.monotonicMs() - pausedMs), MAX_SLICE_PARTITIONS);
       }
       if (data.errorCode === ErrorCode.NONE && data.divergingEpoch.epoch < 0) visit(topicId, data);
       else last.push([topicId, data]);

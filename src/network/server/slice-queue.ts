@@ -4,7 +4,7 @@
  */
 import type { Steps } from '../../base/steps.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
-import { MAX_SLICE_STEPS, TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
+import { TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
 import { type ChargedRequest, runCharged } from '../quotas/charged-work.ts';
 
 const MAX_ACTIVE_JOBS = 4;
@@ -49,10 +49,7 @@ export class SliceQueue {
   #runSlice(steps: Steps<void>): ReturnType<Steps<void>['next']> {
     const slicer = new TimeSlicer(this.#runtime);
     let step = steps.next();
-    for (let count = 1; !step.done && step.value === undefined; count++) {
-      if (count === MAX_SLICE_STEPS || slicer.shouldYield) break;
-      step = steps.next();
-    }
+    while (!step.done && step.value === undefined && !slicer.countItem()) step = steps.next();
     return step;
   }
 

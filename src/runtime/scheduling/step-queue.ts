@@ -7,7 +7,7 @@
 import { getOrCreate } from '../../base/maps.ts';
 import { finishSteps, oneStep, type PureSteps } from '../../base/steps.ts';
 import type { Runtime, Timers } from '../runtime.ts';
-import { fairSliceMs, MAX_SLICE_STEPS, TimeSlicer } from './time-slicer.ts';
+import { fairSliceMs, TimeSlicer } from './time-slicer.ts';
 
 type Time = Pick<Runtime, 'clock' | 'timers'>;
 
@@ -83,8 +83,7 @@ export class StepQueue {
       this.#isScheduled = false;
       // One request can keep several queues busy, whose slices must not lengthen each other.
       const slicer = new TimeSlicer(this.#time, fairSliceMs(wait.elapsedMs / 2));
-      let count = 0;
-      this.#runUntil(() => ++count === MAX_SLICE_STEPS || slicer.shouldYield);
+      this.#runUntil(() => slicer.countItem());
       this.#schedule();
     });
   }

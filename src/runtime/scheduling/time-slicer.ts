@@ -8,8 +8,7 @@ import { nextTurn } from './deadline.ts';
 type Time = Pick<Runtime, 'clock' | 'timers'>;
 
 const MAX_FAIR_SLICE_MS = 10;
-/** Bounds a slice of steps in a simulation, where computing takes no time. */
-export const MAX_SLICE_STEPS = 2048;
+const MAX_SLICE_ITEMS = 2048;
 
 /** A slice that grows with the time that other work has taken since the last one, so that a busy node does not starve it. */
 export function fairSliceMs(waitedMs: number, minMs = 1): number {
@@ -20,11 +19,15 @@ export function fairSliceMs(waitedMs: number, minMs = 1): number {
 export class TimeSlicer {
   readonly #time: Time;
   readonly #sliceMs: number;
+  readonly #maxItems: number;
   #startMs: number;
+  #items = 0;
 
-  constructor(time: Time, sliceMs = 1) {
+  /** `maxItems` bounds a slice in `countItem`, also in a simulation, where computing takes no time. */
+  constructor(time: Time, sliceMs = 1, maxItems: number = MAX_SLICE_ITEMS) {
     this.#time = time;
     this.#sliceMs = sliceMs;
+    this.#maxItems = maxItems;
     this.#startMs = time.clock.monotonicMs();
   }
 
@@ -37,9 +40,15 @@ export class TimeSlicer {
     return this.elapsedMs >= this.#sliceMs;
   }
 
+  /** Counts an item of work, and reports whether the slice has used up its items or its time. */
+  countItem(): boolean {
+    return ++this.#items >= this.#maxItems || this.shouldYield;
+  }
+
   /** Yields to the event loop, then starts the next slice. */
   async next(): Promise<void> {
     await nextTurn(this.#time.timers);
+    this.#items = 0;
     this.#startMs = this.#time.clock.monotonicMs();
   }
 }

@@ -26,6 +26,16 @@ it('starts the next slice after the turn, so that other work does not shorten it
   expect([slicer.shouldYield, slicer.elapsedMs]).toEqual([false, 0]);
 });
 
+it('ends a slice at its item limit or its time limit, whichever comes first', async () => {
+  const time = tracedTime();
+  const slicer = new TimeSlicer(time, 5, 3);
+  expect([slicer.countItem(), slicer.countItem(), slicer.countItem()]).toEqual([false, false, true]);
+  await slicer.next();
+  expect(slicer.countItem()).toBe(false);
+  time.clock.sleep(5);
+  expect(slicer.countItem()).toBe(true);
+});
+
 it('finishes short work synchronously', () => {
   const time = tracedTime();
   expect(inSlices(time, [1, 2], (item) => void time.events.push(item))).toBeUndefined();
