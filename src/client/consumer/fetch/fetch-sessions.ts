@@ -29,8 +29,14 @@ export interface FetchSessionsOptions {
 
 /** The partitions that are fetched from one broker. They must not change while a request is in flight. */
 export class BrokerSession {
+  readonly node: number;
   readonly handler = new FetchSessionHandler(targetKey);
+  /** By `partitionKey`. The handler's keys include the topic id, so that it forgets a recreated topic. */
   #targets = new Map<string, FetchTarget>();
+
+  constructor(node: number) {
+    this.node = node;
+  }
 
   find(key: string): FetchTarget | undefined {
     return this.#targets.get(key);
@@ -45,6 +51,12 @@ export class BrokerSession {
     this.#targets.set(key, target);
     this.handler.put(target);
   }
+
+  answered({ errorCode, sessionId }: FetchResponse): void {
+    if (errorCode === ErrorCode.NONE) this.handler.answered(sessionId);
+    else if (errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND) this.handler.refused();
+    else this.handler.failed();
+  }
 }
 
 export class FetchSessions {
@@ -58,28 +70,13 @@ export class FetchSessions {
   }
 
   of(node: number): BrokerSession {
-    return getOrCreate(this.#byNode, node, () => new BrokerSession());
+    return getOrCreate(this.#byNode, node, () => new BrokerSession(node));
   }
 
-  /** Fetches the partitions of a broker's session. Call `answered` or `failed` before its next request. */
-  fetch(node: number): Promise<FetchResponse> {
+  /** Fetches the partitions of a session, which must learn the outcome before its next request. */
+  fetch({ node, handler }: BrokerSession): Promise<FetchResponse> {
     const { cluster, settings } = this.#options;
-    return this.#request(
-      node,
-      this.of(node).handler.next(),
-      cluster.settings.requestTimeoutMs + settings.fetchMaxWaitMs,
-    );
-  }
-
-  answered(node: number, { errorCode, sessionId }: FetchResponse): void {
-    const session = this.of(node).handler;
-    if (errorCode === ErrorCode.NONE) session.answered(sessionId);
-    else if (errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND) session.refused();
-    else session.failed();
-  }
-
-  failed(node: number): void {
-    this.of(node).handler.failed();
+    return this.#request(node, handler.next(), cluster.settings.requestTimeoutMs + settings.fetchMaxWaitMs);
   }
 
   /** Closes the sessions that have no request in flight. This is a courtesy: brokers also evict sessions themselves. */

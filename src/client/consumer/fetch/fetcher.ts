@@ -336,16 +336,16 @@ export class Fetcher {
     synced.add(node);
     let keepsRoutes = false;
     try {
-      const response = await this.#sessions.fetch(node);
+      const response = await this.#sessions.fetch(session);
       const { errorCode } = response;
-      this.#sessions.answered(node, response);
+      session.answered(response);
       if (errorCode === ErrorCode.NONE) {
         const applied = this.#responses.apply(await upgradeFetchedRecords(response, -1), session);
         this.#unread.add(applied.chunks);
         keepsRoutes = applied.keepsRoutes;
       } else if (!isSessionGone(errorCode)) this.#retries.handleError(states, toKafkaError(errorCode));
     } catch (error) {
-      this.#sessions.failed(node);
+      session.handler.failed();
       for (const state of states) state.replica = undefined;
       this.#retries.handleError(states, error);
     } finally {
