@@ -19,13 +19,18 @@ function* ofAll({ services }: BrokerParts, field: Field): Generator<Sample> {
   yield [services.replicas.topicMetrics.total()[field], ''];
 }
 
-/** An empty label is omitted, which produces the aggregate series. */
-export const perTopic = (name: string, help: string, field: Field): Metric<BrokerParts> =>
+/** An empty label is omitted, which produces the aggregate series. `update` runs before the field is read. */
+export const perTopic = (
+  name: string,
+  help: string,
+  field: Field,
+  update?: (parts: BrokerParts) => void,
+): Metric<BrokerParts> =>
   counter(
     `${TOPIC_METRICS}${name},topic=*`,
     `${help}, per topic. The series without a topic is the total.`,
     function* (parts) {
-      if (field === 'fetchRequests') parts.services.fetchSessions.recordSkippedRequests();
+      update?.(parts);
       yield* ofAll(parts, field);
       yield* byTopic(parts, field);
     },
@@ -40,7 +45,9 @@ export const TOPIC_ROWS: readonly Metric<BrokerParts>[] = [
   perTopic('BytesOutPerSec', 'Bytes sent to consumers', 'bytesOut'),
   perTopic('BytesRejectedPerSec', 'Bytes in batches rejected as too large', 'bytesRejected'),
   perTopic('TotalProduceRequestsPerSec', 'Produce requests (counted once per partition)', 'produceRequests'),
-  perTopic('TotalFetchRequestsPerSec', 'Fetch requests (counted once per partition)', 'fetchRequests'),
+  perTopic('TotalFetchRequestsPerSec', 'Fetch requests (counted once per partition)', 'fetchRequests', ({ services }) =>
+    services.fetchSessions.recordSkippedRequests(),
+  ),
   perTopic(
     'FailedProduceRequestsPerSec',
     'Partition appends that failed for a reason other than leadership, size or a disk error',

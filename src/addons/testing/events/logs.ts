@@ -1,6 +1,7 @@
 /** Runs retention and compaction now. Both work on whole segments, so by default the active ones are closed first. */
-import { wakeAll } from '../../../broker/fetch/delayed-fetch.ts';
+
 import type { Partition } from '../../../broker/partition/partition.ts';
+import { followOffsets } from '../../../broker/partition/partition-follower.ts';
 import type { UnifiedLog } from '../../../storage/log/unified-log.ts';
 import type { RetainedRange } from '../api/cluster-types.ts';
 import { stateError } from '../errors.ts';
@@ -66,7 +67,7 @@ export async function runCompaction(nodes: TestNodes, topic: string, { rolls = t
   for (const { node, partition, log } of replicas) {
     const isInSync = nodes.partition(topic, log.partition).isr.includes(node.id);
     const highWatermark = leaders.get(log.partition)?.highWatermark ?? 0;
-    if (rolls && isInSync && log.maybeIncrementHighWatermark(highWatermark)) wakeAll(partition);
+    if (rolls && isInSync) followOffsets(partition, { highWatermark, logStartOffset: log.logStartOffset });
     node.broker.services.logs.cleaner.request([log]);
   }
   await nodes.until(`the compaction of '${topic}'`, () => {
