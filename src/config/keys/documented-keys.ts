@@ -1,6 +1,8 @@
 /**
  * The description of each broker, topic, group and client metrics key, for DescribeConfigs and the configuration
  * reference. Units are part of the key names, and defaults are reported separately.
+ *
+ * The descriptions are apart from the keys' rows, because clients and the quick-start bundles of commands load those rows.
  */
 import { GROUP_SYNONYMS } from './group-keys.ts';
 
