@@ -1,7 +1,6 @@
 /** The state of one diagnosis, which the checks share: what they may look at, and what they have found or skipped. */
 
 import type { Snapshot } from '../../admin/cluster/snapshot.ts';
-import { MAX_PLACES } from '../../admin/completeness/gap-summary.ts';
 import { isCopyGroup } from '../../admin/records/copy/progress.ts';
 import { excerpt } from '../../base/excerpt.ts';
 import { compareNames } from '../../base/sorted.ts';
@@ -143,8 +142,11 @@ export class Examination {
   }
 }
 
+/** A group's page shows an incident only if the incident names the group, so this list is longer than the others. */
+const MAX_HELD_BACK_GROUPS = 500;
+
 export function heldBack(groups: Iterable<string>): Symptom[] {
   const names = [...new Set(groups)].filter((group) => !isCopyGroup(group)).sort(compareNames);
   if (names.length === 0) return [];
-  return [{ symptom: 'groups-held-back', count: names.length, groups: names.slice(0, MAX_PLACES) }];
+  return [{ symptom: 'groups-held-back', count: names.length, groups: names.slice(0, MAX_HELD_BACK_GROUPS) }];
 }

@@ -19,7 +19,7 @@ export type Severity = 'critical' | 'warning' | 'notice';
 
 export type Check = keyof typeof CHECK_NAMES | 'trends' | 'silences';
 
-/** A consequence of a cause. The lists of names have the first ten. */
+/** A consequence of a cause. The lists have the first ten partitions and topics, and the first 500 groups. */
 export type Symptom =
   | { readonly symptom: 'brokers-down'; readonly brokers: readonly number[] }
   | ({ readonly symptom: 'offline' | 'below-min-isr' | 'under-replicated' } & AffectedPartitions)

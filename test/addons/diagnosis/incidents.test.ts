@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { Finding } from '../../../src/addons/diagnosis/finding.ts';
 import { incidentsOf, linkIncidents, subjectsOf } from '../../../src/addons/diagnosis/incidents.ts';
 import { diagnosisLines } from '../../../src/commands/cluster/diagnosis-text.ts';
-import { always, reader, setUp, topicOf } from './support.ts';
+import { always, reader, setUp, topicOf, up } from './support.ts';
 
 function incidentIds(...findings: object[]): string[] {
   const all = findings.map(
@@ -77,6 +77,14 @@ it('words one transaction in several partitions as one incident, with its true s
   expect(incidentsOf(diagnosis.findings).map(subjectsOf)).toMatchObject([
     { topics: new Set(['t', 'u']), groups: new Set(['a', 'b']) },
   ]);
+});
+
+it('concerns every group that an offline partition holds back, and names only the first in its text', async () => {
+  const groups = Array.from({ length: 30 }, (_, at) => reader(`g${at}`, 5));
+  const state = { brokers: up(2), topics: [topicOf('t', { leader: -1, replicas: [2], isr: [2] })], groups };
+  const diagnosis = await setUp().diagnoseAfter(1, state);
+  expect(incidentsOf(diagnosis.findings).map((incident) => subjectsOf(incident).groups.size)).toEqual([30]);
+  expect(diagnosisLines(diagnosis, []).join('\n')).toMatch(/30 groups cannot advance: g0, g1, .* and 2\d more/);
 });
 
 it('names a new codec in the headline, and gives no advice about polling', async () => {
