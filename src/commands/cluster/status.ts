@@ -1,5 +1,6 @@
 /** The status of a cluster: its processes, and the state that its brokers and controllers report. */
 
+import { isHung } from '../../addons/diagnosis/cluster/hang-probe.ts';
 import { causeOfError, type Gap } from '../../admin/completeness/gap.ts';
 import { summarizeGaps } from '../../admin/completeness/gap-summary.ts';
 import { addedBrokerIds, brokerIdsOfNode } from '../../base/broker-hosts.ts';
@@ -187,6 +188,19 @@ export async function clusterStatus(
   const brokers = nodes.flatMap(({ id, brokerAddress }) => (running.has(id) ? (brokerAddress ?? []) : []));
   const report = await queryCluster(runtime, brokers, settings);
   return statusOf(nodes, running, report, runtime.clock.nowMs());
+}
+
+/**
+ * The quorum cannot distinguish a controller that is starting from one that hangs, but only the first responds. Waits for
+ * a start omit this probe, which a TLS listener logs as a failed handshake.
+ */
+export async function withHungNodes(runtime: Runtime, status: ClusterStatus): Promise<ClusterStatus> {
+  const nodes = status.nodes.map(async (current): Promise<NodeStatus> => {
+    const address = current.node.controllerAddress;
+    if (current.state !== 'starting' || address === undefined) return current;
+    return (await isHung(runtime, address)) ? { ...current, state: 'unreached' } : current;
+  });
+  return { ...status, nodes: await Promise.all(nodes) };
 }
 
 export function statusOf(

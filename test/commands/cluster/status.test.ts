@@ -1,12 +1,27 @@
 /** Derives a node's state from its process and the cluster's responses, and lists the APIs of all brokers. */
-import { expect, it } from 'vitest';
+
+import { once } from 'node:events';
+import net from 'node:net';
+import { expect, it, onTestFinished } from 'vitest';
 import { shownApis } from '../../../src/cli/cluster/api-listing.ts';
 import { csvText } from '../../../src/cli/show/csv.ts';
 import type { Sheet } from '../../../src/cli/show/shown.ts';
-import { type ClusterReport, stateOf, statusOf } from '../../../src/commands/cluster/status.ts';
+import { type ClusterReport, stateOf, statusOf, withHungNodes } from '../../../src/commands/cluster/status.ts';
+import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
+import type { Runtime } from '../../../src/runtime/runtime.ts';
+import { freePort } from '../../support/free-port.ts';
 
 const NOW_MS = 100_000;
 const node = { id: 4, roles: 'both', file: '/4/server.properties' } as Parameters<typeof stateOf>[0];
+
+/** A loaded machine may exceed the probe's connect timeout. */
+const patientRuntime: Runtime = {
+  ...nodeRuntime,
+  sockets: {
+    ...nodeRuntime.sockets,
+    connect: (options) => nodeRuntime.sockets.connect({ ...options, timeoutMs: 60_000 }),
+  },
+};
 
 const follower = (replicaId: number, lastFetchTimestamp: number) => ({ replicaId, lastFetchTimestamp });
 
@@ -33,6 +48,23 @@ it("includes a node's added brokers in its state and its leaders", () => {
   expect(status(false)).toMatchObject({ state: 'ready', leads: 6 });
   expect(status(true)?.state).toBe('fenced');
   expect(status(false, 3)?.state).toBe('starting');
+});
+
+it('does not call a controller starting if it accepts connections but never responds', async () => {
+  const silent = net.createServer((socket) => socket.on('error', () => {}).resume());
+  await once(silent.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void silent.close());
+  const stateAt = async (port: number) => {
+    const status = statusOf(
+      [{ ...node, controllerAddress: `127.0.0.1:${port}` }],
+      new Map([[4, 77]]),
+      report([]),
+      NOW_MS,
+    );
+    return (await withHungNodes(patientRuntime, status)).nodes[0]?.state;
+  };
+  expect(await stateAt((silent.address() as net.AddressInfo).port)).toBe('unreached');
+  expect(await stateAt(await freePort())).toBe('starting');
 });
 
 it('lists the APIs of every broker as CSV', () => {

@@ -14,7 +14,7 @@ import type { ClientSettings } from '../../../client/settings.ts';
 import { pause } from '../../../runtime/scheduling/deadline.ts';
 import { parallelOf, selectedNodes, timeoutMsOf } from '../arguments.ts';
 import { type PlannedStep, stepsResult } from '../dry-run.ts';
-import { type ClusterStatus, clusterStatus, isReady, showStatus, statusText } from '../status.ts';
+import { type ClusterStatus, clusterStatus, isReady, showStatus, statusText, withHungNodes } from '../status.ts';
 import { advertisedAddresses, diagnose, type Finding } from './diagnose.ts';
 import {
   type FleetWork,
@@ -112,7 +112,7 @@ export class FleetCommand {
   }
 
   async #status(): Promise<FleetResult> {
-    const status = await this.#fetchStatus();
+    const status = await withHungNodes(this.#context.runtime, await this.#fetchStatus());
     const isUnreached = status.nodes.some(({ state }) => state === 'unreached');
     return { ...statusResult(status, isUnreached ? EXIT.unreachable : EXIT.ok), gaps: status.gaps };
   }

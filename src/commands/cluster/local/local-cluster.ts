@@ -11,7 +11,7 @@ import { pause } from '../../../runtime/scheduling/deadline.ts';
 import { directoryOf, rolesOf, selectedNodes, timeoutMsOf } from '../arguments.ts';
 import type { PlannedStep } from '../dry-run.ts';
 import { type LocalNode, matchesExisting, type NodeRoles, planNodes, propertiesOf, readNodes } from '../layout.ts';
-import { type ClusterStatus, clusterStatus, isReady } from '../status.ts';
+import { type ClusterStatus, clusterStatus, isReady, withHungNodes } from '../status.ts';
 import { logOf, runningNodes, type StoppedNode, startNode, stopNodes } from './node-processes.ts';
 import { removeLock, whileLocked } from './start-lock.ts';
 
@@ -50,8 +50,9 @@ export class LocalCluster {
     });
   }
 
-  status(): Promise<ClusterStatus> {
-    return clusterStatus(this.#context.runtime, this.requireNodes());
+  async status(): Promise<ClusterStatus> {
+    const { runtime } = this.#context;
+    return withHungNodes(runtime, await clusterStatus(runtime, this.requireNodes()));
   }
 
   /** Creates the cluster if needed, starts the selected nodes that are not running, and waits until they are ready. */
