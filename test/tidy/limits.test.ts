@@ -48,6 +48,7 @@ import {
   MAX_SERIES_PER_KIND,
 } from '../../src/addons/dashboard/server/stored-history.ts';
 import { MAX_FINDINGS } from '../../src/addons/diagnosis/diagnoser.ts';
+import { MAX_HELD_BACK_GROUPS } from '../../src/addons/diagnosis/examination.ts';
 import { HISTORY_RECORDS } from '../../src/addons/diagnosis/groups/history.ts';
 import { MAX_SUSPECTS } from '../../src/addons/diagnosis/lookups.ts';
 import { MAX_FETCHES } from '../../src/addons/diagnosis/record-lookups.ts';
@@ -237,6 +238,7 @@ The library's \`listGroups\`, \`listTransactions\` and \`findUnhealthyTopics\` d
 | Limit | Value | When it is exceeded |
 |---|---|---|
 | Findings | ${count(MAX_FINDINGS)} | The least severe are left out and counted. |
+| Held-back groups that a finding names | ${count(MAX_HELD_BACK_GROUPS)} | The others are counted, and their pages omit the incident. |
 | Silences of findings | ${count(MAX_SILENCES)} | The silence is rejected. |
 | Duration of a silence, and time until its start | ${count(MAX_SILENCE_DAYS)} days | The same. |
 | Topics whose configs are read | ${count(MAX_SUSPECTS.topicLimits)} | The check is reported as incomplete. |

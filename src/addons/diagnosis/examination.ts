@@ -143,7 +143,7 @@ export class Examination {
 }
 
 /** A group's page shows an incident only if the incident names the group, so this list is longer than the others. */
-const MAX_HELD_BACK_GROUPS = 500;
+export const MAX_HELD_BACK_GROUPS: number = 500;
 
 export function heldBack(groups: Iterable<string>): Symptom[] {
   const names = [...new Set(groups)].filter((group) => !isCopyGroup(group)).sort(compareNames);

@@ -1,4 +1,5 @@
 /** The tools that assistants get. Each is one route of the dashboard. */
+import { MAX_PLACES } from '../../admin/completeness/gap-summary.ts';
 import { spanText } from '../../base/duration.ts';
 import { counted } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
@@ -10,6 +11,7 @@ import { nodeRoutes } from '../dashboard/server/routes/nodes.ts';
 import { schemaRoutes } from '../dashboard/server/routes/schemas.ts';
 import { sqlRoutes } from '../dashboard/server/routes/sql.ts';
 import { topicRoutes } from '../dashboard/server/routes/topics.ts';
+import type { Finding } from '../diagnosis/finding.ts';
 import type { Style } from '../diagnosis/wording/style.ts';
 import { wordCause } from '../diagnosis/wording/words.ts';
 import { routeTool, type Tool } from './route-tool.ts';
@@ -24,6 +26,14 @@ function without<Value extends object>(value: Value | null, ...fields: (keyof Va
   return value && Object.fromEntries(Object.entries(value).filter(([field]) => !fields.includes(field as keyof Value)));
 }
 
+/** Adds the wording. Long lists of groups are shortened, because they would displace whole findings from the result. */
+export function presentFinding(finding: Finding): Finding & { readonly text: string } {
+  const symptoms = finding.symptoms.map((symptom) =>
+    'groups' in symptom ? { ...symptom, groups: symptom.groups.slice(0, MAX_PLACES) } : symptom,
+  );
+  return { text: wordCause(finding, STYLE), ...finding, symptoms };
+}
+
 export const TOOLS: readonly Tool[] = [
   routeTool('diagnose_cluster', diagnosisRoutes, '/diagnosis', {
     description:
@@ -33,7 +43,7 @@ export const TOOLS: readonly Tool[] = [
       'command of a repair lists arguments for the kts program, for the user to run. A repair with `loss` loses data.',
     present: (diagnosis) => ({
       ...diagnosis,
-      findings: diagnosis.findings.map((finding) => ({ text: wordCause(finding, STYLE), ...finding })),
+      findings: diagnosis.findings.map(presentFinding),
     }),
     limits: ({ omitted }) => [omitted > 0 && `${counted(omitted, 'further finding')} omitted`],
   }),
