@@ -191,8 +191,8 @@ export async function clusterStatus(
 }
 
 /**
- * The quorum cannot distinguish a controller that is starting from one that hangs, but only the first responds. Waits for
- * a start omit this probe, which a TLS listener logs as a failed handshake.
+ * The quorum cannot distinguish a controller that is starting from one that hangs, so a probe checks whether the controller
+ * responds. `start` skips the probe while it waits, because a TLS listener logs each probe as a failed handshake.
  */
 export async function withHungNodes(runtime: Runtime, status: ClusterStatus): Promise<ClusterStatus> {
   const nodes = status.nodes.map(async (current): Promise<NodeStatus> => {

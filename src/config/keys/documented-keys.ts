@@ -2,7 +2,7 @@
  * The description of each broker, topic, group and client metrics key, for DescribeConfigs and the configuration
  * reference. Units are part of the key names, and defaults are reported separately.
  *
- * The descriptions are apart from the keys' rows, because clients and the quick-start bundles of commands load those rows.
+ * The descriptions are kept separate from the keys' rows, which clients and short commands load without needing them.
  */
 import { GROUP_SYNONYMS } from './group-keys.ts';
 

@@ -13,9 +13,9 @@ import type { LogHealth } from './log-health.ts';
 import type { LogRolls } from './log-rolls.ts';
 
 /**
- * When a leader's append is written. An `immediate` one needs nothing more from its caller. A `held` one may wait in memory,
- * so that it shares a write with later appends: its caller lends the bytes to the log, and must call `writePending` in the
- * same event-loop turn. While the disk is slow, the log leaves both kinds to a thread.
+ * When a leader's append is written. An `immediate` append needs nothing more from its caller. A `held` append may
+ * wait in memory, so that it shares a write with later appends: its caller lends the bytes to the log, and must call
+ * `writePending` in the same event-loop turn. While the disk is slow, the log leaves both kinds to a thread.
  */
 export type WriteMode = 'immediate' | 'held';
 

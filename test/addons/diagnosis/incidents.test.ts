@@ -79,7 +79,7 @@ it('words one transaction in several partitions as one incident, with its true s
   ]);
 });
 
-it('concerns every group that an offline partition holds back, and names only the first in its text', async () => {
+it('concerns every group that an offline partition holds back, and names only the first few in its text', async () => {
   const groups = Array.from({ length: 30 }, (_, at) => reader(`g${at}`, 5));
   const state = { brokers: up(2), topics: [topicOf('t', { leader: -1, replicas: [2], isr: [2] })], groups };
   const diagnosis = await setUp().diagnoseAfter(1, state);

@@ -15,7 +15,7 @@ const NOW_MS = 100_000;
 const node = { id: 4, roles: 'both', file: '/4/server.properties' } as Parameters<typeof stateOf>[0];
 
 /** A loaded machine may exceed the probe's connect timeout. */
-const patientRuntime: Runtime = {
+const longTimeoutRuntime: Runtime = {
   ...nodeRuntime,
   sockets: {
     ...nodeRuntime.sockets,
@@ -50,7 +50,7 @@ it("includes a node's added brokers in its state and its leaders", () => {
   expect(status(false, 3)?.state).toBe('starting');
 });
 
-it('does not call a controller starting if it accepts connections but never responds', async () => {
+it('reports a controller as unreached if it accepts connections but never responds', async () => {
   const silent = net.createServer((socket) => socket.on('error', () => {}).resume());
   await once(silent.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void silent.close());
@@ -61,7 +61,7 @@ it('does not call a controller starting if it accepts connections but never resp
       report([]),
       NOW_MS,
     );
-    return (await withHungNodes(patientRuntime, status)).nodes[0]?.state;
+    return (await withHungNodes(longTimeoutRuntime, status)).nodes[0]?.state;
   };
   expect(await stateAt((silent.address() as net.AddressInfo).port)).toBe('unreached');
   expect(await stateAt(await freePort())).toBe('starting');

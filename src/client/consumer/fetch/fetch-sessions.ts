@@ -73,7 +73,7 @@ export class FetchSessions {
     return getOrCreate(this.#byNode, node, () => new BrokerSession(node));
   }
 
-  /** Fetches the partitions of a session, which must learn the outcome before its next request. */
+  /** Fetches the partitions of a session. Call its `answered` or `handler.failed` before the next request. */
   fetch({ node, handler }: BrokerSession): Promise<FetchResponse> {
     const { cluster, settings } = this.#options;
     return this.#request(node, handler.next(), cluster.settings.requestTimeoutMs + settings.fetchMaxWaitMs);
