@@ -27,7 +27,7 @@ function without<Value extends object>(value: Value | null, ...fields: (keyof Va
 }
 
 /** Adds the wording. Long lists of groups are shortened, because they would displace whole findings from the result. */
-export function presentFinding(finding: Finding): Finding & { readonly text: string } {
+export function presentFinding(finding: Finding): Finding & { readonly text: readonly string[] } {
   const symptoms = finding.symptoms.map((symptom) =>
     'groups' in symptom ? { ...symptom, groups: symptom.groups.slice(0, MAX_PLACES) } : symptom,
   );
