@@ -245,6 +245,7 @@ export class Load {
   check(): void {
     this.#keep('the last reading', async () => {
       const { topic, ledger } = this.#options;
+      await this.#writeLastRecords();
       const cluster = this.#cluster('check');
       const admin = new Admin(cluster);
       let ends: ReadonlyMap<
@@ -272,6 +273,24 @@ export class Load {
       this.ends = [...ends.values()].map(({ partition, offset: end }) => ({ topic, partition, end }));
       this.checked = true;
     });
+  }
+
+  /**
+   * A record whose producer has given up may still be in the leader's log, above the high watermark. An acknowledged record
+   * after it makes the end offset final.
+   */
+  async #writeLastRecords(): Promise<void> {
+    const { ledger } = this.#options;
+    const options = { requestTimeoutMs: 1_500, deliveryTimeoutMs: 120_000, maxBlockMs: 120_000 };
+    const producer = new Producer<string, string>(this.#cluster('last'), options);
+    const writes = this.#all().map(async ({ topic, partition }) => {
+      const value = `last:${partition}:0:`;
+      ledger.sent++;
+      const { offset } = await producer.send({ topic, partition, key: null, value });
+      ledger.acknowledged(topic, partition, offset, value);
+    });
+    await Promise.all(writes);
+    await producer.close({ timeoutMs: 1_000 });
   }
 
   /** The coordinator knows every commit that was acknowledged. */
