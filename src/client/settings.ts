@@ -10,6 +10,11 @@ export interface ClientSettings {
    * Kerberos works through a DNS alias (KIP-235).
    */
   readonly canonicalBootstrapServers: boolean;
+  /**
+   * The route to a cluster that this machine cannot reach directly: `ssh://USER@HOST`, `k8s://NAMESPACE`,
+   * `socks5://HOST:PORT`, `http://HOST:PORT`, or a comma-separated list of `HOST:PORT:TO_HOST:TO_PORT`.
+   */
+  readonly via?: string | undefined;
   /** The name that identifies this client in broker logs, quotas and metrics. */
   readonly clientId: string;
   /** How long to wait for the response to one request. */

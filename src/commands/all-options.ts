@@ -69,6 +69,7 @@ import { tieredTable } from './tiered/options.ts';
 import { topTable } from './top/options.ts';
 import { topicsTable } from './topics/options.ts';
 import { transactionsTable } from './transactions/options.ts';
+import { tunnelTable } from './tunnel/options.ts';
 import { uiTable } from './ui/options.ts';
 import { uiAccessTable } from './ui-access/options.ts';
 import { verifiableConsumerTable } from './verifiable-consumer/options.ts';
@@ -158,6 +159,7 @@ export const ALL_TABLES: readonly ToolTable[] = [
   profileTable,
   completionTable,
   shimsTable,
+  tunnelTable,
 ];
 
 export function tableOf(name: string): ToolTable | undefined {

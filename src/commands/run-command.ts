@@ -4,10 +4,11 @@
  */
 
 import { EXIT } from '../base/kts-error.ts';
+import { printable } from '../base/printable.ts';
 import { KAFKA_VERSION } from '../base/versions.ts';
 import type { AddressSource, CommandClass, CommandContext } from '../cli/command.ts';
 import { defaultModeNames, type OptionRow, type ToolTable } from '../cli/options/table.ts';
-import { isClosedPipe } from '../cli/output.ts';
+import { isClosedPipe, lineStart, type Output } from '../cli/output.ts';
 import { parseJoptsimple } from '../cli/parser/joptsimple.ts';
 import type { TranslatedArguments } from '../cli/parser/legacy-options.ts';
 import { OptionError } from '../cli/parser/option-error.ts';
@@ -15,6 +16,7 @@ import type { ParsedOptions } from '../cli/parser/parsed-options.ts';
 import { resolvePositionals } from '../cli/parser/positionals.ts';
 import type { MayRun } from '../cli/plugins/hooks.ts';
 import { markUntrusted, withTerminalEscaping } from '../cli/terminal-output.ts';
+import type { Runtime } from '../runtime/runtime.ts';
 
 /** The exit code that a shell reports for a closed pipe: 128 + SIGPIPE. */
 const STRICT_PIPE_EXIT = 141;
@@ -166,6 +168,17 @@ async function runWithOptions(
   return command.exitCode;
 }
 
+/** A command may have several clients, and each of them falls back by itself. */
+function fallbackNotice(output: Output): Runtime['onAddressFallback'] {
+  const reported = new Set<string>();
+  return (advertised, used, reason) => {
+    if (reported.has(advertised)) return;
+    reported.add(advertised);
+    const line = `using ${used}, because the only broker advertises ${advertised}, which cannot be reached: ${reason}`;
+    output.err(`${lineStart(output)}kts: ${printable(line)}\n`);
+  };
+}
+
 /**
  * Runs a command and returns its exit code. Unexpected errors are always thrown. In default mode expected failures are
  * thrown too, and the executable prints them.
@@ -182,7 +195,8 @@ export async function runCommand(
     const output = withTerminalEscaping(context.output);
     markUntrusted(argv.map((argument) => argument.replace(/^-[\w.-]+=/, '')));
     const { promise: givenUp, reject: giveUp } = Promise.withResolvers<never>();
-    const running = runParsed(commandClass, argv, { ...context, output, giveUp, addressSources }, mayRun);
+    const runtime = { ...context.runtime, onAddressFallback: fallbackNotice(output) };
+    const running = runParsed(commandClass, argv, { ...context, output, runtime, giveUp, addressSources }, mayRun);
     return await Promise.race([running, givenUp]);
   } catch (error) {
     if (isClosedPipe(error)) return context.mode === 'strict' ? STRICT_PIPE_EXIT : EXIT.ok;

@@ -80,6 +80,7 @@ export const COMMANDS: Readonly<Record<string, () => Promise<{ readonly default:
   profile: () => import('./profile/command.ts'),
   completion: () => import('./completion/command.ts'),
   shims: () => import('./shims/command.ts'),
+  tunnel: () => import('./tunnel/command.ts'),
 };
 
 /** These commands replace no other program, so strict mode has nothing to reproduce. */
@@ -114,4 +115,5 @@ export const WITHOUT_STRICT_MODE: ReadonlySet<string | undefined> = new Set([
   'profile',
   'completion',
   'shims',
+  'tunnel',
 ]);

@@ -4,6 +4,7 @@ import type { CommandContext } from '../cli/command.ts';
 import { usageError } from '../cli/command-error.ts';
 import { connect } from '../cli/connection/connect.ts';
 import { profileNamed } from '../cli/connection/profiles.ts';
+import { routeOption, withRoute } from '../cli/connection/route.ts';
 import { profileProperties, profileServers } from '../cli/connection/target.ts';
 import { readPropertiesFile } from '../cli/files/properties-file.ts';
 import type { ParsedOptions } from '../cli/parser/parsed-options.ts';
@@ -27,13 +28,15 @@ export async function connectTarget(
   const profile = name === undefined ? undefined : profileNamed(context, name);
   const file = options.value('to-command-config');
   const servers = options.value('to-bootstrap-server');
-  if (servers === undefined && file === undefined && profile === undefined) return undefined;
-  const properties =
+  const via = routeOption(context, 'to-via') ?? profile?.via;
+  if ([servers, file, profile, via].every((given) => given === undefined)) return undefined;
+  const stored =
     file === undefined && profile !== undefined
       ? await profileProperties(context, profile, servers, '--to-command-config')
       : file === undefined
         ? new Map<string, string>()
         : await readPropertiesFile(context, file);
+  const properties = withRoute(stored, via);
   const bootstrap =
     servers ?? (profile && (await profileServers(context, profile))) ?? properties.get('bootstrap.servers');
   if (bootstrap === undefined)

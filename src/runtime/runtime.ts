@@ -401,6 +401,11 @@ export interface Runtime {
   /** Called before each outgoing Kafka connection is opened. Only --debug sets it. */
   readonly observeLink?: (address: { readonly host: string; readonly port: number }, clientId: string) => LinkObserver;
   /**
+   * If present, a client that cannot reach the advertised address of a cluster's only broker uses the bootstrap address
+   * instead, and calls this function. Only commands in default mode set it.
+   */
+  readonly onAddressFallback?: ((advertised: string, used: string, reason: string) => void) | undefined;
+  /**
    * `worker` is the path of a `-worker.ts` file relative to src, without the extension. Absent if the runtime is
    * single-threaded.
    */

@@ -28,6 +28,8 @@ export interface RegistryClientOptions {
   readonly identityPoolId?: string | undefined;
   /** The CAs to trust and the client certificate. By default the CAs that Node trusts are used. */
   readonly tls?: ClientTls | undefined;
+  /** The route to a server that this machine cannot reach directly, as in the `via` option of `connect`. */
+  readonly via?: string | undefined;
   /** The timeout of one attempt. The default is 30 seconds. */
   readonly timeoutMs?: number | undefined;
   /** How often a request is repeated at each URL after status 408, 429 or 5xx. The default is 3. */
@@ -133,8 +135,15 @@ export class RegistryTransport {
   }
 
   async #sendWithRetries(endpoint: Endpoint, method: Method, target: string, body: string) {
-    const { tls, timeoutMs = 30_000, maxRetries = 3, retriesWaitMs = 1_000, retriesMaxWaitMs = 20_000 } = this.#options;
-    const route = { url: endpoint.base + target, tls, timeoutMs, maxBytes: MAX_RESPONSE_BYTES };
+    const {
+      tls,
+      via,
+      timeoutMs = 30_000,
+      maxRetries = 3,
+      retriesWaitMs = 1_000,
+      retriesMaxWaitMs = 20_000,
+    } = this.#options;
+    const route = { url: endpoint.base + target, tls, via, timeoutMs, maxBytes: MAX_RESPONSE_BYTES };
     const headers = { ...endpoint.headers, ...(body === '' ? {} : { 'content-type': REGISTRY_CONTENT_TYPE }) };
     for (let retries = 0; ; retries++) {
       const outcome = await httpRequest(route, { method, headers, body }).catch((error: Error) => error);

@@ -63,7 +63,7 @@ export class ConnectTransport {
   /** Without credentials or a trailing slash. */
   readonly url: string;
   readonly #headers: Readonly<Record<string, string>>;
-  readonly #tls: ConnectorAdminOptions['tls'];
+  readonly #route: Pick<ConnectorAdminOptions, 'tls' | 'via'>;
   readonly #timeoutMs: number;
   readonly #runtime: Pick<Runtime, 'clock' | 'timers'>;
 
@@ -88,7 +88,7 @@ export class ConnectTransport {
       'content-type': 'application/json',
       ...(url.authorization && { authorization: url.authorization }),
     };
-    this.#tls = options.tls;
+    this.#route = { tls: options.tls, via: options.via };
     this.#timeoutMs = timeoutMs;
     this.#runtime = runtime;
   }
@@ -99,7 +99,7 @@ export class ConnectTransport {
     const request = { method, headers: this.#headers, body: JSON.stringify(options.body) ?? '' };
     const endMs = clock.monotonicMs() + this.#timeoutMs;
     for (let attempt = 0, timeoutMs = this.#timeoutMs; ; attempt++) {
-      const target = { url: this.url + path, tls: this.#tls, timeoutMs, maxBytes: MAX_RESPONSE_BYTES };
+      const target = { ...this.#route, url: this.url + path, timeoutMs, maxBytes: MAX_RESPONSE_BYTES };
       const response = await httpRequest(target, request).catch((error: Error) => error);
       if (response instanceof Error) {
         // A server may close an idle connection just as it is reused.

@@ -9,6 +9,8 @@ export interface ConnectorAdminOptions {
   readonly userInfo?: string | undefined;
   /** The CAs to trust and the client certificate. By default the CAs that Node trusts are used. */
   readonly tls?: ClientTls | undefined;
+  /** The route to a server that this machine cannot reach directly, as in the `via` option of `connect`. */
+  readonly via?: string | undefined;
   /** The timeout of a request, including its retries during a rebalance. The default is 30 seconds. */
   readonly timeoutMs?: number | undefined;
 }

@@ -24,7 +24,10 @@ function isUnknownHost(error: unknown): boolean {
   return code === 'ENOTFOUND' || code === 'EAI_AGAIN' || (cause !== undefined && isUnknownHost(cause));
 }
 
-function explain(bootstrap: string, advertised: Address, error: unknown): CommandError {
+const ROUTE_HINT =
+  'add --via ssh://HOST, --via k8s://NAMESPACE or --via socks5://HOST:PORT, or set advertised.listeners to addresses that clients can reach';
+
+function explain(bootstrap: string, advertised: Address, error: unknown, isRouted: boolean): CommandError {
   const address = addressText(advertised);
   const why = reasonOf(error);
   return new CommandError(
@@ -32,9 +35,9 @@ function explain(bootstrap: string, advertised: Address, error: unknown): Comman
     {
       stage: 'run',
       exitCode: EXIT.unreachable,
-      hint: isLoopbackHost(advertised.host)
-        ? `the broker advertises a loopback address; set its advertised.listeners to an address that clients can reach`
-        : `set the broker's advertised.listeners to an address that is reachable from here, or make ${address} reachable`,
+      hint: isRouted
+        ? ((error as LinkError).hint ?? "check that the route leads to every broker's advertised address")
+        : `${isLoopbackHost(advertised.host) ? 'the broker advertises a loopback address; ' : ''}${ROUTE_HINT}`,
       cause: error,
     },
   );
@@ -107,6 +110,7 @@ export class AdvertisedListenerCheck {
     const named = this.cluster?.metadata.brokers.map(addressText) ?? [];
     if (!named.includes(text) || named.some((other) => this.#bootstrap.has(other))) return;
     const timeoutMs = isUnknownHost(error) ? UNKNOWN_HOST_MS : REFUSED_MS;
-    if (now - since >= timeoutMs) this.#giveUp(explain(this.#respondingBootstrap, address, error));
+    const isRouted = this.cluster?.settings.via !== undefined;
+    if (now - since >= timeoutMs) this.#giveUp(explain(this.#respondingBootstrap, address, error, isRouted));
   }
 }

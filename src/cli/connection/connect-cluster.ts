@@ -8,6 +8,7 @@ import type { ConnectorAdminOptions } from '../../admin/connectors/types.ts';
 import type { CommandContext } from '../command.ts';
 import type { NamedProfile } from './profiles.ts';
 import { profileService, type Service, selectService } from './registry.ts';
+import { startRoute } from './route.ts';
 
 const CONNECT: Service = {
   option: 'connect-url',
@@ -16,13 +17,22 @@ const CONNECT: Service = {
   field: 'connectUrl',
 };
 
+async function optionsOf(
+  context: CommandContext,
+  url: string,
+  properties: ReadonlyMap<string, string>,
+): Promise<ConnectorAdminOptions> {
+  const options = await connectorAdminOptions(url, properties, context.runtime.files);
+  return { ...options, ...(await startRoute(context, properties)) };
+}
+
 /** Returns the Connect cluster of a profile, or undefined if it has none. */
 export async function profileConnectOptions(
   context: CommandContext,
   profile: NamedProfile,
 ): Promise<ConnectorAdminOptions | undefined> {
   const { url, properties } = await profileService(context, profile, CONNECT);
-  return url === undefined ? undefined : connectorAdminOptions(url, properties, context.runtime.files);
+  return url === undefined ? undefined : optionsOf(context, url, properties);
 }
 
 /** Returns the Connect cluster that the command's options and environment select, or else the one at `defaultUrl`. */
@@ -31,7 +41,7 @@ export async function connectOptions(
   defaultUrl?: string,
 ): Promise<ConnectorAdminOptions | undefined> {
   const selected = await selectService(context, CONNECT, defaultUrl);
-  return selected && connectorAdminOptions(selected.url, selected.properties, context.runtime.files);
+  return selected && optionsOf(context, selected.url, selected.properties);
 }
 
 /** Creates a client of the selected Connect cluster. If none is selected, it returns undefined and loads no client code. */

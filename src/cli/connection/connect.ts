@@ -9,11 +9,14 @@ import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { markUntrusted } from '../terminal-output.ts';
 import { AdvertisedListenerCheck } from './advertised-listener-check.ts';
 import { ConnectionWarnings } from './connection-warnings.ts';
+import { startRoute } from './route.ts';
 import { bootstrapOf, clientProperties, withProviders } from './target.ts';
 
 const STRICT_MODE_CONNECT_MS = 10_000;
 /** An address that has not responded for this long is reported, while the client keeps waiting. */
 const SLOW_MS = 500;
+/** A route may have to start a program for each address. */
+const ROUTED_SLOW_MS = 5_000;
 const MEMBER_CHECK_MS = 2_000;
 const ADMIN_CLIENT_ID = 'adminclient-1';
 
@@ -52,6 +55,7 @@ export async function checkProperties(
   // add-controller takes a node's server.properties as its client config, and most keys in it are not client keys.
   const report = context.mode === 'default' ? clientReport : pluginReport;
   if (!properties.has('process.roles')) for (const line of report(values)) context.output.err(`kts: ${line}\n`);
+  await startRoute(context, values.properties);
   return { values, settings };
 }
 
@@ -62,6 +66,11 @@ export interface ConnectOptions {
   readonly settings?: Partial<ClientSettings>;
   /** Suppresses the warnings about unreachable brokers, for callers that expect them. */
   readonly isQuiet?: boolean;
+}
+
+/** Returns the context for a command that reports whether clients can use the cluster, which requires its advertised addresses. */
+export function withAdvertisedAddresses(context: CommandContext): CommandContext {
+  return { ...context, runtime: { ...context.runtime, onAddressFallback: undefined } };
 }
 
 export function connect(context: CommandContext, options: ConnectOptions): ClusterClient {
@@ -85,7 +94,7 @@ export function connect(context: CommandContext, options: ConnectOptions): Clust
     },
     // Admin commands print the ids that other clients chose.
     onResponse: isTerminal && options.clientId === ADMIN_CLIENT_ID ? markUntrusted : undefined,
-    slowMs: SLOW_MS,
+    slowMs: (options.settings?.via ?? given.via) === undefined ? SLOW_MS : ROUTED_SLOW_MS,
     memberCheckMs: MEMBER_CHECK_MS,
     settings: {
       clientId: options.clientId,

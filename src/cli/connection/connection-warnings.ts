@@ -63,6 +63,11 @@ export class ConnectionWarnings {
     );
   }
 
+  /** Reports any other problem, unless it has been reported recently. */
+  onProblem(message: string): void {
+    if (this.#isNew(message)) this.#warn(message, message);
+  }
+
   #isNew(problem: string): boolean {
     if (this.#reported.has(problem)) return false;
     this.#reported.add(problem);

@@ -10,6 +10,8 @@ import type { ParsedOptions } from '../parser/parsed-options.ts';
 
 export interface Profile {
   readonly bootstrapServer?: string;
+  /** The route to the cluster and its services, as `--via` takes it. It may contain credentials. */
+  readonly via?: string;
   readonly topic?: string;
   /** The URL of the cluster's schema registry, which may contain credentials. */
   readonly schemaRegistry?: string;
@@ -45,7 +47,7 @@ function check(path: string, parsed: unknown): ProfilesFile {
   if (!isObject(profiles)) throw wrong('"profiles" must be an object');
   for (const [name, profile] of Object.entries(profiles)) {
     if (!isObject(profile)) throw wrong(`profile ${name} must be an object`);
-    for (const key of ['bootstrapServer', 'topic', 'schemaRegistry', 'connectUrl']) {
+    for (const key of ['bootstrapServer', 'via', 'topic', 'schemaRegistry', 'connectUrl']) {
       if (profile[key] !== undefined && typeof profile[key] !== 'string')
         throw wrong(`"${key}" of profile ${name} must be a string`);
     }

@@ -10,11 +10,24 @@
  *
  * The credentials in a profile's client properties are sent only to that profile's own registry.
  */
+
+import { withoutBrackets } from '../../base/address-text.ts';
+import { httpUrl } from '../../base/http-url.ts';
+import { isLoopbackHost } from '../../base/ip-address.ts';
 import { printable } from '../../base/printable.ts';
 import type { RegistryClient, RegistryClientOptions } from '../../schemas/registry-client.ts';
 import type { CommandContext } from '../command.ts';
-import { type NamedProfile, profileSource, selectedProfile } from './profiles.ts';
-import { COMMAND_LINE, commandLineProperties, profileProperties, usesProfileServers, withProviders } from './target.ts';
+import { type NamedProfile, type Profile, profileSource, selectedProfile } from './profiles.ts';
+import { startRoute, withRoute } from './route.ts';
+import {
+  COMMAND_LINE,
+  commandLineProperties,
+  profileProperties,
+  selectedRoute,
+  takesProfileRoute,
+  usesProfileServers,
+  withProviders,
+} from './target.ts';
 
 type Properties = ReadonlyMap<string, string>;
 
@@ -43,7 +56,10 @@ export async function profileService(
   profile: NamedProfile,
   { field, property }: Service,
 ): Promise<ProfileService> {
-  const properties = await withProviders(context, await profileProperties(context, profile, undefined));
+  const properties = await withProviders(
+    context,
+    withRoute(await profileProperties(context, profile, undefined), profile.via),
+  );
   return { url: profile[field] ?? (properties.get(property)?.trim() || undefined), properties };
 }
 
@@ -64,7 +80,10 @@ export async function optionsOf(
   properties: Properties,
 ): Promise<RegistryClientOptions> {
   const { registryClientOptions } = await import('../../schemas/registry-properties.ts');
-  return registryClientOptions(url, properties, context.runtime.files, (line) => warnOnce(context, line));
+  const options = await registryClientOptions(url, properties, context.runtime.files, (line) =>
+    warnOnce(context, line),
+  );
+  return { ...options, ...(await startRoute(context, properties)) };
 }
 
 /** Returns the registry of a profile, or undefined if it has none. */
@@ -114,7 +133,9 @@ export async function selectService(
     const implicit = context.addressSources?.get(url)?.origin ?? (stored.has(property) ? storedIn : 'the defaults');
     context.debug.setting(property, url, options?.has(option) || pairs.has(property) ? COMMAND_LINE : implicit);
   }
-  return { url, properties: new Map([...stored, ...pairs]) };
+  const isLocal = () => isLoopbackHost(withoutBrackets(httpUrl(url.split(',')[0] as string)?.hostname ?? ''));
+  const takesRoute = async (selected: Profile) => isOwn || (!isLocal() && takesProfileRoute(context, selected));
+  return { url, properties: withRoute(new Map([...stored, ...pairs]), await selectedRoute(context, file, takesRoute)) };
 }
 
 /** Returns the registry that the command's options and environment select, or else the one at `defaultUrl`, if given. */

@@ -10,15 +10,20 @@
  *   6. the profile that KTS_PROFILE names, or else the active profile
  *   7. the node in this container, or else localhost:9092
  *
- * A profile's client properties usually hold credentials, so they are used only with that profile's own servers.
+ * A profile's client properties usually hold credentials, so they are used only with that profile's own servers. The route
+ * comes from the same sources in the same order, as --via, kts.via, KTS_VIA or the profile's `via`.
  */
 
+import { hostOf } from '../../base/address-text.ts';
+import { isLoopbackHost } from '../../base/ip-address.ts';
+import { VIA_KEY } from '../../base/via-key.ts';
 import type { AddressSource, CommandContext } from '../command.ts';
 import { MISSING_BOOTSTRAP, usageError } from '../command-error.ts';
 import { parsePairs, readPropertiesFile } from '../files/properties-file.ts';
 import type { Output } from '../output.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { type NamedProfile, type Profile, profileSource, selectedProfile } from './profiles.ts';
+import { routeOption, withRoute } from './route.ts';
 
 type Properties = ReadonlyMap<string, string>;
 
@@ -193,15 +198,46 @@ export async function profileProperties(
   return new Map();
 }
 
+/** Returns the servers that the command names itself, or undefined if it takes those of the profile or the default. */
+async function namedServers(context: CommandContext, given?: string): Promise<string | undefined> {
+  const { options } = context;
+  return given ?? options?.value('bootstrap-controller') ?? (await requestedServers(context, options))?.addresses;
+}
+
+/** A loopback address that the user types means this machine, although the profile's route gives it another meaning. */
+export async function takesProfileRoute(context: CommandContext, profile: Profile, given?: string): Promise<boolean> {
+  const servers = await namedServers(context, given);
+  if (servers === undefined) return true;
+  const isLocal = addressesOf(servers).some((address) => isLoopbackHost(hostOf(address)));
+  return !isLocal && (await foreignAddress(context, profile, servers)) === undefined;
+}
+
+/** Returns the command's route. `takesRoute` decides about that of a profile which the command line does not name. */
+export async function selectedRoute(
+  context: CommandContext,
+  file: Properties | undefined,
+  takesRoute: (profile: Profile) => Promise<boolean>,
+): Promise<string | undefined> {
+  const { options, env, mode } = context;
+  if (mode === 'strict') return undefined;
+  const profile = selectedProfile(context, { isRequired: false });
+  const requested =
+    routeOption(context, 'via') ??
+    commandLinePairs(options).get(VIA_KEY) ??
+    (options?.has('profile') ? profile?.via : undefined) ??
+    file?.get(VIA_KEY) ??
+    (env['KTS_VIA'] || undefined);
+  if (requested !== undefined || profile?.via === undefined) return requested;
+  return (await takesRoute(profile)) ? profile.via : undefined;
+}
+
 async function storedProperties(
   context: CommandContext,
   file: string | undefined,
   given?: string,
 ): Promise<Map<string, string>> {
   if (file !== undefined) return loadProperties(context, file);
-  const { options } = context;
-  const servers =
-    given ?? options?.value('bootstrap-controller') ?? (await requestedServers(context, options))?.addresses;
+  const servers = await namedServers(context, given);
   const profile = selectedProfile(context, { isRequired: servers === undefined });
   return profile === undefined ? new Map() : profileProperties(context, profile, servers);
 }
@@ -220,7 +256,9 @@ export async function clientProperties(
   const pairs = options?.row('command-property')?.ktsOnly ? options.values('command-property') : [];
   const stored = await storedProperties(context, file, given);
   if (context.debug !== undefined) reportProperties(context, stored, file);
-  return new Map([...stored, ...parsePairs(pairs)]);
+  const takesRoute = (profile: Profile) => takesProfileRoute(context, profile, given);
+  const via = await selectedRoute(context, file === undefined ? undefined : stored, takesRoute);
+  return withRoute(new Map([...stored, ...parsePairs(pairs)]), via);
 }
 
 /** Omits the overridden properties, and the servers, which `bootstrapOf` reports. */

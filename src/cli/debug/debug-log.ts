@@ -13,7 +13,7 @@ import { httpLine, linkLogger } from './request-lines.ts';
 /** Any other key may be part of a multi-line secret whose line continuation is missing. */
 const WELL_FORMED_KEY = /^(?:acks|retries|topic|profile|listeners|[a-z]+(?:\.[a-z][a-z\d]*)+)$/;
 const PUBLIC_KEY =
-  /^(?:[a-z]+|enable\..*)$|\.(?:ms|bytes|size|memory|records|id|rack|type|level|reset|strategy|algorithm|location|protocols?|mechanisms?|servers|controllers|url|listeners|roles|dirs?|partitions|factor)$/;
+  /^(?:[a-z]+|enable\..*)$|\.(?:ms|bytes|size|memory|records|id|rack|type|level|reset|strategy|algorithm|location|protocols?|mechanisms?|servers|controllers|url|listeners|roles|dirs?|partitions|factor|via)$/;
 
 function shownValue(key: string, value: string): string {
   if (!PUBLIC_KEY.test(key) || isSecretKey(key)) return HIDDEN;

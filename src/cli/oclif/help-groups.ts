@@ -145,7 +145,7 @@ const COMMON: Groups = [
   ['Output', ['output', 'json', 'fields', 'raw-csv', 'watch']],
   [
     'Connection',
-    ['bootstrap-server', 'bootstrap-controller', 'profile', 'command-config', 'command-property', 'timeout'],
+    ['bootstrap-server', 'bootstrap-controller', 'profile', 'via', 'command-config', 'command-property', 'timeout'],
   ],
   ['Help', ['debug', 'help', 'version']],
 ];

@@ -27,6 +27,6 @@ export function withConnection(command: Omit<Subcommand, 'exclusive'>): Subcomma
 
 /** For commands that work on local files or processes unless an option names a cluster. */
 export function namesCluster(options: ParsedOptions): boolean {
-  const names = ['bootstrap-server', 'bootstrap-controller', 'profile', 'command-config', 'command-property'];
+  const names = ['bootstrap-server', 'bootstrap-controller', 'profile', 'via', 'command-config', 'command-property'];
   return names.some((name) => options.has(name));
 }

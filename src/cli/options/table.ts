@@ -230,6 +230,11 @@ export function argumentOption(name: string, help = 'same as the argument; may b
 export const PROFILE = common(
   value('--profile', 'NAME', 'use this profile instead of the active one; see kts profile'),
 );
+const ROUTES = 'ssh://HOST, k8s://NAMESPACE, socks5://HOST:PORT, http://HOST:PORT or HOST:PORT:TO_HOST:TO_PORT';
+export const VIA: OptionRow = {
+  ...common(value('--via', 'ROUTE', `reach the cluster through ${ROUTES}`, { many: true })),
+  ktsAlias: '--connect-to',
+};
 export const COMMAND_PROPERTY = common(
   value('--command-property', 'KEY=VALUE', 'a client property, which overrides the file; may be repeated', {
     many: true,
@@ -272,7 +277,7 @@ function withShortOptions(rows: readonly OptionRow[]): OptionRow[] {
 
 /** Returns the options that every command with `row` also has. `target` is the option that names what it connects to. */
 function companionsOf({ names: [name], help }: OptionRow, target: string | undefined): readonly OptionRow[] {
-  if (name === target) return [PROFILE];
+  if (name === target) return [PROFILE, VIA];
   if (name === '--command-config') return [COMMAND_PROPERTY];
   if (name === '--from') return [FROM_BEGINNING];
   // A field name is checked against the result, which would be too late for a command that changes something.
@@ -329,6 +334,7 @@ export const TARGET_CLIENT: readonly OptionRow[] = [
     ktsOnly: true,
   }),
   value('--to-profile', 'NAME', 'the profile of the target cluster (see kts profile)', { ktsOnly: true }),
+  { ...value('--to-via', 'ROUTE', 'like --via, for the target cluster', { ktsOnly: true, many: true }), isExact: true },
 ];
 export const SCHEMA_REGISTRY = value('--schema-registry', 'URL', 'the schema registry, such as http://localhost:8081', {
   ktsOnly: true,

@@ -6,18 +6,19 @@ import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { bootstrapOf, clientProperties } from '../connection/target.ts';
 import { findLocalNode } from '../image/container-start.ts';
-import { BROKERS, COMMAND_CONFIG, COMMAND_PROPERTY, type OptionRow, PROFILE } from '../options/table.ts';
+import { BROKERS, COMMAND_CONFIG, COMMAND_PROPERTY, type OptionRow, PROFILE, VIA } from '../options/table.ts';
 import { DescriptorOutput } from '../output.ts';
 import { ParsedOptions, plainName } from '../parser/parsed-options.ts';
 import { withTerminalEscaping } from '../terminal-output.ts';
 
-const ROWS = [BROKERS, PROFILE, COMMAND_CONFIG, COMMAND_PROPERTY];
+const ROWS = [BROKERS, PROFILE, VIA, COMMAND_CONFIG, COMMAND_PROPERTY];
 
 const helpOf = ({ help, metavar }: OptionRow) => ({ description: help, helpValue: metavar, helpGroup: 'Connection' });
 
 export const pluginFlags = {
   'bootstrap-server': Flags.string({ ...helpOf(BROKERS), char: 'b' }),
   profile: Flags.string(helpOf(PROFILE)),
+  via: Flags.string({ ...helpOf(VIA), multiple: true, multipleNonGreedy: true }),
   'command-config': Flags.string(helpOf(COMMAND_CONFIG)),
   'command-property': Flags.string({ ...helpOf(COMMAND_PROPERTY), multiple: true, multipleNonGreedy: true }),
 };

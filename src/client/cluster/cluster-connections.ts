@@ -15,6 +15,7 @@ import { Deadline } from '../../runtime/scheduling/deadline.ts';
 import type { ClientSettings } from '../settings.ts';
 import { isUnknownHost, UnreachableError, unknownHost } from '../unreachable-error.ts';
 import { waitAtMost } from '../wait-at-most.ts';
+import { linkOpener } from './link-opener.ts';
 import type { BrokerView, Metadata } from './metadata.ts';
 import { pauseBeforeRetry } from './retry.ts';
 
@@ -356,7 +357,7 @@ export class ClusterConnections {
   }
 }
 
-function newNetworkClient({ runtime, settings, events, openLink }: ClusterConnectionsOptions): NetworkClient {
+function newNetworkClient({ runtime, settings, metadata, events, openLink }: ClusterConnectionsOptions): NetworkClient {
   const { reconnectBackoffMs: firstMs, reconnectBackoffMaxMs, connectionsMaxIdleMs: idleMs, security } = settings;
   return new NetworkClient({
     ...settings,
@@ -366,7 +367,7 @@ function newNetworkClient({ runtime, settings, events, openLink }: ClusterConnec
     reconnectBackoff: { firstMs, maxMs: Math.max(firstMs, reconnectBackoffMaxMs) },
     jitter: runtime.random,
     events,
-    ...(openLink === undefined ? {} : { openLink }),
+    openLink: linkOpener(runtime, metadata, settings.via, openLink),
   });
 }
 

@@ -6,6 +6,7 @@
 
 import { excerpt } from '../../base/excerpt.ts';
 import { nearestWord } from '../../base/nearest.ts';
+import { VIA_KEY, viaOf } from '../../base/via-key.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import type { ConfigKeys, ConfigValue, NamesOf } from '../../config/config-key.ts';
 import { ConfigValues } from '../../config/config-values.ts';
@@ -119,6 +120,8 @@ export function clientSettings(values: ClientValues, javaOptions?: string): Part
       return javaSecurity(values, { protocol: protocol as SecurityProtocol, javaOptions, runtime });
     };
   }
+  const via = viaOf(values.properties);
+  if (via !== undefined) settings.via = via;
   takeNumbers(values, NUMBERS, settings);
   // For a producer, `retries` applies to batches instead of calls.
   const retries = values.kind === 'admin' ? values.number('retries') : undefined;
@@ -154,7 +157,7 @@ export function clientReport({ kind, values, properties }: ClientValues): string
   for (const name of [...properties.keys()].sort()) {
     const row = keys.get(name);
     if (row === undefined) {
-      if (name === SECURITY_LEVEL || isOtherKind(name) || PLUGIN_PREFIX.test(name)) continue;
+      if (name === SECURITY_LEVEL || name === VIA_KEY || isOtherKind(name) || PLUGIN_PREFIX.test(name)) continue;
       const nearest = nearestWord(name, keys.keys());
       const hint = nearest === undefined ? '' : `; did you mean ${nearest}?`;
       lines.push(`unknown configuration ${excerpt(name, 120)} is ignored${hint}`);

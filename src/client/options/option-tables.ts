@@ -58,6 +58,7 @@ export const CONNECT_OPTIONS: OptionTable<ConnectRows> = {
     'servers',
     'kafkaHost',
   ),
+  via: custom("a route, such as 'ssh://user@bastion'", isFilled, 'kts.via', 'proxy'),
   clientId: custom('a string', isText, 'client.id'),
   requestTimeoutMs: whole(1, 'request.timeout.ms', 'requestTimeout', 'socket.timeout.ms'),
   apiTimeoutMs: atLeast(0, 'default.api.timeout.ms', 'timeout'),

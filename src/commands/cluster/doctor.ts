@@ -8,11 +8,12 @@ import { spanText } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import type { CommandContext } from '../../cli/command.ts';
 import { usageError } from '../../cli/command-error.ts';
-import { connectAdmin } from '../../cli/connection/connect.ts';
+import { connectAdmin, withAdvertisedAddresses } from '../../cli/connection/connect.ts';
 import { connectOptions } from '../../cli/connection/connect-cluster.ts';
 import { printGaps } from '../../cli/errors/report-gaps.ts';
 import { durationOption } from '../../cli/parser/duration-option.ts';
 import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { redactUrls } from '../../cli/redact-secrets.ts';
 import type { Sheet } from '../../cli/show/shown.ts';
 import { causeText, diagnosisLines } from './diagnosis-text.ts';
 import type { ClusterResult } from './node-commands.ts';
@@ -24,8 +25,8 @@ const WORKER_TIMEOUT_MS = 6_000;
 
 /** `--command-property` is left out, because it may hold a secret. */
 function connectionArguments(options: ParsedOptions): string[] {
-  return ['bootstrap-server', 'profile', 'command-config'].flatMap((name) =>
-    options.has(name) ? [`--${name}`, options.value(name) as string] : [],
+  return ['bootstrap-server', 'profile', 'via', 'command-config'].flatMap((name) =>
+    options.values(name).flatMap((value) => [`--${name}`, redactUrls(value)]),
   );
 }
 
@@ -56,7 +57,10 @@ export async function remoteDoctor(context: CommandContext, options: ParsedOptio
   const durationMs = options.has('duration') ? durationOption(options, 'duration') : undefined;
   const worker = await connectOptions(context);
   const connectors = worker && new ConnectorAdmin({ ...worker, timeoutMs: WORKER_TIMEOUT_MS }, context.runtime);
-  const client = await connectAdmin(context, options, '', { apiTimeoutMs: TIMEOUT_MS, requestTimeoutMs: TIMEOUT_MS });
+  const client = await connectAdmin(withAdvertisedAddresses(context), options, '', {
+    apiTimeoutMs: TIMEOUT_MS,
+    requestTimeoutMs: TIMEOUT_MS,
+  });
   const stop = new AbortController();
   const removeListener = context.onStop(() => stop.abort());
   try {

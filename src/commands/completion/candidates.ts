@@ -7,7 +7,7 @@ import { ENTITY_TYPES, type EntityType } from '../../admin/configs/config-entiti
 import { printable } from '../../base/printable.ts';
 import type { CommandContext } from '../../cli/command.ts';
 import { readProfiles } from '../../cli/connection/profiles.ts';
-import { bootstrapOf } from '../../cli/connection/target.ts';
+import { bootstrapOf, selectedRoute, takesProfileRoute } from '../../cli/connection/target.ts';
 import { ALIASES } from '../../cli/oclif/aliases.ts';
 import { defaultModeNames, type OptionRow, type ToolTable } from '../../cli/options/table.ts';
 import { ParsedOptions, plainName } from '../../cli/parser/parsed-options.ts';
@@ -96,7 +96,7 @@ function optionCandidates(request: CompletionRequest): Candidate[] {
 function contextOf(request: CompletionRequest): CommandContext & { readonly options: ParsedOptions } {
   const { context, before } = request;
   const given = new Map<string, string[]>();
-  for (const name of ['bootstrap-server', 'profile', 'command-config', 'schema-registry']) {
+  for (const name of ['bootstrap-server', 'profile', 'via', 'command-config', 'schema-registry']) {
     const at = before.lastIndexOf(`--${name}`);
     if (at >= 0) given.set(name, before.slice(at + 1, at + 2));
   }
@@ -113,7 +113,9 @@ async function fetchNames(
 ): Promise<Candidate[]> {
   const context = contextOf(request);
   const bootstrapServers = await bootstrapOf(context, context.options, '').catch(() => undefined);
-  if (bootstrapServers === undefined) return [];
+  // A route is too slow for completion, and may prompt. Without it, the address could lead to another cluster.
+  const via = await selectedRoute(context, undefined, (profile) => takesProfileRoute(context, profile)).catch(() => '');
+  if (bootstrapServers === undefined || via !== undefined) return [];
   const cluster = new ClusterClient({
     runtime: request.context.runtime,
     settings: {

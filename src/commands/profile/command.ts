@@ -12,9 +12,11 @@ import {
   profilesPath,
   readProfiles,
 } from '../../cli/connection/profiles.ts';
+import { routeOption } from '../../cli/connection/route.ts';
 import { redactUrls, redactValue } from '../../cli/redact-secrets.ts';
 import type { Shown } from '../../cli/show/shown.ts';
 import { writePrivateFile } from '../../runtime/files/private-files.ts';
+import { parseRoute } from '../../runtime/net/routes/parse-route.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import { profileTable } from './options.ts';
 
@@ -100,8 +102,12 @@ export default class ProfileCommand extends Command<ProfileResult> {
   /** Sets the given entries of a profile; an empty value removes an entry. The first profile becomes active at once. */
   #set(name: string, file: ProfilesFile): ProfilesFile {
     const config = this.options.value('client-config');
+    const via = routeOption(this.context, 'via');
+    // Throws if the route is invalid.
+    if (via && via !== 'none') parseRoute(via);
     const entries: [keyof Profile, string | undefined][] = [
       ['bootstrapServer', this.options.value('bootstrap-server')],
+      ['via', via],
       ['topic', this.options.value('topic')],
       ['schemaRegistry', this.options.value('schema-registry')],
       ['connectUrl', this.options.value('connect-url')],
@@ -111,7 +117,7 @@ export default class ProfileCommand extends Command<ProfileResult> {
     if (entries.every(([, value]) => value === undefined)) {
       throw usageError(
         `nothing to set in profile ${name}`,
-        'pass --bootstrap-server, --topic, --schema-registry, --connect-url or --client-config',
+        'pass --bootstrap-server, --via, --topic, --schema-registry, --connect-url or --client-config',
       );
     }
     const profile: Record<string, unknown> = { ...file.profiles[name] };
@@ -152,9 +158,11 @@ export default class ProfileCommand extends Command<ProfileResult> {
       active: name === file.active,
       ...profile,
       ...redactedConfig(profile),
+      via: profile.via && redactUrls(profile.via),
       schemaRegistry: profile.schemaRegistry && redactUrls(profile.schemaRegistry),
       connectUrl: profile.connectUrl && redactUrls(profile.connectUrl),
     }));
+    const hasRoute = rows.some(({ via }) => via !== undefined);
     const hasRegistry = rows.some(({ schemaRegistry }) => schemaRegistry !== undefined);
     const hasConnect = rows.some(({ connectUrl }) => connectUrl !== undefined);
     return {
@@ -170,6 +178,7 @@ export default class ProfileCommand extends Command<ProfileResult> {
             { head: 'CLIENT CONFIG', key: 'client_config' },
             ...(hasRegistry ? [{ head: 'SCHEMA REGISTRY', key: 'schema_registry' }] : []),
             ...(hasConnect ? [{ head: 'CONNECT', key: 'connect_url' }] : []),
+            ...(hasRoute ? [{ head: 'VIA', key: 'via' }] : []),
           ],
           rows: Object.entries(file.profiles).map(([name, profile]) => [
             name,
@@ -179,6 +188,7 @@ export default class ProfileCommand extends Command<ProfileResult> {
             clientConfigText(profile),
             ...(hasRegistry ? [profile.schemaRegistry ? redactUrls(profile.schemaRegistry) : null] : []),
             ...(hasConnect ? [profile.connectUrl ? redactUrls(profile.connectUrl) : null] : []),
+            ...(hasRoute ? [profile.via ? redactUrls(profile.via) : null] : []),
           ]),
         },
       ],

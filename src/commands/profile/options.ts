@@ -1,5 +1,5 @@
 /** The options of `profile`, which has no Kafka equivalent. */
-import { CONNECT_URL, DRY_RUN, HELP, OUTPUT, tool, VERSION, value } from '../../cli/options/table.ts';
+import { CONNECT_URL, DRY_RUN, HELP, OUTPUT, tool, VERSION, VIA, value } from '../../cli/options/table.ts';
 
 const own = { ktsOnly: true } as const;
 
@@ -11,6 +11,7 @@ export const profileTable = tool({
   word: { name: 'list|use|leave|set|remove [NAME]', help: 'the action and the profile name' },
   options: [
     value('--bootstrap-server', 'HOST:PORT,…', "with set: the profile's brokers", own),
+    { ...VIA, help: `with set: ${VIA.help}`, isCommon: false },
     value('--topic', 'NAME', 'with set: the default topic', own),
     value('--schema-registry', 'URL', "with set: the schema registry of the profile's cluster", own),
     { ...CONNECT_URL, help: "with set: a Kafka Connect worker of the profile's cluster" },

@@ -9,7 +9,7 @@ import { causeText } from '../../base/logger.ts';
 import { type NonVoter, nonVoterText, voterRepairText } from '../../base/non-voter.ts';
 import { Command } from '../../cli/command.ts';
 import { CommandError, usageError } from '../../cli/command-error.ts';
-import { checkProperties, connect } from '../../cli/connection/connect.ts';
+import { checkProperties, connect, withAdvertisedAddresses } from '../../cli/connection/connect.ts';
 import { bootstrapOf, clientProperties } from '../../cli/connection/target.ts';
 import { durationOption } from '../../cli/parser/duration-option.ts';
 import { startProgress } from '../../cli/progress.ts';
@@ -113,7 +113,7 @@ export default class Ready extends Command<Error | undefined> {
       return this.#untilQuorum(local.address, timeoutMs, await security?.(context.runtime));
     }
     const bootstrap = own?.address ?? (await bootstrapOf(context, options, '--bootstrap-server must be specified'));
-    const cluster = connect(context, {
+    const cluster = connect(withAdvertisedAddresses(context), {
       bootstrap,
       clientId: 'adminclient-1',
       checked,

@@ -1,8 +1,10 @@
 /** Assigns the URLs of `--schema-registry`, `--connect-url` and `--backup`, given as `[CLUSTER=]URL`, to the clusters that `--cluster` names. */
+
 import type { ClusterOptions } from '../../addons/dashboard/server/cluster.ts';
 import type { CommandContext } from '../../cli/command.ts';
 import { usageError } from '../../cli/command-error.ts';
 import { optionsOf } from '../../cli/connection/registry.ts';
+import { withRoute } from '../../cli/connection/route.ts';
 
 const PORTS = { 'schema-registry': 8081, 'connect-url': 8083 };
 
@@ -34,7 +36,7 @@ export function withConnectUrls(clusters: readonly ClusterOptions[], values: rea
   return clusters.map((cluster) => {
     const url = urls.get(cluster.name) ?? urls.get(undefined);
     const isOwn = url?.replace(/\/+$/, '') === cluster.connect?.url.replace(/\/+$/, '');
-    return url === undefined || isOwn ? cluster : { ...cluster, connect: { url } };
+    return url === undefined || isOwn ? cluster : { ...cluster, connect: { url, via: cluster.settings.via } };
   });
 }
 
@@ -51,7 +53,7 @@ export function withRegistries(
       const url = urls.get(cluster.name) ?? urls.get(undefined);
       const isOwn = url?.replace(/\/+$/, '') === cluster.schemaRegistry?.url.replace(/\/+$/, '');
       if (url === undefined || isOwn) return cluster;
-      return { ...cluster, schemaRegistry: await optionsOf(context, url, new Map()) };
+      return { ...cluster, schemaRegistry: await optionsOf(context, url, withRoute(new Map(), cluster.settings.via)) };
     }),
   );
 }

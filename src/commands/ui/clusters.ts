@@ -1,12 +1,14 @@
 /** Reads the clusters of `kts ui` and `kts mcp` from their options: the connections, masks, schemas and backups. */
 
 import type { ClusterOptions } from '../../addons/dashboard/server/cluster.ts';
+import { VIA_KEY } from '../../base/via-key.ts';
 import type { CommandContext } from '../../cli/command.ts';
 import { usageError } from '../../cli/command-error.ts';
 import { checkProperties } from '../../cli/connection/connect.ts';
 import { connectOptions, profileConnectOptions } from '../../cli/connection/connect-cluster.ts';
 import { profileNamed, selectedProfile } from '../../cli/connection/profiles.ts';
 import { profileRegistryOptions, registryOptions } from '../../cli/connection/registry.ts';
+import { withRoute } from '../../cli/connection/route.ts';
 import {
   bootstrapOf,
   clientProperties,
@@ -17,6 +19,7 @@ import {
 import { readProperties } from '../../cli/files/properties-file.ts';
 import { replacedConsole } from '../../cli/image/dashboard-container.ts';
 import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { redactUrls } from '../../cli/redact-secrets.ts';
 import { registryClientOptions } from '../../schemas/registry-properties.ts';
 import { parseUrls, withBackups, withConnectUrls, withRegistries } from './cluster-registries.ts';
 import { brokerFinder, type ImportedCluster, type ImportedSetup } from './imported-setup.ts';
@@ -29,6 +32,7 @@ const CLUSTER_OPTIONS = [
   'command-config',
   'command-property',
   'profile',
+  'via',
   'schema-registry',
 ];
 
@@ -95,12 +99,14 @@ async function defaultCluster(context: CommandContext, options: ParsedOptions): 
   const file = options.value('command-config');
   const properties = await clientProperties(context, file);
   const profile = selectedProfile(context, { isRequired: false });
+  const via = properties.get(VIA_KEY);
   const usesProfile = profile !== undefined && (await profileServers(context, profile)) === servers;
   const target = usesProfile ? ['--profile', profile.name] : ['--bootstrap-server', servers];
   const name = usesProfile ? profile.name : (servers.split(',')[0] as string).replace(/^.*:\/\//, '');
   const cluster = await checkedCluster(context, name, servers, properties, [
     ...target,
     ...(file ? ['--command-config', file] : []),
+    ...(via === undefined || (usesProfile && via === profile.via) ? [] : ['--via', redactUrls(via)]),
   ]);
   return { ...cluster, schemaRegistry: await registryOptions(context), connect: await connectOptions(context) };
 }
@@ -132,10 +138,8 @@ async function namedCluster(context: CommandContext, text: string): Promise<Clus
   }
   const profile = profileNamed(context, text);
   const servers = (await profileServers(context, profile)) ?? DEFAULT_BOOTSTRAP;
-  const cluster = await checkedCluster(context, text, servers, await profileProperties(context, profile, undefined), [
-    '--profile',
-    text,
-  ]);
+  const properties = withRoute(await profileProperties(context, profile, undefined), profile.via);
+  const cluster = await checkedCluster(context, text, servers, properties, ['--profile', text]);
   return {
     ...cluster,
     schemaRegistry: await profileRegistryOptions(context, profile),

@@ -285,6 +285,7 @@ export class ClientLink implements Link {
   }
 
   #received(bytes: Uint8Array): void {
+    if (this.#closed !== undefined) return;
     if (!this.#hasReceived) {
       this.#hasReceived = true;
       const speaks = foreignProtocol(bytes);
@@ -336,6 +337,13 @@ export class ClientLink implements Link {
       waiting.fail(error);
     }
     this.#onClosed?.(error);
+  }
+
+  /** Ends the link, and leaves its authenticated connection to the caller. No request may be pending. */
+  release(): Connection {
+    this.#closed ??= this.#error('the connection was released');
+    this.#idleTimer?.cancel();
+    return this.#connection;
   }
 
   close(): void {

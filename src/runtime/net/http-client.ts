@@ -7,7 +7,7 @@ import type { Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import { withoutBrackets } from '../../base/address-text.ts';
 import type { ClientTls } from '../runtime.ts';
-import { defaultProxy, type HttpProxy } from './proxy.ts';
+import { defaultProxy, type HttpProxy, portOf } from './proxy.ts';
 
 /** How to reach a server. */
 export interface HttpRoute {
@@ -15,6 +15,8 @@ export interface HttpRoute {
   readonly tls?: ClientTls | undefined;
   /** Returns the proxy for a URL, or undefined for a direct connection. Absent: `defaultProxy`. */
   readonly proxyFor?: ((url: URL) => HttpProxy | undefined) | undefined;
+  /** A route as `--via` takes it, which replaces any proxy. */
+  readonly via?: string | undefined;
 }
 
 export interface HttpTarget extends HttpRoute {
@@ -86,18 +88,20 @@ export function httpRequest(target: HttpTarget, request: Omit<HttpRequest, 'url'
 async function exchange(first: HttpRequest, target: HttpTarget, follows = true): Promise<HttpResponse> {
   const timeout = AbortSignal.timeout(target.timeoutMs);
   const signal = target.signal === undefined ? timeout : AbortSignal.any([timeout, target.signal]);
+  const { via } = target;
   let request = first;
   for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
-    const proxy = (target.proxyFor ?? defaultProxy)(request.url);
+    const proxy = via === undefined ? (target.proxyFor ?? defaultProxy)(request.url) : undefined;
     try {
-      const response = await send(request, { tls: target.tls, proxy, signal });
+      const response = await send(request, { tls: target.tls, proxy, via, signal });
       if (!follows || !REDIRECTS.includes(response.statusCode) || response.headers.location === undefined) {
         return await readResponse(response, target.maxBytes ?? MAX_BYTES);
       }
       response.destroy();
       request = redirected(request, response);
     } catch (error) {
-      const { message, code } = error as NodeJS.ErrnoException;
+      const explained = via === undefined ? undefined : (await routes()).routeOf(via).explain?.(targetOf(request.url));
+      const { message, code } = ((await explained) ?? error) as NodeJS.ErrnoException;
       // An AggregateError, which Node throws for a host with several addresses, has a code but no message.
       const reason = timeout.aborted ? `no response within ${target.timeoutMs} ms` : message || code;
       const route = proxy === undefined ? '' : ` (through proxy ${proxy.host}:${proxy.port})`;
@@ -124,27 +128,32 @@ function redirected(request: HttpRequest, { statusCode = 0, headers }: IncomingM
 interface Transport {
   readonly tls: ClientTls | undefined;
   readonly proxy: HttpProxy | undefined;
+  readonly via: string | undefined;
   readonly signal: AbortSignal;
 }
 
+const routes = () => import('./routes/open-route.ts');
+
+const targetOf = (url: URL) => ({ host: withoutBrackets(url.hostname), port: portOf(url) });
+
 async function send({ url, method, headers, body }: HttpRequest, transport: Transport): Promise<IncomingMessage> {
-  const { proxy, signal } = transport;
-  const options: RequestOptions = { method, headers, signal };
+  const { proxy, via, signal } = transport;
+  const { host, port } = targetOf(url);
+  const routed = via === undefined ? undefined : await (await routes()).openSocket(via, { host, port });
+  const options: RequestOptions = { method, headers, signal, ...(routed && { createConnection: () => routed }) };
   if (url.protocol !== 'https:') {
     const { request } = await import('node:http');
-    return responseTo(request(url, { ...options, ...(proxy && viaProxy(url, headers, proxy)) }), body);
+    return responseTo(request(url, { ...options, defaultPort: 80, ...(proxy && viaProxy(url, headers, proxy)) }), body);
   }
   const [{ request }, { connect }, { clientOptions }] = await Promise.all([
     import('node:https'),
     import('node:tls'),
     import('../node/node-tls.ts'),
   ]);
-  const host = withoutBrackets(url.hostname);
-  const port = Number(url.port || 443);
   const secure: ConnectionOptions = { host, port, ...clientOptions(host, transport.tls) };
-  const tunnel = proxy && { socket: await openTunnel(`${url.hostname}:${port}`, proxy, signal) };
+  const socket = proxy === undefined ? routed : await openTunnel(`${url.hostname}:${port}`, proxy, signal);
   // Node's agent would reuse a connection that was verified against another trust store.
-  const createConnection = (): Socket => connect({ ...secure, ...tunnel });
+  const createConnection = (): Socket => connect({ ...secure, socket });
   return responseTo(request(url, { ...options, defaultPort: 443, createConnection }), body);
 }
 

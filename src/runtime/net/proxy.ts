@@ -38,7 +38,7 @@ export function environmentProxy(url: URL, env: Environment, invalid: Invalid): 
   return { host: withoutBrackets(proxy.hostname), port: portOf(proxy), authorization: urlAuthorization(proxy) };
 }
 
-const portOf = ({ port, protocol }: URL): number => Number(port || (protocol === 'https:' ? 443 : 80));
+export const portOf = ({ port, protocol }: URL): number => Number(port || (protocol === 'https:' ? 443 : 80));
 const canonicalHost = (host: string): string => hostAddress(withoutBrackets(host)).replace(/^\*?\.|\.$/g, '');
 
 /** An entry of NO_PROXY is `*`, a CIDR range, or a domain or address with an optional port. No name is resolved. */

@@ -143,7 +143,7 @@ async function connect(options: ConnectOptions): Promise<Connection> {
  * timeout, the event loop runs timers before it sees connections that have already completed, so the timeout first lets
  * pending I/O run.
  */
-export function withTimeout(socket: Socket, connected: Promise<Connection>, timeoutMs: number): Promise<Connection> {
+export function withTimeout<Opened>(socket: Socket, connected: Promise<Opened>, timeoutMs: number): Promise<Opened> {
   return new Promise((resolve, reject) => {
     let isSettled = false;
     const giveUp = () => {

@@ -59,15 +59,18 @@ export const httpsOptions: (tls: ServerTls) => TlsOptions = cachedContexts<Serve
 );
 
 /** Opens the connection and performs the client handshake. The caller enforces the timeout. */
+/** `transport` is an open socket that already leads to the host. */
 export function connectTls(
   { host, port }: ConnectOptions,
   tls: ClientTls,
+  transport?: Socket,
 ): {
   readonly socket: Socket;
   readonly secured: Promise<Connection>;
 } {
-  const path = new ReadPath();
-  const options = { host, port, noDelay: true, onread: path.onread, ...clientOptions(host, tls) };
+  // Node ignores `onread` if it is given a socket.
+  const path = transport === undefined ? new ReadPath() : undefined;
+  const options = { host, port, socket: transport, noDelay: true, onread: path?.onread, ...clientOptions(host, tls) };
   const socket = connect(options as ConnectionOptions).setKeepAlive(true, KEEP_ALIVE_MS);
   const secured = new Promise<Connection>((resolve, reject) => {
     const failed = (error: Error): void =>

@@ -19,6 +19,7 @@ function watchOf(bootstrap: string, named: readonly string[], reachable: readonl
   const watch = new AdvertisedListenerCheck(context, bootstrap, (error) => given.push(error));
   const address = (text: string) => ({ host: text.replace(/:\d+$/, ''), port: Number(/\d+$/.exec(text)?.[0]) });
   watch.cluster = {
+    settings: {},
     metadata: { brokers: named.map((text, id) => ({ id, rack: null, ...address(text) })) },
   } as unknown as ClusterClient;
   return (text: string, sleepMs = 0, speaks?: string) => {

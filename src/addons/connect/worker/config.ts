@@ -2,6 +2,7 @@
  * A worker's configuration, from the keys of Kafka's `connect-distributed.properties` and `connect-standalone.properties`.
  * A security setting takes effect or stops the start; any other unknown setting is a warning.
  */
+import { VIA_KEY } from '../../../base/via-key.ts';
 import { clientReport, clientSettings, clientValues } from '../../../client/config/client-config.ts';
 import type { ClientSettings } from '../../../client/settings.ts';
 import { ConfigError } from '../../../config/config-error.ts';
@@ -136,7 +137,9 @@ function checkTaskKeys(reader: PropertyReader, mode: WorkerMode): void {
 
 function readClient(reader: PropertyReader, rest: RestConfig, env: Environment) {
   required(reader, 'bootstrap.servers');
-  const properties = new Map([...reader.properties].filter(([key]) => ADMIN_KEYS.has(key) || key === SECURITY_LEVEL));
+  const properties = new Map(
+    [...reader.properties].filter(([key]) => ADMIN_KEYS.has(key) || key === SECURITY_LEVEL || key === VIA_KEY),
+  );
   for (const key of properties.keys()) reader.text(key);
   const protocol = reader.text('security.protocol')?.toUpperCase() ?? 'PLAINTEXT';
   const stores = ['keystore.location', 'keystore.key', 'truststore.location', 'truststore.certificates'];

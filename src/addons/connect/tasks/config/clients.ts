@@ -1,4 +1,5 @@
 /** The settings of a connector's Kafka clients: the worker's, then its `producer.` keys and the like, then the overrides. */
+import { VIA_KEY } from '../../../../base/via-key.ts';
 import { ClusterClient } from '../../../../client/cluster/cluster-client.ts';
 import {
   type ClientValues,
@@ -29,7 +30,8 @@ function toValues(kind: ClientKind, properties: Properties): ClientValues {
 }
 
 function connectionKeys(worker: Properties, withSecurity: boolean): Properties {
-  const isIncluded = (key: string) => key === 'bootstrap.servers' || (withSecurity && SECURITY_KEY.test(key));
+  const isIncluded = (key: string) =>
+    key === 'bootstrap.servers' || key === VIA_KEY || (withSecurity && SECURITY_KEY.test(key));
   return Object.fromEntries(Object.entries(worker).filter(([key]) => isIncluded(key)));
 }
 
@@ -40,7 +42,11 @@ export function workerClient(worker: Properties): ClientValues {
 
 /** Returns the properties of a connector's client. Throws a ConfigError if one is invalid. */
 export function connectorClient(worker: Properties, config: Properties, kind: ClientKind): ClientValues {
-  const own = { ...subConfig(worker, `${kind}.`), ...subConfig(config, `${kind}.override.`) };
+  const overrides = subConfig(config, `${kind}.override.`);
+  // A connector's config comes from the REST API or from a topic, and a route would run ssh or kubectl as the worker's user.
+  if (VIA_KEY in overrides)
+    throw new ConfigError(`${VIA_KEY} cannot be overridden; set it in the worker's configuration`);
+  const own = { ...subConfig(worker, `${kind}.`), ...overrides };
   // The worker's top-level credentials are never sent to other addresses.
   const isSameCluster = (own['bootstrap.servers'] ?? worker['bootstrap.servers']) === worker['bootstrap.servers'];
   return toValues(kind, { ...connectionKeys(worker, isSameCluster && own['security.protocol'] === undefined), ...own });

@@ -1,0 +1,46 @@
+/** Decides how a client's connections travel: directly, through the route of `via`, or to the only broker's bootstrap address. */
+import { ClientLink } from '../../network/client/client-link.ts';
+import type { Link, LinkOptions, OpenLink } from '../../network/client/link.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
+import type { Metadata } from './metadata.ts';
+import { OnlyBrokerFallback } from './only-broker.ts';
+
+function withRoute(open: OpenLink, via: string): OpenLink {
+  return async (options) => {
+    const { throughRoute } = await import('../../network/client/routed-link.ts');
+    return throughRoute(via, options.address, (sockets) =>
+      open({ ...options, runtime: { ...options.runtime, sockets } }),
+    );
+  };
+}
+
+/** A failed attempt must not be reported as a closed connection, because another attempt may follow in its place. */
+async function attempt(open: OpenLink, options: LinkOptions): Promise<Link> {
+  let onClosed: LinkOptions['onClosed'];
+  let earlyError: Error | undefined;
+  const link = await open({
+    ...options,
+    onClosed: (error) => {
+      earlyError = error;
+      onClosed?.(error);
+    },
+  });
+  onClosed = options.onClosed;
+  if (earlyError !== undefined) onClosed?.(earlyError);
+  return link;
+}
+
+export function linkOpener(
+  runtime: Runtime,
+  metadata: Metadata,
+  via: string | undefined,
+  direct: OpenLink = ClientLink.open,
+): OpenLink {
+  const open = via === undefined ? direct : withRoute(direct, via);
+  if (runtime.onAddressFallback === undefined) return open;
+  const fallback = new OnlyBrokerFallback(runtime, () => metadata.brokers);
+  return (options) =>
+    fallback.open(options.address, options.connectTimeoutMs, (address, connectTimeoutMs) =>
+      attempt(open, { ...options, address, connectTimeoutMs }),
+    );
+}
