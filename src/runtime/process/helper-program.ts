@@ -8,6 +8,8 @@ export interface HelperOptions {
   readonly mayPrompt?: boolean;
   /** A temporary directory that is removed when the program has ended. Windows does not support it. */
   readonly directory?: string | undefined;
+  /** Matches the lines of standard error that do not belong in the message of a failure. */
+  readonly noise?: RegExp;
   readonly onOut?: (line: string) => void;
   readonly onErr?: (line: string) => void;
 }
@@ -53,7 +55,7 @@ export function startHelper(file: string, args: readonly string[], options: Help
   createInterface({ input: stdout }).on('line', (line) => options.onOut?.(line));
   createInterface({ input: stderr }).on('line', (line) => {
     if (line.trim() === '') return;
-    lastLines = [...lastLines, line.trim()].slice(-MESSAGE_LINES);
+    if (!options.noise?.test(line)) lastLines = [...lastLines, line.trim()].slice(-MESSAGE_LINES);
     options.onErr?.(line.trim());
   });
   watchdog?.on('error', () => {}).resume();

@@ -4,7 +4,7 @@ import { ADMIN_KEYS } from '../../../config/keys/client-keys.ts';
 import type { FileKeys } from './file-keys.ts';
 
 /** MirrorMaker also reads these without a prefix, for all clusters. */
-const CONNECTION = /^(?:bootstrap\.servers$|security\.|ssl\.|sasl\.)/;
+const CONNECTION = /^(?:bootstrap\.servers$|security\.|ssl\.|sasl\.|kts\.via$)/;
 const NOT_FOR_MIRRORS = ['bootstrap.controllers', 'config.providers', 'retries'];
 
 export type Side = 'source' | 'target';

@@ -20,6 +20,8 @@ export interface KubernetesScope {
 const FORWARDING = /^Forwarding from 127\.0\.0\.1:(\d+)/;
 /** Older versions of kubectl keep running after these errors, although the pod may be gone for good. */
 const FORWARD_FAILED = /(?:an error occurred forwarding|error creating \w+ stream|lost connection to pod).*/;
+/** kubectl logs every retry before it prints the error. */
+const LOG_LINE = /^[EIW]\d{4} /;
 const START_TIMEOUT_MS = 30_000;
 /** The time for a line that kubectl has written before it closed a connection to arrive. */
 const MESSAGE_MS = 100;
@@ -73,7 +75,7 @@ export class KubectlRoute implements Route {
       const objects: KubernetesObject[] = [];
       const args = ['get', 'pods,services', ...this.#scopeArguments(namespace), `--output=${OBJECT_FORMAT}`];
       const onOut = (line: string) => objects.push(parseObject(line));
-      const end = await startHelper('kubectl', args, { mayPrompt: true, onOut }).ended;
+      const end = await startHelper('kubectl', args, { mayPrompt: true, noise: LOG_LINE, onOut }).ended;
       this.#listing.delete(namespace);
       if (!end.isSuccess) throw kubectlError('kubectl get', end);
       this.#lists.set(namespace, objects);
@@ -128,7 +130,7 @@ export class KubectlRoute implements Route {
       if (reason !== undefined) fail(new RouteError(hop, reason.replaceAll('\\"', "'").replace(/".*/, '')));
     };
     const args = ['port-forward', ...scope, '--address=127.0.0.1', resource, `:${target.port}`];
-    const kubectl = startHelper('kubectl', args, { onOut, onErr });
+    const kubectl = startHelper('kubectl', args, { noise: LOG_LINE, onOut, onErr });
     const timer = nodeTimers.after(START_TIMEOUT_MS, () => {
       fail(new RouteError(hop, `it did not start within ${START_TIMEOUT_MS / 1000} s`));
     });

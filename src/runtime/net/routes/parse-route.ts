@@ -37,7 +37,10 @@ const DEFAULT_SOCKS_PORT = 1080;
 const DEFAULT_HTTP_PORT = 80;
 
 function invalid(message: string, ...forms: readonly string[]): KtsError {
-  return new KtsError(message, { hint: `use ${forms.join(' or ')}`, exitCode: EXIT.usage });
+  return new KtsError(message, {
+    hint: `use ${forms.length > 1 ? 'one of ' : ''}${forms.join(', ')}`,
+    exitCode: EXIT.usage,
+  });
 }
 
 const isPort = (text: string | undefined): boolean =>
