@@ -64,6 +64,7 @@ const VARIABLES: readonly (readonly [names: string, description: string])[] = [
     'The directory of [plugins](../guides/develop/plugins.md), as an absolute path. Defaults to `kts/plugins` below `XDG_DATA_HOME`.',
   ],
   ['KTS_USE_ENV_PROXY', 'With `1`, all HTTP clients follow the [proxy variables](common-rules.md#proxies).'],
+  ['KTS_VIA', 'The [route](../guides/remote-clusters.md) to the cluster, like `--via`.'],
   ['KTS_PROFILE', 'The connection profile to use, like `--profile`.'],
   ['KTS_SCHEMA_REGISTRY', 'The schema registry for commands that are given no `--schema-registry`.'],
   ['KTS_CONNECT_URL', 'The Kafka Connect worker for commands that are given no `--connect-url`.'],
