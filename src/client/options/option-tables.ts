@@ -58,7 +58,6 @@ export const CONNECT_OPTIONS: OptionTable<ConnectRows> = {
     'servers',
     'kafkaHost',
   ),
-  via: custom("a route, such as 'ssh://user@bastion'", isFilled, 'kts.via', 'proxy'),
   clientId: custom('a string', isText, 'client.id'),
   requestTimeoutMs: whole(1, 'request.timeout.ms', 'requestTimeout', 'socket.timeout.ms'),
   apiTimeoutMs: atLeast(0, 'default.api.timeout.ms', 'timeout'),
@@ -80,6 +79,7 @@ export const CONNECT_OPTIONS: OptionTable<ConnectRows> = {
   metadataRecovery: word(['rebootstrap', 'none'], 'metadata.recovery.strategy'),
   metadataClusterCheck: flag('metadata.cluster.check.enable'),
   canonicalBootstrapServers: flag('client.dns.lookup'),
+  via: custom("a route, such as 'ssh://user@bastion'", isFilled, 'kts.via', 'proxy'),
   metricsPush: flag('enable.metrics.push'),
   tls: custom(
     'true, or an object with ca, cert, key, servername',

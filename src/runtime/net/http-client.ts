@@ -8,6 +8,7 @@ import type { ConnectionOptions } from 'node:tls';
 import { withoutBrackets } from '../../base/address-text.ts';
 import type { ClientTls } from '../runtime.ts';
 import { defaultProxy, type HttpProxy, portOf } from './proxy.ts';
+import { openTunnel, USER_AGENT, viaProxy } from './proxy-requests.ts';
 
 /** How to reach a server. */
 export interface HttpRoute {
@@ -47,8 +48,6 @@ interface HttpRequest {
   readonly body: string;
 }
 
-/** Some firewalls reject requests that have no User-Agent. */
-export const USER_AGENT = { 'user-agent': 'kts' };
 export const MAX_BYTES = 1024 * 1024;
 /** Java's default for `http.maxRedirects`. */
 export const MAX_REDIRECTS = 20;
@@ -160,32 +159,6 @@ async function send({ url, method, headers, body }: HttpRequest, transport: Tran
 function responseTo(request: ClientRequest, body: string): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     request.on('response', resolve).on('error', reject).end(body);
-  });
-}
-
-function proxyHeaders({ authorization }: HttpProxy): Record<string, string> {
-  return authorization === undefined ? {} : { 'proxy-authorization': authorization };
-}
-
-/** Returns the options that send a request without TLS through a proxy. */
-export function viaProxy(url: URL, headers: HttpRequest['headers'], proxy: HttpProxy): RequestOptions {
-  const all = { ...headers, host: url.host, ...proxyHeaders(proxy) };
-  return { hostname: proxy.host, port: proxy.port, path: url.origin + url.pathname + url.search, headers: all };
-}
-
-export async function openTunnel(authority: string, proxy: HttpProxy, signal: AbortSignal): Promise<Socket> {
-  const { request } = await import('node:http');
-  const { host, port } = proxy;
-  const headers = { host: authority, ...USER_AGENT, ...proxyHeaders(proxy) };
-  return new Promise((resolve, reject) => {
-    request({ host, port, method: 'CONNECT', path: authority, headers, signal })
-      .on('connect', ({ statusCode }, socket) => {
-        if (statusCode === 200) return resolve(socket);
-        socket.destroy();
-        reject(new Error(`the proxy rejected the tunnel with HTTP status ${statusCode}`));
-      })
-      .on('error', reject)
-      .end();
   });
 }
 

@@ -10,8 +10,8 @@ import { hostText } from '../../base/address-text.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import { nodeClock } from '../node/node-time.ts';
 import { nodeTimers } from '../node/node-timers.ts';
-import { openTunnel, USER_AGENT, viaProxy } from './http-client.ts';
 import type { HttpProxy } from './proxy.ts';
+import { openTunnel, USER_AGENT, viaProxy } from './proxy-requests.ts';
 
 export interface ResponseHead {
   readonly status: number;

@@ -84,7 +84,9 @@ afterAll(() => fs.rmSync(directory, { recursive: true }));
 
 describe('--via', () => {
   const tables = ALL_TABLES.filter(({ name, options, subcommands }) => {
-    return !LEFT_OUT.includes(name) && [options, ...subcommands.map((sub) => sub.options)].some((rows) => has(rows, '--via'));
+    return (
+      !LEFT_OUT.includes(name) && [options, ...subcommands.map((sub) => sub.options)].some((rows) => has(rows, '--via'))
+    );
   });
 
   it.each(tables)('takes effect in $name', async ({ name, options, subcommands }) => {
