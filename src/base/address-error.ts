@@ -6,9 +6,12 @@ import { wideCharacterHint } from './wide-characters.ts';
 export class AddressError extends KtsError {
   readonly strictText: string;
 
-  constructor(message: string, strictText: string) {
-    const hint = wideCharacterHint(message) ?? 'use HOST:PORT, and separate multiple addresses with commas';
-    super(message, { exitCode: EXIT.usage, hint });
+  constructor(
+    message: string,
+    strictText: string,
+    hint = 'use HOST:PORT, and separate multiple addresses with commas',
+  ) {
+    super(message, { exitCode: EXIT.usage, hint: wideCharacterHint(message) ?? hint });
     this.strictText = strictText;
   }
 }

@@ -61,5 +61,9 @@ export function isUnknownHost(error: unknown): boolean {
 
 export function unknownHost(addresses: readonly Address[]): AddressError {
   const hosts = addresses.map((address) => address.host).join(', ');
-  return new AddressError(`there is no host ${hosts}`, 'No resolvable bootstrap urls given in bootstrap.servers');
+  return new AddressError(
+    `there is no host ${hosts}`,
+    'No resolvable bootstrap urls given in bootstrap.servers',
+    'check the name; for a private network, add a route such as --via ssh://HOST (--to-via for a target, via in a program)',
+  );
 }

@@ -17,11 +17,12 @@ import { isLoopbackHost } from '../../base/ip-address.ts';
 import { printable } from '../../base/printable.ts';
 import type { RegistryClient, RegistryClientOptions } from '../../schemas/registry-client.ts';
 import type { CommandContext } from '../command.ts';
-import { type NamedProfile, type Profile, profileSource, selectedProfile } from './profiles.ts';
+import { type NamedProfile, profileSource, selectedProfile } from './profiles.ts';
 import { startRoute, withRoute } from './route.ts';
 import {
   COMMAND_LINE,
   commandLineProperties,
+  leavesProfileRoute,
   profileProperties,
   selectedRoute,
   takesProfileRoute,
@@ -95,6 +96,19 @@ export async function profileRegistryOptions(
   return url === undefined ? undefined : optionsOf(context, url, properties);
 }
 
+/**
+ * Returns the route to a URL that the user has given. That of the active profile applies only to the profile's own service, or
+ * together with its brokers, and never to a loopback address.
+ */
+export function serviceRoute(context: CommandContext, url: string, isOfProfile = false): Promise<string | undefined> {
+  const isLocal = isLoopbackHost(withoutBrackets(httpUrl(url.split(',')[0] as string)?.hostname ?? ''));
+  const usesBrokers = context.options?.row('bootstrap-server') !== undefined;
+  return selectedRoute(
+    context,
+    async (profile) => !isLocal && (isOfProfile || (usesBrokers && takesProfileRoute(context, profile))),
+  );
+}
+
 /** Returns the URL that the command's options and environment select, or else `defaultUrl`, and its client properties. */
 export async function selectService(
   context: CommandContext,
@@ -113,16 +127,18 @@ export async function selectService(
       if (isUsed || options?.has('profile')) throw error;
       return { url: profile[field], properties: new Map<string, string>() };
     }));
-  const url =
+  const requested =
     options?.value(option) ||
     pairs.get(property) ||
     (options?.has('profile') && own?.url) ||
     file?.get(property)?.trim() ||
-    (mode === 'default' && env[variable]) ||
-    (profile && own?.url && (await usesProfileServers(context, profile)) && own.url) ||
-    defaultUrl;
+    (mode === 'default' && env[variable]);
+  const url =
+    requested || (profile && own?.url && (await usesProfileServers(context, profile)) && own.url) || defaultUrl;
   if (url === undefined) return undefined;
-  const isOwn = own?.url?.replace(/\/+$/, '') === url.replace(/\/+$/, '');
+  const isSameUrl = own?.url?.replace(/\/+$/, '') === url.replace(/\/+$/, '');
+  const via = await (requested ? serviceRoute(context, url, isSameUrl) : selectedRoute(context, async () => isSameUrl));
+  const isOwn = isSameUrl && profile !== undefined && !(await leavesProfileRoute(context, profile, via));
   if (!options?.has(option)) {
     if (url === env[variable]) context.addressSources?.set(url, { addresses: url, origin: variable });
     else if (profile && isOwn) context.addressSources?.set(url, profileSource(context, profile.name, url));
@@ -133,9 +149,7 @@ export async function selectService(
     const implicit = context.addressSources?.get(url)?.origin ?? (stored.has(property) ? storedIn : 'the defaults');
     context.debug.setting(property, url, options?.has(option) || pairs.has(property) ? COMMAND_LINE : implicit);
   }
-  const isLocal = () => isLoopbackHost(withoutBrackets(httpUrl(url.split(',')[0] as string)?.hostname ?? ''));
-  const takesRoute = async (selected: Profile) => isOwn || (!isLocal() && takesProfileRoute(context, selected));
-  return { url, properties: withRoute(new Map([...stored, ...pairs]), await selectedRoute(context, file, takesRoute)) };
+  return { url, properties: withRoute(new Map([...stored, ...pairs]), via) };
 }
 
 /** Returns the registry that the command's options and environment select, or else the one at `defaultUrl`, if given. */

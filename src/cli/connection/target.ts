@@ -174,7 +174,8 @@ async function foreignAddress(context: CommandContext, profile: Profile, servers
 /** Whether the command connects to the cluster of `profile`. */
 export async function usesProfileServers(context: CommandContext, profile: Profile): Promise<boolean> {
   const servers = (await requestedServers(context, context.options))?.addresses;
-  return servers === undefined || (await foreignAddress(context, profile, servers)) === undefined;
+  if (servers !== undefined && (await foreignAddress(context, profile, servers)) !== undefined) return false;
+  return !(await leavesProfileRoute(context, profile, await selectedRoute(context)));
 }
 
 /**
@@ -212,34 +213,60 @@ export async function takesProfileRoute(context: CommandContext, profile: Profil
   return !isLocal && (await foreignAddress(context, profile, servers)) === undefined;
 }
 
-/** Returns the command's route. `takesRoute` decides about that of a profile which the command line does not name. */
+/** Returns the route of a profile: its `via`, or else kts.via in its client properties. */
+async function profileRoute(context: CommandContext, profile: Profile): Promise<string | undefined> {
+  // Client properties that cannot be read are reported by the commands that use them.
+  return profile.via ?? (await loadProperties(context, profile.clientConfig).catch(() => undefined))?.get(VIA_KEY);
+}
+
+/**
+ * Returns the route to the command's brokers, which may be `none`. `takesRoute` decides about the route of a profile that the
+ * command line does not name.
+ */
 export async function selectedRoute(
   context: CommandContext,
-  file: Properties | undefined,
-  takesRoute: (profile: Profile) => Promise<boolean>,
+  takesRoute = (profile: Profile): Promise<boolean> => takesProfileRoute(context, profile),
 ): Promise<string | undefined> {
   const { options, env, mode } = context;
   if (mode === 'strict') return undefined;
+  const given = routeOption(context, 'via') ?? commandLinePairs(options).get(VIA_KEY);
+  if (given !== undefined) return given;
   const profile = selectedProfile(context, { isRequired: false });
-  const requested =
-    routeOption(context, 'via') ??
-    commandLinePairs(options).get(VIA_KEY) ??
-    (options?.has('profile') ? profile?.via : undefined) ??
-    file?.get(VIA_KEY) ??
-    (env['KTS_VIA'] || undefined);
-  if (requested !== undefined || profile?.via === undefined) return requested;
-  return (await takesRoute(profile)) ? profile.via : undefined;
+  const own = profile && (await profileRoute(context, profile));
+  const inFile = (await commandLineProperties(context)).file?.get(VIA_KEY);
+  if (options?.has('profile')) return own ?? inFile;
+  const requested = inFile ?? (env['KTS_VIA'] || undefined);
+  return requested ?? (profile && own !== undefined && (await takesRoute(profile)) ? own : undefined);
+}
+
+/** Whether `via` may lead to another cluster than the profile's, although the addresses are the same. */
+export async function leavesProfileRoute(
+  context: CommandContext,
+  profile: Profile,
+  via: string | undefined,
+): Promise<boolean> {
+  if (context.options?.has('profile')) return false;
+  const own = await profileRoute(context, profile);
+  if (own !== undefined) return via !== own;
+  return via !== undefined && via !== 'none' && (await namedServers(context)) !== undefined;
 }
 
 async function storedProperties(
   context: CommandContext,
   file: string | undefined,
-  given?: string,
+  servers: string | undefined,
+  via: string | undefined,
 ): Promise<Map<string, string>> {
   if (file !== undefined) return loadProperties(context, file);
-  const servers = await namedServers(context, given);
   const profile = selectedProfile(context, { isRequired: servers === undefined });
-  return profile === undefined ? new Map() : profileProperties(context, profile, servers);
+  if (profile === undefined) return new Map();
+  const properties = await profileProperties(context, profile, servers);
+  if (properties.size === 0 || !(await leavesProfileRoute(context, profile, via))) return properties;
+  context.output.err(
+    `kts: not using the client properties of profile '${profile.name}', because the command takes another route; ` +
+      `to use them anyway, pass --profile ${profile.name}\n`,
+  );
+  return new Map();
 }
 
 /**
@@ -254,10 +281,9 @@ export async function clientProperties(
 ): Promise<Map<string, string>> {
   const { options } = context;
   const pairs = options?.row('command-property')?.ktsOnly ? options.values('command-property') : [];
-  const stored = await storedProperties(context, file, given);
+  const via = await selectedRoute(context, (profile) => takesProfileRoute(context, profile, given));
+  const stored = await storedProperties(context, file, await namedServers(context, given), via);
   if (context.debug !== undefined) reportProperties(context, stored, file);
-  const takesRoute = (profile: Profile) => takesProfileRoute(context, profile, given);
-  const via = await selectedRoute(context, file === undefined ? undefined : stored, takesRoute);
   return withRoute(new Map([...stored, ...parsePairs(pairs)]), via);
 }
 

@@ -1,9 +1,11 @@
 /** The properties that Confluent's formatters and readers have in common. */
+
 import type { RegistryClientOptions } from '../../schemas/registry-client.ts';
 import type { SchemaPart } from '../../schemas/wire-format.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
-import { optionsOf, registryOptions, warnOnce } from '../connection/registry.ts';
+import { optionsOf, registryOptions, serviceRoute, warnOnce } from '../connection/registry.ts';
+import { withRoute } from '../connection/route.ts';
 
 const DEFAULT_URL = 'http://localhost:8081';
 /** The settings of Confluent's serializers that kts does not have, and that would select another schema or subject. */
@@ -45,7 +47,8 @@ export async function confluentRegistry(
   const selected = url === undefined ? await registryOptions(context) : undefined;
   const ignored = [...properties.keys()].filter((name) => UNSUPPORTED_KEY.test(name)).sort();
   if (ignored.length > 0) warnOnce(context, `set, but without effect in kts: ${ignored.join(', ')}`);
-  const own = await optionsOf(context, url ?? selected?.url ?? DEFAULT_URL, properties);
+  const via = selected === undefined ? await serviceRoute(context, url ?? DEFAULT_URL) : selected.via;
+  const own = await optionsOf(context, url ?? selected?.url ?? DEFAULT_URL, withRoute(new Map(properties), via));
   const hasCredentials = [...properties.keys()].some((name) => /^(?:schema\.registry|basic|bearer)\./.test(name));
   if (selected === undefined || hasCredentials) return own;
   return { ...selected, ...Object.fromEntries(Object.entries(own).filter(([, value]) => value !== undefined)) };

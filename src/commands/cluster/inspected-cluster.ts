@@ -4,7 +4,7 @@
  */
 
 import type { CommandContext } from '../../cli/command.ts';
-import { addressesOf, DEFAULT_BOOTSTRAP, selectedServers } from '../../cli/connection/target.ts';
+import { addressesOf, DEFAULT_BOOTSTRAP, selectedRoute, selectedServers } from '../../cli/connection/target.ts';
 import { namesCluster } from '../../cli/options/global-options.ts';
 import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import { parseAddresses } from '../../network/address.ts';
@@ -41,6 +41,7 @@ export async function inspectsBrokers(
   const { env } = context;
   if (env['KTS_CLUSTER_FILE'] && !env['KTS_BOOTSTRAP_SERVER']) return false;
   const servers = await selectedServers(context, options);
+  if (servers !== undefined && ((await selectedRoute(context)) ?? 'none') !== 'none') return true;
   if (await isReplaced(context, local.nodes, servers?.addresses ?? DEFAULT_BOOTSTRAP)) return true;
   if (servers === undefined) return local.nodes.length === 0 && selectFleet(context, options, local) === undefined;
   if (options.subcommand === 'doctor') return true;

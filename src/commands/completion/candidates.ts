@@ -7,7 +7,7 @@ import { ENTITY_TYPES, type EntityType } from '../../admin/configs/config-entiti
 import { printable } from '../../base/printable.ts';
 import type { CommandContext } from '../../cli/command.ts';
 import { readProfiles } from '../../cli/connection/profiles.ts';
-import { bootstrapOf, selectedRoute, takesProfileRoute } from '../../cli/connection/target.ts';
+import { bootstrapOf, selectedRoute } from '../../cli/connection/target.ts';
 import { ALIASES } from '../../cli/oclif/aliases.ts';
 import { defaultModeNames, type OptionRow, type ToolTable } from '../../cli/options/table.ts';
 import { ParsedOptions, plainName } from '../../cli/parser/parsed-options.ts';
@@ -114,7 +114,7 @@ async function fetchNames(
   const context = contextOf(request);
   const bootstrapServers = await bootstrapOf(context, context.options, '').catch(() => undefined);
   // A route is too slow for completion, and may prompt. Without it, the address could lead to another cluster.
-  const via = await selectedRoute(context, undefined, (profile) => takesProfileRoute(context, profile)).catch(() => '');
+  const via = await selectedRoute(context).catch(() => '');
   if (bootstrapServers === undefined || via !== undefined) return [];
   const cluster = new ClusterClient({
     runtime: request.context.runtime,

@@ -13,7 +13,7 @@ import { tryOr } from '../../base/try-or.ts';
 import { Command } from '../../cli/command.ts';
 import { CommandError, usageError } from '../../cli/command-error.ts';
 import { connect } from '../../cli/connection/connect.ts';
-import { bootstrapOf } from '../../cli/connection/target.ts';
+import { bootstrapOf, selectedRoute } from '../../cli/connection/target.ts';
 import { stateDirectory } from '../../cli/data-directory.ts';
 import { gatherProperties } from '../../cli/parser/property-options.ts';
 import { producerPlan } from '../../cli/producer/producer-settings.ts';
@@ -32,13 +32,19 @@ const MAX_LISTED_FILES = 10;
 /** The result of --dry-run. */
 type Preview = readonly FileStatus[] | undefined;
 
+/** Names the folder of a cluster's position files. On another route, the same address may be another cluster. */
+function clusterFolder(bootstrap: string, via = 'none'): string {
+  const route = via === 'none' ? '' : ` via ${via.replace(/:[^/@]*@/, '@').slice(0, 150)}`;
+  return `${(bootstrap.split(',')[0] as string).trim()}${route}`.replace(/[^\w.-]+/g, '_');
+}
+
 export default class TailSource extends Command<Preview> {
   static readonly table = tailSourceTable;
 
   async run(): Promise<Preview> {
     const { context, options } = this;
     const bootstrap = await bootstrapOf(context, options, '');
-    const collectorOptions = this.#collectorOptions(bootstrap);
+    const collectorOptions = this.#collectorOptions(clusterFolder(bootstrap, await selectedRoute(context)));
     this.#checkFiles();
     if (!options.has('dry-run')) {
       await this.#collect(collectorOptions, bootstrap);
@@ -68,7 +74,7 @@ export default class TailSource extends Command<Preview> {
     return given;
   }
 
-  #collectorOptions(bootstrap: string): CollectorOptions {
+  #collectorOptions(cluster: string): CollectorOptions {
     const { context, options } = this;
     const topic = options.value('topic');
     if (topic === undefined) throw usageError('missing --topic', USAGE);
@@ -77,7 +83,6 @@ export default class TailSource extends Command<Preview> {
     if (options.values('exclude').includes('')) throw usageError('--exclude must not be empty');
     if (options.has('container-logs') && options.has('encoding'))
       throw usageError('--container-logs cannot be combined with --encoding');
-    const cluster = (bootstrap.split(',')[0] as string).trim().replace(/[^\w.-]+/g, '_');
     const stateHome = stateDirectory(context.env, nodeProcesses.homeDirectory);
     return {
       files: options.words,

@@ -33,7 +33,7 @@ export interface ChannelSecurity {
   retain?(): (() => void) | undefined;
 }
 
-const SASL_HANDSHAKE = api(saslHandshakeRequest, saslHandshakeResponse);
+export const SASL_HANDSHAKE = api(saslHandshakeRequest, saslHandshakeResponse);
 
 export const PLAINTEXT: ChannelSecurity = {
   connect: (sockets, { host, port }, timeoutMs) => sockets.connect({ host, port, timeoutMs }),

@@ -6,6 +6,7 @@ import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import type { Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import { withoutBrackets } from '../../base/address-text.ts';
+import { isLoopbackHost } from '../../base/ip-address.ts';
 import type { ClientTls } from '../runtime.ts';
 import { defaultProxy, type HttpProxy, portOf } from './proxy.ts';
 import { openTunnel, USER_AGENT, viaProxy } from './proxy-requests.ts';
@@ -87,7 +88,9 @@ export function httpRequest(target: HttpTarget, request: Omit<HttpRequest, 'url'
 async function exchange(first: HttpRequest, target: HttpTarget, follows = true): Promise<HttpResponse> {
   const timeout = AbortSignal.timeout(target.timeoutMs);
   const signal = target.signal === undefined ? timeout : AbortSignal.any([timeout, target.signal]);
-  const { via } = target;
+  // A loopback address denotes no pod, so it is a service that the user has already forwarded.
+  const isForwarded = /^k8s:/i.test(target.via ?? '') && isLoopbackHost(targetOf(first.url).host);
+  const via = isForwarded ? undefined : target.via;
   let request = first;
   for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
     const proxy = via === undefined ? (target.proxyFor ?? defaultProxy)(request.url) : undefined;

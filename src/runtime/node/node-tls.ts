@@ -58,8 +58,10 @@ export const httpsOptions: (tls: ServerTls) => TlsOptions = cachedContexts<Serve
   },
 );
 
-/** Opens the connection and performs the client handshake. The caller enforces the timeout. */
-/** `transport` is an open socket that already leads to the host. */
+/**
+ * Performs the client handshake, on a new connection unless `transport` already leads to the host. The caller enforces the
+ * timeout.
+ */
 export function connectTls(
   { host, port }: ConnectOptions,
   tls: ClientTls,

@@ -64,7 +64,7 @@ export function startHelper(file: string, args: readonly string[], options: Help
     ended: new Promise((resolve) => {
       child.on('error', ({ message }) => resolve({ isSuccess: false, isMissing: true, message }));
       child.on('close', (code, signal) => {
-        const message = lastLines.join(' ') || `it ended with ${signal ?? `exit code ${code}`}`;
+        const message = [...new Set(lastLines)].join(' ') || `it ended with ${signal ?? `exit code ${code}`}`;
         resolve({ isSuccess: code === 0, isMissing: code === NOT_FOUND_EXIT_CODE, message });
       });
     }),

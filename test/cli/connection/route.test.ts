@@ -141,6 +141,51 @@ describe("a profile's route", () => {
     expect(socks.targets).toEqual([]);
   });
 
+  it('is the only route that its client properties take, unless --profile names it', async () => {
+    const file = path.join(home, 'client.properties');
+    fs.writeFileSync(file, 'client.id=prod-secret\n');
+    await kts(['profile', 'set', 'prod', '--client-config', file]);
+    const usesThem = async (...options: string[]) =>
+      (await kts(['topics', 'list', '--debug', ...options])).stderr.includes('client.id=prod-secret');
+    expect(await usesThem()).toBe(true);
+    expect(await usesThem('--via', httpRoute())).toBe(false);
+    expect(await usesThem('--via', httpRoute(), '--profile', 'prod')).toBe(true);
+    await kts(['profile', 'set', 'prod', '-b', node.inside]);
+    expect(await usesThem('-b', node.inside)).toBe(false);
+  });
+
+  it('is not replaced by KTS_VIA if it is missing from the profile that --profile names', async () => {
+    await kts(['profile', 'set', 'dev', '-b', node.inside]);
+    expect((await kts(['topics', 'list', '--profile', 'dev'], { KTS_VIA: httpRoute() })).exitCode).toBe(0);
+    expect(http.targets).toEqual([]);
+  });
+
+  it("leads to another registry only in a command that uses the profile's brokers", async () => {
+    const url = `http://registry.invalid:${await freePort()}`;
+    await kts(['schemas', 'list', '--schema-registry', url]);
+    expect(socks.targets).toEqual([]);
+    const reader = ['--line-reader', 'io.confluent.kafka.formatter.AvroMessageReader'];
+    const properties = [`schema.registry.url=${url}`, 'value.schema="int"'].flatMap((pair) => [
+      '--reader-property',
+      pair,
+    ]);
+    await kts(['console-producer', 'orders', ...reader, ...properties], {}, '1\n');
+    expect(socks.targets).toContain(new URL(url).host);
+  });
+
+  it("separates the log collector's positions from those of the same address on another route", async () => {
+    const log = path.join(home, 'app.log');
+    fs.writeFileSync(log, 'line\n');
+    const positionFile = async (...options: string[]) => {
+      const { stderr } = await kts(['tail-source', log, '--topic', 't', '--dry-run', ...options], {
+        XDG_STATE_HOME: home,
+      });
+      return path.basename(path.dirname(/position file: (.*)/.exec(stderr)?.[1] as string));
+    };
+    expect(await positionFile('--via', 'none')).toBe(`kafka.invalid_${node.port}`);
+    expect(await positionFile('--via', 'socks5://ann:pw@a:1')).toBe(`kafka.invalid_${node.port}_via_socks5_ann_a_1`);
+  });
+
   it('is not taken in strict mode', async () => {
     const env = { XDG_CONFIG_HOME: home, KTS_VIA: socksRoute() };
     expect(

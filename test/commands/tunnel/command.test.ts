@@ -44,8 +44,8 @@ async function startTunnel(properties: Record<string, string>, ...options: strin
 }
 
 describe('kts tunnel', () => {
-  it("passes a client's own login through, and lets no client in without one", async () => {
-    const tunnel = await startTunnel(SECURED);
+  it("finds out that the cluster requires SASL, and passes a client's own login through", async () => {
+    const tunnel = await startTunnel({ 'security.protocol': 'SSL', ...TRUST });
     const sasl = { mechanism: 'plain', username: 'alice', password: 'secret' } as const;
     {
       await using client = connect({ bootstrapServers: tunnel.address, sasl });
@@ -57,11 +57,16 @@ describe('kts tunnel', () => {
         break;
       }
     }
-    const anonymous = await RawConnection.open(tunnel.address);
-    await expect(anonymous.send(metadataRequest, metadataResponse, 12, { topics: [] })).rejects.toThrow('lost');
     const { stdout, stderr } = await tunnel.end();
     expect(stdout).toContain(`localhost:${tunnel.port} with security.protocol=SASL_PLAINTEXT`);
     expect(stderr).toContain(`127.0.0.1:${tunnel.port + 1} leads to ${node.advertised}`);
+  });
+
+  it('does not use the login of the client properties unasked', async () => {
+    const tunnel = await startTunnel(SECURED);
+    const anonymous = await RawConnection.open(tunnel.address);
+    await expect(anonymous.send(metadataRequest, metadataResponse, 12, { topics: [] })).rejects.toThrow('lost');
+    await tunnel.end();
   });
 
   it('logs in for its clients with --share-login, and says what that means', async () => {

@@ -94,7 +94,7 @@ export class KubectlRoute implements Route {
     }
     const namespace = readings.at(-1)?.namespace ?? this.#scope.namespace;
     const where = namespace === undefined ? "kubectl's current namespace" : `namespace ${namespace}`;
-    throw new RouteError('kubectl get', `no pod or service in ${where} is ${host}`, {
+    throw new RouteError('kubectl get', `no pod or service matches '${host}' in ${where}`, {
       hint: 'check the namespace, and name a service of the brokers with --bootstrap-server',
     });
   }
@@ -127,7 +127,7 @@ export class KubectlRoute implements Route {
     };
     const onErr = (line: string): void => {
       const reason = FORWARD_FAILED.exec(line)?.[0];
-      if (reason !== undefined) fail(new RouteError(hop, reason.replaceAll('\\"', "'").replace(/".*/, '')));
+      if (reason !== undefined) fail(new RouteError(hop, reason.replaceAll('\\"', "'").replace(/ *".*/, '')));
     };
     const args = ['port-forward', ...scope, '--address=127.0.0.1', resource, `:${target.port}`];
     const kubectl = startHelper('kubectl', args, { noise: LOG_LINE, onOut, onErr });

@@ -28,14 +28,14 @@ const REPLIES = [
 ];
 
 /** Reads exactly `size` bytes, and leaves any further ones in the socket. */
-function read(socket: Socket, size: number): Promise<Buffer> {
+function read(socket: Socket, size: number, whenClosed = 'it closed the connection'): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const check = (): void => {
       const bytes: Buffer | null = socket.read(size);
       if (bytes === null && !socket.destroyed) return;
       socket.off('readable', check).off('close', check);
       if (bytes?.length === size) resolve(bytes);
-      else reject(new Error('it closed the connection'));
+      else reject(new Error(whenClosed));
     };
     socket.on('readable', check).on('close', check);
     check();
@@ -69,7 +69,8 @@ export async function socksHandshake(socket: Socket, { host, port }: Target, log
     ? Buffer.of(ADDRESS_TYPE.ipv4, ...host.split('.').map(Number))
     : Buffer.concat([Buffer.of(ADDRESS_TYPE.name), withLength(host)]);
   socket.write(Buffer.concat([Buffer.of(VERSION, CONNECT, 0), address, Buffer.of(port >> 8, port & 0xff)]));
-  const [, reply = 0] = await read(socket, 2);
+  // The proxy of ssh sends no reply if it cannot connect.
+  const [, reply = 0] = await read(socket, 2, 'it closed the connection instead of reaching the address');
   if (reply !== 0) throw new Error(`it could not connect: ${REPLIES[reply] ?? `reply code ${reply}`}`);
   // The reply ends with the proxy's own address, whose first byte is its length if it is a name.
   const [, type, nameBytes = 0] = await read(socket, 3);

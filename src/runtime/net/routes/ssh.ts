@@ -32,7 +32,7 @@ const OPEN_FAILED = /^channel \d+: open failed: (.*)/;
 const POLL_MS = 10;
 /** The time for a line that ssh has written before it closed a connection to arrive. */
 const MESSAGE_MS = 50;
-/** If the login still waits this long after a line, the line may be an instruction, such as a URL to open. */
+/** If the login still waits this long after a line with a URL, the user must probably open it, as for single sign-on. */
 const INSTRUCTION_MS = 2_000;
 /** Servers ban clients that fail to log in too often. */
 const LOGIN_BACKOFF = { firstMs: 1_000, maxMs: 60_000 };
@@ -113,7 +113,7 @@ export class SshRoute implements Route {
     const onErr = (line: string): void => {
       const reason = OPEN_FAILED.exec(line)?.[1];
       if (reason !== undefined) this.#lastOpenFailure = { reason };
-      else
+      else if (line.includes('https://'))
         nodeTimers.after(INSTRUCTION_MS, () => isWaiting && report?.(printable(`${this.#hop}: ${line}`)), {
           unref: true,
         });
