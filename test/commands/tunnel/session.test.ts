@@ -1,4 +1,5 @@
 /** A session between two scripted connections. */
+
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { ADDRESSED_RESPONSES } from '../../../src/commands/tunnel/rewrite-response.ts';
@@ -10,6 +11,7 @@ import { apiVersionsRequest, apiVersionsResponse } from '../../../src/protocol/m
 import { fetchRequest, fetchResponse } from '../../../src/protocol/messages/fetch.ts';
 import { findCoordinatorRequest, findCoordinatorResponse } from '../../../src/protocol/messages/find-coordinator.ts';
 import { produceRequest, produceResponse } from '../../../src/protocol/messages/produce.ts';
+import { saslHandshakeRequest, saslHandshakeResponse } from '../../../src/protocol/messages/sasl-handshake.ts';
 import { shareFetchResponse } from '../../../src/protocol/messages/share-fetch.ts';
 import type { Message } from '../../../src/protocol/schema.ts';
 import type { Connection } from '../../../src/runtime/runtime.ts';
@@ -142,6 +144,27 @@ describe("a tunnel's session", () => {
       });
     }
   });
+
+  it.each([
+    ['PLAIN', 1],
+    ['SCRAM-SHA-512', 2],
+  ])(
+    'passes the raw tokens of %s after SaslHandshake version 0, and then rewrites again',
+    async (mechanism, tokens) => {
+      const { client, broker, exchange } = start();
+      const handshake = encodeRequestFrame(saslHandshakeRequest, 0, HEADER, { mechanism });
+      await exchange(handshake, saslHandshakeResponse, 0, { errorCode: 0, mechanisms: [] });
+      const token = Buffer.from('\0\0\0\x03abc');
+      for (let sent = 0; sent < tokens; sent++) {
+        client.send(token);
+        await nextTurn();
+        broker.send(Buffer.alloc(4));
+        await nextTurn();
+        expect([broker.written.at(-1), client.written.at(-1)]).toEqual([token, Buffer.alloc(4)]);
+      }
+      expect((await exchange(FETCH, fetchResponse, 17, fetched([10], [HINT])))['nodeEndpoints']).toEqual([LOCAL_HINT]);
+    },
+  );
 
   it('offers no API and no version that it does not know', async () => {
     const apiKeys = [
