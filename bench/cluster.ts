@@ -5,6 +5,7 @@
  */
 import fs from 'node:fs';
 import os from 'node:os';
+import path from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { fetchKafka, KAFKA_VERSION } from '../scripts/foreign-programs.ts';
@@ -14,11 +15,12 @@ import { settleDisk, touchMemory, within } from './harness/programs.ts';
 import { checkRecordable, figuresOf, recordFigures } from './harness/results.ts';
 import { headLine, judge, type Outcome, outcomeLine, type Runs } from './harness/rows.ts';
 
-const USAGE = `npm run bench:cluster -- [--only NAME,...] [--quick] [--engine kts|kafka] [--json FILE] [--record FILE]
+const USAGE = `npm run bench:cluster -- [--only NAME,...] [--quick] [--engine kts|kafka] [--kts DIR] [--json FILE] [--record FILE]
 
   --only NAME,...   only these: ${Object.keys(CLUSTER_LOADS).join(', ')}
   --quick           a fifth of each load, one run of each
   --engine NAME     only this cluster
+  --kts DIR         run the kts nodes from another built checkout
   --json FILE       every run of every row
   --record FILE     add the medians to a result file, such as bench/results.json
 `;
@@ -33,12 +35,13 @@ function options() {
       only: { type: 'string' },
       quick: { type: 'boolean', default: false },
       engine: { type: 'string' },
+      kts: { type: 'string' },
       json: { type: 'string' },
       record: { type: 'string' },
       help: { type: 'boolean', default: false },
     },
   });
-  checkRecordable(values, ['quick']);
+  checkRecordable(values, ['quick', 'kts']);
   const names = values.only?.split(',') ?? Object.keys(CLUSTER_LOADS);
   const unknown = names.find((name) => CLUSTER_LOADS[name] === undefined);
   if (unknown !== undefined) throw new Error(`there is no load '${unknown}'\n\n${USAGE}`);
@@ -47,9 +50,13 @@ function options() {
 
 const say = (text: string) => process.stderr.write(`  ${text}\n`);
 
-async function measure(engine: Engine, names: readonly string[], isQuick: boolean, jars: string, readings: Readings) {
+type Options = ReturnType<typeof options>;
+
+async function measure(engine: Engine, names: readonly string[], given: Options, jars: string, readings: Readings) {
+  const isQuick = given.quick;
+  const build = given.kts === undefined ? {} : { ktsBin: path.resolve(given.kts, 'bin/kts.js') };
   const cluster = await TestCluster.make({
-    nodes: [1, 2, 3].map((id) => ({ id, engine })),
+    nodes: [1, 2, 3].map((id) => ({ id, engine, ...build })),
     java: 'own',
     properties: { 'offsets.topic.num.partitions': '5', 'log.segment.delete.delay.ms': '1000' },
   });
@@ -121,7 +128,7 @@ async function main(): Promise<void> {
   for (const engine of ['kafka', 'kts'] as const) {
     if (given.engine !== undefined && given.engine !== engine) continue;
     for (const names of byCluster(given.names)) {
-      await measure(engine, names, given.quick, jars, readings).catch((error: Error) => {
+      await measure(engine, names, given, jars, readings).catch((error: Error) => {
         say(`${engine}: ${names.join()}: ${error.message}`);
         process.exitCode = 1;
       });

@@ -8,6 +8,7 @@ import { COST, type Row } from '../harness/rows.ts';
 import { endToEnd } from './end-to-end.ts';
 import { idleCluster, lightLoad } from './many-partitions.ts';
 import { replicatedPlaintext, replicatedTls } from './replicated.ts';
+import { sustainedLoad } from './sustained.ts';
 
 export interface ClusterBench {
   readonly cluster: TestCluster;
@@ -253,4 +254,5 @@ export const CLUSTER_LOADS: Readonly<Record<string, ClusterLoad>> = {
   tls: replicatedTls,
   light: lightLoad,
   idle: idleCluster,
+  sustained: sustainedLoad,
 };
