@@ -91,6 +91,11 @@ export interface FileHandle {
   isCached?(position: number, length: number): boolean | null;
   /** Loads the bytes into the page cache without copying them. Returns null if the caller should read them instead. */
   load?(position: number, length: number, disk: object): Promise<void> | null;
+  /**
+   * Starts writing the first `end` bytes to the disk, off the event loop, and resolves once they are queued. That makes
+   * nothing durable, and hides no error from a later `sync`. Rejects if the system has no such call, or the call fails.
+   */
+  writeBack?(end: number, disk: object): Promise<void>;
   /** Closes the file once it is not retained and no thread pool operation is using it. */
   close(): void;
 }
@@ -210,6 +215,8 @@ export interface Files {
   openFileLimit?(): number | null;
   /** Returns a counter that grows whenever the process reads from a disk instead of the page cache. */
   diskReadCount?(): number;
+  /** Returns the step in which growing files should be written back, or null to leave that to the system. */
+  writeBackBytes?(): number | null;
 }
 
 /**

@@ -13,6 +13,7 @@ export function unsyncedFiles(files: Files): Files {
     replaceFile: async (path, content) => replaceFileSync(path, content),
     syncDirectorySync: () => {},
     fileSystemOf: async () => null,
+    writeBackBytes: () => null,
   };
   return new Proxy(files, { get: (_, name: keyof Files) => own[name] ?? files[name]?.bind(files) });
 }

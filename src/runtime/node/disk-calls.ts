@@ -50,6 +50,11 @@ export function keepCallsInThisThread(): void {
   mayBlock = true;
 }
 
+/** Whether `keepCallsInThisThread` was called. */
+export function mayThisThreadBlock(): boolean {
+  return mayBlock;
+}
+
 /** Runs an asynchronous file system call on `path` as soon as its disk may have a thread. */
 export function callOnDisk<T>(path: string, startInPool: () => Promise<T>, blocking: BlockingCall | null): Promise<T> {
   if (mayBlock && blocking !== null) return Promise.resolve().then(() => runBlockingCall(blocking) as T);

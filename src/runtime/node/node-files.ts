@@ -21,9 +21,10 @@ import type {
   WriteRequest,
 } from '../runtime.ts';
 import { type BlockingCall, runBlockingCall, syncDirectory } from './blocking-calls.ts';
-import { addDisk, callOnDisk } from './disk-calls.ts';
+import { addDisk, callOnDisk, mayThisThreadBlock } from './disk-calls.ts';
 import { diskSpace } from './disk-space.ts';
 import { fileSystemOf } from './file-system-sync.ts';
+import { libc } from './kernel/libc.ts';
 import { isCached } from './kernel/page-cache.ts';
 import { countTruncation } from './truncation-count.ts';
 import { WriteThreads } from './write-threads.ts';
@@ -40,6 +41,8 @@ const threadsByDisk = new WeakMap<object, WriteThreads>();
 
 /** Two loads at a time keep a disk busy, because the kernel reads ahead of each. */
 const LOAD_THREADS = 2;
+/** A multiple of every page size, and large enough for an efficient write. */
+const WRITE_BACK_BYTES = 256 * 1024;
 
 function threadsOf(disk: object, maxThreads?: number): WriteThreads {
   return getOrCreate(threadsByDisk, disk, () => new WriteThreads(maxThreads));
@@ -180,6 +183,17 @@ class NodeFileHandle implements FileHandle {
     if (!threads.areAvailable) return null;
     const release = this.retain();
     return threads.call({ kind: 'load', fd: this.#fd, position, length }).finally(release);
+  }
+
+  async writeBack(end: number, disk: object): Promise<void> {
+    const calls = libc();
+    if (typeof calls === 'string') throw new Error(`sync_file_range is not available, because ${calls}`);
+    const call: BlockingCall = { kind: 'sync_file_range', fd: this.#fd, end };
+    if (mayThisThreadBlock()) return runBlockingCall(call);
+    const threads = threadsOf(disk, 1);
+    if (!threads.areAvailable) throw new Error('no thread could be started for sync_file_range');
+    const release = this.retain();
+    await threads.call(call).finally(release);
   }
 
   close(): void {
@@ -433,6 +447,11 @@ class NodeFiles implements Files {
 
   diskReadCount(): number {
     return process.resourceUsage().fsRead;
+  }
+
+  /** The other systems have no hint, and their syncs are too expensive: macOS flushes the drive, and Windows blocks. */
+  writeBackBytes(): number | null {
+    return process.platform === 'linux' ? WRITE_BACK_BYTES : null;
   }
 
   openFileLimit(): number | null {

@@ -24,6 +24,8 @@ import type { AbortedTransaction } from './cleaner-job.ts';
 
 /** Only a few files are open at a time, so the pool never has to evict. */
 const OPEN_FILES = 16;
+/** The file grows quickly, and each write-back may be a sync, so it takes several steps at once. */
+const WRITE_BACK_STEPS = 16;
 
 export interface CleanedWriterOptions {
   readonly files: Files;
@@ -43,6 +45,11 @@ export class CleanedWriter {
   #buffer: Buffer;
   #buffered = 0;
   #written = 0;
+  /** The position up to which write-back has been started. */
+  #writeBackEnd = 0;
+  /** The write-back in progress. A rejected promise stays, because a second sync would not report the error again. */
+  #writingBack: Promise<void> | null = null;
+  #isClosed = false;
   #bytesSinceIndexEntry = 0;
   #maxTimestamp = -1;
   #maxTimestampOffset: number;
@@ -78,6 +85,7 @@ export class CleanedWriter {
     if (size > this.#buffer.length) {
       this.#log.writeSync(bytes, at, size, this.#written);
       this.#written += size;
+      this.#writeBackIfDue();
       return;
     }
     bytes.copy(this.#buffer, this.#buffered, at, at + size);
@@ -97,11 +105,13 @@ export class CleanedWriter {
       index.seal();
       await index.sync();
     }
+    await this.#writingBack;
     await this.#log.sync();
     this.close();
   }
 
   close(): void {
+    this.#isClosed = true;
     this.#log.close();
     for (const index of this.#indexes) index.file.close();
   }
@@ -136,5 +146,27 @@ export class CleanedWriter {
     this.#log.writeSync(this.#buffer, 0, this.#buffered, this.#written);
     this.#written += this.#buffered;
     this.#buffered = 0;
+    this.#writeBackIfDue();
+  }
+
+  /** Keeps the final sync from filling the disk's queue with the whole segment, which would stall appends. */
+  #writeBackIfDue(): void {
+    const { files } = this.#options;
+    const stepBytes = files.writeBackBytes?.() ?? null;
+    if (stepBytes === null || this.#writingBack !== null) return;
+    const end = this.#written - (this.#written % stepBytes);
+    if (end - this.#writeBackEnd < WRITE_BACK_STEPS * stepBytes) return;
+    this.#writeBackEnd = end;
+    this.#writingBack = this.#writeBack(end);
+    this.#writingBack.catch(() => {});
+  }
+
+  async #writeBack(end: number): Promise<void> {
+    try {
+      await this.#log.writeBack?.(end, this.#options.files);
+    } catch {
+      if (!this.#isClosed) await this.#log.sync();
+    }
+    this.#writingBack = null;
   }
 }

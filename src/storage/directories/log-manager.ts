@@ -40,6 +40,7 @@ import { type AssignedDirectory, LogTable } from './log-table.ts';
 import { PageCacheProbe } from './page-cache-probe.ts';
 import { ProducerIdCheckpoint } from './producer-id-checkpoint.ts';
 import { SpaceGuard } from './space-guard.ts';
+import { WriteBack } from './write-back.ts';
 
 export interface LogRequest {
   readonly topic: string;
@@ -347,6 +348,8 @@ export class LogManager {
     const { files, clock, timers, random, logger, setAsideLimits: limits } = this.#options;
     const space = new SpaceGuard(files, directory.path, this.#logger);
     const producerSettings = () => this.producerSettings;
+    const stepBytes = files.writeBackBytes?.() ?? null;
+    const services = { clock, timers, logger: this.#logger };
     return {
       directory: directory.path,
       files,
@@ -362,6 +365,7 @@ export class LogManager {
       checkpointStarts: () => this.tasks.eachDirectory(() => directory.writeStartOffsets(), directory.path),
       checkpointOffsets: () => this.tasks.eachDirectory(() => directory.writeOffsetCheckpoints(), directory.path),
       disk: directory.disk,
+      writeBack: stepBytes === null ? undefined : new WriteBack(services, directory.path, stepBytes),
       hasStaleStart: (name) => directory.hasStaleStart(name),
       coldReads: new ColdReads(clock, files, this.#options.asksPageCache ? new PageCacheProbe(clock) : null),
       logger: logger.named('kafka.log.UnifiedLog'),

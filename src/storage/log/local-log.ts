@@ -15,6 +15,7 @@ import type { CleanedSegment } from '../cleaner/cleaner-job.ts';
 import type { LogCleaning } from '../cleaner/log-cleaning.ts';
 import type { ColdReads, Prefetch } from '../directories/cold-reads.ts';
 import type { DiskMonitor } from '../directories/disk-monitor.ts';
+import type { GrowingLog } from '../directories/write-back.ts';
 import {
   CLEANED_SUFFIX,
   childPath,
@@ -41,6 +42,7 @@ export interface LocalLogOptions {
   readonly path: string;
   readonly config: LogConfig;
   readonly recoveryPoint: number;
+  readonly owner: GrowingLog;
   /** Shared with the UnifiedLog that owns this log. */
   readonly health: LogHealth;
   readonly cleaning: LogCleaning;
@@ -61,6 +63,7 @@ export class LocalLog {
   config: LogConfig;
   #path: string;
   readonly #context: LogContext;
+  readonly #owner: GrowingLog;
   readonly #health: LogHealth;
   readonly #cleaning: LogCleaning;
   readonly #segments: LogSegment[];
@@ -90,6 +93,7 @@ export class LocalLog {
     this.config = options.config;
     this.#path = options.path;
     this.#context = context;
+    this.#owner = options.owner;
     this.#health = options.health;
     this.#cleaning = options.cleaning;
     this.#segments = loaded.segments;
@@ -194,8 +198,9 @@ export class LocalLog {
     this.#checkOffsets(parts, nextOffset);
     const { clock, disk } = this.#context;
     const startMs = clock.monotonicMs();
+    const oldSize = this.#active.size;
     this.#active.append(parts, this.config.indexIntervalBytes);
-    this.#appended(nextOffset, startMs);
+    this.#appended(nextOffset, oldSize, startMs);
     disk?.recordWrite(clock.monotonicMs() - startMs);
   }
 
@@ -210,17 +215,19 @@ export class LocalLog {
     return segment.startAppend({ parts, disk }, this.config.indexIntervalBytes, (complete, tookMs) => {
       ended(() => {
         this.#health.assert(segment === this.#active, 'a segment is not rolled while a thread writes to it');
+        const oldSize = segment.size;
         complete();
-        this.#appended(nextOffset, this.#context.clock.monotonicMs());
+        this.#appended(nextOffset, oldSize, this.#context.clock.monotonicMs());
       });
       disk.recordWrite(tookMs);
     });
   }
 
-  #appended(nextOffset: number, nowMs: number): void {
+  #appended(nextOffset: number, oldSize: number, nowMs: number): void {
     this.#recent.record(this.#logEndOffset, nowMs);
     this.#hasChanged = true;
     this.#logEndOffset = nextOffset;
+    this.#context.writeBack?.appended(this.#owner, this.#active.log, oldSize, this.#active.size);
   }
 
   #checkOffsets(parts: readonly Buffer[], nextOffset: number): void {

@@ -6,6 +6,7 @@ import type { Clock, Files, Random, Timers } from '../../runtime/runtime.ts';
 import type { ColdReads } from '../directories/cold-reads.ts';
 import type { DiskMonitor } from '../directories/disk-monitor.ts';
 import type { SpaceGuard } from '../directories/space-guard.ts';
+import type { WriteBack } from '../directories/write-back.ts';
 import type { FilePool } from '../file-pool.ts';
 import type { SetAsideRecords } from '../set-aside/set-aside-records.ts';
 
@@ -27,6 +28,8 @@ export interface LogContext {
   readonly space?: SpaceGuard;
   /** Detects a slow disk. If absent, all writes are synchronous. */
   readonly disk?: DiskMonitor;
+  /** Starts the write-back of growing segments. If absent, that is left to the system. */
+  readonly writeBack?: WriteBack | undefined;
   /** Detects and prefetches reads that miss the page cache. */
   readonly coldReads?: ColdReads;
   /**

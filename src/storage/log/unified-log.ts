@@ -82,6 +82,7 @@ export class UnifiedLog {
       path: options.path,
       config: options.config,
       recoveryPoint: Math.min(options.recoveryPoint, loaded.gaps[0] ?? loaded.logEndOffset),
+      owner: this,
       health: this.#health,
       cleaning: this.cleaning,
       isNew: loaded.isNew && loaded.topicId !== ZERO_UUID,

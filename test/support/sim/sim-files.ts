@@ -21,6 +21,9 @@ export function fileError(code: string, what: string, path: string): Error {
 }
 
 const SECTOR_BYTES = 512;
+const WRITE_BACK_BYTES = 64;
+/** The share of write-back hints that fail, after which the directory flushes its logs instead. */
+const FAILED_HINTS = 0.01;
 
 export class SimFiles implements Files {
   readonly #process: SimProcess;
@@ -271,6 +274,11 @@ export class SimFiles implements Files {
     return { totalBytes: total, usableBytes: Math.max(0, total - usedBytes) };
   }
 
+  /** Far smaller than a real step, because a simulation writes little. */
+  writeBackBytes(): number {
+    return WRITE_BACK_BYTES;
+  }
+
   lockSync(path: string): FileLock | null {
     this.#process.checkAlive(`lock ${path}`);
     if (this.#find(path) === null) this.#make(path);
@@ -278,6 +286,15 @@ export class SimFiles implements Files {
   }
 
   // ---- for handles ----
+
+  /** Changes nothing: a power failure may keep or lose the pages either way. */
+  writeBack(path: string, end: number): Promise<void> {
+    return this.pooled('thread.write-back', this.poolMs + (this.disk.writeMs?.(path) ?? 0), () => {
+      const fails = this.#process.random.chance(FAILED_HINTS);
+      this.note(fails ? 'write-back failed' : 'write-back', path, end);
+      if (fails) throw fileError('ENOSYS', 'sync_file_range', path);
+    });
+  }
 
   /** Blocks the process for as long as a write to the file takes. */
   awaitWrite(path: string): void {
@@ -464,6 +481,11 @@ class SimFileHandle implements FileHandle {
       this.#file.endSync(mark, true);
       this.#files.note('synced', this.path, mark.size);
     });
+  }
+
+  writeBack(end: number): Promise<void> {
+    if (this.#closed) throw fileError('EBADF', 'sync_file_range', this.path);
+    return this.#files.writeBack(this.path, end);
   }
 
   syncSync(): void {

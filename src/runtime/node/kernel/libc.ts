@@ -16,6 +16,7 @@ const SIGNATURES = {
   send: { arguments: ['i32', 'buffer', 'u64', 'i32'], return: 'i64' },
   sendfile: { arguments: ['i32', 'i32', 'buffer', 'u64'], return: 'i64' },
   socketpair: { arguments: ['i32', 'i32', 'i32', 'buffer'], return: 'i32' },
+  sync_file_range: { arguments: ['i32', 'i64', 'i64', 'u32'], return: 'i32' },
 } as const;
 
 const ARCHITECTURES: readonly string[] = ['x64', 'arm64'];
