@@ -92,10 +92,10 @@ export interface FileHandle {
   /** Loads the bytes into the page cache without copying them. Returns null if the caller should read them instead. */
   load?(position: number, length: number, disk: object): Promise<void> | null;
   /**
-   * Starts writing the first `end` bytes to the disk, off the event loop, and resolves once they are queued. That makes
+   * Starts writing these bytes to the disk, off the event loop, and resolves once they are queued. That makes
    * nothing durable, and hides no error from a later `sync`. Rejects if the system has no such call, or the call fails.
    */
-  writeBack?(end: number, disk: object): Promise<void>;
+  writeBack?(position: number, length: number, disk: object): Promise<void>;
   /** Closes the file once it is not retained and no thread pool operation is using it. */
   close(): void;
 }

@@ -7,14 +7,14 @@ import { startWritingPages } from './kernel/sync-file-range.ts';
 export type BlockingCall =
   | { readonly kind: 'fdatasync'; readonly fd: number }
   | { readonly kind: 'load'; readonly fd: number; readonly position: number; readonly length: number }
-  | { readonly kind: 'sync_file_range'; readonly fd: number; readonly end: number }
+  | { readonly kind: 'sync_file_range'; readonly fd: number; readonly position: number; readonly length: number }
   | { readonly kind: 'replace'; readonly path: string; readonly content: Uint8Array | string }
   | { readonly kind: 'remove'; readonly path: string };
 
 export function runBlockingCall(call: BlockingCall): void {
   if (call.kind === 'fdatasync') fs.fdatasyncSync(call.fd);
   else if (call.kind === 'load') loadIntoCache(call.fd, call.position, call.length);
-  else if (call.kind === 'sync_file_range') startWritingPages(call.fd, call.end);
+  else if (call.kind === 'sync_file_range') startWritingPages(call.fd, call.position, call.length);
   else if (call.kind === 'replace') replaceFile(call.path, call.content);
   else fs.rmSync(call.path, { recursive: true, force: true });
 }

@@ -185,10 +185,10 @@ class NodeFileHandle implements FileHandle {
     return threads.call({ kind: 'load', fd: this.#fd, position, length }).finally(release);
   }
 
-  async writeBack(end: number, disk: object): Promise<void> {
+  async writeBack(position: number, length: number, disk: object): Promise<void> {
     const calls = libc();
     if (typeof calls === 'string') throw new Error(`sync_file_range is not available, because ${calls}`);
-    const call: BlockingCall = { kind: 'sync_file_range', fd: this.#fd, end };
+    const call: BlockingCall = { kind: 'sync_file_range', fd: this.#fd, position, length };
     if (mayThisThreadBlock()) return runBlockingCall(call);
     const threads = threadsOf(disk, 1);
     if (!threads.areAvailable) throw new Error('no thread could be started for sync_file_range');

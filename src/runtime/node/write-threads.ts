@@ -90,6 +90,8 @@ export class WriteThreads {
    */
   #maxThreads: number;
   #idleTimer: TimerHandle | null = null;
+  /** Whether work has arrived since the last check for idle threads. */
+  #wasUsed = false;
 
   constructor(maxThreads = MAX_WRITE_THREADS) {
     this.#maxThreads = process.versions['deno'] === undefined ? maxThreads : 0;
@@ -115,6 +117,7 @@ export class WriteThreads {
   }
 
   start(write: QueuedWrite): ThreadedWrite {
+    this.#wasUsed = true;
     this.#queue.add(write);
     this.#dispatch();
     return {
@@ -198,7 +201,9 @@ export class WriteThreads {
       this.#idleTimer = null;
       // One thread exits per period, so a busy disk that happens to be idle at this moment keeps the others.
       const idle = [...this.#threads].findLast(({ isReady, write }) => isReady && write === null);
-      if (idle !== undefined && this.#threads.delete(idle)) void idle.worker.terminate();
+      const keepsLast = this.#wasUsed && this.#threads.size === 1;
+      this.#wasUsed = false;
+      if (idle !== undefined && !keepsLast && this.#threads.delete(idle)) void idle.worker.terminate();
       if (this.#threads.size > 0) this.#exitWhenIdle();
     };
     this.#idleTimer ??= nodeTimers.after(IDLE_EXIT_MS, check, { unref: true });

@@ -156,15 +156,16 @@ export class CleanedWriter {
     if (stepBytes === null || this.#writingBack !== null) return;
     const end = this.#written - (this.#written % stepBytes);
     if (end - this.#writeBackEnd < WRITE_BACK_STEPS * stepBytes) return;
+    this.#writingBack = this.#writeBack(this.#writeBackEnd, end);
     this.#writeBackEnd = end;
-    this.#writingBack = this.#writeBack(end);
     this.#writingBack.catch(() => {});
   }
 
-  async #writeBack(end: number): Promise<void> {
+  async #writeBack(start: number, end: number): Promise<void> {
     try {
-      await this.#log.writeBack?.(end, this.#options.files);
+      await this.#log.writeBack?.(start, end - start, this.#options.files);
     } catch {
+      // The hint is unsupported or the disk has failed. A sync replaces it, or reports the error.
       if (!this.#isClosed) await this.#log.sync();
     }
     this.#writingBack = null;

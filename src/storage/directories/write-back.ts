@@ -11,6 +11,8 @@ import type { PooledFile } from '../file-pool.ts';
 
 /** The pause between two passes over the files that have grown. */
 const PASS_DELAY_MS = 50;
+/** A faster burst stays in the page cache and is written afterwards, so that write-back does not slow it down. */
+const MAX_STEPS_PER_PASS = 64;
 /** The kernel writes this many steps per second without a stall, so a quieter directory needs no thread. */
 const KERNEL_STEPS_PER_SECOND = 4;
 /** Write-back starts early once the directory is this many steps ahead of that rate. */
@@ -26,14 +28,21 @@ export interface GrowingLog {
   flush(): Promise<void>;
 }
 
+interface DirtyRange {
+  readonly log: GrowingLog;
+  readonly file: PooledFile;
+  readonly start: number;
+  readonly end: number;
+}
+
 type Services = Pick<Runtime, 'clock' | 'timers'> & { readonly logger: Logger };
 
 export class WriteBack {
   readonly #services: Services;
   readonly #directory: string;
   readonly #stepBytes: number;
-  /** The files for the next pass, each with the position up to which it is written back. */
-  readonly #due = new Map<PooledFile, { readonly log: GrowingLog; readonly end: number }>();
+  /** The ranges that wait for a pass, in the order of their turns. */
+  readonly #due = new Map<PooledFile, DirtyRange>();
   #method: 'hint' | 'flush' = 'hint';
   /** Whether a pass is scheduled or running. */
   #hasPass = false;
@@ -56,7 +65,8 @@ export class WriteBack {
     if (end <= start) return;
     this.#count((end - start) / this.#stepBytes);
     if (this.#excessSteps < BUSY_STEPS) return;
-    this.#due.set(file, { log, end });
+    // After a truncation, the new range may start before the one that is waiting.
+    this.#due.set(file, { log, file, start: Math.min(start, this.#due.get(file)?.start ?? start), end });
     this.#schedulePass();
   }
 
@@ -75,22 +85,43 @@ export class WriteBack {
 
   /** Makes one call at a time, so a disk that hangs holds only one thread and one descriptor. */
   async #pass(): Promise<void> {
-    const due = [...this.#due];
-    this.#due.clear();
-    for (const [file, { log, end }] of due) {
-      // The log was closed or deleted, or the pool has evicted the file. A later hint includes these bytes.
-      if (file.handle === null) continue;
-      if (this.#method === 'hint') await this.#hint(file, end);
-      if (this.#method === 'flush') await log.flush().catch(() => {});
+    for (const range of this.#takeRanges()) {
+      // The log may have been closed since the pass began.
+      if (range.file.handle === null) continue;
+      if (this.#method === 'hint') await this.#hint(range);
+      if (this.#method === 'flush') await this.#flush(range);
     }
     this.#hasPass = false;
     this.#schedulePass();
   }
 
+  /** Returns the ranges for one pass. The rest of a range that does not fit waits after those of the other files. */
+  #takeRanges(): DirtyRange[] {
+    const taken: DirtyRange[] = [];
+    let bytesLeft = MAX_STEPS_PER_PASS * this.#stepBytes;
+    for (const range of this.#due.values()) {
+      if (bytesLeft === 0) break;
+      this.#due.delete(range.file);
+      // The file was closed, deleted or evicted from the pool, and is not worth opening again.
+      if (range.file.handle === null) continue;
+      const end = Math.min(range.end, range.start + bytesLeft);
+      if (end < range.end) this.#due.set(range.file, { ...range, start: end });
+      taken.push({ ...range, end });
+      bytesLeft -= end - range.start;
+    }
+    return taken;
+  }
+
+  async #flush({ log, file }: DirtyRange): Promise<void> {
+    // A flush covers the whole file, and has already reported its failure.
+    this.#due.delete(file);
+    await log.flush().catch(() => {});
+  }
+
   /** A failed hint does not show whether the call is unsupported or the disk has failed. The flush after it does. */
-  async #hint(file: PooledFile, end: number): Promise<void> {
+  async #hint({ file, start, end }: DirtyRange): Promise<void> {
     try {
-      await file.get().writeBack?.(end, this);
+      await file.get().writeBack?.(start, end - start, this);
     } catch (error) {
       this.#method = 'flush';
       const reason = (error as Error).message;

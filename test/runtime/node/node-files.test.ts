@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { libc } from '../../../src/runtime/node/kernel/libc.ts';
 import { nodeFiles } from '../../../src/runtime/node/node-files.ts';
 
 let directory: string;
@@ -34,6 +35,22 @@ describe('nodeFiles', () => {
     file.syncSync();
     file.close();
     expect(nodeFiles.readFileSync(path('f')).toString()).toBe('hello');
+  });
+
+  it.skipIf(typeof libc() === 'string')('keeps a file open until a thread has started its write-back', async () => {
+    const file = nodeFiles.openSync(path('f'), 'create');
+    file.writevSync([Buffer.alloc(1 << 20, 1)], 0);
+    const started = file.writeBack?.(0, 1 << 19, {});
+    file.close();
+    expect(file.descriptor).not.toBe(-1);
+    await started;
+    expect(file.descriptor).toBe(-1);
+  });
+
+  it.skipIf(process.platform === 'win32')('rejects a write-back that the system does not accept', async () => {
+    const file = nodeFiles.openSync(path('f'), 'create');
+    await expect(file.writeBack?.(-1, 4096, {})).rejects.toThrow('sync_file_range');
+    file.close();
   });
 
   it('does not close a file that the thread pool is still using', async () => {

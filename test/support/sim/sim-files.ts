@@ -22,8 +22,8 @@ export function fileError(code: string, what: string, path: string): Error {
 
 const SECTOR_BYTES = 512;
 const WRITE_BACK_BYTES = 64;
-/** The share of write-back hints that fail, after which the directory flushes its logs instead. */
-const FAILED_HINTS = 0.01;
+/** The share of write-back hints that fail, after which logs are flushed. More would leave less for a power cut to lose. */
+const FAILED_HINTS = 0.002;
 
 export class SimFiles implements Files {
   readonly #process: SimProcess;
@@ -288,10 +288,10 @@ export class SimFiles implements Files {
   // ---- for handles ----
 
   /** Changes nothing: a power failure may keep or lose the pages either way. */
-  writeBack(path: string, end: number): Promise<void> {
+  writeBack(path: string, position: number, length: number): Promise<void> {
     return this.pooled('thread.write-back', this.poolMs + (this.disk.writeMs?.(path) ?? 0), () => {
       const fails = this.#process.random.chance(FAILED_HINTS);
-      this.note(fails ? 'write-back failed' : 'write-back', path, end);
+      this.note(fails ? 'write-back failed' : 'write-back', path, position, length);
       if (fails) throw fileError('ENOSYS', 'sync_file_range', path);
     });
   }
@@ -483,9 +483,9 @@ class SimFileHandle implements FileHandle {
     });
   }
 
-  writeBack(end: number): Promise<void> {
+  writeBack(position: number, length: number): Promise<void> {
     if (this.#closed) throw fileError('EBADF', 'sync_file_range', this.path);
-    return this.#files.writeBack(this.path, end);
+    return this.#files.writeBack(this.path, position, length);
   }
 
   syncSync(): void {
