@@ -2,12 +2,43 @@
  * Moves bytes from one connection to another, and lets its owner inspect or replace some of them. The source is read only
  * as fast as the sink accepts bytes, so a slow reader does not make memory grow.
  */
+import { FramePool } from '../../base/frame-pool.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
 import type { Connection } from '../../runtime/runtime.ts';
 
-const MAX_QUEUED_CHUNKS = 4;
+const MAX_QUEUED_CHUNKS = 2;
 const MAX_BUFFERED_BYTES = 256 * 1024;
 const MAX_VARINT_BYTES = 5;
+
+/** The buffer for small reads, which are copied out of it. */
+const SCRATCH = new Uint8Array(64 * 1024);
+const LARGE_READ_BYTES = 512 * 1024;
+const NO_BYTES = Buffer.alloc(0);
+const POOL = new FramePool();
+
+/**
+ * Delivers a connection's bytes. While they arrive in bulk, they are read into pooled buffers, which saves a copy, most system
+ * calls and all garbage. A quiet connection holds no buffer.
+ */
+function readChunks(source: Connection, receive: (chunk: Buffer) => void): void {
+  if (source.onRead === undefined) {
+    source.onData(receive);
+    return;
+  }
+  let pooled: Buffer | undefined;
+  source.onRead(
+    () => pooled ?? SCRATCH,
+    (bytes) => {
+      const used = pooled;
+      const isBulk = bytes.length >= SCRATCH.length;
+      const isHandedOver = isBulk && used !== undefined && bytes.buffer === used.buffer;
+      const chunk = isHandedOver ? used.subarray(0, bytes.length) : Buffer.from(bytes);
+      if (used !== undefined && !isHandedOver) POOL.give(used);
+      pooled = isBulk ? POOL.take(LARGE_READ_BYTES) : undefined;
+      receive(chunk);
+    },
+  );
+}
 
 /** The source has ended, or the sink has closed. */
 export class RelayClosed extends Error {}
@@ -18,7 +49,7 @@ export class Relay {
   readonly #sink: Connection;
   readonly #queue: Buffer[] = [];
   /** The bytes of `#chunk` from `#unsentAt` to `#at` have been passed, and are written together. */
-  #chunk: Buffer = Buffer.alloc(0);
+  #chunk: Buffer = NO_BYTES;
   #unsentAt = 0;
   #at = 0;
   #isSourceClosed = false;
@@ -30,7 +61,7 @@ export class Relay {
   constructor(source: Connection, sink: Connection) {
     this.#source = source;
     this.#sink = sink;
-    source.onData((chunk) => {
+    readChunks(source, (chunk) => {
       if (this.#queue.push(chunk) >= MAX_QUEUED_CHUNKS) source.pause();
       this.#wake?.();
     });
@@ -45,19 +76,18 @@ export class Relay {
     sink.onDrain(() => this.#wake?.());
   }
 
-  /** Returns the next bytes without consuming them. Changes to them reach the sink. */
+  /** Returns a view of the next bytes, which is valid until later bytes are used. Changes to it reach the sink. */
   async peek(size: number): Promise<Buffer> {
     let available = this.#chunk.length - this.#at;
     if (available < size) {
-      const parts = available === 0 ? [] : [this.#chunk.subarray(this.#at)];
+      const parts = available === 0 ? [] : [Buffer.from(this.#chunk.subarray(this.#at))];
+      this.#leaveChunk();
       while (available < size) {
         const chunk = await this.#nextChunk();
         parts.push(chunk);
         available += chunk.length;
       }
       this.#chunk = parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts);
-      this.#unsentAt = 0;
-      this.#at = 0;
     }
     return this.#chunk.subarray(this.#at, this.#at + size);
   }
@@ -107,8 +137,16 @@ export class Relay {
     this.#unsentAt = this.#at;
   }
 
+  /** Writes complete in order, so the chunk is free after the last one. */
+  #leaveChunk(): void {
+    const chunk = this.#chunk;
+    if (chunk.length > 0) this.#sink.write(chunk.subarray(this.#unsentAt, this.#at), () => POOL.give(chunk));
+    this.#chunk = NO_BYTES;
+    this.#unsentAt = 0;
+    this.#at = 0;
+  }
+
   async #nextChunk(): Promise<Buffer> {
-    this.#flush();
     while (!this.#isSinkClosed) {
       if (this.#sink.bufferedBytes <= MAX_BUFFERED_BYTES) {
         const chunk = this.#queue.shift();

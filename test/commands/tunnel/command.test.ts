@@ -1,4 +1,5 @@
 /** `kts tunnel` in front of a broker with SASL_SSL whose advertised name does not resolve. */
+import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { StopReason } from '../../../src/cli/command.ts';
 import { connect } from '../../../src/entry/client.ts';
@@ -27,9 +28,10 @@ afterAll(() => node.broker.stop());
 
 async function startTunnel(properties: Record<string, string>, ...options: string[]) {
   const port = await freePortsInARow(2);
+  const servers = options.includes('-b') ? [] : ['-b', node.address];
   const ready = Promise.withResolvers<unknown>();
   let stop = (_: StopReason) => {};
-  const run = runTool(['tunnel', '--port', `${port}`, '-b', node.address, ...asProperties(properties), ...options], {
+  const run = runTool(['tunnel', '--port', `${port}`, ...servers, ...asProperties(properties), ...options], {
     onOutput: ready.resolve,
     onStart: (given) => {
       stop = given;
@@ -76,6 +78,26 @@ describe('kts tunnel', () => {
     expect(brokers).toMatchObject([{ host: '127.0.0.1', port: tunnel.port + 1 }]);
     expect((await tunnel.end()).stderr).toContain('every user of this machine');
     await client.closed;
+  });
+
+  it('delivers bulk records unchanged to several readers, whose buffers it reuses', async () => {
+    const tunnel = await startTunnel({}, '-b', node.inside);
+    const values = Array.from({ length: 20 }, () => randomBytes(900_000));
+    {
+      await using client = connect({ bootstrapServers: tunnel.address });
+      const producer = client.producer();
+      await Promise.all(values.map((value) => producer.send({ topic: 'bulk', partition: 0, value })));
+      const read = async (groupId: string) => {
+        const consumer = client.consumer({ groupId, offsetReset: 'earliest' });
+        consumer.subscribe(['bulk']);
+        for await (const { offset, value } of consumer) {
+          expect(value?.equals(values[offset] as Buffer)).toBe(true);
+          if (offset === values.length - 1) break;
+        }
+      };
+      await Promise.all(['a', 'b', 'c'].map(read));
+    }
+    await tunnel.end();
   });
 
   it('does not start with a wrong shared password', async () => {

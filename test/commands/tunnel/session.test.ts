@@ -32,7 +32,7 @@ function scripted() {
     onData: (send: (bytes: Buffer) => void) => Object.assign(peer, { send }),
     onDrain: (drain: () => void) => Object.assign(peer, { drain }),
     onClose() {},
-    write: (bytes: Buffer) => peer.written.push(Buffer.from(bytes)),
+    write: (bytes: Buffer) => bytes.length > 0 && peer.written.push(Buffer.from(bytes)),
     pause: () => Object.assign(peer, { isPaused: true }),
     resume: () => Object.assign(peer, { isPaused: false }),
     end() {},
