@@ -2,6 +2,7 @@
 
 import type { Logger } from '../base/logger.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
+import type { MemoryShares } from '../config/memory-budget.ts';
 import type { Validity } from '../config/status-keys.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import type { ClientQuotas } from '../network/quotas/client-quotas.ts';
@@ -46,8 +47,10 @@ export interface TransactionalGroups {
   completeTransaction(partition: number, marker: Omit<TxnMarkers, 'partitions'>): Promise<void>;
 }
 
-/** What the listeners contribute to the status keys. */
+/** What the listeners contribute to the status keys, and to the limits of responses. */
 export interface ListenerStatus {
+  /** The number of responses whose records are still being sent from their files. */
+  readonly splitResponses: number;
   readonly rejections: RejectionLog;
   readonly brokerConnections: ReadonlySet<ServerConnection>;
   certificates(): Record<string, Validity[]>;
@@ -84,6 +87,7 @@ export interface BrokerServices {
   readonly clientQuotas: ClientQuotas;
   /** Null unless the node receives client metrics. */
   readonly clientMetrics: ClientMetricsManager | null;
+  readonly memory: Pick<MemoryShares, 'compressionThreads' | 'remoteCacheBytes'>;
   /** Returns the current committed metadata. */
   image(): MetadataImage;
   /**

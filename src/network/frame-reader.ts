@@ -3,13 +3,14 @@
  * their own buffer (see `target`). Small frames are copied once, out of a buffer that all connections share. A request
  * therefore retains no memory but its own.
  *
- * The size prefix is not trusted: beyond LARGE_FRAME_BYTES a buffer grows only with the bytes actually received, and
- * only as far as `reserve` allows.
+ * The size prefix is not trusted: beyond SMALL_FRAME_BYTES a frame gets only the memory that its owner grants, and beyond
+ * LARGE_FRAME_BYTES its buffer grows only with the bytes actually received.
  */
 import { copyInto } from '../base/copy-bytes.ts';
 import { ProtocolError } from '../protocol/kafka-error.ts';
 
 export const LARGE_FRAME_BYTES = 1024 * 1024;
+export const SMALL_FRAME_BYTES: number = 16 * 1024;
 
 /** A smaller remainder is not worth a read of its own, because the same read could also deliver the next frame. */
 const DIRECT_BYTES = 16 * 1024;
@@ -17,10 +18,16 @@ const DIRECT_BYTES = 16 * 1024;
 export interface FrameReaderOptions {
   readonly maxBytes: number;
   /**
-   * Called whenever a large frame needs more memory. If it returns false, the frame waits for the next call of `next`.
+   * Called when the buffer `begun` is full and its frame needs more memory. If it returns false, the frame waits for the
+   * next call of `next`.
    */
-  readonly reserve: (bytes: number) => boolean;
-  /** Returns uninitialised memory for a frame that is not large. */
+  readonly reserve: (bytes: number, begun: Buffer) => boolean;
+  /**
+   * Called when only the size of a frame is known. If it returns false, the frame starts with SMALL_FRAME_BYTES. If absent,
+   * the memory is granted.
+   */
+  readonly reserveEarly?: (bytes: number) => boolean;
+  /** Returns uninitialised memory for a frame, or for the start of a large one. */
   readonly allocate: (size: number) => Buffer;
   /** LARGE_FRAME_BYTES by default; larger where the peer is trusted. */
   readonly largeBytes?: number;
@@ -41,7 +48,8 @@ function isText(size: number): boolean {
 
 export class FrameReader {
   #maxBytes: number;
-  readonly #reserve: (bytes: number) => boolean;
+  readonly #reserve: FrameReaderOptions['reserve'];
+  readonly #reserveEarly: FrameReaderOptions['reserveEarly'];
   readonly #allocate: (size: number) => Buffer;
   #largeBytes: number;
   readonly #directBytes: number;
@@ -58,6 +66,7 @@ export class FrameReader {
   constructor(options: FrameReaderOptions) {
     this.#maxBytes = options.maxBytes;
     this.#reserve = options.reserve;
+    this.#reserveEarly = options.reserveEarly;
     this.#allocate = options.allocate;
     this.#largeBytes = options.largeBytes ?? LARGE_FRAME_BYTES;
     this.#directBytes = options.directBytes ?? DIRECT_BYTES;
@@ -124,10 +133,16 @@ export class FrameReader {
     if (this.#frame === null) {
       if (!this.#readSize()) return null;
       const isHere = this.#chunks.length > 0 && (this.#chunks[0] as Uint8Array).length - this.#chunkAt >= this.#size;
-      this.#frame = this.#allocate(isHere ? this.#size : Math.min(this.#size, this.#largeBytes));
+      this.#frame = this.#allocate(isHere ? this.#size : this.#firstBytes());
       this.#filled = 0;
     }
     return this.#fill(this.#frame);
+  }
+
+  #firstBytes(): number {
+    const bytes = Math.min(this.#size, this.#largeBytes);
+    const isDenied = bytes > SMALL_FRAME_BYTES && this.#reserveEarly?.(bytes - SMALL_FRAME_BYTES) === false;
+    return isDenied ? SMALL_FRAME_BYTES : bytes;
   }
 
   #readSize(): boolean {
@@ -152,8 +167,8 @@ export class FrameReader {
     let frame = begun;
     while (this.#filled < this.#size) {
       if (this.#filled === frame.length) {
-        const size = Math.min(this.#size, frame.length * 2);
-        if (!this.#reserve(size - frame.length)) return null;
+        const size = Math.min(this.#size, Math.max(frame.length * 2, this.#largeBytes));
+        if (!this.#reserve(size - frame.length, frame)) return null;
         frame = this.#grow(frame, size);
       }
       const chunk = this.#chunks[0];
@@ -171,7 +186,7 @@ export class FrameReader {
   }
 
   #grow(full: Buffer, size: number): Buffer {
-    const larger = Buffer.allocUnsafeSlow(size);
+    const larger = size <= this.#largeBytes ? this.#allocate(size) : Buffer.allocUnsafeSlow(size);
     larger.set(full);
     this.#frame = larger;
     return larger;

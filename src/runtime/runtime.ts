@@ -105,6 +105,8 @@ export interface FileRange {
   readonly handle: Pick<FileHandle, 'path' | 'descriptor' | 'readSync'>;
   readonly position: number;
   readonly size: number;
+  /** Set if the bytes must be read and written although the kernel could send them. */
+  readonly mustCopy?: boolean | undefined;
   /** Throws if the file has been truncated, because its bytes may have been replaced since. */
   check(): void;
   /** Returns null if these bytes of the file are in the page cache, and otherwise loads them. Never rejects. */
@@ -112,19 +114,21 @@ export interface FileRange {
   release(): void;
 }
 
-/** A connection's ability to send files without reading them on the event loop. */
+/** A connection's ability to send files without holding them in memory. */
 export interface FileSending {
-  /** True if the kernel sends the bytes, and false if a network thread reads and encrypts them. */
+  /** True if the kernel can send the bytes, and false if they are read and encrypted in chunks. */
   readonly isZeroCopy: boolean;
+  /** Whether a network thread does that work instead of the event loop. */
+  readonly isInThread?: boolean;
   /** Ranges below this size are cheaper to copy. */
   readonly minBytes: number;
   /** The same for bytes in a cache. Absent if the connection copies all bytes anyway. */
   readonly minLentBytes?: number;
-  /** Returns why the system cannot send files, or null if it can. The first call runs a self-test. */
+  /** Returns why the kernel cannot send files, or null if it can. The first call runs a self-test. */
   obstacle(): string | null;
   /**
    * Like `write` for each part, and releases the ranges. `written` is always called, with an error if a range could not
-   * be read, in which case the connection closes. Ranges require that there is no obstacle.
+   * be read, in which case the connection closes. If there is an obstacle, ranges are read in chunks.
    */
   write(parts: readonly (Uint8Array | FileRange)[], written: (error?: unknown) => void): void;
 }
@@ -273,7 +277,7 @@ export interface Connection {
    * `destroy` to abort a slow handshake.
    */
   readonly startTls?: (tls: ServerTls) => Promise<Connection>;
-  /** Absent if the event loop encrypts the connection. */
+  /** Absent if all bytes must be passed to `write`. */
   readonly fileSending?: FileSending | undefined;
   /** The number of bytes passed to `write` that the kernel has not accepted yet. */
   readonly bufferedBytes: number;
@@ -385,6 +389,8 @@ export interface PoolOptions {
   readonly worker: string;
   /** If null, the limit follows from the number of cores. */
   readonly maxThreads: number | null;
+  /** The most threads that the number of cores may result in. */
+  readonly maxDefaultThreads?: number;
   /** Called when a thread fails. The pool starts another one after a delay. */
   readonly onFailure: (error: unknown) => void;
 }

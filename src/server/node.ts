@@ -12,6 +12,7 @@ import { randomUuid } from '../base/uuid.ts';
 import { KAFKA_VERSION } from '../base/versions.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import { ENSEMBLE_LISTENER } from '../config/listeners.ts';
+import { type MemoryBudget, memoryShares, planMemory } from '../config/memory-budget.ts';
 import { checkAccessRestrictions, checkStoredRestrictions } from '../config/rules/access-restrictions.ts';
 import { ConfigRules } from '../config/rules/config-rules.ts';
 import { dynamicBrokerConfigs } from '../metadata/dynamic-broker-configs.ts';
@@ -48,6 +49,8 @@ export interface NodeOptions {
   readonly config: BrokerConfig;
   readonly runtime: Runtime;
   readonly logger: Logger;
+  /** If absent, the node does not own its process, and so ignores the limit of a container. */
+  readonly budget?: MemoryBudget;
   /** The host to advertise for listeners that have none. */
   readonly hostname: string;
   /** Called when the node cannot continue because of a disk failure or a bug. The process should exit with an error. */
@@ -132,6 +135,7 @@ class Node implements RunningNode {
   readonly nodeId: number;
   readonly #options: NodeOptions & { readonly runtime: GuardedRuntime };
   readonly #logger: Logger;
+  readonly #budget: MemoryBudget;
   readonly #gate: RequestGate;
   readonly #quotas: ClientQuotas;
   readonly #listeners: NodeListeners;
@@ -160,10 +164,12 @@ class Node implements RunningNode {
     this.#options = options;
     this.nodeId = options.config.nodeId;
     this.#logger = options.logger;
+    this.#budget = options.budget ?? planMemory(options.config, { limitBytes: null, services: 0 });
     this.#gate = new RequestGate(options.runtime.timers);
     this.#quotas = nodeQuotas(options.config, options.runtime.clock);
     this.#listeners = new NodeListeners({
       ...options,
+      memory: memoryShares(this.#budget, options.config),
       features: () => this.#quorum?.features() ?? { supported: [], finalizedEpoch: -1, finalized: [] },
       versionsOfController: (apiKey) => (this.#channels === null ? null : this.#channels.forwarding.versionsOf(apiKey)),
       clusterId: () => this.clusterId,
@@ -353,6 +359,7 @@ class Node implements RunningNode {
     if (broker === null) return;
     this.#logs = await broker.BrokerNode.openLogs({
       config,
+      memory: memoryShares(this.#budget, config),
       runtime,
       logger,
       onBug: (failure) => this.#fail(failure),
@@ -408,6 +415,7 @@ class Node implements RunningNode {
       remoteStore: this.#remoteStore,
       channels,
       listeners: this.#listeners,
+      budget: this.#budget,
       responseBytes: () => this.#listeners.responseBytes,
       quorum,
       configRules,

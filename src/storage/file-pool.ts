@@ -109,7 +109,8 @@ export class FilePool {
   readonly renaming = new Map<PooledFile, string>();
   #hand = 0;
   #connections = 0;
-  #lent = 0;
+  /** The number of borrowers of each lent handle. */
+  readonly #lent = new Map<FileHandle, number>();
   /** The flushes of each disk are limited separately, so that a disk that hangs cannot take every turn. */
   readonly #flushes = new Map<object, { running: number; readonly queued: (() => void)[] }>();
 
@@ -158,13 +159,17 @@ export class FilePool {
 
   /** A lent handle keeps its descriptor even after the pool has evicted the file, so their number is limited too. */
   lend(file: PooledFile): LentHandle | null {
-    if (this.#lent >= MIN_POOL_SIZE / 2 && this.#lent >= this.#size() / 2) return null;
+    const lent = this.#lent;
+    const isLent = file.handle !== null && lent.has(file.handle);
+    if (!isLent && lent.size >= MIN_POOL_SIZE / 2 && lent.size >= this.#size() / 2) return null;
     const handle = file.get();
     const letGo = handle.retain?.();
     if (letGo === undefined) return null;
-    this.#lent++;
+    lent.set(handle, (lent.get(handle) ?? 0) + 1);
     const release = (): void => {
-      this.#lent--;
+      const borrowers = (lent.get(handle) as number) - 1;
+      if (borrowers === 0) lent.delete(handle);
+      else lent.set(handle, borrowers);
       letGo();
     };
     return { handle, release };

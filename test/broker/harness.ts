@@ -255,7 +255,7 @@ export class BrokerHarness {
       logger: this.logger,
       authorization: new Authorization(parts.options.authorizer ?? null),
       replicas: this.replicas,
-      backlog: new AppendBacklog({ clock: this.time, timers: this.time }),
+      backlog: new AppendBacklog({ clock: this.time, timers: this.time }, 64 * 1024 * 1024),
       appends: new WriteBatcher({ clock: this.time, timers: this.time }),
       logs,
       controller: {
@@ -284,6 +284,7 @@ export class BrokerHarness {
       clientMetrics: openClientMetrics(config, { clock: this.time, random }, () => this.#published),
       image: () => this.#published,
       absentPartitionError: (topic, partition) => absentPartitionError(this.#published, 1, topic, partition),
+      memory: { compressionThreads: 4, remoteCacheBytes: 48 * 1024 * 1024 },
       responseBytesLeft: () => this.responseBytesLeft,
       autoCreateTopics: (names) => this.controller.autoCreate(names),
     };

@@ -236,7 +236,7 @@ export class ReplicaGroup {
         mayRead: null,
       },
       { entries: [entry], incremental: false },
-      { maxBytes: 1 << 20, arrivedMs: this.#clock.monotonicMs() },
+      { maxBytes: 1 << 20, maxCopiedBytes: 1 << 20, arrivedMs: this.#clock.monotonicMs() },
     );
     result.advance();
     const read = result.reads[0] as PartitionRead;

@@ -3,7 +3,7 @@ import type { FileHandle, Files } from '../../src/runtime/runtime.ts';
 import { FilePool } from '../../src/storage/file-pool.ts';
 
 function poolWithProcessLimit(limit: number | null): FilePool {
-  const files = { openFileLimit: () => limit, openSync: () => ({ close() {} }) as FileHandle };
+  const files = { openFileLimit: () => limit, openSync: () => ({ close() {}, retain: () => () => {} }) as FileHandle };
   return new FilePool(files as Partial<Files> as Files);
 }
 
@@ -20,6 +20,16 @@ describe('FilePool', () => {
     const pool = poolWithProcessLimit(limit);
     for (let i = 0; i < expected + 100; i++) pool.file(`${i}.log`).get();
     expect(pool.openCount).toBe(expected);
+  });
+
+  it('limits the files that it lends, but not the borrowers of one file', () => {
+    const pool = poolWithProcessLimit(256);
+    const shared = pool.file('shared.log');
+    expect(Array.from({ length: 1000 }, () => shared.lend())).not.toContain(null);
+    const others = Array.from({ length: 100 }, (_, i) => pool.file(`${i}.log`).lend());
+    expect(others.indexOf(null)).toBe(47);
+    others[0]?.release();
+    expect(pool.file('next.log').lend()).not.toBeNull();
   });
 
   it('bounds the number of concurrent flushes, including after failures', async () => {

@@ -118,7 +118,6 @@ import {
   TIME_LIMIT_MS as HANDSHAKES_TIME_LIMIT_MS,
   MAX_IN_PROGRESS,
 } from '../../src/network/server/handshakes.ts';
-import { DEFAULT_REQUEST_MEMORY_BYTES } from '../../src/network/server/request-server.ts';
 import { TIME_LIMIT_MS as SASL_LOGIN_TIME_LIMIT_MS } from '../../src/network/server/sasl-login.ts';
 import { MAX_WAITING_BYTES, MAX_WAITING_REQUESTS } from '../../src/network/server/server-connection.ts';
 import { DEFAULT_MAX_DECOMPRESSED_BYTES } from '../../src/protocol/batch/record.ts';
@@ -140,7 +139,6 @@ import { MAX_DEPTH } from '../../src/security/tls/der.ts';
 import { MAX_ITERATIONS as PASSWORD_ENCRYPTION_MAX_ITERATIONS } from '../../src/security/tls/password-encryption.ts';
 import { MAX_SERIES } from '../../src/server/metrics/client-series.ts';
 import { MAX_WAITING_PREFETCHES } from '../../src/storage/directories/cold-reads.ts';
-import { MAX_QUEUED_BYTES as DISK_MAX_QUEUED_BYTES } from '../../src/storage/directories/disk-monitor.ts';
 import { MAX_POOL_SIZE } from '../../src/storage/file-pool.ts';
 import { BACKLOG_BYTES } from '../../src/storage/log/threaded-writer.ts';
 import { TAIL_BYTES } from '../../src/storage/producers/producer-history.ts';
@@ -282,9 +280,9 @@ By default, a node limits neither the number of connections nor the rate of conn
 
 | Limit | Value | When it is exceeded |
 |---|---|---|
-| Memory for pending requests, unless \`queued.max.request.bytes\` is set | ${size(DEFAULT_REQUEST_MEMORY_BYTES)} | The node pauses reading from sockets. |
+| Memory for pending requests, unless \`queued.max.request.bytes\` is set | A share of the [memory budget](operate/memory.md) | The node pauses reading from sockets. |
 | Pending requests on one connection | ${count(MAX_WAITING_REQUESTS)} | The node pauses reading from that connection. |
-| Size of the pending requests on one connection | ${size(MAX_WAITING_BYTES)} | The node pauses reading from that connection. |
+| Size of the pending requests on one connection | ${size(MAX_WAITING_BYTES)}, or a quarter of the memory for pending requests | The node pauses reading from that connection. |
 | Connections waiting because of \`max.connections\` | ${count(CONNECTION_LIMITS_MAX_WAITING)} | Further connections are closed. |
 | Connections waiting on one listener because of the creation rate | ${count(CONNECTION_RATES_MAX_WAITING)} | Further connections are closed. |
 | Bytes that a network thread reads ahead | ${size(MIN_READ_AHEAD_BYTES)} per connection; up to ${size(MAX_READ_AHEAD_BYTES)} while the thread's connections together have less than ${size(THREAD_ALLOWANCE_BYTES)} more | The connection is not read until the node has caught up. |
@@ -294,7 +292,7 @@ By default, a node limits neither the number of connections nor the rate of conn
 | Duration of the first SASL authentication | ${seconds(SASL_LOGIN_TIME_LIMIT_MS)} | The connection is closed. |
 | Idle time of a connection (\`connections.max.idle.ms\`) | ${seconds(brokerDefault('connections.max.idle.ms'))} | The connection is closed. |
 | Records of one partition that wait for a slow disk | ${size(BACKLOG_BYTES)} | The node pauses reading from each connection that adds to them. |
-| Records of one log directory that wait for a slow disk | ${size(DISK_MAX_QUEUED_BYTES)} | Produce requests fail with a retriable error. Connections are paused from a quarter of this size. The records' buffers can be up to twice as large, and up to ${size(FRAME_POOL_BYTES)} of them are kept until the disk recovers. |
+| Records of one log directory that wait for a slow disk | A share of the [memory budget](operate/memory.md) | Produce requests fail with a retriable error. Connections are paused from an eighth of this size. The records' buffers can be up to twice as large, and up to ${size(FRAME_POOL_BYTES)} of them are kept until the disk recovers. |
 | Wait for a write to a hung disk (\`kts.log.dir.stall.timeout.ms\`) | ${seconds(brokerDefault(STALL_TIMEOUT))} | The directory's replicas leave the ISR. |
 | Truncated records that one log directory sets aside (\`kts.log.set.aside.bytes\`) | ${size(brokerDefault(SET_ASIDE_BYTES))} | Further records are truncated without a copy, and their offsets are logged. |
 | Reads of old records that wait for one log directory | ${count(MAX_WAITING_PREFETCHES)} | Further requests wait without reading and time out. |
@@ -316,7 +314,7 @@ By default, a node limits neither the number of connections nor the rate of conn
 | Original topics that a replay offers | ${count(MAX_ORIGINAL_TOPICS)} | Further topics are not offered. |
 | Time that a stopping dashboard waits for its cancelled replays | ${seconds(REPLAY_STOP_WAIT_MS)} | The dashboard stops. A transaction that is still open holds back the target's \`read_committed\` consumers until it times out. |
 | Records that the produce dialog samples for a schema, if the topic has no subject | The last ${count(SAMPLED_OFFSETS_PER_PARTITION)} offsets of ${count(MAX_SAMPLED_PARTITIONS)} partitions | A schema that only other records use is not offered. |
-| Heap of a dashboard beside a node | ${size(MAX_HEAP_MB * 2 ** 20)} | The dashboard stops, and the node keeps running. |
+| Heap of a dashboard beside a node | ${size(MAX_HEAP_MB * 2 ** 20)}, or its part of the [memory budget](operate/memory.md) | The dashboard stops, and the node keeps running. |
 
 ## Dashboard access
 
@@ -377,7 +375,7 @@ The avro, http, netcat and syslog sources apply these limits each on their own.
 | Different wrong passwords from one address within five minutes | ${count(MAX_WRONG_PASSWORDS)} | Its requests get status 429 until the five minutes have passed. |
 | Time to store a change | ${seconds(REGISTRY_WRITE_TIMEOUT_MS)} | The request fails with code 50001 or 50002. The change may still take effect. |
 | Connections to a registry listener | ${count(REGISTRY_MAX_CONNECTIONS)} | Further connections are closed. |
-| Heap of a registry beside a node | ${size(REGISTRY_MAX_HEAP_MB * 2 ** 20)} | The registry stops, and the node keeps running. |
+| Heap of a registry beside a node | ${size(REGISTRY_MAX_HEAP_MB * 2 ** 20)}, or its part of the [memory budget](operate/memory.md) | The registry stops, and the node keeps running. |
 | Response of a schema registry to a client | ${size(REGISTRY_MAX_RESPONSE_BYTES)} | The request fails. |
 | Changed lines in a schema diff | ${count(MAX_CHANGED_LINES)} | One schema is shown as removed and the other as added. |
 
@@ -389,7 +387,7 @@ The avro, http, netcat and syslog sources apply these limits each on their own.
 | Connector name | ${count(MAX_CONNECTOR_NAME_LENGTH)} characters | The request fails with status 400. |
 | Different wrong passwords from one address within five minutes | ${count(MAX_WRONG_PASSWORDS)} | Its requests get status 429 until the five minutes have passed. |
 | Time to write to an internal topic, or to read it to its end | ${seconds(CONNECT_STORE_TIMEOUT_MS)} | The request fails with status 500. The change may still take effect. |
-| Heap of a worker beside a node | ${size(CONNECT_MAX_HEAP_MB * 2 ** 20)} | The worker stops, and the node keeps running. |
+| Heap of a worker beside a node | ${size(CONNECT_MAX_HEAP_MB * 2 ** 20)}, or its part of the [memory budget](operate/memory.md) | The worker stops, and the node keeps running. |
 
 ## Security
 

@@ -51,9 +51,27 @@ export function throttleTimeOf({ services, context }: ConsumerFetch, bytes: numb
 
 const MIN_RESPONSE_BYTES = { consumer: 64 * 1024, follower: 1024 * 1024 } as const;
 
-export function maxResponseBytes(
+/** A stalled reader keeps its copies, so one response may copy only this fraction of the memory that is left. */
+const COPIED_FRACTION = 1 / 8;
+
+/** Limits the records that come in slices too small to be sent from their files. */
+export function maxCopiedBytes(
   services: Pick<BrokerServices, 'responseBytesLeft'>,
   requester: keyof typeof MIN_RESPONSE_BYTES,
 ): number {
-  return Math.max(services.responseBytesLeft(), MIN_RESPONSE_BYTES[requester]);
+  return Math.max(services.responseBytesLeft() * COPIED_FRACTION, MIN_RESPONSE_BYTES[requester]);
+}
+
+/** With more readers than this, each gets a part of the size, because every slice in flight takes heap. */
+const FULL_SIZE_READERS = 4;
+const MIN_PART_BYTES = 3 * 1024 * 1024;
+
+export function maxResponseBytes(
+  services: Pick<BrokerServices, 'responseBytesLeft' | 'listeners'>,
+  requester: keyof typeof MIN_RESPONSE_BYTES,
+): number {
+  const leftBytes = services.responseBytesLeft();
+  const readers = requester === 'consumer' ? (services.listeners?.splitResponses ?? 0) : 0;
+  const partBytes = Math.max(MIN_PART_BYTES, Math.floor((leftBytes * FULL_SIZE_READERS) / (readers + 1)));
+  return Math.max(Math.min(leftBytes, partBytes), MIN_RESPONSE_BYTES[requester]);
 }

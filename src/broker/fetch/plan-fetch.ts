@@ -69,9 +69,17 @@ export interface PartitionAccess {
   readonly mayRead: ((entry: CachedPartition) => boolean) | null;
 }
 
-export interface ReadLimits {
+/** A connection may copy a smaller slice into the response's frame. */
+const MIN_UNCOPIED_BYTES = 128 * 1024;
+
+export interface SizeLimits {
   /** The maximum size of the whole response. The first batch is sent even if it is larger. */
   readonly maxBytes: number;
+  /** The response is full once its small slices add up to this size. */
+  readonly maxCopiedBytes: number;
+}
+
+export interface ReadLimits extends SizeLimits {
   /**
    * The request's monotonic arrival time on the first attempt, when the leader records the follower's position. Null on
    * later attempts.
@@ -110,6 +118,7 @@ export class FetchPlan {
   readonly #isIncremental: boolean;
   #limits: ReadLimits;
   #remoteBytes = 0;
+  #copiedBytes = 0;
   #next = 0;
 
   constructor(access: PartitionAccess, session: Pick<SessionContext, 'entries' | 'incremental'>, limits: ReadLimits) {
@@ -121,6 +130,15 @@ export class FetchPlan {
 
   get isComplete(): boolean {
     return this.#next === this.#entries.length;
+  }
+
+  /** Whether the response has no room for more records, whatever its size. */
+  get isFull(): boolean {
+    return this.#copiedBytes >= this.#limits.maxCopiedBytes;
+  }
+
+  get #bytesLeft(): number {
+    return this.isFull ? 0 : this.#limits.maxBytes - this.bytes;
   }
 
   /** A first attempt counts its prefetches as read. It must not be sent, and the fetch must be planned again. */
@@ -138,7 +156,7 @@ export class FetchPlan {
     }
     // In an incremental fetch, skip a partition whose state the client already knows.
     const isSkipped = this.#isIncremental && isUnchanged(entry, requester, this.#limits.arrivedMs);
-    if (!isSkipped) this.#add(this.#plan(entry, this.#limits.maxBytes - this.bytes));
+    if (!isSkipped) this.#add(this.#plan(entry, this.#bytesLeft));
     entry.watch();
     // A delayed fetch may check its partitions several times, but only its first attempt counts as a request.
     if (entry.partition === null || this.#limits.arrivedMs === null) return;
@@ -148,15 +166,16 @@ export class FetchPlan {
 
   /**
    * Must be called in the turn that sends a plan from earlier turns. Plans a partition again if it may no longer be read
-   * here, its file has changed, or its records exceed `maxBytes`, which falls when memory for responses is short.
+   * here, its file has changed, or its records exceed the limits, which fall when memory for responses is short.
    */
-  refresh(maxBytes: number): void {
-    this.#limits = { maxBytes, arrivedMs: null };
+  refresh(limits: SizeLimits): void {
+    this.#limits = { ...limits, arrivedMs: null };
     this.bytes = 0;
+    this.#copiedBytes = 0;
     this.#remoteBytes = 0;
     for (const read of this.reads.splice(0)) {
       const size = read.records?.sizeInBytes ?? 0;
-      const bytesLeft = maxBytes - this.bytes;
+      const bytesLeft = this.#bytesLeft;
       const isValid = size === 0 || (size <= bytesLeft && isCurrent(read, this.#access.requester));
       this.#add(isValid ? read : this.#plan(read.entry, Math.min(size, bytesLeft)));
     }
@@ -175,6 +194,7 @@ export class FetchPlan {
     else if (read.remote === 'loading') this.awaitsRemote = true;
     if (read.errorCode !== ErrorCode.NONE || read.diverging || read.preferredReplica >= 0 || this.#remoteBytes > 0)
       this.urgent = true;
+    if (size < MIN_UNCOPIED_BYTES) this.#copiedBytes += size;
     this.bytes += size;
     this.reads.push(read);
   }

@@ -13,14 +13,15 @@ import type { FetchPlan, PartitionRead } from './plan-fetch.ts';
 
 /** From this size on, a connection may send records straight from their file. */
 const MAX_COPY_BYTES = 32 * 1024;
-/** Copies do not count against the memory for responses, so those of all fetches have their own limit. */
-const MAX_COPIED_BYTES = 32 * 1024 * 1024;
 
 export class SlicedFetches {
   readonly #runtime: Pick<Runtime, 'clock' | 'timers'>;
+  readonly #responseBytesLeft: () => number;
+  /** The copies of all fetches that are being planned. They must fit into the memory left for responses. */
   #copiedBytes = 0;
 
-  constructor(runtime: Pick<Runtime, 'clock' | 'timers'>) {
+  constructor(runtime: Pick<Runtime, 'clock' | 'timers'>, responseBytesLeft: () => number) {
+    this.#responseBytesLeft = responseBytesLeft;
     this.#runtime = runtime;
   }
 
@@ -73,7 +74,7 @@ export class SlicedFetches {
   #copy(read: PartitionRead): number {
     const { records } = read;
     if (records === null || read.remote !== null || !records.isCurrent) return 0;
-    if (records.sizeInBytes >= MAX_COPY_BYTES || this.#copiedBytes >= MAX_COPIED_BYTES) return 0;
+    if (records.sizeInBytes >= MAX_COPY_BYTES || this.#copiedBytes >= this.#responseBytesLeft()) return 0;
     try {
       read.copy = records.toBuffer();
     } catch {

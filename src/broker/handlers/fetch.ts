@@ -17,7 +17,13 @@ import { CLUSTER_NAME, Operation, ResourceType } from '../../security/authorizer
 import { CurrentLeaders, includesLeader } from '../current-leaders.ts';
 import type { CachedPartition, FetchPartitionRequest } from '../fetch/cached-partition.ts';
 import { DelayedFetch, MIN_PREFETCH_WAIT_MS, type Wakeable } from '../fetch/delayed-fetch.ts';
-import { maxBytesWithinQuota, maxResponseBytes, throttledResponse, throttleTimeOf } from '../fetch/fetch-limits.ts';
+import {
+  maxBytesWithinQuota,
+  maxCopiedBytes,
+  maxResponseBytes,
+  throttledResponse,
+  throttleTimeOf,
+} from '../fetch/fetch-limits.ts';
 import { FetchPacing } from '../fetch/fetch-pacing.ts';
 import type { ForgottenPartitions } from '../fetch/fetch-session.ts';
 import type { SessionContext } from '../fetch/fetch-session-cache.ts';
@@ -28,6 +34,7 @@ import {
   type PartitionRead,
   preferredReplica,
   resolvePartition,
+  type SizeLimits,
   selectsByRack,
 } from '../fetch/plan-fetch.ts';
 import { SlicedFetches } from '../fetch/sliced-fetches.ts';
@@ -45,7 +52,8 @@ const LEADERS_SINCE = 16;
 const READ_COMMITTED = 1;
 
 export function fetchRow(services: BrokerServices): ApiRow {
-  const shared = { pacing: new FetchPacing(services.runtime.clock), slices: new SlicedFetches(services.runtime) };
+  const slices = new SlicedFetches(services.runtime, () => services.responseBytesLeft());
+  const shared = { pacing: new FetchPacing(services.runtime.clock), slices };
   return apiRow({
     request: fetchRequest,
     response: extendedFetchResponse,
@@ -187,14 +195,18 @@ function rackPreference(
 }
 
 /** Caps `minBytes` at the current response limit, which may be lower when memory for responses is short. */
-function hasEnough(operation: FetchOperation, { urgent, bytes, awaitsRemote }: FetchPlan): boolean {
+function hasEnough(operation: FetchOperation, { urgent, bytes, awaitsRemote, isFull }: FetchPlan): boolean {
   // A longer wait for remote records must not delay the local ones.
   if (awaitsRemote) return urgent || bytes > 0;
-  return urgent || bytes >= Math.min(operation.request.minBytes, maxBytesNow(operation));
+  return urgent || isFull || bytes >= Math.min(operation.request.minBytes, limitsNow(operation).maxBytes);
 }
 
-function maxBytesNow({ services, access, maxBytes }: FetchOperation): number {
-  return Math.min(maxBytes, maxResponseBytes(services, access.requester.replicaId >= 0 ? 'follower' : 'consumer'));
+function limitsNow({ services, access, maxBytes }: FetchOperation): SizeLimits {
+  const requester = access.requester.replicaId >= 0 ? 'follower' : 'consumer';
+  return {
+    maxBytes: Math.min(maxBytes, maxResponseBytes(services, requester)),
+    maxCopiedBytes: maxCopiedBytes(services, requester),
+  };
 }
 
 function planNow(
@@ -202,7 +214,8 @@ function planNow(
   arrivedMs: number | null,
   loaded?: ReadonlySet<CachedPartition>,
 ): FetchPlan {
-  const limits = { maxBytes: maxBytesNow(operation), arrivedMs, loaded };
+  const { maxBytes, maxCopiedBytes } = limitsNow(operation);
+  const limits = { maxBytes, maxCopiedBytes, arrivedMs, loaded };
   const plan = new FetchPlan(operation.access, operation.sessionContext, limits);
   operation.slices.start(plan, () => hasEnough(operation, plan));
   return plan;
@@ -242,21 +255,25 @@ function partitionSources({ sessionContext, access }: FetchOperation): Wakeable[
 function reply(operation: FetchOperation, result: FetchPlan): Response | Promise<Response> {
   if (!result.isComplete) return runChargedSteps(operation.context, replyInSlices(operation, result));
   const throttled = operation.access.requester.replicaId >= 0 ? null : throttledResponse(operation, result.bytes);
-  return throttled ?? paced(operation, buildResponse(operation, result), result.bytes);
+  return throttled ?? paced(operation, result);
 }
 
 function* replyInSlices(operation: FetchOperation, plan: FetchPlan): Steps<Response | Promise<Response>> {
   const isOpen = yield* operation.slices.complete(plan, operation.context);
   if (!isOpen) return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, responses: [] };
   if (plan.awaitsPrefetches) return yield* replyOncePrefetched(operation, plan.prefetches);
-  plan.refresh(maxBytesNow(operation));
+  plan.refresh(limitsNow(operation));
   return reply(operation, plan);
 }
 
-function paced(operation: FetchOperation, response: Response, bytes: number): Response | Promise<Response> {
-  const delayMs = operation.pacing.delayMs(operation.context, bytes, operation.arrivedMs);
-  if (delayMs === 0) return response;
-  return new Promise((resolve) => operation.services.runtime.timers.after(delayMs, () => resolve(response)));
+/** Other responses take memory during the delay, so the plan is checked again afterwards. */
+function paced(operation: FetchOperation, plan: FetchPlan): Response | Promise<Response> {
+  const delayMs = operation.pacing.delayMs(operation.context, plan.bytes, operation.arrivedMs);
+  if (delayMs === 0) return buildResponse(operation, plan);
+  return new Promise<void>((resolve) => operation.services.runtime.timers.after(delayMs, resolve)).then(() => {
+    plan.refresh(limitsNow(operation));
+    return buildResponse(operation, plan);
+  });
 }
 
 function partitionRequests(request: FetchRequest): FetchPartitionRequest[] {

@@ -15,8 +15,6 @@ import type { PendingAppend } from './produce-partition.ts';
 const MIN_SLICE_MS = 0.5;
 /** Also bounds a slice in a simulation, where computing takes no time. */
 const MAX_SLICE_PARTITIONS = 512;
-/** The requests of a closed connection no longer count against the request memory, so the backlog has its own limit. */
-const MAX_BYTES = 64 * 1024 * 1024;
 /** The approximate memory that a waiting batch needs beside its records. */
 const BATCH_OVERHEAD_BYTES = 256;
 
@@ -31,6 +29,8 @@ export interface WaitingBatch {
 
 export class AppendBacklog {
   readonly #runtime: Pick<Runtime, 'clock' | 'timers'>;
+  /** The requests of a closed connection no longer count against the request memory, so the backlog has its own limit. */
+  readonly #maxBytes: number;
   /** Ordered by the arrival of each partition's oldest batch. */
   readonly #waiting = new Map<Partition, WaitingBatch[]>();
   #bytes = 0;
@@ -39,7 +39,8 @@ export class AppendBacklog {
   #scheduledMs: number | null = null;
   #lastWaitMs = 0;
 
-  constructor(runtime: Pick<Runtime, 'clock' | 'timers'>) {
+  constructor(runtime: Pick<Runtime, 'clock' | 'timers'>, maxBytes: number) {
+    this.#maxBytes = maxBytes;
     this.#runtime = runtime;
   }
 
@@ -48,7 +49,7 @@ export class AppendBacklog {
   }
 
   get acceptsBatches(): boolean {
-    return !this.#isClosed && this.#bytes < MAX_BYTES;
+    return !this.#isClosed && this.#bytes < this.#maxBytes;
   }
 
   add(partition: Partition, batch: WaitingBatch): void {

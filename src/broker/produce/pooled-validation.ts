@@ -85,7 +85,7 @@ interface Job {
   result?: ValidatedBatch | undefined;
 }
 
-type Services = Pick<BrokerServices, 'config' | 'runtime' | 'logger' | 'replicas' | 'image'>;
+type Services = Pick<BrokerServices, 'memory' | 'config' | 'runtime' | 'logger' | 'replicas' | 'image'>;
 type RequestRules = Parameters<typeof batchRules>[1];
 
 export class PooledValidation {
@@ -252,7 +252,13 @@ export class PooledValidation {
         `A thread for compressed batches failed, so the node continues without it for now: ${causeText(error)}`,
       );
     const threads = config[COMPRESSION_THREADS];
-    const options = { worker: VALIDATION_WORKER, maxThreads: threads < 0 ? null : threads, onFailure };
+    const maxDefaultThreads = this.#services.memory.compressionThreads;
+    const options = {
+      worker: VALIDATION_WORKER,
+      maxThreads: threads < 0 ? null : threads,
+      maxDefaultThreads,
+      onFailure,
+    };
     try {
       this.#pool = (await runtime.openPool?.(options)) ?? null;
     } catch (error) {

@@ -21,6 +21,7 @@ import {
 } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ProduceRequest } from '../../protocol/messages/produce.ts';
+import { unlessLate } from '../../runtime/scheduling/deadline.ts';
 import type { AuthorizedNames } from '../../security/authorizer/authorization.ts';
 import type { BrokerServices } from '../services.ts';
 import type { Prevalidated, QueuedRequest } from './pooled-validation.ts';
@@ -57,6 +58,8 @@ export class ProduceOperation implements QueuedRequest, BatchedRequest, WideRequ
   readonly #pending: PendingAppend[] = [];
   #acks: AckWait | null = null;
   #hasEnded = false;
+  /** The ends of the slow writes for which the client is paused. */
+  #backlogs: Promise<void>[] | null = null;
   /** Set if a stage has thrown, which fails the whole request. */
   #failure: { readonly error: unknown } | null = null;
   /** Set if `start` has returned before the operation ended. */
@@ -185,8 +188,15 @@ export class ProduceOperation implements QueuedRequest, BatchedRequest, WideRequ
 
   #awaitAcks(): void {
     for (const append of this.#pending) this.#awaitAck(append);
-    if (this.#acks === null) this.#end();
-    else this.#endOnceAcknowledged(this.#acks);
+    if (this.#acks !== null) this.#endOnceAcknowledged(this.#acks);
+    else if (this.#backlogs === null) this.#end();
+    else this.#endOnceWritten(this.#backlogs);
+  }
+
+  /** Even with acks=0, a request keeps its memory while its records add to a backlog, so that other producers wait. */
+  #endOnceWritten(backlogs: readonly Promise<void>[]): void {
+    const written = Promise.allSettled(backlogs);
+    void unlessLate(this.#services.runtime, this.#request.timeoutMs, written, null).then(() => this.#end());
   }
 
   #awaitAck(append: PendingAppend): void {
@@ -237,6 +247,8 @@ export class ProduceOperation implements QueuedRequest, BatchedRequest, WideRequ
   }
 
   #pauseClientUntil(backlog: Promise<void>): void {
+    this.#backlogs ??= [];
+    this.#backlogs.push(backlog);
     const resume = this.#context.pauseConnection?.();
     void Promise.allSettled([backlog]).then(this.#prevalidated?.holdQueue?.()).then(resume);
   }

@@ -98,8 +98,9 @@ export class LeaderEndpoint {
   }
 }
 
-/** Larger responses occur while a replica catches up. They get their own buffer, which is freed afterwards. */
+/** Larger responses occur while a replica catches up. Their buffer is freed after many small ones in a row. */
 const KEPT_BYTES = 1024 * 1024;
+const SMALL_RESPONSES_TO_FREE = 100;
 
 /**
  * A reusable buffer for all responses, each of which is appended before the next is requested. Allocating a buffer per
@@ -108,11 +109,15 @@ const KEPT_BYTES = 1024 * 1024;
  */
 class ResponseBuffer {
   #bytes: Buffer = Buffer.allocUnsafeSlow(0);
+  #smallInARow = 0;
 
   take(size: number): Buffer {
-    if (size > KEPT_BYTES) return Buffer.allocUnsafeSlow(size);
-    if (size > this.#bytes.length)
-      this.#bytes = Buffer.allocUnsafeSlow(Math.min(KEPT_BYTES, Math.max(size * 2, 16_384)));
+    this.#smallInARow = size > KEPT_BYTES ? 0 : this.#smallInARow + 1;
+    const isOversized = this.#smallInARow >= SMALL_RESPONSES_TO_FREE && this.#bytes.length > KEPT_BYTES;
+    if (size > this.#bytes.length || isOversized) {
+      const capacity = size > KEPT_BYTES ? size + KEPT_BYTES : Math.min(KEPT_BYTES, Math.max(size * 2, 16_384));
+      this.#bytes = Buffer.allocUnsafeSlow(capacity);
+    }
     return this.#bytes.subarray(0, size);
   }
 }

@@ -298,6 +298,9 @@ export class ReplicaFetcher {
     } else if (followed.log.unfinishedWrites !== null) {
       // Retention is still rolling the log. An append would block, so the records are fetched again later.
       this.#admit(followed);
+    } else if (followed.log.pausesReplication && ((data.records as Buffer | null)?.length ?? 0) > 0) {
+      // Too much is waiting for a slow disk, so the records are fetched again later.
+      this.#pausePartitions([followed], FIRST_BACKOFF_MS);
     } else {
       this.#takeData(followed, data, after);
     }

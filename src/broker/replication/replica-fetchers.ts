@@ -25,6 +25,8 @@ export interface ReplicaFetchersOptions {
   readonly brokerEpoch: () => number;
   /** The broker's current settings. */
   readonly settings: () => ReplicaFetcherSettings;
+  /** The memory that the responses of all fetchers share. */
+  readonly memoryBytes?: number;
   readonly quota: FollowerQuota;
   readonly checkpoint: ReplicaFetcherOptions['checkpoint'];
   readonly handovers?: ReplicaFetcherOptions['handovers'];
@@ -105,7 +107,8 @@ export class ReplicaFetchers implements Followers {
   }
 
   #start(leaderId: number, fetcherId: number): ReplicaFetcher {
-    const { nodeId, settings, quota, checkpoint, handovers, runtime } = this.#options;
+    const settings = (): ReplicaFetcherSettings => this.#settingsOfEach();
+    const { nodeId, quota, checkpoint, handovers, runtime } = this.#options;
     const logger = this.#options.logger.named('kafka.server.ReplicaFetcherThread');
     const leader = new LeaderEndpoint({
       ...this.#options,
@@ -115,6 +118,13 @@ export class ReplicaFetchers implements Followers {
     });
     const shared = { nodeId, runtime, settings, quota, checkpoint, handovers, unwritten: this.#unwritten };
     return new ReplicaFetcher({ leaderId, leader, logger, ...shared });
+  }
+
+  #settingsOfEach(): ReplicaFetcherSettings {
+    const { memoryBytes = Number.POSITIVE_INFINITY } = this.#options;
+    const settings = this.#options.settings();
+    const shareBytes = Math.floor(memoryBytes / Math.max(1, this.#fetchers.size));
+    return shareBytes < settings.responseMaxBytes ? { ...settings, responseMaxBytes: shareBytes } : settings;
   }
 
   /** Stops idle fetchers after this turn, because partitions that change leader are removed one at a time. */

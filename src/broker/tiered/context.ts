@@ -15,7 +15,7 @@ import type { UploadRemains } from './upload-remains.ts';
 
 export type TieredServices = Pick<
   BrokerServices,
-  'nodeId' | 'config' | 'runtime' | 'logger' | 'replicas' | 'logs' | 'controller' | 'image'
+  'memory' | 'nodeId' | 'config' | 'runtime' | 'logger' | 'replicas' | 'logs' | 'controller' | 'image'
 >;
 
 export interface TieredContext {

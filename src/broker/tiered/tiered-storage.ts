@@ -2,7 +2,6 @@
 
 import { getOrCreate } from '../../base/maps.ts';
 import { Turns } from '../../base/turns.ts';
-import { REMOTE_READ_CACHE } from '../../config/keys/kts-keys.ts';
 import type { MetadataDelta } from '../../metadata/delta.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { TieringHistory } from '../../metadata/tiering-history.ts';
@@ -92,7 +91,7 @@ export class TieredStorage implements RemoteTier {
       checkStore,
       kept: new KeptSegments({ services, store, logger, checkStore, history: options.history }),
       checkpoint: (directory) => this.#checkpoint(directory),
-      files: new RemoteFiles(store, runtime, services.config[REMOTE_READ_CACHE]),
+      files: new RemoteFiles(store, runtime, services.memory.remoteCacheBytes),
       metadata: new RemoteMetadata(services, this.#metadataTopic, remains),
       problems: new Problems({ clock: runtime.clock, logger, isStopped, onBug }),
       copies: new Turns(() => services.config['remote.log.manager.copier.thread.pool.size']),

@@ -154,7 +154,7 @@ export default class ServerStart extends Command<void> {
       this.#warnOfJavaOptions(systemProperties, logger);
       await this.#serve(async (onFatal, whenAskedToStop) => {
         const options = { config, runtime, logger, hostname, onFatal, whenAskedToStop, systemProperties };
-        const node = await startHost(options, 'file');
+        const node = await this.#startHost(options, 'file');
         await this.#startupFile?.apply(node, { config, systemProperties, whenAskedToStop, mayHavePeers: true });
         return this.#withServices(node, config);
       });
@@ -235,7 +235,7 @@ export default class ServerStart extends Command<void> {
     output.flush();
     const logStyle = node.container === undefined ? 'warnings' : 'stdout';
     const logger = this.#openLog(logStyle);
-    const start = (options: NodeOptions) => startHost(options, logStyle);
+    const start = (options: NodeOptions) => this.#startHost(options, logStyle);
     this.#warnOfJavaOptions(node.systemProperties, logger);
     await this.#serve(async (onFatal, whenAskedToStop) => {
       const started = await node.start({ logger, onFatal, whenAskedToStop, start }, this.#startupFile);
@@ -297,12 +297,23 @@ export default class ServerStart extends Command<void> {
     if (this.#hasConnect(port)) await (await import('./connect.ts')).checkConnectVariables(this.context);
   }
 
+  #wantedServices(config: BrokerConfig): Record<'hasRegistry' | 'hasDashboard' | 'hasConnect', boolean> {
+    return {
+      hasRegistry: this.#hasRegistry(config[SCHEMA_REGISTRY_PORT]),
+      hasDashboard: config[UI_PORT] >= 0 || this.options.has('ui'),
+      hasConnect: this.#hasConnect(config[CONNECT_PORT]),
+    };
+  }
+
+  #startHost(options: NodeOptions, logStyle: LogStyle): Promise<RunningNode> {
+    const services = Object.values(this.#wantedServices(options.config)).filter(Boolean).length;
+    return startHost(options, logStyle, services);
+  }
+
   /** Starts the schema registry, Connect and the dashboard if they are wanted. The result stops them and then the node. */
   async #withServices(node: RunningNode, config: BrokerConfig): Promise<Served> {
-    const { context, options } = this;
-    const hasRegistry = this.#hasRegistry(config[SCHEMA_REGISTRY_PORT]);
-    const hasDashboard = config[UI_PORT] >= 0 || options.has('ui');
-    const hasConnect = this.#hasConnect(config[CONNECT_PORT]);
+    const { context } = this;
+    const { hasRegistry, hasDashboard, hasConnect } = this.#wantedServices(config);
     if (!hasRegistry && !hasDashboard && !hasConnect) return node;
     const registries = hasRegistry ? await import('./schema-registry.ts') : undefined;
     const registry = registries?.startNodeRegistry(context, node, config);

@@ -60,7 +60,8 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   'early.start.listeners': 'The listeners that accept requests before the authorizer is ready.',
   'socket.send.buffer.bytes': "The size of each socket's send buffer. -1 uses the operating system's default.",
   'socket.receive.buffer.bytes': "The size of each socket's receive buffer. -1 uses the operating system's default.",
-  'socket.request.max.bytes': 'The maximum request size. A larger request closes the connection.',
+  'socket.request.max.bytes':
+    'The maximum request size. A larger request closes the connection. If not set, a small memory budget lowers it.',
   'socket.listen.backlog.size': "The maximum number of pending connections, subject to the operating system's limit.",
   'socket.connection.setup.timeout.ms': 'The timeout for establishing a connection to another node.',
   'socket.connection.setup.timeout.max.ms': 'The maximum connection setup timeout after repeated failures.',
@@ -76,7 +77,7 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
     'The maximum lifetime of a SASL session before the client must reauthenticate. 0 means no limit.',
   'queued.max.requests': 'The number of queued requests at which the broker stops reading new ones.',
   'queued.max.request.bytes':
-    'The maximum memory for requests in progress. With 0 or less, the broker chooses the limit.',
+    'The maximum memory for requests in progress. With 0 or less, the limit follows from the memory budget.',
   'request.timeout.ms': "The timeout for this node's requests to other nodes.",
   'max.request.partition.size.limit': 'The maximum number of partitions in one DescribeTopicPartitions response.',
 
@@ -145,7 +146,8 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   'log.cleaner.enable': 'Whether the log cleaner compacts logs with the compact policy.',
   'log.cleaner.threads': 'The number of log cleaner threads.',
   'log.cleaner.io.max.bytes.per.second': 'The maximum combined read and write rate of all cleaner threads.',
-  'log.cleaner.dedupe.buffer.size': 'The total memory for the key maps of all cleaner threads.',
+  'log.cleaner.dedupe.buffer.size':
+    'The total memory for the key maps of all cleaner threads. If not set, the memory budget may lower it.',
   'log.cleaner.io.buffer.size': 'The total memory for the I/O buffers of all cleaner threads.',
   'log.cleaner.io.buffer.load.factor':
     "The load factor of the cleaner's key map. A higher value cleans more per pass but causes more hash collisions.",
@@ -472,7 +474,10 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
     'The port of the schema registry that server-start runs on localhost. -1 disables it, and 0 picks a free port.',
   'kts.remote.storage.url':
     'The store for tiered storage, such as s3://bucket/prefix or file:///mnt/archive. It enables tiered storage, so set it on controllers too. It must not contain credentials.',
-  'kts.remote.read.cache.bytes': 'The memory for chunks of remote segments. At least 8388608 (8 MiB).',
+  'kts.memory.bytes':
+    "The memory budget of the node, including its added brokers and services. If not set, it is the container's limit, or else 512 MiB for each broker and service.",
+  'kts.remote.read.cache.bytes':
+    'The memory for chunks of remote segments. At least 8388608 (8 MiB). If not set, the memory budget may lower it.',
   'kts.client.metrics': 'Whether the broker receives the metrics that clients push (KIP-714).',
   'kts.streams.topology.descriptions':
     'Whether the broker stores the topology descriptions of Kafka Streams applications (KIP-1331).',

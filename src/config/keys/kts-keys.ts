@@ -86,6 +86,9 @@ export const REMOTE_STORAGE_URL = 'kts.remote.storage.url';
 /** The memory for chunks of remote segments. */
 export const REMOTE_READ_CACHE = 'kts.remote.read.cache.bytes';
 
+/** The memory budget of the whole node. If it is not set, the container's limit or a default applies. */
+export const MEMORY_BYTES = 'kts.memory.bytes';
+
 /** The number of brokers that `server-start` runs, and the distance between their ports. */
 export const BROKERS = 'kts.brokers';
 export const PORT_STEP = 'kts.brokers.port.step';
@@ -107,6 +110,7 @@ const stallTimeout: Validator = (name, value, text) => {
 
 const ROWS = [
   key(BROKERS, 'INT', '1', 'MEDIUM', { valid: between(1, MAX_BROKERS_PER_NODE), effect: true, internal: true }),
+  key(MEMORY_BYTES, 'LONG', null, 'MEDIUM', { effect: true, internal: true }),
   key(PORT_STEP, 'INT', '100', 'LOW', { valid: atLeast(1), effect: true, internal: true }),
   key(HOST_NODE_ID, 'INT', null, 'LOW', { effect: true, internal: true }),
   key(STALL_TIMEOUT, 'LONG', '10000', 'MEDIUM', { valid: stallTimeout, effect: true, internal: true }),

@@ -1,10 +1,11 @@
 /** What a server shares with all its connections: bounded memory, and callbacks to the server. */
 
-import type { Clock, Timers } from '../../runtime/runtime.ts';
+import type { Clock } from '../../runtime/runtime.ts';
 import type { RejectionLog } from './rejection-log.ts';
 import type { RequestMemory } from './request-memory.ts';
 import type { ResponseWriterShared } from './response-writer.ts';
 import type { ServerConnection } from './server-connection.ts';
+import type { YieldedConnections } from './yielded-connections.ts';
 
 export interface ConnectionShared extends ResponseWriterShared {
   readonly maxRequestBytes: number;
@@ -15,7 +16,7 @@ export interface ConnectionShared extends ResponseWriterShared {
   readonly scratch: Uint8Array;
   readonly rejections: RejectionLog | undefined;
   readonly clock: Clock;
-  readonly timers: Pick<Timers, 'soon'>;
+  readonly yielded: YieldedConnections;
   /** The connection that was read last. */
   lastRead: ServerConnection | null;
   touched(connection: ServerConnection): void;

@@ -1,19 +1,24 @@
 /**
- * Cuts one connection's bytes into frames, and reserves their memory. A large frame is charged as its bytes arrive, and
- * every frame is charged again when it becomes a request. If memory is short, the intake asks to be called again.
+ * Cuts one connection's bytes into frames, and reserves their memory. All but small frames are charged from before they
+ * get their buffer until they become requests, which have their own account. If memory is short, the intake asks to be called again.
  */
 import { ApiKey } from '../../protocol/apis.ts';
 import { int16At } from '../../protocol/batch/batch.ts';
 import type { Connection } from '../../runtime/runtime.ts';
-import { FrameReader, LARGE_FRAME_BYTES } from '../frame-reader.ts';
+import { FrameReader, LARGE_FRAME_BYTES, SMALL_FRAME_BYTES } from '../frame-reader.ts';
 import type { ConnectionShared } from './connection-shared.ts';
 import type { RequestMemory } from './request-memory.ts';
 
-const SMALL_REQUEST_BYTES = 16 * 1024;
+/** A Fetch of this size lists about 100,000 partitions. */
+const MAX_PASSING_FETCH_BYTES = 4 * 1024 * 1024;
 /** A larger authentication frame gets memory only as its bytes arrive. */
 const LARGE_LOGIN_BYTES = 4 * 1024;
 /** Each TLS record is a separate read anyway, and a frame usually ends with a record. */
 const DIRECT_TLS_BYTES = 1024;
+
+/** While other frames wait for memory, a client that holds some must send this much of its frame within the timeout. */
+const MIN_PROGRESS_BYTES = 64 * 1024;
+const STALLED_FRAME_TIMEOUT_MS = 10_000;
 
 type Shared = Pick<ConnectionShared, 'maxRequestBytes' | 'memory' | 'loginMemory' | 'pool' | 'crowded'>;
 
@@ -26,6 +31,9 @@ export class FrameIntake {
   #awaitsMemory = false;
   /** The memory granted to the arriving frame beyond that of a small frame. */
   #arrivingBytes = 0;
+  /** When a frame last began or made progress, and the bytes received since. */
+  #progressMs = 0;
+  #bytesSinceProgress = 0;
   /** The account that `#arrivingBytes` is charged to. Unauthenticated clients have a separate one. */
   #arriving: RequestMemory;
 
@@ -36,7 +44,8 @@ export class FrameIntake {
     this.#arriving = shared.memory;
     this.reader = new FrameReader({
       maxBytes: shared.maxRequestBytes,
-      reserve: (bytes) => this.#reserveLarge(bytes),
+      reserve: (bytes, begun) => this.#reserveLarge(bytes, begun),
+      reserveEarly: (bytes) => this.#reserveEarly(bytes),
       allocate: (size) => shared.pool.take(size),
       ...(connection.isEncrypted ? { directBytes: DIRECT_TLS_BYTES } : {}),
     });
@@ -56,7 +65,19 @@ export class FrameIntake {
   }
 
   get isMidLargeFrame(): boolean {
-    return this.#arrivingBytes > 0;
+    return this.#arrivingBytes > 0 && this.#held === null;
+  }
+
+  /** Called for each read, before its bytes are pushed. */
+  noteRead(bytes: number, nowMs: number): void {
+    this.#bytesSinceProgress += bytes;
+    if (this.isMidLargeFrame && this.#bytesSinceProgress < MIN_PROGRESS_BYTES) return;
+    this.#progressMs = nowMs;
+    this.#bytesSinceProgress = 0;
+  }
+
+  isStalled(nowMs: number): boolean {
+    return this.isMidLargeFrame && nowMs - this.#progressMs >= STALLED_FRAME_TIMEOUT_MS;
   }
 
   /** Applies the limits for a client that has not authenticated. */
@@ -75,13 +96,14 @@ export class FrameIntake {
     if (this.#held !== null) return this.#held;
     this.#awaitsMemory = false;
     const frame = this.reader.next();
-    if (frame !== null) this.releaseLarge();
     this.#held = frame;
     return frame;
   }
 
   take(): void {
     this.#held = null;
+    this.#bytesSinceProgress = MIN_PROGRESS_BYTES;
+    this.releaseLarge();
   }
 
   /**
@@ -90,7 +112,7 @@ export class FrameIntake {
    * memory, and can list thousands of partitions.
    */
   admit(frame: Buffer, isIdle: boolean): boolean {
-    const mayPass = isIdle && (frame.length <= SMALL_REQUEST_BYTES || int16At(frame, 0) === ApiKey.Fetch);
+    const mayPass = isIdle && (frame.length <= SMALL_FRAME_BYTES || int16At(frame, 0) === ApiKey.Fetch);
     if (this.#shared.memory.admit(frame.length, mayPass)) return true;
     this.#shared.memory.wait(this.#retry);
     return false;
@@ -111,8 +133,17 @@ export class FrameIntake {
     this.#arriving.releaseArriving(bytes, this);
   }
 
-  #reserveLarge(bytes: number): boolean {
-    if (this.#arriving.reserveArriving(bytes, this)) {
+  #reserveEarly(bytes: number): boolean {
+    if (!this.#arriving.reserveEarly(bytes)) return false;
+    this.#arrivingBytes += bytes;
+    return true;
+  }
+
+  /** A Fetch does not wait behind the Produce requests that it may have to complete. */
+  #reserveLarge(bytes: number, begun: Buffer): boolean {
+    const isFetch = this.#arriving === this.#shared.memory && int16At(begun, 0) === ApiKey.Fetch;
+    const mayPass = isFetch && begun.length + bytes <= MAX_PASSING_FETCH_BYTES;
+    if (this.#arriving.reserveArriving(bytes, this, mayPass)) {
       this.#arrivingBytes += bytes;
       return true;
     }

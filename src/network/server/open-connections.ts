@@ -15,8 +15,6 @@ import type { ServerConnection } from './server-connection.ts';
  */
 const MIN_LOGIN_TIMEOUT_MS = 2000;
 const MAKE_ROOM_EVERY_MS = 500;
-/** How long a client may stall within a large frame while other frames are waiting for memory. */
-const STALLED_FRAME_TIMEOUT_MS = 10_000;
 
 export interface OpenConnectionsOptions {
   readonly runtime: Pick<Runtime, 'clock' | 'timers'>;
@@ -95,15 +93,15 @@ export class OpenConnections {
   }
 
   /**
-   * A client that disappears within a large frame is noticed late, and until then holds memory for what it has sent.
+   * A client that disappears within a large frame is noticed late, and until then holds the frame's memory.
    */
   #closeStalledFrames(): void {
-    const before = this.#options.runtime.clock.monotonicMs() - STALLED_FRAME_TIMEOUT_MS;
+    const nowMs = this.#options.runtime.clock.monotonicMs();
     let next = this.#oldest;
-    while (this.#isCrowded && next !== null && next.lastActiveMs <= before) {
+    while (this.#isCrowded && next !== null) {
       const connection = next;
       next = connection.newer;
-      if (!connection.isMidLargeFrame) continue;
+      if (!connection.isStalled(nowMs)) continue;
       this.#options.logger.info(
         `About to close ${connection.connectionId}: it stalled in the middle of a request while others wait for memory`,
       );

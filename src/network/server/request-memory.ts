@@ -1,7 +1,7 @@
 /**
  * Limits request memory across all connections. There are two accounts: one for complete requests that await their
- * response, and one for large frames that are still arriving. A client that stalls within a large frame therefore holds
- * no more than it has sent, and delays no small requests.
+ * response, and one for larger frames that are arriving or waiting to become requests. A client that stalls within a frame
+ * therefore delays no small requests.
  *
  * Deadlock is impossible: one arriving frame may always exceed the limit, no request has to wait for all others, and
  * callers let through the requests that others may depend on.
@@ -32,6 +32,11 @@ export class RequestMemory {
     return this.#arrivingBytes;
   }
 
+  /** The most that one connection should hold, so that it cannot make all others wait. */
+  get connectionBytes(): number {
+    return this.#limitBytes * LARGEST_CLAIM;
+  }
+
   /** Whether arriving frames have filled their account and connections are waiting. */
   get isCrowded(): boolean {
     return this.#overLimitOwner !== null && this.#waiting.size > 0;
@@ -50,9 +55,16 @@ export class RequestMemory {
     this.#wake();
   }
 
-  /** `owner` identifies the connection, which receives one frame at a time. */
-  reserveArriving(bytes: number, owner: object): boolean {
-    if (this.#arrivingBytes + bytes > this.#limitBytes) {
+  /** Reserves memory for bytes that have only been announced. Clients that never send them can take half of the account. */
+  reserveEarly(bytes: number): boolean {
+    if (this.#arrivingBytes + bytes > this.#limitBytes / 2) return false;
+    this.#arrivingBytes += bytes;
+    return true;
+  }
+
+  /** `owner` identifies the connection, which receives one frame at a time. With `mayPass` the limit does not apply. */
+  reserveArriving(bytes: number, owner: object, mayPass = false): boolean {
+    if (!mayPass && this.#arrivingBytes + bytes > this.#limitBytes) {
       if (this.#overLimitOwner !== null && this.#overLimitOwner !== owner) return false;
       this.#overLimitOwner = owner;
     }
@@ -60,7 +72,7 @@ export class RequestMemory {
     return true;
   }
 
-  /** Called when the owner's frame is complete or abandoned. */
+  /** Called when the owner's frame has become a request, or is abandoned. */
   releaseArriving(bytes: number, owner: object): void {
     if (this.#overLimitOwner === owner) this.#overLimitOwner = null;
     this.#arrivingBytes -= bytes;

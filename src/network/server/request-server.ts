@@ -4,7 +4,7 @@
  */
 
 import type { AssertionFailure } from '../../base/assert.ts';
-import { FramePool } from '../../base/frame-pool.ts';
+import { FramePool, LARGEST } from '../../base/frame-pool.ts';
 import type { Logger } from '../../base/logger.ts';
 import { counted } from '../../base/plural.ts';
 import type { Connection, ListenerHandle, NetworkThreads, Runtime, ServerTls } from '../../runtime/runtime.ts';
@@ -25,10 +25,11 @@ import { RequestMemory } from './request-memory.ts';
 import type { RequestMetrics } from './request-metrics.ts';
 import { ServerConnection } from './server-connection.ts';
 import { SliceQueue } from './slice-queue.ts';
+import { YieldedConnections } from './yielded-connections.ts';
 import type { ZeroCopy } from './zero-copy.ts';
 
-/** The memory limit for pending requests across all connections, if `queued.max.request.bytes` is not set. */
-export const DEFAULT_REQUEST_MEMORY_BYTES = 64 * 1024 * 1024;
+/** Applies to a server without a memory budget. */
+const DEFAULT_REQUEST_MEMORY_BYTES = 64 * 1024 * 1024;
 
 /**
  * The memory limit for large authentication frames that are still arriving, across all connections. Most
@@ -40,7 +41,7 @@ export interface RequestServerOptions {
   readonly runtime: Pick<Runtime, 'clock' | 'timers' | 'sockets'>;
   readonly logger: Logger;
   readonly socketRequestMaxBytes: number;
-  /** A value below 1 means DEFAULT_REQUEST_MEMORY_BYTES. */
+  /** The memory limit for pending requests across all connections. */
   readonly queuedMaxRequestBytes?: number;
   /** If absent, connections are not limited. */
   readonly limits?: ConnectionLimitOptions;
@@ -120,7 +121,7 @@ export class RequestServer {
   #waitingWarnedMs = Number.NEGATIVE_INFINITY;
   readonly memory: RequestMemory;
   readonly #options: RequestServerOptions;
-  readonly #pool = new FramePool();
+  readonly #pool: FramePool;
   readonly #shared: ConnectionShared;
   readonly #handles: ListenerHandle[] = [];
   readonly #connections: OpenConnections;
@@ -130,10 +131,11 @@ export class RequestServer {
 
   constructor(options: RequestServerOptions) {
     this.#options = options;
-    const queued = options.queuedMaxRequestBytes ?? 0;
-    this.memory = new RequestMemory(queued > 0 ? queued : DEFAULT_REQUEST_MEMORY_BYTES);
+    const requestBytes = options.queuedMaxRequestBytes ?? DEFAULT_REQUEST_MEMORY_BYTES;
+    this.#pool = new FramePool(Math.min(LARGEST, requestBytes));
+    this.memory = new RequestMemory(requestBytes);
     this.#limits = new ConnectionLimits(options.limits ?? NO_LIMITS);
-    const loginMemory = new RequestMemory(LOGIN_MEMORY_BYTES);
+    const loginMemory = new RequestMemory(Math.min(LOGIN_MEMORY_BYTES, requestBytes / 4));
     this.#connections = new OpenConnections({
       runtime: options.runtime,
       logger: options.logger,
@@ -153,9 +155,10 @@ export class RequestServer {
       logger: options.logger,
       rejections: options.rejections,
       clock: options.runtime.clock,
-      timers: options.runtime.timers,
+      yielded: new YieldedConnections(options.runtime),
       zeroCopy: options.zeroCopy ?? null,
       responseBytes: 0,
+      splitResponses: 0,
       lastRead: null,
       touched: (connection) => this.#connections.touch(connection),
       crowded: () => this.#connections.makeRoomLater(),
@@ -176,6 +179,11 @@ export class RequestServer {
   /** Bytes of large responses that clients have not read yet. */
   get responseBytes(): number {
     return this.#shared.responseBytes;
+  }
+
+  /** The number of responses whose records are still being sent from their files. */
+  get splitResponses(): number {
+    return this.#shared.splitResponses;
   }
 
   /** The limits may change while the node runs: waiting connections are admitted, and excess connections are closed. */
@@ -254,6 +262,7 @@ export class RequestServer {
   }
 
   #arrive(connection: Connection, listener: ListenerOptions, dispatcher: Dispatcher): void {
+    this.#shared.yielded.accepted();
     if (this.#options.hasDescriptor?.(listener.isProtected ?? false) === false) {
       this.metrics.connectionsRefused++;
       this.#recordLimit(connection, listener, 'the process is running out of file descriptors');

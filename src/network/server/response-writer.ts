@@ -10,7 +10,7 @@ import { bytesOfRecords, type LentMemory, type RecordsSource } from '../../proto
 import { releaseRanges } from '../../runtime/file-ranges.ts';
 import type { Connection, FileRange, FileSending } from '../../runtime/runtime.ts';
 import type { NetworkMetrics } from './network-metrics.ts';
-import type { ZeroCopy } from './zero-copy.ts';
+import { RANGE_OVERHEAD_BYTES, type ZeroCopy } from './zero-copy.ts';
 
 /** Above this, a peer counts as a slow reader until the kernel has taken everything. Not below 64 KiB: see onDrain. */
 const MAX_UNREAD_BYTES = 512 * 1024;
@@ -26,6 +26,8 @@ export interface ResponseWriterShared {
   readonly zeroCopy: ZeroCopy | null;
   /** Bytes of large responses that sockets have not taken yet. */
   responseBytes: number;
+  /** The number of those responses that send records from where they are. */
+  splitResponses: number;
 }
 
 export class ResponseWriter {
@@ -37,14 +39,25 @@ export class ResponseWriter {
   #ready: Buffer[] = [];
   #readyBytes = 0;
   #hasWrittenSplit = false;
+  /** The record bytes that the response being encoded will copy. */
+  #copiedBytes = 0;
 
   constructor(connection: Connection, shared: ResponseWriterShared) {
     this.#connection = connection;
     this.#shared = shared;
     this.#fileSending = connection.fileSending;
     this.target = {
-      allocate: (size) => shared.pool.take(size),
-      omits: (source) => shared.zeroCopy?.applies(this.#fileSending, source, shared.responseBytes) ?? false,
+      omits: (source) => {
+        const unreadBytes = shared.responseBytes + this.#copiedBytes;
+        const isOmitted =
+          shared.zeroCopy?.applies(this.#fileSending, source, unreadBytes, shared.splitResponses) ?? false;
+        if (!isOmitted) this.#copiedBytes += source.sizeInBytes;
+        return isOmitted;
+      },
+      allocate: (size) => {
+        this.#copiedBytes = 0;
+        return shared.pool.take(size);
+      },
     };
   }
 
@@ -117,8 +130,9 @@ export class ResponseWriter {
           parts.push(...memory.parts);
           retainedBytes += memory.retainedBytes;
         } else {
-          parts.push(range);
+          parts.push(shared.zeroCopy?.isEnabled ? range : { ...range, mustCopy: true });
           fileBytes += range.size;
+          retainedBytes += RANGE_OVERHEAD_BYTES;
         }
       }
     } catch (error) {
@@ -129,11 +143,13 @@ export class ResponseWriter {
     }
     if (from < bytes.length) parts.push(bytes.subarray(from));
     shared.metrics.bytesOut += omissions.reduce((sum, { source }) => sum + source.sizeInBytes, bytes.length);
-    if (shared.zeroCopy !== null && this.#fileSending?.isZeroCopy) shared.zeroCopy.bytes += fileBytes;
+    if (shared.zeroCopy?.isActive && this.#fileSending?.isZeroCopy) shared.zeroCopy.bytes += fileBytes;
     shared.responseBytes += retainedBytes;
+    shared.splitResponses++;
     this.#hasWrittenSplit = true;
     this.#fileSending?.write(parts, (error) => {
       shared.responseBytes -= retainedBytes;
+      shared.splitResponses--;
       for (const memory of lent) memory.release();
       shared.pool.give(bytes);
       if (error !== undefined) this.#failed(error);

@@ -29,6 +29,8 @@ export const MAX_WAITING_REQUESTS = 256;
 export const MAX_WAITING_BYTES = 16 * 1024 * 1024;
 /** Node reads a busy socket up to 32 times in a row. After this much work, the other connections are read first. */
 const TIME_SLICE_MS = 2;
+/** A connection that has waited for memory gets this long to deliver the bytes that its client has sent meanwhile. */
+const RESUMED_GRACE_MS = 5000;
 
 export interface ServerConnectionOptions {
   readonly connection: Connection;
@@ -66,6 +68,7 @@ export class ServerConnection implements DispatchOrigin {
   readonly #whenClosed = new Set<() => void>();
   readonly #done = (request: ServerRequest, outcome: Outcome): void => this.#finishLater(request, outcome);
   #paused = false;
+  #resumedMs = Number.NEGATIVE_INFINITY;
   /** The number of throttles and slow disks that currently mute the connection. */
   #mutes = 0;
   /**
@@ -150,9 +153,10 @@ export class ServerConnection implements DispatchOrigin {
     return this.#login?.turn ?? null;
   }
 
-  /** Whether the connection holds memory for a large frame and is waiting for the client to send more of it. */
-  get isMidLargeFrame(): boolean {
-    return this.#intake.isMidLargeFrame && !this.#paused;
+  /** Whether the connection holds memory for a large frame, and has long been waiting for the client to send or read. */
+  isStalled(nowMs: number): boolean {
+    const waitsForClient = !this.#paused || this.#pipeline.isPeerSlow;
+    return waitsForClient && nowMs - this.#resumedMs >= RESUMED_GRACE_MS && this.#intake.isStalled(nowMs);
   }
 
   setClientSoftware(name: string, version: string): void {
@@ -237,6 +241,7 @@ export class ServerConnection implements DispatchOrigin {
     if (this.#closing) return;
     this.#shared.metrics.bytesIn += bytes.length;
     this.#shared.touched(this);
+    this.#intake.noteRead(bytes.length, this.lastActiveMs);
     if (this.#fourLetterReply !== undefined && this.#servedFourLetterCommand(bytes)) return;
     if (this.#intake.reader.push(bytes)) return;
     this.#proceed();
@@ -251,10 +256,10 @@ export class ServerConnection implements DispatchOrigin {
   /** Pauses only the socket. Requests that were already read still start, so a client that closes now loses none. */
   #yieldTurn(): void {
     if (!this.#closing) this.#pause(false);
-    this.#shared.timers.soon(() => {
+    this.#shared.yielded.add(() => {
       this.#busyMs = 0;
       this.#proceed();
-    });
+    }, this.#busyMs);
   }
 
   /**
@@ -353,7 +358,7 @@ export class ServerConnection implements DispatchOrigin {
       this.#login?.isEvaluating === true ||
       (this.#wasMuted && this.#pipeline.isRunningPipelined) ||
       count >= MAX_WAITING_REQUESTS ||
-      (count > 0 && bytes >= MAX_WAITING_BYTES)
+      (count > 0 && bytes >= Math.min(MAX_WAITING_BYTES, this.#shared.memory.connectionBytes))
     );
   }
 
@@ -428,6 +433,7 @@ export class ServerConnection implements DispatchOrigin {
   #resume(): void {
     if (!this.#paused || this.#busyMs >= TIME_SLICE_MS) return;
     this.#paused = false;
+    if (this.#intake.isMidLargeFrame) this.#resumedMs = this.#shared.clock.monotonicMs();
     this.#connection.resume();
   }
 

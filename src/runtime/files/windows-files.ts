@@ -39,6 +39,8 @@ class MovableFile implements FileHandle {
   #mode: OpenMode;
   #handle: FileHandle | null;
   #isGone = false;
+  #retainers = 0;
+  #isClosed = false;
 
   constructor(path: string, mode: OpenMode, open: (path: string, mode: OpenMode) => FileHandle, holders: Set<Holder>) {
     this.path = path;
@@ -53,7 +55,7 @@ class MovableFile implements FileHandle {
         this.#release();
       },
       moved: (location) => {
-        if (location === null) this.close();
+        if (location === null) this.#forget();
         else this.#holder.location = location;
       },
     };
@@ -127,7 +129,21 @@ class MovableFile implements FileHandle {
     return this.#current.sizeSync();
   }
 
+  /** Unlike on other systems, a retained file cannot be read once it has been removed or replaced. */
+  retain(): () => void {
+    this.#retainers++;
+    return () => {
+      this.#retainers--;
+      if (this.#isClosed) this.close();
+    };
+  }
+
   close(): void {
+    this.#isClosed = true;
+    if (this.#retainers === 0) this.#forget();
+  }
+
+  #forget(): void {
     this.#release();
     this.#isGone = true;
     this.#holders.delete(this.#holder);

@@ -1,16 +1,18 @@
 /**
  * Sends buffers and file ranges to one socket, in order. For a plaintext socket, the kernel takes a range's pages from the
- * page cache, so a peer that reads slowly holds no record memory. For a TLS socket, ranges are read one piece at a time.
+ * page cache, so a peer that reads slowly holds no record memory. Otherwise ranges are read one chunk at a time.
  *
  * Invariants: a descriptor cannot be reused under a send. A range retains its file, and the socket's descriptor is looked
  * up in the same synchronous step that uses it. The system calls are made only while Node's own queue is empty.
  */
 import type { Socket } from 'node:net';
+import { FramePool } from '../../base/frame-pool.ts';
 import { microtask } from '../../base/microtask.ts';
 import { releaseRanges } from '../file-ranges.ts';
 import type { FileRange } from '../runtime.ts';
 import { descriptorOf, isSendfileUsable, sendBeforeFile, sendfile } from './kernel/sendfile.ts';
 import { nodeTimers } from './node-timers.ts';
+import { chunkBytesOf, writeInChunks } from './write-chunks.ts';
 
 /** The most that one call sends, and that is checked against the page cache for it. */
 const CALL_BYTES = 1024 * 1024;
@@ -18,13 +20,13 @@ const CALL_BYTES = 1024 * 1024;
 const TURN_BYTES = 2 * 1024 * 1024;
 /** Node has no event for a socket that has become writable, so an ordinary write of this size does the waiting. */
 const WAITING_BYTES = 4096;
-/** The size of the pieces that are read if `sendfile` cannot be used. */
+/** The largest chunk that is read if `sendfile` cannot be used. */
 const COPY_BYTES = 256 * 1024;
-const MAX_SPARE_BUFFERS = 8;
+/** A smaller chunk counts as this much towards `TURN_BYTES`, because its system calls take time too. */
+const MIN_CHUNK_COST_BYTES = 64 * 1024;
 const NOTHING = new Uint8Array(0);
 
-/** Buffers of `COPY_BYTES` whose writes have ended. */
-const spareBuffers: Buffer[] = [];
+const chunks = new FramePool();
 
 interface Entry {
   readonly part: Uint8Array | FileRange;
@@ -56,7 +58,8 @@ export class FileSender {
     return this.#head === null;
   }
 
-  get #usesSendfile(): boolean {
+  #usesSendfile(part: Uint8Array | FileRange): boolean {
+    if (part instanceof Uint8Array || part.mustCopy || part.handle.descriptor === undefined) return false;
     return !('encrypted' in this.#socket) && isSendfileUsable();
   }
 
@@ -100,12 +103,13 @@ export class FileSender {
 
   #sendBytes(bytes: Uint8Array, { written, next }: Entry): void {
     const socket = this.#socket;
-    const precedesFile = written === undefined && next !== null && !(next.part instanceof Uint8Array);
-    const isDirect = precedesFile && socket.writableLength === 0 && this.#usesSendfile;
+    const precedesFile = written === undefined && next !== null && this.#usesSendfile(next.part);
+    const isDirect = precedesFile && socket.writableLength === 0;
     const sent = isDirect ? sendBeforeFile(descriptorOf(socket), bytes) : 0;
     this.queuedBytes -= bytes.length;
     this.#shift();
-    if (sent < bytes.length || written !== undefined) socket.write(bytes.subarray(sent), written && (() => written()));
+    if (sent === bytes.length && written === undefined) return;
+    writeInChunks(socket, bytes.subarray(sent), written && (() => written()));
   }
 
   /** Sends the next piece of the range, or starts to wait until that is possible. */
@@ -125,7 +129,7 @@ export class FileSender {
     const length = Math.min(range.size - this.#sentBytes, CALL_BYTES - (this.#sentBytes % CALL_BYTES));
     if (this.#waitsFor(range, position, length)) return;
     const { descriptor = -1 } = range.handle;
-    const sent = this.#usesSendfile ? sendfile(descriptorOf(this.#socket), descriptor, position, length) : 0;
+    const sent = this.#usesSendfile(range) ? sendfile(descriptorOf(this.#socket), descriptor, position, length) : 0;
     const copied = sent < length ? this.#copy(range, position + sent, length - sent) : 0;
     this.#advance(range, sent + copied);
   }
@@ -143,24 +147,20 @@ export class FileSender {
   /** Also reports what `sendfile` did not: a file that is too short or unreadable, and a broken connection. */
   #copy(range: FileRange, position: number, maxBytes: number): number {
     const { handle } = range;
-    const isPiece = !this.#usesSendfile;
-    const buffer = isPiece
-      ? (spareBuffers.pop() ?? Buffer.allocUnsafeSlow(COPY_BYTES))
-      : Buffer.allocUnsafe(WAITING_BYTES);
-    const length = Math.min(maxBytes, buffer.length);
+    const chunkBytes = this.#usesSendfile(range) ? WAITING_BYTES : Math.min(COPY_BYTES, chunkBytesOf(this.#socket));
+    const length = Math.min(maxBytes, chunkBytes);
+    const buffer = chunks.take(length);
     const got = handle.readSync(buffer, 0, length, position);
-    const recycle = (): void => {
-      if (isPiece && spareBuffers.length < MAX_SPARE_BUFFERS) spareBuffers.push(buffer);
-    };
     // In a network thread, the event loop may have truncated the file during the read.
     if (this.#waitsFor(range, position, length)) {
-      recycle();
+      chunks.give(buffer);
       return 0;
     }
     if (got < length) throw new Error(`${handle.path} ended at ${position + got} while it was being sent`);
     this.#isWaiting = true;
-    this.#socket.write(buffer.subarray(0, length), () => {
-      recycle();
+    this.#turnBytes += Math.max(0, MIN_CHUNK_COST_BYTES - length);
+    this.#socket.write(buffer, () => {
+      chunks.give(buffer);
       this.#resume();
     });
     return length;

@@ -7,22 +7,13 @@ import type { Connection, FileRange, FileSending } from '../runtime.ts';
 import { FileSender } from './file-sender.ts';
 import { sendfileObstacle } from './kernel/sendfile.ts';
 import { nodeTimers } from './node-timers.ts';
+import { writeInChunks } from './write-chunks.ts';
 
 const LINGER_MS = 250;
 /** Below this size, a file range's extra system calls and packets cost more than copying it: 50% more at 32 KiB. */
 const MIN_FILE_RANGE_BYTES = 128 * 1024;
 /** Bytes that a cache lends retain its whole chunks until they are sent, which is too much for a smaller slice. */
 const MIN_LENT_BYTES = 512 * 1024;
-/**
- * Long TLS writes are split so that the peer receives one part while the next is encrypted. Smaller parts cost more
- * CPU.
- */
-const TLS_PART_BYTES = 512 * 1024;
-/**
- * The last part may be longer, so that the header of a Fetch response does not push the last few record bytes into an
- * extra write.
- */
-const LAST_TLS_PART_BYTES = TLS_PART_BYTES + 64 * 1024;
 
 /** Determines which buffer receives a socket's bytes, and which callback is notified. */
 export class ReadPath {
@@ -128,18 +119,19 @@ export class NodeConnection implements Connection {
     return this.#socket.writableLength + (this.#sender?.queuedBytes ?? 0);
   }
 
-  get fileSending(): FileSending | undefined {
-    if (this.isEncrypted) return undefined;
+  get fileSending(): FileSending {
+    const write: FileSending['write'] = (parts, written) => this.writeParts(parts, written);
+    if (this.isEncrypted) return { isZeroCopy: false, minBytes: MIN_FILE_RANGE_BYTES, obstacle: () => null, write };
     return {
       isZeroCopy: true,
       minBytes: MIN_FILE_RANGE_BYTES,
       minLentBytes: MIN_LENT_BYTES,
       obstacle: () => sendfileObstacle(this.#socket),
-      write: (parts, written) => this.writeParts(parts, written),
+      write,
     };
   }
 
-  /** See `FileSending.write`. On an encrypted connection it reads the ranges, which only a network thread should do. */
+  /** See `FileSending.write`. */
   writeParts(parts: readonly (Uint8Array | FileRange)[], written: (error?: unknown) => void): void {
     this.#sender ??= this.#newSender();
     if (this.#ended) this.#sender.discard(parts, written);
@@ -196,18 +188,7 @@ export class NodeConnection implements Connection {
       return;
     }
     if (this.#sender?.isEmpty === false) this.#sender.write([bytes], written && (() => written()));
-    else if (bytes.length > LAST_TLS_PART_BYTES && this.isEncrypted) this.#writeInParts(bytes, written);
-    else this.#socket.write(bytes, written);
-  }
-
-  #writeInParts(bytes: Uint8Array, written?: () => void): void {
-    // Otherwise Node would concatenate all queued parts and encrypt them at once.
-    Object.assign(this.#socket, { _writev: null });
-    let at = 0;
-    for (; at + LAST_TLS_PART_BYTES < bytes.length; at += TLS_PART_BYTES) {
-      this.#socket.write(bytes.subarray(at, at + TLS_PART_BYTES));
-    }
-    this.#socket.write(bytes.subarray(at), written);
+    else writeInChunks(this.#socket, bytes, written);
   }
 
   pause(): void {

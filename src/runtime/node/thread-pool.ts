@@ -101,7 +101,9 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
     this.#options = options;
     this.#timers = timers;
     const cores = process.getBuiltinModule('node:os').availableParallelism();
-    this.#maxThreads = options.maxThreads ?? Math.min(Math.max(cores - 1, 1), MAX_DEFAULT_THREADS);
+    this.#maxThreads =
+      options.maxThreads ??
+      Math.min(Math.max(cores - 1, 1), options.maxDefaultThreads ?? Infinity, MAX_DEFAULT_THREADS);
   }
 
   start(task: PoolTask<Input, Output>): (() => void) | null {

@@ -4,17 +4,19 @@
  * do before it truncates or closes the file. Threads start together on demand, and exit when they have been idle for a while.
  */
 import type { Worker } from 'node:worker_threads';
-import { copyAllInto } from '../../base/copy-bytes.ts';
+import { copyInto } from '../../base/copy-bytes.ts';
 import type { ChangesOutcome } from '../files/file-changes.ts';
 import type { FileChange, ThreadedWrite, TimerHandle } from '../runtime.ts';
 import { startThread, systemError } from '../threads/thread.ts';
+import { threadLimits } from '../threads/thread-limits.ts';
 import { type BlockingCall, runBlockingCall } from './blocking-calls.ts';
 import { nodeClock } from './node-time.ts';
 import { nodeTimers } from './node-timers.ts';
 
 const MAX_WRITE_THREADS = 4;
 const IDLE_EXIT_MS = 30_000;
-const MIN_BUFFER_BYTES = 1024 * 1024;
+/** A longer write goes through a thread's buffer in several steps. The system provides only the pages that are used. */
+const BUFFER_BYTES = 4 * 1024 * 1024;
 
 interface Changes {
   readonly changes: readonly FileChange[];
@@ -60,24 +62,46 @@ class WriteThread {
   /** A thread gets no write before it is ready, so waiting for a write never depends on a thread that fails to start. */
   isReady = false;
   write: QueuedWrite | null = null;
+  /** The time that the earlier steps of the write took. */
+  earlierMs = 0;
   /** Reused, because shared memory is freed only after both threads have collected garbage. */
-  #buffer = new SharedArrayBuffer(MIN_BUFFER_BYTES);
+  readonly #buffer = new Uint8Array(new SharedArrayBuffer(BUFFER_BYTES));
+  /** What is left of the write after the step that is running. */
+  #rest: (Target & { readonly parts: readonly Uint8Array[] }) | null = null;
 
   start(write: QueuedWrite): void {
-    const { work } = write;
-    const shared = 'parts' in work ? { fd: work.fd, position: work.position, bytes: this.#share(work.parts) } : work;
     this.write = write;
+    this.earlierMs = 0;
+    this.#post(write.work);
+  }
+
+  /** Called when a step has succeeded. Returns false if it was the last. */
+  startNextStep(tookMs: number): boolean {
+    if (this.#rest === null) return false;
+    this.earlierMs += tookMs;
+    this.#post(this.#rest);
+    return true;
+  }
+
+  #post(work: QueuedWrite['work']): void {
+    this.#rest = null;
+    const shared = 'parts' in work ? this.#share(work, work.parts) : work;
     Atomics.store(this.result.isDone, 0, 0);
     this.worker.ref();
     this.worker.postMessage({ work: shared, result: this.result } satisfies WriteJob);
   }
 
-  #share(parts: readonly Uint8Array[]): Uint8Array {
-    const size = parts.reduce((sum, part) => sum + part.length, 0);
-    if (size > this.#buffer.byteLength) this.#buffer = new SharedArrayBuffer(2 * size);
-    const bytes = new Uint8Array(this.#buffer, 0, size);
-    copyAllInto(bytes, 0, parts);
-    return bytes;
+  #share({ fd, position }: Target, parts: readonly Uint8Array[]): WriteJob['work'] {
+    let size = 0;
+    for (const [index, part] of parts.entries()) {
+      const fitting = part.subarray(0, BUFFER_BYTES - size);
+      copyInto(this.#buffer, size, fitting);
+      size += fitting.length;
+      if (fitting.length === part.length) continue;
+      this.#rest = { fd, position: position + size, parts: [part.subarray(fitting.length), ...parts.slice(index + 1)] };
+      break;
+    }
+    return { fd, position, bytes: this.#buffer.subarray(0, size) };
   }
 }
 
@@ -94,7 +118,8 @@ export class WriteThreads {
   #wasUsed = false;
 
   constructor(maxThreads = MAX_WRITE_THREADS) {
-    this.#maxThreads = process.versions['deno'] === undefined ? maxThreads : 0;
+    const affordable = Math.min(1, threadLimits.writeThreads / MAX_WRITE_THREADS);
+    this.#maxThreads = process.versions['deno'] === undefined ? Math.ceil(maxThreads * affordable) : 0;
   }
 
   /** False if work would run on the event loop. */
@@ -176,12 +201,14 @@ export class WriteThreads {
     const { write, result } = thread;
     if (write !== null && Atomics.load(result.isDone, 0) === 0) return;
     const [errno = 0, completed = 0, tookMs = 0] = [result.errno[0], result.completed[0], result.tookMs[0]];
+    if (write !== null && errno === 0 && thread.startNextStep(tookMs)) return;
+    const totalMs = thread.earlierMs + tookMs;
     thread.write = null;
     thread.worker.unref();
     this.#dispatch();
     if (write === null) return;
     write.release?.();
-    write.done({ error: errno === 0 ? null : systemError(errno, failedCall(write, completed)), completed }, tookMs);
+    write.done({ error: errno === 0 ? null : systemError(errno, failedCall(write, completed)), completed }, totalMs);
   }
 
   #wait(write: QueuedWrite): void {
@@ -191,9 +218,11 @@ export class WriteThreads {
     }
     const thread = [...this.#threads].find((one) => one.write === write);
     if (thread === undefined) return;
-    // The notification for the thread's previous write may arrive late.
-    while (Atomics.load(thread.result.isDone, 0) === 0) Atomics.wait(thread.result.isDone, 0, 0);
-    this.#collect(thread);
+    // The notification for the thread's previous write may arrive late, and a long write has several steps.
+    while (thread.write === write) {
+      Atomics.wait(thread.result.isDone, 0, 0);
+      this.#collect(thread);
+    }
   }
 
   #exitWhenIdle(): void {

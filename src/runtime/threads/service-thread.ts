@@ -6,6 +6,7 @@ import { KtsError } from '../../base/kts-error.ts';
 import { causeText } from '../../base/logger.ts';
 import type { Timers } from '../runtime.ts';
 import { connectToMainThread, startMessagingThread } from './messaging-thread.ts';
+import { threadLimits } from './thread-limits.ts';
 
 /** How long a service may take to close before its thread is terminated. */
 const STOP_TIMEOUT_MS = 1_000;
@@ -40,7 +41,7 @@ export function startServiceThread(
   timers: Timers,
   log: (line: string) => void,
 ): ServiceThread {
-  const thread = startMessagingThread(worker, maxHeapMb);
+  const thread = startMessagingThread(worker, Math.min(maxHeapMb, threadLimits.serviceHeapMb));
   const url = Promise.withResolvers<string>();
   const stopped = Promise.withResolvers<void>();
   let isListening = false;

@@ -6,6 +6,7 @@ import { isSamePath } from '../../base/same-path.ts';
 import { UNASSIGNED_DIR, type Uuid } from '../../base/uuid.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { SET_ASIDE_BYTES, SET_ASIDE_MS, ZERO_COPY } from '../../config/keys/kts-keys.ts';
+import type { MemoryShares } from '../../config/memory-budget.ts';
 import { topicConfig } from '../../config/topic-config.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
@@ -16,18 +17,19 @@ import type { UnifiedLog } from '../../storage/log/unified-log.ts';
 
 export interface BrokerLogsOptions {
   readonly config: BrokerConfig;
+  readonly memory: MemoryShares;
   readonly runtime: Runtime;
   readonly logger: Logger;
   readonly onDirectoryFailure: (failure: DirectoryFailure) => void;
   readonly onBug: (failure: AssertionFailure) => void;
 }
 
-export function cleanerSettings(config: BrokerConfig): CleanerSettings {
+export function cleanerSettings(config: BrokerConfig, memory: MemoryShares): CleanerSettings {
   return {
     isEnabled: config['log.cleaner.enable'],
     threads: config['log.cleaner.threads'],
     ioMaxBytesPerSecond: config['log.cleaner.io.max.bytes.per.second'],
-    dedupeBufferBytes: config['log.cleaner.dedupe.buffer.size'],
+    dedupeBufferBytes: memory.compactionBytes,
     ioBufferBytes: config['log.cleaner.io.buffer.size'],
     loadFactor: config['log.cleaner.io.buffer.load.factor'],
     backoffMs: config['log.cleaner.backoff.ms'],
@@ -49,6 +51,7 @@ export function cordonDirectories({ directories }: LogManager, config: BrokerCon
 /** Locks the directories, recovers the logs that need it and removes the clean-shutdown markers. */
 export async function openBrokerLogs({
   config,
+  memory,
   runtime,
   logger,
   onDirectoryFailure,
@@ -80,7 +83,8 @@ export async function openBrokerLogs({
       producerExpiryCheckMs: config['producer.id.expiration.check.interval.ms'],
     },
     producerSettings: producerSettings(config),
-    cleaner: cleanerSettings(config),
+    pendingWriteBytes: memory.pendingWriteBytes,
+    cleaner: cleanerSettings(config, memory),
   });
   cordonDirectories(logs, config);
   return logs;

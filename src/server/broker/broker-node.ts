@@ -38,6 +38,7 @@ import { ProducerIdGuard } from '../../broker/transactions/producer-id-guard.ts'
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { withDynamicConfigs } from '../../config/config-layers.ts';
 import { usesEnsemble } from '../../config/keys/controller-keys.ts';
+import { type MemoryBudget, type MemoryShares, memoryShares } from '../../config/memory-budget.ts';
 import type { ConfigRules } from '../../config/rules/config-rules.ts';
 import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts';
 import { TRANSACTION_STATE } from '../../coordinator/internal-topics.ts';
@@ -75,14 +76,13 @@ export { advertisedApis } from '../../broker/handlers/startup-apis.ts';
 
 /** The minimum time for which an idle fetch session is kept. */
 const SESSION_EVICTION_MS = 120_000;
-/** The memory budget for responses that clients have not yet received. Above it, responses are made smaller. */
-const RESPONSE_BUDGET_BYTES = 96 * 1024 * 1024;
 
 export interface BrokerNodeOptions extends RegistrationOptions {
   /** Security for connections to other brokers. */
   readonly security: ChannelSecurity;
   readonly authorization: Authorization;
   readonly listeners: ListenerStatus;
+  readonly budget: MemoryBudget;
   readonly responseBytes: () => number;
   readonly quotas: ClientQuotas;
   /** Called when the node cannot continue. */
@@ -110,6 +110,7 @@ export interface BrokerParts {
 
 export class BrokerNode {
   readonly #options: BrokerNodeOptions;
+  readonly #memory: MemoryShares;
   readonly #services: BrokerServices;
   /** Null until the coordinators' code is loaded. */
   #coordinators: Coordinators | null = null;
@@ -143,6 +144,7 @@ export class BrokerNode {
     this.#options = options;
     this.#image = options.quorum.loader.image;
     this.#config = options.config;
+    this.#memory = memoryShares(options.budget, options.config);
     const { config, runtime, logger, channels } = options;
     const replicas = new ReplicaManager();
     this.#topicCreation = new AutoTopicCreation({
@@ -402,7 +404,8 @@ export class BrokerNode {
       authorization: this.#options.authorization,
       replicas,
       appends: new WriteBatcher(runtime),
-      backlog: new AppendBacklog(runtime),
+      backlog: new AppendBacklog(runtime, this.#memory.requestBytes),
+      memory: this.#memory,
       get validation() {
         return validation();
       },
@@ -440,7 +443,7 @@ export class BrokerNode {
           ? ErrorCode.NOT_LEADER_OR_FOLLOWER
           : absentPartitionError(this.#image, config.nodeId, topic, partition),
       listeners: this.#options.listeners,
-      responseBytesLeft: () => Math.max(0, RESPONSE_BUDGET_BYTES - responseBytes()),
+      responseBytesLeft: () => Math.max(0, this.#memory.responseBytes - responseBytes()),
       autoCreateTopics: (names, client) =>
         this.#topicCreation.create(names, this.#options.authorization.isEnforced ? client : null),
     };
@@ -473,7 +476,7 @@ export class BrokerNode {
           dynamicBrokerConfigs(image, config.nodeId, config['kts.host.node.id']),
         );
         logs.producerSettings = producerSettings(this.#config);
-        logs.cleaner.update(cleanerSettings(this.#config));
+        logs.cleaner.update(cleanerSettings(this.#config, memoryShares(this.#options.budget, this.#config)));
         if (cordonDirectories(logs, this.#config)) this.#lifecycle?.sendHeartbeatNow();
         this.#fetchers.resize();
         this.#options.configChanged(this.#config);
@@ -500,6 +503,7 @@ export class BrokerNode {
       endpointOf: (brokerId) => this.#endpointOf(brokerId),
       brokerEpoch: () => this.#lifecycle?.brokerEpoch ?? -1,
       settings: () => replicaFetcherSettings(this.#config),
+      memoryBytes: this.#memory.replicationBytes,
       quota: this.#replicationQuota('follower'),
       checkpoint: (directory) => logs.tasks.checkpointOffsets(directory),
       handovers: this.#options.quorum.loader.handovers,

@@ -19,6 +19,8 @@ export interface ListenerThreadOptions {
   readonly logger: Logger;
   /** Returns the current configuration, including dynamic configs. */
   readonly config: () => BrokerConfig;
+  /** The most threads that the memory budget allows, unless `num.network.threads` is set. */
+  readonly maxDefaultThreads: number;
 }
 
 /** Returns null if the event loop serves all listeners. No thread starts before a connection arrives. */
@@ -29,7 +31,11 @@ export async function openListenerThreads(options: ListenerThreadOptions): Promi
   if (listeners.length === 0 || runtime.openNetworkThreads === undefined) return null;
   const isForced = config[NETWORK_THREADS] === 'always';
   const cores = runtime.coreCount?.() ?? 1;
-  const maxThreads = (): number => Math.min(options.config()['num.network.threads'], Math.max(1, cores - 1));
+  const maxThreads = (): number => {
+    const current = options.config();
+    const affordable = current.values.given.has('num.network.threads') ? Infinity : options.maxDefaultThreads;
+    return Math.min(current['num.network.threads'], affordable, Math.max(1, cores - 1));
+  };
   const onFailure = (error: unknown, dropped: number): void =>
     logger.error(`A network thread has failed, which closed ${counted(dropped, 'connection')}: ${causeText(error)}`);
   const threads =

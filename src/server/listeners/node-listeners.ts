@@ -13,6 +13,7 @@ import { usesEnsemble } from '../../config/keys/controller-keys.ts';
 import { ZERO_COPY } from '../../config/keys/kts-keys.ts';
 import type { Endpoint } from '../../config/listeners.ts';
 import { ENSEMBLE_LISTENER } from '../../config/listeners.ts';
+import type { MemoryShares } from '../../config/memory-budget.ts';
 import type { Validity } from '../../config/status-keys.ts';
 import { threadedListeners } from '../../config/threaded-listeners.ts';
 import type { VersionRange } from '../../network/client/link.ts';
@@ -60,6 +61,7 @@ export interface AdvertisedEndpoint extends VoterEndpoint {
 
 export interface NodeListenersOptions {
   readonly config: BrokerConfig;
+  readonly memory: MemoryShares;
   readonly runtime: Runtime;
   readonly logger: Logger;
   /** The machine's fully qualified name, which is advertised for listeners without a host. */
@@ -138,7 +140,8 @@ export class NodeListeners {
       connections: () => this.#broker.server.socketCount + this.#controller.server.socketCount,
       pool: () => options.filePool?.(),
     });
-    this.zeroCopy = new ZeroCopy(options.config[ZERO_COPY], options.logger.named('kafka.network.SocketServer'));
+    const logger = options.logger.named('kafka.network.SocketServer');
+    this.zeroCopy = new ZeroCopy(options.config[ZERO_COPY], logger, options.memory.responseBytes);
     const parts = {
       ...options,
       ...measured,
@@ -205,7 +208,9 @@ export class NodeListeners {
     if (threadedListeners(config).length === 0) return;
     const { openListenerThreads } = await import('./listener-threads.ts');
     const logger = this.#options.logger.named('kafka.network.SocketServer');
-    this.#threads = await openListenerThreads({ runtime, logger, config: () => this.#latestConfig ?? config });
+    const current = (): BrokerConfig => this.#latestConfig ?? config;
+    const maxDefaultThreads = this.#options.memory.networkThreads;
+    this.#threads = await openListenerThreads({ runtime, logger, config: current, maxDefaultThreads });
   }
 
   #sideOf(name: string): Side {
@@ -368,6 +373,10 @@ export class NodeListeners {
     return this.#broker.server.responseBytes;
   }
 
+  get splitResponses(): number {
+    return this.#broker.server.splitResponses;
+  }
+
   closeBroker(graceMs: number): Promise<void> {
     return this.#close(this.#broker, graceMs);
   }
@@ -419,8 +428,8 @@ function requestServer(options: NodeListenersOptions & ServerParts): RequestServ
     logger: logger.named('kafka.network.SocketServer'),
     ...(quotas && { throttle: new RequestThrottle(quotas, runtime.timers, options.rejections) }),
     ...(connectionRates && { connectionRates }),
-    socketRequestMaxBytes: config.socketRequestMaxBytes,
-    queuedMaxRequestBytes: config['queued.max.request.bytes'],
+    socketRequestMaxBytes: options.memory.largestRequestBytes,
+    queuedMaxRequestBytes: options.memory.requestBytes,
     connectionsMaxIdleMs: config['connections.max.idle.ms'],
     backlog: config.values.isDefault('socket.listen.backlog.size') ? BACKLOG : config['socket.listen.backlog.size'],
     hasDescriptor: (isProtected) => options.descriptors.admit(isProtected),

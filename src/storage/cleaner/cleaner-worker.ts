@@ -4,6 +4,7 @@ import { keepCallsInThisThread } from '../../runtime/node/disk-calls.ts';
 import { nodeFiles } from '../../runtime/node/node-files.ts';
 import { nodeClock } from '../../runtime/node/node-time.ts';
 import { nodeTimers } from '../../runtime/node/node-timers.ts';
+import { collectBuffersAbove } from '../../runtime/process/process-memory.ts';
 import { connectToMainThread } from '../../runtime/threads/messaging-thread.ts';
 import { cleanLog } from './clean-log.ts';
 import { type CleanerJob, CleaningAborted } from './cleaner-job.ts';
@@ -42,4 +43,6 @@ async function clean(job: CleanerJob): Promise<void> {
     const { name, message, code } = error as Error & { code?: string };
     send({ kind: 'failed', error: { name, message, ...(typeof code === 'string' ? { code } : {}) } });
   }
+  // The next cleaning allocates its own key map, which must not add to this one.
+  collectBuffersAbove(job.dedupeBytes / 2);
 }

@@ -27,7 +27,7 @@ const STALL_CHECK_MS = 250;
 /** Work that cannot wait avoids a disk on which a call has been running for this long. */
 const BLOCKED_MS = 1000;
 
-/** The most bytes that may wait for the disk of one log directory. */
+/** The most bytes that may wait for the disk of one log directory, unless a memory budget sets another limit. */
 export const MAX_QUEUED_BYTES = 128 * 1024 * 1024;
 
 export class DiskMonitor {
@@ -35,6 +35,8 @@ export class DiskMonitor {
   isSlow = false;
   /** The bytes of the appends that threads have not written yet. */
   queuedBytes = 0;
+  /** Appends fail beyond this. */
+  maxQueuedBytes: number = MAX_QUEUED_BYTES;
   /** The pool for copies of queued appends. It keeps memory only while the disk is slow. */
   #buffers = new FramePool();
   readonly #clock: Clock;
@@ -66,6 +68,15 @@ export class DiskMonitor {
   recordWrite(tookMs: number): void {
     if (tookMs >= SLOW_WRITE_MS) this.#recordSlowWrite(tookMs);
     else if (this.isSlow) this.#maybeRecover();
+  }
+
+  get pausesProducers(): boolean {
+    return this.queuedBytes > this.maxQueuedBytes / 8;
+  }
+
+  /** The request memory stops producers below this level, so they cannot starve replication. */
+  get pausesReplication(): boolean {
+    return this.queuedBytes > this.maxQueuedBytes / 2;
   }
 
   /** Returns a copy of the bytes, which counts as queued until it is released. */

@@ -70,6 +70,8 @@ export interface LogManagerOptions {
   readonly asksPageCache?: boolean;
   /** The limits for each directory. If absent, truncated records are not kept. */
   readonly setAsideLimits?: SetAsideLimits;
+  /** The most that may wait for the disk of each directory. */
+  readonly pendingWriteBytes?: number;
   readonly maxOpenFiles?: number;
   readonly cleaner?: CleanerSettings;
   /** If absent, logs are cleaned on the main thread. */

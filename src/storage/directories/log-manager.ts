@@ -111,6 +111,7 @@ export class LogManager {
     this.keptFutures = new KeptFutures(this, this.#removal, this.#logger);
     this.cleaner = this.#makeCleaner();
     this.directories = options.directories.map((path) => new LogDirectory(path, options, this.#logger));
+    for (const { disk } of this.directories) disk.maxQueuedBytes = options.pendingWriteBytes ?? disk.maxQueuedBytes;
     this.tasks = new DirectoryTasks({
       runtime: options,
       logger: this.#logger,

@@ -13,7 +13,7 @@ import { baseOffsetAt, lastOffsetDeltaAt } from '../../protocol/batch/batch.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { ThreadedWrite } from '../../runtime/runtime.ts';
-import { type DiskMonitor, MAX_QUEUED_BYTES } from '../directories/disk-monitor.ts';
+import type { DiskMonitor } from '../directories/disk-monitor.ts';
 import type { RollLimits } from '../segment/log-segment.ts';
 import { latestTimestamp } from './append-checks.ts';
 import { type Completion, PendingCompletion } from './completion.ts';
@@ -69,7 +69,7 @@ export class ThreadedWriter implements LogWriter {
   }
 
   get isBacklogged(): boolean {
-    return this.#bytes > BACKLOG_BYTES || this.#disk.queuedBytes > MAX_QUEUED_BYTES / 4;
+    return this.#bytes > BACKLOG_BYTES || this.#disk.pausesProducers;
   }
 
   get #bytes(): number {
@@ -82,8 +82,8 @@ export class ThreadedWriter implements LogWriter {
 
   /** Throws if too much is already waiting for the disk. */
   admit(bytes: number): void {
-    const { queuedBytes } = this.#disk;
-    if (queuedBytes === 0 || queuedBytes + bytes <= MAX_QUEUED_BYTES) return;
+    const { queuedBytes, maxQueuedBytes } = this.#disk;
+    if (queuedBytes === 0 || queuedBytes + bytes <= maxQueuedBytes) return;
     const text = `The disk of ${this.#parts.local.path} is too slow: ${queuedBytes} bytes are waiting to be written`;
     throw new KafkaError(ErrorCode.KAFKA_STORAGE_ERROR, text);
   }

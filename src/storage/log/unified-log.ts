@@ -112,6 +112,11 @@ export class UnifiedLog {
     return `${this.topic}-${this.partition}`;
   }
 
+  /** Whether so much is waiting for the disk that a follower must not append. */
+  get pausesReplication(): boolean {
+    return this.#context.disk?.pausesReplication === true;
+  }
+
   /** The log directory, one of `log.dirs`. */
   get directory(): string {
     return this.#context.directory ?? dirname(this.path);

@@ -192,6 +192,14 @@ describe('fetch limits', () => {
     expect(sizeOf(both.responses[1].partitions[0])).toBe(SIZE);
   });
 
+  it('stop adding small slices, which a stalled reader would keep, at an eighth of the free memory', async () => {
+    broker.append('t', 'x'.repeat(100_000));
+    broker.append('u', 'x'.repeat(100_000));
+    broker.responseBytesLeft = 800_000;
+    const { responses } = await ask([{}, { topic: 'u' }], { minBytes: 150_000, maxWaitMs: 500 }).answer;
+    expect([sizeOf(responses[0].partitions[0]) > 0, sizeOf(responses[1].partitions[0])]).toEqual([true, 0]);
+  });
+
   it('shrink to 64 KB when the response memory budget is exhausted', async () => {
     broker.append('t', ...Array.from({ length: 3 }, () => 'x'.repeat(40_000)));
     broker.responseBytesLeft = 0;
@@ -432,6 +440,17 @@ describe('librdkafka', () => {
     expect(paced.settled()).toBeUndefined();
     broker.time.advance(2);
     expect(sizeOf((await paced.answer).responses[0].partitions[0])).toBeGreaterThan(300_000);
+  });
+
+  it('gets a smaller response if others take the memory during the delay', async () => {
+    broker.append('t', 'x'.repeat(200_000));
+    broker.append('u', 'x'.repeat(200_000));
+    const paced = ask([{}, { topic: 'u' }], {}, { clientSoftwareName: 'librdkafka' });
+    await turn();
+    broker.responseBytesLeft = 0;
+    broker.time.advance(2);
+    const { responses } = await paced.answer;
+    expect([sizeOf(responses[0].partitions[0]) > 0, sizeOf(responses[1].partitions[0])]).toEqual([true, 0]);
   });
 });
 

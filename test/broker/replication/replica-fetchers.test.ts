@@ -52,6 +52,21 @@ describe('fetching', () => {
     expect(own.highWatermark).toBe(5);
   });
 
+  it('appends nothing while too much is waiting for the disk, and continues afterwards', async () => {
+    const context = testContext({ files: new FaultyFiles() });
+    const disk = new DiskMonitor(context.clock, 'full', context.logger);
+    disk.queuedBytes = disk.maxQueuedBytes;
+    const led = world.leader.lead(world.log('s'), 1);
+    const own = world.log('s', {}, { ...context, disk });
+    world.leader.append(led, batch({ records: 3 }));
+    world.fetchers.follow(world.partition(own), 2, 1);
+    await world.pass(100);
+    expect(own.logEndOffset).toBe(0);
+    disk.queuedBytes = 0;
+    await world.pass(100);
+    expect(own.logEndOffset).toBe(3);
+  });
+
   it('keeps fetching other partitions on the same connection while one waits for a slow disk', async () => {
     const files = new FaultyFiles();
     const context = testContext({ files });

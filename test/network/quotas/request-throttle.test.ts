@@ -199,8 +199,8 @@ it('a saturating client gets its share of thread time, within 5 %', async () => 
   for (let id = 1; h.time.monotonicMs() - startMs < 60_000; id++) {
     client.send(listFrame(id, 1));
     while (client.frames().length === 0) h.time.advance(1);
-    // The connection has used its time slice, and continues in the next turn.
-    await Promise.resolve();
+    // The connection has used its time slice, and continues in a later turn.
+    await settled();
   }
   const share = busyMs / (h.time.monotonicMs() - startMs);
   expect(Math.abs(share / 0.1 - 1)).toBeLessThan(0.05);

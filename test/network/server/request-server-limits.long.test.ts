@@ -52,6 +52,14 @@ describe('RequestServer', () => {
       expect(h.server.memory.requestBytes).toBe(0);
     });
 
+    it('leaves most of the memory to others if one connection has many requests pending', async () => {
+      h.behaviour.produce = () => new Promise(() => {});
+      await h.serve({ queuedMaxRequestBytes: 2_000_000 });
+      const client = h.dial();
+      for (let id = 0; id < 20; id++) client.send(produceFrame(id, 100_000));
+      expect(h.server.memory.requestBytes).toBeLessThan(600_000);
+    });
+
     it('keeps response order when a request waits for the memory of its predecessor', async () => {
       const answers: (() => void)[] = [];
       h.behaviour.produce = () => new Promise((resolve) => answers.push(() => resolve({ responses: [] })));
@@ -97,7 +105,9 @@ describe('RequestServer', () => {
       await h.server.listen({ name: 'INSIDE', host: '', port: 9094, table: handlerTable([fetches]) });
       const producers = [h.dial(), h.dial(), h.dial()];
       for (const producer of producers) producer.send(produceFrame(1, 490_000));
-      expect(producers.map(({ server }) => server.isPaused)).toEqual([false, false, true]);
+      expect(Math.floor(h.server.memory.requestBytes / 490_000)).toBe(2);
+      for (let count = 0; count < 4; count++) h.dial().send(produceFrame(1, 900_000).subarray(0, 20_000));
+      expect(h.server.memory.isCrowded).toBe(true);
       const follower = h.dial('10.0.0.1', 9094);
       const partitions = Array.from({ length: 1000 }, (_, partition) => ({
         partition,
@@ -105,7 +115,9 @@ describe('RequestServer', () => {
         partitionMaxBytes: 1,
       }));
       const asked = { maxWaitMs: 500, minBytes: 1, topics: [{ topic: 't', partitions }] };
-      follower.send(encodeRequestFrame(fetchRequest, 12, { correlationId: 7, clientId: 'follower' }, asked));
+      const frame = encodeRequestFrame(fetchRequest, 12, { correlationId: 7, clientId: 'follower' }, asked);
+      follower.send(frame.subarray(0, 100));
+      follower.send(frame.subarray(100));
       expect(idsOf(follower.frames())).toEqual([7]);
     });
 
@@ -121,17 +133,44 @@ describe('RequestServer', () => {
       const client = h.dial();
       sendInParts(client);
       expect(idsOf(client.frames())).toEqual([2]);
-      // Vanished clients hold memory for what they sent, but not forever.
+      // Vanished clients hold memory, but not forever.
       const gone = Array.from({ length: 6 }, () => h.dial());
       for (const one of gone) one.send(large.subarray(0, 1_500_000));
       sendInParts(client);
       expect(client.frames()).toEqual([]);
-      h.time.advance(11_000);
+      h.time.advance(30_000);
       expect(idsOf(client.frames())).toEqual([2]);
       expect(gone.some(({ isClosed }) => isClosed)).toBe(true);
-      expect([client.isClosed, liar.isClosed]).toEqual([false, false]);
+      expect([client.isClosed, liar.isClosed]).toEqual([false, true]);
       for (const one of gone) one.own.destroy();
       expect(h.server.memory.arrivingBytes).toBe(0);
+    });
+
+    it('gives frames below 1 MiB their buffers only as memory allows, and lets small requests pass', async () => {
+      await h.serve({ queuedMaxRequestBytes: 2_000_000 });
+      const frame = produceFrame(1, 900_000);
+      const clients = Array.from({ length: 20 }, () => h.dial());
+      for (const client of clients) client.send(frame.subarray(0, 20_000));
+      expect(clients.filter(({ server }) => !server.isPaused)).toHaveLength(3);
+      const small = h.dial();
+      small.send(listFrame(1));
+      expect(idsOf(small.frames())).toEqual([1]);
+      for (const client of clients) client.send(frame.subarray(20_000));
+      expect(clients.map((client) => idsOf(client.frames()))).toEqual(clients.map(() => [1]));
+      expect(h.server.memory.arrivingBytes).toBe(0);
+    });
+
+    it('closes a client that trickles a frame while others wait for its memory, but not one that is only slow', async () => {
+      await h.serve({ queuedMaxRequestBytes: 1_000_000 });
+      const frame = produceFrame(1, 900_000);
+      const [trickling, slow, ...waiting] = Array.from({ length: 5 }, () => h.dial()) as [MemoryClient, MemoryClient];
+      for (const client of [trickling, slow, ...waiting]) client.send(frame.subarray(0, 20_000));
+      for (let second = 0; second < 12; second++) {
+        if (!trickling.isClosed) trickling.send(frame.subarray(20_000 + second, 20_001 + second));
+        slow.send(frame.subarray(20_000 * (second + 1), 20_000 * (second + 2)));
+        h.time.advance(1_000);
+      }
+      expect([trickling.isClosed, slow.isClosed]).toEqual([true, false]);
     });
 
     it('stops reading from a client that does not read its responses', async () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { FramePool } from '../../../src/base/frame-pool.ts';
 import { ResponseWriter } from '../../../src/network/server/response-writer.ts';
-import { MAX_LENDING_BYTES, ZeroCopy } from '../../../src/network/server/zero-copy.ts';
+import { MAX_EAGER_COPY_BYTES, MAX_LENDING_BYTES, ZeroCopy } from '../../../src/network/server/zero-copy.ts';
 import type { RecordsSource } from '../../../src/protocol/schema.ts';
 import { BufferLease, ChunkBuffers } from '../../../src/storage/remote/chunk-buffers.ts';
 import { MemorySlice } from '../../../src/storage/remote/memory-slice.ts';
@@ -43,6 +43,49 @@ function slowPeer(isEnabled = true) {
     },
   };
 }
+
+describe('records that the kernel cannot send', () => {
+  const BUDGET_BYTES = 8 * MAX_EAGER_COPY_BYTES;
+  const slice = (sizeInBytes: number) => ({ sizeInBytes, copyTo() {}, lend: () => ({ size: sizeInBytes }) as never });
+  const connections = {
+    TLS: { isZeroCopy: false, obstacle: () => null },
+    'a system without sendfile': { isZeroCopy: true, obstacle: () => 'it has no node:ffi' },
+  };
+
+  function writerFor(sending: object, isEnabled = true) {
+    const write = vi.fn();
+    const zeroCopy = new ZeroCopy(isEnabled, { info() {} } as never, BUDGET_BYTES);
+    const shared = { pool: new FramePool(), metrics: {}, zeroCopy, responseBytes: 0, splitResponses: 0 };
+    const connection = { fileSending: { minBytes: 128 * 1024, write, ...sending } };
+    return { shared, write, writer: new ResponseWriter(connection as never, shared as never) };
+  }
+
+  it.each(Object.entries(connections))('stay in their files beyond the first megabytes with %s', (_name, sending) => {
+    const { target } = writerFor(sending).writer;
+    const half = slice(MAX_EAGER_COPY_BYTES / 2);
+    expect([half, half, half].map(target.omits)).toEqual([false, false, true]);
+    target.allocate(1);
+    expect(target.omits(half)).toBe(false);
+  });
+
+  it('stay in their files even if they are small, once the memory for responses is used up', () => {
+    const { shared, writer } = writerFor(connections.TLS);
+    shared.responseBytes = BUDGET_BYTES - 3_000;
+    expect([2_000, 2_000, 100].map(slice).map(writer.target.omits)).toEqual([false, true, false]);
+  });
+
+  it('stay in their files from the start while many other responses are being sent', () => {
+    const { shared, writer } = writerFor(connections.TLS);
+    shared.splitResponses = 30;
+    expect(writer.target.omits(slice(100_000))).toBe(true);
+  });
+
+  it('are not passed to sendfile if zero-copy is off', () => {
+    const { write, writer } = writerFor({ isZeroCopy: true, obstacle: () => null }, false);
+    writer.add({ bytes: Buffer.from('<>'), omissions: [{ position: 1, source: slice(9) }] });
+    expect(write.mock.lastCall?.[0][1]).toEqual({ size: 9, mustCopy: true });
+  });
+});
 
 describe('remote records in a response', () => {
   it('are copied if they are small, or if zero-copy is off', () => {

@@ -41,6 +41,17 @@ it('renames a directory while a file in it is open and being synced', async () =
   expect(fs.readdirSync(root)).toEqual(['orders-01']);
 });
 
+it('reads a retained file after it was closed and renamed, until it is released', () => {
+  files.writeFileSync(at('log'), 'a');
+  const log = files.openSync(at('log'), 'r');
+  const release = log.retain?.();
+  log.close();
+  files.renameSync(at('log'), at('log.deleted'));
+  expect(log.readSync(Buffer.alloc(1), 0, 1, 0)).toBe(1);
+  release?.();
+  expect(() => log.readSync(Buffer.alloc(1), 0, 1, 0)).toThrow('EBADF');
+});
+
 it('never redirects a handle to the file that replaced its own', async () => {
   const old = files.openSync(at('checkpoint'), 'new');
   await files.replaceFile(at('checkpoint'), 'new');

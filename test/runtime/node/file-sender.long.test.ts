@@ -69,6 +69,19 @@ const isPrefix = (bytes: Buffer) => bytes.length < CONTENT.length && bytes.equal
 
 // Other systems copy the records, which the tests of the broker cover.
 describe.runIf(HAS_KERNEL_CALLS)('a connection that sends files', () => {
+  it('reads a range that must be copied in chunks, and only as the peer takes them', async () => {
+    const { connection, send, received } = await connect();
+    const { handle, range } = file('copied', CONTENT);
+    const reads = vi.spyOn(handle, 'readSync');
+    const sent = send(range(0, CONTENT.length, { mustCopy: true }));
+    expect(reads).toHaveBeenCalledOnce();
+    connection.end();
+    expect((await received()).equals(CONTENT)).toBe(true);
+    expect([await sent, openRanges]).toEqual([undefined, 0]);
+    expect(new Set(reads.mock.calls.map(([, , length]) => length))).toEqual(new Set([256 * 1024]));
+    handle.close();
+  });
+
   it('keeps buffers, ranges and ordinary writes in order, and ends after the last one', async () => {
     const { connection, send, received } = await connect();
     const { handle, range } = file('a', CONTENT);

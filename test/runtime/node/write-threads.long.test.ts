@@ -33,11 +33,20 @@ const content = (file: FileHandle) => fs.readFileSync(file.path, 'latin1');
 
 it('writes all parts, even if they exceed the shared buffer and the file is closed meanwhile', async () => {
   const file = open();
-  const large = 'x'.repeat(3_000_000);
+  const large = '0123456'.repeat(1_500_000);
   const { ended } = start(file, 0, ['a', large, 'b']);
   file.close();
   expect(await ended).toBeNull();
   expect(content(file) === `a${large}b`).toBe(true);
+});
+
+it('completes all steps of a long write when the event loop waits for it', async () => {
+  const file = open();
+  await start(file, 0, ['a']).ended;
+  const large = '0123456'.repeat(1_500_000);
+  const { write, outcomes } = start(file, 1, [large]);
+  write.wait();
+  expect([outcomes, content(file) === `a${large}`]).toEqual([[null], true]);
 });
 
 it('reports each write once when the event loop waits for some of them', async () => {

@@ -26,6 +26,7 @@ async function open(cores: number, more: Record<string, string> = {}, obstacle?:
     runtime: { coreCount: () => cores, openNetworkThreads },
     logger: createLogger({ name: 'test', nowMs: () => 0, write: (line) => lines.push(line) }),
     config: () => state.config,
+    maxDefaultThreads: 3,
   });
   return { listeners: result?.listeners, options: openNetworkThreads.mock.calls[0]?.[0], lines, state };
 }

@@ -1,6 +1,7 @@
 import { promises } from 'node:dns';
 import { describe, expect, it, vi } from 'vitest';
 import { BrokerConfig } from '../../../src/config/broker-config.ts';
+import { memoryShares, planMemory } from '../../../src/config/memory-budget.ts';
 import type { RequestServer } from '../../../src/network/server/request-server.ts';
 import { canonicalHostName } from '../../../src/runtime/net/host-names.ts';
 import { nodeRuntime } from '../../../src/runtime/node/node-runtime.ts';
@@ -28,8 +29,10 @@ async function bound(more: Readonly<Record<string, string>> = {}, onListen = ():
     sockets: { listen, connect: sockets.connect },
     files: nodeRuntime.files,
   };
+  const config = BrokerConfig.from(new Map([...NODE, ...Object.entries(more)]));
   const listeners = new NodeListeners({
-    config: BrokerConfig.from(new Map([...NODE, ...Object.entries(more)])),
+    config,
+    memory: memoryShares(planMemory(config, { limitBytes: null, services: 0 }), config),
     runtime: runtime as never,
     logger,
     hostname: 'localhost',

@@ -48,16 +48,6 @@ describe.skipIf(process.platform === 'win32')('a fetch slice', () => {
     range.release();
   });
 
-  it('is copied while too many files are lent', () => {
-    pageCache(() => true);
-    const ranges = Array.from({ length: 9 }, () => read().lend());
-    expect(ranges.map((range) => range !== null)).toEqual([...Array(8).fill(true), false]);
-    for (const range of ranges) range?.release();
-    const again = read().lend();
-    expect(again).not.toBeNull();
-    again?.release();
-  });
-
   it('is prefetched if it is not cached, without an earlier slow read', async () => {
     let isCached = true;
     const reads = pageCache(() => isCached);

@@ -7,6 +7,7 @@ import { tieToParent } from '../../../runtime/process/tied-process.ts';
 import type { Runtime } from '../../../runtime/runtime.ts';
 import { type NodeOptions, type RunningNode, startNode } from '../../../server/node.ts';
 import type { BrokerReport, LogStyle, SupervisorRequest } from './messages.ts';
+import { confineProcess } from './process-budget.ts';
 
 type Start = (onFatal: NodeOptions['onFatal'], whenAskedToStop: Promise<unknown>) => Promise<RunningNode>;
 
@@ -32,7 +33,9 @@ export async function runAddedBroker({ runtime, openLog, serve }: NodeCommand): 
   const config = BrokerConfig.from(new Map(setup.properties));
   const logger = openLog(setup.logStyle, `[broker ${config.nodeId}] `);
   const maps = { systemProperties: new Map(setup.systemProperties), extraHosts: new Map(setup.extraHosts) };
-  const options = { config, runtime, logger, hostname: nodeProcesses.hostname, ...maps };
+  const { budget } = setup;
+  confineProcess(budget, config, 0);
+  const options = { config, budget, runtime, logger, hostname: nodeProcesses.hostname, ...maps };
   let hasStarted = false;
   try {
     await serve(async (onFatal, whenAskedToStop) => {

@@ -1,5 +1,7 @@
 /** What passes between the supervisor and the process of an added broker. */
 
+import type { MemoryBudget } from '../../../config/memory-budget.ts';
+
 /** Set in the process of an added broker. */
 export const ADDED_BROKER_VARIABLE: string = 'KTS_ADDED_BROKER';
 
@@ -9,6 +11,7 @@ export type LogStyle = 'file' | 'stdout' | 'warnings';
 type Entries = readonly (readonly [string, string])[];
 
 export interface BrokerSetup {
+  readonly budget: MemoryBudget;
   readonly properties: Entries;
   readonly systemProperties: Entries;
   readonly extraHosts: Entries;

@@ -13,7 +13,7 @@ import { type NodeOptions, type RunningNode, startNode } from '../../../server/n
 import { loadNodeIdentity } from '../../../server/node-identity.ts';
 import { BrokerProcess } from './broker-process.ts';
 import { checkDrained, removeDropped } from './dropped-brokers.ts';
-import type { LogStyle } from './messages.ts';
+import type { BrokerSetup, LogStyle } from './messages.ts';
 
 /** A new, empty broker must not take over the id, and with it the replicas, of a stopped node elsewhere. */
 function checkIdsAreFree(image: MetadataImage, nodeId: number, newIds: readonly number[]): void {
@@ -28,8 +28,11 @@ function checkIdsAreFree(image: MetadataImage, nodeId: number, newIds: readonly 
   }
 }
 
-export async function startSupervisor(options: NodeOptions, logStyle: LogStyle): Promise<RunningNode> {
-  const { config, runtime, logger, systemProperties = [], extraHosts = [] } = options;
+export async function startSupervisor(
+  options: NodeOptions & Pick<BrokerSetup, 'budget'>,
+  logStyle: LogStyle,
+): Promise<RunningNode> {
+  const { config, budget, runtime, logger, systemProperties = [], extraHosts = [] } = options;
   checkAddedConfigs(config);
   const directories = new AddedDirectories(config, runtime);
   const [wanted, stored] = [addedBrokerIds(config.nodeId, config[BROKERS]), directories.brokerIds()];
@@ -54,7 +57,7 @@ export async function startSupervisor(options: NodeOptions, logStyle: LogStyle):
     );
     if (config.isBroker) await removeDropped(node, options, directories, dropped);
     const controllerPort = listeners.find(({ name }) => name === config.controllerListenerNames[0])?.port;
-    const shared = { logStyle, systemProperties: [...systemProperties], extraHosts: [...extraHosts] };
+    const shared = { budget, logStyle, systemProperties: [...systemProperties], extraHosts: [...extraHosts] };
     for (const id of wanted) {
       directories.format(id, clusterId);
       const properties = [...addedProperties(config, id, controllerPort)];

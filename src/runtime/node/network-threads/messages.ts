@@ -25,6 +25,7 @@ export interface SharedRange {
   readonly descriptor: number;
   readonly position: number;
   readonly size: number;
+  readonly mustCopy: boolean | undefined;
   readonly clearance: Clearance;
 }
 

@@ -154,7 +154,7 @@ export class ServedSocket {
 
   /** The event loop checks the range and loads its pages when it is asked for a clearance, and releases it. */
   #rangeOf(range: SharedRange, write: number, part: number): FileRange {
-    const { path, descriptor, position, size } = range;
+    const { path, descriptor, position, size, mustCopy } = range;
     let [clearedTo, truncations] = range.clearance;
     let clearedMs = performance.now();
     const load = (from: number, length: number): Promise<void> | null => {
@@ -170,13 +170,14 @@ export class ServedSocket {
       });
     };
     const handle: FileRange['handle'] = { path, descriptor, readSync: (...rest) => readSync(descriptor, ...rest) };
-    return { handle, position, size, load, check: () => {}, release: () => {} };
+    return { handle, position, size, mustCopy, load, check: () => {}, release: () => {} };
   }
 
   /** Each thread has its own self-test, and its own experience with the file systems. */
   #reportSendfile(): void {
-    const obstacle = this.#connection.fileSending?.obstacle();
-    if (obstacle === undefined || obstacle === this.#host.sendfileObstacle) return;
+    if (this.#connection.isEncrypted) return;
+    const obstacle = this.#connection.fileSending.obstacle();
+    if (obstacle === this.#host.sendfileObstacle) return;
     this.#host.sendfileObstacle = obstacle;
     this.#host.mailbox.post(['sendfile', obstacle]);
   }

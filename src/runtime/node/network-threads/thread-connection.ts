@@ -56,6 +56,7 @@ export class ThreadConnection implements Connection {
     this.fileSending = {
       minBytes: MIN_FILE_RANGE_BYTES,
       isZeroCopy: !isEncrypted,
+      isInThread: true,
       obstacle: () => (isEncrypted ? null : thread.sendfileObstacle),
       write: (parts, written) => this.#paced.writeParts(parts, written),
     };

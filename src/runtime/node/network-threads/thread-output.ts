@@ -145,10 +145,10 @@ export class ThreadOutput {
 
   #share(part: Part): Payload | SharedRange {
     if (part instanceof Uint8Array) return this.#payloadOf(part);
-    const { handle, position, size } = part;
+    const { handle, position, size, mustCopy } = part;
     const to = clearanceEnd(part, position);
     const clearance = clearanceOf(part, part.load(position, to - position) === null ? to : position);
-    return { path: handle.path, descriptor: handle.descriptor ?? -1, position, size, clearance };
+    return { path: handle.path, descriptor: handle.descriptor ?? -1, position, size, mustCopy, clearance };
   }
 }
 

@@ -17,6 +17,7 @@ function busyThread() {
     const connection = {
       onData: (receive: (bytes: Buffer) => void) => (peer.receive = receive),
       onClose: (close: () => void) => (peer.close = close),
+      isEncrypted: true,
       onPeerEnd() {},
       pause: () => (peer.isPaused = true),
       resume: () => (peer.isPaused = false),

@@ -1,0 +1,61 @@
+/** Reads the memory limit of the process's container, and frees garbage before it can take the process beyond a limit. */
+import process from 'node:process';
+import { nodeTimers } from '../node/node-timers.ts';
+import { keepHeapMinimal } from './small-heap.ts';
+
+/** Without a limit, Node reports 0 or a number close to 2^64. */
+const MAX_LIMIT_BYTES = 2 ** 50;
+/** V8 collects unused buffers only when they reach 64 MiB. With this much room left, that is soon enough. */
+const AMPLE_ROOM_BYTES = 112 * 1024 * 1024;
+/** With less room, garbage is collected whenever the buffers have grown by this much. */
+const MAX_GROWTH_BYTES = 8 * 1024 * 1024;
+const CHECK_MS = { ample: 200, tight: 25 } as const;
+/** The pause after a collection is this many times its duration, so that a large heap leaves time for requests. */
+const PAUSE_FACTOR = 4;
+
+/** Returns the limit of the process's control group, or null if there is none. */
+export function containerLimitBytes(): number | null {
+  const bytes = process.constrainedMemory?.() ?? 0;
+  return bytes > 0 && bytes < MAX_LIMIT_BYTES ? bytes : null;
+}
+
+let collect: (() => void) | undefined;
+
+/** Collects this thread's garbage if its buffers exceed `maxBytes`, and returns the size of the remaining ones. */
+export function collectBuffersAbove(maxBytes: number): number {
+  const bytes = process.memoryUsage().arrayBuffers;
+  if (bytes <= maxBytes) return bytes;
+  collect ??= exposeCollector();
+  collect();
+  return process.memoryUsage().arrayBuffers;
+}
+
+/** From now on, whenever the process is close to `limitBytes`, collects unused buffers early and keeps the heaps small. */
+export function collectEarlyNear(limitBytes: number): void {
+  let liveBytes = 0;
+  let isHeapMinimal = false;
+  const check = (): void => {
+    if (limitBytes - process.memoryUsage.rss() >= AMPLE_ROOM_BYTES) {
+      nodeTimers.after(CHECK_MS.ample, check, { unref: true });
+      return;
+    }
+    if (!isHeapMinimal) keepHeapMinimal();
+    isHeapMinimal = true;
+    const startMs = performance.now();
+    const maxBytes = liveBytes + MAX_GROWTH_BYTES;
+    const bytes = process.memoryUsage().arrayBuffers;
+    liveBytes = bytes > maxBytes ? collectBuffersAbove(maxBytes) : Math.min(liveBytes, bytes);
+    nodeTimers.after(Math.max(CHECK_MS.tight, PAUSE_FACTOR * (performance.now() - startMs)), check, { unref: true });
+  };
+  nodeTimers.after(CHECK_MS.ample, check, { unref: true });
+}
+
+function exposeCollector(): () => void {
+  if ('bun' in process.versions || 'deno' in process.versions) return () => {};
+  const { setFlagsFromString } = process.getBuiltinModule('node:v8');
+  setFlagsFromString('--expose-gc');
+  const exposed = process.getBuiltinModule('node:vm').runInNewContext('globalThis.gc') as (() => void) | undefined;
+  // While a flag differs, V8 rejects the cached code of every thread that starts.
+  setFlagsFromString('--no-expose-gc');
+  return exposed ?? (() => {});
+}
