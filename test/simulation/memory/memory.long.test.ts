@@ -1,0 +1,57 @@
+/** Fixed seeds of the memory budget's simulation. `node test/simulation/memory/run.ts 1 500` runs more. */
+import { expect, it } from 'vitest';
+import { FetchPlan } from '../../../src/broker/fetch/plan-fetch.ts';
+import { RequestMemory } from '../../../src/network/server/request-memory.ts';
+import { ZeroCopy } from '../../../src/network/server/zero-copy.ts';
+import { DiskMonitor } from '../../../src/storage/directories/disk-monitor.ts';
+import { outside } from '../../support/sim/outside.ts';
+import { replace } from '../planted-bug.ts';
+import { expectFound, SEARCH_TIMEOUT_MS } from '../seed-search.ts';
+import { runMemorySeed } from './scenario.ts';
+
+it.each(['1', '2', '3', '4', '5', '6'])('keeps the budget and serves every client with seed %s', (seed) =>
+  outside(() => {
+    const { failure, peaks } = runMemorySeed(seed);
+    expect(failure).toBeNull();
+    expect(peaks.requests).toBeGreaterThan(0.5);
+  }),
+);
+
+const PLANTED_BUGS: readonly (readonly [name: string, says: RegExp, plant: () => (() => void)[]])[] = [
+  [
+    'arriving frames that are never denied memory',
+    /requests take/,
+    () => [replace(RequestMemory.prototype, 'reserveEarly', { value: () => true })],
+  ],
+  [
+    'responses that copy all of their records',
+    /responses take/,
+    () => [
+      replace(ZeroCopy.prototype, 'applies', { value: () => false }),
+      replace(FetchPlan.prototype, 'isFull', { get: () => false }),
+    ],
+  ],
+  [
+    'connections that are never woken when memory is free',
+    /no progress/,
+    () => [replace(RequestMemory.prototype, 'wait', { value: () => {} })],
+  ],
+  [
+    'producers that are not paused for a slow disk',
+    /no progress|error 56/,
+    () => [replace(DiskMonitor.prototype, 'pausesProducers', { get: () => false })],
+  ],
+];
+
+it.each(PLANTED_BUGS)('detects %s', { timeout: SEARCH_TIMEOUT_MS }, (_name, says, plant) =>
+  expectFound(says, async (seed) => {
+    const undos = plant();
+    let failure: string | null = null;
+    await outside(() => {
+      failure = runMemorySeed(seed).failure;
+    }).finally(() => {
+      for (const undo of undos) undo();
+    });
+    return failure;
+  }),
+);
