@@ -34,6 +34,7 @@ import { members } from './loads/members.ts';
 import { memory } from './loads/memory.ts';
 import { noNeighbour, partitionsNeighbour, slowDiskNeighbour, zstdNeighbour } from './loads/neighbours.ts';
 import { DEFAULT_PARTITIONS, manyPartitions } from './loads/partitions.ts';
+import { peakMemory } from './loads/peak-memory.ts';
 import { growingConnections, kcatProduce, perf1k, perf100, perfLatency, small } from './loads/produce.ts';
 import { files } from './loads/queries/files.ts';
 import { queries } from './loads/queries/load.ts';
@@ -124,6 +125,7 @@ const LOADS: Readonly<Record<string, Load>> = {
   library: { run: library },
   tls: { needs: 'java', run: tls },
   'tls-kcat': { needs: 'kcat', run: kcatOverTls },
+  'peak-memory': { run: peakMemory },
   'cpu-tls': { run: tlsCost },
   'cpu-threads': { run: threadsCost },
   'added-brokers': { run: addedBrokers },

@@ -144,6 +144,10 @@ export class Broker {
     return pid;
   }
 
+  get isRunning(): boolean {
+    return this.#child?.exitCode === null && this.#child.signalCode === null;
+  }
+
   /** Includes child processes, such as the one in which kts verifies Kerberos tickets. */
   cpuSeconds(): number {
     return childrenOf(this.pid).reduce((sum, pid) => sum + cpuSeconds(pid), cpuSeconds(this.pid));
