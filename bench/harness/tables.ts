@@ -4,7 +4,9 @@ export const TABLES: Readonly<Record<string, string>> = {
 | | kts | Apache Kafka 4.4 |
 | Start to first response | {start.kts} ms | {start.rival} ms |
 | Memory after start | {memory-fresh.kts} MB | {memory-fresh.rival} MB |
+| Peak memory under a heavy mixed load | {memory-peak.kts} MB | {memory-peak.rival} MB |
 | Broker CPU time for the same produce load | {perf-1k-cpu.kts} s | {perf-1k-cpu.rival} s |
+| Worst p99 latency of three nodes at 20 MB/s | {cluster-sustained-worst-p99.kts} ms | {cluster-sustained-worst-p99.rival} ms |
 `,
   'one-node': `
 | Measurement | kts | Kafka |
@@ -12,6 +14,12 @@ export const TABLES: Readonly<Record<string, string>> = {
 | Resident memory after start | {memory-fresh.kts} MB | {memory-fresh.rival} MB |
 | \`producer-perf-test\`, 1 KB records, \`acks=all\` | {perf-1k.kts} MB/s | {perf-1k.rival} MB/s |
 | Broker CPU time for that load | {perf-1k-cpu.kts} s | {perf-1k-cpu.rival} s |
+`,
+  'peak-memory': `
+| Peak resident memory | kts | Kafka |
+| 30 consumers catch up over TLS | {memory-peak-tls-30.kts} MB | {memory-peak-tls-30.rival} MB |
+| 300 consumers catch up over TLS | {memory-peak-tls-300.kts} MB | {memory-peak-tls-300.rival} MB |
+| The 30 consumers, 30 producers of 900 KB records and a compaction of six million keys | {memory-peak.kts} MB | {memory-peak.rival} MB |
 `,
   neighbours: `
 | The neighbour | kts | Kafka |
@@ -132,6 +140,14 @@ export const TABLES: Readonly<Record<string, string>> = {
 | 100 | {cluster-light-100-p50.kts} / {cluster-light-100-p50.rival} ms | {cluster-light-100-p99.kts} / {cluster-light-100-p99.rival} ms | {cluster-light-100-cpu.kts} / {cluster-light-100-cpu.rival} |
 | 3,000 | {cluster-light-3000-p50.kts} / {cluster-light-3000-p50.rival} ms | {cluster-light-3000-p99.kts} / {cluster-light-3000-p99.rival} ms | {cluster-light-3000-cpu.kts} / {cluster-light-3000-cpu.rival} |
 | 10,000, without records | | | {cluster-idle-cpu.kts} |
+`,
+  sustained: `
+| Measurement | kts | Kafka |
+| Median latency | {cluster-sustained-p50.kts} ms | {cluster-sustained-p50.rival} ms |
+| p99 of the median window | {cluster-sustained-p99.kts} ms | {cluster-sustained-p99.rival} ms |
+| p99 of the worst window | {cluster-sustained-worst-p99.kts} ms | {cluster-sustained-worst-p99.rival} ms |
+| Cores of the three nodes | {cluster-sustained-cpu.kts} | {cluster-sustained-cpu.rival} |
+| Peak memory of the largest node | {cluster-sustained-memory.kts} MB | {cluster-sustained-memory.rival} MB |
 `,
   failover: `
 | Measurement | kts |

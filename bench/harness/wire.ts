@@ -27,6 +27,9 @@ export interface Api<In, Out> {
  */
 const SCRATCH = Buffer.allocUnsafe(64 * 1024);
 
+/** Hundreds of connections may each receive 50 MB, and a process that has reserved more than the memory cannot spawn another. */
+const MAX_SPARE_BYTES = 1 << 20;
+
 class Reads {
   took: (bytes: Buffer) => void = () => {};
   readonly onread = {
@@ -144,7 +147,7 @@ export class WireConnection {
   #keep(bytes: Buffer): number {
     const needed = this.#size < 4 ? 4 : 4 + this.#begun.readInt32BE(0);
     if (needed > this.#begun.length) {
-      const larger = Buffer.allocUnsafe(needed * 2);
+      const larger = Buffer.allocUnsafe(needed + Math.min(needed, MAX_SPARE_BYTES));
       this.#begun.copy(larger, 0, 0, this.#size);
       this.#begun = larger;
     }
