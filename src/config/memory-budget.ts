@@ -40,6 +40,8 @@ export interface MemoryBudget {
   readonly brokerBytes: number;
   /** For each service beside the node. */
   readonly serviceBytes: number;
+  /** The most that one service can take while everything else has only its minimum. */
+  readonly maxServiceBytes: number;
 }
 
 export interface MemorySurroundings {
@@ -77,7 +79,7 @@ export function planMemory(config: BrokerConfig, { limitBytes, services }: Memor
   const configured = config[MEMORY_BYTES];
   if (configured !== null && configured < minBytes) {
     throw new ConfigError(`${MEMORY_BYTES}=${configured} is too small for this node`, {
-      hint: `set it to at least ${minBytes} (${mebibytesText(minBytes)}), or remove it`,
+      hint: `set it to at least ${minBytes} (${mebibytesText(minBytes)}${services > 0 ? ', including the services beside the node' : ''}), or remove it`,
     });
   }
   const source = configured !== null ? 'key' : limitBytes !== null ? 'container' : 'default';
@@ -85,7 +87,8 @@ export function planMemory(config: BrokerConfig, { limitBytes, services }: Memor
   const spareBytes = Math.floor(Math.max(0, totalBytes - minBytes) / (brokers + services));
   const brokerBytes = source === 'default' ? DEFAULT_BROKER_BYTES : FIXED_BYTES + MIN_SHARED_BYTES + spareBytes;
   const serviceBytes = source === 'default' ? DEFAULT_BROKER_BYTES : MIN_SERVICE_BYTES + spareBytes;
-  return { source, totalBytes, minBytes, brokerBytes, serviceBytes };
+  const maxServiceBytes = MIN_SERVICE_BYTES + Math.max(0, totalBytes - minBytes);
+  return { source, totalBytes, minBytes, brokerBytes, serviceBytes, maxServiceBytes };
 }
 
 function shareOf({ brokerBytes }: MemoryBudget, name: keyof typeof SHARES): number {
@@ -101,8 +104,9 @@ export function memoryShares(budget: MemoryBudget, config: BrokerConfig): Memory
   const threads = (kind: keyof typeof BYTES_PER_THREAD): number =>
     Math.max(1, Math.floor(sharedBytes / BYTES_PER_THREAD[kind]));
   const requestBytes = explicit('queued.max.request.bytes') || shareOf(budget, 'requests');
-  // A frame's buffer doubles as it arrives, so the largest request briefly takes up to twice its size.
-  const largestRequestBytes = Math.min(config.socketRequestMaxBytes, Math.floor(sharedBytes / 4));
+  // One such request can arrive while another is written. A permitted batch must fit, with room for the other partitions.
+  const wantedBytes = Math.max(Math.floor(sharedBytes / 4), config['message.max.bytes'] + MIB);
+  const largestRequestBytes = Math.min(config.socketRequestMaxBytes, wantedBytes);
   return {
     requestBytes,
     largestRequestBytes: explicit('socket.request.max.bytes') ?? largestRequestBytes,
@@ -152,7 +156,7 @@ export function memoryWarnings(budget: MemoryBudget, config: BrokerConfig, limit
   const oversized = oversizedKeys(budget, config);
   if (oversized.length > 0) {
     warnings.push(
-      `The memory budget of ${total} has no room for ${oversized.join(' and ')}. Lower the value, or raise ` +
+      `The memory budget of ${total} has no room for ${oversized.join(' and ')}. Lower or remove the key, or raise ` +
         (budget.source === 'container' ? "the container's limit" : MEMORY_BYTES),
     );
   }
@@ -165,6 +169,7 @@ function oversizedKeys(budget: MemoryBudget, config: BrokerConfig): string[] {
   const excessBytes: readonly (readonly [BrokerNumberKey, (value: number) => number])[] = [
     ['queued.max.request.bytes', (bytes) => 3 * (bytes - shareOf(budget, 'requests'))],
     ['socket.request.max.bytes', (bytes) => bytes - sharedBytes / 4],
+    ['message.max.bytes', (bytes) => 2 * (Math.min(bytes, config.socketRequestMaxBytes) - sharedBytes / 4)],
     ['replica.fetch.response.max.bytes', (bytes) => bytes - shareOf(budget, 'replication')],
     ['log.cleaner.dedupe.buffer.size', (bytes) => bytes - shareOf(budget, 'compaction')],
     [REMOTE_READ_CACHE, (bytes) => bytes - shareOf(budget, 'remoteCache')],

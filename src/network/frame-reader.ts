@@ -4,7 +4,7 @@
  * therefore retains no memory but its own.
  *
  * The size prefix is not trusted: beyond SMALL_FRAME_BYTES a frame gets only the memory that its owner grants, and beyond
- * LARGE_FRAME_BYTES its buffer grows only with the bytes actually received.
+ * LARGE_FRAME_BYTES its memory grows only with the bytes actually received.
  */
 import { copyInto } from '../base/copy-bytes.ts';
 import { ProtocolError } from '../protocol/kafka-error.ts';
@@ -21,7 +21,7 @@ export interface FrameReaderOptions {
    * Called when the buffer `begun` is full and its frame needs more memory. If it returns false, the frame waits for the
    * next call of `next`.
    */
-  readonly reserve: (bytes: number, begun: Buffer) => boolean;
+  readonly reserve: (bytes: number, begun: Buffer, frameBytes: number) => boolean;
   /**
    * Called when only the size of a frame is known. If it returns false, the frame starts with SMALL_FRAME_BYTES. If absent,
    * the memory is granted.
@@ -29,6 +29,8 @@ export interface FrameReaderOptions {
   readonly reserveEarly?: (bytes: number) => boolean;
   /** Returns uninitialised memory for a frame, or for the start of a large one. */
   readonly allocate: (size: number) => Buffer;
+  /** Takes back a buffer from `allocate` that its frame has outgrown. */
+  readonly release?: (buffer: Buffer) => void;
   /** LARGE_FRAME_BYTES by default; larger where the peer is trusted. */
   readonly largeBytes?: number;
   /** The smallest remainder of a frame that is read directly into the frame's buffer. Defaults to DIRECT_BYTES. */
@@ -41,6 +43,8 @@ const TLS_HANDSHAKE = 0x1603;
 /** The peer is not a Kafka client. It is usually a health check or a metrics scraper that tries every port. */
 export class TextProtocolError extends ProtocolError {}
 
+export class LargeFrameError extends ProtocolError {}
+
 /** Whether the four bytes of a frame size are printable ASCII, as in `GET `. */
 function isText(size: number): boolean {
   return /^[ -~]+$/.test(String.fromCharCode(...[24, 16, 8, 0].map((shift) => (size >>> shift) & 0xff)));
@@ -51,6 +55,7 @@ export class FrameReader {
   readonly #reserve: FrameReaderOptions['reserve'];
   readonly #reserveEarly: FrameReaderOptions['reserveEarly'];
   readonly #allocate: (size: number) => Buffer;
+  readonly #release: FrameReaderOptions['release'];
   #largeBytes: number;
   readonly #directBytes: number;
   /** Received bytes that are not part of a frame yet. The last chunk may be borrowed until `keep`. */
@@ -62,12 +67,15 @@ export class FrameReader {
   /** The frame that is being assembled, and how many of its bytes have arrived. */
   #frame: Buffer | null = null;
   #filled = 0;
+  /** The memory for all of a large frame, of which `#frame` is the granted part. Untouched pages cost nothing. */
+  #whole: Buffer | null = null;
 
   constructor(options: FrameReaderOptions) {
     this.#maxBytes = options.maxBytes;
     this.#reserve = options.reserve;
     this.#reserveEarly = options.reserveEarly;
     this.#allocate = options.allocate;
+    this.#release = options.release;
     this.#largeBytes = options.largeBytes ?? LARGE_FRAME_BYTES;
     this.#directBytes = options.directBytes ?? DIRECT_BYTES;
   }
@@ -158,7 +166,7 @@ export class FrameReader {
       const isTls = this.#size >>> 16 === TLS_HANDSHAKE;
       if (isTls) throw new ProtocolError('the client uses TLS, but this listener does not');
       const message = `frame size ${this.#size} is larger than the maximum of ${this.#maxBytes} bytes`;
-      throw isText(this.#size) ? new TextProtocolError(message) : new ProtocolError(message);
+      throw isText(this.#size) ? new TextProtocolError(message) : new LargeFrameError(message);
     }
     return true;
   }
@@ -167,8 +175,8 @@ export class FrameReader {
     let frame = begun;
     while (this.#filled < this.#size) {
       if (this.#filled === frame.length) {
-        const size = Math.min(this.#size, Math.max(frame.length * 2, this.#largeBytes));
-        if (!this.#reserve(size - frame.length, frame)) return null;
+        const size = Math.min(this.#size, frame.length * 2);
+        if (!this.#reserve(size - frame.length, frame, this.#size)) return null;
         frame = this.#grow(frame, size);
       }
       const chunk = this.#chunks[0];
@@ -180,16 +188,26 @@ export class FrameReader {
       this.#advance(chunk, part.length);
     }
     this.#frame = null;
+    this.#whole = null;
     this.#size = 0;
     this.#sizeBytes = 0;
     return frame;
   }
 
   #grow(full: Buffer, size: number): Buffer {
-    const larger = size <= this.#largeBytes ? this.#allocate(size) : Buffer.allocUnsafeSlow(size);
-    larger.set(full);
-    this.#frame = larger;
-    return larger;
+    if (size > LARGE_FRAME_BYTES && size > this.#largeBytes) {
+      // Copying into ever larger buffers would leave more garbage than the frame's size.
+      if (this.#whole === null) {
+        this.#whole = Buffer.allocUnsafeSlow(this.#size);
+        this.#whole.set(full);
+      }
+      this.#frame = this.#whole.subarray(0, size);
+    } else {
+      this.#frame = size <= this.#largeBytes ? this.#allocate(size) : Buffer.allocUnsafeSlow(size);
+      this.#frame.set(full);
+    }
+    if (full.length <= this.#largeBytes) this.#release?.(full);
+    return this.#frame;
   }
 
   #advance(chunk: Uint8Array, bytes: number): void {

@@ -69,6 +69,15 @@ describe('the memory budget', () => {
     expect([shares.largestRequestBytes, warnings]).toEqual([100 * MIB, []]);
   });
 
+  it('lets a permitted batch fit into a request, and warns if that needs too much', () => {
+    const { shares, warnings } = plan(256, { 'message.max.bytes': 80 * MIB });
+    expect([shares.largestRequestBytes, warnings]).toEqual([81 * MIB, [expect.stringContaining('message.max.bytes')]]);
+  });
+
+  it('lets one service take what the others do not need', () => {
+    expect(plan(512, {}, 3).budget.maxServiceBytes).toBe(224 * MIB);
+  });
+
   it.each([-1, 0])('chooses the request memory if queued.max.request.bytes is %d', (bytes) => {
     expect(plan(256, { 'queued.max.request.bytes': bytes }).shares.requestBytes).toBe(10 * MIB);
   });

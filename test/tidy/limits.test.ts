@@ -205,7 +205,7 @@ This page is generated from the constants in \`src\` by \`npx vitest run test/ti
 |---|---|---|
 | Record batch (\`message.max.bytes\`) | ${size(brokerDefault('message.max.bytes'))} | The batch is rejected. A topic can override this with \`max.message.bytes\`. |
 | Record batch after decompression | ${size(DEFAULT_MAX_DECOMPRESSED_BYTES)} | The batch is rejected. |
-| Request (\`socket.request.max.bytes\`) | ${size(brokerDefault('socket.request.max.bytes'))} | The connection is closed. |
+| Request (\`socket.request.max.bytes\`) | ${size(brokerDefault('socket.request.max.bytes'))} | The connection is closed. A small [memory budget](operate/memory.md) lowers the default. |
 | Array elements in one request | ${count(MAX_ELEMENTS)} | The request is rejected. Arrays of numbers are not counted. |
 | String in a request or response | ${size(MAX_STRING_BYTES)} | The message is rejected, as in Kafka. |
 | Fetch response (\`fetch.max.bytes\`) | ${size(brokerDefault('fetch.max.bytes'))} | The remaining records follow in the next response. |

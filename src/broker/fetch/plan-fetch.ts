@@ -194,7 +194,7 @@ export class FetchPlan {
     else if (read.remote === 'loading') this.awaitsRemote = true;
     if (read.errorCode !== ErrorCode.NONE || read.diverging || read.preferredReplica >= 0 || this.#remoteBytes > 0)
       this.urgent = true;
-    if (size < MIN_UNCOPIED_BYTES) this.#copiedBytes += size;
+    if (size < MIN_UNCOPIED_BYTES || read.remote === 'loaded') this.#copiedBytes += size;
     this.bytes += size;
     this.reads.push(read);
   }

@@ -111,6 +111,7 @@ export class ReplicaFetcher {
   /** A request is in flight. The leader may delay it for replica.fetch.wait.max.ms. */
   #isRequestInFlight = false;
   #isCancelled = false;
+  #hasDiscardedRecords = false;
   #cancelTimer: TimerHandle | null = null;
   /** The number of partitions whose append is not complete. */
   #incompleteAppends = 0;
@@ -218,6 +219,7 @@ export class ReplicaFetcher {
     const { leader } = this.#options;
     await leader.open();
     if (this.#options.quota.isExceeded) this.#pauseThrottled();
+    if (this.#hasDiscardedRecords) this.#pauseForDisks();
     if (this.#stopped || this.#session.size === 0) return;
     const response = await this.#sendFetch();
     if (response === null || this.#stopped) return;
@@ -300,7 +302,9 @@ export class ReplicaFetcher {
       this.#admit(followed);
     } else if (followed.log.pausesReplication && ((data.records as Buffer | null)?.length ?? 0) > 0) {
       // Too much is waiting for a slow disk, so the records are fetched again later.
-      this.#pausePartitions([followed], FIRST_BACKOFF_MS);
+      this.#hasDiscardedRecords = true;
+      if (isThrottled(followed)) this.#options.quota.record((data.records as Buffer).length);
+      this.#session.put(followed);
     } else {
       this.#takeData(followed, data, after);
     }
@@ -493,6 +497,20 @@ export class ReplicaFetcher {
   #pauseThrottled(): void {
     const held = [...this.#session.members()].filter((followed) => followed.lag !== 0 && isThrottled(followed));
     if (held.length > 0) this.#pausePartitions(held, THROTTLED_MS);
+  }
+
+  /** Stops asking for records that a slow disk has no room for. */
+  #pauseForDisks(): void {
+    this.#hasDiscardedRecords = false;
+    const held = [...this.#session.members()].filter(({ log }) => log.pausesReplication);
+    for (const followed of held) this.#session.drop(followed);
+    if (held.length > 0) void this.#resumeWhenDiskHasRoom(held);
+  }
+
+  async #resumeWhenDiskHasRoom(group: readonly FollowedPartition[]): Promise<void> {
+    do await pause(this.#options.runtime, FIRST_BACKOFF_MS, { unref: true });
+    while (!this.#stopped && group.every(({ log }) => log.pausesReplication));
+    this.#resume(group);
   }
 
   #pausePartitions(group: readonly FollowedPartition[], delayMs: number): void {

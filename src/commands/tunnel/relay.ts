@@ -80,7 +80,7 @@ export class Relay {
   async peek(size: number): Promise<Buffer> {
     let available = this.#chunk.length - this.#at;
     if (available < size) {
-      const parts = available === 0 ? [] : [Buffer.from(this.#chunk.subarray(this.#at))];
+      const parts: Buffer[] = available === 0 ? [] : [Buffer.from(this.#chunk.subarray(this.#at))];
       this.#leaveChunk();
       while (available < size) {
         const chunk = await this.#nextChunk();

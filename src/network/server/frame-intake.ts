@@ -11,6 +11,8 @@ import type { RequestMemory } from './request-memory.ts';
 
 /** A Fetch of this size lists about 100,000 partitions. */
 const MAX_PASSING_FETCH_BYTES = 4 * 1024 * 1024;
+/** A connection receives one frame at a time, so this adds less than its socket's buffers take. */
+const MAX_PASSING_FRAME_BYTES = 64 * 1024;
 /** A larger authentication frame gets memory only as its bytes arrive. */
 const LARGE_LOGIN_BYTES = 4 * 1024;
 /** Each TLS record is a separate read anyway, and a frame usually ends with a record. */
@@ -44,9 +46,10 @@ export class FrameIntake {
     this.#arriving = shared.memory;
     this.reader = new FrameReader({
       maxBytes: shared.maxRequestBytes,
-      reserve: (bytes, begun) => this.#reserveLarge(bytes, begun),
+      reserve: (bytes, begun, frameBytes) => this.#reserveLarge(bytes, begun, frameBytes),
       reserveEarly: (bytes) => this.#reserveEarly(bytes),
       allocate: (size) => shared.pool.take(size),
+      release: (buffer) => shared.pool.give(buffer),
       ...(connection.isEncrypted ? { directBytes: DIRECT_TLS_BYTES } : {}),
     });
   }
@@ -139,10 +142,10 @@ export class FrameIntake {
     return true;
   }
 
-  /** A Fetch does not wait behind the Produce requests that it may have to complete. */
-  #reserveLarge(bytes: number, begun: Buffer): boolean {
-    const isFetch = this.#arriving === this.#shared.memory && int16At(begun, 0) === ApiKey.Fetch;
-    const mayPass = isFetch && begun.length + bytes <= MAX_PASSING_FETCH_BYTES;
+  /** A Fetch does not wait behind the Produce requests that it may have to complete, nor a modest frame behind slow uploads. */
+  #reserveLarge(bytes: number, begun: Buffer, frameBytes: number): boolean {
+    const isPassingFetch = int16At(begun, 0) === ApiKey.Fetch && begun.length + bytes <= MAX_PASSING_FETCH_BYTES;
+    const mayPass = this.#arriving === this.#shared.memory && (isPassingFetch || frameBytes <= MAX_PASSING_FRAME_BYTES);
     if (this.#arriving.reserveArriving(bytes, this, mayPass)) {
       this.#arrivingBytes += bytes;
       return true;

@@ -13,7 +13,7 @@ import type { FrameTarget } from '../../protocol/frames.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
 import type { Connection } from '../../runtime/runtime.ts';
 import { ANONYMOUS, type Principal } from '../../security/principal.ts';
-import { TextProtocolError } from '../frame-reader.ts';
+import { LargeFrameError, TextProtocolError } from '../frame-reader.ts';
 import type { Authenticator } from './authenticator.ts';
 import { LookupRun } from './client-load.ts';
 import { ConnectionLogin } from './connection-login.ts';
@@ -23,6 +23,9 @@ import { FrameIntake } from './frame-intake.ts';
 import type { EndTurn } from './handler.ts';
 import { RequestPipeline } from './request-pipeline.ts';
 import type { Outcome, ServerRequest } from './server-request.ts';
+
+const LARGE_FRAME_HINT =
+  '. After a login, the limit is socket.request.max.bytes, whose default follows kts.memory.bytes';
 
 /** Limits on one connection's requests that have been read and await their response. */
 export const MAX_WAITING_REQUESTS = 256;
@@ -458,7 +461,8 @@ export class ServerConnection implements DispatchOrigin {
       if (!(error instanceof TextProtocolError)) this.#recordFailure('PROTOCOL_ERROR', error.message);
     }
     const where = `${this.connectionId} on listener ${this.listenerName}`;
-    this.#shared.logger.warn(`Closing connection ${where}: ${causeText(error)}`);
+    const hint = error instanceof LargeFrameError ? LARGE_FRAME_HINT : '';
+    this.#shared.logger.warn(`Closing connection ${where}: ${causeText(error)}${hint}`);
   }
 
   #dropUnstarted(): void {

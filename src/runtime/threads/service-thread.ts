@@ -41,7 +41,8 @@ export function startServiceThread(
   timers: Timers,
   log: (line: string) => void,
 ): ServiceThread {
-  const thread = startMessagingThread(worker, Math.min(maxHeapMb, threadLimits.serviceHeapMb));
+  const heapMb = Math.min(maxHeapMb, threadLimits.serviceHeapMb);
+  const thread = startMessagingThread(worker, heapMb);
   const url = Promise.withResolvers<string>();
   const stopped = Promise.withResolvers<void>();
   let isListening = false;
@@ -57,8 +58,13 @@ export function startServiceThread(
     }
   });
   thread.onEnd((error) => {
-    if (error && isListening) log(`${name} stopped after an error: ${String(error)}`);
-    url.reject(new KtsError(`${name} did not start${error ? `: ${String(error)}` : ''}`));
+    const isOverBudget =
+      heapMb < maxHeapMb && (error as NodeJS.ErrnoException | null)?.code === 'ERR_WORKER_OUT_OF_MEMORY';
+    const cause = isOverBudget
+      ? `it needs more than ${heapMb} MiB; raise the container's limit or kts.memory.bytes`
+      : String(error);
+    if (error && isListening) log(`${name} stopped after an error: ${cause}`);
+    url.reject(new KtsError(`${name} did not start${error ? `: ${cause}` : ''}`));
     stopped.resolve();
   });
   thread.post(options);

@@ -61,7 +61,9 @@ describe('fetching', () => {
     world.leader.append(led, batch({ records: 3 }));
     world.fetchers.follow(world.partition(own), 2, 1);
     await world.pass(100);
-    expect(own.logEndOffset).toBe(0);
+    const read = vi.spyOn(led.log, 'read');
+    await world.pass(500);
+    expect([own.logEndOffset, read.mock.calls]).toEqual([0, []]);
     disk.queuedBytes = 0;
     await world.pass(100);
     expect(own.logEndOffset).toBe(3);

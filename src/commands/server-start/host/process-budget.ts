@@ -9,6 +9,6 @@ export function confineProcess(budget: MemoryBudget, config: BrokerConfig, servi
   threadLimits.writeThreads = memoryShares(budget, config).writeThreads;
   // Nothing enforces the default, so it is no reason to end a service, or to pause a node that has outgrown it.
   if (budget.source === 'default') return;
-  threadLimits.serviceHeapMb = Math.floor(budget.serviceBytes / 2 ** 20);
+  threadLimits.serviceHeapMb = Math.floor(budget.maxServiceBytes / 2 ** 20);
   collectEarlyNear(budget.brokerBytes + services * budget.serviceBytes);
 }
