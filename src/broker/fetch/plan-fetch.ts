@@ -220,12 +220,16 @@ function isSettled({ log, isr }: Partition, { replicaId }: FetchRequester): bool
   return log.highWatermark === log.logEndOffset && (replicaId < 0 || isr.includes(replicaId));
 }
 
+function startFor({ replicaId }: FetchRequester, { log }: Partition): number {
+  return replicaId >= 0 ? log.replicatedStart : log.logStartOffset;
+}
+
 /** Reports whether the client is at the log end and already knows the current offsets. */
 function isUnchanged(entry: CachedPartition, requester: FetchRequester, arrivedMs: number | null): boolean {
   const { partition, request } = entry;
   if (partition === null) return false;
   const { log } = partition;
-  if (request.fetchOffset !== log.logEndOffset || entry.logStartOffset !== log.logStartOffset) return false;
+  if (request.fetchOffset !== log.logEndOffset || entry.logStartOffset !== startFor(requester, partition)) return false;
   if (!logsMatch(log, request)) return false;
   if (checkRole(partition, request, requester) !== ErrorCode.NONE) return false;
   if ((requester.preferredReplica?.(partition, request.fetchOffset) ?? -1) >= 0) return false;
@@ -305,7 +309,8 @@ function readPartition(
     const rejected = recordFollowerFetch(partition, request, requester, budget.arrivedMs);
     if (rejected !== ErrorCode.NONE) return failedRead(entry, rejected);
   }
-  const { highWatermark, lastStableOffset, logStartOffset } = log;
+  const { highWatermark, lastStableOffset } = log;
+  const logStartOffset = startFor(requester, partition);
   const preferredReplica =
     diverging === null && requester.preferredReplica !== null ? requester.preferredReplica(partition, fetchOffset) : -1;
   const committedEnd = requester.isCommittedOnly ? lastStableOffset : highWatermark;

@@ -54,7 +54,7 @@ export function followOffsets(partition: Partition, leader: { highWatermark: num
   const { log } = partition;
   const advanced = log.maybeIncrementHighWatermark(leader.highWatermark);
   if (advanced && partition.waiters.size > 0) wakeAll(partition);
-  if (leader.logStartOffset <= log.logStartOffset || leader.logStartOffset > log.highWatermark) return;
+  if (leader.logStartOffset <= log.replicatedStart || leader.logStartOffset > log.highWatermark) return;
   log.deleteRecordsBefore(leader.logStartOffset, 'leader offset increment');
 }
 

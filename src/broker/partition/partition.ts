@@ -442,7 +442,7 @@ export class Partition implements Wakeable {
 
   #settleGaps(): void {
     try {
-      this.log.gaps.accept();
+      this.log.gaps.accept(this.#state.replicas.length > 1);
       void this.log.gaps.checkpointing?.done.then(() => this.recheck());
     } catch (error) {
       // The disk has failed. The log directory's failure handling does the rest.
@@ -518,7 +518,7 @@ export class Partition implements Wakeable {
     if (this.#proposal !== null || this.#epochStartOffset === null) return;
     if (remote.logEndOffset < this.log.highWatermark || remote.logEndOffset < this.#epochStartOffset) return;
     // A replica that was away during a DeleteRecords would serve the deleted records if it were elected.
-    if (remote.logStartOffset !== UNKNOWN_OFFSET && remote.logStartOffset < this.log.logStartOffset) return;
+    if (remote.logStartOffset !== UNKNOWN_OFFSET && remote.logStartOffset < this.log.replicatedStart) return;
     if (!this.#replicas.isEligible(remote)) return;
     this.#propose([...this.#replicas.isr, remote.brokerId]);
   }

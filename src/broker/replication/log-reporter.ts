@@ -21,8 +21,10 @@ import type { UnifiedLog } from '../../storage/log/unified-log.ts';
 
 type Topic = Pick<TopicImage, 'name' | 'id'>;
 type LogPosition = Pick<ReplicaLog, 'startOffset' | 'endOffset' | 'lastEpoch'>;
+type CommittedPart = Pick<ReplicaLog, 'damagedCommittedEnd' | 'damagedCommittedEpoch'>;
 
 const OFFLINE: LogPosition = { startOffset: -1, endOffset: -1, lastEpoch: -1 };
+const INTACT_START: CommittedPart = { damagedCommittedEnd: -1, damagedCommittedEpoch: -1 };
 
 export class LogReporter implements MetadataPublisher {
   readonly #nodeId: number;
@@ -63,8 +65,7 @@ export class LogReporter implements MetadataPublisher {
     for (const { topic, states } of this.#leaderless.values()) {
       for (const state of states.values()) {
         const log = this.#logOf(topic, state.partitionId);
-        if (log === null) reports.push(this.#reportOf(topic.id, state, OFFLINE));
-        else if (log.unfinishedWrites === null) reports.push(this.#reportOf(topic.id, state, positionOf(log)));
+        if (log === null || log.unfinishedWrites === null) reports.push(this.#reportOf(topic.id, state, log));
       }
     }
     return reports;
@@ -102,7 +103,8 @@ export class LogReporter implements MetadataPublisher {
     return true;
   }
 
-  #reportOf(topicId: Uuid, { partitionId, leaderEpoch }: PartitionImage, position: LogPosition): ReplicaLog {
+  #reportOf(topicId: Uuid, { partitionId, leaderEpoch }: PartitionImage, log: UnifiedLog | null): ReplicaLog {
+    const position = log === null ? OFFLINE : positionOf(log);
     const entry = this.#logs.isrCheckpoint.get(topicId, partitionId);
     const proven = entry !== undefined && reaches(position, entry) ? entry : undefined;
     return {
@@ -113,6 +115,7 @@ export class LogReporter implements MetadataPublisher {
       provenPartitionEpoch: proven?.partitionEpoch ?? -1,
       provenLeaderEpoch: proven?.leaderEpoch ?? -1,
       provenIsr: proven?.isr ?? [],
+      ...(log === null || log.gaps.removedStart === null ? INTACT_START : committedPartOf(log, position)),
     };
   }
 
@@ -124,10 +127,16 @@ export class LogReporter implements MetadataPublisher {
 
 function positionOf(log: UnifiedLog): LogPosition {
   const startOffset = log.logStartOffset;
-  // A gap before the first segment is left by retention that ran ahead of the checkpoints.
-  const endOffset = log.gaps.firstFrom(log.localStartOffset) ?? log.logEndOffset;
+  // A gap before the first segment takes nothing from the log's end.
+  const endOffset = log.gaps.firstMissing() ?? log.logEndOffset;
   const lastEpoch = endOffset > startOffset ? log.leaderEpochCache.epochFor(endOffset - 1) : -1;
   return { startOffset, endOffset, lastEpoch };
+}
+
+function committedPartOf(log: UnifiedLog, { startOffset, endOffset }: LogPosition): CommittedPart {
+  const end = Math.min(log.highWatermark, endOffset);
+  const epoch = end > startOffset ? log.leaderEpochCache.epochFor(end - 1) : -1;
+  return { damagedCommittedEnd: end, damagedCommittedEpoch: epoch };
 }
 
 function reaches(position: LogPosition, target: Omit<LogPosition, 'startOffset'>): boolean {

@@ -8,7 +8,6 @@ import type { HandoverHistory } from '../../metadata/handover-history.ts';
 import { BATCH_HEADER_BYTES, baseOffsetAt } from '../../protocol/batch/batch.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import type { UnifiedLog } from '../../storage/log/unified-log.ts';
 import { commonOffset, type TruncationOptions, truncateFollower } from '../partition/partition-follower.ts';
 import type { FollowedPartition } from './followed-partition.ts';
 import type { PartitionResponse } from './leader-endpoint.ts';
@@ -32,7 +31,7 @@ export function reconcileLog(
   const { log } = followed;
   if (log.gaps.checkpointing !== null) return log.gaps.checkpointing.done;
   if (data.divergingEpoch.epoch >= 0) return resolveDivergence(followed, data, options);
-  if (log.gapAt !== null) return resolveGap(log, log.gapAt, data, options);
+  if (log.gapAt !== null) return resolveGap(followed, log.gapAt, data, options);
   // An ISR member can be elected at any time, so it never empties its log.
   return data.removedEnd < 0 || options.isInSync ? 'append' : copyFromStart(followed, data, options);
 }
@@ -41,10 +40,16 @@ export function reconcileLog(
  * Whether the records from `offset` on, which the leader lacks, were never committed. That is the usual fate of the
  * writes in flight when a leader stops. Producers with acks=all got no acknowledgement, and have sent them again.
  */
-function isUncommitted(followed: FollowedPartition, offset: number, { handovers }: ReconcileOptions): boolean {
-  const { log, topicId, id, leaderEpoch } = followed;
-  const epochs = { first: log.latestEpoch, last: leaderEpoch };
-  return offset >= log.highWatermark && handovers?.covers(topicId, id, epochs) === true;
+function isUncommitted(followed: FollowedPartition, offset: number, options: ReconcileOptions): boolean {
+  return offset >= followed.log.highWatermark && isHandedOver(followed, options);
+}
+
+/** Whether the leader is known to have every committed record of this log. */
+function isHandedOver({ log, topicId, id, leaderEpoch }: FollowedPartition, { handovers }: ReconcileOptions): boolean {
+  return (
+    log.latestEpoch === leaderEpoch ||
+    handovers?.covers(topicId, id, { first: log.latestEpoch, last: leaderEpoch }) === true
+  );
 }
 
 function resolveDivergence(
@@ -68,18 +73,22 @@ function resolveDivergence(
 
 /** A log with a gap fetches from the gap. It is truncated there only now that the leader has responded. */
 function resolveGap(
-  log: UnifiedLog,
+  followed: FollowedPartition,
   gapAt: number,
   data: PartitionResponse,
-  options: TruncationOptions,
+  options: ReconcileOptions,
 ): Reconciliation {
+  const { log } = followed;
   const records = data.records as Buffer | null;
   // If the leader's cleaner has removed every record in the gap, the records after the gap are kept.
   const mayClose = data.removedEnd < 0 && records !== null && records.length >= BATCH_HEADER_BYTES;
   if (mayClose && log.gaps.close(baseOffsetAt(records, 0))) return log.gaps.checkpointing?.done ?? 'refetch';
-  const settingAside = log.setAside(gapAt);
+  const lacksStart = gapAt < log.localStartOffset;
+  // Segments are removed from a full disk, which has no room for a second copy of records that the leader has.
+  const isAllOnLeader = lacksStart && data.highWatermark >= log.highWatermark && isHandedOver(followed, options);
+  const settingAside = isAllOnLeader ? null : log.setAside(gapAt);
   if (settingAside !== null) return settingAside;
-  truncateFollower(log, gapAt, options);
+  truncateFollower(log, lacksStart ? Math.min(gapAt, data.logStartOffset) : gapAt, options);
   return 'checkpoint';
 }
 

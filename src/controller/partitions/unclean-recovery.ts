@@ -44,7 +44,8 @@ export function recoveredLeader(recovery: Recovery): number {
 export function awaitedReplicas(recovery: Recovery): number[] {
   const { partition, reportOf, isAcceptableLeader } = recovery;
   const candidates = candidatesOf(recovery);
-  const proof = latestProof(recovery, candidates);
+  // A replica outside the proven ISR may still have the records that were removed from the start of the proof's log.
+  const proof = latestProof(recovery, candidates.filter(hasIntactStart));
   return partition.replicas.filter((id) => {
     if (candidates.some(({ brokerId }) => brokerId === id)) return false;
     if (isAcceptableLeader(id) && reportOf(id) === 'unsupported') return false;
@@ -97,13 +98,30 @@ function bestCandidate(recovery: Recovery): Candidate | undefined {
   const proof = latestProof(recovery, all);
   // A leader can commit records of earlier epochs without writing any of its own. A deposed leader's uncommitted records
   // then have the highest epoch, and must not win.
-  const current = all.filter(
-    ({ brokerId, lastEpoch }) =>
-      proof === undefined || proof.provenIsr.includes(brokerId) || lastEpoch >= proof.provenLeaderEpoch,
-  );
+  const isProven = ({ brokerId }: Candidate) => proof === undefined || proof.provenIsr.includes(brokerId);
+  const restores = (other: Candidate, damaged: Candidate) => restoresStart(other, damaged, isProven(other));
+  const undeposed = all.filter((log) => isProven(log) || log.lastEpoch >= (proof?.provenLeaderEpoch ?? -1));
+  const restoring = all.filter((other) => undeposed.some((damaged) => restores(other, damaged)));
+  const current = all
+    .filter((log) => undeposed.includes(log) || restoring.includes(log))
+    .filter((log) => !restoring.some((other) => restores(other, log)));
   // A log whose records have all been deleted has no epoch, but everything below its start was committed.
   const deletedEnd = Math.max(0, ...current.map(({ lastEpoch, startOffset }) => (lastEpoch < 0 ? startOffset : 0)));
   return current
     .filter(({ startOffset, endOffset }) => endOffset > deletedEnd || startOffset === deletedEnd)
     .sort((a, b) => b.lastEpoch - a.lastEpoch || b.endOffset - a.endOffset || b.startOffset - a.startOffset)[0];
+}
+
+function hasIntactStart({ damagedCommittedEnd }: Candidate): boolean {
+  return damagedCommittedEnd < 0;
+}
+
+/**
+ * Whether `other` has records that were removed from the start of `damaged`, and all of its committed ones. A high
+ * watermark may be stale, so a replica that is known to have left the ISR needs the whole log.
+ */
+function restoresStart(other: Candidate, damaged: Candidate, mayBeInSync: boolean): boolean {
+  if (hasIntactStart(damaged) || other.startOffset >= damaged.startOffset) return false;
+  if (!mayBeInSync) return other.lastEpoch === damaged.lastEpoch && other.endOffset >= damaged.endOffset;
+  return other.lastEpoch >= damaged.damagedCommittedEpoch && other.endOffset >= damaged.damagedCommittedEnd;
 }

@@ -5,15 +5,20 @@
 import { extended } from '../api-message.ts';
 import { allocateProducerIdsRequest } from '../messages/allocate-producer-ids.ts';
 import { brokerHeartbeatRequest, brokerHeartbeatResponse } from '../messages/broker-heartbeat.ts';
-import { brokerRegistrationRequest } from '../messages/broker-registration.ts';
+import { brokerRegistrationRequest, brokerRegistrationResponse } from '../messages/broker-registration.ts';
 import { fetchResponseWith } from '../messages/fetch.ts';
-import { array, bool, type Decoded, int32, int64, struct, uuid } from '../schema.ts';
+import { array, bool, type Decoded, int32, int64, string, struct, uuid } from '../schema.ts';
 
 export const extendedRegistrationRequest = extended(brokerRegistrationRequest, {
   /** The broker's heartbeats will have `replicaLogs`. */
   reportsLogs: bool('0+', { tagged: '0+', tag: 10_000, default: false }),
 });
 export type ExtendedRegistrationRequest = Decoded<typeof extendedRegistrationRequest>;
+
+export const extendedRegistrationResponse = extended(brokerRegistrationResponse, {
+  /** Why the registration was rejected. */
+  errorMessage: string('0+', { nullable: '0+', tagged: '0+', tag: 10_000, default: null }),
+});
 
 export const extendedHeartbeatRequest = extended(brokerHeartbeatRequest, {
   /** The broker's logs of all replicated partitions that have no leader. */
@@ -32,6 +37,9 @@ export const extendedHeartbeatRequest = extended(brokerHeartbeatRequest, {
       provenPartitionEpoch: int32('0+'),
       provenLeaderEpoch: int32('0+'),
       provenIsr: array('int32', '0+'),
+      /** If the oldest segments were removed by hand, the high watermark and the epoch of the record before it. */
+      damagedCommittedEnd: int64('0+', { tagged: '0+', tag: 10_000, default: -1 }),
+      damagedCommittedEpoch: int32('0+', { tagged: '0+', tag: 10_001, default: -1 }),
     }),
     '0+',
     { nullable: '0+', tagged: '0+', tag: 10_000, default: null },

@@ -68,7 +68,7 @@ export class DirectoryTasks {
     }
     await this.#eachLog(path, applyRetention, { avoidsBlocking: true });
     for (const { context, disk } of this.#online(path)) if (!disk.mayBlock) context?.setAside?.prune();
-    // A start warns about listed segments that are missing.
+    // The next start would take the listed segments that are missing for damage.
     if (deleted > 0) await this.eachDirectory((directory) => directory.segmentCheckpoint.write(), path);
   }
 

@@ -16,6 +16,8 @@ import type { UnifiedLog } from '../log/unified-log.ts';
 import { sizeFrom } from '../recovery/restored-files.ts';
 import { CorruptCheckpointError, encodeOffsetHeader, readNumberRows } from './checkpoint-file.ts';
 
+const OUTDATED_SUFFIX = '.outdated';
+
 interface SegmentCheckpointOptions {
   readonly path: string;
   readonly files: Files;
@@ -31,6 +33,9 @@ export class SegmentCheckpoint {
   readonly #options: SegmentCheckpointOptions;
   readonly #writes = new GroupCommit(() => this.#write());
   #stored = new Map<string, readonly number[]>();
+  /** The list that a full disk has kept from being replaced. Only its start offsets are still of use. */
+  #outdated = new Map<string, readonly number[]>();
+  #hasOutdatedFile = false;
   #writtenLines = '';
 
   constructor(options: SegmentCheckpointOptions) {
@@ -39,17 +44,32 @@ export class SegmentCheckpoint {
 
   /** Kafka's cleaner leaves gaps between segments, so the list is discarded if Kafka has used the directory since. */
   load(wasUsedByKafka: () => boolean): void {
-    const { files, path, logger } = this.#options;
-    if (files.statSync(path) === null) return;
-    if (wasUsedByKafka()) files.removeSync(path);
+    const { files, path } = this.#options;
+    const found = [path, path + OUTDATED_SUFFIX].filter((file) => files.statSync(file) !== null);
+    if (found.length === 0) return;
+    if (wasUsedByKafka()) for (const file of found.splice(0)) files.removeSync(file);
+    this.#hasOutdatedFile = found.includes(path + OUTDATED_SUFFIX);
+    if (found.includes(path)) this.#stored = this.#read(path);
+    else if (this.#hasOutdatedFile) this.#outdated = this.#read(path + OUTDATED_SUFFIX);
+    this.#writtenLines = linesOf([...this.#stored]);
+  }
+
+  #read(path: string): Map<string, readonly number[]> {
+    const { files, logger } = this.#options;
     try {
-      this.#stored = new Map(readNumberRows(files, path, 3).map(({ name, numbers }) => [name, numbers]));
-      this.#writtenLines = linesOf([...this.#stored]);
+      return new Map(readNumberRows(files, path, 3).map(({ name, numbers }) => [name, numbers]));
     } catch (error) {
       if (!(error instanceof CorruptCheckpointError)) throw error;
       logger.error(`${error.message}; this start does not check the logs for missing segments`);
       files.removeSync(path);
+      return new Map();
     }
+  }
+
+  /** The base offset of the log's first segment when it was last listed. */
+  storedStartOf(name: string): number | undefined {
+    const numbers = this.#stored.get(name) ?? this.#outdated.get(name);
+    return numbers && listedLogOf(numbers).startOffset;
   }
 
   /** The log's line at start-up. */
@@ -64,19 +84,35 @@ export class SegmentCheckpoint {
   }
 
   async #write(): Promise<void> {
-    const { path, logs, isClosed, mayWrite, replaceFile } = this.#options;
+    const { path, files, logs, isClosed, mayWrite, replaceFile } = this.#options;
     const rows = [...this.#stored].filter(([name]) => isClosed(name));
-    for (const log of logs) if (log.segments.length > 1) rows.push([log.name, numbersOf(log)]);
+    for (const log of logs) {
+      if (log.segments.length > 1 || log.gaps.removedStart !== null) rows.push([log.name, numbersOf(log)]);
+    }
     const lines = linesOf(rows);
-    if (lines === this.#writtenLines || !mayWrite()) return;
+    if ((lines === this.#writtenLines && !this.#hasOutdatedFile) || !mayWrite()) return;
     try {
       await replaceFile(path, encodeOffsetHeader(rows.length) + lines);
       this.#writtenLines = lines;
+      if (this.#hasOutdatedFile) files.removeSync(path + OUTDATED_SUFFIX);
+      this.#hasOutdatedFile = false;
     } catch (error) {
       if (!isOutOfSpace(error)) throw error;
-      // After a clean shutdown, the list counts as current.
-      this.#options.files.removeSync(path);
-      this.#writtenLines = '';
+      this.#markOutdated();
+    }
+  }
+
+  /** After a clean shutdown, the list counts as current. But a full disk is just when operators remove old segments. */
+  #markOutdated(): void {
+    const { files, path } = this.#options;
+    this.#writtenLines = '';
+    if (files.statSync(path) === null) return;
+    try {
+      files.renameSync(path, path + OUTDATED_SUFFIX);
+      this.#hasOutdatedFile = true;
+    } catch (error) {
+      if (!isOutOfSpace(error)) throw error;
+      files.removeSync(path);
     }
   }
 }
@@ -86,6 +122,7 @@ function numbersOf(log: UnifiedLog): number[] {
   const { segments, gaps, gapAt, leaderEpochCache, recoveryPoint } = log;
   const listed = segments.filter(({ baseOffset }, i) => i === 0 || gapAt === null || baseOffset <= gapAt);
   const epoch = Math.max(leaderEpochCache.epochFor(recoveryPoint - 1), 0);
+  if (gaps.removedStart !== null) return [epoch, gaps.toleratedEnd, gaps.removedStart];
   const layout = listed.flatMap(({ baseOffset, size }) => [baseOffset, size]).slice(0, -1);
   // No offset is missing at a gap at the start of a segment with records, so the files do not show that gap.
   const distrusted = segments.find(({ baseOffset, size }) => baseOffset === gapAt && size > 0);

@@ -8,6 +8,8 @@ import type { OpenLogOptions } from './open-log-options.ts';
 const RETRY_BACKOFF = { firstMs: 1000, maxMs: 30_000 };
 
 interface GappedLog {
+  readonly name: string;
+  readonly localStartOffset: number;
   readonly health: { readonly closed: boolean; readonly failure: string | null };
   readonly config: LogConfig;
   readonly highWatermark: number;
@@ -29,20 +31,24 @@ export class LogGaps {
   checkpointing: { readonly offset: number; readonly done: Promise<void> } | null = null;
   readonly #context: LogContext;
   readonly #log: GappedLog;
-  /** Elections ignore a gap before the first segment. */
+  readonly #removedGap: number | null;
+  /** The removed start of a log that has had to lead without it. */
+  #acceptedStart: number | null = null;
+  /** A gap before the first segment does not shorten the log in an election. */
   readonly #firstInnerGap: number | undefined;
   #offsets: readonly number[];
 
   constructor(
     context: LogContext,
     log: GappedLog,
-    { gaps, mayBeShortened, segments }: LoadedLog,
+    { gaps, removedStart, mayBeShortened, segments }: LoadedLog,
     options: OpenLogOptions,
   ) {
     this.toleratedEnd = options.listed?.toleratedEnd ?? options.recoveryPoint;
     this.#context = context;
     this.#log = log;
     this.#offsets = gaps;
+    this.#removedGap = removedStart;
     this.#firstInnerGap = gaps.find((offset) => offset >= (segments[0]?.baseOffset ?? 0));
     this.mayBeShortened = mayBeShortened;
   }
@@ -51,7 +57,21 @@ export class LogGaps {
     return this.#offsets[0] ?? null;
   }
 
-  firstFrom(offset: number): number | null {
+  /** Where the log should start, as long as it lacks the segments that were removed by hand. Otherwise null. */
+  get removedStart(): number | null {
+    return this.#acceptedStart ?? (this.first === this.#removedGap ? this.#removedGap : null);
+  }
+
+  /** Returns the first offset from the log's start on that is missing. Deleted records may cover only a part of a gap. */
+  firstMissing(): number | null {
+    const { segments, localStartOffset } = this.#log;
+    const holder =
+      segments.findLast(({ baseOffset }) => baseOffset <= localStartOffset)?.baseOffset ?? localStartOffset;
+    const gapAt = this.#firstFrom(holder);
+    return gapAt === null ? null : Math.max(gapAt, localStartOffset);
+  }
+
+  #firstFrom(offset: number): number | null {
     return this.#offsets.find((gapAt) => gapAt >= offset) ?? null;
   }
 
@@ -62,11 +82,12 @@ export class LogGaps {
    * acknowledged and will be resent, so they are truncated. A gap below the high watermark predates the crash. In a
    * compacted log the cleaner may have created the gap, so nothing is truncated.
    */
-  accept(): void {
+  accept(isReplicated = false): void {
     const { flushMessages, cleanupPolicy } = this.#log.config;
-    const gapAt = this.firstFrom(this.#log.highWatermark);
+    const gapAt = this.#firstFrom(this.#log.highWatermark);
     if (gapAt !== null && flushMessages <= 1 && !cleanupPolicy.compact) this.#log.truncateTo(gapAt);
     if (this.#offsets.length === 0) return;
+    if (this.first === this.#removedGap) this.#acceptRemovedStart(isReplicated);
     this.toleratedEnd = this.#log.segments.at(-1)?.baseOffset ?? 0;
     this.#keep([]);
   }
@@ -87,7 +108,28 @@ export class LogGaps {
   /** Forgets the gaps outside [startOffset, endOffset). */
   keepWithin(startOffset: number, endOffset = Number.POSITIVE_INFINITY): void {
     this.toleratedEnd = Math.min(this.toleratedEnd, endOffset);
+    this.noteDeletion(startOffset);
     this.#keep(this.#offsets.filter((gapAt) => gapAt >= startOffset && gapAt < endOffset));
+  }
+
+  /** Called when the records before `offset` are deleted on purpose, so that they are no longer missing. */
+  noteDeletion(offset: number): void {
+    if (this.#acceptedStart === null) return;
+    this.#acceptedStart = offset >= this.#log.localStartOffset ? null : Math.max(this.#acceptedStart, offset);
+  }
+
+  /** Remembers the start, so that followers keep their records, and the next start of this broker copies them back. */
+  #acceptRemovedStart(isReplicated: boolean): void {
+    const { name, localStartOffset, config } = this.#log;
+    const lack = `${name} continues without offsets ${this.#removedGap} to ${localStartOffset - 1}`;
+    let rest = '';
+    if (config.isTiered) rest = ', unless they are in remote storage';
+    else if (isReplicated) {
+      this.#acceptedStart = this.#removedGap;
+      rest =
+        ' while this broker leads. If another replica has them, it keeps them; restart this broker once that replica is in sync';
+    }
+    this.#context.logger.warn(lack + rest);
   }
 
   #keep(offsets: readonly number[]): void {

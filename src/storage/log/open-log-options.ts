@@ -24,6 +24,8 @@ export interface OpenLogOptions {
   readonly wasCleaned?: boolean;
   /** The log's line of the segment checkpoint, if it has one. */
   readonly listed?: ListedLog | undefined;
+  /** The start in that line, which is also known if a full disk has kept the checkpoint from being updated. */
+  readonly listedStart?: number | undefined;
   /** The checkpointed recovery point, if `recoveryPoint` was lowered because files had been restored. */
   readonly checkpointedEnd?: number;
   /** If true, the records before the first segment are tracked elsewhere, so their absence is not a gap. */

@@ -175,6 +175,11 @@ export class UnifiedLog {
     return this.#local.recoveryPoint;
   }
 
+  /** The start that followers are told. It is below the log start offset if the oldest segments were removed by hand. */
+  get replicatedStart(): number {
+    return Math.min(this.gaps.removedStart ?? this.logStartOffset, this.logStartOffset);
+  }
+
   /** The first offset at which records may be missing (see LoadedLog). Null if there is no unaccepted gap. */
   get gapAt(): number | null {
     return this.gaps.first;
@@ -364,6 +369,7 @@ export class UnifiedLog {
       );
     }
     this.#health.check();
+    this.gaps.noteDeletion(offset);
     if (offset > this.logStartOffset) {
       this.start.advanceTo(offset);
       this.gaps.keepWithin(offset);

@@ -209,6 +209,7 @@ function openOptions({ directory, configOf }: DirectoryLoad, found: FoundLog): O
     highWatermark: found.highWatermark,
     wasCleaned: found.cleaning.checkpoint !== null,
     listed: directory.segmentCheckpoint.storedFor(found.name),
+    listedStart: directory.segmentCheckpoint.storedStartOf(found.name),
   };
 }
 

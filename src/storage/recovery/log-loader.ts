@@ -42,9 +42,9 @@ import {
 import {
   differsFromClosedLog,
   endOfUncleanedSegment,
+  findRemovedStart,
   firstRestoredOffset,
   warnOfPossibleRestore,
-  warnOfRemovedStart,
 } from './restored-files.ts';
 
 export interface LoadedLog {
@@ -62,6 +62,8 @@ export interface LoadedLog {
    * checkpoints.
    */
   readonly gaps: readonly number[];
+  /** The first of `gaps`, if it is certain that the segments from there to the first one were removed by hand. */
+  readonly removedStart: number | null;
   /** Whether the log ends before its recovery point, or is not what the node left. */
   readonly mayBeShortened: boolean;
   readonly epochs: LeaderEpochCache;
@@ -84,7 +86,8 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
   const isNew = options.topicId !== null && files.statSync(options.path) === null;
   if (isNew) files.makeDirectorySync(options.path);
   const topicId = loadTopicId(context, options, isNew);
-  const names = isNew ? [] : settleRenames(context, options.path, files.listSync(options.path));
+  const found = isNew ? [] : files.listSync(options.path);
+  const names = settleRenames(context, options.path, found);
   const segments = openSegments(context, options, names);
   const opened = [...segments];
   const scope = segmentScope(options, segments);
@@ -121,8 +124,10 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
     logEndOffset = rollAfterCorruption(context, options, segments);
     changed = true;
   }
-  warnOfRemovedStart(context, options, segments[0] as LogSegment);
-  const logStartOffset = startOf(options, segments[0] as LogSegment, logEndOffset);
+  const oldest = segments[0] as LogSegment;
+  const removedStart = findRemovedStart(context, options, oldest, found);
+  if (removedStart !== null) gaps = [removedStart, ...gaps.filter((offset) => offset >= oldest.baseOffset)];
+  const logStartOffset = startOf(options, oldest, logEndOffset);
   if (logEndOffset < logStartOffset) {
     restartAt(context, options, segments, { logStartOffset, logEndOffset });
     logEndOffset = logStartOffset;
@@ -130,19 +135,9 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
   }
   epochs.truncateFromEnd(logEndOffset);
   epochs.truncateFromStart(logStartOffset);
-  const producers = new ProducerState(
-    `${options.topic}-${options.partition}`,
-    () => context.verifiesTransactions ?? true,
-  );
   // Recovery deletes snapshots together with their segments.
   const left = opened.some(({ isDiscarded }) => isDiscarded) ? files.listSync(options.path) : names;
-  const first = (segments[0] as LogSegment).baseOffset;
-  const trustedUpTo = gaps.find((offset) => offset >= first) ?? logEndOffset;
-  const snapshotOffset = reloadProducerState(
-    context,
-    { directory: options.path, segments, logEndOffset, trustedUpTo, names: left, assumeEmpty: options.clean },
-    producers,
-  );
+  const { producers, snapshotOffset } = loadProducers(context, options, { segments, logEndOffset, gaps, names: left });
   return {
     topicId,
     names,
@@ -150,7 +145,8 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
     logStartOffset,
     logEndOffset,
     gaps,
-    mayBeShortened: logEndOffset < options.recoveryPoint,
+    removedStart,
+    mayBeShortened: removedStart !== null || logEndOffset < options.recoveryPoint,
     epochs,
     storedEpochs,
     producers,
@@ -159,6 +155,18 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
     // The node may have been killed before the first flush.
     isNew: isCreated || !options.clean,
   };
+}
+
+function loadProducers(
+  context: LogContext,
+  { topic, partition, path: directory, clean }: OpenLogOptions,
+  { segments, logEndOffset, gaps, names }: Pick<LoadedLog, 'segments' | 'logEndOffset' | 'gaps' | 'names'>,
+): Pick<LoadedLog, 'producers' | 'snapshotOffset'> {
+  const producers = new ProducerState(`${topic}-${partition}`, () => context.verifiesTransactions ?? true);
+  const first = (segments[0] as LogSegment).baseOffset;
+  const trustedUpTo = gaps.find((offset) => offset >= first) ?? logEndOffset;
+  const scope = { directory, segments, logEndOffset, trustedUpTo, names, assumeEmpty: clean };
+  return { producers, snapshotOffset: reloadProducerState(context, scope, producers) };
 }
 
 function reloadChanged(

@@ -1,6 +1,6 @@
 /** Detects that files of a log were removed, or overwritten by an older copy, while the node was down. */
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { offsetOfName, SNAPSHOT_SUFFIX } from '../file-names.ts';
+import { DELETED_SUFFIX, LOG_SUFFIX, offsetOfName, SNAPSHOT_SUFFIX } from '../file-names.ts';
 import type { LeaderEpochCache } from '../log/leader-epoch-cache.ts';
 import type { LogContext } from '../log/log-context.ts';
 import type { ListedLog, OpenLogOptions } from '../log/open-log-options.ts';
@@ -111,17 +111,28 @@ export function differsFromClosedLog(
   return !hasFinalSnapshot || recoveryPoint < active.baseOffset;
 }
 
-/** Operators remove the oldest segments to free a disk, so those are not fetched again. */
-export function warnOfRemovedStart({ logger }: LogContext, options: OpenLogOptions, { baseOffset }: LogSegment): void {
-  const start = Math.max(options.listed?.startOffset ?? baseOffset, options.logStartOffset);
-  if (baseOffset <= start) return;
-  const doubt = options.clean ? '' : ', possibly by retention after the last checkpoint';
-  const records = options.config.isTiered
-    ? 'these records too, unless they are in remote storage,'
-    : 'these records too';
+/**
+ * Returns the offset at which a log should start if its oldest segments were removed by hand, or null. `names` are the
+ * entries of its directory before they were cleaned up. The list is rewritten after each retention pass, and a pass that a
+ * crash has interrupted leaves the renamed first segment behind.
+ */
+export function findRemovedStart(
+  { logger }: LogContext,
+  { path, listed, listedStart, logStartOffset, recoveryPoint, clean, startsAnywhere }: OpenLogOptions,
+  first: LogSegment,
+  names: readonly string[],
+): number | null {
+  // A log without a line had one segment at its recovery point.
+  const isKnown = listedStart !== undefined || (!clean && recoveryPoint < first.baseOffset);
+  const start = Math.max(listedStart ?? 0, logStartOffset);
+  if (!isKnown || startsAnywhere === true || first.baseOffset <= start) return null;
+  const renamed = names.map((name) => offsetOfName(name, LOG_SUFFIX + DELETED_SUFFIX));
+  const wasExpired = renamed.some((offset) => offset >= 0 && offset <= (listedStart ?? first.baseOffset - 1));
+  if (wasExpired && !(clean && listed !== undefined)) return null;
   logger.warn(
-    `The segments with offsets ${start} to ${baseOffset - 1} were removed from ${options.path}${doubt}. Other replicas delete ${records} once this replica leads; to copy them back instead, stop this broker and remove that directory while another replica is in sync`,
+    `The segments with offsets ${start} to ${first.baseOffset - 1} were removed from ${path}. This broker copies the partition again if another replica has them. To free the space for good, lower the topic's retention, or use kts delete-records or kts balance`,
   );
+  return start;
 }
 
 /**

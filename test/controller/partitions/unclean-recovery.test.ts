@@ -19,11 +19,14 @@ function log(lastEpoch: number, endOffset: number, more: Partial<ReplicaLog> = {
     lastEpoch,
     endOffset,
     ...proof,
+    damagedCommittedEnd: -1,
+    damagedCommittedEpoch: -1,
     ...more,
   };
 }
 
 const EMPTY = log(-1, 0);
+const removedBefore = (startOffset: number) => ({ startOffset, damagedCommittedEnd: 90, damagedCommittedEpoch: 1 });
 const proof = (provenIsr: number[], provenPartitionEpoch = 5) => ({
   provenIsr,
   provenPartitionEpoch,
@@ -45,6 +48,11 @@ describe('recovery', () => {
     ['a later epoch over a longer log', recovery(log(1, 500), log(1, 10), log(2, 20)), 3],
     ['the preferred replica among equals', recovery(log(1, 5), log(1, 5), log(1, 5)), 1],
     ['the replica that knows of a deletion', recovery(log(1, 5), log(1, 5, { startOffset: 3 })), 2],
+    ['an intact start over a longer uncommitted end', recovery(log(2, 99, removedBefore(50)), log(1, 90)), 2],
+    ['committed records over an intact start', recovery(log(1, 99, removedBefore(50)), log(1, 89), EMPTY), 1],
+    ["committed records over a deposed leader's start", recovery(log(1, 99, removedBefore(50)), log(0, 95)), 1],
+    ['the smallest removal', recovery(log(1, 99, removedBefore(50)), log(1, 99, removedBefore(20))), 2],
+    ['the longer of equal removals', recovery(log(1, 95, removedBefore(50)), log(1, 99, removedBefore(50))), 2],
     ['an emptied log over an old copy', recovery(log(0, 100), log(0, 300), log(-1, 300, { startOffset: 300 })), 3],
     ['records that followed a deletion', recovery(log(-1, 300, { startOffset: 300 }), log(0, 301)), 2],
     ["committed records over a deposed leader's", recovery(log(2, 11), log(1, 11, proof([2, 3])), EMPTY), 2],

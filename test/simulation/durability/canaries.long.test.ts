@@ -12,7 +12,7 @@ import { LogStart } from '../../../src/storage/log/log-start.ts';
 import type { SimNode } from '../../support/sim/sim-node.ts';
 import { replace } from '../planted-bug.ts';
 import { expectFound, SEARCH_TIMEOUT_MS } from '../seed-search.ts';
-import { Disks } from './disks.ts';
+import { type Damage, Disks } from './disks.ts';
 import { type Episode, simulateDurability } from './scenario.ts';
 
 const LOST = /acknowledged record at offset \d+ is lost|has null instead|deleted records are back/;
@@ -20,12 +20,12 @@ const DIVERGED = /key .* has .* instead of|consumers of table stop/;
 
 const neverCopyAgain = () => replace(CompactionProgress.prototype, 'forFollower', { value: () => null });
 
-/** Among all kinds of damage, this one would need about a hundred seeds. */
-function onlyRemoveSegments(): () => void {
+/** Among all kinds of damage, one kind would need about a hundred seeds. */
+function onlyDamage(kind: Damage): () => void {
   const { damage } = Disks.prototype;
   return replace(Disks.prototype, 'damage', {
     value(this: Disks, node: SimNode) {
-      damage.call(this, node, 'removeSegment');
+      damage.call(this, node, kind);
     },
   });
 }
@@ -58,7 +58,16 @@ const CANARIES: [name: string, episode: Episode, says: RegExp, plant: () => (() 
     'trust in a log that lacks a segment',
     'shutdown',
     LOST,
-    () => [replace(SegmentCheckpoint.prototype, 'storedFor', { value: () => undefined }), onlyRemoveSegments()],
+    () => [replace(SegmentCheckpoint.prototype, 'storedFor', { value: () => undefined }), onlyDamage('removeSegment')],
+  ],
+  [
+    'trust in a log whose oldest segments were removed',
+    'shutdown',
+    LOST,
+    () => [
+      replace(SegmentCheckpoint.prototype, 'storedStartOf', { value: () => undefined }),
+      onlyDamage('removeStart'),
+    ],
   ],
   [
     'a wait for a replica that cannot have more',

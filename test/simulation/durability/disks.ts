@@ -12,6 +12,7 @@ export const DAMAGES = [
   'restoreLog',
   'overlayLog',
   'removeSegment',
+  'removeStart',
   'removeLog',
   'removeVisible',
 ] as const;
@@ -102,6 +103,9 @@ export class Disks {
       removeSegment: () => {
         for (const log of logs) removeSegment(directory.entries.get(log) as DiskDirectory, random);
       },
+      removeStart: () => {
+        for (const log of logs) removeStart(directory.entries.get(log) as DiskDirectory, random);
+      },
       removeLog: () => {
         for (const log of logs) directory.delete(log);
       },
@@ -118,10 +122,18 @@ export class Disks {
   }
 }
 
-/** Keeps the first segment, because removing that one is a way to delete old records. */
 function removeSegment(log: DiskDirectory, random: Seeded): void {
   const [, ...later] = [...log.entries.keys()].filter((name) => name.endsWith('.log')).sort();
   if (later.length > 0) log.delete(random.pick(later));
+  log.sync();
+}
+
+/** Removes all files of the oldest segments, as an operator does on a full disk. */
+function removeStart(log: DiskDirectory, random: Seeded): void {
+  const [, ...later] = [...log.entries.keys()].filter((name) => name.endsWith('.log')).sort();
+  if (later.length === 0) return;
+  const firstKept = Number.parseInt(random.pick(later), 10);
+  for (const name of [...log.entries.keys()]) if (Number.parseInt(name, 10) < firstKept) log.delete(name);
   log.sync();
 }
 

@@ -1,6 +1,7 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
+import { nodeFiles } from '../../../src/runtime/node/node-files.ts';
 import { offsetName } from '../../../src/storage/file-names.ts';
 import { batch } from '../support.ts';
 import { a, b, open, request, useDirectories } from './managers.ts';
@@ -35,6 +36,7 @@ async function gapsAtNextStart({ leads = false } = {}) {
 
 const segmentPath = (baseOffset = 2) => join(a, 't-0', `${offsetName(baseOffset)}.log`);
 const removeSegment = () => fs.rmSync(segmentPath());
+const expireSegment = (offset: number) => fs.renameSync(segmentPath(offset), `${segmentPath(offset)}.deleted`);
 const restoreCopy = () => fs.cpSync(join(b, 't-0'), join(a, 't-0'), { recursive: true });
 
 describe.each([
@@ -179,8 +181,12 @@ it('does not find an accepted gap again when it rebuilds the leader epochs', asy
 it('remembers a restored segment until retention has deleted it', async () => {
   await restoreUncleanedSegment();
   await gapsAtNextStart();
+  const deleteBefore = (offset: number) =>
+    fs.writeFileSync(join(a, 'log-start-offset-checkpoint'), `0\n1\nt 0 ${offset}\n`);
+  deleteBefore(2);
   fs.rmSync(segmentPath(0));
   expect((await gapsAtNextStart())[0]).toBe(4);
+  deleteBefore(4);
   fs.rmSync(segmentPath(2));
   expect((await gapsAtNextStart())[0]).toBeNull();
 });
@@ -203,12 +209,64 @@ it.each([
   ['a clean shutdown', () => writeLog()],
   ['a crash', () => writeLog(false)],
   ['other damage', () => writeLog().then(() => fs.rmSync(segmentPath(4)))],
-])('warns after %s if the oldest segment was removed', async (_, prepare) => {
+])('finds after %s that the oldest segment was removed, until the replica leads', async (_, prepare) => {
   await prepare();
   fs.rmSync(segmentPath(0));
+  expect(await gapsAtNextStart()).toEqual([0, true]);
   const { manager, logger } = await open({ directories: [a] });
-  expect(logger.matching(/offsets 0 to 1 were removed/)).toHaveLength(1);
+  expect(logger.matching(/offsets 0 to 1 were removed.*To free the space for good/)).toHaveLength(1);
+  manager.getLog('t', 0)?.gaps.accept();
+  expect(logger.matching(/t-0 continues without offsets 0 to 1/)).toHaveLength(1);
+  await manager.shutdown(42);
+  expect(await gapsAtNextStart()).toEqual([null, false]);
+});
+
+it('finds a removed start after a full disk has kept the list from being replaced', async () => {
+  await writeLog();
+  const list = join(a, '.kts_segment_checkpoint');
+  const { manager } = await open({ directories: [a] });
+  const log = manager.getOrCreateLog(request('t'));
+  log.roll();
+  const { replaceFile } = nodeFiles;
+  const full = vi.spyOn(nodeFiles, 'replaceFile').mockImplementation(async (file, content) => {
+    if (file === list) throw Object.assign(new Error('no space'), { code: 'ENOSPC' });
+    await replaceFile(file, content);
+  });
+  await manager.shutdown(42);
+  full.mockRestore();
+  expect(fs.existsSync(list)).toBe(false);
+  fs.rmSync(segmentPath(0));
+  expect(await gapsAtNextStart()).toEqual([0, true]);
+  expect(fs.readdirSync(a).filter((name) => name.includes('outdated'))).toEqual([]);
+});
+
+it('finds a removed start in a log that has rolled since the last checkpoint', async () => {
+  await writeLog(false);
+  for (const name of ['.kts_segment_checkpoint', 'recovery-point-offset-checkpoint']) fs.rmSync(join(a, name));
+  fs.rmSync(segmentPath(0));
+  expect(await gapsAtNextStart()).toEqual([0, true]);
+});
+
+it('counts the rest of a gap whose first records have been deleted', async () => {
+  await writeLog();
+  removeSegment();
+  fs.writeFileSync(join(a, 'log-start-offset-checkpoint'), '0\n1\nt 0 3\n');
+  const { manager } = await open({ directories: [a] });
+  expect(manager.getLog('t', 0)?.gaps.firstMissing()).toBe(3);
   manager.abandon();
+});
+
+it('does not take a retention pass that a crash has interrupted for damage', async () => {
+  await writeLog(false);
+  expireSegment(0);
+  expect(await gapsAtNextStart()).toEqual([null, false]);
+});
+
+it('does not miss the segments of deleted records', async () => {
+  await writeLog();
+  fs.writeFileSync(join(a, 'log-start-offset-checkpoint'), '0\n1\nt 0 3\n');
+  fs.rmSync(segmentPath(0));
+  expect(await gapsAtNextStart()).toEqual([null, false]);
 });
 
 it('reports a corrupt checkpoint and opens the logs', async () => {
