@@ -60,7 +60,7 @@ export type { DiagnoseOptions } from '../addons/diagnosis/observe.ts';
 export { addSilence, endSilence, listSilences } from '../addons/diagnosis/silences/functions.ts';
 export type { Silence } from '../addons/diagnosis/silences/silence.ts';
 export type { SilenceOptions } from '../addons/diagnosis/silences/store.ts';
-export type { InventoryRow, OptionalKind } from '../addons/inventory/rows.ts';
+export type { InventoryPart, InventoryRow, OptionalKind } from '../addons/inventory/rows.ts';
 export {
   type CutOverMirrorOptions,
   cutOverMirror,

@@ -74,7 +74,9 @@ export class Inventory {
         else for (const chain of this.#chains) chain.delete(keyOf('groups', group.id));
       }
       for (const acl of manifest.acls ?? []) add('acls', aclSubject(acl).replace('ACL ', ''));
-      for (const { kind, name } of manifest.settings ?? []) add('settings', `${kind} ${name || 'defaults'}`);
+      for (const { kind, name } of manifest.settings ?? []) {
+        if (kind !== 'effective') add('settings', `${kind} ${name || 'defaults'}`);
+      }
       if (manifest.schemas?.sha256 === knownSchemas) continue;
       const schemas = await this.#store.schemas(manifest).catch((error: unknown) => {
         if (!isCorruption(error)) throw error;

@@ -9,10 +9,9 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { hasErrorCode, KafkaError } from '../../protocol/kafka-error.ts';
 import { coversTopic } from './covers-topic.ts';
+import { OPEN_BY_DEFAULT } from './effective.ts';
 import { type Kind, reasonOf, type Target, unrequested } from './kind.ts';
 import { named } from './rows.ts';
-
-const OPEN_BY_DEFAULT = 'allow.everyone.if.no.acl.found';
 
 const isDenial = ({ entry }: Acl): boolean => entry.permission === 'DENY';
 const principalsOf = (acls: readonly Acl[]): string[] => acls.map(({ entry }) => entry.principal);

@@ -10,6 +10,7 @@ import { acls } from './acls.ts';
 import { connectors } from './connectors.ts';
 import { type Kind, type Plan, reasonOf, type Source, type Target } from './kind.ts';
 import {
+  copiedRows,
   type InventoryRow,
   isNeeded,
   type Missing,
@@ -53,7 +54,7 @@ export async function findContents(source: Source): Promise<Contents> {
 }
 
 function unreadKind(name: OptionalKind, reason: string): Missing {
-  return { reason: `${reason}; to do without them, pass --without ${name}`, option: `--without ${name}` };
+  return { reason: `${reason}; resolve that and try again, or pass --without ${name}`, option: `--without ${name}` };
 }
 
 /** Returns the rows of a backup, which saves all that was found. */
@@ -62,7 +63,8 @@ export function savedRows({ states, unread }: Contents, without: readonly Option
     const [state, reason] = [states[name], unread[name]];
     if (without.includes(name)) return rowsOf(name, 'excluded', undefined);
     if (reason !== undefined) return missingRows(name, unreadKind(name, reason));
-    return state === undefined ? [] : rowsOf(name, 'copied', KINDS[name].itemsOf(state));
+    if (state === undefined) return [];
+    return copiedRows(name, { [name === 'users' ? 'listed' : 'copied']: KINDS[name].itemsOf(state) });
   });
 }
 
@@ -105,6 +107,11 @@ export class Transfer {
     return this.#apply('schemas', isDryRun);
   }
 
+  /** Has the target validate the settings, which stay pending. */
+  async validateSettings(): Promise<void> {
+    this.#reject('settings', (await this.#plans.get('settings')?.apply?.(true)) ?? []);
+  }
+
   /**
    * Call it when the records and offsets have arrived. ACLs come late, because they may revoke the permissions that
    * the other steps need. Connectors start to work at once, so they come last, and only if nothing else is missing.
@@ -135,10 +142,16 @@ export class Transfer {
   get rows(): InventoryRow[] {
     return OPTIONAL_KINDS.flatMap((name) => {
       if (this.#target.without.includes(name)) return rowsOf(name, 'excluded', undefined);
-      const { copied, changes, missing, excluded = [] } = this.#plans.get(name) as Plan;
+      const {
+        copied,
+        changes,
+        missing,
+        excluded = [],
+        present = subtract(copied, changes),
+      } = this.#plans.get(name) as Plan;
       const pending = this.#applied.has(name) ? [] : changes;
       return [
-        ...rowsOf(name, 'copied', subtract(copied, pending)),
+        ...copiedRows(name, { present, copied: subtract(copied, [...present, ...pending]) }),
         ...rowsOf(name, 'pending', pending),
         ...rowsOf(name, 'excluded', excluded),
         ...missing.flatMap((one) => missingRows(name, one)),

@@ -48,6 +48,8 @@ export interface Plan {
   readonly excluded?: readonly string[];
   /** The items among `copied` that `apply` writes. */
   readonly changes: readonly string[];
+  /** The items among `copied` that the target had before. By default, those that are not among `changes`. */
+  readonly present?: readonly string[];
   /** Can be repeated. Returns the changes that the target has rejected. */
   readonly apply?: (isDryRun: boolean) => Promise<Missing[]>;
 }

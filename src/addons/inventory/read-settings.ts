@@ -1,15 +1,19 @@
-/** Reads the settings that belong to no topic: quotas, group configs, dynamic broker configs and the SCRAM users' names. */
+/** Reads the settings that belong to no topic: quotas, group configs, broker configs and the SCRAM users. */
 import { causeOfError } from '../../admin/completeness/gap.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { ConfigSource, describeConfigs, listConfigResources, ResourceType } from '../../client/admin/configs.ts';
 import { describeClientQuotas, QUOTA_ENTITIES, type QuotaEntityPart } from '../../client/admin/quotas.ts';
 import { describeScramCredentials } from '../../client/admin/scram.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { readEffectiveValues } from './effective.ts';
 import { reasonOf, type Source } from './kind.ts';
 
-/** The quotas of an entity, the dynamic configs of a group or broker, or the name of a SCRAM user. */
+/**
+ * The quotas of an entity, the dynamic configs of a group or broker, the brokers' effective configs, or the iterations of
+ * a SCRAM user by mechanism. Backups before 0.5.0 have no effective configs and no mechanisms.
+ */
 export interface Setting {
-  readonly kind: 'quota' | 'group' | 'broker' | 'user';
+  readonly kind: 'quota' | 'group' | 'broker' | 'effective' | 'user';
   readonly name: string;
   readonly entity?: readonly QuotaEntityPart[];
   /** Null for a secret. */
@@ -65,10 +69,20 @@ export async function readConfigs(
 }
 
 export async function readUsers(cluster: ClusterClient): Promise<Setting[]> {
-  return (await describeScramCredentials(cluster, [])).map(({ user }) => ({ kind: 'user', name: user, values: {} }));
+  return (await describeScramCredentials(cluster, [])).map(({ user, credentials }) => {
+    const known = credentials instanceof Error ? [] : credentials;
+    const values = Object.fromEntries(known.map(({ mechanism, iterations }) => [mechanism, String(iterations)]));
+    return { kind: 'user', name: user, values };
+  });
 }
 
-export async function readSettings(source: Source, kinds: readonly Setting['kind'][]): Promise<Setting[]> {
+async function readBrokers(cluster: ClusterClient): Promise<Setting[]> {
+  const dynamic = await readConfigs(cluster, 'broker', ['', ...cluster.metadata.brokers.map(({ id }) => String(id))]);
+  const values = await readEffectiveValues(cluster);
+  return Object.keys(values).length === 0 ? dynamic : [...dynamic, { kind: 'effective', name: '', values }];
+}
+
+export async function readSettings(source: Source, kinds: readonly (keyof typeof LABELS)[]): Promise<Setting[]> {
   const { cluster, groups } = source;
   const readers = {
     quota: () => readQuotas(cluster),
@@ -77,7 +91,7 @@ export async function readSettings(source: Source, kinds: readonly Setting['kind
       const listed = await listConfigResources(cluster, [ResourceType.group]).catch(ifUnsupported);
       return readConfigs(cluster, 'group', listed?.map(({ name }) => name).filter(source.isGroupSelected) ?? groups);
     },
-    broker: () => readConfigs(cluster, 'broker', ['', ...cluster.metadata.brokers.map(({ id }) => String(id))]),
+    broker: () => readBrokers(cluster),
     user: () => readUsers(cluster),
   };
   const lists = await Promise.all(

@@ -20,12 +20,20 @@ export interface InventoryRow {
   readonly count: number | null;
   /** The first ten names. A schema is named by its subject, and an ACL by its principal. */
   readonly names: readonly string[];
+  /** Divides a `copied` row if some of its items were not written. */
+  readonly parts?: readonly InventoryPart[] | undefined;
   /** Why the items are missing, and what to do. */
   readonly reason?: string | undefined;
   /** The option that resolves a missing row. */
   readonly option?: string | undefined;
   /** The copied topics work without these missing items, so they only cause a warning. */
   readonly isOptional?: boolean | undefined;
+}
+
+/** Some of the items of a `copied` row. */
+export interface InventoryPart extends Pick<InventoryRow, 'count' | 'names'> {
+  /** The target already had the `present` items. A backup has only the names of the `listed` ones. */
+  readonly state: 'copied' | 'present' | 'listed';
 }
 
 /** Items that a target lacks. `items` is undefined if they could not be read. */
@@ -49,6 +57,18 @@ export function rowsOf(
   return [{ kind, state, count: items?.length ?? null, names: namesOf([...new Set(items)]).names }];
 }
 
+/** Returns the `copied` row for the items in all these states. */
+export function copiedRows(
+  kind: InventoryRow['kind'],
+  items: Partial<Record<InventoryPart['state'], readonly string[]>>,
+): InventoryRow[] {
+  const parts = Object.entries(items).flatMap(([state, some]) =>
+    rowsOf(kind, 'copied', some).map(({ count, names }) => ({ state: state as InventoryPart['state'], count, names })),
+  );
+  const rows = rowsOf(kind, 'copied', Object.values(items).flat());
+  return parts.every(({ state }) => state === 'copied') ? rows : rows.map((row) => ({ ...row, parts }));
+}
+
 export function missingRows(kind: InventoryRow['kind'], { items, ...details }: Missing): InventoryRow[] {
   return rowsOf(kind, 'missing', items).map((row) => ({ ...row, ...details }));
 }
@@ -70,8 +90,20 @@ export function sortedRows(rows: readonly InventoryRow[]): InventoryRow[] {
 
 export const isNeeded = ({ state, isOptional }: InventoryRow): boolean => state === 'missing' && !isOptional;
 
+/** Whether a cutover refuses to end the mirror because of this row. Lost records cannot be made up for by waiting. */
+export function stopsCutover(row: InventoryRow): boolean {
+  return isNeeded(row) && OPTIONAL_KINDS.some((kind) => kind === row.kind);
+}
+
 export function reasonsIn(rows: readonly InventoryRow[]): string[] {
   return rows.flatMap(({ state, reason = [] }) => (state === 'missing' ? reason : []));
+}
+
+/** Returns the reasons of the missing rows of a mirror that has not been cut over. */
+export function cutoverNotes(rows: readonly InventoryRow[]): string[] {
+  return rows.flatMap((row) =>
+    reasonsIn([row]).map((reason) => (stopsCutover(row) ? `this would stop a cutover: ${reason}` : reason)),
+  );
 }
 
 /** Validates the kinds to exclude. `requested` has the kinds that another option asks for. */

@@ -67,7 +67,7 @@ export const schemas: Kind<SchemaExport> = {
       };
       return { copied: all, changes: all.slice(0, imported), missing: [], apply };
     }
-    if (target.requested.schemas) return { copied: all, changes: [], missing: [] };
+    if (target.requested.schemas) return { copied: all, changes: [], present: [], missing: [] };
     const own = await exportTopic(cluster).catch((error: unknown) => void causeOfError(error));
     const present = new Set(versionsIn(own).map(({ identity }) => identity));
     const outcomes = { copied: [] as string[], absent: [] as string[], excluded: [] as string[] };

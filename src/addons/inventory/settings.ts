@@ -11,6 +11,7 @@ import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { listed } from '../../schemas/errors.ts';
+import { compareEffectiveValues, type Differences, readEffectiveValues } from './effective.ts';
 import { type Kind, reasonOf, type Target, unrequested } from './kind.ts';
 import { readConfigs, readQuotas, readSettings, readUsers, type Setting } from './read-settings.ts';
 import { type Missing, SCHEMAS_TOPIC } from './rows.ts';
@@ -71,20 +72,48 @@ async function writeValues(cluster: ClusterClient, setting: Setting, values: Val
   return rejected;
 }
 
+/** A target that does not describe its brokers, as many managed services do not, is reported and not compared. */
+async function findDifferences(saved: readonly Setting[], { cluster, requested, warn }: Target): Promise<Differences> {
+  const source = saved.find(({ kind }) => kind === 'effective')?.values;
+  if (source === undefined) return { settable: {}, missing: [] };
+  const current = await readEffectiveValues(cluster).catch(asRejection);
+  if (current instanceof Error || Object.keys(current).length === 0) {
+    const cause = current instanceof Error ? reasonOf(current) : 'they describe none';
+    warn(`the configs of the target's brokers were not compared with the source's: ${cause}`);
+    return { settable: {}, missing: [] };
+  }
+  const exclusion = `pass --without settings${requested.settings ? ' instead of --cluster-settings' : ''}`;
+  return compareEffectiveValues(source, current, exclusion);
+}
+
+/** Adds values from the source's files to its dynamic defaults. */
+function withDefaults(brokers: readonly Setting[], values: Differences['settable']): readonly Setting[] {
+  const defaults = brokers.find(({ name }) => name === '');
+  const merged: Setting = { kind: 'broker', name: '', values: { ...values, ...defaults?.values } };
+  return [merged, ...brokers.filter((setting) => setting !== defaults)];
+}
+
 export const settings: Kind<readonly Setting[]> = {
   label: 'settings',
   find: (source) => readSettings(source, ['quota', 'group', 'broker']),
-  itemsOf: (saved) => saved.flatMap((setting) => itemsOf(setting, Object.keys(setting.values))),
+  itemsOf: (saved) =>
+    saved.flatMap((setting) => (setting.kind === 'effective' ? [] : itemsOf(setting, Object.keys(setting.values)))),
 
   /** A group's configs go with the group. The other settings affect all clients of the target, so they need a request. */
   async plan(saved, target) {
     const { cluster, requested, isWhole } = target;
-    if (saved.length === 0 || !(isWhole || requested.settings))
-      return { copied: [], changes: [], missing: [], excluded: settings.itemsOf(saved) };
-    const { broker = [], group = [], quota = [] } = Object.groupBy(saved, ({ kind }) => kind);
+    const differences = await findDifferences(saved, target);
+    if (saved.length === 0 || !(isWhole || requested.settings)) {
+      // The applications of the selected topics may be just those that need none of these settings.
+      const missing = differences.missing.map((row) => ({ ...row, isOptional: true }));
+      return { copied: [], changes: [], missing, excluded: settings.itemsOf(saved) };
+    }
+    const { broker: dynamic = [], group = [], quota = [] } = Object.groupBy(saved, ({ kind }) => kind);
+    const broker = withDefaults(dynamic, differences.settable);
     const obstacleOf = await brokerRules(target);
     const quotas = await readQuotas(cluster).catch(asRejection);
     const [present, absent, missing, writes]: [string[], string[], Missing[], [Setting, Values][]] = [[], [], [], []];
+    const absentKeys: string[] = [];
     // Quotas come last, because they may throttle this client.
     for (const setting of [...broker, ...group.filter(({ name }) => target.isGroupSelected(name)), ...quota]) {
       const { kind, name } = setting;
@@ -96,22 +125,27 @@ export const settings: Kind<readonly Setting[]> = {
         const obstacle = own?.[key] ? `the cluster has its own value, ${own[key]}` : obstacleOf(setting, key, value);
         if (own?.[key] === value) present.push(subjectOf(setting));
         else if (obstacle === undefined) return [[key, value as string]];
-        else if (isWanted) target.warn(notRestored(setting, key, obstacle));
+        else if (isWanted || (name === '' && key in differences.settable))
+          target.warn(notRestored(setting, key, obstacle));
         return [];
       });
       if (!isWanted) absent.push(...itemsOf(setting, values));
-      else if (!(current instanceof Error)) writes.push([setting, values]);
+      if (!isWanted && kind === 'broker') absentKeys.push(...values.map(([key, value]) => `${key}=${value}`));
+      if (!isWanted) continue;
+      if (!(current instanceof Error)) writes.push([setting, values]);
       else
         for (const [key] of values)
           missing.push({ items: [subjectOf(setting)], reason: notRestored(setting, key, reasonOf(current)) });
     }
     const changes = writes.flatMap(([setting, values]) => itemsOf(setting, values));
-    const what = `the quotas or configs of ${listed([...new Set(absent)])}`;
+    const keys = absentKeys.length === 0 ? '' : `, including ${listed(absentKeys)}`;
+    const what = `the quotas or configs of ${listed([...new Set(absent)])}${keys}`;
     return {
       copied: [...present, ...changes],
       changes,
       missing: [
         ...missing,
+        ...differences.missing,
         { ...unrequested(target, 'settings', absent, what, '--cluster-settings'), isOptional: true },
       ],
       async apply(isDryRun) {
@@ -124,7 +158,7 @@ export const settings: Kind<readonly Setting[]> = {
   },
 };
 
-/** Only the names can be saved, so the user creates the credentials. */
+/** Only the names and mechanisms can be saved, so the user creates the credentials. */
 export const users: Kind<readonly Setting[]> = {
   label: 'SCRAM users',
   find: (source) => readSettings(source, ['user']),
@@ -135,8 +169,15 @@ export const users: Kind<readonly Setting[]> = {
     if (names.length === 0 || !(isWhole || requested.settings))
       return { copied: [], changes: [], missing: [], excluded: names };
     const present = await readUsers(cluster).catch((error: unknown) => void causeOfError(error));
-    const items = names.filter((name) => !present?.some((one) => one.name === name));
-    const reason = `brokers do not export SCRAM credentials; create those of ${items.join(', ')} with kts configs, or pass --without users`;
+    const presentValues = new Map(present?.map(({ name, values }) => [name, values]));
+    const absent = saved.flatMap(({ name, values }) => {
+      const own = presentValues.get(name);
+      const mechanisms = Object.keys(values).filter((mechanism) => own?.[mechanism] === undefined);
+      if (mechanisms.length > 0) return { name, text: `${name} (${mechanisms.join(' and ')})` };
+      return own === undefined ? { name, text: name } : [];
+    });
+    const items = absent.map(({ name }) => name);
+    const reason = `brokers do not export SCRAM credentials; create those of ${absent.map(({ text }) => text).join(', ')} with kts configs, or pass --without users`;
     const missing = [{ items, reason, option: '--without users' }];
     return { copied: names.filter((name) => !items.includes(name)), changes: [], missing };
   },

@@ -41,7 +41,15 @@ function resultOf(status: StatusEntry, wasFinished: boolean, without: readonly s
   return { ...status, inventory, wasFinished, isComplete };
 }
 
-/** Returns the mirror's last status, which may be that of an earlier cutover. After a timeout or a cancellation it throws, and the mirror keeps running. */
+function rejectMissing(name: string, reasons: readonly string[]): void {
+  if (reasons.length === 0) return;
+  throw new KtsError(`the mirror '${name}' was not cut over, and keeps running: ${reasons.join('. Also, ')}`, {
+    hint: 'your applications can keep using the source until you cut over again',
+    exitCode: EXIT.partial,
+  });
+}
+
+/** Returns the mirror's last status, which may be that of an earlier cutover. If a kind of state is missing, and after a timeout or a cancellation, it throws, and the mirror keeps running. */
 export async function cutOver(target: ClusterClient, options: CutoverOptions): Promise<Cutover> {
   const { name, quietMs, timeoutMs, onWaiting, isCancelled } = options;
   const without = excludedKinds(options.without);
@@ -64,6 +72,7 @@ export async function cutOver(target: ClusterClient, options: CutoverOptions): P
         await writeControl(target, name, (state) => state.set('cutover', [], request));
       }
       const isSeen = status?.phase === 'running' && status.cutover?.id === request?.id;
+      if (isSeen) rejectMissing(name, status.cutover?.missing ?? []);
       const current = (isSeen && status.cutover?.waitingFor) || 'a response from the mirror';
       if (current !== reason) onWaiting(current);
       reason = current;

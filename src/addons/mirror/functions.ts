@@ -143,6 +143,7 @@ export async function verifyMirror(
 /**
  * Waits until the source is quiet and everything has arrived, and then ends a mirror that runs in any process. After a
  * timeout or an abort it rejects with a `KtsError` that has the reason for the wait, and the mirror keeps running.
+ * The same happens at once if the target lacks a kind of state that the applications need.
  */
 export async function cutOverMirror(target: AdminClient, options: CutOverMirrorOptions = {}): Promise<MirrorCutover> {
   return (await library()).finish(target.cluster, options);

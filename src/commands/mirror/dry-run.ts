@@ -1,6 +1,7 @@
 /** `--dry-run` for `kts mirror run` and `kts mirror cutover`. Both only read. */
 
 import { findConnectTopics } from '../../addons/inventory/connect-topics.ts';
+import { cutoverNotes, type InventoryRow } from '../../addons/inventory/rows.ts';
 import {
   holdsBack,
   type MirrorOptions,
@@ -18,6 +19,10 @@ import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
 import { type Invocation, type Result, report } from './invocation.ts';
+
+function reportMissing(invocation: Invocation, inventory: readonly InventoryRow[]): void {
+  for (const text of cutoverNotes(inventory)) report(invocation, `warning: ${text}`);
+}
 
 export async function previewRun(invocation: Invocation, options: MirrorOptions): Promise<Result> {
   const { name, source, target, hasAcls, registries } = options;
@@ -43,6 +48,7 @@ export async function previewRun(invocation: Invocation, options: MirrorOptions)
   for (const { name } of connectTopics) copied.delete(name);
   const contents = new ContentsSync({ ...options, selection }, { connectTopics, schemas: undefined, topics: copied });
   for (const { text } of await contents.preview([])) report(invocation, text);
+  reportMissing(invocation, contents.rows ?? []);
   const topics = [...copied.values()].map(({ name, partitions }) => {
     const state = targets.has(name) ? 'exists in the target' : 'would be created';
     return `  ${name} (${counted(partitions.length, 'partition')}) ${state}`;
@@ -53,7 +59,8 @@ export async function previewRun(invocation: Invocation, options: MirrorOptions)
   return { lines: [summary, ...topics.sort(), limits], inventory: contents.rows ?? [], exitCode: EXIT.ok };
 }
 
-export async function previewCutover({ name, target }: Invocation): Promise<Result> {
+export async function previewCutover(invocation: Invocation): Promise<Result> {
+  const { name, target } = invocation;
   const status = (await (await StateReader.open(target.cluster, name)).read('control')).get('status');
   if (status === undefined || status.phase === 'stopped') {
     throw new KtsError(`the mirror '${name}' is not running, so a cutover would time out`, {
@@ -69,6 +76,7 @@ export async function previewCutover({ name, target }: Invocation): Promise<Resu
       : `Would end the mirror '${name}' once everything has arrived. At ${at} its lag was ${lagText}.`,
     ...problems.map(({ kind, text }) => `  ${kind}: ${printable(text)}`),
   ];
+  reportMissing(invocation, inventory);
   const data = { dryRun: true, name, alreadyCutOver: phase === 'cut-over', lag: lag ?? null, problems, inventory };
   return { lines, inventory, shown: { data, sheets: [] }, exitCode: EXIT.ok };
 }

@@ -59,7 +59,7 @@ export default class Restore extends Command<RestoreResult> {
       this.print(`  ${label}: ${counted(records, 'record')} in ${counted(partitions, 'partition')}`);
     }
     if (resumedRecords > 0) this.print(`An earlier attempt had written ${counted(resumedRecords, 'record')}.`);
-    printInventory(this.context, result.inventory);
+    printInventory(this.context, result.inventory, options.has('dry-run'));
   }
 
   override async show({ atMs, ...result }: RestoreResult): Promise<Shown> {

@@ -183,13 +183,12 @@ describe('connectors', () => {
     it('in a mirror', async () => {
       await createSinks();
       const first = start({ selection: selectionOf({ excludeGroups: ['connect-.*'] }) });
-      const { isComplete, inventory } = await first.cutOver();
-      expect([isComplete, await topicsOf(target)]).toEqual([false, expect.not.arrayContaining(['wc'])]);
-      expect(inventory.at(-1)?.reason).toContain(
+      await expect(first.cutOver()).rejects.toThrow(
         'sink writer would read all records again without group connect-writer',
       );
-      await first.done;
-      const second = start({ resumes: true });
+      expect(await topicsOf(target)).not.toContain('wc');
+      await first.stop();
+      const second = start();
       await eventually(() => target.unread('connect-writer')).toEqual(['b']);
       expect(rowsOf('connectors', await second.cutOver())).toEqual(['copied idle,mm,writer']);
     });
@@ -240,30 +239,29 @@ describe('connectors', () => {
     expect(await topicsOf(target)).not.toContain('orders');
   });
 
-  it('arrive after the steps that an incomplete cutover prints', async () => {
+  it('arrive after the steps that a refused cutover prints', async () => {
     const to = ['--to-bootstrap-server', target.cluster.bootstrapServers];
     const kts = ({ cluster }: Side, line: string, ...more: string[]) =>
       runTool([...line.split(' '), '--bootstrap-server', cluster.bootstrapServers, ...more]);
-    async function createUser(side: Side) {
-      await kts(side, 'configs --alter --user ann --add-config SCRAM-SHA-256=[password=secret]');
-      onTestFinished(async () => void (await kts(side, 'configs --alter --user ann --delete-config SCRAM-SHA-256')));
+    async function createUser(side: Side, mechanism: string) {
+      await kts(side, `configs --alter --user ann --add-config ${mechanism}=[password=secret]`);
+      onTestFinished(async () => void (await kts(side, `configs --alter --user ann --delete-config ${mechanism}`)));
     }
-    async function move(line: string) {
-      const running = kts(source, line, ...to);
-      await eventually(async () => (await kts(source, 'mirror status --json', ...to)).stdout).toContain('"running"');
-      const cutover = await runTool(['mirror', 'cutover', '--quiet-for', '0', ...to]);
-      await running;
-      return cutover;
-    }
+    const status = () => kts(source, 'mirror status', ...to);
+    const cutover = () => runTool(['mirror', 'cutover', '--quiet-for', '0', ...to]);
     await createWorker(source, [config('reader'), stopped]);
-    await createUser(source);
-    const first = await move('mirror run');
+    await createUser(source, 'SCRAM-SHA-512');
+    await createUser(target, 'SCRAM-SHA-256');
+    const running = kts(source, 'mirror run', ...to);
+    await eventually(status).toMatchObject({
+      exitCode: 0,
+      stderr: expect.stringMatching(/would stop a cutover: .* ann/),
+    });
+    const first = await cutover();
     expect([first.exitCode, await topicsOf(target)]).toEqual([6, expect.not.arrayContaining(['wc'])]);
-    expect(first.stderr).toMatch(
-      /create those of ann .* repeat your kts mirror run with --resume, and cut over again/s,
-    );
-    await createUser(target);
-    expect((await move('mirror run --resume')).exitCode).toBe(0);
+    expect(first.stderr).toMatch(/keeps running: .* create those of ann \(SCRAM-SHA-512\)/);
+    await createUser(target, 'SCRAM-SHA-512');
+    expect([(await cutover()).exitCode, (await running).exitCode]).toEqual([0, 0]);
     expect((await stored(target, 'wc')).toSorted()).toEqual(await stored(source, 'wc'));
   });
 
@@ -313,18 +311,18 @@ describe('connectors', () => {
       [offset(1)],
     );
     const before = await stored(target, 'wc');
-    const cutover = await start().cutOver();
-    expect([cutover.isComplete, rowsOf('connectors', cutover)]).toEqual([false, ['copied reader', 'missing clash']]);
-    expect([await stored(target, 'wc'), (await stored(target, 'wo')).at(-1)]).toEqual([
-      before,
-      expect.stringContaining(':9}'),
-    ]);
+    const mirror = start();
+    await expect(mirror.cutOver()).rejects.toThrow('another config for connector clash');
+    expect(await stored(target, 'wc')).toEqual(before);
+    await target.cluster.produce('wc', [{ key: 'connector-clash', value: null }]);
+    expect(rowsOf('connectors', await mirror.cutOver())).toEqual(['copied clash,reader']);
+    expect((await stored(target, 'wo')).at(-1)).toContain(':9}');
   });
 
   it('are kept from the target if their topic was empty when the mirror started', async () => {
     await createWorker(source, []);
     await hideGroups(source);
-    const mirror = start();
+    const mirror = start({ without: ['acls'] });
     await eventually(() => topicsOf(target)).toContain('wc');
     await source.cluster.produce('wc', [config('reader')]);
     const reasons: string[] = [];

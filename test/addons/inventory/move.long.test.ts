@@ -5,7 +5,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { connect } from '../../../src/entry/client.ts';
+import { connect, type InventoryRow } from '../../../src/entry/client.ts';
 import { startCluster } from '../../../src/entry/testing.ts';
 import { linesOf, quickWorker, SLOW_MACHINE, startTestWorker, temporaryFolder } from '../../support/connect-worker.ts';
 import { runTool } from '../../support/run-tool.ts';
@@ -20,9 +20,18 @@ const record = (name: string, field: string) =>
   JSON.stringify({ type: 'record', name, fields: [{ name: field, type: 'long' }] });
 const numbers = (from: number, to: number) => Array.from({ length: to - from + 1 }, (_, at) => String(from + at));
 
-async function startSide(folder: string, name: 'source' | 'target') {
+/** No client can set the first config, so a target needs it in its file too. */
+const LONG_TRANSACTIONS = { 'transaction.max.timeout.ms': '3600000' };
+const SOURCE_FILE = { ...LONG_TRANSACTIONS, 'message.max.bytes': '3000000' };
+
+async function startSide(
+  folder: string,
+  name: 'source' | 'target',
+  targetFile: Record<string, string> = LONG_TRANSACTIONS,
+) {
   const isSource = name === 'source';
   const cluster = await startCluster({
+    properties: isSource ? SOURCE_FILE : targetFile,
     ...{ sasl: 'plain', users: ['app'], schemaRegistry: true, timeoutMs: TIMEOUT_MS },
     ...{ acls: isSource ? APP_ACLS : [], topics: isSource ? ['sales', 'receipts', 'jobs', 'lines'] : [] },
   });
@@ -82,7 +91,7 @@ async function setUp() {
   /** Runs the transactional application and the share group as the user `app`, until they have handled input `last`. */
   async function work({ cluster }: Side, last: number) {
     await using client = connect(cluster.clientSettings('app').kts);
-    const producer = client.producer({ transactionalId: 'cashier' });
+    const producer = client.producer({ transactionalId: 'cashier', transactionTimeoutMs: 3_600_000 });
     const cashier = client.consumer({
       groupId: 'cashier',
       autoCommit: false,
@@ -138,6 +147,8 @@ async function setUp() {
     expect(await target.register('stock-value', record('Stock', 'pieces'))).not.toBe(saleId);
     expect((await target.kts('tail sales --values -n 20', ...target.registry)).stdout).toMatch(/^\{"cents":1\}\n/);
     expect((await target.kts('configs --describe --user app')).stdout).toContain('producer_byte_rate');
+    await target.cluster.createTopics(['scans']);
+    expect((await target.kts('configs --describe --topic scans --all')).stdout).toContain('max.message.bytes=3000000');
   }
   return { folder, source, target, expectEverythingOnce };
 }
@@ -149,17 +160,24 @@ const rowsWith = (state: string, { stderr }: { stderr: string }) =>
     return found === state ? [kind, ...rest].join(' | ').trim() : [];
   });
 
-const COPIED = [
+/** Returns the missing rows of a result in JSON. */
+const missingIn = ({ stdout }: { stdout: string }) =>
+  (JSON.parse(stdout).inventory as InventoryRow[]).flatMap(({ kind, state, names, option }) =>
+    state === 'missing' ? [kind, names.join(', '), option ?? []].flat().join(' | ') : [],
+  );
+
+const SAVED = [
   ...['topics | jobs, lines, receipts, …', 'groups | cashier, connect-writer', 'share-groups | workers'],
   ...['schemas | sales-value', 'settings | group workers, user app', 'acls | User:app', 'connectors | reader, writer'],
 ];
+const COPIED = SAVED.map((row) => row.replace('settings | ', 'settings | all brokers, '));
 
 it('continues every application exactly once after a restore, and names each kind that is left out', async () => {
   const { folder, source, target, expectEverythingOnce } = await setUp();
   await source.worker.close();
   const backups = path.join(folder, 'backups');
   const backup = await source.kts('backup create', backups);
-  expect([backup.exitCode, rowsWith('copied', backup)]).toEqual([0, COPIED]);
+  expect([backup.exitCode, rowsWith('copied', backup)]).toEqual([0, SAVED]);
 
   const options = {
     schemas: target.registry,
@@ -177,14 +195,14 @@ it('continues every application exactly once after a restore, and names each kin
   const held = 'connectors | reader, writer';
   for (const [kind, exitCode, missing] of [
     ['schemas', 6, ['schemas | sales-value | --schema-registry URL', held]],
-    ['settings', 0, ['settings | user app | --cluster-settings']],
+    ['settings', 0, ['settings | all brokers, user app | --cluster-settings']],
     ['acls', 6, ['acls | User:app | --acls', held]],
     ['connectors', 6, [`${held} | --connectors`]],
   ] as const) {
-    const lacking = await restore(kind, '--dry-run');
-    expect([lacking.exitCode, rowsWith('missing', lacking)]).toEqual([exitCode, missing]);
+    const lacking = await restore(kind, '--dry-run', '--json');
+    expect([lacking.exitCode, missingIn(lacking)]).toEqual([exitCode, missing]);
     const excluded = await restore(kind, '--dry-run', '--without', kind);
-    expect([excluded.exitCode, rowsWith('missing', excluded), rowsWith('excluded', excluded)]).toEqual([0, [], [kind]]);
+    expect([excluded.exitCode, rowsWith('copied', excluded), rowsWith('excluded', excluded)]).toEqual([0, [], [kind]]);
   }
   const fewer = await restore('', '--dry-run', '--exclude-group', 'workers|cashier', '--exclude-topic', 'receipts');
   expect(rowsWith('excluded', fewer)).toEqual(['topics | receipts', 'groups | cashier', 'share-groups | workers']);
@@ -192,7 +210,8 @@ it('continues every application exactly once after a restore, and names each kin
   expect((await restore('connectors')).exitCode).toBe(6);
   expect(await target.worker.get('/connectors')).toEqual([]);
   const restored = await restore('', '--resume');
-  expect([restored.exitCode, rowsWith('copied', restored)]).toEqual([0, COPIED]);
+  expect([restored.exitCode, rowsWith('present', restored)]).toEqual([0, SAVED.slice(3, -1)]);
+  expect(rowsWith('copied', restored)).toEqual([...COPIED.slice(0, 3), COPIED.at(-1)]);
   await expectEverythingOnce();
 });
 
@@ -209,29 +228,28 @@ it('continues every application exactly once after a cutover, and names each kin
 
   const first = await mirror('--exclude-group', 'workers');
   expect(rowsWith('pending', await cutover('--dry-run'))).toEqual(['connectors | reader, writer']);
-  expect(await cutover('--timeout', '3s')).toMatchObject({ exitCode: 1 });
-  expect(await target.worker.get('/connectors')).toEqual([]);
-  const finishing = cutover();
+  expect(missingIn(await cutover('--dry-run', '--json'))).toEqual([
+    'schemas | sales-value | --schema-registry URL --to-schema-registry URL',
+    'settings | all brokers, user app | --cluster-settings',
+    'acls | User:app | --acls',
+  ]);
+  const refused = await cutover();
+  expect([refused.exitCode, refused.stderr]).toEqual([6, expect.stringMatching(/keeps running: .*schemas.*ACLs/)]);
+  expect(await cutover('--without', 'schemas,acls', '--timeout', '3s')).toMatchObject({ exitCode: 1 });
   for (const name of ['reader', 'writer']) await source.worker.call('PUT', `/connectors/${name}/stop`);
-  const incomplete = await finishing;
-  expect([incomplete.exitCode, rowsWith('excluded', incomplete), rowsWith('missing', incomplete)]).toEqual([
-    6,
-    ['share-groups | workers'],
-    [
-      'schemas | sales-value | --schema-registry URL --to-schema-registry URL',
-      'settings | user app | --cluster-settings',
-      'acls | User:app | --acls',
-      'connectors | reader, writer',
-    ],
+  const partial = await cutover('--without', 'schemas,acls,connectors');
+  expect([partial.exitCode, rowsWith('excluded', partial)]).toEqual([
+    0,
+    ['share-groups | workers', 'schemas', 'acls', 'connectors'],
   ]);
   expect((await first.done).stderr).toContain('warning: the target lacks the schemas of subject sales-value');
-  expect((await cutover('--without', 'schemas,acls,connectors')).exitCode).toBe(0);
   expect(await target.worker.get('/connectors')).toEqual([]);
 
   const registries = [...source.registry, '--to-schema-registry', target.registry[1] as string];
   const second = await mirror('--resume', '--acls', '--cluster-settings', ...registries);
   const complete = await cutover();
-  expect([complete.exitCode, rowsWith('copied', complete), (await second.done).exitCode]).toEqual([0, COPIED, 0]);
+  expect([complete.exitCode, (await second.done).exitCode]).toEqual([0, 0]);
+  expect([...rowsWith('copied', complete), ...rowsWith('present', complete)].sort()).toEqual(COPIED.toSorted());
   expect((await source.kts('mirror verify', ...target.at('to-'))).exitCode).toBe(0);
   for (const name of ['reader', 'writer']) {
     await target.worker.untilStates(name, 'STOPPED');
@@ -253,4 +271,17 @@ it('names each revoked permission that a point in time brings back', async () =>
   expect(stderr.match(/--until restores .* revoked after backup 1/g), stderr).toEqual([
     '--until restores ACL allow User:app: write on topic sales, which was revoked after backup 1',
   ]);
+});
+
+it("is incomplete if the target's file lacks a limit that the source's had raised", async () => {
+  const folder = temporaryFolder();
+  const [source, target] = [await startSide(folder, 'source'), await startSide(folder, 'target', {})];
+  const backups = path.join(folder, 'backups');
+  await source.kts('backup create', backups);
+  const { exitCode, stderr } = await target.kts('restore --dry-run --resume --without acls,connectors', backups);
+  expect([exitCode, stderr.match(/transaction.max.timeout.ms is 900000 in the target/g)?.length], stderr).toEqual([
+    6, 1,
+  ]);
+  expect(stderr).toMatch(/^topics +would copy/m);
+  expect((await target.kts('restore --dry-run --resume --without acls,connectors,settings', backups)).exitCode).toBe(0);
 });

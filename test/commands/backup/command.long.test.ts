@@ -78,7 +78,7 @@ it('backs up with read access, and restores records, groups, ACLs and schemas in
     stdout: expect.stringMatching(
       /^Restored 1 topic, 1 group, 5 ACLs, 0 settings, 1 schema version \(backup 1 of .*\)\.\n {2}copy \(from orders\): 2 records in 1 partition\n$/,
     ),
-    stderr: `kts: warning: the replication factor of topic copy is lower than in the backup; the cluster has 1 running broker, and kts reassign-partitions adds replicas later\n${TABLE}`,
+    stderr: `kts: warning: the replication factor of topic copy is lower than in the backup; the cluster has 1 running broker, and kts reassign-partitions adds replicas later\nkts: warning: default.replication.factor is 1 in the target, but was 2 in the source, so new topics get fewer replicas; set it in the files of the target's brokers and restart them\n${TABLE}`,
     exitCode: 0,
   });
   expect([valuesOf(await target.read('copy')), await target.waitForCommit('g', 'copy')]).toEqual([['a', 'b'], 1]);
@@ -89,7 +89,7 @@ it('backs up with read access, and restores records, groups, ACLs and schemas in
   expect(await create()).toEqual({
     stdout: expect.stringContaining('Created backup 2 (incremental, incomplete, '),
     stderr: expect.stringMatching(
-      /^kts: warning: an earlier backup had schemas.*\nkts: incomplete: the ACLs were not read: .*\nacls +missing +- +--without acls\n$/s,
+      /^kts: warning: an earlier backup had schemas.*\nkts: incomplete: the ACLs were not read: [^\n]*\nKIND(?!.*\nacls)/s,
     ),
     exitCode: 6,
   });

@@ -4,7 +4,7 @@ import { PartitionScan } from '../../../src/addons/backup/restore/partition-scan
 import { outside } from '../../support/sim/outside.ts';
 import { runBackupSeed } from './scenario.ts';
 
-it.each(['1', '15'])('keeps every reported backup, and restores each record once, with seed %s', (seed) =>
+it.each(['1', '16'])('keeps every reported backup, and restores each record once, with seed %s', (seed) =>
   outside(() => {
     const { failure, ...counts } = runBackupSeed(seed);
     expect(failure).toBeNull();

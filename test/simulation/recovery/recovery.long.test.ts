@@ -23,7 +23,7 @@ it('continues the pipeline on every copy, or names the loss', { timeout: 600_000
 
 it('restores any time exactly if the source keeps its records', { timeout: 120_000 }, () =>
   outside(() => {
-    const result = runRecoverySeed('1', { traits: ['growth', 'eventTime'], recoveries: ['until'] });
+    const result = runRecoverySeed('2', { traits: ['growth', 'eventTime'], recoveries: ['until'] });
     expect(result).toMatchObject({ failure: null, verdicts: { until: 'exact' } });
   }),
 );

@@ -5,6 +5,7 @@ import { appendTo } from '../../../base/maps.ts';
 import { counted } from '../../../base/plural.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { findBounds, offsetIn } from '../../mirror/read-range.ts';
+import { LOCAL_CONFIGS } from '../../mirror/sync/configs.ts';
 import { viewTopics } from '../../mirror/view-topics.ts';
 import type { Run } from '../run.ts';
 import { checkExisting, checkPresent, ELSEWHERE, refusal } from '../target/checks.ts';
@@ -12,14 +13,8 @@ import type { RestoreOptions } from '../types.ts';
 import { filledOf, limitOf, type ScannedTopic, sourceKey, type TargetTopic } from './scan.ts';
 import type { NamedTopic } from './selection.ts';
 
-const MIN_ISR = 'min.insync.replicas';
 const TIERED = 'remote.storage.enable';
 const KEEP_TIERED = `, so all records will be on the brokers' disks; if the cluster has tiered storage, add --config ${TIERED}=true --config local.retention.ms=MS`;
-
-/** Tiered storage and vendors' features may not exist in the target, and too few replicas would reject all writes. */
-function fitsTarget([key, value]: readonly [string, string], replicationFactor: number): boolean {
-  return key === MIN_ISR ? Number(value) <= replicationFactor : key === 'unclean.leader.election.enable';
-}
 
 /** Throws if a topic exists and may not be continued. */
 export async function inspectTopics(
@@ -45,7 +40,8 @@ export async function inspectTopics(
     const view = views.get(name);
     const replicationFactor =
       view?.partitions[0]?.replicas.length ?? options.replicationFactor ?? Math.min(source.replicationFactor, hosts);
-    const local = Object.entries(source.localConfigs).filter((entry) => fitsTarget(entry, replicationFactor));
+    // Backups before 0.5.0 count more configs as local.
+    const local = Object.entries(source.localConfigs).filter(([key]) => !LOCAL_CONFIGS.test(key));
     const configs = { ...source.configs, ...Object.fromEntries(local), ...options.configs };
     for (const key of Object.keys(source.localConfigs)) if (!(key in configs)) appendTo(dropped, key, name);
     const present = view && source.partitions.map((_, partition) => offsetIn(ends, { topic: name, partition }));

@@ -7,7 +7,7 @@ import { ZERO_UUID } from '../../../base/uuid.ts';
 import { type ListedTopic, listTopics } from '../../../client/admin/topics.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { runWithTimeLimit } from '../../../runtime/scheduling/time-limit.ts';
-import { type InventoryRow, reasonsIn } from '../../inventory/rows.ts';
+import { cutoverNotes, type InventoryRow, reasonsIn } from '../../inventory/rows.ts';
 import { isHeartbeats } from '../mirror-maker/policy.ts';
 import { blocked, note, type Problem, reasonOf } from '../problems.ts';
 import { findBounds, firstRecord, offsetIn } from '../read-range.ts';
@@ -151,7 +151,7 @@ export async function statusOf(
       ...failoverProblems(stored, isInterrupted),
       ...unreported,
       ...reported,
-      ...reasonsIn(inventory).map(note),
+      ...(status?.phase === 'cut-over' ? reasonsIn(inventory) : cutoverNotes(inventory)).map(note),
     ],
     inventory,
     unknown: [...unknown],

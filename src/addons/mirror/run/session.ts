@@ -7,7 +7,7 @@ import { counted } from '../../../base/plural.ts';
 import type { Producer } from '../../../client/producer/producer.ts';
 import { waitAtMost } from '../../../client/wait-at-most.ts';
 import { Deadline, pause, unlessLate } from '../../../runtime/scheduling/deadline.ts';
-import { type InventoryRow, sortedRows } from '../../inventory/rows.ts';
+import { type InventoryRow, reasonsIn, sortedRows } from '../../inventory/rows.ts';
 import { FlowRecords } from '../mirror-maker/flow-records.ts';
 import { blocked, note, PROBLEM_KINDS, type Problem, type Problems, reasonOf } from '../problems.ts';
 import { findBounds, offsetIn } from '../read-range.ts';
@@ -59,6 +59,8 @@ export class Session {
   readonly #orders: readonly StateOrder[];
   #request: CutoverEntry | undefined;
   #waitingFor = 'the mirror to reach the source';
+  /** What the last check of the inventory for a cutover has found missing. */
+  #checked: { readonly id: string; readonly missing: readonly string[] } | undefined;
   /** The source's offsets, and since when they have been like this. */
   #quiet: { readonly offsets: string; readonly sinceMs: number } | undefined;
   #isOver = false;
@@ -228,7 +230,8 @@ export class Session {
 
   /** Returns what the cutover waits for, or null when everything has arrived. */
   async #cutOver(request: CutoverEntry): Promise<string | null> {
-    const first = await this.#findObstacle(request);
+    const isNew = this.#checked?.id !== request.id || this.#checked.missing.length > 0;
+    const first = (isNew ? await this.#findMissing(request) : null) ?? (await this.#findObstacle(request));
     if (first !== null) return first;
     // Every record is copied now, so these passes see the final mapping. The second check shows that this still holds.
     await this.#refresh(true);
@@ -237,6 +240,8 @@ export class Session {
     if (second !== null) return second;
     const { waitingFor } = this.#groups.barriers;
     if (waitingFor !== undefined) return `the last records of ${waitingFor} to be copied`;
+    const missing = await this.#findMissing(request);
+    if (missing !== null) return missing;
     if ((await this.#host.readControl())?.id !== request.id) return 'a new request';
     const problems = await this.#step('configs', 'mirror the configs', () => this.#topics.syncConfigs(true));
     if (this.#isOver) return 'the mirror to run again';
@@ -246,10 +251,17 @@ export class Session {
     return `a problem to be resolved: ${failure}`;
   }
 
+  /** The requester sees the missing rows in the status, and withdraws, so the mirror keeps running. */
+  async #findMissing({ id, without = [] }: CutoverEntry): Promise<string | null> {
+    const rows = (await this.#contents?.findMissing(this.#groups.selected, without)) ?? [];
+    this.#checked = { id, missing: reasonsIn(rows) };
+    return rows.length === 0 ? null : `a problem to be resolved: ${this.#checked.missing[0]}`;
+  }
+
   /** This is the last step of a cutover, because connectors may start to write. Returns why it has failed. */
-  async #applyContents(request: CutoverEntry): Promise<string | undefined> {
+  async #applyContents({ without = [] }: CutoverEntry): Promise<string | undefined> {
     try {
-      this.#host.problems.set('inventory', (await this.#contents?.sync(this.#groups.selected, request)) ?? []);
+      this.#host.problems.set('inventory', (await this.#contents?.apply(this.#groups.selected, without)) ?? []);
       return undefined;
     } catch (error) {
       return reasonOf(error);
@@ -323,7 +335,11 @@ export class Session {
       inventory: this.#inventory(),
       ...{ instance, phase, problems, atMs: options.target.runtime.clock.nowMs() },
       ...{ isTransactional: this.isTransactional, appends: options.appends === true, groups: this.#groups.inStep },
-      cutover: this.#request && { id: this.#request.id, waitingFor: this.#waitingFor },
+      cutover: this.#request && {
+        id: this.#request.id,
+        waitingFor: this.#waitingFor,
+        missing: this.#checked?.id === this.#request.id ? this.#checked.missing : [],
+      },
     };
   }
 

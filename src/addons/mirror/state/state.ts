@@ -74,8 +74,10 @@ export interface StatusEntry {
   readonly problems: readonly Problem[];
   /** Absent for MirrorMaker's files, before the first comparison, and before kts 0.4.0. */
   readonly inventory?: readonly InventoryRow[] | undefined;
-  /** The cutover request that the mirror has seen last, and what it waits for. */
-  readonly cutover?: { readonly id: string; readonly waitingFor: string } | undefined;
+  /** The cutover request that the mirror has seen last, what it waits for, and what the inventory lacks for it. */
+  readonly cutover?:
+    | { readonly id: string; readonly waitingFor: string; readonly missing?: readonly string[] }
+    | undefined;
 }
 
 export interface CutoverEntry {

@@ -22,9 +22,8 @@ import { matcher } from '../settings.ts';
 
 export type Configs = Readonly<Record<string, string>>;
 
-/** These depend on a cluster's size or its storage. */
-const LOCAL =
-  /^(?:min\.insync\.replicas|unclean\.leader\.election\.enable|message\.format\.version)$|^(?:remote|local|confluent)\./;
+/** These depend on a cluster's version, vendor or storage, so neither a mirror nor a restore sets them. */
+export const LOCAL_CONFIGS: RegExp = /^message\.format\.version$|^(?:remote|local|confluent)\./;
 /** These would replace or reject the timestamps of copied records, so they take effect at the cutover. */
 const DEFERRED = /^message\.timestamp\./;
 const TIMESTAMP_TYPE = 'message.timestamp.type';
@@ -40,7 +39,9 @@ export function wantedConfigs(source: readonly ConfigEntry[], isCutover: boolean
     return value === undefined ? [] : [[key, value] as const];
   });
   const all = [...effective, ...Object.entries(portableConfigs(source))];
-  const wanted = Object.fromEntries(all.filter(([key]) => !LOCAL.test(key) && (isCutover || !DEFERRED.test(key))));
+  const wanted = Object.fromEntries(
+    all.filter(([key]) => !LOCAL_CONFIGS.test(key) && (isCutover || !DEFERRED.test(key))),
+  );
   return { [TIMESTAMP_TYPE]: 'CreateTime', ...wanted };
 }
 

@@ -5,7 +5,7 @@
 import { KtsError } from '../../../base/kts-error.ts';
 import { runningConnectors } from '../../inventory/connectors.ts';
 import { findContents, Transfer } from '../../inventory/inventory.ts';
-import { type InventoryRow, named, type OptionalKind, SCHEMAS_TOPIC } from '../../inventory/rows.ts';
+import { type InventoryRow, named, type OptionalKind, SCHEMAS_TOPIC, stopsCutover } from '../../inventory/rows.ts';
 import { note, type Problem, reasonOf } from '../problems.ts';
 import type { Copier } from '../run/copier.ts';
 import { groupSelector, isWholeSelection, type MirrorOptions, withoutOf } from '../settings.ts';
@@ -49,18 +49,37 @@ export class ContentsSync {
   }
 
   /** Writes nothing. A failure blocks nothing, because a cutover takes the inventory again. */
-  preview(groups: readonly string[]): Promise<Problem[]> {
-    return this.sync(groups).catch((error: unknown) => [note(`cannot take the inventory: ${reasonOf(error)}`)]);
+  async preview(groups: readonly string[]): Promise<Problem[]> {
+    try {
+      const { transfer, notes } = await this.#plan(groups, []);
+      this.rows = transfer.rows;
+      return [...notes].map(note);
+    } catch (error) {
+      return [note(`cannot take the inventory: ${reasonOf(error)}`)];
+    }
   }
 
-  /** Only a cutover writes. Its request may leave out further kinds. */
-  async sync(
+  /** Returns the rows that stop a cutover which leaves out these further kinds. Writes nothing. */
+  async findMissing(groups: readonly string[], without: readonly OptionalKind[]): Promise<InventoryRow[]> {
+    return (await this.#plan(groups, without)).transfer.rows.filter(stopsCutover);
+  }
+
+  /** The last step of a cutover. */
+  async apply(groups: readonly string[], without: readonly OptionalKind[]): Promise<Problem[]> {
+    const { transfer, notes } = await this.#plan(groups, without, true);
+    await transfer.applyRest(false, true);
+    this.rows = transfer.rows;
+    return [...notes].map(note);
+  }
+
+  async #plan(
     groups: readonly string[],
-    cutover?: { readonly without?: readonly OptionalKind[] | undefined },
-  ): Promise<Problem[]> {
+    leftOut: readonly OptionalKind[],
+    isFinal = false,
+  ): Promise<{ transfer: Transfer; notes: ReadonlySet<string> }> {
     const { source, target, selection, hasAcls, hasClusterSettings, registries } = this.#options;
     const { connectTopics, schemas } = this.#copier;
-    const without = [...kindsLeftOut(this.#options), ...(cutover?.without ?? [])];
+    const without = [...kindsLeftOut(this.#options), ...leftOut];
     const side = { isGroupSelected: groupSelector(selection), isAclSelected: aclSelector(selection) };
     const notes = new Set<string>();
     const unread = new Map<string, string>();
@@ -87,12 +106,11 @@ export class ContentsSync {
       ...{ ...side, cluster: target, without, topics, isWhole: isWholeSelection(selection), overwritesOffsets: true },
       requested: { acls: hasAcls, settings: hasClusterSettings, schemas: hasSchemas, connectors: true },
       registryOption: '--schema-registry URL --to-schema-registry URL',
-      advise: (option) => `run kts mirror run with ${cutover ? '--resume ' : ''}${option}`,
-      repeat: `run kts mirror run again${cutover ? ' with --resume' : ''}`,
+      advise: (option) => `run kts mirror run with ${isFinal ? '--resume ' : ''}${option}`,
+      repeat: isFinal ? 'run kts mirror run again with --resume' : 'try again',
       warn: (line) => notes.add(line),
     });
-    if (cutover) await transfer.applyRest(false, true);
-    this.rows = transfer.rows;
-    return [...notes].map(note);
+    if (!isFinal) await transfer.validateSettings();
+    return { transfer, notes };
   }
 }

@@ -78,7 +78,7 @@ it('changes nothing in a dry run, or if a check fails', async () => {
   await backUp();
   expect(await restore({ dryRun: true })).toMatchObject({
     topics: [{ name: 'orders', records: 1 }, { name: 'other' }],
-    warnings: ['min.insync.replicas of topic orders may not suit this cluster, and is not restored'],
+    warnings: ['min.insync.replicas=2 of orders cannot be set in the target: the replication factor is 1'],
   });
   await rejects(restore({ replicationFactor: 3 }), 4, 'cannot create topic orders');
   await rejects(restore({ configs: { 'retention.mss': '1' } }), 4, 'retention.mss');
