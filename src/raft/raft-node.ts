@@ -80,7 +80,7 @@ export class RaftNode implements RaftClient {
     const parts = { writer: this.#writer, sync: this.#sync, delivery: this.#delivery };
     this.#follower = new LogFollower(state, parts, actions);
     this.#membership = new Membership(state, this.#writer);
-    this.#voterUpdates = new VoterUpdates(state);
+    this.#voterUpdates = new VoterUpdates(state, this.#membership);
   }
 
   get #quorum(): Quorum {

@@ -6,6 +6,7 @@
  */
 
 import { assert } from '../base/assert.ts';
+import { isLoopbackHost } from '../base/ip-address.ts';
 import { KtsError } from '../base/kts-error.ts';
 import { causeText, type Logger } from '../base/logger.ts';
 import { randomUuid } from '../base/uuid.ts';
@@ -224,6 +225,7 @@ class Node implements RunningNode {
     this.#identity = identity;
     await this.#openDirectories(roles);
     this.#links = await linkSecurity({ ...this.#options, listenerTls: (name) => this.#listeners.tlsOf(name) });
+    if (config.isController) await this.#rejectClone(identity.clusterId);
     // Nothing may be awaited between these two calls, or a client could be told that the node has no APIs.
     await this.#listeners.bind();
     this.#build(identity, roles);
@@ -240,6 +242,16 @@ class Node implements RunningNode {
     this.#gate.open();
     this.#logStarted();
     this.#loadRest().catch((error: unknown) => this.#fail(error));
+  }
+
+  /** A node whose only controller is on the loopback address starts without the cost of this check. */
+  async #rejectClone(clusterId: string): Promise<void> {
+    const { config, runtime } = this.#options;
+    const controllers = [...config.quorumBootstrapServers, ...config.quorumVoters];
+    if (controllers.length < 2 && controllers.every(({ host }) => isLoopbackHost(host))) return;
+    const { rejectClone } = await import('./quorum/clone-check.ts');
+    const identity = { clusterId, nodeId: config.nodeId };
+    await rejectClone(controllers, { runtime, security: this.#links.controllers, identity });
   }
 
   /** Started before the other parts, so that metrics are available while the node waits for its quorum. */

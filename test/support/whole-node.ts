@@ -9,5 +9,6 @@ import '../../src/server/broker/broker-node.ts';
 import '../../src/server/controller/controller-node.ts';
 import '../../src/server/broker/coordinating-broker.ts';
 import '../../src/server/broker/remote-store.ts';
+import '../../src/server/quorum/clone-check.ts';
 import '../../src/storage/cleaner/main-thread-cleaner.ts';
 import '../../src/storage/recovery/old-segments.ts';

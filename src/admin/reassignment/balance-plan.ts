@@ -27,7 +27,7 @@ export const BALANCE_PLAN_VERSION = 1;
 
 /** The options of `planBalance`. */
 export interface BalanceOptions {
-  /** Moves every replica off these brokers, which may be offline, and changes no other partitions. */
+  /** Moves every replica off these brokers, which may be offline, and changes no other partitions. Partitions without a leader stay, with a warning. */
   readonly drain?: readonly number[] | undefined;
   /** Selects the topics to count and to move. By default, all. */
   readonly includesTopic?: ((topic: string) => boolean) | undefined;
@@ -112,7 +112,7 @@ function checkAvailability(partitions: readonly Partition[], live: readonly Live
     throw balanceRejection(`broker ${offline} is offline`, 'start it, or drain it if it will not return');
   }
   const leaderless = partitions.find(({ leader }) => leader < 0);
-  if (leaderless !== undefined) {
+  if (leaderless !== undefined && drain.length === 0) {
     const problem = `partition ${partitionText(leaderless)} has no leader, so it cannot be copied`;
     throw balanceRejection(problem, `start one of its brokers: ${leaderless.replicas.join(', ')}`);
   }
@@ -169,7 +169,10 @@ export async function planBalance(client: AdminClient, options: BalanceOptions =
   const placed = all.filter(({ topic }) => includesTopic(topic));
   checkAvailability(placed, online, drain);
   const directories = await readDirectories(client, drain);
-  const partitions = withSizes(placed, directories);
+  // A partition without a leader cannot be copied, and must not keep a drain from restoring the others.
+  const sized = withSizes(placed, directories);
+  const partitions = sized.filter(({ leader }) => leader >= 0);
+  const leaderless = sized.filter(({ leader }) => leader < 0);
   const live = withCordons(online, directories);
   const onlyDisplaced = drain.length > 0;
   const targets = live.filter(({ id }) => !drain.includes(id));
@@ -183,7 +186,8 @@ export async function planBalance(client: AdminClient, options: BalanceOptions =
     moves.push({ topic, partition, before, after, copyBytes });
     return { ...current, replicas: after, leader: after[0] as number };
   });
-  const [before, after] = [loads(partitions), loads(planned)];
+  const before = loads([...partitions, ...leaderless]);
+  const after = loads([...planned, ...leaderless]);
   const ids = [...new Set([...live.map(({ id }) => id), ...drain])].sort((a, b) => a - b);
   const racks = await racksOf(client, live, drain);
   // Without the permission to read the brokers' configs, a throttled plan cannot be executed either.
@@ -201,6 +205,6 @@ export async function planBalance(client: AdminClient, options: BalanceOptions =
       before: before.get(id) ?? NO_LOAD,
       after: after.get(id) ?? NO_LOAD,
     })),
-    warnings: balanceWarnings({ all, partitions, moves, live, racks, directories, drain, throttledIds }),
+    warnings: balanceWarnings({ all, partitions, leaderless, moves, live, racks, directories, drain, throttledIds }),
   };
 }

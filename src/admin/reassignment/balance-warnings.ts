@@ -3,6 +3,7 @@ import { hostIdOf, nodeIdOf } from '../../base/broker-hosts.ts';
 import { counted, plural } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
 import type { LogDirectory } from '../../client/admin/cluster.ts';
+import { partitionText } from '../topics/partition-list.ts';
 import type { TargetBroker } from './layout.ts';
 import type { PlacedPartition } from './plan.ts';
 import type { SizedPartition } from './rebalance.ts';
@@ -10,6 +11,7 @@ import type { SizedPartition } from './rebalance.ts';
 /** A limit of a plan. `brokers` are the brokers that it concerns. */
 export interface BalanceWarning {
   readonly kind:
+    | 'leaderless'
     | 'sizes-unknown'
     | 'topics-excluded'
     | 'cordoned'
@@ -34,6 +36,8 @@ interface Planned {
   /** The partitions that the client can see, including those that the plan excludes. */
   readonly all: readonly PlacedPartition[];
   readonly partitions: readonly SizedPartition[];
+  /** The included partitions that have no leader. They are not in `partitions`. */
+  readonly leaderless: readonly PlacedPartition[];
   readonly moves: readonly Move[];
   readonly live: readonly TargetBroker[];
   readonly racks: ReadonlyMap<number, string | null>;
@@ -50,6 +54,37 @@ function about(kind: BalanceWarning['kind'], ids: readonly number[], text: (name
   return brokers.length === 0 ? [] : [{ kind, brokers, message }];
 }
 
+const MAX_NAMED_PARTITIONS = 20;
+
+/** The way out depends on whether a replica is left, although it is not in sync. */
+function stuckPartitions({ leaderless, drain }: Planned): BalanceWarning[] {
+  const isDrained = (id: number) => drain.includes(id);
+  const warning = (partitions: readonly PlacedPartition[], problem: string, remedy: string) => {
+    const more = partitions.length - MAX_NAMED_PARTITIONS;
+    const list =
+      partitions.slice(0, MAX_NAMED_PARTITIONS).map(partitionText).join(', ') + (more > 0 ? ` and ${more} more` : '');
+    const brokers = partitions.flatMap(({ replicas }) => replicas.filter(isDrained));
+    return about(
+      'leaderless',
+      brokers,
+      (names) => `cannot move ${list}, because ${problem} ${names}; start it, or ${remedy}`,
+    );
+  };
+  const stuck = leaderless.filter(({ replicas }) => replicas.some(isDrained));
+  return [
+    ...warning(
+      stuck.filter(({ replicas }) => !replicas.every(isDrained)),
+      'no in-sync replica is online without',
+      'give up the records that only it has with kts leader-election --election-type unclean --all-topic-partitions, and drain again',
+    ),
+    ...warning(
+      stuck.filter(({ replicas }) => replicas.every(isDrained)),
+      'all replicas are on',
+      'give up those records: start a broker with the same node.id on an empty disk and drain again, or delete the topic',
+    ),
+  ];
+}
+
 function unknownSizes({ partitions, live, directories }: Planned): BalanceWarning[] {
   const unsized = partitions.filter(({ sizeBytes }) => sizeBytes === undefined);
   if (unsized.length === 0) return [];
@@ -61,8 +96,8 @@ function unknownSizes({ partitions, live, directories }: Planned): BalanceWarnin
 }
 
 /** Log directories also list the replicas of topics that the client may not describe. */
-function excludedTopics({ all, partitions, directories, drain }: Planned): BalanceWarning[] {
-  const included = new Set(partitions.map(({ topic }) => topic));
+function excludedTopics({ all, partitions, leaderless, directories, drain }: Planned): BalanceWarning[] {
+  const included = new Set([...partitions, ...leaderless].map(({ topic }) => topic));
   const isExcluded = ({ topic }: { readonly topic: string }) => !included.has(topic);
   const holders = [
     ...all.filter(isExcluded).flatMap(({ replicas }) => replicas),
@@ -142,6 +177,7 @@ function diskSpace({ moves, directories, live }: Planned): BalanceWarning[] {
 export function balanceWarnings(planned: Planned): BalanceWarning[] {
   const { live, drain, throttledIds } = planned;
   return [
+    ...stuckPartitions(planned),
     ...diskSpace(planned),
     ...unknownSizes(planned),
     ...excludedTopics(planned),

@@ -190,6 +190,7 @@ export default class Balance extends Command<Outcome> {
       report(context, 'the plan may not empty the drained brokers; it needs Describe on every topic for that');
       this.exitCode = EXIT.partial;
     }
+    if (plan.warnings.some(({ kind }) => kind === 'leaderless')) this.exitCode = EXIT.partial;
     return plan;
   }
 

@@ -57,10 +57,8 @@ function credentialError({ mechanism, problem, iterations }: FaultOf<'credential
   }
 }
 
-function validationError(fault: ConfigFault): Error {
+function validationError(fault: Exclude<ConfigFault, FaultOf<'unknown broker'>>): Error {
   switch (fault.fault) {
-    case 'unknown broker':
-      return noSuchBroker(fault.id, fault.known);
     case 'unknown loggers': {
       const { broker, keys } = fault;
       const hint = `kts configs --describe --broker-logger ${broker} lists them`;
@@ -116,5 +114,6 @@ export async function alter(
     );
   }
   const fault = await alterWithoutUnits(client, entities, changes, options);
+  if (fault?.fault === 'unknown broker') throw await noSuchBroker(client, fault.id, fault.known);
   if (fault !== null) throw validationError(fault);
 }

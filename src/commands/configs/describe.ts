@@ -18,6 +18,7 @@ import { inJavaOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { CommandError, usageError } from '../../cli/command-error.ts';
+import { missingBrokerText } from '../../cli/errors/missing-broker.ts';
 import { type ConfigEntry, ConfigSource } from '../../client/admin/configs.ts';
 import type { ClientQuotas, QuotaEntityType } from '../../client/admin/quotas.ts';
 import type { UserScramCredentials } from '../../client/admin/scram.ts';
@@ -59,7 +60,7 @@ async function describeResources(
   if (given !== undefined && !isDefault && (!all || type === 'brokers' || type === 'broker-loggers')) {
     const known = await entityNames(client, type);
     if (!known.includes(given)) {
-      if (all) throw noSuchBroker(given, known);
+      if (all) throw await noSuchBroker(client, given, known);
       return { ...NOTHING, all, missing: { type, name: given, near: nearestWord(given, known) } };
     }
   }
@@ -75,13 +76,14 @@ async function describeResources(
 }
 
 /** Reports an unknown broker immediately. Kafka's tool waits a minute and then times out. */
-export function noSuchBroker(id: string, known: readonly string[]): Error {
+export async function noSuchBroker(client: AdminClient, id: string, known: readonly string[]): Promise<Error> {
+  const message = await missingBrokerText(client, id);
   const hint = `available brokers: ${known.join(', ')}`;
-  return new CommandError(`there is no broker ${id}`, {
+  return new CommandError(message, {
     stage: 'run',
     exitCode: EXIT.notFound,
     hint,
-    cause: new UnreachableError(`there is no broker ${id}`, hint, 'describeConfigs', undefined),
+    cause: new UnreachableError(message, hint, 'describeConfigs', undefined),
   });
 }
 

@@ -8,6 +8,7 @@ import { partitionsInSetOrder } from '../../base/java/order.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { plural } from '../../base/plural.ts';
 import { CommandError } from '../../cli/command-error.ts';
+import { missingBrokerText } from '../../cli/errors/missing-broker.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import { planError, readPlan } from './plan.ts';
 import {
@@ -88,7 +89,7 @@ async function finish(session: Session, plan: ReassignmentPlan, result: Reassign
     case 'already under way':
       throw alreadyInProgressError();
     case 'unknown brokers':
-      throw new CommandError(`there is no broker ${result.brokers[0]}`, {
+      throw new CommandError(await missingBrokerText(session.client, result.brokers[0] as number), {
         stage: 'run',
         exitCode: EXIT.notFound,
         strictText: `Unknown broker id ${result.brokers[0]}`,

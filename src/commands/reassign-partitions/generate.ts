@@ -22,7 +22,7 @@ function warnAboutUnknownBrokers({ context }: Session, proposal: Proposal): void
   if (unknownBrokers.length === 0) return;
   const brokers = `broker${plural(unknownBrokers.length)} ${unknownBrokers.join(', ')}`;
   const verb = unknownBrokers.length === 1 ? 'is' : 'are';
-  context.output.err(`kts: ${brokers} ${verb} unknown and not included in the proposal; ${brokersHint(live)}\n`);
+  context.output.err(`kts: ${brokers} ${verb} not online, and not included in the proposal; ${brokersHint(live)}\n`);
 }
 
 async function proposalError(

@@ -1,14 +1,17 @@
 /** Requests that brokers send about themselves: registration, heartbeats and producer id allocation. */
+import { addressText } from '../../network/address.ts';
 import { type ApiRow, apiRow } from '../../network/server/handler.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
+  type ExtendedRegistrationRequest,
   extendedHeartbeatRequest,
   extendedHeartbeatResponse,
   extendedProducerIdsRequest,
   extendedRegistrationRequest,
+  extendedRegistrationResponse,
 } from '../../protocol/extensions/replica-fields.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 import { allocateProducerIdsResponse } from '../../protocol/messages/allocate-producer-ids.ts';
-import { brokerRegistrationResponse } from '../../protocol/messages/broker-registration.ts';
 import {
   controllerRegistrationRequest,
   controllerRegistrationResponse,
@@ -23,19 +26,48 @@ import { allocateProducerIds } from '../brokers/producer-ids.ts';
 import { registerBroker, registerController, unregisterBroker, unregisterController } from '../brokers/registration.ts';
 import type { ControllerDeps } from './deps.ts';
 
-type Deps = Pick<ControllerDeps, 'controller'>;
+type Deps = Pick<ControllerDeps, 'controller' | 'node'>;
 
 const OK = { throttleTimeMs: 0, errorCode: ErrorCode.NONE } as const;
 
-function registrationRow({ controller }: Deps): ApiRow {
+/** Logs each rejected process once, because a broker repeats its registration every second. */
+function rejectionLogger({ controller, node }: Deps): (request: ExtendedRegistrationRequest, error: unknown) => void {
+  const logged = new Map<number, string>();
+  return ({ brokerId, incarnationId, listeners }, error) => {
+    if (!(error instanceof KafkaError) || error.code === ErrorCode.NOT_CONTROLLER) return;
+    if (logged.get(brokerId) === incarnationId) return;
+    logged.set(brokerId, incarnationId);
+    const where = listeners.map(addressText).join(', ');
+    const previous = controller.image.brokers.get(brokerId)?.endpoints.map(addressText).join(', ');
+    // A broker that restarts after a crash has to wait for its previous session to expire.
+    const isRestart = error.code === ErrorCode.DUPLICATE_BROKER_REGISTRATION && previous === where;
+    node?.logger[isRestart ? 'info' : 'warn'](
+      `Rejected the registration of broker ${brokerId} at ${where}: ${error.message}`,
+    );
+  };
+}
+
+function registrationRow(deps: Deps): ApiRow {
+  const logRejection = rejectionLogger(deps);
   return apiRow({
     request: extendedRegistrationRequest,
-    response: brokerRegistrationResponse,
+    response: extendedRegistrationResponse,
     handle: async (request) => {
-      const reply = await controller.submit('registerBroker', (context) => registerBroker(context, request));
-      return { ...OK, brokerEpoch: reply.brokerEpoch };
+      try {
+        const reply = await deps.controller.submit('registerBroker', (context) => registerBroker(context, request));
+        return { ...OK, brokerEpoch: reply.brokerEpoch };
+      } catch (error) {
+        logRejection(request, error);
+        throw error;
+      }
     },
-    errorResponse: (_request, errorCode) => ({ throttleTimeMs: 0, errorCode, brokerEpoch: -1 }),
+    errorResponse: ({ reportsLogs }, errorCode, errorMessage) => ({
+      throttleTimeMs: 0,
+      errorCode,
+      brokerEpoch: -1,
+      // Only a kts broker reads the reason.
+      errorMessage: reportsLogs ? errorMessage : null,
+    }),
   });
 }
 

@@ -12,7 +12,7 @@ export const CONTROLLER_APIS: readonly Api[] = APIS.filter(
 
 /** See `controllerHandlers`. */
 export function startupRows(
-  deps: Pick<ControllerDeps, 'controller' | 'authorization'>,
+  deps: Pick<ControllerDeps, 'controller' | 'authorization' | 'node'>,
   extraRows: readonly ApiRow[],
   watch: (rows: readonly ApiRow[]) => readonly ApiRow[],
 ): ApiRow[] {

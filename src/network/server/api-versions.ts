@@ -20,7 +20,7 @@ export interface FeatureVersions {
    * unknown.
    */
   readonly ofController?: (apiKey: number) => VersionRange | undefined | null;
-  /** Set for a broker. A client that expects another node at this address has to bootstrap again. */
+  /** A client that expects another node at this address has to bootstrap again. */
   readonly identity?: { readonly clusterId: string; readonly nodeId: number };
 }
 

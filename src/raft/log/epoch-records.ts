@@ -37,10 +37,14 @@ export function epochRecords(start: EpochStart) {
   return { records, control };
 }
 
-/** This node's listeners may have changed since the voters were written. */
+/**
+ * This node's listeners may have changed since the voters were written. With other voters, a wrong address would cost the
+ * quorum a member, so `VoterUpdates` stores it only after a check.
+ */
 function withLocalEndpoints({ leaderId, voters, localEndpoints: endpoints }: EpochStart): readonly Voter[] {
   const self = voters.find(({ id }) => id === leaderId);
-  if (self === undefined || endpoints.length === 0 || sameEndpoints(self.endpoints, endpoints)) return voters;
+  if (self === undefined || voters.length > 1 || endpoints.length === 0 || sameEndpoints(self.endpoints, endpoints))
+    return voters;
   return voters.map((voter) => (voter === self ? { ...voter, endpoints } : voter));
 }
 

@@ -62,7 +62,7 @@ export interface RaftTransport {
   /** Rejects if no response arrives. The request may still have been delivered. */
   send(to: NodeAddress, request: RaftRequest, timeoutMs: number): Promise<RaftResponse>;
   /** The range of kraft.version that a node reports in ApiVersions. */
-  kraftVersionsOf(address: NodeAddress, timeoutMs: number): Promise<Voter['kraftVersion'] | null>;
+  kraftVersionsOf(address: NodeAddress, timeoutMs: number, clusterId?: string): Promise<Voter['kraftVersion'] | null>;
   close(): void;
 }
 

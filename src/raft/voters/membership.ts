@@ -3,6 +3,7 @@
  * that any majority of the old voters overlaps any majority of the new ones. A voter can be added only after it has
  * caught up.
  */
+import { isLoopbackHost } from '../../base/ip-address.ts';
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
@@ -17,7 +18,7 @@ import type {
   UpdateVoterRequest,
 } from '../messages.ts';
 import type { RaftState } from '../raft-state.ts';
-import { isSameVoter, sameEndpoints, type Voter, type VoterEndpoint } from './voters.ts';
+import { endpointsText, isSameVoter, sameEndpoints, type Voter, type VoterEndpoint } from './voters.ts';
 
 /** A replica can become a voter if it was caught up within this period. */
 const CAUGHT_UP_WITHIN_MS = 60 * 60 * 1000;
@@ -42,6 +43,8 @@ export class Membership {
   #isBusy = false;
   #pending: Pending | null = null;
   readonly #reportedVoters = new Map<number, ReportedVoter>();
+  /** By voter id, the endpoints that were last reported as unreachable. */
+  readonly #unreachable = new Map<number, string>();
 
   constructor(state: RaftState, writer: LogWriter) {
     this.#state = state;
@@ -93,7 +96,7 @@ export class Membership {
     if (!this.#state.quorum.isLeader || this.#state.quorum.epoch !== epoch)
       return this.#state.respond(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     if (kraftVersion === null) {
-      const where = request.endpoints.map(({ name, host, port }) => `${name}://${host}:${port}`).join(', ');
+      const where = endpointsText(request.endpoints);
       const message = `Request timed out waiting for the new voter ${keyText(request.voter)} to respond at ${where}`;
       return this.#state.respond(ErrorCode.REQUEST_TIMED_OUT, message);
     }
@@ -115,10 +118,10 @@ export class Membership {
   }
 
   /**
-   * Checks that the new voter is reachable at its endpoints. An unreachable voter would only make a majority harder to
+   * Checks that a voter is reachable at its endpoints. An unreachable voter would only make a majority harder to
    * reach.
    */
-  async #probe(request: AddVoterRequest): Promise<Voter['kraftVersion'] | null> {
+  async #probe(request: AddVoterRequest | UpdateVoterRequest): Promise<Voter['kraftVersion'] | null> {
     const endpoint = this.#endpointOf(request.endpoints);
     if (endpoint === undefined) return null;
     const { host, port } = endpoint;
@@ -131,8 +134,8 @@ export class Membership {
 
   /** Returns the kraft.version range that a node supports, or null if it reports none. */
   async #kraftVersionsOf(address: NodeAddress): Promise<Voter['kraftVersion'] | null> {
-    const { transport } = this.#state.options;
-    return (await transport?.kraftVersionsOf(address, this.#state.timeouts.requestMs)) ?? null;
+    const { transport, clusterId } = this.#state.options;
+    return (await transport?.kraftVersionsOf(address, this.#state.timeouts.requestMs, clusterId)) ?? null;
   }
 
   #appendVoters(voters: readonly Voter[]): number {
@@ -156,8 +159,43 @@ export class Membership {
     return this.#whenCommitted(this.#appendVoters(left), this.#state.timeouts.requestMs);
   }
 
-  /** The response does not wait for the commit; the voter repeats its update until it sees the change in the log. */
-  update(request: UpdateVoterRequest): RaftResponse {
+  /**
+   * Stores new endpoints only if the voter responds there, because a wrong one shows only at the next election. The response
+   * does not wait for the commit; the voter repeats its update until it sees the change in the log.
+   */
+  update(request: UpdateVoterRequest): RaftResponse | Promise<RaftResponse> {
+    const rejection = this.#checkUpdate(request);
+    if (rejection !== null) return rejection;
+    const { voters, kraftVersion } = this.#state.history.latest;
+    const hasEndpoints = voters.some(
+      (voter) => isSameVoter(voter, request.voter) && sameEndpoints(voter.endpoints, request.endpoints),
+    );
+    return kraftVersion === 0 || hasEndpoints ? this.#applyUpdate(request) : this.#updateIfReachable(request);
+  }
+
+  async #updateIfReachable(request: UpdateVoterRequest): Promise<RaftResponse> {
+    const isReachable = !this.#isOnlyLocal(request) && (await this.#probe(request)) !== null;
+    if (this.#state.isClosed) return this.#state.respond(ErrorCode.BROKER_NOT_AVAILABLE);
+    if (isReachable) return this.#checkUpdate(request) ?? this.#applyUpdate(request);
+    const where = endpointsText(request.endpoints);
+    if (this.#unreachable.get(request.voter.id) !== where) {
+      this.#state.options.logger.warn(
+        `Controller ${request.voter.id} advertises ${where}, but does not respond there, so the quorum keeps its previous address. Check its advertised.listeners`,
+      );
+    }
+    this.#unreachable.set(request.voter.id, where);
+    return this.#state.respond(ErrorCode.REQUEST_TIMED_OUT);
+  }
+
+  /** A leader reaches its own loopback address, but voters on other hosts do not. */
+  #isOnlyLocal({ voter, endpoints }: UpdateVoterRequest): boolean {
+    const isLoopback = (some: readonly VoterEndpoint[]) => isLoopbackHost(this.#endpointOf(some)?.host ?? '');
+    const others = this.#state.history.latest.voters.filter(({ id }) => id !== voter.id);
+    const isOwn = voter.id === this.#state.quorum.leaderId;
+    return isOwn && isLoopback(endpoints) && others.length > 0 && !others.some((other) => isLoopback(other.endpoints));
+  }
+
+  #checkUpdate(request: UpdateVoterRequest): RaftResponse | null {
     if (request.epoch < this.#state.quorum.epoch) return this.#state.respond(ErrorCode.FENCED_LEADER_EPOCH);
     if (request.epoch > this.#state.quorum.epoch) return this.#state.respond(ErrorCode.UNKNOWN_LEADER_EPOCH);
     const { voters, kraftVersion } = this.#state.history.latest;
@@ -166,8 +204,14 @@ export class Membership {
     const level = kraftVersion;
     if (level < request.kraftVersion.min || level > request.kraftVersion.max)
       return this.#state.respond(ErrorCode.INVALID_REQUEST);
-    const existing = voters.find((voter) => isSameVoter(voter, request.voter));
-    if (existing === undefined) return this.#state.respond(ErrorCode.VOTER_NOT_FOUND);
+    return voters.some((voter) => isSameVoter(voter, request.voter))
+      ? null
+      : this.#state.respond(ErrorCode.VOTER_NOT_FOUND);
+  }
+
+  #applyUpdate(request: UpdateVoterRequest): RaftResponse {
+    const { voters, kraftVersion } = this.#state.history.latest;
+    const existing = voters.find((voter) => isSameVoter(voter, request.voter)) as Voter;
     if (kraftVersion === 0) {
       this.#reportedVoters.set(request.voter.id, {
         directoryId: request.voter.directoryId,

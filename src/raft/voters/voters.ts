@@ -67,3 +67,7 @@ export function sameEndpoints(a: readonly VoterEndpoint[], b: readonly VoterEndp
 export function isSameVoter(voter: Voter, key: { readonly id: number; readonly directoryId: Uuid }): boolean {
   return voter.id === key.id && (voter.directoryId === ZERO_UUID || voter.directoryId === key.directoryId);
 }
+
+export function endpointsText(endpoints: readonly VoterEndpoint[]): string {
+  return endpoints.map(({ name, host, port }) => `${name}://${host}:${port}`).join(', ');
+}

@@ -14,11 +14,11 @@ import {
   extendedHeartbeatRequest,
   extendedHeartbeatResponse,
   extendedRegistrationRequest,
+  extendedRegistrationResponse,
   type IncompleteReplica,
   type ReplicaLog,
 } from '../../protocol/extensions/replica-fields.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { brokerRegistrationResponse } from '../../protocol/messages/broker-registration.ts';
 import type { Decoded, Encodable } from '../../protocol/schema.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
@@ -74,6 +74,9 @@ const SHUTDOWN_WITHOUT_CONTROLLER_MS = 5_000;
 const QUORUM_CHECK_MS = 500;
 /** How often a waiting broker logs what it is waiting for. */
 const WAITING_LOG_INTERVAL_MS = 5_000;
+
+/** A session lasts three heartbeat timeouts, and starts again when another controller becomes active. */
+const HEARTBEAT_TIMEOUTS_BEFORE_WARNING = 6;
 
 /** The broker states, numbered as in Kafka. */
 const BrokerState = {
@@ -234,44 +237,56 @@ export class BrokerLifecycle {
   }
 
   async #register(): Promise<void> {
-    const { runtime, registrationTimeoutMs, describeQuorum } = this.#options;
-    const giveUpAtMs = runtime.clock.monotonicMs() + registrationTimeoutMs;
+    const { runtime, registrationTimeoutMs, heartbeatTimeoutMs, describeQuorum } = this.#options;
+    const startMs = runtime.clock.monotonicMs();
+    let hasWarned = false;
     for (let failures = 0; !this.#stopped; failures++) {
-      const code = await this.#tryToRegister();
+      const { code, detail } = await this.#tryToRegister();
       if (code === ErrorCode.NONE || this.#stopped) return;
       const rejection = `the controller rejected this broker's registration: ${errorName(code)}`;
-      if (code === ErrorCode.UNSUPPORTED_VERSION) throw new KafkaError(code, rejection);
+      if (code === ErrorCode.UNSUPPORTED_VERSION) throw new KafkaError(code, `${rejection}${detail}`);
       if (code === ErrorCode.INCONSISTENT_CLUSTER_ID) {
         const own = `its log.dirs belong to cluster ${this.#options.registration.clusterId}`;
         throw new KafkaError(code, `${rejection}; ${own}, but the controllers belong to a different one`);
       }
-      if (runtime.clock.monotonicMs() >= giveUpAtMs) {
+      const waitedMs = runtime.clock.monotonicMs() - startMs;
+      const remedy = registrationRemedy(code, this.#options.registration.brokerId);
+      if (waitedMs >= registrationTimeoutMs) {
         throw new KtsError(`The broker could not be registered with the controller quorum: ${this.#lastFailure}.`, {
-          hint:
-            code === ErrorCode.DUPLICATE_BROKER_REGISTRATION
-              ? `Another running broker has the id ${this.#options.registration.brokerId}. Give each broker its own broker.id or node.id.`
-              : `Check the controllers: ${describeQuorum()}.`,
+          hint: remedy ?? `Check the controllers: ${describeQuorum()}.`,
         });
+      }
+      // After a crash, the broker's previous session has to expire first.
+      const mayPass =
+        code === ErrorCode.DUPLICATE_BROKER_REGISTRATION &&
+        waitedMs < HEARTBEAT_TIMEOUTS_BEFORE_WARNING * heartbeatTimeoutMs;
+      if (remedy !== undefined && !mayPass && !hasWarned) {
+        hasWarned = true;
+        this.#options.logger.warn(`This broker cannot start, because ${this.#lastFailure}. ${remedy}`);
       }
       await this.#pause(backoffMs(BACKOFF, failures));
     }
   }
 
-  async #tryToRegister(): Promise<number> {
+  /** `detail` is the controller's reason in parentheses, or empty if it is Kafka's, which sends none. */
+  async #tryToRegister(): Promise<{ readonly code: number; readonly detail: string }> {
     const { channel, registration } = this.#options;
     let reason = '';
     const response = await channel
-      .send(extendedRegistrationRequest, brokerRegistrationResponse, REGISTRATION_VERSION, registration)
+      .send(extendedRegistrationRequest, extendedRegistrationResponse, REGISTRATION_VERSION, registration)
       .catch((error: unknown) => {
         reason = (error as Error).message;
-        return { errorCode: codeOf(error), brokerEpoch: -1 };
+        return { errorCode: codeOf(error), brokerEpoch: -1, errorMessage: null };
       });
+    const detail = response.errorMessage ? ` (${response.errorMessage})` : '';
     if (response.errorCode === ErrorCode.NONE) {
       this.#epoch = response.brokerEpoch;
       this.#lastFailure = '';
       this.#log(`Successfully registered broker ${registration.brokerId} with broker epoch ${this.#epoch}`);
-    } else this.#recordFailure(reason || `the controller returned error ${errorName(response.errorCode)}`);
-    return response.errorCode;
+    } else {
+      this.#recordFailure(reason || `the controller returned error ${errorName(response.errorCode)}${detail}`);
+    }
+    return { code: response.errorCode, detail };
   }
 
   /** Logs each reason only once. */
@@ -361,6 +376,14 @@ export class BrokerLifecycle {
   #pause(ms: number): Promise<void> {
     return pause(this.#options.runtime, ms);
   }
+}
+
+function registrationRemedy(code: number, brokerId: number): string | undefined {
+  if (code === ErrorCode.DUPLICATE_BROKER_REGISTRATION) {
+    return `Another running broker has the id ${brokerId}. Give each broker its own broker.id or node.id.`;
+  }
+  if (code !== ErrorCode.INVALID_REGISTRATION) return undefined;
+  return "If its log.dirs were cloned from another broker, they have that broker's directory ids. Empty them, and run kts storage format.";
 }
 
 function codeOf(error: unknown): number {

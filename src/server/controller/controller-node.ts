@@ -64,7 +64,7 @@ export class ControllerNode {
       onFatal: options.onFatal,
     });
     this.#liveness = this.#makeLiveness();
-    const deps = { controller: this.controller, authorization: options.authorization };
+    const deps = { controller: this.controller, authorization: options.authorization, node: options };
     this.rows = startupRows(deps, raftRows(quorum.raft), (rows) => this.#watched(rows));
   }
 

@@ -10,6 +10,7 @@ import type { MetadataDelta } from '../../metadata/delta.ts';
 import { MV, SUPPORTED_FEATURES } from '../../metadata/features.ts';
 import { type MetadataImage, metadataVersionOf } from '../../metadata/image.ts';
 import type { MetadataPublisher } from '../../metadata/loader.ts';
+import { type Address, addressText } from '../../network/address.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import {
   controllerRegistrationRequest,
@@ -29,6 +30,7 @@ export interface ControllerRegistrationOptions {
 }
 
 const BACKOFF: Backoff = { firstMs: 100, maxMs: 120_000 };
+const DISPLACED_BACKOFF: Backoff = { firstMs: 5_000, maxMs: 120_000 };
 const QUIET_BACKOFF_MS = 1000;
 
 export class ControllerRegistrationSender implements MetadataPublisher {
@@ -37,6 +39,8 @@ export class ControllerRegistrationSender implements MetadataPublisher {
   #sending = false;
   #isClosed = false;
   #failures = 0;
+  /** How often another process has replaced this one's registration. */
+  #displacements = 0;
 
   constructor(options: ControllerRegistrationOptions) {
     this.#options = options;
@@ -44,10 +48,22 @@ export class ControllerRegistrationSender implements MetadataPublisher {
 
   onMetadataUpdate(_delta: MetadataDelta, image: MetadataImage): void {
     const { nodeId, incarnationId } = this.#options;
-    this.#registered = image.controllers.get(nodeId)?.incarnationId === incarnationId;
+    const current = image.controllers.get(nodeId);
+    const wasRegistered = this.#registered;
+    this.#registered = current?.incarnationId === incarnationId;
     if (this.#registered || this.#sending || metadataVersionOf(image) < MV.controllerRegistration) return;
     this.#sending = true;
-    void this.#send();
+    if (wasRegistered && current !== undefined) this.#displaced(current.endpoints);
+    else void this.#send();
+  }
+
+  /** Two processes with one id would otherwise replace each other's registration as fast as they can. */
+  #displaced(endpoints: readonly Address[]): void {
+    const { nodeId, timers, logger } = this.#options;
+    logger.warn(
+      `Another process has registered as controller ${nodeId}, at ${endpoints.map(addressText).join(', ')}. If it runs on a copy of this node's disk, stop it, because the quorum cannot tell the two apart`,
+    );
+    timers.after(backoffMs(DISPLACED_BACKOFF, this.#displacements++), () => void this.#send(), { unref: true });
   }
 
   /** Stops sending. */

@@ -125,11 +125,11 @@ export class NodeListeners {
   constructor(options: NodeListenersOptions) {
     this.#options = options;
     this.#hostname = options.hostname;
-    const features = () => ({
+    const ownFeatures = () => ({
       ...options.features(),
-      ofController: options.versionsOfController,
       identity: { clusterId: options.clusterId(), nodeId: options.config.nodeId },
     });
+    const features = () => ({ ...ownFeatures(), ofController: options.versionsOfController });
     this.requestMetrics = options.config.metricsAddress === null ? null : new RequestMetrics(options.runtime.clock);
     const measured = this.requestMetrics === null ? {} : { requestMetrics: this.requestMetrics };
     const { quotas, runtime } = options;
@@ -156,7 +156,7 @@ export class NodeListeners {
     };
     this.#controller = {
       table: this.#controllerTable(),
-      server: requestServer({ ...parts, intercept: options.interceptController }),
+      server: requestServer({ ...parts, features: ownFeatures, intercept: options.interceptController }),
     };
   }
 

@@ -101,8 +101,10 @@ export class RaftLinks implements RaftTransport {
     return exchange(await this.#linkTo(to), message, timeoutMs);
   }
 
-  async kraftVersionsOf(address: NodeAddress, timeoutMs: number) {
-    const response = await call(await this.#linkTo(address), API_VERSIONS, SOFTWARE, timeoutMs);
+  /** With `clusterId`, another kts node that responds at the address reports no versions. */
+  async kraftVersionsOf(address: NodeAddress, timeoutMs: number, clusterId?: string) {
+    const request = clusterId === undefined ? SOFTWARE : { ...SOFTWARE, clusterId, nodeId: address.id };
+    const response = await call(await this.#linkTo(address), API_VERSIONS, request, timeoutMs);
     const range = response?.supportedFeatures.find(({ name }) => name === 'kraft.version');
     return range === undefined ? null : { min: range.minVersion, max: range.maxVersion };
   }

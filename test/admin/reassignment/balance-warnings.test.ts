@@ -6,7 +6,7 @@ function warningsOfDrain(topicOnDisk: string) {
   const all = [{ topic: 'orders', partition: 0, replicas: [1, 3], sizeBytes: 0 }];
   const directories = [{ brokerId: 1, replicas: [{ topic: topicOnDisk }] }] as never;
   const live = [{ id: 1, rack: null, isCordoned: false }];
-  const planned = { all, partitions: all, moves: [], live, racks: new Map(), directories };
+  const planned = { all, partitions: all, leaderless: [], moves: [], live, racks: new Map(), directories };
   return balanceWarnings({ ...planned, drain: [3], throttledIds: [] });
 }
 

@@ -73,7 +73,7 @@ describe('--generate', () => {
     const run = await kts('reassign-partitions --generate orders --broker-list 1,7');
     expect(run).toMatchObject({
       exitCode: 0,
-      stderr: 'kts: broker 7 is unknown and not included in the proposal; the broker ids are 1\n',
+      stderr: 'kts: broker 7 is not online, and not included in the proposal; the broker ids are 1\n',
     });
     expect(await kts('reassign-partitions --generate orders --broker-list 7')).toMatchObject({
       exitCode: 4,

@@ -1,5 +1,5 @@
 import { setImmediate as turn } from 'node:timers/promises';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { SILENT_LOGGER } from '../../../src/base/logger.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import type { ControllerChannel } from '../../../src/broker/services.ts';
@@ -33,5 +33,21 @@ describe('controller registration', () => {
     await turn();
     expect(attempts).toBe(2);
     expect(timers.timerCount).toBe(0);
+  });
+
+  it('warns and waits if another process has replaced it', () => {
+    const timers = new ManualTime();
+    const send = vi.fn(async () => ({ errorCode: 0 }));
+    const warn = vi.fn();
+    const common = { nodeId: 1, incarnationId: 'own', endpoints: [], logger: { ...SILENT_LOGGER, warn } };
+    const sender = new ControllerRegistrationSender({ ...common, channel: { send } as never, timers });
+    for (const incarnationId of ['own', 'other']) {
+      const controllers = new Map([[1, { incarnationId, endpoints: [{ host: 'clone', port: 9093 }] }]]);
+      sender.onMetadataUpdate(new MetadataDelta(EMPTY_IMAGE), { ...IMAGE, controllers } as never);
+    }
+    expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('controller 1, at clone:9093'));
+    expect(send).not.toHaveBeenCalled();
+    timers.advance(10_000);
+    expect(send).toHaveBeenCalledOnce();
   });
 });

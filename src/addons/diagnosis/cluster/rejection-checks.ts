@@ -32,6 +32,7 @@ const ADVICE: readonly (readonly [RegExp, RejectionAdvice])[] = [
   [/SASL_AUTHENTICATION/, 'fix-credentials'],
   [/SASL|^TLS|^PROTOCOL/, 'match-listener'],
   [/CONNECTION_LIMIT/, 'limit-connections'],
+  [/_REGISTRATION$/, 'fix-node-identity'],
   [/INSTANCE_ID/, 'use-unique-ids'],
   [/_TIMEOUT$/, 'fit-client-timeout'],
   [/GROUP_PROTOCOL|ASSIGNOR/, 'match-assignors'],

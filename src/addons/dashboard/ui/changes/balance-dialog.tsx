@@ -36,6 +36,8 @@ const strings = defineStrings({
     bytes: 'Size',
     moves: 'Largest moves',
     warnings: {
+      leaderless: (ids) =>
+        `Partitions without a leader cannot be copied, and stay on broker ${ids}. kts balance --drain lists them with their way out.`,
       'sizes-unknown': (ids) => `Sizes are unknown on broker ${ids}, so the plan ignores bytes and may miss cordons.`,
       'topics-excluded': (ids) => `Replicas of hidden topics may stay on broker ${ids} and are not counted.`,
       cordoned: (ids) =>
@@ -82,6 +84,8 @@ const strings = defineStrings({
     bytes: '大小',
     moves: '最大的迁移',
     warnings: {
+      leaderless: (ids) =>
+        `没有 Leader 的分区无法复制，将留在 Broker ${ids} 上。kts balance --drain 会列出这些分区及处理方法。`,
       'sizes-unknown': (ids) => `Broker ${ids} 上的分区大小未知，因此计划不考虑数据量，也可能遗漏封锁设置。`,
       'topics-excluded': (ids) => `隐藏主题的副本可能仍会留在 Broker ${ids} 上，且未计入统计。`,
       cordoned: (ids) => `Broker ${ids} 已封锁，不会有副本迁入；其上的分区在腾空之前无法更改。`,

@@ -29,6 +29,10 @@ export const REJECTION_ADVICE = {
     en: 'Look for a client that leaks connections, or raise the limit, such as max.connections or max.connections.per.ip',
     zh: '查找泄漏连接的客户端，或调高 max.connections、max.connections.per.ip 等上限',
   },
+  'fix-node-identity': {
+    en: "A broker cannot join, because it has another broker's node.id or a clone of its disk. The logs of that broker and of the active controller name both. Give it its own node.id, and format empty directories",
+    zh: '有 Broker 无法加入集群，因为它使用了另一个 Broker 的 node.id，或使用了其磁盘的克隆。该 Broker 和活动控制器的日志中有详细原因。请为它设置独立的 node.id，并格式化空目录',
+  },
   'use-unique-ids': {
     en: 'Give each running consumer its own group.instance.id. With group.protocol=consumer, a crashed member keeps its id until its session expires',
     zh: '为每个运行中的消费者设置不同的 group.instance.id。使用 group.protocol=consumer 时，崩溃的成员在会话过期前仍占用其 ID',
