@@ -125,7 +125,7 @@ export function loadLog(context: LogContext, options: OpenLogOptions): LoadedLog
     changed = true;
   }
   const oldest = segments[0] as LogSegment;
-  const removedStart = findRemovedStart(context, options, oldest, found);
+  const removedStart = findRemovedStart(context, options, oldest, { names: found, storedEpochs });
   if (removedStart !== null) gaps = [removedStart, ...gaps.filter((offset) => offset >= oldest.baseOffset)];
   const logStartOffset = startOf(options, oldest, logEndOffset);
   if (logEndOffset < logStartOffset) {

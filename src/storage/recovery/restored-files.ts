@@ -1,7 +1,7 @@
 /** Detects that files of a log were removed, or overwritten by an older copy, while the node was down. */
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { DELETED_SUFFIX, LOG_SUFFIX, offsetOfName, SNAPSHOT_SUFFIX } from '../file-names.ts';
-import type { LeaderEpochCache } from '../log/leader-epoch-cache.ts';
+import type { EpochEntry, LeaderEpochCache } from '../log/leader-epoch-cache.ts';
 import type { LogContext } from '../log/log-context.ts';
 import type { ListedLog, OpenLogOptions } from '../log/open-log-options.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
@@ -120,10 +120,12 @@ export function findRemovedStart(
   { logger }: LogContext,
   { path, listed, listedStart, logStartOffset, recoveryPoint, clean, startsAnywhere }: OpenLogOptions,
   first: LogSegment,
-  names: readonly string[],
+  { names, storedEpochs }: { readonly names: readonly string[]; readonly storedEpochs: readonly EpochEntry[] },
 ): number | null {
-  // A log without a line had one segment at its recovery point.
-  const isKnown = listedStart !== undefined || (!clean && recoveryPoint < first.baseOffset);
+  // A log without a line had one segment at its recovery point. If that one ended there, only the epochs remember it.
+  const hasEarlierEpoch = (storedEpochs[0]?.startOffset ?? recoveryPoint) < recoveryPoint;
+  const hadEarlierSegment = recoveryPoint < first.baseOffset || (recoveryPoint === first.baseOffset && hasEarlierEpoch);
+  const isKnown = listedStart !== undefined || (!clean && hadEarlierSegment);
   const start = Math.max(listedStart ?? 0, logStartOffset);
   if (!isKnown || startsAnywhere === true || first.baseOffset <= start) return null;
   const renamed = names.map((name) => offsetOfName(name, LOG_SUFFIX + DELETED_SUFFIX));

@@ -240,9 +240,10 @@ it('finds a removed start after a full disk has kept the list from being replace
   expect(fs.readdirSync(a).filter((name) => name.includes('outdated'))).toEqual([]);
 });
 
-it('finds a removed start in a log that has rolled since the last checkpoint', async () => {
+it.each([1, 2])('finds a removed start in a log that has rolled since its recovery point %i', async (offset) => {
   await writeLog(false);
-  for (const name of ['.kts_segment_checkpoint', 'recovery-point-offset-checkpoint']) fs.rmSync(join(a, name));
+  fs.rmSync(join(a, '.kts_segment_checkpoint'));
+  fs.writeFileSync(join(a, 'recovery-point-offset-checkpoint'), `0\n1\nt 0 ${offset}\n`);
   fs.rmSync(segmentPath(0));
   expect(await gapsAtNextStart()).toEqual([0, true]);
 });
@@ -254,6 +255,20 @@ it('counts the rest of a gap whose first records have been deleted', async () =>
   const { manager } = await open({ directories: [a] });
   expect(manager.getLog('t', 0)?.gaps.firstMissing()).toBe(3);
   manager.abandon();
+});
+
+it('does not take a log whose records have all expired for damage after a crash', async () => {
+  await writeLog();
+  const { manager } = await open({ directories: [a] });
+  const log = manager.getOrCreateLog(request('t'));
+  log.highWatermark = 8;
+  log.updateConfig({ ...log.config, retentionBytes: 0 });
+  await manager.tasks.deleteOldSegments();
+  await log.flush();
+  await manager.tasks.rewriteCheckpoints();
+  manager.abandon();
+  for (const name of fs.readdirSync(log.path)) if (name.endsWith('.deleted')) fs.rmSync(join(log.path, name));
+  expect([log.logStartOffset, await gapsAtNextStart()]).toEqual([8, [null, false]]);
 });
 
 it('does not take a retention pass that a crash has interrupted for damage', async () => {

@@ -334,9 +334,9 @@ describe('recovery after an unclean shutdown', () => {
       log.abandon();
     }
     const log = open({ recoveryPoint: 1 });
-    expect([log.gapAt, log.logStartOffset, log.logEndOffset, log.recoveryPoint]).toEqual([1, 3, 8, 1]);
-    log.truncateTo(1);
-    expect([log.gapAt, log.logStartOffset, log.logEndOffset]).toEqual([null, 1, 1]);
+    expect([log.gapAt, log.logStartOffset, log.logEndOffset, log.recoveryPoint]).toEqual([0, 3, 8, 0]);
+    log.truncateTo(0);
+    expect([log.gapAt, log.logStartOffset, log.logEndOffset]).toEqual([null, 0, 0]);
     log.abandon();
   });
 
