@@ -133,14 +133,18 @@ async function withoutCommand(
   }
   const isHelp = word === undefined || HELP_ARGUMENTS.has(word);
   const name = isHelp ? rest[0] : word;
-  if (name !== undefined && !isKnown(name)) {
+  const { ALL, isSubject, SHORT_OVERVIEW } = await import('../cli/oclif/subjects.ts');
+  const subject =
+    isHelp && name !== undefined && isSubject(name) && !(await loadPlugins(context))?.provides(name) ? name : undefined;
+  if (name !== undefined && subject === undefined && !isKnown(name)) {
     return runOtherName([name, ...rest.slice(isHelp ? 1 : 0)], isHelp, context, io);
   }
-  await checkHelpArguments(rest);
+  if (subject === undefined) await checkHelpArguments(rest);
+  const isShort = name === undefined && context.output.outIsTerminal;
   const { showHelp } = await import('../cli/oclif/show-help.ts');
-  await showHelp(context, rest.slice(0, 2), allTables);
+  await showHelp(context, isShort ? [SHORT_OVERVIEW] : subject === ALL ? [] : rest.slice(0, 2), allTables);
   // Plugins load after the page is printed, so that they cannot prevent it.
-  if (name === undefined) (await loadPlugins(context))?.showOverview();
+  if (name === undefined || subject === ALL) (await loadPlugins(context))?.showOverview();
   return EXIT.ok;
 }
 

@@ -218,7 +218,7 @@ ${DECODING.map(optionCells).join('')}| **Decoders** | |
 ${DECODER_OPTIONS.map(optionCells).join('')}
 ## All commands
 
-\`kts --help\` describes each in one line.
+\`kts help all\` describes each in one line.
 
 | Group | Commands |
 |---|---|

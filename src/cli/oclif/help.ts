@@ -6,6 +6,7 @@ import type { ToolTable } from '../options/table.ts';
 import { wrapWords } from '../show/wrap-words.ts';
 import { ALIASES } from './aliases.ts';
 import { type Row, twoColumns, wrapCommand } from './lines.ts';
+import { SHORT_OVERVIEW, SUBJECTS } from './subjects.ts';
 
 /** Converts one of oclif's upper-case headings to sentence case. */
 function sentenceCase(header: string): string {
@@ -21,12 +22,21 @@ const COMMANDS_SHARE = 0.6;
 /** The length of the longest command name. */
 const NAME_COLUMNS = 25;
 
+const HEADLINE = `kts ${KTS_VERSION}: Apache Kafka ${KAFKA_VERSION} in TypeScript. Usage: kts COMMAND [OPTIONS]`;
+const CORE = 'Core commands';
+
 const EXAMPLES = [
   'kts server-start',
   'kts topics --create orders',
   'echo hello | kts produce orders',
   'kts consume orders --from-beginning',
 ];
+
+/** The commands of the short overview, beside the core commands. */
+const EVERYDAY: Readonly<Record<string, readonly string[]>> = {
+  'Records and monitoring': ['tail', 'grep', 'sql', 'import', 'export', 'lag', 'top', 'ui'],
+  Clusters: ['cluster', 'configs', 'acls', 'profile'],
+};
 
 const CLOSING = `kts COMMAND --help shows a command's options and examples.
 Commands connect to localhost:9092, unless you use -b HOST:PORT or a profile.
@@ -129,12 +139,45 @@ export class KtsHelp extends Help {
     this.log(`\n${this.section(title, aligned)}`);
   }
 
-  protected override async showRootHelp(): Promise<void> {
-    this.log(`kts ${KTS_VERSION}: Apache Kafka ${KAFKA_VERSION} in TypeScript. Usage: kts COMMAND [OPTIONS]`);
-    for (const [title, tables] of Map.groupBy(this.#tables, ({ group }) => group)) {
-      const rows = tables.map(({ name, summary }): Row => [name, summary]);
-      this.showGroup(title, rows);
+  #showCommands(title: string, tables: readonly ToolTable[]): void {
+    const rows = tables.map(({ name, summary }): Row => [name, summary]);
+    this.showGroup(title, rows);
+  }
+
+  /** Also accepts a subject, and `SHORT_OVERVIEW`. */
+  override async showHelp(words: string[]): Promise<void> {
+    const [first = ''] = words;
+    if (first === SHORT_OVERVIEW) return this.#showShortOverview();
+    const title = Object.hasOwn(SUBJECTS, first) ? SUBJECTS[first] : undefined;
+    if (title === undefined) return super.showHelp(words);
+    this.log(HEADLINE);
+    this.#showCommands(
+      title,
+      this.#tables.filter(({ group }) => group === title),
+    );
+  }
+
+  #showShortOverview(): void {
+    this.log(HEADLINE);
+    this.#showCommands(
+      CORE,
+      this.#tables.filter(({ group }) => group === CORE),
+    );
+    for (const [title, names] of Object.entries(EVERYDAY)) {
+      this.#showCommands(
+        title,
+        names.flatMap((name) => this.#tables.filter((table) => table.name === name)),
+      );
     }
+    this.log(`\n${this.section('Examples', EXAMPLES.join('\n'))}\n\n${CLOSING}`);
+    this.log(
+      `kts help all lists all ${this.#tables.length} commands, and kts help SUBJECT those for ${Object.keys(SUBJECTS).join(', ')}.`,
+    );
+  }
+
+  protected override async showRootHelp(): Promise<void> {
+    this.log(HEADLINE);
+    for (const [title, tables] of Map.groupBy(this.#tables, ({ group }) => group)) this.#showCommands(title, tables);
     const aliases = [...ALIASES].map(([alias, words]): Row => [alias, `short for ${words.join(' ')}`]);
     this.showGroup('Aliases', aliases);
     this.log(`\n${this.section('Examples', EXAMPLES.join('\n'))}\n\n${CLOSING}`);

@@ -1,11 +1,13 @@
 /** Help is rendered by oclif from the option tables, and covers every command and option. */
+
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { ALIASES } from '../../../src/cli/oclif/aliases.ts';
 import { loadCommandTree } from '../../../src/cli/oclif/command-tree.ts';
-import { drawPages } from '../../../src/cli/oclif/draw-page.ts';
+import { drawPage, drawPages } from '../../../src/cli/oclif/draw-page.ts';
 import { helpGroups, OTHERS } from '../../../src/cli/oclif/help-groups.ts';
 import { showHelp } from '../../../src/cli/oclif/show-help.ts';
+import { SHORT_OVERVIEW, SUBJECTS } from '../../../src/cli/oclif/subjects.ts';
 import { defaultModeNames } from '../../../src/cli/options/table.ts';
 import { ALL_TABLES } from '../../../src/commands/all-options.ts';
 import { COMMANDS } from '../../../src/commands/table.ts';
@@ -41,6 +43,23 @@ describe('the command tree', () => {
       ['storage', ['format', '-t', 'x']],
     ]);
   });
+});
+
+describe('the parts of the overview', () => {
+  it('fit the main commands on a screen of 40 lines and 80 columns', async () => {
+    const page = await drawPage(ALL_TABLES, [SHORT_OVERVIEW], { columns: 80, colour: false });
+    expect(page.trimEnd().split('\n').length).toBeLessThanOrEqual(40);
+    expect(page).toMatch(/server-start.*\n {2}tail .*\n {2}profile .*kts help all/s);
+  });
+
+  it.each(Object.entries(SUBJECTS))(
+    'list the commands for %s, which is not a command itself',
+    async (subject, title) => {
+      const listed = (await pageOf(subject)).match(/(?<=^ {2})[\w-]+/gm);
+      expect(listed).toEqual(ALL_TABLES.flatMap(({ name, group }) => (group === title ? name : [])));
+      expect(Object.keys(COMMANDS)).not.toContain(subject);
+    },
+  );
 });
 
 describe('the pages rendered at build time', () => {
