@@ -22,6 +22,18 @@ beforeAll(async () => {
 
 afterAll(() => broker?.stop());
 
+it('accepts a header with a colon, as rpk and curl write it', async () => {
+  await kts(['console-producer', 'colons', '-H', 'source:web', '-H', 'link: http://a', '-H', 'ns:id=1'], {
+    stdin: 'x',
+  });
+  expect(await out(['tail', 'colons', '--format', '%h'])).toBe('source=web,link=http://a,ns:id=1');
+});
+
+it('reports the options that have no effect on the description of a group', async () => {
+  const { stderr } = await kts(['consumer-groups', '--describe', '--all-groups', '--topic', 'keyed']);
+  expect(stderr).toContain('--topic has no effect with --describe');
+});
+
 it('produces with a key and headers, and prints them with a format string', async () => {
   const format = String.raw`%t/%p/%o %k(%K) %h %S\x41%%\n`;
   const line = 'json/0/0 k(1) a=1=2,b=NULL 26A%\n';
@@ -43,16 +55,17 @@ it('indents JSON on a terminal or on request, and never otherwise', async () => 
   }
 });
 
-it("reads only the key's partition, and explains an empty lookup", async () => {
+it("finds a key in every partition, or only in a partitioner's, and explains an empty lookup", async () => {
   await using client = connect({ bootstrapServers: broker.bootstrapServers });
   // murmur2 assigns the key `a` to partition 0 of 4, and CRC-32 to partition 3.
   await client.producer().send({ topic: 'keyed', partition: 3, key: 'a', value: '5' });
   const lookup = ['tail', 'keyed', '--values', '--key'];
-  expect(await out([...lookup, 'a'])).toBe('1\n4\n');
+  expect(await out([...lookup, 'a'])).toBe('1\n4\n5\n');
+  expect(await out([...lookup, 'a', '--partitioner', 'murmur2'])).toBe('1\n4\n');
   expect(await out([...lookup, 'a', '--partitioner', 'crc32'])).toBe('5\n');
   expect(await out([...lookup, 'a', '--partitioner', 'none'])).toBe('1\n4\n5\n');
-  expect(await out(['grep', '-v', '1', 'keyed', '--key', 'a', '--values'])).toBe('4\n');
-  expect((await kts([...lookup, 'z'])).stderr).toContain('--partitioner none');
+  expect(await out(['grep', '-v', '1', 'keyed', '--key', 'a', '--values', '--partitioner', 'murmur2'])).toBe('4\n');
+  expect((await kts([...lookup, 'z', '--partitioner', 'crc32'])).stderr).toContain('remove --partitioner');
 });
 
 it.each([

@@ -25,12 +25,12 @@ export const WHERE: OptionRow = value(
   { ktsOnly: true },
 );
 export const KEY_OPTIONS: readonly OptionRow[] = [
-  value('--key', 'KEY', "select only the records with this key, and read only the key's partition", { ktsOnly: true }),
+  value('--key', 'KEY', 'select only the records with this key', { ktsOnly: true }),
   value(
     '--partitioner',
     'NAME',
-    'how the producer placed --key: murmur2 (Java, kts), crc32 (kcat, librdkafka), or none to read all partitions',
-    { ktsOnly: true, default: 'murmur2' },
+    'read only the partition that this partitioner gives --key: murmur2 (Java, kts), crc32 (kcat, librdkafka) or none',
+    { ktsOnly: true, default: 'none' },
   ),
 ];
 export const ISOLATION_LEVEL: OptionRow = value('--isolation-level', 'LEVEL', 'read_committed or read_uncommitted', {

@@ -75,6 +75,6 @@ export function warnIfKeyMissed(output: Output, options: ParsedOptions, browser:
   }
   if (!browser.mayHaveMissedKey) return;
   output.err(
-    `kts: no record with this key in its ${options.valueOrDefault('partitioner')} partition; use --partitioner none to read all partitions, or crc32 for kcat and other librdkafka producers\n`,
+    `kts: no record with this key in its ${options.valueOrDefault('partitioner')} partition; remove --partitioner to read all partitions\n`,
   );
 }

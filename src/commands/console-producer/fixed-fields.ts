@@ -4,12 +4,12 @@ import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import type { EncodedHeader } from '../../client/producer/batch-writer.ts';
 import type { FixedFields } from './line-parser.ts';
 
-/** As in kcat, a header without `=` has a null value. */
+/** Accepts `NAME=VALUE`, as kcat does, and `NAME:VALUE`, as rpk and curl do. A header without either has a null value. */
 function parseHeader(text: string): EncodedHeader {
-  const equals = text.indexOf('=');
-  const name = equals < 0 ? text : text.slice(0, equals);
+  const separator = text.includes('=') ? /=/.exec(text) : /: ?/.exec(text);
+  const name = text.slice(0, separator?.index);
   if (name === '') throw usageError('a header name cannot be empty', 'for example -H trace-id=42');
-  return { key: Buffer.from(name), value: equals < 0 ? null : Buffer.from(text.slice(equals + 1)) };
+  return { key: Buffer.from(name), value: separator && Buffer.from(text.slice(name.length + separator[0].length)) };
 }
 
 /** Returns the reader properties that `--key-separator` stands for. */

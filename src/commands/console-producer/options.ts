@@ -13,7 +13,7 @@ export const consoleProducerTable = tool({
     value('--topic', 'NAME', 'the topic to write to', { required: true }),
     value('--key', 'KEY', 'the key of every record', { short: '-k', ktsOnly: true }),
     value('--key-separator', 'TEXT', 'split each line into key and value at this text', { short: '-K', ktsOnly: true }),
-    value('--header', 'NAME=VALUE', 'a header of every record; may be repeated', {
+    value('--header', 'NAME=VALUE', 'a header of every record, also as NAME:VALUE; may be repeated', {
       short: '-H',
       many: true,
       ktsOnly: true,
