@@ -14,6 +14,7 @@ import { DIST, filesBelow, ROOT, readJson, writeFile } from './build/files.ts';
 import { buildLibrary } from './build/library.ts';
 import { buildMcpProtocol } from './build/mcp-protocol.ts';
 import { bundleNotices, writeNotices } from './build/notices.ts';
+import { buildPackages } from './build/packages.ts';
 import { copySqlite, SQLITE_NOTICE } from './build/sqlite.ts';
 import { buildTypes } from './build/types.ts';
 
@@ -67,7 +68,7 @@ if (flags.has('--clean')) fs.rmSync(DIST, { recursive: true, force: true });
 // The commands and the ES modules import their packages. Only the other bundles contain code of packages.
 const [own, bundles] = await Promise.all([
   Promise.all([buildCommands(), buildLibrary(), copySqlite(DIST)]),
-  Promise.all([buildCommonJs(), buildMcpProtocol(), ...['dashboard', 'lab'].map(buildBrowserCode)]),
+  Promise.all([buildCommonJs(), buildMcpProtocol(), buildPackages(), ...['dashboard', 'lab'].map(buildBrowserCode)]),
 ]);
 const notices = writeNotices(DIST, [...bundleNotices(bundles.flatMap(({ inputs }) => inputs)), SQLITE_NOTICE]);
 if (!flags.has('--clean')) removeOlder([...own.flat(), ...bundles.flatMap(({ written }) => written), notices]);

@@ -62,6 +62,7 @@ check('the tarball holds the build with its types, the pages, the examples, and 
     'dist/connect.js',
     'dist/cjs/aws-providers.cjs',
     'dist/addons/mcp/protocol.js',
+    'dist/packages/peculiar-asn1-schema.js',
     'dist/THIRD-PARTY-NOTICES',
   ]) {
     if (!names.includes(name)) throw new Error(`${name} is missing`);

@@ -59,7 +59,7 @@ export async function buildSharedFile(
 export async function buildCommonJs() {
   const outdir = path.join(DIST, 'cjs');
   // These are included, because they have no CommonJS build.
-  const isIncluded = (name: string) => ['jose', '@rgrove/parse-xml'].includes(name) || name.startsWith('@peculiar/');
+  const isIncluded = (name: string) => ['jose', '@rgrove/parse-xml'].includes(name);
   const packages = Object.keys(readJson('package.json').dependencies).filter((name) => !isIncluded(name));
   const external = [...packages, `./${AWS_BUNDLE}`];
   const entries = ['index', 'kafkajs', 'schemas', 'plugin', 'connect', 'testing'];

@@ -5,6 +5,7 @@ import { AWS_IMPORT, AWS_PROVIDERS } from './aws-providers.ts';
 import { writeCompact } from './compact.ts';
 import { DIST, ROOT } from './files.ts';
 import { MCP_IMPORT, MCP_PROTOCOL } from './mcp-protocol.ts';
+import { PACKAGE_IMPORTS } from './packages.ts';
 import { type Module, planChunks } from './plan-chunks.ts';
 
 export interface SplitBundle {
@@ -85,6 +86,7 @@ export async function buildSplitBundle(bundle: SplitBundle): Promise<string[]> {
   const { output } = await build.generate({
     chunkFileNames: ({ name }) => `${bundle.chunkPrefix}${name.split('.')[0]}-[hash].js`,
     hashCharacters: 'base36',
+    paths: PACKAGE_IMPORTS,
     topLevelVar: true,
     codeSplitting: {
       includeDependenciesRecursively: false,

@@ -7,7 +7,7 @@ import { filesBelow, ROOT, writeFile } from '../build/files.ts';
 import { check, expectMatch, fixture, INSTALL_FLAGS, run, tarballOf, work } from './harness.ts';
 import { expectServed, importing, PACKAGES, project, runTool } from './project.ts';
 
-const MAX_BYTES = { 'kts/dist': 21_500_000, 'kts-client': 4_300_000, kafkajs: 4_300_000 };
+const MAX_BYTES = { 'kts/dist': 23_000_000, 'kts-client': 4_300_000, kafkajs: 4_300_000 };
 
 const installedFiles = (folder: string): string[] => filesBelow(path.join(project, 'node_modules', folder));
 
