@@ -35,6 +35,12 @@ export function checkInstalls() {
     expectMatch(run(commandIn(app), ['topics', '--help'], app), /--bootstrap-server/);
   });
 
+  // This runs before `lend` adds packages, which could hide a missing dependency.
+  check('every part that loads a library works in that project', () => {
+    example('libraries.mjs');
+    run(process.execPath, ['libraries.mjs'], app);
+  });
+
   check('it installs globally', () => {
     run('npm', ['install', '--global', '--prefix', home, ...INSTALL_FLAGS, tarball]);
     const bin = process.platform === 'win32' ? path.join(home, 'kts.cmd') : path.join(home, 'bin', 'kts');
