@@ -33,6 +33,14 @@ export interface Position extends Place {
   readonly partitionCount: number;
 }
 
+/** The lag of a group in the partitions with the problem. */
+export interface Lag {
+  /** Counts every record of a partition without a committed offset. */
+  readonly lag: number;
+  /** Present if there is such a partition. The lag is then between this and `lag`. */
+  readonly lagAtLeast?: number;
+}
+
 export interface Member {
   readonly clientId: string;
   readonly host: string;

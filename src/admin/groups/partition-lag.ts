@@ -2,7 +2,7 @@
 import { isOfConsumers, type ListedGroup } from '../../client/admin/groups.ts';
 import type { GroupPosition } from '../../client/group-offsets.ts';
 import { causeOfCode, type Gap } from '../completeness/gap.ts';
-import { exact, type Measured, unknown } from '../completeness/measured.ts';
+import { exact, lowerBound, type Measured, sumOf, unknown } from '../completeness/measured.ts';
 
 /**
  * `start` and `end` are the offsets of the log; `start` is needed only without a committed offset. The member's position
@@ -22,6 +22,24 @@ export function partitionLag(
   if (typeof start !== 'number') return unknown([gap]);
   if (start >= end) return exact(0);
   return { state: 'unknown', atMost: end - start, gaps: [{ ...gap, fromOffset: start, toOffset: end }] };
+}
+
+/** The bounds of a lag that is not exact. */
+export interface LagRange {
+  /** The lag in the partitions with a committed offset. */
+  readonly atLeast: number;
+  /** Also counts every record of the partitions without a committed offset. */
+  readonly atMost: number;
+}
+
+/**
+ * Returns the range of the sum of `lags`, or undefined if the sum is exact or has no upper bound. Show both bounds: the
+ * lower one alone falls while a backlog grows in a partition without a committed offset.
+ */
+export function lagRange(lags: readonly Measured[]): LagRange | undefined {
+  const total = sumOf(lags);
+  if (total.state === 'exact' || total.atMost === undefined) return undefined;
+  return { atLeast: lowerBound(total) ?? 0, atMost: total.atMost };
 }
 
 export function isRebalancing({ state }: Pick<ListedGroup, 'state'>): boolean {

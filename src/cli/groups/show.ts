@@ -3,7 +3,7 @@
 import type { DeletedGroups, DeletedOffsets, PartitionLag } from '../../admin/groups/groups.ts';
 import type { ListedGroup } from '../../client/admin/groups.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
-import { measuredText } from '../show/measured-text.ts';
+import { lagCell } from '../show/measured-text.ts';
 import type { Cell, Column, Mark, Sheet, Shown } from '../show/shown.ts';
 import type { DescribedGroup, DescribeGroupsResult } from './describe.ts';
 import type { NewOffset } from './offsets-file.ts';
@@ -69,8 +69,8 @@ const OFFSETS: readonly Column[] = [
   { head: 'CLIENT', key: 'client_id', isOptional: true },
 ];
 
-function offsetsSheet({ group, partitions: rows = [], total }: DescribedGroup): Sheet {
-  const lag = total && measuredText(total, String);
+function offsetsSheet({ group, partitions: rows = [], total }: DescribedGroup, showsRanges: boolean): Sheet {
+  const lag = total && lagCell(total, String, showsRanges);
   const isIdle = group.members.length === 0;
   return {
     title: group.id,
@@ -174,7 +174,7 @@ function stateData({ group, coordinator }: DescribedGroup) {
   };
 }
 
-export function showDescribed({ what, groups }: DescribeGroupsResult): Shown {
+export function showDescribed({ what, groups }: DescribeGroupsResult, showsRanges: boolean): Shown {
   if (what === 'state') {
     const columns: Column[] = [
       GROUP,
@@ -188,7 +188,7 @@ export function showDescribed({ what, groups }: DescribeGroupsResult): Shown {
   const members = what === 'members';
   return {
     data: members ? groups.map(membersData) : groups.map(offsetsData),
-    sheets: groups.map(members ? membersSheet : offsetsSheet),
+    sheets: groups.map((group) => (members ? membersSheet(group) : offsetsSheet(group, showsRanges))),
     csv: {
       columns: [GROUP, ...(members ? MEMBERS : OFFSETS)],
       rows: groups.flatMap((described) => {

@@ -1,6 +1,7 @@
 /** Formats quantities that may be unknown, for tables and for JSON. */
 import { exactValue, lowerBound, type Measured } from '../../admin/completeness/measured.ts';
 import type { Delay } from '../../admin/groups/group-delays.ts';
+import { lagRange } from '../../admin/groups/partition-lag.ts';
 
 /** `>=` marks a lower bound and `<=` an upper bound. Null is unknown without a gap, as a rate in the first sample. */
 export function measuredText(quantity: Measured, format: (value: number) => string): string | null {
@@ -10,10 +11,17 @@ export function measuredText(quantity: Measured, format: (value: number) => stri
   return quantity.gaps.length === 0 ? null : 'unknown';
 }
 
-/** With `isUncertain`, the numbers are lower bounds or null. A group without lag has no `behindMs`. */
+/** With `showsRanges`, a lag with two bounds is a range such as `90-590`. Scripts that read a table expect `>=90`. */
+export function lagCell(lag: Measured, format: (value: number) => string, showsRanges: boolean): string | null {
+  const range = showsRanges ? lagRange([lag]) : undefined;
+  return range?.atLeast ? `${format(range.atLeast)}-${format(range.atMost)}` : measuredText(lag, format);
+}
+
+/** With `isUncertain`, `lag` and `behindMs` are lower bounds or null. A group without lag has no `behindMs`. */
 export function delayData({ lag, behindMs, growth }: Delay) {
   return {
     lag: lowerBound(lag),
+    lagAtMost: lagRange([lag])?.atMost ?? null,
     behindMs: exactValue(lag) === 0 ? null : lowerBound(behindMs),
     growthPerSecond: growth ?? null,
     isUncertain: lag.state !== 'exact' || behindMs.state !== 'exact',

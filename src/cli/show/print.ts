@@ -52,8 +52,10 @@ export function reportEmpty(output: Output, notice: string | undefined): void {
 /** Returns undefined if the command prints its own text. */
 async function shownOf<Data>(command: Command<Data>, data: Data, format: Format): Promise<Shown | undefined> {
   const { options } = command;
-  if (options.has('fields')) return (await import('./fields.ts')).selectFields(await command.show?.(data), options);
-  return format === 'text' ? undefined : command.show?.(data);
+  if (!options.has('fields')) return format === 'text' ? undefined : command.show?.(data);
+  const shown = await command.show?.(data);
+  const source = format === 'table' && shown?.tableData ? { ...shown, data: shown.tableData } : shown;
+  return (await import('./fields.ts')).selectFields(source, options);
 }
 
 export async function printData<Data>(command: Command<Data>, data: Data, format: Format): Promise<void> {

@@ -38,6 +38,8 @@ export interface Sheet {
 
 export interface Shown {
   readonly data: unknown;
+  /** Replaces `data` when --fields selects the columns of a table. It has the same fields. */
+  readonly tableData?: unknown;
   /** The tables. If there are none, the command's text output is printed. */
   readonly sheets: readonly Sheet[];
   /** The sheet to print as CSV. Defaults to the first of `sheets`. */

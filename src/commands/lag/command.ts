@@ -6,6 +6,7 @@ import { exactValue, gapsOf, lowerBound, type Measured, upperBound } from '../..
 import { BRIEF_WAITS } from '../../admin/completeness/offset-lookup.ts';
 import { listAllGroups } from '../../admin/groups/all-groups.ts';
 import { type Delay, type GroupDelay, GroupDelays, isConsoleGroup } from '../../admin/groups/group-delays.ts';
+import { lagRange } from '../../admin/groups/partition-lag.ts';
 import { isCopyGroup } from '../../admin/records/copy/progress.ts';
 import { wordPattern } from '../../admin/topics/topic-arguments.ts';
 import { parseSpan, spanText } from '../../base/duration.ts';
@@ -16,7 +17,7 @@ import { Command } from '../../cli/command.ts';
 import { CommandError, usageError } from '../../cli/command-error.ts';
 import { connectAdmin } from '../../cli/connection/connect.ts';
 import { reportFigureGaps } from '../../cli/errors/report-gaps.ts';
-import { delayData, measuredText } from '../../cli/show/measured-text.ts';
+import { delayData, lagCell, measuredText } from '../../cli/show/measured-text.ts';
 import { growthText } from '../../cli/show/quantity.ts';
 import type { Cell, Column, Mark, Sheet, Shown } from '../../cli/show/shown.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -35,9 +36,9 @@ const AMOUNTS: readonly Column[] = [
   { head: 'GROWTH', pipedHead: 'GROWS', key: 'growth', right: true, mark: growthMark },
 ];
 
-function amountsOf({ lag, behindMs, growth }: Delay): Cell[] {
+function amountsOf({ lag, behindMs, growth }: Delay, showsRanges: boolean): Cell[] {
   return [
-    measuredText(lag, countText),
+    lagCell(lag, countText, showsRanges),
     exactValue(lag) === 0 ? null : measuredText(behindMs, spanText),
     growth === undefined ? null : growthText(growth),
   ];
@@ -101,9 +102,13 @@ export default class Lag extends Command<readonly GroupDelay[]> {
 
   override async show(groups: readonly GroupDelay[]): Promise<Shown> {
     const isDetailed = this.options.has('partitions') || (this.options.words.length > 0 && groups.length === 1);
-    const sheets = isDetailed ? groups.map(partitionSheet) : [groupSheet(groups)];
+    const showsRanges = this.context.output.outIsTerminal || this.options.value('output') === 'table';
+    const sheets = isDetailed
+      ? groups.map((group) => partitionSheet(group, showsRanges))
+      : [groupSheet(groups, showsRanges)];
     const shown = {
-      data: groups.map(dataOf),
+      data: groups.map((group) => dataOf(group, delayData)),
+      tableData: showsRanges ? groups.map((group) => dataOf(group, delayTableData)) : undefined,
       sheets,
       csv: csvSheet(groups),
       empty: this.exitCode === EXIT.ok ? 'no groups yet' : '',
@@ -131,24 +136,26 @@ function mayExceed({ lag, behindMs }: GroupDelay, limit: Limit): boolean {
   return (upperBound(quantity) ?? Number.POSITIVE_INFINITY) > max;
 }
 
-function groupSheet(groups: readonly GroupDelay[]): Sheet {
+function groupSheet(groups: readonly GroupDelay[], showsRanges: boolean): Sheet {
   return {
     columns: [{ head: 'GROUP', key: 'group', mark: () => 'name' }, ...AMOUNTS, { head: 'STATE', key: 'state' }],
-    rows: groups.map((group) => [group.id, ...amountsOf(group), group.state || null]),
+    rows: groups.map((group) => [group.id, ...amountsOf(group, showsRanges), group.state || null]),
   };
 }
 
-function lagText(lag: Measured): string {
+function lagText(lag: Measured, showsRanges: boolean): string {
   const [least, most] = [lowerBound(lag), upperBound(lag)];
   if (lag.state === 'exact') return `${counted(lag.value, 'record')} behind`;
   if (least === null) return most === null ? 'lag unknown' : `lag unknown, up to ${counted(most, 'record')} behind`;
+  const range = showsRanges ? lagRange([lag]) : undefined;
+  if (range !== undefined) return `${countText(range.atLeast)} to ${counted(range.atMost, 'record')} behind`;
   return `at least ${counted(least, 'record')} behind`;
 }
 
-function partitionSheet({ id, state, lag, partitions }: GroupDelay): Sheet {
+function partitionSheet({ id, state, lag, partitions }: GroupDelay, showsRanges: boolean): Sheet {
   return {
     title: id,
-    detail: `${state}, ${lagText(lag)}`,
+    detail: `${state}, ${lagText(lag, showsRanges)}`,
     columns: [
       { head: 'TOPIC', key: 'topic' },
       { head: 'PARTITION', key: 'partition', right: true },
@@ -159,7 +166,7 @@ function partitionSheet({ id, state, lag, partitions }: GroupDelay): Sheet {
     rows: partitions.map((one) => [
       one.topic,
       one.partition,
-      ...amountsOf(one),
+      ...amountsOf(one, showsRanges),
       one.committed ?? null,
       one.end ?? null,
     ]),
@@ -181,16 +188,22 @@ function csvSheet(groups: readonly GroupDelay[]): Sheet {
   };
 }
 
-function dataOf(delay: GroupDelay) {
+/** In the table of --fields, the lower bound of a range must not look like the exact lag. */
+function delayTableData(delay: Delay) {
+  const data = delayData(delay);
+  return data.lagAtMost === null ? data : { ...data, lag: lagCell(delay.lag, String, true) };
+}
+
+function dataOf(delay: GroupDelay, figuresOf: (delay: Delay) => object) {
   const { id, state, lag, behindMs, partitions } = delay;
   return {
     group: id,
     state,
-    ...delayData(delay),
+    ...figuresOf(delay),
     gaps: summarizeGaps(gapsOf(lag, behindMs)),
     partitions: partitions.map((one) => {
       const { topic, partition, committed = null, end = null } = one;
-      return { topic, partition, committed, end, currentOffset: committed, logEndOffset: end, ...delayData(one) };
+      return { topic, partition, committed, end, currentOffset: committed, logEndOffset: end, ...figuresOf(one) };
     }),
   };
 }

@@ -80,7 +80,8 @@ export default class Top extends Command<ClusterActivity | undefined> {
   override async show(activity: ClusterActivity | undefined): Promise<Shown | undefined> {
     if (activity === undefined) return undefined;
     const topics = topicSheet(activity.topics, 'messages', activity);
-    const sheets = [topics, groupSheet(activity.groups), brokerSheet(activity.brokers)];
+    const groups = groupSheet(activity.groups, this.context.output.outIsTerminal);
+    const sheets = [topics, groups, brokerSheet(activity.brokers)];
     const csv = topicSheet(activity.topics, 'messages', { isCsv: true });
     return { data: activityData(activity), sheets: sheets.filter(({ rows }) => rows.length > 0), csv };
   }

@@ -9,7 +9,7 @@ import { countText, plural } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
 import { sizeText } from '../../base/size-text.ts';
 import { fitTable, shortened } from '../../cli/show/fit-table.ts';
-import { measuredText } from '../../cli/show/measured-text.ts';
+import { lagCell, measuredText } from '../../cli/show/measured-text.ts';
 import type { Paint } from '../../cli/show/paint.ts';
 import type { Sheet } from '../../cli/show/shown.ts';
 import { brokerSheet, groupSheet, type Order, topicSheet } from './sheets.ts';
@@ -59,7 +59,7 @@ function headline({ topics, groups, brokers, total, lag }: ClusterActivity, { ti
   const rates = messages === null ? 'measuring' : `${messages} msg/s${bytes}`;
   const error = unhealthy === 0 ? '' : `, ${unhealthy} under-replicated or offline`;
   const counted = [counts(brokers, 'broker'), `${counts(topics, 'topic')} by ${order}`, counts(groups, 'group')];
-  return [`${time}  ${counted.join(', ')}`, `${rates}, ${measuredText(lag, countText)} records behind${error}`];
+  return [`${time}  ${counted.join(', ')}`, `${rates}, ${lagCell(lag, countText, true)} records behind${error}`];
 }
 
 export function renderFrame(activity: ClusterActivity, view: View, size: Size, paint: Paint): string[] {
@@ -74,7 +74,7 @@ export function renderFrame(activity: ClusterActivity, view: View, size: Size, p
   const head = [first, isBad ? paint('bad', status) : status, ...notes];
   const sheets: Readonly<Record<Section, () => Sheet>> = {
     topics: () => topicSheet(activity.topics, view.order, activity),
-    groups: () => groupSheet(activity.groups),
+    groups: () => groupSheet(activity.groups, true),
     brokers: () => brokerSheet(activity.brokers),
   };
   const shown = view.section === undefined ? SECTIONS : [view.section];

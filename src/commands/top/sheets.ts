@@ -9,7 +9,7 @@ import { spanText } from '../../base/duration.ts';
 import { countText } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
 import { compareNames } from '../../base/sorted.ts';
-import { delayData, measuredText } from '../../cli/show/measured-text.ts';
+import { delayData, lagCell, measuredText } from '../../cli/show/measured-text.ts';
 import { growthText } from '../../cli/show/quantity.ts';
 import type { Cell, Column, Mark, Sheet } from '../../cli/show/shown.ts';
 
@@ -72,7 +72,7 @@ export function topicSheet(
   };
 }
 
-export function groupSheet(groups: readonly GroupDelay[]): Sheet {
+export function groupSheet(groups: readonly GroupDelay[], showsRanges: boolean): Sheet {
   return {
     columns: [
       { head: 'GROUP', key: 'group', mark: () => 'name' },
@@ -83,7 +83,7 @@ export function groupSheet(groups: readonly GroupDelay[]): Sheet {
     ],
     rows: groups.map(({ id, lag, behindMs, growth, state }) => {
       const behind = exactValue(lag) === 0 ? null : measuredText(behindMs, spanText);
-      return [id, measuredText(lag, countText), behind, growth ?? null, state || null];
+      return [id, lagCell(lag, countText, showsRanges), behind, growth ?? null, state || null];
     }),
   };
 }

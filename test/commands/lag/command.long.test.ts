@@ -139,6 +139,32 @@ it('finds the next record after deleted records, also when two groups read the s
   for (const { behindMs } of found) expect(exactValue(behindMs)).toBeLessThan(60_000);
 });
 
+it('shows a range while a group has committed in only some partitions, and keeps the lower bound for scripts', async () => {
+  await client.createTopics([{ name: 'split', partitions: 2 }]);
+  await using producer = client.producer();
+  for (const partition of [0, 0, 0, 1, 1, 1, 1, 1]) await producer.send({ topic: 'split', partition, value: 'x' });
+  await commit('half', 'split', 1);
+  await using consumer = client.consumer({ groupId: 'half', autoCommit: false });
+  consumer.subscribe(['split']);
+  while (consumer.assignment.length < 2) await consumer.poll(50);
+  const piped = async (line: string) => (await kts(line)).stdout;
+  const drawn = async (line: string) => (await kts(line, { terminal: { columns: 80, rows: 40 } })).stdout;
+
+  expect(await drawn('lag')).toMatch(/^half +2-7 /m);
+  expect(await drawn('lag half')).toContain('Stable, 2 to 7 records behind');
+  expect(await drawn('lag half --fields group,lag')).toMatch(/^half +2-7$/m);
+  expect(await drawn('top -d 0.1 -o table')).toMatch(/^half +2-7 /m);
+  expect(await drawn('consumer-groups --describe --group half')).toContain('lag: 2-7');
+  expect(await piped('lag half -o table --fields group,lag')).toMatch(/^half +2-7$/m);
+
+  expect(await kts('lag')).toMatchObject({ exitCode: 6, stdout: expect.stringMatching(/^half +>=2 /m) });
+  expect(await piped('lag half')).toContain('at least 2 records behind');
+  expect(await piped('lag half --fields group,lag')).toMatch(/^half\s+2$/m);
+  expect(await piped('top -d 0.1')).toMatch(/^half +>=2 /m);
+  expect(await drawn('lag half -o csv --fields group,lag')).toContain('half,2\n');
+  expect(JSON.parse(await drawn('lag half --json --fields lag,lagAtMost'))).toEqual([{ lag: 2, lagAtMost: 7 }]);
+});
+
 describe('transaction markers', () => {
   async function writeTransaction(topic: string, value: string): Promise<void> {
     await using producer = client.producer({ transactionalId: topic });

@@ -86,7 +86,7 @@ export const ROUTE_ROWS: readonly RouteRow[] = [
     },
   },
   { path: '/topics', ...ORDERS },
-  { path: '/topic-usage', ...ORDERS, except: { ...ORDERS.except, ...uncommitted(/"name":"audit"/) } },
+  { path: '/topic-usage', ...ORDERS, except: { ...ORDERS.except, ...uncommitted(/"lagAtMost":3,/) } },
   { path: '/topics/:topic', parameters: orders, ...ORDERS },
   {
     path: '/topics/:topic',

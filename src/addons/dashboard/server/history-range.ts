@@ -39,6 +39,15 @@ export function seriesOf(points: readonly Point[]): Series {
   };
 }
 
+/** Returns the values of `atMost` at the times when `series` is not exact. */
+export function upperBoundsOf(series: Series, atMost: Series): [number, number][] {
+  const [values, lowerBounds] = [new Map(series.values), new Map(series.atLeast)];
+  // A stored step that includes an outage may have a lower bound above the upper bounds of its other samples.
+  return atMost.values.flatMap(([atMs, bound]): [number, number][] =>
+    bound !== null && values.get(atMs) === null && bound > (lowerBounds.get(atMs) ?? 0) ? [[atMs, bound]] : [],
+  );
+}
+
 /** Returns the stored points that precede `recent`, followed by `recent`. */
 export function seriesInRange(request: HistoryRequest, metric: Metric, name: string, recent: Point[] = []): Series {
   const { cluster, storage, runtime } = request;

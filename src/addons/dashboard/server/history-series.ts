@@ -5,7 +5,8 @@
 
 import type { Snapshot } from '../../../admin/cluster/snapshot.ts';
 import type { Traffic } from '../../../admin/cluster/traffic.ts';
-import { exact, type Measured, sumOf, unknown } from '../../../admin/completeness/measured.ts';
+import { exact, type Measured, sumOf, unknown, upperBound } from '../../../admin/completeness/measured.ts';
+import type { GroupDelay } from '../../../admin/groups/group-delays.ts';
 import { isAnyHealthUnknown } from './partition-health.ts';
 import { storedBytes } from './summaries.ts';
 
@@ -18,7 +19,7 @@ export type Aggregation = 'mean' | 'last' | 'peak';
 /** A kind has up to three metrics. */
 export const KINDS = {
   topic: { messages: 'mean', bytes: 'mean', size: 'last' },
-  group: { lag: 'peak', behindMs: 'peak' },
+  group: { lag: 'peak', behindMs: 'peak', lagAtMost: 'peak' },
   'topic-out': { messagesOut: 'mean' },
   'group-rates': { consumed: 'mean', produced: 'mean' },
   broker: { brokerMessages: 'mean', brokerBytes: 'mean', brokerSize: 'last' },
@@ -74,6 +75,11 @@ export function trafficFigures(snapshot: Snapshot, traffic: Traffic) {
 
 export type TrafficFigures = ReturnType<typeof trafficFigures>;
 
+export function groupFigures({ id, lag, behindMs }: GroupDelay): Figures {
+  const atMost = upperBound(lag);
+  return [id, [lag, behindMs, atMost === null ? unknown([]) : exact(atMost)]];
+}
+
 /** The figures of the kinds `topic` and `group`. */
 export function snapshotFigures({ topics, groups }: Snapshot): Record<'topic' | 'group', Figures[]> {
   const fields = ['messagesPerSecond', 'bytesPerSecond', 'sizeBytes'] as const;
@@ -84,6 +90,6 @@ export function snapshotFigures({ topics, groups }: Snapshot): Record<'topic' | 
       [ALL_TOPICS, fields.map((field) => sumOf(visible.map((topic) => topic[field])))],
       ...all.map((topic): Figures => [topic.name, fields.map((field) => topic[field])]),
     ],
-    group: [...groups.values()].map(({ id, lag, behindMs }) => [id, [lag, behindMs]]),
+    group: [...groups.values()].map(groupFigures),
   };
 }

@@ -9,6 +9,7 @@ import { exactValue, gapsOf, type Measured, rankOf, sumOf } from '../../../admin
 import {
   ALL_TOPICS,
   type Figures,
+  groupFigures,
   type KINDS,
   placeOf,
   type TrafficFigures,
@@ -98,7 +99,7 @@ export class History {
     // The first snapshot has no rates.
     if (this.#points.length === 0 && total.state === 'unknown' && gapsOf(total).length === 0) return;
     const rates = visible.map((topic): Figures => [topic.name, [topic.messagesPerSecond, topic.bytesPerSecond]]);
-    const lags = [...groups.values()].map(({ id, lag, behindMs }): Figures => [id, [lag, behindMs]]);
+    const lags = [...groups.values()].map(groupFigures);
     this.#points = this.#points.filter((point) => point.atMs > atMs - RETENTION_MS);
     this.#points.push({
       atMs,
@@ -119,7 +120,7 @@ export class History {
     return this.#series(({ topics }) => readingIn(topics, name, index));
   }
 
-  ofGroup(name: string, metric: 'lag' | 'behindMs'): Point[] {
+  ofGroup(name: string, metric: keyof typeof KINDS.group): Point[] {
     const { index } = placeOf(metric);
     return this.#series(({ groups }) => readingIn(groups, name, index));
   }

@@ -7,6 +7,7 @@ import type { Gap } from '../../../admin/completeness/gap.ts';
 import { summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
 import { exact, gapsOf, lowerBound, type Measured, measured, sumOf } from '../../../admin/completeness/measured.ts';
 import { type GroupDelay, type PartitionDelay, totalDelay } from '../../../admin/groups/group-delays.ts';
+import { lagRange } from '../../../admin/groups/partition-lag.ts';
 import type { Access } from './access.ts';
 import type { Cluster } from './cluster.ts';
 import { atLeastSchema, figuresOf, gapsSchema } from './gaps.ts';
@@ -117,8 +118,8 @@ export function groupSummary(group: GroupDelay, positions: readonly PartitionDel
   };
 }
 
-export function atMostOf(quantity: Measured): number | null {
-  return quantity.state === 'exact' ? null : (quantity.atMost ?? null);
+export function atMostOf(lag: Measured): number | null {
+  return lagRange([lag])?.atMost ?? null;
 }
 
 /** Why the lag of the groups is not exact, by default on any topic. */

@@ -50,6 +50,13 @@ export function formatAtLeast(format: (value: Value) => string, value: Value, at
   return value == null && atLeast != null ? `≥ ${format(atLeast)}` : format(value);
 }
 
+/** Formats a figure that is not exact, with the bounds that are known. */
+export function formatBounds(format: (value: Value) => string, atLeast: Value, atMost: Value): string {
+  if (atMost == null) return formatAtLeast(format, null, atLeast);
+  if (atLeast === atMost) return format(atMost);
+  return atLeast == null ? `≤ ${format(atMost)}` : `${format(atLeast)}–${format(atMost)}`;
+}
+
 /** Keeps the text on one line. */
 export function unbroken(text: string): string {
   return text.replaceAll(' ', '\u00a0');

@@ -2,8 +2,9 @@
 import type { PartitionSnapshot } from '../../../admin/cluster/snapshot.ts';
 import { numberOf } from '../../../admin/completeness/gap.ts';
 import { MAX_PLACES } from '../../../admin/completeness/gap-summary.ts';
-import { exactValue } from '../../../admin/completeness/measured.ts';
+import type { Measured } from '../../../admin/completeness/measured.ts';
 import type { GroupDelay } from '../../../admin/groups/group-delays.ts';
+import { partitionLag } from '../../../admin/groups/partition-lag.ts';
 import { isCopyGroup } from '../../../admin/records/copy/progress.ts';
 import { partitionText } from '../../../admin/topics/partition-list.ts';
 import type { GroupMembers } from '../../../client/admin/groups.ts';
@@ -12,7 +13,7 @@ import { partitionKey } from '../../../client/offsets.ts';
 import type { Examination } from '../examination.ts';
 import type { PossibleCause } from '../finding.ts';
 import type { GroupTrend } from './group-trends.ts';
-import { isToolGroup } from './positions.ts';
+import { isToolGroup, lagEvidence } from './positions.ts';
 
 export async function checkAssignments(exam: Examination): Promise<void> {
   const { snapshot, trends, graceMs } = exam;
@@ -121,14 +122,18 @@ function checkSelfAssigned(exam: Examination, { group, commits, positions }: Gro
   }
 }
 
-/** Without a committed offset, all records of a partition count as unread. */
-function lagsOf({ partitions }: GroupDelay): (topic: string, log: PartitionSnapshot) => number {
-  let lags: Map<string, number | null> | undefined;
+/** Without a committed offset, the records of a partition are an upper bound of its lag. */
+function lagsOf({ id, partitions }: GroupDelay): (topic: string, log: PartitionSnapshot) => Measured {
+  let lags: Map<string, Measured> | undefined;
   return (topic, { partition, startOffset, highWatermark }) => {
-    lags ??= new Map(partitions.map((delay) => [partitionText(delay), exactValue(delay.lag)]));
-    return (
-      lags.get(partitionKey(topic, partition)) ??
-      Math.max(0, (numberOf(highWatermark) ?? 0) - (numberOf(startOffset) ?? 0))
+    lags ??= new Map(partitions.map((delay) => [partitionText(delay), delay.lag]));
+    const lag = lags.get(partitionKey(topic, partition));
+    if (lag?.state === 'exact') return lag;
+    return partitionLag(
+      id,
+      { topic, partition, offset: undefined },
+      numberOf(startOffset) ?? 0,
+      numberOf(highWatermark) ?? 0,
     );
   };
 }
@@ -143,7 +148,7 @@ interface Unassigned {
 }
 
 function reportUnassigned(exam: Examination, { group, topic, unread, lagOf, causes, mayBeIntended }: Unassigned): void {
-  const lag = unread.reduce((sum, log) => sum + lagOf(topic, log), 0);
+  const { lag, lagAtLeast } = lagEvidence(unread.map((log) => lagOf(topic, log)));
   exam.report(
     {
       cause: 'partitions-unassigned',
@@ -152,6 +157,7 @@ function reportUnassigned(exam: Examination, { group, topic, unread, lagOf, caus
       partition: unread[0]?.partition ?? 0,
       partitionCount: unread.length,
       lag,
+      lagAtLeast,
     },
     {
       subject: `${topic}:${group}`,

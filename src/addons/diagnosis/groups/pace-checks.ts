@@ -73,7 +73,7 @@ async function reportSlow(
   isOneMember: boolean,
   rebalancing: ReadonlySet<string>,
 ): Promise<void> {
-  const { subject, worst, evidence, lag } = entry;
+  const { subject, worst, evidence, lag, lagAtLeast } = entry;
   const { group, member, ageMs } = worst;
   const rates = ratesOf(pace);
   // A throttled consumer reads in bursts, so its measured rate may be well below the quota.
@@ -88,7 +88,15 @@ async function reportSlow(
   const isRebalancing = rebalancing.has(group);
   if (isRebalancing) possibleCauses.unshift('frequent-rebalances');
   exam.report(
-    { cause: 'consumer-slow', ...evidence, lag, behindMs: ageMs, ...rates, member: isOneMember ? member : null },
+    {
+      cause: 'consumer-slow',
+      ...evidence,
+      lag,
+      lagAtLeast,
+      behindMs: ageMs,
+      ...rates,
+      member: isOneMember ? member : null,
+    },
     {
       subject,
       severity: 'warning',

@@ -1,10 +1,11 @@
 /** Joins the committed offsets of groups with their logs and their trends. */
 import type { PartitionSnapshot } from '../../../admin/cluster/snapshot.ts';
-import { exactValue, gapsOf } from '../../../admin/completeness/measured.ts';
+import { exactValue, gapsOf, lowerBound, type Measured, sumOf } from '../../../admin/completeness/measured.ts';
+import { lagRange } from '../../../admin/groups/partition-lag.ts';
 import { isCopyGroup } from '../../../admin/records/copy/progress.ts';
 import { mayHaveMembers } from '../../../client/group-state.ts';
 import type { TopicPartition } from '../../../client/offsets.ts';
-import type { Member, Position } from '../evidence.ts';
+import type { Lag, Member, Position } from '../evidence.ts';
 import type { Examination } from '../examination.ts';
 import { type GroupTrend, lagOf } from './group-trends.ts';
 import type { PositionTrend } from './position-trends.ts';
@@ -106,12 +107,16 @@ export function openPositions({ snapshot, trends, graceMs }: Examination): OpenP
   return positions;
 }
 
+export function lagEvidence(lags: readonly Measured[]): Lag {
+  const range = lagRange(lags);
+  return range === undefined ? { lag: lowerBound(sumOf(lags)) ?? 0 } : { lag: range.atMost, lagAtLeast: range.atLeast };
+}
+
 /** The positions of a group in a topic. */
-export interface TopicPositions<One extends OpenPosition = OpenPosition> {
+export interface TopicPositions<One extends OpenPosition = OpenPosition> extends Lag {
   readonly subject: string;
   readonly worst: One;
   readonly all: readonly One[];
-  readonly lag: number;
   readonly evidence: Position;
   readonly target: Pick<OpenPosition, 'group' | 'kind' | 'topic'>;
 }
@@ -132,7 +137,7 @@ export function byGroupAndTopic<One extends OpenPosition>(
       subject,
       worst,
       all,
-      lag: all.reduce((sum, { lag }) => sum + lag, 0),
+      ...lagEvidence(all.map(({ trend }) => trend.delay.lag)),
       evidence: { group, topic, partition, offset, partitionCount: all.length },
       target: { group, kind, topic },
     };

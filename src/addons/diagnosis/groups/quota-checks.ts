@@ -60,7 +60,7 @@ export async function findThrottle(
 
 export function reportThrottled(
   exam: Examination,
-  { subject, worst, evidence, lag }: TopicPositions,
+  { subject, worst, evidence, lag, lagAtLeast }: TopicPositions,
   bytesPerSecond: number,
 ): void {
   const { group, member } = worst;
@@ -68,7 +68,7 @@ export function reportThrottled(
   const duplicate = throttled ? exam.findings.indexOf(throttled) : -1;
   if (duplicate >= 0) exam.findings.splice(duplicate, 1);
   exam.report(
-    { cause: 'consumer-throttled', ...evidence, lag, clientId: member?.clientId ?? '', bytesPerSecond },
+    { cause: 'consumer-throttled', ...evidence, lag, lagAtLeast, clientId: member?.clientId ?? '', bytesPerSecond },
     { subject, severity: 'warning', link: { to: 'group', group }, actions: [{ action: 'raise-fetch-quota', group }] },
   );
 }

@@ -1,7 +1,7 @@
 /** The phrases that the wording of several subjects shares. */
 import { partitionText } from '../../../admin/topics/partition-list.ts';
 import { counted, countText, plural } from '../../../base/plural.ts';
-import type { AffectedPartitions, AffectedTopics } from '../evidence.ts';
+import type { AffectedPartitions, AffectedTopics, Lag } from '../evidence.ts';
 import type { Style } from './style.ts';
 
 const NAMED = 3;
@@ -24,8 +24,8 @@ export function placeText(place: { topic: string; partition: number; partitionCo
 export const topics = (one: AffectedTopics) => `topic${plural(one.topicCount)} ${someOf(one.topics, one.topicCount)}`;
 export const partitions = (one: AffectedPartitions) => someOf(one.partitions.map(partitionText), one.count);
 export const brokers = (ids: readonly number[]) => `broker${plural(ids.length)} ${ids.join(', ')}`;
-export const lagText = ({ lag, behindMs = 0 }: { lag: number; behindMs?: number }, say: Style) =>
-  `The lag is ${countText(lag)}${behindMs > 0 ? `, and the next ${say.record} is ${say.span(behindMs)} old` : ''}.`;
+export const lagText = ({ lag, lagAtLeast, behindMs = 0 }: Lag & { behindMs?: number }, say: Style) =>
+  `The lag is ${lagAtLeast === undefined ? '' : lagAtLeast === 0 ? 'up to ' : `${countText(lagAtLeast)} to `}${countText(lag)}${behindMs > 0 ? `, and the next ${say.record} is ${say.span(behindMs)} old` : ''}.`;
 export const amount = (say: Style, { config }: { config: string }, value: number) =>
   config.endsWith('.ms') ? say.span(value) : say.bytes(value);
 export const someInChinese = (names: readonly string[], count: number) =>
@@ -33,8 +33,8 @@ export const someInChinese = (names: readonly string[], count: number) =>
 export const topicsInChinese = (one: AffectedTopics) => `主题 ${someInChinese(one.topics, one.topicCount)}`;
 export const partitionsInChinese = (one: AffectedPartitions) =>
   `分区 ${someInChinese(one.partitions.map(partitionText), one.count)}`;
-export const lagInChinese = ({ lag, behindMs = 0 }: { lag: number; behindMs?: number }, say: Style) =>
-  `当前积压 ${countText(lag)} 条消息${behindMs > 0 ? `，落后 ${say.span(behindMs)}` : ''}。`;
+export const lagInChinese = ({ lag, lagAtLeast, behindMs = 0 }: Lag & { behindMs?: number }, say: Style) =>
+  `当前积压${lagAtLeast === undefined ? '' : lagAtLeast === 0 ? '最多' : ` ${countText(lagAtLeast)} 至`} ${countText(lag)} 条消息${behindMs > 0 ? `，落后 ${say.span(behindMs)}` : ''}。`;
 export const alsoInChinese = ({ partitionCount: count }: { partitionCount: number }) =>
   count > 1 && `该主题共有 ${countText(count)} 个分区受影响。`;
 export const spacedPercent = (share: number): string => `${Math.round(100 * share)} %`;

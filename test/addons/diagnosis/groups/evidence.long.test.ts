@@ -42,6 +42,24 @@ const waiting =
   };
 const stalled = waiting(withMembers({}), 5);
 
+it('gives the lag of a slow group as a range while a partition has no committed offset', async () => {
+  const assigned = [0, 1].map((partition) => ({ topic: 't', partition, member: 0 }));
+  const diagnosis = await setUp().diagnoseAfter(13, (step) => {
+    const end = 10_000 + 1_000 * step;
+    const partitions = [100 * (step + 1), undefined].map((committed, partition) => {
+      const lag = partitionLag('g', { topic: 't', partition, offset: committed }, 0, end);
+      const behindMs = committed === undefined ? lag : exact(60_000 + 9_000 * step);
+      return { topic: 't', partition, committed, end, lag, behindMs, growth: undefined };
+    });
+    return {
+      topics: [topicOf('t', { highWatermark: end }, { highWatermark: end }), topicOf('__consumer_offsets', {})],
+      groups: [{ ...reader('g', 5), members: { count: 1, idHashes: [0], assigned }, partitions }],
+    };
+  });
+  expect(diagnosis.findings).toMatchObject([{ cause: 'consumer-slow', lagAtLeast: 20_700, lag: 42_700 }]);
+  expect(diagnosisLines(diagnosis, [], DETAILS).join(' ')).toContain('The lag is 20,700 to 42,700');
+});
+
 describe('a stalled member', () => {
   const quota = (rate: number, ...entity: QuotaEntityPart[]) => ({
     entity,

@@ -13,7 +13,7 @@ import { describeStreamsGroup } from '../../../../client/admin/streams-groups.ts
 import { partitionKey } from '../../../../client/offsets.ts';
 import type { Cluster } from '../cluster.ts';
 import { boundsSchema, gapsSchema } from '../gaps.ts';
-import { rangeSchema, seriesInRange, seriesOf } from '../history-range.ts';
+import { rangeSchema, seriesInRange, seriesOf, upperBoundsOf } from '../history-range.ts';
 import { HttpError } from '../http-error.ts';
 import { listParameters, pageOf, pageSchema } from '../paging.ts';
 import { chartSchema, rateOf, rateSchema, trafficSeries } from '../rates.ts';
@@ -110,6 +110,7 @@ export const groupRoutes = [
       consumed: groupRateSchema.describe('The advance of the committed offsets, as a mean over about 30 seconds'),
       produced: groupRateSchema.describe('The advance of the high watermarks of the same partitions'),
       atLeast: z.object({ behindHistory: boundsSchema, lagHistory: boundsSchema }),
+      atMost: z.object({ lagHistory: boundsSchema.describe('Pairs of time in ms and upper bound') }),
       gaps: gapsSchema,
     }),
     async handle(request) {
@@ -147,7 +148,7 @@ export const groupRoutes = [
         ...rateOf(rates[field]),
         history: hasHistory ? trafficSeries(request, field, group.id) : seriesOf([]),
       });
-      const history = (field: 'lag' | 'behindMs') =>
+      const history = (field: 'lag' | 'behindMs' | 'lagAtMost') =>
         hasHistory ? seriesInRange(request, field, group.id, cluster.history.ofGroup(group.id, field)) : seriesOf([]);
       const [behind, lag] = [history('behindMs'), history('lag')];
       return {
@@ -160,6 +161,7 @@ export const groupRoutes = [
         consumed: rate('consumed'),
         produced: rate('produced'),
         atLeast: { behindHistory: behind.atLeast, lagHistory: lag.atLeast },
+        atMost: { lagHistory: upperBoundsOf(lag, history('lagAtMost')) },
         gaps: summarizeGaps(lagGaps(snapshot, [group])),
       };
     },

@@ -26,6 +26,7 @@ const usageSchema = topicSchema.extend({
   groupCount: z.int().describe('The number of groups that read the topic'),
   slowestGroup: z.string().nullable().describe('The group with the highest lag on the topic'),
   lag: figure.describe('The lag of that group'),
+  lagAtMost: figure.describe('An upper bound of the highest lag, if that lag is uncertain and one is known'),
   behindMs: figure.describe('The age of the oldest record that any group has not read'),
   isUncertain: z.boolean().describe('lag may be a lower bound, and null means that it is unknown'),
   retention: retentionSchema.nullable().describe('Null if the configs could not be read. A limit of -1 means none'),
@@ -49,12 +50,16 @@ function listTopics<Row extends Topic>(snapshot: Snapshot, input: ListInput, toR
 function lagOf(readers: readonly Reader[], areGroupsMissing: boolean) {
   const [slowest] = readers.toSorted((a, b) => (b.lag ?? -1) - (a.lag ?? -1));
   const ages = readers.flatMap(({ behindMs }) => behindMs ?? []);
+  const bounds = readers.map(({ lag, lagAtMost, isLagExact }) => (isLagExact ? lag : lagAtMost) ?? Infinity);
+  const atMost = areGroupsMissing ? Infinity : Math.max(0, ...bounds);
+  const isUncertain = areGroupsMissing || readers.some(({ isLagExact }) => !isLagExact);
   return {
     groupCount: readers.length,
     slowestGroup: slowest?.name ?? null,
     lag: slowest?.lag ?? null,
+    lagAtMost: isUncertain && atMost < Infinity ? atMost : null,
     behindMs: ages.length === 0 ? null : Math.max(...ages),
-    isUncertain: areGroupsMissing || readers.some(({ isLagExact }) => !isLagExact),
+    isUncertain,
   };
 }
 

@@ -1,9 +1,9 @@
-/** A time series chart and a sparkline. Unknown values are drawn as gaps, and lower bounds as a dashed line. */
+/** A time series chart and a sparkline. Unknown values are drawn as gaps, and their bounds as dashed lines. */
 import 'uplot/dist/uPlot.min.css';
 import { useEffect, useRef } from 'preact/hooks';
 import Plot from 'uplot';
 import { DAY_MS } from '../../../../base/time-zone.ts';
-import { formatAtLeast, formatCount, unitsOf } from '../format.ts';
+import { formatBounds, formatCount, unitsOf } from '../format.ts';
 import { locale } from '../language.ts';
 import { text } from '../pages/strings.ts';
 import { chosenZoneName, zone, zoneName } from '../time-zone.ts';
@@ -24,6 +24,8 @@ interface Series {
   readonly points: readonly [number, number | null][];
   /** The lower bounds at times when `points` has no value. */
   readonly atLeast: readonly [number, number][];
+  /** The upper bounds at such times. */
+  readonly atMost?: readonly [number, number][];
 }
 
 interface ChartProps {
@@ -107,6 +109,7 @@ function plotOptions(element: HTMLElement, { series, format, minTop = 10 }: Char
         return [
           { ...line, fill: () => `${stroke()}16` },
           { ...line, dash: [5, 4] },
+          { ...line, dash: [5, 4] },
         ];
       }),
     ],
@@ -134,10 +137,10 @@ function Canvas(props: ChartProps) {
     };
   }, [series.length]);
   useEffect(() => {
-    const tables = series.map(({ points, atLeast }): Plot.AlignedData => {
-      const bounds = new Map(atLeast);
+    const tables = series.map(({ points, atLeast, atMost }): Plot.AlignedData => {
       const times = points.map(([ms]) => ms);
-      return [times, points.map(([, value]) => value), times.map((ms) => bounds.get(ms) ?? null)];
+      const lines = [new Map(atLeast), new Map(atMost)].map((bounds) => times.map((ms) => bounds.get(ms) ?? null));
+      return [times, points.map(([, value]) => value), ...lines];
     });
     plot.current?.setData(Plot.join(tables));
   }, [series]);
@@ -145,9 +148,10 @@ function Canvas(props: ChartProps) {
 }
 
 export function Chart(props: ChartProps) {
-  const latest = ({ points, atLeast }: Series) => {
+  const latest = ({ points, atLeast, atMost = [] }: Series) => {
     const [ms, value] = points.at(-1) ?? [];
-    return formatAtLeast(props.format, value, atLeast.find(([atMs]) => atMs === ms)?.[1]);
+    const [least, most] = [atLeast, atMost].map((bounds) => bounds.find(([atMs]) => atMs === ms)?.[1]);
+    return value == null ? formatBounds(props.format, least, most) : props.format(value);
   };
   const legend = props.series.map((series, index) => (
     <span key={series.label} class="legend">

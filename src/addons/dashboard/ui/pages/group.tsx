@@ -105,7 +105,14 @@ function GroupDetails({ group }: { group: Details }) {
           />
           <Chart
             title={text.lagInMessages}
-            series={[{ label: '', points: group.lagHistory, atLeast: group.atLeast.lagHistory }]}
+            series={[
+              {
+                label: '',
+                points: group.lagHistory,
+                atLeast: group.atLeast.lagHistory,
+                atMost: group.atMost.lagHistory,
+              },
+            ]}
             format={formatCount}
           />
           <GroupRateChart group={group} />

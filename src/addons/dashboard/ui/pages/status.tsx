@@ -3,7 +3,7 @@
 import type { Gap, Output } from '../api.ts';
 import { EmptyState, Tag, type Tone } from '../components/layout.tsx';
 import { Name } from '../components/table.tsx';
-import { formatAtLeast, formatBytes, formatCount, formatDuration, formatRate } from '../format.ts';
+import { formatAtLeast, formatBounds, formatBytes, formatCount, formatDuration, formatRate } from '../format.ts';
 import { href } from '../router.ts';
 import { common } from '../strings.ts';
 import { text } from './strings.ts';
@@ -31,8 +31,7 @@ export function formatBehind({ behindMs, isUncertain }: Behind): string {
 
 export function formatLag({ lag, lagAtMost, isLagExact }: Pick<Group, 'lag' | 'lagAtMost' | 'isLagExact'>): string {
   if (isLagExact) return formatCount(lag);
-  if (lag !== null) return formatAtLeast(formatCount, null, lag);
-  return lagAtMost === null ? text.unknown : `≤ ${formatCount(lagAtMost)}`;
+  return lag === null && lagAtMost === null ? text.unknown : formatBounds(formatCount, lag, lagAtMost);
 }
 
 /** A figure for a spreadsheet: a plain number, unless only a lower bound is known. */

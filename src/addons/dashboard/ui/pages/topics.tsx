@@ -15,7 +15,7 @@ import { text } from './strings.ts';
 type Topic = Output<'/clusters/:cluster/topic-usage'>['rows'][number];
 
 function Lag({ topic }: { topic: Topic }) {
-  const { name, lag, groupCount, slowestGroup, isUncertain } = topic;
+  const { name, lag, lagAtMost, groupCount, slowestGroup, isUncertain } = topic;
   if (groupCount === 0 && !isUncertain) return <span class="dim">{text.noReaders}</span>;
   return (
     <a
@@ -23,7 +23,7 @@ function Lag({ topic }: { topic: Topic }) {
       href={href(['topics', name], { tab: 'consumers' })}
       title={slowestGroup ?? undefined}
     >
-      {formatLag({ lag, lagAtMost: null, isLagExact: !isUncertain })}
+      {formatLag({ lag, lagAtMost, isLagExact: !isUncertain })}
     </a>
   );
 }

@@ -1,7 +1,7 @@
 /** The causes that concern a group's members and their assignments. */
 import { partitionText } from '../../../../admin/topics/partition-list.ts';
 import { counted, countText } from '../../../../base/plural.ts';
-import type { Position } from '../../evidence.ts';
+import type { Lag, Position } from '../../evidence.ts';
 import { alsoInChinese, lagInChinese, lagText, placeText, someOf } from '../../wording/phrases.ts';
 import { define } from '../definition.ts';
 
@@ -25,7 +25,7 @@ export const MEMBER_CAUSES = {
     ],
     reference: ['A group subscribes to a topic that does not exist, or to none.'],
   }),
-  'partitions-unassigned': define<{ lag: number } & Omit<Position, 'offset'>>('assignments', 550).as({
+  'partitions-unassigned': define<Lag & Omit<Position, 'offset'>>('assignments', 550).as({
     needsGrace: true,
     fault: (one) => `${one.cause} ${one.group} ${one.possibleCauses?.[0]}`,
     title: ['Group {group} reads only a part of {topic}', '消费者组 {group} 未读取 {topic} 的部分分区'],

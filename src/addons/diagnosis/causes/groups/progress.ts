@@ -1,7 +1,7 @@
 /** The causes that concern consumers that stall or fall behind. */
 import { partitionText } from '../../../../admin/topics/partition-list.ts';
 import { counted, countText } from '../../../../base/plural.ts';
-import type { BatchChange, Member, Place, Position } from '../../evidence.ts';
+import type { BatchChange, Lag, Member, Place, Position } from '../../evidence.ts';
 import { alsoInChinese, lagInChinese, lagText, placeText, rateInChinese } from '../../wording/phrases.ts';
 import type { Style } from '../../wording/style.ts';
 import { define, type Found } from '../definition.ts';
@@ -101,10 +101,10 @@ export const PROGRESS_CAUSES = {
   }),
   'consumer-throttled': define<
     {
-      lag: number;
       clientId: string;
       bytesPerSecond: number;
-    } & Position
+    } & Lag &
+      Position
   >('consumers', 560).as({
     needsGrace: true,
     fault: clientFault,
@@ -224,12 +224,12 @@ export const PROGRESS_CAUSES = {
   /** If only one member of several loses ground, the figures are those of that `member`. */
   'consumer-slow': define<
     {
-      lag: number;
       behindMs: number;
       producedPerSecond: number;
       consumedPerSecond: number;
       member: Member | null;
-    } & Position
+    } & Lag &
+      Position
   >('consumers', 630).as({
     needsGrace: true,
     fault: clientFault,
