@@ -21,9 +21,9 @@ export function lagCell(lag: Measured, format: (value: number) => string, showsR
 export function delayData({ lag, behindMs, growth }: Delay) {
   return {
     lag: lowerBound(lag),
-    lagAtMost: lagRange([lag])?.atMost ?? null,
     behindMs: exactValue(lag) === 0 ? null : lowerBound(behindMs),
     growthPerSecond: growth ?? null,
     isUncertain: lag.state !== 'exact' || behindMs.state !== 'exact',
+    lagAtMost: lagRange([lag])?.atMost ?? null,
   };
 }
