@@ -83,7 +83,7 @@ const RULES: readonly Rule[] = [
     appliesTo: () => true,
     exceptions: {
       ...each('it always prints JSON', 'export', 'schemas export', ...VERIFIABLE),
-      ...each('it runs a server', 'mirror run', 'server-start', 'ui', 'mcp', 'schema-registry', 'lab'),
+      ...each('it runs a server', 'mirror run', 'server-start', 'ui', 'mcp', 'schema-registry', 'lab', 'tunnel'),
       ...each('it runs a server', 'connect', 'connect-distributed', 'connect-standalone'),
       ...each('it prints no result', 'console-producer', 'shims'),
       ...each('it prints a script', 'completion'),

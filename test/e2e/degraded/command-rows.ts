@@ -280,6 +280,7 @@ export const OTHER_COMMANDS: Readonly<Record<string, readonly string[]>> = {
   ],
   'runs a server': ['ui', 'mcp', 'efak', 'schema-registry', 'server-start', 'zookeeper-server-start', 'zk-server'],
   'runs a worker; test/addons/connect has its failures': ['connect', 'connect-distributed', 'connect-standalone'],
+  'relays the responses as they are': ['tunnel'],
   'needs two clusters; test/addons/mirror has their failures': ['mirror', 'mirror-maker'],
   'needs a directory of backups; test/addons/backup has their failures': ['backup', 'restore'],
   'needs a store of tiered storage; test/addons/backup/tiered has its failures': ['tiered'],

@@ -106,7 +106,7 @@ describe('RequestServer', () => {
       const producers = [h.dial(), h.dial(), h.dial()];
       for (const producer of producers) producer.send(produceFrame(1, 490_000));
       expect(Math.floor(h.server.memory.requestBytes / 490_000)).toBe(2);
-      for (let count = 0; count < 4; count++) h.dial().send(produceFrame(1, 900_000).subarray(0, 20_000));
+      for (let count = 0; count < 4; count++) h.dial().send(produceFrame(1, 900_000).subarray(0, 600_000));
       expect(h.server.memory.isCrowded).toBe(true);
       const follower = h.dial('10.0.0.1', 9094);
       const partitions = Array.from({ length: 1000 }, (_, partition) => ({
@@ -150,12 +150,19 @@ describe('RequestServer', () => {
       await h.serve({ queuedMaxRequestBytes: 2_000_000 });
       const frame = produceFrame(1, 900_000);
       const clients = Array.from({ length: 20 }, () => h.dial());
+      const reading = () => clients.filter(({ server }) => !server.isPaused).length;
       for (const client of clients) client.send(frame.subarray(0, 20_000));
-      expect(clients.filter(({ server }) => !server.isPaused)).toHaveLength(3);
-      const small = h.dial();
-      small.send(listFrame(1));
-      expect(idsOf(small.frames())).toEqual([1]);
-      for (const client of clients) client.send(frame.subarray(20_000));
+      expect(reading()).toBe(20);
+      for (const client of clients) client.send(frame.subarray(20_000, 600_000));
+      expect(reading()).toBeLessThanOrEqual(3);
+      for (const small of [listFrame(1), produceFrame(1, 60_000)]) {
+        const client = h.dial();
+        client.send(small.subarray(0, 10));
+        client.send(small.subarray(10));
+        expect([client.server.isPaused, client.isClosed]).toEqual([false, false]);
+        if (small.length < 100) expect(idsOf(client.frames())).toEqual([1]);
+      }
+      for (const client of clients) client.send(frame.subarray(600_000));
       expect(clients.map((client) => idsOf(client.frames()))).toEqual(clients.map(() => [1]));
       expect(h.server.memory.arrivingBytes).toBe(0);
     });
@@ -164,10 +171,10 @@ describe('RequestServer', () => {
       await h.serve({ queuedMaxRequestBytes: 1_000_000 });
       const frame = produceFrame(1, 900_000);
       const [trickling, slow, ...waiting] = Array.from({ length: 5 }, () => h.dial()) as [MemoryClient, MemoryClient];
-      for (const client of [trickling, slow, ...waiting]) client.send(frame.subarray(0, 20_000));
+      for (const client of [trickling, slow, ...waiting]) client.send(frame.subarray(0, 600_000));
       for (let second = 0; second < 12; second++) {
-        if (!trickling.isClosed) trickling.send(frame.subarray(20_000 + second, 20_001 + second));
-        slow.send(frame.subarray(20_000 * (second + 1), 20_000 * (second + 2)));
+        if (!trickling.isClosed) trickling.send(frame.subarray(600_000 + second, 600_001 + second));
+        slow.send(frame.subarray(600_000 + 20_000 * second, 620_000 + 20_000 * second));
         h.time.advance(1_000);
       }
       expect([trickling.isClosed, slow.isClosed]).toEqual([true, false]);
