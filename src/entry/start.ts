@@ -80,7 +80,7 @@ async function unknownCommand(words: readonly string[], plugins?: Plugins): Prom
   const { suggestCommand } = await import('../cli/errors/suggest-command.ts');
   const suggestion = suggestCommand([...(await allTables()), ...(plugins?.tables ?? [])], words);
   return new KtsError(`unknown command '${words[0]}'`, {
-    hint: suggestion === undefined ? 'kts --help lists the commands' : `did you mean: ${suggestion}`,
+    hint: suggestion === undefined ? 'kts help all lists the commands' : `did you mean: ${suggestion}`,
     exitCode: EXIT.usage,
   });
 }
@@ -182,7 +182,7 @@ async function commandOfClass(
   const isOther = /\.(?:sh|bat|properties)$/.test(javaClass) || javaProgram(javaClass) !== undefined;
   if (isOther) throw await unknownCommand([javaClass, ...remaining]);
   throw new KtsError(`Could not find or load main class ${javaClass}: kts has no such tool`, {
-    hint: 'kts --help lists the commands',
+    hint: 'kts help all lists the commands',
   });
 }
 

@@ -22,11 +22,17 @@ beforeAll(async () => {
 
 afterAll(() => broker?.stop());
 
-it('accepts a header with a colon, as rpk and curl write it', async () => {
-  await kts(['console-producer', 'colons', '-H', 'source:web', '-H', 'link: http://a', '-H', 'ns:id=1'], {
-    stdin: 'x',
-  });
-  expect(await out(['tail', 'colons', '--format', '%h'])).toBe('source=web,link=http://a,ns:id=1');
+it.each([
+  ['source:web', 'source', 'web'],
+  ['link: http://a', 'link', 'http://a'],
+  ['url:https://x/?a=b', 'url', 'https://x/?a=b'],
+  ['token:dXNlcg==', 'token', 'dXNlcg=='],
+  ['ns:id=1', 'ns:id', '1'],
+  ['at=12:00', 'at', '12:00'],
+])('reads the header %s', async (header, name, value) => {
+  await kts(['console-producer', 'colons', '-H', header], { stdin: 'x' });
+  const printed = await out(['tail', 'colons', '-n', '1', '--json']);
+  for (const part of [name, value]) expect(printed).toContain(JSON.stringify(part));
 });
 
 it('reports the options that have no effect on the description of a group', async () => {

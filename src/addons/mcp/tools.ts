@@ -59,7 +59,7 @@ export const TOOLS: readonly Tool[] = [
     description: 'Describe a group: its members, its rates, and its committed offset and lag in each partition',
     omit: ['range'],
     present: (group) => ({
-      ...without(group, 'behindHistory', 'lagHistory', 'hasHistory', 'atLeast'),
+      ...without(group, 'behindHistory', 'lagHistory', 'hasHistory', 'atLeast', 'atMost'),
       consumed: without(group.consumed, 'history'),
       produced: without(group.produced, 'history'),
     }),

@@ -1,7 +1,6 @@
 /**
  * Renders a help page with oclif. Loading oclif is slow, so the build renders the pages for wide terminals in advance.
  */
-
 import type { ToolTable } from '../options/table.ts';
 import { loadCommandTree } from './command-tree.ts';
 import { type HelpSettings, KtsHelp } from './help.ts';

@@ -4,9 +4,12 @@ import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import type { EncodedHeader } from '../../client/producer/batch-writer.ts';
 import type { FixedFields } from './line-parser.ts';
 
+/** A name may contain a colon, as in `ns:id=1`. A later `=` belongs to the value only in a URL, a phrase or Base64. */
+const COLON_FORM = /^[^=]*:(?:[^=]*$|[^=]*[ /;?]|[^=]+==?$)/;
+
 /** Accepts `NAME=VALUE`, as kcat does, and `NAME:VALUE`, as rpk and curl do. A header without either has a null value. */
 function parseHeader(text: string): EncodedHeader {
-  const separator = text.includes('=') ? /=/.exec(text) : /: ?/.exec(text);
+  const separator = (COLON_FORM.test(text) ? /: ?/ : /=/).exec(text);
   const name = text.slice(0, separator?.index);
   if (name === '') throw usageError('a header name cannot be empty', 'for example -H trace-id=42');
   return { key: Buffer.from(name), value: separator && Buffer.from(text.slice(name.length + separator[0].length)) };
