@@ -3,23 +3,11 @@
  * hints cannot be rewritten. They are replaced with padding, and the client finds the new leader through Metadata instead.
  */
 import { unsignedVarintSize, writeUnsignedVarint } from '../../base/varint.ts';
+import { FIXED_SIZE } from '../../protocol/compiler/plan.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
-import { type FieldSpec, inVersions, type Message, type Primitive, type StructSpec } from '../../protocol/schema.ts';
+import { type FieldSpec, inVersions, type Message, type StructSpec } from '../../protocol/schema.ts';
 import type { Relay } from './relay.ts';
 
-/** Any other primitive begins with its length plus one, because all versions with leader hints are flexible. */
-const FIXED_BYTES: Partial<Record<Primitive, number>> = {
-  bool: 1,
-  int8: 1,
-  int16: 2,
-  uint16: 2,
-  int32: 4,
-  uint32: 4,
-  int64: 8,
-  bigint64: 8,
-  float64: 8,
-  uuid: 16,
-};
 const SIZE_AND_CORRELATION_ID_BYTES = 8;
 const MAX_HINT_BYTES = 1024 * 1024;
 const EMPTY_ARRAY = 1;
@@ -44,8 +32,9 @@ function isUntagged({ versions, tagged }: FieldSpec, version: number): boolean {
 
 async function passValue(relay: Relay, type: Primitive | StructSpec, version: number): Promise<void> {
   if (typeof type === 'string') {
-    const size = FIXED_BYTES[type];
-    return size === undefined ? passCompactBytes(relay) : relay.pass(size);
+    // Any other primitive begins with its length plus one, because all versions with leader hints are flexible.
+    const size = FIXED_SIZE[type];
+    return size === 0 ? passCompactBytes(relay) : relay.pass(size);
   }
   for (const { spec } of Object.values(type.fields)) await passField(relay, spec, version);
   await passTaggedFields(relay);

@@ -6,7 +6,7 @@ import { outside } from '../../support/sim/outside.ts';
 import { runWorkerSeed, type WorkerSeedOptions } from './scenario.ts';
 import type { Features } from './service.ts';
 
-const SEEDS = ['1', '2', '3', '4', '5'];
+const SEEDS = ['1', '10', '3', '4', '5'];
 const FEATURES: readonly Features[] = [
   {},
   { hasRejections: true, probes: 'records' },
