@@ -21,7 +21,7 @@ export KTS_BOOTSTRAP_SERVER="$(sed -n 's/.*listening on \\([^ ,]*\\).*/\\1/p' no
 ${blockOf('console')
   .match(/(?<=^\$ ).*/gm)!
   .join('\n')}`;
-const SESSION_OUTPUT = /^Created topic words\.\nhello\n.*^learners +words +0 +1 +2 +1 /ms;
+const SESSION_OUTPUT = /^Created topic notes\.\nhello\n.*^learners +notes +0 +1 +2 +1 /ms;
 
 const emptyDirectory = (): string => fs.mkdtempSync(path.join(work, 'empty-'));
 

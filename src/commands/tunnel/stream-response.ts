@@ -5,7 +5,7 @@
 import { unsignedVarintSize, writeUnsignedVarint } from '../../base/varint.ts';
 import { FIXED_SIZE } from '../../protocol/compiler/plan.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
-import { type FieldSpec, inVersions, type Message, type StructSpec } from '../../protocol/schema.ts';
+import { type FieldSpec, inVersions, type Message, type Primitive, type StructSpec } from '../../protocol/schema.ts';
 import type { Relay } from './relay.ts';
 
 const SIZE_AND_CORRELATION_ID_BYTES = 8;

@@ -160,7 +160,7 @@ describe.skipIf(process.platform === 'win32').concurrent('the documented command
     fs.writeFileSync(path.join(shell.folder, 'server.properties'), own.properties);
     const soon = "SOON='--override group.initial.rebalance.delay.ms=0'";
     const output = await type(shell, `${README}\n${sectionOf(DEPLOYMENT, 'One node')}`, own.places, soon);
-    expect(output.get('kts consumer-groups --describe learners')).toContain('words');
+    expect(output.get('kts consumer-groups --describe learners')).toContain('notes');
     expect(output.get('kts server-start server.properties')).toMatch(/works\n$/);
 
     const another = await localNode();
