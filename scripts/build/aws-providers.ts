@@ -3,8 +3,9 @@
  * as packages they are many times larger, and they `require` built-in modules, which fails in a service's ESM bundle.
  */
 import path from 'node:path';
-import { build, type Plugin } from 'esbuild';
-import { ROOT, SOURCE, writeFile } from './files.ts';
+import type { Plugin } from 'esbuild';
+import { ROOT, SOURCE } from './files.ts';
+import { buildNodeBundle, builtinStub } from './node-bundle.ts';
 
 export const AWS_PROVIDERS: string = path.join(SOURCE, 'object-store', 's3', 'aws-providers.ts');
 export const AWS_BUNDLE = 'aws-providers.cjs';
@@ -16,30 +17,17 @@ const builtins: Plugin = {
   name: 'builtins',
   setup(hooks) {
     hooks.onResolve({ filter: /^node:/ }, ({ path }) => ({ path, namespace: 'builtin' }));
-    hooks.onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
-      contents: `module.exports = globalThis.process.getBuiltinModule('${path}');`,
-    }));
+    hooks.onLoad({ filter: /./, namespace: 'builtin' }, builtinStub);
   },
 };
 
 /** Returns the files that it has written, and the files whose code they contain. */
-export async function buildAwsProviders(outdir: string) {
+export function buildAwsProviders(outdir: string) {
   const contents = `module.exports = require(${JSON.stringify(AWS_PROVIDERS)}).awsProviders;`;
-  const { outputFiles, metafile } = await build({
-    absWorkingDir: ROOT,
+  return buildNodeBundle({
     stdin: { contents, resolveDir: ROOT },
     outfile: path.join(outdir, AWS_BUNDLE),
-    bundle: true,
-    platform: 'node',
-    target: 'node22',
-    mainFields: ['module', 'main'],
-    minify: true,
     banner: { js: "'use strict';" },
     plugins: [builtins],
-    logLevel: 'warning',
-    write: false,
-    metafile: true,
   });
-  const written = outputFiles.map(({ path, text }) => writeFile(path, text));
-  return { written, inputs: Object.values(metafile.outputs).flatMap(({ inputs }) => Object.keys(inputs)) };
 }

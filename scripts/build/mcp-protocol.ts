@@ -1,8 +1,9 @@
 /** Bundles the parts of the official MCP library that `kts mcp` uses. Installed as packages they are many times larger. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { build, type Plugin } from 'esbuild';
-import { DIST, ROOT, SOURCE, writeFile } from './files.ts';
+import type { Plugin } from 'esbuild';
+import { DIST, SOURCE } from './files.ts';
+import { buildNodeBundle } from './node-bundle.ts';
 
 export const MCP_PROTOCOL: string = path.join(SOURCE, 'addons', 'mcp', 'protocol.ts');
 /** Replaces the source file. package.json maps `#mcp-protocol` to the bundle. */
@@ -25,23 +26,12 @@ const replacements: Plugin = {
 };
 
 /** Returns the files that it has written, and the files whose code they contain. */
-export async function buildMcpProtocol() {
-  const { outputFiles, metafile } = await build({
-    absWorkingDir: ROOT,
+export function buildMcpProtocol() {
+  return buildNodeBundle({
     entryPoints: [MCP_PROTOCOL],
     outfile: path.join(DIST, 'addons', 'mcp', 'protocol.js'),
-    bundle: true,
     format: 'esm',
-    platform: 'node',
-    target: 'node22',
-    mainFields: ['module', 'main'],
-    minify: true,
     legalComments: 'none',
     plugins: [replacements],
-    logLevel: 'warning',
-    write: false,
-    metafile: true,
   });
-  const written = outputFiles.map(({ path, text }) => writeFile(path, text));
-  return { written, inputs: Object.values(metafile.outputs).flatMap(({ inputs }) => Object.keys(inputs)) };
 }

@@ -4,8 +4,9 @@
  */
 import { isBuiltin } from 'node:module';
 import path from 'node:path';
-import { build, type Plugin } from 'esbuild';
-import { DIST, ROOT, readJson, writeFile } from './files.ts';
+import type { Plugin } from 'esbuild';
+import { DIST, readJson } from './files.ts';
+import { buildNodeBundle, builtinStub } from './node-bundle.ts';
 
 const BUNDLED_PACKAGES = [
   '@hono/node-server',
@@ -32,40 +33,29 @@ const requiredBuiltins: Plugin = {
   name: 'required-builtins',
   setup(hooks) {
     hooks.onResolve({ filter: /^[a-z]/ }, ({ path, kind }) =>
-      kind === 'require-call' && isBuiltin(path) ? { path: path.replace('node:', ''), namespace: 'builtin' } : null,
+      kind === 'require-call' && isBuiltin(path)
+        ? { path: `node:${path.replace('node:', '')}`, namespace: 'builtin' }
+        : null,
     );
-    hooks.onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
-      contents: `module.exports = globalThis.process.getBuiltinModule('node:${path}');`,
-    }));
+    hooks.onLoad({ filter: /./, namespace: 'builtin' }, builtinStub);
   },
 };
 
 /** Returns the files that it has written, and the files whose code they contain. */
-export async function buildPackages() {
-  const { outputFiles, metafile } = await build({
-    absWorkingDir: ROOT,
+export function buildPackages() {
+  return buildNodeBundle({
     entryPoints: Object.fromEntries(BUNDLED_PACKAGES.map((name) => [fileNameOf(name), name])),
     outdir: path.join(DIST, 'packages'),
     chunkNames: 'shared-[hash]',
-    bundle: true,
     // The @peculiar packages must share one copy of asn1-schema, in which their classes register.
     splitting: true,
     format: 'esm',
-    platform: 'node',
-    target: 'node22',
-    mainFields: ['module', 'main'],
     // pg loads pg-native only on request.
     external: [...Object.keys(readJson('package.json').dependencies), 'pg-native'],
-    minify: true,
     keepNames: true,
     lineLimit: 160,
     charset: 'utf8',
     legalComments: 'none',
     plugins: [requiredBuiltins],
-    logLevel: 'warning',
-    write: false,
-    metafile: true,
   });
-  const written = outputFiles.map(({ path, text }) => writeFile(path, text));
-  return { written, inputs: Object.values(metafile.outputs).flatMap(({ inputs }) => Object.keys(inputs)) };
 }
