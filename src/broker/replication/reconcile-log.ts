@@ -46,10 +46,7 @@ function isUncommitted(followed: FollowedPartition, offset: number, options: Rec
 
 /** Whether the leader is known to have every committed record of this log. */
 function isHandedOver({ log, topicId, id, leaderEpoch }: FollowedPartition, { handovers }: ReconcileOptions): boolean {
-  return (
-    log.latestEpoch === leaderEpoch ||
-    handovers?.covers(topicId, id, { first: log.latestEpoch, last: leaderEpoch }) === true
-  );
+  return handovers?.covers(topicId, id, { first: log.latestEpoch, last: leaderEpoch }) === true;
 }
 
 function resolveDivergence(
@@ -85,7 +82,8 @@ function resolveGap(
   if (mayClose && log.gaps.close(baseOffsetAt(records, 0))) return log.gaps.checkpointing?.done ?? 'refetch';
   const lacksStart = gapAt < log.localStartOffset;
   // Segments are removed from a full disk, which has no room for a second copy of records that the leader has.
-  const isAllOnLeader = lacksStart && data.highWatermark >= log.highWatermark && isHandedOver(followed, options);
+  const hasSameHistory = log.latestEpoch === followed.leaderEpoch || isHandedOver(followed, options);
+  const isAllOnLeader = lacksStart && hasSameHistory && data.highWatermark >= log.highWatermark;
   const settingAside = isAllOnLeader ? null : log.setAside(gapAt);
   if (settingAside !== null) return settingAside;
   truncateFollower(log, lacksStart ? Math.min(gapAt, data.logStartOffset) : gapAt, options);
