@@ -129,9 +129,11 @@ export const settings: Kind<readonly Setting[]> = {
           target.warn(notRestored(setting, key, obstacle));
         return [];
       });
-      if (!isWanted) absent.push(...itemsOf(setting, values));
-      if (!isWanted && kind === 'broker') absentKeys.push(...values.map(([key, value]) => `${key}=${value}`));
-      if (!isWanted) continue;
+      if (!isWanted) {
+        absent.push(...itemsOf(setting, values));
+        if (kind === 'broker') absentKeys.push(...values.map(([key, value]) => `${key}=${value}`));
+        continue;
+      }
       if (!(current instanceof Error)) writes.push([setting, values]);
       else
         for (const [key] of values)

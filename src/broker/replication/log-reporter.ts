@@ -129,14 +129,17 @@ function positionOf(log: UnifiedLog): LogPosition {
   const startOffset = log.logStartOffset;
   // A gap before the first segment takes nothing from the log's end.
   const endOffset = log.gaps.firstMissing() ?? log.logEndOffset;
-  const lastEpoch = endOffset > startOffset ? log.leaderEpochCache.epochFor(endOffset - 1) : -1;
-  return { startOffset, endOffset, lastEpoch };
+  return { startOffset, endOffset, lastEpoch: epochBefore(log, endOffset) };
 }
 
-function committedPartOf(log: UnifiedLog, { startOffset, endOffset }: LogPosition): CommittedPart {
+/** Returns the epoch of the record before `offset`, or -1 if the log has none. */
+function epochBefore(log: UnifiedLog, offset: number): number {
+  return offset > log.logStartOffset ? log.leaderEpochCache.epochFor(offset - 1) : -1;
+}
+
+function committedPartOf(log: UnifiedLog, { endOffset }: LogPosition): CommittedPart {
   const end = Math.min(log.highWatermark, endOffset);
-  const epoch = end > startOffset ? log.leaderEpochCache.epochFor(end - 1) : -1;
-  return { damagedCommittedEnd: end, damagedCommittedEpoch: epoch };
+  return { damagedCommittedEnd: end, damagedCommittedEpoch: epochBefore(log, end) };
 }
 
 function reaches(position: LogPosition, target: Omit<LogPosition, 'startOffset'>): boolean {
