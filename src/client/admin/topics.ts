@@ -94,15 +94,25 @@ export async function validateTopic(cluster: ClusterClient, topic: NewTopic) {
   return { error: errorOrNull(result?.errorCode ?? -1, result?.errorMessage), entries: result?.configs ?? [] };
 }
 
+/** An attempt that got no response may have deleted the topics, so a topic that its retry cannot find counts as deleted. */
 export async function deleteTopics(cluster: ClusterClient, names: readonly string[]): Promise<Outcomes> {
   const timeoutMs = cluster.settings.requestTimeoutMs;
+  let isRetry = false;
+  const onNoResponse = (): void => {
+    isRetry = true;
+  };
   const response = await callController(
     cluster,
     DELETE_TOPICS,
     { topics: names.map((name) => ({ name })), timeoutMs },
-    { operation: 'deleteTopics', codesOf: (r) => r.responses.map((t) => t.errorCode) },
+    { operation: 'deleteTopics', codesOf: (r) => r.responses.map((t) => t.errorCode), onNoResponse },
   );
-  return new Map(response.responses.map((t) => [t.name ?? '', errorOrNull(t.errorCode, t.errorMessage)]));
+  const outcomes: Outcomes = new Map();
+  for (const { name, errorCode, errorMessage } of response.responses) {
+    const isDeleted = isRetry && errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+    outcomes.set(name ?? '', isDeleted ? null : errorOrNull(errorCode, errorMessage));
+  }
+  return outcomes;
 }
 
 /** A new partition count for a topic. */

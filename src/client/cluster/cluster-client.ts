@@ -81,7 +81,7 @@ export interface CallOptions {
   /** Disables retries: the first LinkError is thrown. */
   readonly once?: boolean;
   /** Called for each attempt that was sent and got no response. Such an attempt may still take effect at any time. */
-  readonly onNoResponse?: () => void;
+  readonly onNoResponse?: (() => void) | undefined;
 }
 
 function noResponse(ms: number, address?: Address): LinkError {

@@ -34,16 +34,17 @@ export interface ControllerCall<Out> {
    */
   readonly first?: CallOptions['node'];
   readonly deadline?: CallOptions['deadline'];
+  readonly onNoResponse?: CallOptions['onNoResponse'];
 }
 
 export async function callController<In, Out>(
   cluster: ClusterClient,
   which: Api<In, Out>,
   value: In,
-  { operation, codesOf, first = 'any', deadline = cluster.deadline() }: ControllerCall<Out>,
+  { operation, codesOf, first = 'any', deadline = cluster.deadline(), onNoResponse }: ControllerCall<Out>,
 ): Promise<Out> {
   for (let attempt = 0, node = first; ; attempt++, node = 'controller') {
-    const response = await cluster.call(which, value, { node, deadline, operation });
+    const response = await cluster.call(which, value, { node, deadline, operation, onNoResponse });
     if (!codesOf(response).includes(ErrorCode.NOT_CONTROLLER) || deadline.passed) return response;
     if (attempt > 0) await cluster.pause(attempt, deadline);
     await cluster.refresh([], { deadline, operation });
