@@ -138,6 +138,20 @@ class Scenario {
     });
   }
 
+  /** A breaker without a check needs seconds for each bad record of a retry topic, so the timeout applies to each record. */
+  #awaitResults(): void {
+    const world = this.#world;
+    const ledger = this.#ledger;
+    for (let name = ledger.missing; name !== undefined && world.failure === null; name = ledger.missing) {
+      const endMs = world.nowMs + HEAL_MS;
+      while (ledger.missing === name && world.nowMs < endMs && world.failure === null) {
+        this.#group.startWorkers();
+        world.run(world.nowMs + 1_000);
+      }
+      if (ledger.missing === name) world.fail(`${name} has neither an output nor a dead letter`);
+    }
+  }
+
   run() {
     const world = this.#world;
     const ledger = this.#ledger;
@@ -158,11 +172,7 @@ class Scenario {
     this.#service.hasFaults = false;
     group.endFaults();
     if (this.#features.probes === 'records') this.#produceWitnesses(new Producer(client, {}));
-    for (const endMs = world.nowMs + HEAL_MS; ledger.missing && world.nowMs < endMs && world.failure === null; ) {
-      group.startWorkers();
-      world.run(world.nowMs + 1_000);
-    }
-    if (ledger.missing) world.fail(`${ledger.missing} has neither an output nor a dead letter`);
+    this.#awaitResults();
     world.run(world.nowMs + SETTLE_MS);
     const records = { records: ledger.produced.length, deadLetters: ledger.deadLetters.size };
     return { failure: world.failure, ...records, ...this.#counts };
