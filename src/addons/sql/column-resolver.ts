@@ -1,10 +1,11 @@
 /** Finds the column that a name refers to, by SQLite's rules for scopes. */
+
+import { isBuiltInColumn } from '../../admin/records/columns/built-in-columns.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import { type Aliases, findAliases } from './aliases.ts';
 import { type ColumnSource, type ResolvedColumn, ResultColumns } from './result-columns.ts';
 import {
   type ColumnNode,
-  isTopicColumn,
   type QueryNode,
   type Select,
   type SqlNode,
@@ -77,7 +78,7 @@ export class ColumnResolver {
    * also sees the scopes in which it is used.
    */
   #guess(name: string): ResolvedColumn | undefined {
-    const isInTopics = isTopicColumn(name);
+    const isInTopics = isBuiltInColumn(name);
     const values = this.aliases.get(name)?.filter((value) => value !== undefined) ?? [];
     if (!isInTopics && values.length === 0) return undefined;
     return getOrCreate(this.#guesses, name, (): ResolvedColumn => {

@@ -1,5 +1,5 @@
 /** `describe TOPIC`: lists the columns of a topic as the result of a query. */
-import { BUILT_IN_COLUMNS } from '../../admin/records/columns/column-survey.ts';
+import { BUILT_IN_COLUMNS } from '../../admin/records/columns/built-in-columns.ts';
 import { topicColumns } from '../../admin/records/columns/topic-columns.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { QueryOptions, QueryResult } from './query.ts';

@@ -1,10 +1,12 @@
 /** Collects the equalities and subqueries of a statement that may take part in a join, while the statement is translated. */
+
+import { isBuiltInColumn } from '../../admin/records/columns/built-in-columns.ts';
 import type { Aliases } from './aliases.ts';
 import { equalsAsFields, type Translation } from './comparisons.ts';
 import type { JoinRewrite } from './join-indexes.ts';
 import { FieldKeys, roundedKey, sqliteKey } from './join-keys.ts';
 import { is, tokenize } from './syntax/tokens.ts';
-import { isTopicColumn, type SqlNode } from './syntax/tree.ts';
+import type { SqlNode } from './syntax/tree.ts';
 
 /** The number of expressions that one operand may stand for. It also ends a cycle of aliases. */
 const MAX_EXPANSIONS = 16;
@@ -13,7 +15,7 @@ export const TEXT_CAST = 'cast /* kts */';
 const RANDOM = /\brandom(?:blob)?\W*\(/i;
 
 const readsAlias = (node: SqlNode): boolean =>
-  node.type === 'column' ? !isTopicColumn(node.name) : node.children.some(readsAlias);
+  node.type === 'column' ? !isBuiltInColumn(node.name) : node.children.some(readsAlias);
 
 const readsRow = ({ type, children }: SqlNode): boolean =>
   type === 'column' || (type !== 'query' && type !== 'window' && children.some(readsRow));

@@ -1,7 +1,8 @@
 /** Lists the columns of a statement's tables, joins and queries, in SQLite's order. */
+
+import { BUILT_IN_COLUMNS } from '../../admin/records/columns/built-in-columns.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import {
-  COLUMNS,
   columnName,
   nameStem,
   type QueryNode,
@@ -177,7 +178,7 @@ export class ResultColumns {
       if (table.members !== undefined) return renamed(this.join(table.members).columns);
       if (table.query !== undefined) return this.ofQuery(table.query);
       const topic = table.isFunction ? undefined : table.name;
-      return (table.isFunction ? FUNCTION_COLUMNS : COLUMNS).map((name) => ({ type: 'base', name, topic }));
+      return (table.isFunction ? FUNCTION_COLUMNS : BUILT_IN_COLUMNS).map((name) => ({ type: 'base', name, topic }));
     });
   }
 }

@@ -1,4 +1,6 @@
 /** Converts records to the rows of a layout, and collects them in chunks for the worker. */
+
+import type { BuiltInColumn } from '../../admin/records/columns/built-in-columns.ts';
 import { decodedText } from '../../admin/records/decode.ts';
 import { RecordFields } from '../../admin/records/record-fields.ts';
 import type { RecordView } from '../../admin/records/record-view.ts';
@@ -6,7 +8,6 @@ import { headerText } from '../../client/worker/spring-headers.ts';
 import { type Cell, cellReader, fieldTest } from './field-cell.ts';
 import type { Pushdown } from './pushdown.ts';
 import { RowMerger } from './row-merger.ts';
-import type { Column } from './syntax/tree.ts';
 import type { TableLayout } from './table-layout.ts';
 
 /** Chunks are small, so that their cells are garbage before the next collection. */
@@ -34,7 +35,7 @@ export class RowChunks {
   #cells: Cell[] = [];
   #takenBytes = 0;
   readonly #topic: string;
-  readonly #columns: readonly Column[];
+  readonly #columns: readonly BuiltInColumn[];
   readonly #hasMsg: boolean;
   readonly #pushdown: Pushdown;
   readonly #readers: readonly ReturnType<typeof cellReader>[];
@@ -114,7 +115,7 @@ export class RowChunks {
   }
 
   /** The worker derives `date` from the timestamp. */
-  #cell(column: Column, record: RecordView, partition: number): Cell {
+  #cell(column: BuiltInColumn, record: RecordView, partition: number): Cell {
     if (column === 'partition') return partition;
     if (column === 'offset') return record.offset;
     if (column === 'key') return this.#text(record, 'key');

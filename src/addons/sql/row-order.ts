@@ -1,7 +1,9 @@
 /** Finds out whether the order of a join's matches can affect more than the order of the result. If in doubt, it can. */
+
+import { isBuiltInColumn } from '../../admin/records/columns/built-in-columns.ts';
 import { isOrderFreeAggregate, itemOf, OTHER_AGGREGATE } from './aggregation.ts';
 import { type Aliases, findAliases } from './aliases.ts';
-import { isTopicColumn, nodesIn, type QueryNode, type Select, type SqlNode, type SyntaxTree } from './syntax/tree.ts';
+import { nodesIn, type QueryNode, type Select, type SqlNode, type SyntaxTree } from './syntax/tree.ts';
 
 const aggregates = (node: SqlNode): boolean =>
   isOrderFreeAggregate(node) || (node.type !== 'query' && node.children.some(aggregates));
@@ -17,7 +19,7 @@ function picksRow(sql: string, query: QueryNode, aliases: Aliases): boolean {
   const select = selects[0] as Select;
   const textOf = ({ start, end }: SqlNode) => sql.slice(start, end);
   // A column of a table or subquery takes precedence over an alias.
-  const isOnlyAlias = (name: string) => aliases.get(name)?.length === 1 && !isTopicColumn(name);
+  const isOnlyAlias = (name: string) => aliases.get(name)?.length === 1 && !isBuiltInColumn(name);
   const keys = new Set(select.groupBy.map((term) => textOf(itemOf(select, term, isOnlyAlias)?.value ?? term)));
   const isBare = (node: SqlNode): boolean => {
     if (node.type === 'query') return true;

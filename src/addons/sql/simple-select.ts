@@ -1,9 +1,10 @@
 /** Finds the work that can be saved in a SELECT from one topic that has no join, subquery or window function. */
+
+import { isBuiltInColumn } from '../../admin/records/columns/built-in-columns.ts';
 import { isAggregate, isOrderFreeAggregate, itemOf, MEASURES, type Measure, OTHER_AGGREGATE } from './aggregation.ts';
 import {
   callsIn,
   fieldCall,
-  isTopicColumn,
   nodesIn,
   type QueryNode,
   ROW_IDS,
@@ -43,11 +44,11 @@ export function ignoresRowOrder(tree: SyntaxTree): boolean {
   // With a collation, the first row decides how a group is spelled.
   if (select === undefined || nodesIn(tree.root).some(({ type }) => type === 'collate')) return false;
   const textOf = ({ start, end }: SqlNode) => tree.sql.slice(start, end);
-  const keyOf = (term: SqlNode) => itemOf(select, term, (name) => !isTopicColumn(name))?.value ?? term;
+  const keyOf = (term: SqlNode) => itemOf(select, term, (name) => !isBuiltInColumn(name))?.value ?? term;
   const keys = new Set(select.groupBy.map((term) => textOf(keyOf(term))));
   const isSameInAnyOrder = (node: SqlNode): boolean => {
     if (isOrderFreeAggregate(node) || keys.has(textOf(node))) return true;
-    const isOfTopic = node.type === 'star' || (node.type === 'column' && isTopicColumn(node.name));
+    const isOfTopic = node.type === 'star' || (node.type === 'column' && isBuiltInColumn(node.name));
     return !isOfTopic && node.children.every(isSameInAnyOrder);
   };
   return tree.root.children.every((node) => node === select.where || isSameInAnyOrder(node));

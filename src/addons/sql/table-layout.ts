@@ -1,9 +1,11 @@
 /** Decides which parts of the records a statement needs. Where it cannot be sure, it asks for more. */
+
+import { BUILT_IN_COLUMNS, type BuiltInColumn } from '../../admin/records/columns/built-in-columns.ts';
 import { tryOr } from '../../base/try-or.ts';
 import type { Measure } from './aggregation.ts';
 import { ColumnKinds } from './column-kinds.ts';
 import { ignoresRowOrder, measuresOf } from './simple-select.ts';
-import { COLUMNS, type Column, callsIn, fieldCall, nodesIn, type SqlNode, type SyntaxTree } from './syntax/tree.ts';
+import { callsIn, fieldCall, nodesIn, type SqlNode, type SyntaxTree } from './syntax/tree.ts';
 
 export interface StoredField {
   readonly path: string;
@@ -13,7 +15,7 @@ export interface StoredField {
 /** A row has a cell for each column, then one for each field, of which the measures come last, and then any weight. */
 export interface TableLayout {
   /** The other columns stay null. */
-  readonly columns: readonly Column[];
+  readonly columns: readonly BuiltInColumn[];
   /** The paths in `JSON(msg, 'path')`, if the statement uses `msg` in no other way. They are stored in its place. */
   readonly fields: readonly StoredField[];
   /** Whether rows pass through a `RowMerger`, and have a weight. */
@@ -22,8 +24,8 @@ export interface TableLayout {
   readonly isOrdered: boolean;
 }
 
-const WHOLE_RECORDS: TableLayout = { columns: COLUMNS, fields: [], isMerged: false, isOrdered: true };
-const SORT_COLUMNS: readonly Column[] = ['partition', 'offset', 'timespan'];
+const WHOLE_RECORDS: TableLayout = { columns: BUILT_IN_COLUMNS, fields: [], isMerged: false, isOrdered: true };
+const SORT_COLUMNS: readonly BuiltInColumn[] = ['partition', 'offset', 'timespan'];
 /** With more fields, the whole value is likely to be smaller. */
 const MAX_FIELDS = 32;
 
@@ -83,6 +85,8 @@ function layoutOf(tree: SyntaxTree): TableLayout {
     ? []
     : distinct.sort((a, b) => Number(Boolean(a.measure)) - Number(Boolean(b.measure)));
   const isMerged = measures !== undefined && !names.has('msg');
-  const columns = COLUMNS.filter((column) => names.has(column) || (isOrdered && SORT_COLUMNS.includes(column)));
+  const columns = BUILT_IN_COLUMNS.filter(
+    (column) => names.has(column) || (isOrdered && SORT_COLUMNS.includes(column)),
+  );
   return { columns: columns.length + fields.length > 0 ? columns : ['partition'], fields, isMerged, isOrdered };
 }

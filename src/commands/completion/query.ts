@@ -1,5 +1,5 @@
 /** Completes the topic or column at the end of a query. To a shell, the whole query is one word. */
-import { BUILT_IN_COLUMNS } from '../../admin/records/columns/column-survey.ts';
+import { BUILT_IN_COLUMNS } from '../../admin/records/columns/built-in-columns.ts';
 import { topicColumns } from '../../admin/records/columns/topic-columns.ts';
 import { columnReference, topicOfQuery } from '../../base/sql-names.ts';
 import type { CommandContext } from '../../cli/command.ts';

@@ -3,7 +3,7 @@
 import type { QueryProgress, TopicCoverage } from '../../addons/sql/load-table.ts';
 import { DEFAULT_QUERY_LIMITS, type QueryLimits, type QueryResult, runQuery } from '../../addons/sql/query.ts';
 import { parseStatement } from '../../addons/sql/statement.ts';
-import { COLUMNS } from '../../addons/sql/syntax/tree.ts';
+import { BUILT_IN_COLUMNS } from '../../admin/records/columns/built-in-columns.ts';
 import { NoMatchingTopicError } from '../../admin/records/topic-selection.ts';
 import { parseSpan } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';
@@ -150,8 +150,8 @@ export default class Sql extends Command<QueryResult> {
 
   /** People expect `select *` to list the fields. */
   #pointToFields({ columns, rows }: QueryResult): void {
-    if (columns.join() !== COLUMNS.join()) return;
-    const hasObjects = rows.some((row) => String(row[COLUMNS.indexOf('msg')]).startsWith('{'));
+    if (columns.join() !== BUILT_IN_COLUMNS.join()) return;
+    const hasObjects = rows.some((row) => String(row[BUILT_IN_COLUMNS.indexOf('msg')]).startsWith('{'));
     if (hasObjects && this.context.terminal !== undefined)
       this.report('for a column for each field, write value.* instead of *');
   }

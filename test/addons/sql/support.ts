@@ -5,8 +5,8 @@ import { planPushdown } from '../../../src/addons/sql/pushdown.ts';
 import { RowChunks } from '../../../src/addons/sql/row-chunks.ts';
 import { planPrefilters } from '../../../src/addons/sql/simple-select.ts';
 import { type ParsedSelect, parseStatement, withFields } from '../../../src/addons/sql/statement.ts';
-import { COLUMNS } from '../../../src/addons/sql/syntax/tree.ts';
 import { planLayout } from '../../../src/addons/sql/table-layout.ts';
+import { BUILT_IN_COLUMNS } from '../../../src/admin/records/columns/built-in-columns.ts';
 import { ColumnSurvey } from '../../../src/admin/records/columns/column-survey.ts';
 
 export const NOW_MS = Date.parse('2026-03-01T12:30:00Z');
@@ -50,7 +50,9 @@ export function query(text: string, records: readonly TestRecord[], options: Tes
     parsed,
     new Map(sample.length === 0 ? [] : [['t', survey]]),
   );
-  const planned = isNaive ? { columns: COLUMNS, fields: [], isMerged: false, isOrdered: true } : planLayout(statement);
+  const planned = isNaive
+    ? { columns: BUILT_IN_COLUMNS, fields: [], isMerged: false, isOrdered: true }
+    : planLayout(statement);
   const layout = { ...planned, isOrdered: planned.isOrdered && isNewestFirst };
   const prefilters = isNewestFirst && !isNaive ? planPrefilters(statement, maxRows) : [];
   const { topics } = parsed;

@@ -3,14 +3,14 @@
  * everyday syntax of PostgreSQL, DuckDB, Flink and ksqlDB becomes calls of functions. A statement that has neither keeps
  * its text and its meaning.
  */
+
+import { BUILT_IN_COLUMNS, isBuiltInColumn } from '../../../admin/records/columns/built-in-columns.ts';
 import type { Bindings, Field } from '../fields/resolve.ts';
 import { sqlError } from '../sql-error.ts';
 import { quotedName, quotedText } from '../syntax/tokens.ts';
 import {
   type CallNode,
-  COLUMNS,
   type ColumnNode,
-  isTopicColumn,
   nodesIn,
   type QueryNode,
   type SqlNode,
@@ -45,7 +45,7 @@ function latestRows(topic: string): string {
   // Offsets order the records of a partition. Only timestamps can order those of different partitions.
   const ofPartitions = `select *, max("offset") from ${topic} where key is not null group by key, "partition"`;
   const newest = `select *, max(timespan) from (${ofPartitions}) group by key`;
-  return `(select ${COLUMNS.map(quotedName)} from (${newest}) where msg is not null)`;
+  return `(select ${BUILT_IN_COLUMNS.map(quotedName)} from (${newest}) where msg is not null)`;
 }
 
 function hasCount(node: SqlNode): boolean {
@@ -129,7 +129,7 @@ class Rewriter {
   /** As in any SQL, `customer.country` is named `country`. `value.key` keeps its prefix, which tells it from `key`. */
   #nameOf(node: SqlNode): string {
     if (node.type !== 'column' || node.parts.some((part) => part.startsWith('['))) return this.#source(node);
-    return node.parts.length > 1 && isTopicColumn(node.name) ? this.#source(node) : (node.parts.at(-1) as string);
+    return node.parts.length > 1 && isBuiltInColumn(node.name) ? this.#source(node) : (node.parts.at(-1) as string);
   }
 
   #rewritten(node: SqlNode): string | undefined {

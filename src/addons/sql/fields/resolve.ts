@@ -1,4 +1,6 @@
 /** Finds the fields of a statement in the surveys of its topics. It rejects a name that no record or schema has. */
+
+import { BUILT_IN_COLUMNS } from '../../../admin/records/columns/built-in-columns.ts';
 import type { ColumnSurvey } from '../../../admin/records/columns/column-survey.ts';
 import type { TypeSurvey } from '../../../admin/records/columns/column-type.ts';
 import { type FieldNode, FieldTree } from '../../../admin/records/columns/field-tree.ts';
@@ -7,7 +9,7 @@ import { nearestWord } from '../../../base/nearest.ts';
 import { stepsOf } from '../json-functions.ts';
 import { sqlError } from '../sql-error.ts';
 import { quotedText } from '../syntax/tokens.ts';
-import { COLUMNS, fieldCall, type SqlNode } from '../syntax/tree.ts';
+import { fieldCall, type SqlNode } from '../syntax/tree.ts';
 import type { Reading, Reference, References } from './references.ts';
 
 /** By the name of the topic in lower case. A topic without a survey, such as an empty one, has every field. */
@@ -156,7 +158,7 @@ class FieldResolver {
     const all = readings.flat();
     const typed = (all[0]?.steps ?? []).join('.').toLowerCase();
     const nodes = all.flatMap((reading) => this.#rootsOf(reading)).flatMap((root) => root?.node.descendants() ?? []);
-    const paths = [...nodes.map(({ path }) => path.join('.')), ...COLUMNS];
+    const paths = [...nodes.map(({ path }) => path.join('.')), ...BUILT_IN_COLUMNS];
     const byLowerCase = new Map(paths.map((path) => [path.toLowerCase(), path]));
     const near =
       byLowerCase.get(nearestWord(typed, byLowerCase.keys()) ?? '') ??
@@ -189,5 +191,5 @@ export function hiddenFieldsOf(
   const isHidden = (topic: string, name: string) =>
     builtIns.some((use) => use.topic === topic && use.name === name && !positions.has(use.node)) &&
     childOf(rootOf(surveys.get(topic)?.tree), name)?.place?.node.values.isKnown;
-  return new Map([...surveys.keys()].map((topic) => [topic, COLUMNS.filter((name) => isHidden(topic, name))]));
+  return new Map([...surveys.keys()].map((topic) => [topic, BUILT_IN_COLUMNS.filter((name) => isHidden(topic, name))]));
 }

@@ -2,9 +2,11 @@
  * Parses expressions, with SQLite's precedence of operators. It also knows the forms of other dialects that
  * `dialect/rewrite.ts` translates. Any word may be a column, so a field that is named like a keyword needs no quotes.
  */
+
+import { isBuiltInColumn } from '../../../admin/records/columns/built-in-columns.ts';
 import type { TokenReader } from './token-reader.ts';
 import { is, isName, type Token } from './tokens.ts';
-import { isTopicColumn, type NodeParts, type QueryNode, type Select, type SortNode, type SqlNode } from './tree.ts';
+import type { NodeParts, QueryNode, Select, SortNode, SqlNode } from './tree.ts';
 
 const PATTERN_OPERATORS = ['like', 'ilike', 'glob', 'regexp', 'match'];
 /** From the loosest to the tightest. The prefix NOT lies between AND and the equality operators. */
@@ -244,7 +246,7 @@ export abstract class ExpressionParser {
       if (token?.start !== reader.end) break;
       // After a built-in column, an arrow is SQLite's operator.
       const first = (parts[0] as string).toLowerCase();
-      const isBuiltIn = parts.length === 1 && (isTopicColumn(first) || first === 'value');
+      const isBuiltIn = parts.length === 1 && (isBuiltInColumn(first) || first === 'value');
       const isStep = !isBuiltIn && reader.peek(1)?.kind === 'word' && !is(reader.peek(2), '(');
       if (/^\[(?:\d+|\*)\]$/.test(reader.textOf(token))) parts.push(reader.textOf(reader.next()));
       else if (isStep && reader.take('->')) parts.push(reader.name());

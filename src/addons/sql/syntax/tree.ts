@@ -1,8 +1,5 @@
 /** The tree of a SELECT statement. Nodes keep their positions, so that a rewrite can keep the text between them. */
 
-/** The columns of every topic. */
-export const COLUMNS = ['partition', 'offset', 'key', 'msg', 'timespan', 'date', 'headers'] as const;
-export type Column = (typeof COLUMNS)[number];
 /** SQLite's names for the number of a row. */
 export const ROW_IDS: readonly string[] = ['rowid', 'oid', '_rowid_'];
 
@@ -155,10 +152,6 @@ export interface SyntaxTree {
   readonly queries: readonly QueryNode[];
   /** The tables of all queries, in the order of the text. */
   readonly tables: readonly TableReference[];
-}
-
-export function isTopicColumn(name: string): boolean {
-  return COLUMNS.some((column) => column === name);
 }
 
 /** Removes the number that SQLite adds to a repeated column name, as in `key:1`. */

@@ -6,11 +6,9 @@ import type { Outline } from '../../../schemas/schema.ts';
 import { decodedText } from '../decode.ts';
 import { ARRAY, QUOTE } from '../json-scan.ts';
 import type { RecordView } from '../record-view.ts';
+import { isBuiltInColumn } from './built-in-columns.ts';
 import type { ColumnShape } from './column-type.ts';
 import { elementSpans, type FieldNode, FieldTree, MAX_COLUMN_DEPTH } from './field-tree.ts';
-
-/** The columns that every topic has in SQL. */
-export const BUILT_IN_COLUMNS: readonly string[] = ['partition', 'offset', 'key', 'msg', 'timespan', 'date', 'headers'];
 
 export interface TopicColumn extends ColumnShape {
   /** The path joined with dots, after `value.` if it starts like a built-in column. A repeated name ends in `:2`. */
@@ -134,7 +132,7 @@ export class ColumnSurvey {
       .descendants()
       .filter((node) => node.values.exists && !isFlattened(node))
       .map(({ path, values }) => {
-        const isTaken = BUILT_IN_COLUMNS.includes((path[0] as string).toLowerCase());
+        const isTaken = isBuiltInColumn((path[0] as string).toLowerCase());
         const name = `${isTaken ? 'value.' : ''}${path.join('.')}`;
         const use = (uses.get(name) ?? 0) + 1;
         uses.set(name, use);

@@ -1,7 +1,8 @@
 /** Reads one input of any format, in batches of lines that the importer converts to records one by one. */
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import { SpoolFile } from '../../../runtime/files/spool-file.ts';
-import { BUILT_IN_COLUMNS, ColumnSurvey } from '../columns/column-survey.ts';
+import { isBuiltInColumn } from '../columns/built-in-columns.ts';
+import { ColumnSurvey } from '../columns/column-survey.ts';
 import type { CsvOptions } from './csv-table.ts';
 import { type Chunks, decompress } from './decompress.ts';
 import { hasRecord, type InputFormat, LEADING_LINES, openInput } from './input-format.ts';
@@ -44,7 +45,7 @@ function requireTopic(name: string, { hasTopic }: InputOptions): void {
 
 /** In SQL, the name of a built-in column never means a field. */
 function warnOfBuiltInNames(name: string, columns: readonly string[], { warn }: InputOptions): void {
-  const taken = columns.filter((column) => BUILT_IN_COLUMNS.includes(column.toLowerCase()));
+  const taken = columns.filter((column) => isBuiltInColumn(column.toLowerCase()));
   if (taken.length === 0) return;
   const fields = taken.map((column) => `value.${column}`).join(', ');
   warn(`${name}: kts sql has its own ${taken.join(', ')}; to query the file's data, write ${fields}`);
