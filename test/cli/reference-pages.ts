@@ -210,9 +210,16 @@ export function frontPage(): string {
   return `${introduction.trimEnd()}
 
 ${GENERATED}
-Every command takes \`--help\`, \`--version\` and \`--debug\`. A command's page names the others that it takes. \`--profile\` comes with
-the option that names a server, \`--command-property\` with \`--command-config\`, \`--json\` and \`--raw-csv\` with those formats of
-\`--output\`, \`--fields\` with \`--watch\`, and \`--from-beginning\` with \`--from\`.
+Every command takes \`--help\`, \`--version\` and \`--debug\`. A command's page lists the other common options that it takes,
+except for these, which always accompany another option:
+
+- A command that connects with \`--bootstrap-server\`, \`--schema-registry\` or \`--connect-url\` also takes \`--profile\` and \`--via\`.
+- A command with \`--command-config\` also takes \`--command-property\`.
+- A command with \`--output json\` also takes \`--json\`, and a command with \`--output csv\` also takes \`--raw-csv\`.
+- A command with \`--watch\` also takes \`--fields\`.
+- A command with \`--from\` also takes \`--from-beginning\`.
+
+The table describes all common options.
 ${TABLE_HEAD}${COMMON_ROWS.map(optionCells).join('')}| **Schema options** | |
 ${DECODING.map(optionCells).join('')}| **Decoders** | |
 ${DECODER_OPTIONS.map(optionCells).join('')}

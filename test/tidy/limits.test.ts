@@ -161,7 +161,8 @@ function brokerDefault(name: string): number {
 const PAGE = `# Limits
 
 kts limits the size, nesting and rate of its input, so that a bad file or client gets a clear error instead of exhausting
-memory. Limits that name a config key can be changed, and the table shows their default; the others are fixed.
+memory. If a limit names a config key or an option, you can change it, and the table shows its default. The other limits are
+fixed.
 
 This page is generated from the constants in \`src\` by \`npx vitest run test/tidy/limits.test.ts -u\`.
 
@@ -170,11 +171,11 @@ This page is generated from the constants in \`src\` by \`npx vitest run test/ti
 | Limit | Value | When it is exceeded |
 |---|---|---|
 | Line read by \`import\` | ${size(MAX_IMPORT_LINE_BYTES)} | The line is reported by number and skipped. In Base64, the limit is enough for a record of almost 96 MiB. |
-| A CSV row read by \`import\` | ${size(MAX_ROW_LENGTH)} | Nothing of the file is stored. |
+| CSV row read by \`import\` | ${size(MAX_ROW_LENGTH)} | No row of the file is stored. |
 | Nesting of a line read by \`import\` | ${count(MAX_IMPORT_DEPTH)} levels | The line is reported by number and skipped. |
-| Invalid lines that \`import\` reports individually | ${count(MAX_REPORTED_LINES)} | Further ones are only counted. The same applies to rejected records. |
+| Invalid lines that \`import\` reports individually | ${count(MAX_REPORTED_LINES)} | Further invalid lines are only counted. The same limit applies to rejected records. |
 | Record sent by \`console-producer\` (\`max.request.size\`) | ${size(DEFAULT_PRODUCER_SETTINGS.maxRequestBytes)} | The record is counted as not delivered, and the following lines are sent. |
-| Excess over \`max.request.size\` that \`console-producer\` buffers | ${size(LINE_SLACK_BYTES)} | The rest of the line is discarded while it is read. |
+| Bytes of a line that \`console-producer\` buffers beyond \`max.request.size\` | ${size(LINE_SLACK_BYTES)} | The rest of the line is discarded while it is read. |
 | Line piped to \`metadata-shell\` or \`zk-cli\` | ${size(MAX_SHELL_LINE_BYTES)} | The command exits with an error. |
 | JSON plan or offsets file | ${size(MAX_TEXT_FILE_BYTES)} | The command exits with code 2. |
 | Nesting of a JSON plan | ${count(MAX_JSON_DEPTH)} levels | The command exits with code 2 and names the line and column. |
@@ -183,17 +184,17 @@ This page is generated from the constants in \`src\` by \`npx vitest run test/ti
 | Cluster file of \`apply\` | ${size(clusterFile.MAX_FILE_BYTES)} | The command exits with code 2. |
 | Cluster file with its aliases expanded | ${size(yamlTree.MAX_EXPANDED_LENGTH)} | The command exits with code 2 and names the line. |
 | List items and keys of a cluster file | ${count(clusterFile.MAX_INDICATORS)} | The command exits with code 2. Commas, colons and brackets in comments and strings count too. |
-| List items and keys with aliases expanded | ${count(yamlTree.MAX_EXPANDED_ITEMS)} | The command exits with code 2 and names the line. |
+| List items and keys of a cluster file with its aliases expanded | ${count(yamlTree.MAX_EXPANDED_ITEMS)} | The command exits with code 2 and names the line. |
 | Nesting of a cluster file | ${count(clusterFile.MAX_NESTING)} levels | The command exits with code 2 and names the line. |
 | JSON that is coloured and indented | ${size(MAX_PRETTY_LENGTH)} | The value is printed as plain text. |
 | Nesting of JSON that is indented | ${count(MAX_PRETTY_DEPTH)} levels | The value is printed as plain text. |
 | Filter of \`--where\` | ${count(MAX_FILTER_LENGTH)} characters, ${count(MAX_FILTER_DEPTH)} levels of nesting | The command exits with code 2. |
 | SQL statement | ${count(MAX_SQL_LENGTH)} characters, ${count(MAX_SQL_TOPICS)} topics | The command exits with code 2. |
-| Columns of a SQL statement, counted for each use and for each part of a union | ${count(MAX_COLUMN_VISITS)} | The query runs, but [columns of the same name can lose their comparison rules](records/queries.md#the-rest-of-sql). |
-| Records that a SQL query reads (\`--max-records\`) | All; in the dashboard ${count(sql.SHARED_QUERY_LIMITS.maxRecords)}, and ${size(sql.SHARED_QUERY_LIMITS.maxBytes)} of text | The query runs on the newest records, and \`sql\` warns and exits with code 6. |
+| Columns of a SQL statement (a column counts again for each use, and for each part of a union) | ${count(MAX_COLUMN_VISITS)} | The query runs, but [columns of the same name can lose their comparison rules](records/queries.md#the-rest-of-sql). |
+| Records that a SQL query reads (\`--max-records\`) | No limit in \`sql\`. In the dashboard, ${count(sql.SHARED_QUERY_LIMITS.maxRecords)} records and ${size(sql.SHARED_QUERY_LIMITS.maxBytes)} of text. | The query runs on the newest records, and \`sql\` warns and exits with code 6. |
 | Result of a SQL query (\`--max-rows\`) | ${count(sql.DEFAULT_QUERY_LIMITS.maxRows)} rows, and ${size(sql.MAX_RESULT_BYTES)} | The result is cut off, and \`sql\` warns and exits with code 6. |
-| Memory of a SQL query | ${size(sql.MAX_MEMORY_BYTES)} | The query is killed, and \`sql\` exits with code 2. This limit and the size of the result grow in proportion to a \`--max-rows\` or \`--max-records\` above ${count(sql.SHARED_QUERY_LIMITS.maxRecords)}. SQLite's own share is at most 1 GiB, or 2 GiB without temporary files. |
-| Time of a SQL query (\`--max-time\`) | After reading, ${seconds(sql.MIN_EVALUATION_MS)} and a second per ${count(sql.RECORDS_PER_SECOND)} records; in the dashboard ${seconds(sql.SHARED_QUERY_LIMITS.timeoutMs)} in total | With \`--max-time\` and in the dashboard, reading stops after half of the time. A query that exceeds the limit is killed, and \`sql\` exits with code 2. |
+| Memory of a SQL query | ${size(sql.MAX_MEMORY_BYTES)} | The query is killed, and \`sql\` exits with code 2. If you set \`--max-rows\` or \`--max-records\` above ${count(sql.SHARED_QUERY_LIMITS.maxRecords)}, this limit and the size limit of the result grow in proportion. Even then, SQLite itself uses at most 1 GiB, or 2 GiB if the query has no temporary files. |
+| Time of a SQL query (\`--max-time\`) | ${seconds(sql.MIN_EVALUATION_MS)} plus one second per ${count(sql.RECORDS_PER_SECOND)} records, not counting the time to read them. In the dashboard, ${seconds(sql.SHARED_QUERY_LIMITS.timeoutMs)} in total. | With \`--max-time\` and in the dashboard, reading stops after half of the time. A query that exceeds the limit is killed, and \`sql\` exits with code 2. |
 | Records that \`tail -n\` holds at once | ${size(NEWEST_RECORDS_MAX_HELD_BYTES)} | The records are fetched a second time, in parts. The limit is lower for fewer than 64 partitions. \`tail\` also keeps a small index entry for each record. |
 
 \`import\`, \`export\`, \`console-producer\`, \`console-consumer\` and \`grep\` stream their data, so files and topics can have any size.
@@ -215,7 +216,7 @@ This page is generated from the constants in \`src\` by \`npx vitest run test/ti
 | Regex for transactions or client metrics, with repeats expanded | ${count(MAX_EXPANDED_LENGTH)} tokens | The regex is rejected. |
 | Topology description of a streams group | ${size(TOPOLOGY_DESCRIPTIONS_MAX_BYTES)} | The description is not stored. |
 | Topology descriptions on one node | ${size(TOPOLOGY_DESCRIPTIONS_MAX_HELD_BYTES)} | The oldest are dropped, and requested from the application again when needed. |
-| A worker's unfinished records (\`maxBufferedRecords\`, \`maxBufferedBytes\`) | ${count(DEFAULT_WORKER_SETTINGS.maxBufferedRecords)} and ${size(DEFAULT_WORKER_SETTINGS.maxBufferedBytes)} | A partition that has used its [share](../guides/develop/services.md#process-records-concurrently) waits. |
+| A worker's unfinished records (\`maxBufferedRecords\`, \`maxBufferedBytes\`) | ${count(DEFAULT_WORKER_SETTINGS.maxBufferedRecords)} and ${size(DEFAULT_WORKER_SETTINGS.maxBufferedBytes)} | The [worker](../guides/develop/services.md#process-records-concurrently) takes no more records from a partition that has used its share of the buffer, until some of its records finish. |
 | Hopping windows that contain one record | ${count(MAX_OVERLAP)} | The options are rejected. |
 
 ## Incomplete results
@@ -224,7 +225,7 @@ This page is generated from the constants in \`src\` by \`npx vitest run test/ti
 |---|---|---|
 | Wait for a partition without a leader, or for an open transaction | ${seconds(ELECTION_MS)} | The result is incomplete (exit code 6). |
 | Wait for a failover from a leader that does not respond | ${seconds(FAILOVER_MS)} | The result is incomplete (exit code 6). |
-| Places that a message about missing data names | ${count(MAX_PLACES)} | The others are counted. |
+| Places (such as partitions, groups or brokers) that a message about missing data names | ${count(MAX_PLACES)} | The others are counted. |
 
 Without the Describe permission on \`__consumer_offsets\` or \`__transaction_state\`, a listing cannot detect a coordinator that is offline.
 Coordinators omit offsets in topics that the user may not describe, so a single run of \`kts lag\` cannot report them as missing.
@@ -235,7 +236,7 @@ The library's \`listGroups\`, \`listTransactions\` and \`findUnhealthyTopics\` d
 | Limit | Value | When it is exceeded |
 |---|---|---|
 | Findings | ${count(MAX_FINDINGS)} | The least severe are left out and counted. |
-| Held-back groups that a finding names | ${count(MAX_HELD_BACK_GROUPS)} | The others are counted, and their pages omit the incident. |
+| Held-back groups that a finding names | ${count(MAX_HELD_BACK_GROUPS)} | The other groups are only counted, and their pages in the dashboard do not show the incident. |
 | Silences of findings | ${count(MAX_SILENCES)} | The silence is rejected. |
 | Duration of a silence, and time until its start | ${count(MAX_SILENCE_DAYS)} days | The same. |
 | Topics whose configs are read | ${count(MAX_SUSPECTS.topicLimits)} | The check is reported as incomplete. |
@@ -245,9 +246,9 @@ The library's \`listGroups\`, \`listTransactions\` and \`findUnhealthyTopics\` d
 | Mirrors | ${count(MAX_SUSPECTS.mirrorReports)} | The same. |
 | Hot partitions whose keys are sampled | ${count(MAX_SUSPECTS.topKey)} | The same. |
 | Fetches past aborted records, to find the next record of a stalled group | ${count(MAX_FETCHES)} | The same. |
-| Records in a status topic of Connect | ${count(MAX_STATUS_RECORDS)} | Its connectors are listed as not checked. |
-| Records read of each partition of \`__consumer_offsets\` | ${count(HISTORY_RECORDS)} | Older commits and departures of a group are unknown. |
-| Bytes of aborted records that one sample of the lag reads | ${count(MAX_ABORTED_BYTES)} | The age of the lag is unknown, and the next sample continues. |
+| Records in a status topic of Connect | ${count(MAX_STATUS_RECORDS)} | The connectors in that topic are listed as not checked. |
+| Records read from each partition of \`__consumer_offsets\` | ${count(HISTORY_RECORDS)} | Older commits and departures of a group are unknown. |
+| Bytes of aborted records that one sample of the lag reads | ${size(MAX_ABORTED_BYTES)} | The age of the lag is unknown in this sample. The next sample continues where this one stopped. |
 
 ## Schema formats
 
@@ -256,20 +257,21 @@ The library's \`listGroups\`, \`listTransactions\` and \`findUnhealthyTopics\` d
 | Schema text | ${size(schemaLimits.MAX_SCHEMA_BYTES)} | The schema is rejected. |
 | Schema with all its references | ${size(schemaLimits.MAX_TOTAL_SCHEMA_BYTES)} | The schema is rejected. |
 | Direct and indirect references of a schema | ${count(schemaLimits.MAX_REFERENCES)} | The schema is rejected. |
-| Nesting of a schema or of a record that has one | ${count(schemaLimits.MAX_NESTING)} levels | The schema or record is rejected. |
+| Nesting of a schema, or of a record that has a schema | ${count(schemaLimits.MAX_NESTING)} levels | The schema or record is rejected. |
 | Nesting of Protobuf message definitions | ${count(MAX_PROTO_NESTING)} levels | The schema is rejected. |
-| Steps of a compatibility check or of one sample record | ${count(schemaLimits.MAX_STEPS)} | The schemas count as incompatible, or no record is generated. |
+| Steps of checking compatibility, or of generating one sample record | ${count(schemaLimits.MAX_STEPS)} | The schemas count as incompatible, or no record is generated. |
 | Differences that a compatibility check reports | ${count(schemaLimits.MAX_INCOMPATIBILITIES)} | Further differences are omitted. |
 | Steps of validating and encoding a record | ${count(schemaLimits.MAX_RECORD_STEPS)} | The record is rejected. |
 | Steps of matching an Avro reader schema to one written schema | ${count(schemaLimits.MAX_STEPS)} | Records that need further steps are not decoded. |
-| Growth of a record when it is decoded | ${size(schemaLimits.MAX_EXPANSION_BYTES)} | The record is not decoded. A small record may grow by 4 MiB plus 256 times its size. |
+| Growth of a record when it is decoded | ${size(schemaLimits.MAX_EXPANSION_BYTES)} | The record is not decoded. For a small record, the limit is lower: 4 MiB plus 256 times the record's size. |
 | Digits of a decimal | ${count(MAX_DECIMAL_DIGITS)} | The record is rejected. An Avro type of greater precision is read as bytes. |
 | Schemas that a reader of records caches | ${size(MAX_CACHED_SCHEMA_BYTES)} | The oldest schemas are fetched again when needed. |
 | Failed requests for schemas within 30 seconds | ${count(MAX_FAILED_SCHEMA_REQUESTS)} | Records with other new schema ids are shown raw until the 30 seconds have passed. An unknown id counts once, although it is requested with and without its subject. |
 | Consecutive schemas for which the registry responds with status 500 | ${count(MAX_SERVER_ERRORS)} | No schema is requested for 30 seconds, and records with new ids are shown raw. |
 
-JSON Schema patterns run on RE2. A pattern with lookaround, backreferences or more than 1,000 elements after expanding its repeats can
-be registered, but a record that needs it is rejected. \`format\` is not checked, and \`$dynamicRef\` resolves as \`$ref\` does.
+JSON Schema patterns run on RE2. A pattern cannot run if it uses lookaround or backreferences, or has more than 1,000 elements
+once its repeats are expanded. You can register a schema with such a pattern, but a record that must be checked against the
+pattern is rejected. \`format\` is not checked, and \`$dynamicRef\` resolves as \`$ref\` does.
 
 ## Connections and rates
 
@@ -284,20 +286,20 @@ By default, a node limits neither the number of connections nor the rate of conn
 | Size of the pending requests on one connection | ${size(MAX_WAITING_BYTES)}, or a quarter of the memory for pending requests | The node pauses reading from that connection. |
 | Connections waiting because of \`max.connections\` | ${count(CONNECTION_LIMITS_MAX_WAITING)} | Further connections are closed. |
 | Connections waiting on one listener because of the creation rate | ${count(CONNECTION_RATES_MAX_WAITING)} | Further connections are closed. |
-| Bytes that a network thread reads ahead | ${size(MIN_READ_AHEAD_BYTES)} per connection; up to ${size(MAX_READ_AHEAD_BYTES)} while the thread's connections together have less than ${size(THREAD_ALLOWANCE_BYTES)} more | The connection is not read until the node has caught up. |
+| Bytes that a network thread reads ahead | ${size(MIN_READ_AHEAD_BYTES)} per connection. A busy connection can reach ${size(MAX_READ_AHEAD_BYTES)} by borrowing from an allowance of ${size(THREAD_ALLOWANCE_BYTES)} that the thread's connections share. | The connection is not read until the node has caught up. |
 | Concurrent TLS handshakes | ${count(MAX_IN_PROGRESS)} | Further handshakes wait. |
 | Waiting TLS handshakes | ${count(HANDSHAKES_MAX_WAITING)} | Further connections are closed. |
-| Duration of a TLS handshake | ${seconds(HANDSHAKES_TIME_LIMIT_MS)} | The connection is closed, and sooner if other handshakes are waiting. |
+| Duration of a TLS handshake | ${seconds(HANDSHAKES_TIME_LIMIT_MS)} | The connection is closed. This happens sooner if other handshakes are waiting. |
 | Duration of the first SASL authentication | ${seconds(SASL_LOGIN_TIME_LIMIT_MS)} | The connection is closed. |
 | Idle time of a connection (\`connections.max.idle.ms\`) | ${seconds(brokerDefault('connections.max.idle.ms'))} | The connection is closed. |
 | Records of one partition that wait for a slow disk | ${size(BACKLOG_BYTES)} | The node pauses reading from each connection that adds to them. |
-| Records of one log directory that wait for a slow disk | A share of the [memory budget](operate/memory.md) | Produce requests fail with a retriable error. Connections are paused from an eighth of this size. The records' buffers can be up to twice as large, and up to ${size(FRAME_POOL_BYTES)} of them are kept until the disk recovers. |
+| Records of one log directory that wait for a slow disk | A share of the [memory budget](operate/memory.md) | Produce requests fail with a retriable error. The node starts to pause connections when the waiting records reach an eighth of the limit. The buffers that hold the records can take up to twice the records' size, and the node keeps up to ${size(FRAME_POOL_BYTES)} of these buffers until the disk recovers. |
 | Wait for a write to a hung disk (\`kts.log.dir.stall.timeout.ms\`) | ${seconds(brokerDefault(STALL_TIMEOUT))} | The directory's replicas leave the ISR. |
 | Truncated records that one log directory sets aside (\`kts.log.set.aside.bytes\`) | ${size(brokerDefault(SET_ASIDE_BYTES))} | Further records are truncated without a copy, and their offsets are logged. |
 | Reads of old records that wait for one log directory | ${count(MAX_WAITING_PREFETCHES)} | Further requests wait without reading and time out. |
-| Remote records that a rebuilt replica searches for the recent batches of producers | ${size(TAIL_BYTES)}, ${count(MAX_TAIL_SEGMENTS)} segments | Of the earlier batches, it knows only each producer's last. A retry of another gets OUT_OF_ORDER_SEQUENCE_NUMBER, and the client may write it again. The leader then [logs a warning](operate/durability.md#retries-that-a-leader-does-not-recognize). |
-| Partitions that requests open at once, just after a start | ${count(MAX_OPENED_PER_TURN)} | The others return NOT_LEADER_OR_FOLLOWER, and clients retry. |
-| Segment and index files that are open at once | ${count(MAX_POOL_SIZE)} | The least recently used are closed. A low \`ulimit -n\` reduces this limit, and so do connections. A connection that would leave too few descriptors is closed. |
+| Remote records that a rebuilt replica searches for the recent batches of producers | ${size(TAIL_BYTES)}, ${count(MAX_TAIL_SEGMENTS)} segments | Among the older records, the replica knows only the last batch of each producer. A retry of any other batch fails with OUT_OF_ORDER_SEQUENCE_NUMBER, and the client may write that batch a second time. The leader then [logs a warning](operate/durability.md#retries-that-a-leader-does-not-recognize). |
+| Partition logs that requests open at once, just after the node starts | ${count(MAX_OPENED_PER_TURN)} | Requests for the other partitions fail with NOT_LEADER_OR_FOLLOWER, and clients retry. |
+| Segment and index files that are open at once | ${count(MAX_POOL_SIZE)} | The least recently used are closed. The limit is lower if \`ulimit -n\` is low, or if connections use many file descriptors. A new connection is closed if it would leave too few descriptors. |
 
 ## Dashboard requests
 
@@ -307,9 +309,9 @@ By default, a node limits neither the number of connections nor the rate of conn
 | Rows in one page of a list | ${count(MAX_PAGE_SIZE)} | The request is rejected. |
 | Time that the regexes of a search may block other requests | ${seconds(MAX_REGEX_TIME_MS)} | The search fails with status 400. |
 | Running replays in one cluster | ${count(MAX_RUNNING_REPLAYS)} | Another replay fails with status 429. |
-| Replays that are listed for one cluster | ${count(MAX_KEPT_REPLAYS)} | The oldest that has ended remains only in the audit log. |
+| Replays that are listed for one cluster | ${count(MAX_KEPT_REPLAYS)} | The oldest replay that has ended is removed from the list, and remains in the audit log. |
 | Messages selected one by one for a replay | ${count(MAX_REPLAY_SELECTION)} | The request is rejected. Use a filter or a range. |
-| Time that the preview of a replay searches | ${seconds(REPLAY_PREVIEW_MS)} | Its counts are lower bounds. The replay searches the whole range. |
+| Time that the preview of a replay searches | ${seconds(REPLAY_PREVIEW_MS)} | The preview's counts are lower bounds. The replay itself still searches the whole range. |
 | Original topics that a replay offers | ${count(MAX_ORIGINAL_TOPICS)} | Further topics are not offered. |
 | Time that a stopping dashboard waits for its cancelled replays | ${seconds(REPLAY_STOP_WAIT_MS)} | The dashboard stops. A transaction that is still open holds back the target's \`read_committed\` consumers until it times out. |
 | Records that the produce dialog samples for a schema, if the topic has no subject | The last ${count(SAMPLED_OFFSETS_PER_PARTITION)} offsets of ${count(MAX_SAMPLED_PARTITIONS)} partitions | A schema that only other records use is not offered. |
@@ -319,7 +321,7 @@ By default, a node limits neither the number of connections nor the rate of conn
 
 | Limit | Value | When it is exceeded |
 |---|---|---|
-| Failed sign-ins for one account from one address in 5 minutes | ${count(SIGN_IN_LIMITS.pair)} | Status 429 until the 5 minutes have passed. |
+| Failed sign-ins for one account from one address in 5 minutes | ${count(SIGN_IN_LIMITS.pair)} | Sign-ins fail with status 429 until the 5 minutes have passed. |
 | Failed sign-ins for one account in 5 minutes | ${count(SIGN_IN_LIMITS.account)} | The same. Existing sessions keep working. |
 | Failed sign-ins from one address in 5 minutes | ${count(SIGN_IN_LIMITS.address)} | The same. |
 | Passwords waiting to be checked | ${count(MAX_WAITING_HASHES)} | The request fails with status 429. |
@@ -345,13 +347,13 @@ By default, a node limits neither the number of connections nor the rate of conn
 | Stored failed notifications | ${count(MAX_UNDELIVERED)} | The oldest are deleted. The page shows the latest 200. |
 | Response time of a channel | ${seconds(CHANNEL_TIMEOUT_MS)} | The delivery is retried. |
 | Stored alert events | ${count(MAX_EVENTS)} | The oldest are deleted. The page shows the latest 200. |
-| Topics, and groups, in a step of the history | ${count(MAX_SERIES_PER_KIND)} | The least busy have a gap. Groups with ids above 255 characters are not stored. |
-| Outgoing rates of topics, and rates of groups, in a step of the history | ${count(MAX_RATE_SERIES)} | The least busy have a gap. |
+| Topics in one time step of the history, and likewise groups | ${count(MAX_SERIES_PER_KIND)} | The least busy topics or groups have a gap in their history. Groups whose ids are longer than 255 characters are not stored. |
+| Outgoing rates of topics in one time step of the history, and likewise rates of groups | ${count(MAX_RATE_SERIES)} | The least busy topics or groups have a gap in these rates. |
 | Data in the dashboard's file | ${size(MAX_HISTORY_BYTES)} | The oldest history is deleted. |
 
 ## Flume agents
 
-The avro, http, netcat and syslog sources apply these limits each on their own.
+These limits apply separately to each avro, http, netcat or syslog source.
 
 | Limit | Value | When it is exceeded |
 |---|---|---|
@@ -359,17 +361,17 @@ The avro, http, netcat and syslog sources apply these limits each on their own.
 | Request to an avro or http source | ${size(MAX_SOURCE_REQUEST_BYTES)} | avro closes the connection, and http responds with 413. |
 | Events in one request to a Flume source | ${count(MAX_REQUEST_EVENTS)} | avro closes the connection, and http responds with 400. |
 | Pending requests of an avro, http or syslogudp source | ${size(MAX_SOURCE_PENDING_BYTES)} | avro closes the connection, http responds with 503, and syslogudp drops messages and logs it. |
-| Highest line limit of a netcat or syslogtcp source | ${size(MAX_NETWORK_LINE_LENGTH)} | The agent does not start. The defaults are Flume's: 512 characters and 2,500 bytes. |
+| Maximum line length that you can configure for a netcat or syslogtcp source | ${size(MAX_NETWORK_LINE_LENGTH)} | The agent does not start. The defaults are Flume's: 512 characters and 2,500 bytes. |
 | Line from an exec source, in bytes | ${count(MAX_EXEC_LINE_BYTES)} | The line becomes several events, with a warning. |
 
 ## Schema registry
 
 | Limit | Value | When it is exceeded |
 |---|---|---|
-| Request to the schema registry | ${size(REGISTRY_MAX_BODY_BYTES)} | The request fails with code 42209, as does a schema above the topic's \`max.message.bytes\`. |
+| Request to the schema registry | ${size(REGISTRY_MAX_BODY_BYTES)} | The request fails with code 42209. It also fails with that code if the schema exceeds \`max.message.bytes\` of the registry's topic. |
 | Subject name | ${count(MAX_SUBJECT_LENGTH)} characters | The request fails with code 42208. |
 | Schemas in a response to \`GET /schemas\` | ${count(MAX_LISTED_SCHEMAS)} | Use \`offset\` for the rest. |
-| Size of a response to \`GET /schemas\` | ${size(MAX_LISTED_BYTES)} | The request fails with code 42209, and names a \`limit\` that fits. |
+| Size of a response to \`GET /schemas\` | ${size(MAX_LISTED_BYTES)} | The request fails with code 42209, and the error names a \`limit\` that fits. |
 | Time to compare a schema with the versions of its subject, or to list schemas | ${seconds(MAX_WORK_MS)} | The request fails with code 50002. Other requests are served in the meantime. |
 | Different wrong passwords from one address within five minutes | ${count(MAX_WRONG_PASSWORDS)} | Its requests get status 429 until the five minutes have passed. |
 | Time to store a change | ${seconds(REGISTRY_WRITE_TIMEOUT_MS)} | The request fails with code 50001 or 50002. The change may still take effect. |
@@ -404,7 +406,7 @@ The avro, http, netcat and syslog sources apply these limits each on their own.
 | Limit | Value | When it is exceeded |
 |---|---|---|
 | Files that a collector keeps open | ${count(MAX_OPEN_FILES)} | Further files are open only while they are read. The limit is at most half of \`ulimit -n\`. |
-| Container log held while a line waits for its last part | ${size(MAX_JOINED_BYTES)} | The line is sent in several records. The limit is at least twice the size limit of a line. |
+| Bytes of a container's log that are held in memory while a split line waits for its last part | ${size(MAX_JOINED_BYTES)} | The line is sent in several records. The limit is at least twice the size limit of a line. |
 | Wait for the last part of a container's line | ${seconds(PARTIAL_LINE_TIMEOUT_MS)} | The line is sent as it is. |
 | Files with their own lag metric | ${count(MAX_FILE_SERIES)} | The files with the smallest lag count only in the total. |
 
@@ -421,10 +423,10 @@ The avro, http, netcat and syslog sources apply these limits each on their own.
 
 | Limit | Value | When it is exceeded |
 |---|---|---|
-| Problems in the status of a mirror | ${count(MAX_STATUS_PROBLEMS)} | The least severe are only counted, and are in the output of \`mirror run\`. |
+| Problems in the status of a mirror | ${count(MAX_STATUS_PROBLEMS)} | The status only counts the least severe problems. You can read them in the output of \`mirror run\`. |
 | Time to match a mirror's patterns for its status | ${count(MAX_MATCH_MS)} ms | The status fails, and the dashboard shows the mirror as unreadable. |
 | Clusters in an \`mm2.properties\` file | ${count(MAX_CLUSTERS)} | The file is rejected. |
-| Offsets searched for a record that MirrorMaker has copied | ${count(MAX_SEARCHED_OFFSETS)} | The group is reported, and its offset in the target stays. |
+| Offsets searched for a record that MirrorMaker has copied | ${count(MAX_SEARCHED_OFFSETS)} | The consumer group is reported, and its offset in the target is left unchanged. |
 
 ## Metrics
 

@@ -41,7 +41,7 @@ export const FLOW_CAUSES = {
       `样本中同一条消息出现了 ${countText(copies)} 次，键、值和${hasFailed ? '首次失败的位置' : '时间戳'}均相同。`,
     ],
     reference: ({ minShare, minCopies, minFailedCopies }, say) => [
-      `${say.fraction(minShare)} of the new records occur at least ${say.times(minCopies)}, and have the key, value and timestamp of an earlier record. Or ${say.count(minFailedCopies)} retries or dead letters name the same first failure.`,
+      `${say.fraction(minShare)} of the new records occur at least ${say.times(minCopies)}, and have the key, value and timestamp of an earlier record. A loop is also reported if ${say.count(minFailedCopies)} retries or dead letters name the same record as their first failure.`,
       'Break the loop, or limit the attempts.',
     ],
   }),
@@ -61,7 +61,7 @@ export const FLOW_CAUSES = {
       `前缀“${prefix}”在 ${countText(count)} 个主题名中重复出现，例如 ${topic}。`,
     ],
     reference: ({ repeats }, say) => [
-      `A name repeats a prefix ${say.times(repeats)}, as in \`east.east.east.orders\`, and the topic with one prefix less exists.`,
+      `A topic's name repeats a prefix ${say.times(repeats)}, as in \`east.east.east.orders\`, and a topic with one repetition fewer also exists.`,
       "Correct the mirror's clusters or topics.",
     ],
   }),
@@ -78,7 +78,7 @@ export const FLOW_CAUSES = {
       '消费者仍在前进，但未能处理这些消息。',
     ],
     reference: ({ minRecords, minShare }, say) => [
-      `A dead-letter topic has at least ${say.count(minRecords)} new records, and ${say.fraction(minShare)} of its source's traffic.`,
+      `A dead-letter topic has at least ${say.count(minRecords)} new records, and gets at least ${say.fraction(minShare)} as many records as its source topic.`,
       'Fix the error, and [replay the records](../records/dead-letters.md).',
     ],
   }),
@@ -95,7 +95,7 @@ export const FLOW_CAUSES = {
       `这些消息所属的窗口已经关闭，因此未计入结果。它们已被复制到 ${topic}。`,
     ],
     reference: ({ minRecords, minShare }, say) => [
-      `A worker's topic for [late records](../develop/state.md#time) has at least ${say.count(minRecords)} new records, and ${Math.round(100 * minShare)}% of its source's traffic.`,
+      `A worker's topic for [late records](../develop/state.md#time) has at least ${say.count(minRecords)} new records, and gets at least ${Math.round(100 * minShare)}% as many records as its source topic.`,
       "Check the producers' clocks, or raise `graceMs`.",
     ],
   }),

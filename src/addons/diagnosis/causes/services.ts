@@ -47,7 +47,7 @@ export const CONNECTOR_CAUSES = {
         `${countText(count)} 个连接器无法运行：${connectors.join('、')}${count > connectors.length ? ' 等' : ''}。`,
     ],
     reference: [
-      'Connectors exist, but no worker is in a group. Or the given worker does not respond.',
+      'Connectors exist, but no worker is in a group. The finding also appears if the worker that you named does not respond.',
       'Start the workers.',
     ],
   }),
@@ -63,7 +63,7 @@ export const CONNECTOR_CAUSES = {
       `组 ${groups.join('、')} 都在运行连接器 ${connector}，消息可能重复。`,
     ],
     reference: [
-      'A connector runs in more groups of workers than there are status topics that list it. It is a notice if there are enough status topics for all groups.',
+      'A connector runs in more groups of workers than there are status topics that list it. The finding is a notice if there are enough status topics for all groups.',
       'Give each group its own three topics.',
     ],
   }),
@@ -200,7 +200,7 @@ export const BACKUP_CAUSES = {
       `${location} 中的下一次备份本应在 ${say.span(maxAgeMs)}内完成。`,
     ],
     reference: ({ factor, recentBackups }, say) => [
-      `The newest backup is older than ${say.times(factor)} the longest interval among the last ${say.count(recentBackups)}.`,
+      `The newest backup is older than ${say.times(factor)} the longest interval between the last ${say.count(recentBackups)} backups.`,
       'Check the job.',
     ],
   }),

@@ -141,7 +141,7 @@ export const CLIENT_CAUSES = {
       `最近 ${say.span(finding.firstAgoMs)}内，它在 Broker ${finding.brokers.join('、')} 上有 ${spacedPercent(finding.share)} 的时间在等待。相关配额很可能是 ${finding.quota}。`,
     ],
     reference: ({ minShare, minPeriods, harmfulDelayMs }, say) => [
-      `A quota delays a client for ${say.fraction(minShare)} of the time, and for at least ${say.fraction(minPeriods)} a grace period. It is a notice unless the average delay reaches ${say.span(harmfulDelayMs)}.`,
+      `A quota delays a client for ${say.fraction(minShare)} of the time, and for at least ${say.fraction(minPeriods)} a grace period in total. The finding is a notice unless the average delay reaches ${say.span(harmfulDelayMs)}.`,
       'Raise the quota, unless it is intended.',
     ],
   }),

@@ -59,7 +59,7 @@ export const NODE_CAUSES = {
       isVoter && '它也是控制器仲裁的投票者。',
     ],
     reference: [
-      'A broker is down, hangs, or is retired: fenced, without replicas and without a vote.',
+      'A broker is down, hangs, or is retired. A retired broker is fenced, and has neither replicas nor a vote.',
       'Start, drain or unregister the broker.',
     ],
   }),
@@ -134,7 +134,7 @@ export const NODE_CAUSES = {
       disk.largest && `其中最大的主题是 ${disk.largest.topic}，占 ${say.bytes(disk.largest.sizeBytes)}。`,
     ],
     reference: ({ low, critical }, say) => [
-      `The free space is below both ${say.percent(low.share)} and ${say.size(low.bytes)}. It is critical below both ${say.percent(critical.share)} and ${say.size(critical.bytes)}.`,
+      `The free space is below both ${say.percent(low.share)} and ${say.size(low.bytes)}. The finding is critical if the free space is below both ${say.percent(critical.share)} and ${say.size(critical.bytes)}.`,
       'Add space, or move replicas.',
     ],
   }),
@@ -180,7 +180,7 @@ export const NODE_CAUSES = {
       `多个请求均耗时至少 ${countText(responseMs)} 毫秒，${peerMs === null ? '' : `而其他 Broker 为 ${countText(peerMs)} 毫秒，`}其客户端可能超时。耗时包含该 Broker 与运行诊断的机器之间的网络延迟。`,
     ],
     reference: ({ probes, minMs, minRatio, starvedMs }, say) => [
-      `A broker's best response time in ${say.count(probes)} probes is at least ${say.span(minMs)}, and ${say.times(minRatio)} the median of its peers' best times. Or the samples are slow, and most probes of the broker take at least ${say.span(starvedMs)}.`,
+      `A broker's best response time in ${say.count(probes)} probes is at least ${say.span(minMs)}, and at least ${say.times(minRatio)} the median of its peers' best times. A broker is also reported if sampling the cluster is slow, and most probes of that broker take at least ${say.span(starvedMs)}.`,
       "Check the broker's load and network.",
     ],
   }),

@@ -34,7 +34,7 @@ function split(shares: readonly BrokerShare[], format: (value: number) => string
 const SKEW = { minDeviation: 0.5 };
 
 const skewReference = ({ minDeviation }: typeof SKEW, say: Figures) => [
-  `A broker is ${say.percent(minDeviation)} above or below the mean.`,
+  `A broker's number of leaders, number of replicas or disk usage is ${say.percent(minDeviation)} above or below the mean.`,
   'Elect preferred leaders, or run `kts balance`.',
 ];
 
@@ -121,7 +121,7 @@ export const REPLICATION_CAUSES = {
         : `新副本${finding.throttleBytesPerSecond === null ? '' : `在 ${say.bytes(finding.throttleBytesPerSecond)}/s 的限流下`}追不上 Leader。`,
     ],
     reference: [
-      'New replicas do not gain on their leaders, or their broker is down.',
+      'New replicas are not catching up with their leaders, or their broker is down.',
       'Raise the throttle, or check the broker.',
     ],
   }),

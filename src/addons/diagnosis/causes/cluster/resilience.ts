@@ -37,7 +37,10 @@ export const RESILIENCE_CAUSES = {
       `${topicsInChinese(finding)}的 min.insync.replicas 没有留出冗余副本`,
       `${finding.topics[0]} 的 min.insync.replicas 为 ${finding.minIsr}，副本数为 ${finding.replicationFactor}。${finding.minIsr > finding.replicationFactor ? '视 Broker 版本而定，acks=all 的写入会失败，或得到的副本少于要求。' : '只要其中一个 Broker 离线（包括重启），acks=all 的写入就会失败。'}`,
     ],
-    reference: ['`min.insync.replicas` is above 1, and at least the replication factor.', 'Add replicas.'],
+    reference: [
+      '`min.insync.replicas` is above 1, and is equal to or higher than the replication factor.',
+      'Add replicas.',
+    ],
   }),
   'shared-host': define<AffectedPartitions>('redundancy', 890).as({
     sumsUpTopics: true,
@@ -80,7 +83,7 @@ export const RESILIENCE_CAUSES = {
       `如果控制器 ${finding.voters.join(' 或 ')} 发生故障，将无法选举 Leader，也无法更改主题。`,
     ],
     reference: ({ minHosts }, say) => [
-      `The quorum has two voters, or one voter for ${say.count(minHosts)} or more brokers without loopback addresses.`,
+      `The quorum has two voters. A single voter is also reported if ${say.count(minHosts)} or more brokers have addresses other than loopback addresses.`,
       'Run three controllers.',
     ],
   }),
@@ -147,7 +150,7 @@ export const RESILIENCE_CAUSES = {
       '比较的基准是运行诊断的机器。保留策略、时间戳、令牌和证书都依赖时钟。',
     ],
     reference: ({ minSkewMs }, say) => [
-      `A broker's clock is ${say.span(minSkewMs)} off that of the machine that runs the diagnosis.`,
+      `A broker's clock differs by ${say.span(minSkewMs)} from the clock of the machine that runs the diagnosis.`,
       'Synchronize the clocks.',
     ],
   }),

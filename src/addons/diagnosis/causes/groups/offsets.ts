@@ -59,7 +59,7 @@ export const OFFSET_CAUSES = {
       alsoInChinese(lost),
     ],
     reference: [
-      'The log starts after the committed offset. It is a notice if the group is inactive and has nothing left to read.',
+      'The log starts after the committed offset. The finding is a notice if the group is inactive and has nothing left to read.',
     ],
   }),
   /** The committed offset of a running group has moved like this `count` times. `deleted` counts the offsets that it passed and that have left the log. */
@@ -116,7 +116,7 @@ export const OFFSET_CAUSES = {
       `Broker 只将闲置组的位移保留 ${say.span(finding.retentionMs)}。过期后，其消费者会跳过或重复处理消息。`,
     ],
     reference: ({ lastShare, lastMs }, say) => [
-      `An unused group with unread records has at most ${say.percent(lastShare)} or ${say.span(lastMs)} of \`offsets.retention.minutes\` left.`,
+      `An unused group has unread records, and its offsets will expire within ${say.span(lastMs)} or within ${say.percent(lastShare)} of \`offsets.retention.minutes\`, whichever is longer.`,
     ],
   }),
 };

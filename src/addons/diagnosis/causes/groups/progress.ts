@@ -124,7 +124,7 @@ export const PROGRESS_CAUSES = {
       `consumer_byte_rate 将客户端 ${finding.clientId} 在每个 Broker 上限制为 ${say.bytes(finding.bytesPerSecond)}/秒。`,
       lagInChinese(finding, say),
     ],
-    reference: ['A group is stalled or slow, and its `consumer_byte_rate` explains that.'],
+    reference: ['A group is stalled or slow because of its `consumer_byte_rate` quota.'],
   }),
   /** The group does not get past the record at `offset`. `restarts` counts the members that have left at that offset. */
   'consumer-stuck': define<
@@ -224,7 +224,7 @@ export const PROGRESS_CAUSES = {
         '其消费者此前一直在运行，或退出时仍有未完成的工作，因此不太可能是处于两次运行之间的批处理作业。',
     ],
     reference: [
-      'A group has neither members nor commits while its lag grows, or after it had been running continuously. It is a notice if the group looks like a batch job.',
+      'A group has neither members nor commits, although its lag is growing or it had been running continuously. The finding is a notice if the group looks like a batch job.',
     ],
   }),
   /** If only one member of several loses ground, the figures are those of that `member`. */

@@ -79,7 +79,7 @@ export const EARLY_DELETION_CAUSES = {
       `retention.ms=${finding.retentionMs} 可能是清空主题后忘记恢复，也可能是单位有误。`,
     ],
     reference: ({ maxMs }, say) => [
-      `\`retention.ms\` is at most ${say.span(maxMs)}, or looks like whole days in seconds.`,
+      `\`retention.ms\` is at most ${say.span(maxMs)}, or looks like a number of days that was given in seconds instead of milliseconds.`,
       'Extend the retention.',
     ],
   }),
@@ -99,7 +99,7 @@ export const LATE_DELETION_CAUSES = {
       alsoInChinese(finding),
     ],
     reference: ({ aheadMs }, say) => [
-      `A timestamp is ahead by more than ${say.span(aheadMs)}, or by more than the retention.`,
+      `A timestamp is in the future by more than ${say.span(aheadMs)}, or by more than the topic's retention time.`,
       'Correct the producer.',
     ],
   }),
@@ -122,7 +122,7 @@ export const LATE_DELETION_CAUSES = {
       `日志中存有 ${amount(say, finding, finding.actual)} 的消息，而保留上限为 ${amount(say, finding, finding.limit)}。删除以整个日志段为单位，而 ${finding.config} 为 ${amount(say, finding, finding.segmentLimit)}。`,
       alsoInChinese(finding),
     ],
-    reference: ['The excess fits into one segment.', 'Lower `segment.ms` or `segment.bytes`.'],
+    reference: ['The log exceeds its retention by no more than one segment.', 'Lower `segment.ms` or `segment.bytes`.'],
   }),
   /** `limit` is the retention, and `actual` is the oldest record's age or the log's size. */
   'retention-overdue': define<

@@ -62,7 +62,7 @@ export const PAYLOAD_CAUSES = {
     title: ['The fields of {topic} have changed', '{topic} 的字段已变化'],
     en: (finding, say) => [`a JSON field of ${finding.topic} has disappeared or changed its type`, seen(finding, say)],
     zh: (finding) => [`${finding.topic} 有 JSON 字段消失或改变了类型`, seenInChinese(finding)],
-    reference: ['A top-level JSON field is missing or has another type in all later records.'],
+    reference: ['From some point on, a top-level JSON field is missing or has another type in every record.'],
   }),
   'schema-unknown': define<{ topic: string; schemaId: number }>('schema-ids', 400).as({
     title: ['{topic} uses an unknown schema', '{topic} 使用了未知的 Schema'],
@@ -148,7 +148,7 @@ export const PRODUCER_CAUSES = {
     ],
     zh: (finding) => [`${finding.topic} 中同一个键的旧消息排在新消息之后`, seenInChinese(finding)],
     reference: ({ minRecords }, say) => [
-      `${say.count(minRecords)} records are older than the previous record with their key.`,
+      `${say.count(minRecords)} records each have an earlier timestamp than the previous record with the same key.`,
     ],
   }),
   'ids-churning': define<{ kind: 'producer' | 'schema' } & Sampled>('record-samples', 460).as({
@@ -178,7 +178,7 @@ export const PRODUCER_CAUSES = {
       '生产者可能主动中止、在提交前重启，或超过了 transaction.timeout.ms。',
     ],
     reference: ({ minCount, noticeShare }, say) => [
-      `At least ${say.count(minCount)} new transactions, and more than ${say.fraction(noticeShare)}, are aborted.`,
+      `At least ${say.count(minCount)} new transactions are aborted, and they are more than ${say.fraction(noticeShare)} of all new transactions.`,
     ],
   }),
   'partitions-unused': define<{ topic: string; count: number; partitionCount: number }>('record-samples', 1000).as({
@@ -196,7 +196,7 @@ export const PRODUCER_CAUSES = {
       '写入的键足够多，本应覆盖所有分区。',
     ],
     reference: ({ keysPerPartition }, say) => [
-      `A partition gets nothing, although the topic gets ${say.count(keysPerPartition)} keys per partition.`,
+      `A partition gets no records, although the topic gets ${say.count(keysPerPartition)} keys per partition.`,
     ],
   }),
   'traffic-stopped': define<{ topic: string; silentForMs: number }>('record-samples', 970).as({

@@ -41,7 +41,7 @@ export const TOPIC_CAUSES = {
       `${group} 同时读取这两个主题。如果不重新分区就做关联，会漏掉匹配。`,
     ],
     reference: ({ minKeys }, say) => [
-      `A group reads two topics in which ${say.count(minKeys)} keys have different partitions.`,
+      `A group reads two topics, and ${say.count(minKeys)} keys have a different partition number in each topic.`,
     ],
   }),
   'dead-letter-partitions': define<{
@@ -124,7 +124,7 @@ export const LEAK_CAUSES = {
       `现有 ${countText(count)} 个成员，超过分区数的两倍。最近加入了 ${countText(added)} 个，且没有成员离开。`,
     ],
     reference: ({ minMembers, factor }, say) => [
-      `A group keeps growing, and has at least ${say.count(minMembers)} members and more than ${say.times(factor)} its partitions.`,
+      `A group keeps growing. It has at least ${say.count(minMembers)} members, and more than ${say.times(factor)} as many members as partitions.`,
     ],
   }),
   /** `groups` has the first ten that commit to this partition of the offsets topic. */
@@ -140,7 +140,7 @@ export const LEAK_CAUSES = {
       `使用该分区的消费者组：${groups.join('、')}。`,
     ],
     reference: ({ minPerSecond, minPerPartition }, say) => [
-      `A partition of \`__consumer_offsets\` gets ${say.count(minPerSecond)} commits per second, and ${say.count(minPerPartition)} for each partition that its groups read.`,
+      `A partition of \`__consumer_offsets\` gets at least ${say.count(minPerSecond)} commits per second, and at least ${say.count(minPerPartition)} per second for each partition that the committing groups read.`,
     ],
   }),
   'connections-leaking': define<
@@ -164,7 +164,7 @@ export const LEAK_CAUSES = {
       `其中 ${countText(idle)} 个处于空闲状态。可能是应用创建客户端后没有关闭，也可能是大量低流量客户端共用该地址。`,
     ],
     reference: ({ notice, minShare }, say) => [
-      `At least ${say.count(notice)} connections from one address, and ${say.percent(minShare)} of them, are idle. This needs kts brokers.`,
+      `At least ${say.count(notice)} connections from one address are idle, and they are at least ${say.percent(minShare)} of the connections from that address. This needs kts brokers.`,
     ],
   }),
   'requests-flooding': define<{ broker: number } & NonNullable<ClientLoad['lookups']>>('client-load', 490).as({
