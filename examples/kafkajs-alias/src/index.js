@@ -28,7 +28,7 @@ function expose(kind, client, create) {
   // A test has replaced the client with a stub.
   if (hooks === undefined) return client;
   const isWrapped = hooks.isInstrumented;
-  hooks.isInstrumented = () => isWrapped() || TRACER_CHANNELS[kind].some((one) => one.hasSubscribers);
+  hooks.isInstrumented = () => isWrapped() || TRACER_CHANNELS[kind].some((channel) => channel.hasSubscribers);
   const brokerPool = {
     get metadata() {
       return { clusterId: hooks.clusterId() };
