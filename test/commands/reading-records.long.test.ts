@@ -320,3 +320,20 @@ it('completes topic names after the pattern', async () => {
   expect(await found(['grep', 'ord', 'ord'])).toEqual(['orders-eu', 'orders-us']);
   expect(await found(['tail', 'payments', 'ord'])).toEqual(['orders-eu', 'orders-us']);
 });
+
+it('tail warns only if it has printed an aborted record', async () => {
+  await kts(['topics', '--create', 'ledger']);
+  await using producer = client.producer({ transactionalId: 'ledger' });
+  await producer.transaction((tx) => tx.send({ topic: 'ledger', key: 'a', value: '1' }));
+  const aborted = producer.transaction(async (tx) => {
+    await tx.send({ topic: 'ledger', key: 'a', value: '2' });
+    throw new Error('abort');
+  });
+  await expect(aborted).rejects.toThrow('abort');
+  await producer.transaction((tx) => tx.send({ topic: 'ledger', key: 'b', value: '3' }));
+  const run = await kts(['tail', 'ledger', '--key', 'a', '-n', '1']);
+  expect(values(run.stdout)).toEqual(['2']);
+  expect(run).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('aborted records, such as ledger:0:2;') });
+  expect((await kts(['tail', 'ledger', '-n', '1'])).stderr).toBe('');
+  expect((await kts(['tail', 'ledger', '--isolation-level', 'read_uncommitted'])).stderr).toBe('');
+});
