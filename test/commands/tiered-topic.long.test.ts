@@ -34,6 +34,16 @@ it('suggests an alternative to turning tiering off that works, and only while th
   expect((await kts(disable)).stderr).toMatch(/permanently delete .* only stored there\n$/);
 });
 
+it('says what the default retentions mean when tiering is turned on', async () => {
+  const both = /keeps all of its records on the brokers' disks too.*\n.*deleted after 7 days, from remote storage too/;
+  expect((await kts('topics --create born --config remote.storage.enable=true')).stderr).toMatch(both);
+  await kts('topics --create later');
+  const enable = 'configs --alter --topic later --add-config remote.storage.enable=true';
+  expect(await kts(enable, '--dry-run')).toMatchObject({ exitCode: 0, stderr: expect.stringMatching(both) });
+  expect((await kts(`${enable},retention.ms=7d`)).stderr).toMatch(/^kts: later keeps all [^\n]*\n$/);
+  expect(await kts(`${enable},local.retention.bytes=1000000`)).toMatchObject({ exitCode: 0, stderr: '' });
+});
+
 describe('with the object of a middle segment missing', () => {
   const TIMES = [1, 2, 3].map((second) => Date.now() + 1_000 * second - 60_000);
 

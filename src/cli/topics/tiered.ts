@@ -1,10 +1,12 @@
-/** What the commands that delete records or topics say about tiered storage. */
+/** What the commands that change topics or delete records say about tiered storage. */
 
+import { describeTopicConfigs } from '../../admin/records/topic-settings.ts';
 import { TIERED_KEY } from '../../admin/tiered/tiered-partition.ts';
 import { REMOTE_METADATA_TOPIC } from '../../admin/topics/internal-topic.ts';
 import { namesOf, namesText } from '../../admin/warnings/warning.ts';
+import { UNIT_MS } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import { configValues, ResourceType } from '../../client/admin/configs.ts';
+import { ConfigSource, configValues, ResourceType } from '../../client/admin/configs.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
@@ -35,4 +37,30 @@ export async function noteRemoteRecords(
   const tiered = namesOf(names.filter((_, at) => configs[at] instanceof Map && configs[at].get(TIERED_KEY) === 'true'));
   if (tiered.count > 0)
     output.err(`kts: this also deletes the records of ${namesText(tiered, 'topic')} from remote storage\n`);
+}
+
+/** Warns if `changes` turns on tiering for a topic whose retention neither the topic nor the brokers have chosen. */
+export async function warnOfDefaultRetention(
+  { output }: CommandContext,
+  cluster: ClusterClient,
+  topic: string,
+  changes: ReadonlyMap<string, string>,
+): Promise<void> {
+  if (changes.get(TIERED_KEY)?.trim().toLowerCase() !== 'true') return;
+  // The change has been made, so a failure here must not fail the command.
+  const entries = await describeTopicConfigs(cluster, topic).catch(() => []);
+  const isDefault = (key: string) =>
+    !changes.has(key) && entries.some(({ name, source }) => name === key && source === ConfigSource.default);
+  if (isDefault('local.retention.ms') && isDefault('local.retention.bytes'))
+    output.err(
+      `kts: ${topic} keeps all of its records on the brokers' disks too; set local.retention.ms to save space\n`,
+    );
+  // The source is also the default if the value comes from log.retention.hours or log.retention.minutes.
+  if (
+    isDefault('retention.ms') &&
+    entries.some(({ name, value }) => name === 'retention.ms' && Number(value) === UNIT_MS.w)
+  )
+    output.err(
+      `kts: records of ${topic} are deleted after 7 days, from remote storage too; set retention.ms to keep them longer\n`,
+    );
 }

@@ -120,6 +120,9 @@ export default class Configs extends Command<ConfigsResult> {
     await checkTopicPreconditions(client.cluster, entity.name, preconditions, warnings);
     reportWarnings(this.context, warnings);
     if (!dryRun) await alter(client, task, changes, { validateOnly: false });
+    if (this.strict || entity.type !== 'topics') return;
+    const { warnOfDefaultRetention } = await import('../../cli/topics/tiered.ts');
+    await warnOfDefaultRetention(this.context, client.cluster, entity.name, changes.set);
   }
 
   /** In default mode an entity that does not exist is an error. */

@@ -12,6 +12,7 @@ import { exitCodeOf } from '../../cli/errors/exit-code.ts';
 import { partialFailure } from '../../cli/errors/partial-failure.ts';
 import { reportWarnings } from '../../cli/errors/report-warnings.ts';
 import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { warnOfDefaultRetention } from '../../cli/topics/tiered.ts';
 import { createTopics, deleteTopics, type NewTopic, type Outcomes } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -180,7 +181,11 @@ export async function create(
       ? []
       : topics.flatMap((await import('../../admin/warnings/config-warnings.ts')).newTopicWarnings);
   if ((warnings.length > 0 || topics.length > 1) && (await submit(true)).length > 0) reportWarnings(context, warnings);
-  return submit(options.has('dry-run'));
+  const created = await submit(options.has('dry-run'));
+  for (const { name, configs = {} } of isStrict ? [] : topics) {
+    if (created.includes(name)) await warnOfDefaultRetention(context, cluster, name, new Map(Object.entries(configs)));
+  }
+  return created;
 }
 
 export async function alter(
