@@ -306,6 +306,10 @@ export default class Copy extends Command<Summary> {
       const kind = this.#selectionOptions(reader).length === 0 ? 'copy' : 'copy with this selection';
       this.report(`${topic} already has records, but no earlier ${kind} was found: copying from the beginning`);
     }
+    const isRepeated = isAgain && copiedOf(stored).size > 0;
+    if (isRepeated && (await hasRecords(cluster, topic, partitions).catch(() => false))) {
+      this.report(`warning: --again does not empty ${topic}, so records that were copied earlier will appear twice`);
+    }
     const from = { cluster: reader.browser.consumer.cluster, name: source.name };
     const guard = new SourceGuard({
       source: from,

@@ -34,6 +34,7 @@ type UserOptions = Pick<ImportOptions, 'topic' | 'partitions' | 'configs' | 'par
 
 /** The number of records that a dry run shows. */
 const PREVIEW_RECORDS = 5;
+const DUPLICATES_HINT = 'importing the whole input again would duplicate the stored records';
 
 export default class Import extends Command<Importer> {
   static readonly table = importTable;
@@ -148,7 +149,9 @@ export default class Import extends Command<Importer> {
         if (batch.lines.length > 0) last = `after ${batch.unit} ${batch.lines.at(-1)?.number}`;
       }
     } catch (error) {
-      if (!signal.aborted || !(error instanceof CorruptInputError)) throw error;
+      if (!(error instanceof CorruptInputError)) throw error;
+      if (!signal.aborted && last !== undefined) this.report(`stopped ${last} of ${source.name}`);
+      if (!signal.aborted) throw error;
     }
     if (signal.aborted) this.report(`stopped ${last ?? 'before the first line'} of ${source.name}`);
   }
@@ -199,7 +202,7 @@ export default class Import extends Command<Importer> {
     return new CommandError(failures.join(', '), {
       stage: 'run',
       exitCode: this.exitCode || (isPartial ? EXIT.partial : rejectedRecords === 0 ? EXIT.usage : EXIT.refused),
-      hint: isPartial ? `${listed}; importing the whole input again would duplicate the stored records` : listed,
+      hint: isPartial ? `${listed}; ${DUPLICATES_HINT}` : listed,
     });
   }
 }
@@ -215,7 +218,7 @@ function recordsByTopic({ stored, storedCount }: Importer): string {
 
 /** Returns the error to show if the input is at fault, and undefined for any other failure. */
 function inputError(error: unknown, name: string, isPartial: boolean, isPlain: boolean): CommandError | undefined {
-  const fail = (message: string, exitCode: number, hint?: string) =>
+  const fail = (message: string, exitCode: number, hint = isPartial ? DUPLICATES_HINT : undefined) =>
     new CommandError(message, { stage: 'run', exitCode: isPartial ? EXIT.partial : exitCode, hint, cause: error });
   if (error instanceof UnreadableFormatError) {
     if (error.cause instanceof UnsupportedVersionError)

@@ -77,7 +77,9 @@ describe('copy', () => {
     expect(next.stderr).toMatch(/resuming after 20 records .*\nkts: copied 10 records to grown/);
     expect(await recordsOf('grown')).toEqual(await recordsOf('growing'));
     expect((await kts('copy growing grown')).stderr).toContain('copied 0 records to grown');
-    expect((await kts('copy growing grown --again')).stderr).toContain('copied 30 records to grown');
+    expect((await kts('copy growing grown --again')).stderr).toMatch(/appear twice\n.*copied 30 records to grown/);
+    await kts('topics --empty grown --force');
+    expect((await kts('copy growing grown --again')).stderr).toMatch(/^kts: copied 30 records to grown/);
     expect((await kts('lag')).stdout).not.toContain('kts-copy');
   });
 

@@ -62,11 +62,16 @@ export async function createCopyProducer(
   return new Producer(cluster, { bufferBytes: BUFFER_BYTES, batchBytes, ...settings });
 }
 
-/** Returns whether a record has ever been written to the topic. */
+/** Returns whether any partition of the topic is not empty. */
 export async function hasRecords(cluster: ClusterClient, topic: string, partitions: number): Promise<boolean> {
-  const timestamp = OffsetSpec.latest;
-  const queries = Array.from({ length: partitions }, (_, partition) => ({ topic, partition, timestamp }));
-  return (await listOffsets(cluster, queries)).values().some(({ offset }) => offset > 0);
+  const offsetsAt = (timestamp: number) =>
+    listOffsets(
+      cluster,
+      Array.from({ length: partitions }, (_, partition) => ({ topic, partition, timestamp })),
+    );
+  const starts = await offsetsAt(OffsetSpec.earliest);
+  const ends = await offsetsAt(OffsetSpec.latest);
+  return ends.entries().some(([key, { offset }]) => offset > (starts.get(key)?.offset ?? 0));
 }
 
 export async function isSameCluster(a: ClusterClient, b: ClusterClient): Promise<boolean> {
