@@ -182,7 +182,7 @@ export async function create(
       : topics.flatMap((await import('../../admin/warnings/config-warnings.ts')).newTopicWarnings);
   if ((warnings.length > 0 || topics.length > 1) && (await submit(true)).length > 0) reportWarnings(context, warnings);
   const created = await submit(options.has('dry-run'));
-  for (const { name, configs = {} } of isStrict ? [] : topics) {
+  for (const { name, configs = {} } of isStrict || options.has('dry-run') ? [] : topics) {
     if (created.includes(name)) await warnOfDefaultRetention(context, cluster, name, new Map(Object.entries(configs)));
   }
   return created;
