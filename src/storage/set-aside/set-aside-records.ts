@@ -161,7 +161,7 @@ export class SetAsideRecords {
     if (endOffset > startOffset) {
       logger.warn(
         `Offsets ${startOffset} to ${endOffset - 1} of ${log.name} ${status}, but must be truncated to follow the leader. ` +
-          `They are set aside for ${counted(Number((limits.retentionMs / HOUR_MS).toPrecision(3)), 'hour')} (${SET_ASIDE_MS}); read them with kts export --set-aside ${join(log.path, name)}`,
+          `They are set aside for ${counted(Number((limits.retentionMs / HOUR_MS).toPrecision(3)), 'hour')} (${SET_ASIDE_MS}), unless retention deletes them sooner; read them with kts export --set-aside ${join(log.path, name)}`,
       );
     }
     if (endOffset < logEndOffset) {
