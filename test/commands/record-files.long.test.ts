@@ -70,20 +70,8 @@ describe('an export', () => {
   it('can contain several topics', async () => {
     const { stdout } = await kts(['export', 'orders', 'payments']);
     const run = await kts(['import'], { stdin: stdout });
-    expect(run.stderr).toMatch(/\nkts: stored 32 records in orders \(31\), payments \(1\)\n$/);
+    expect(run.stderr).toBe('kts: stored 32 records in orders (31), payments (1)\n');
     expect((await kts(['grep', '-c', 'paid', 'payments'])).stdout).toBe('2\n');
-  });
-
-  it('gets a warning if the topic already has its first record', async () => {
-    const line = (value: string) => `${JSON.stringify({ key: 'k', value, timestamp: NOW })}\n`;
-    const imported = (value: string, ...more: string[]) =>
-      kts(['import', '--topic', 'twice', ...more], { stdin: line(value) + line(value) });
-    await kts(['topics', '--create', 'twice', '--partitions', '3']);
-    expect((await imported('a')).stderr).toBe('kts: stored 2 records in twice\n');
-    expect((await imported('b')).stderr).toBe('kts: stored 2 records in twice\n');
-    const warned = { exitCode: 0, stderr: expect.stringContaining('twice already has the first of these records') };
-    expect(await imported('b', '--dry-run')).toMatchObject(warned);
-    expect(await imported('a')).toMatchObject(warned);
   });
 
   it('replaces an existing file only when it is complete', async () => {

@@ -46,8 +46,6 @@ export function noticeText(notice: ImportNotice, isDryRun = false): string {
       return `warning: records are more than 7 days old, and the retention of ${notice.topic} cannot be read; check its retention.ms, or import with --reset-timestamps`;
     case 'retention-bytes-exceeded':
       return `warning: ${notice.isRisk ? '' : 'before compression, '}the records exceed retention.bytes=${notice.retentionBytes} of ${notice.topic}, so the oldest may be deleted within minutes; to keep them: ${alterCommand(notice.topic, 'retention.bytes=-1')}`;
-    case 'already-stored':
-      return `warning: ${notice.topic} already has the first of these records, and import does not skip duplicates${isDryRun ? '; use --topic to choose another topic' : ''}`;
     case 'timestamps-replaced':
       return `${notice.topic} has message.timestamp.type=LogAppendTime, so the brokers replace the imported timestamps`;
     case 'size-limit-raised':

@@ -208,8 +208,6 @@ export class Importer {
     const [source, ...emptyTopics] = record.topics ?? [];
     const name = topic ?? (record.topic as string);
     const target = await this.#target(name, source, async () => (await this.#inferPartitions(record))?.count);
-    // New timestamps are how a user replaces records that are about to expire.
-    if (target instanceof TargetTopic && !this.#options.resetTimestamps) await target.checkForDuplicates(record);
     for (const empty of topic === undefined ? emptyTopics : []) {
       const result = await this.#target(empty.name, empty, async () => undefined);
       if (result instanceof KafkaError) {

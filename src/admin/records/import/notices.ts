@@ -31,8 +31,6 @@ type TopicNotice = { readonly topic: string } & (
   | { readonly kind: 'may-expire' }
   /** A partition has received more than `retention.bytes`. Without `isRisk`, the records may fit once compressed. */
   | { readonly kind: 'retention-bytes-exceeded'; readonly retentionBytes: number; readonly isRisk: boolean }
-  /** An existing topic already has the first record that is imported into it. */
-  | { readonly kind: 'already-stored' }
   | { readonly kind: 'timestamps-replaced' }
   | { readonly kind: 'size-limit-raised'; readonly maxMessageBytes: number }
   /** Configs that are applied after the last record could not be set. */

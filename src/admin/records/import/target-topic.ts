@@ -14,9 +14,7 @@ import { fitTopicToFill } from '../../target-topics/fit.ts';
 import type { Configs } from '../../target-topics/rules.ts';
 import { RetentionWatch } from '../copy/retention-watch.ts';
 import { readTopicConfigs, type TopicSettings } from '../topic-settings.ts';
-import { isAlreadyStored } from './duplicate-check.ts';
 import type { ImportNotice } from './notices.ts';
-import type { ImportedRecord } from './record-lines.ts';
 
 const DEFAULT_RETENTION_MS = 604_800_000;
 const DEFAULT_MAX_MESSAGE_BYTES = 1_048_588;
@@ -64,7 +62,6 @@ export class TargetTopic {
   readonly #options: TargetOptions;
   readonly #cluster: ClusterClient;
   #isCreated = false;
-  #hasCheckedForDuplicates = false;
   /** The retention time that the user has asked for, or that the source had. */
   #wantedRetentionMs = -1;
   /** The effective configs. If the client cannot read them, at most those that it has created the topic with. */
@@ -145,14 +142,6 @@ export class TargetTopic {
     this.#sizes = new RetentionWatch({ source, target }, 0, (key) =>
       notify({ kind: 'retention-bytes-exceeded', topic: this.name, retentionBytes: Number(target[key]), isRisk }),
     );
-  }
-
-  /** Checks only the first record, so that the import cannot find a record that it has sent itself. */
-  async checkForDuplicates(record: ImportedRecord): Promise<void> {
-    if (this.#isCreated || this.#hasCheckedForDuplicates) return;
-    this.#hasCheckedForDuplicates = true;
-    if (await isAlreadyStored(this.#cluster, this.name, record))
-      this.#options.notify({ kind: 'already-stored', topic: this.name });
   }
 
   /** Counts a record towards `retention.bytes`. `protect` handles its age. */
