@@ -36,7 +36,10 @@ it('suggests an alternative to turning tiering off that works, and only while th
 
 it('says what the default retentions mean when tiering is turned on', async () => {
   const both = /keeps all of its records on the brokers' disks too.*\n.*deleted after 7 days, from remote storage too/;
-  expect((await kts('topics --create born --config remote.storage.enable=true')).stderr).toMatch(both);
+  const create = 'topics --create born --config remote.storage.enable=true';
+  expect((await kts(create, '--dry-run')).stderr).toMatch(both);
+  expect((await kts(create)).stderr).toMatch(both);
+  expect((await kts(create, '--if-not-exists')).stderr).not.toContain('retention.ms');
   await kts('topics --create later');
   const enable = 'configs --alter --topic later --add-config remote.storage.enable=true';
   expect(await kts(enable, '--dry-run')).toMatchObject({ exitCode: 0, stderr: expect.stringMatching(both) });

@@ -1,6 +1,5 @@
 /** What the commands that change topics or delete records say about tiered storage. */
 
-import { describeTopicConfigs } from '../../admin/records/topic-settings.ts';
 import { TIERED_KEY } from '../../admin/tiered/tiered-partition.ts';
 import { REMOTE_METADATA_TOPIC } from '../../admin/topics/internal-topic.ts';
 import { namesOf, namesText } from '../../admin/warnings/warning.ts';
@@ -8,13 +7,9 @@ import { UNIT_MS } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { type ConfigEntry, ConfigSource, configValues, ResourceType } from '../../client/admin/configs.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
-import { hasErrorCode } from '../../protocol/kafka-error.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
-
-const PROPAGATION_TIMEOUT_MS = 2_000;
 
 /** Brokers do not protect the metadata of tiered storage, so default mode requires --force to change it. */
 export function protectRemoteMetadata(
@@ -43,28 +38,16 @@ export async function noteRemoteRecords(
     output.err(`kts: this also deletes the records of ${namesText(tiered, 'topic')} from remote storage\n`);
 }
 
-/** Waits until a broker knows a new topic. The change has been made, so a failure gives no entries instead of an error. */
-async function awaitConfigs(cluster: ClusterClient, topic: string): Promise<readonly ConfigEntry[]> {
-  const deadline = cluster.deadline(PROPAGATION_TIMEOUT_MS);
-  for (let attempt = 0; ; attempt++) {
-    try {
-      return await describeTopicConfigs(cluster, topic);
-    } catch (error) {
-      if (deadline.passed || !hasErrorCode(error, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)) return [];
-      await cluster.pause(attempt, deadline);
-    }
-  }
-}
-
 /** Warns if `changes` turns on tiering for a topic whose retention neither the topic nor the brokers have chosen. */
 export async function warnOfDefaultRetention(
   { output }: CommandContext,
-  cluster: ClusterClient,
   topic: string,
   changes: ReadonlyMap<string, string>,
+  readConfigs: () => Promise<readonly Pick<ConfigEntry, 'name' | 'value' | 'source'>[]>,
 ): Promise<void> {
   if (changes.get(TIERED_KEY)?.trim().toLowerCase() !== 'true') return;
-  const entries = await awaitConfigs(cluster, topic);
+  // A warning must not make the command fail.
+  const entries = await readConfigs().catch(() => []);
   const isDefault = (key: string) =>
     !changes.has(key) && entries.some(({ name, source }) => name === key && source === ConfigSource.default);
   if (isDefault('local.retention.ms') && isDefault('local.retention.bytes'))

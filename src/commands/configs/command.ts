@@ -121,8 +121,11 @@ export default class Configs extends Command<ConfigsResult> {
     reportWarnings(this.context, warnings);
     if (!dryRun) await alter(client, task, changes, { validateOnly: false });
     if (this.strict || entity.type !== 'topics') return;
+    const { describeTopicConfigs } = await import('../../admin/records/topic-settings.ts');
     const { warnOfDefaultRetention } = await import('../../cli/topics/tiered.ts');
-    await warnOfDefaultRetention(this.context, client.cluster, entity.name, changes.set);
+    await warnOfDefaultRetention(this.context, entity.name, changes.set, () =>
+      describeTopicConfigs(client.cluster, entity.name),
+    );
   }
 
   /** In default mode an entity that does not exist is an error. */

@@ -13,7 +13,7 @@ import { partialFailure } from '../../cli/errors/partial-failure.ts';
 import { reportWarnings } from '../../cli/errors/report-warnings.ts';
 import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import { warnOfDefaultRetention } from '../../cli/topics/tiered.ts';
-import { createTopics, deleteTopics, type NewTopic, type Outcomes } from '../../client/admin/topics.ts';
+import { createTopics, deleteTopics, type NewTopic, type Outcomes, validateTopic } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { KafkaError } from '../../protocol/kafka-error.ts';
@@ -181,11 +181,17 @@ export async function create(
       ? []
       : topics.flatMap((await import('../../admin/warnings/config-warnings.ts')).newTopicWarnings);
   if ((warnings.length > 0 || topics.length > 1) && (await submit(true)).length > 0) reportWarnings(context, warnings);
-  const created = await submit(options.has('dry-run'));
-  for (const { name, configs = {} } of isStrict || options.has('dry-run') ? [] : topics) {
-    if (created.includes(name)) await warnOfDefaultRetention(context, cluster, name, new Map(Object.entries(configs)));
+  for (const topic of isStrict ? [] : topics) {
+    // Validation returns the configs without waiting for the brokers to learn of the topic, and none if it fails.
+    await warnOfDefaultRetention(context, topic.name, new Map(Object.entries(topic.configs ?? {})), async () =>
+      (await validateTopic(cluster, topic)).entries.map(({ name, value, configSource }) => ({
+        name,
+        value,
+        source: configSource,
+      })),
+    );
   }
-  return created;
+  return submit(options.has('dry-run'));
 }
 
 export async function alter(
