@@ -43,6 +43,8 @@ interface Batch {
   readonly objects: OpenObject[];
   /** The latest object of each folder. Only a repeated batch can have several. */
   readonly byFolder: Map<string, OpenObject>;
+  /** The wall-clock time at which the latest record was added. */
+  appendedMs: number;
   recordCount: number;
   bytes: number;
 }
@@ -104,6 +106,15 @@ export class PartitionWriter {
     return layout.usesWallClock && (nowMs - wallMs >= rotateIntervalMs || layout.periodOf(nowMs) !== period);
   }
 
+  /** Whether the batch has had no record since that time, although only further records can cause its upload. */
+  isStalledSince(sinceMs: number): boolean {
+    if (this.#batch === undefined || this.#plan !== undefined) return false;
+    const { layout, rotateIntervalMs } = this.#context.settings;
+    const { scheduledMs, period, appendedMs } = this.#batch;
+    const rotatesByClock = layout.usesWallClock && (Number.isFinite(rotateIntervalMs) || period !== undefined);
+    return appendedMs <= sinceMs && !Number.isFinite(scheduledMs) && !rotatesByClock;
+  }
+
   async upload(): Promise<void> {
     const { offsets, signal } = this.#context;
     const batch = this.#batch;
@@ -163,6 +174,7 @@ export class PartitionWriter {
       scheduledMs: nextScheduledMs(nowMs, scheduleIntervalMs, zone),
       objects: [],
       byFolder: new Map(),
+      appendedMs: nowMs,
       recordCount: 0,
       bytes: 0,
     };
@@ -172,6 +184,7 @@ export class PartitionWriter {
       batch.objects.push(object);
       batch.byFolder.set(folder, object);
     }
+    batch.appendedMs = nowMs;
     batch.recordCount++;
     batch.bytes += object.bytes - bytesBefore;
     return batch;

@@ -12,6 +12,10 @@ import type { Settings } from './settings.ts';
 const TOMBSTONE_MESSAGE =
   'the record is a tombstone; set behavior.on.null.values=ignore to leave tombstones out, but note that this drops the ' +
   'deletes of ExtractNewRecordState unless it has delete.tombstone.handling.mode=rewrite';
+const STALL_MINUTES = 10;
+const STALL_MESSAGE =
+  `a partition has been quiet for ${STALL_MINUTES} minutes, and its last records are not uploaded until more arrive; ` +
+  'set rotate.schedule.interval.ms to upload them by the clock';
 
 export class S3SinkTask implements SinkTask {
   readonly #context: SinkContext;
@@ -52,7 +56,7 @@ export class S3SinkTask implements SinkTask {
     }
   }
 
-  async tick({ positions }: Pick<SinkTick, 'positions'>): Promise<void> {
+  async tick({ positions, isPaused }: Pick<SinkTick, 'positions'> & Partial<SinkTick>): Promise<void> {
     const { signal, runtime } = this.#context;
     for (const position of positions) {
       const writer =
@@ -62,6 +66,9 @@ export class S3SinkTask implements SinkTask {
     for (const writer of this.#writers.values()) {
       if (!signal.aborted && writer.isDue(runtime.clock.nowMs())) await writer.upload();
     }
+    const sinceMs = runtime.clock.nowMs() - STALL_MINUTES * 60_000;
+    const isStalled = !isPaused && this.#writers.values().some((writer) => writer.isStalledSince(sinceMs));
+    this.#context.setWarning?.('s3-stalled', isStalled ? STALL_MESSAGE : null);
     const offsets = [...this.#writers.values()].flatMap((writer) => writer.takeOffset() ?? []);
     if (offsets.length > 0) await this.#shared.offsets.commit(offsets);
   }

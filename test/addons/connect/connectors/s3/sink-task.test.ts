@@ -192,3 +192,25 @@ it.each(['kts-s3:2', 'kts-s3:1 {"end":"x"}', 'kts-s3:1 {'])('stops at the unknow
   await expect(world.start({ 'flush.size': '1' }).put(numbers(0, 1))).rejects.toThrow('cannot read');
   expect(world.objects.size).toBe(0);
 });
+
+it.each<[Properties, number]>([
+  [{}, 1],
+  [{ ...partitioner('Daily'), 'timestamp.extractor': 'Record', 'rotate.interval.ms': '1000' }, 1],
+  [{ 'flush.size': '2' }, 0],
+  [{ 'rotate.schedule.interval.ms': String(HOUR_MS) }, 0],
+  [{ 'rotate.interval.ms': String(HOUR_MS) }, 0],
+  [partitioner('Daily'), 0],
+])('warns of a quiet partition only if no clock will upload its records, with %o', async (config, count) => {
+  const world = new World();
+  const task = world.start(config);
+  for (const offset of [0, 1]) {
+    await task.put([sinkRecord(offset, 'x', { timestampMs: 0 })]);
+    world.nowMs += HOUR_MS / 6 - 1;
+    await task.tick({ positions: [] });
+  }
+  world.nowMs++;
+  await task.tick({ positions: [], isPaused: true });
+  expect(world.warnings).toEqual([]);
+  await task.tick({ positions: [] });
+  expect(world.warnings).toEqual(Array(count).fill(expect.stringContaining('set rotate.schedule.interval.ms')));
+});

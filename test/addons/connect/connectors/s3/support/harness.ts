@@ -65,7 +65,7 @@ export class World {
       task: 0,
       signal: new AbortController().signal,
       // Nobody sees the status of a zombie.
-      setWarning: (_, message) => void (generation === this.#generation && this.warnings.push(String(message))),
+      setWarning: (_, message) => void (generation === this.#generation && message && this.warnings.push(message)),
       report: async ({ origin }, error) => void this.reported.push(`${origin.offset}: ${error.message}`),
       offsets,
     });
