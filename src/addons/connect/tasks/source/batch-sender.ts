@@ -9,7 +9,9 @@ import type { Producer } from '../../../../client/producer/producer.ts';
 import { isTopicName } from '../../../../client/topic-name.ts';
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../../protocol/kafka-error.ts';
+import { fieldIndex } from '../../data/fields.ts';
 import type { SourceRecord } from '../../data/record.ts';
+import { Struct } from '../../data/value.ts';
 import { connectorCommand } from '../../plugin/connector-command.ts';
 import { RetriableError } from '../../plugin/plugin.ts';
 import { type TaskPlan, unlessAborted } from '../attempt.ts';
@@ -19,6 +21,7 @@ import { positionText } from '../offsets/offset-json.ts';
 import type { EncodedRecord, Step } from '../pipeline.ts';
 import { ensureTopic, planTopic } from '../topic-creation.ts';
 import type { PendingBatch } from './pending-batches.ts';
+import { retentionWarning } from './snapshot-retention.ts';
 
 const PRODUCE: Step = { stage: 'KAFKA_PRODUCE', className: 'org.apache.kafka.clients.producer.KafkaProducer' };
 const RECORD_OVERHEAD_BYTES = 32;
@@ -35,6 +38,10 @@ function describe({ sourcePartition, sourceOffset }: Pick<SourceRecord, 'sourceP
   return `the record at ${positionText(sourceOffset)} of ${positionText(sourcePartition)}`;
 }
 
+function isSnapshotRow({ value }: SourceRecord): boolean {
+  return value instanceof Struct && value.values[fieldIndex(value.schema, 'op')] === 'r';
+}
+
 function sizeOf({ key, value, headers = [] }: EncodedRecord): number {
   let bytes = RECORD_OVERHEAD_BYTES + (key?.length ?? 0) + (value?.length ?? 0);
   for (const header of headers) bytes += header.key.length + (header.value?.length ?? 0);
@@ -47,6 +54,7 @@ export class BatchSender {
   readonly #errors: ErrorPolicy;
   /** A record that the producer rejects fails its transaction, so it can be skipped only without transactions. */
   readonly #skipsRejected: boolean;
+  readonly #hasSnapshots: boolean;
   readonly #readyTopics = new Set<string>();
   #admin: ClusterClient | undefined;
 
@@ -54,6 +62,7 @@ export class BatchSender {
     const snapshot = `run ${connectorCommand('snapshot', plan.attempt.context.connector)}`;
     this.#plan = plan;
     this.#producer = producer;
+    this.#hasSnapshots = hasSnapshots;
     this.#errors = new ErrorPolicy(plan.attempt, plan.config, hasSnapshots ? snapshot : 'send the data again');
     this.#skipsRejected = this.#errors.isTolerant && producer.settings.transactionalId === undefined;
   }
@@ -119,7 +128,14 @@ export class BatchSender {
     }
     await unlessAborted(this.#createTopic(topic), this.#plan.attempt.signal);
     this.#readyTopics.add(topic);
+    if (this.#hasSnapshots && isSnapshotRow(record)) void this.#checkRetention(topic);
     return true;
+  }
+
+  /** The warning is only logged, because a consumer that keeps up misses nothing. No record waits for the check. */
+  async #checkRetention(topic: string): Promise<void> {
+    const warning = await retentionWarning(this.#producer.cluster, topic);
+    if (warning !== undefined) this.#plan.attempt.context.logger.warn(warning);
   }
 
   async #createTopic(topic: string): Promise<void> {

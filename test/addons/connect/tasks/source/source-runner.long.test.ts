@@ -1,4 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { REQUIRED } from '../../../../../src/addons/connect/data/schema-builders.ts';
 import type { ClusterAccess } from '../../../../../src/addons/connect/plugin/cluster-access.ts';
 import {
   type ConverterPlugin,
@@ -15,6 +16,7 @@ import { fenceSourceTasks } from '../../../../../src/addons/connect/tasks/source
 import { Admin } from '../../../../../src/client/admin/admin.ts';
 import { Producer } from '../../../../../src/client/producer/producer.ts';
 import { startBroker } from '../../../../../src/entry/broker.ts';
+import { struct } from '../../connectors/jdbc/support/records.ts';
 import { sharedBroker } from '../support/broker.ts';
 import { PARTITION, ScriptedSource, sourceRecord, testHost, testTask, WAIT } from '../support/host.ts';
 
@@ -66,6 +68,30 @@ describe('at least once', () => {
       headers: [{ key: 'h', value: Buffer.from('5') }],
     });
     expect(topics).toEqual(['keys']);
+  });
+
+  it("warns if a snapshot goes to a topic with the brokers' limited retention", async () => {
+    const { source, host, config } = setUp('retention', {
+      'topic.creation.default.partitions': '1',
+      'topic.creation.default.replication.factor': '1',
+      'topic.creation.groups': 'chosen,compacted',
+      'topic.creation.chosen.include': 'chosen',
+      'topic.creation.chosen.retention.ms': '3600000',
+      'topic.creation.compacted.include': 'compacted',
+      'topic.creation.compacted.cleanup.policy': 'compact',
+    });
+    Object.assign(source, { signalTypes: ['execute-snapshot'] });
+    testTask(host, config);
+    const records = Object.entries({ chosen: 'r', compacted: 'r', streamed: 'c', expiring: 'r' }).map(
+      ([topic, op], at) => {
+        const value = struct({ op: [REQUIRED.string, op] });
+        return sourceRecord(topic, at, { key: 'k', value, valueSchema: value.schema });
+      },
+    );
+    source.push({ records });
+    await expect
+      .poll(() => host.log.filter((line) => line.includes('its snapshot')), WAIT)
+      .toEqual([expect.stringContaining('topic expiring deletes its snapshot after 7 d')]);
   });
 
   it("commits the polled batches at a built-in connector's request", async () => {
