@@ -48,6 +48,10 @@ function isEnvelope({ schema }: Struct): boolean {
   return fieldIndex(schema, 'op') >= 0 && fieldIndex(schema, 'after') >= 0;
 }
 
+export function isChangeEvent({ value }: SinkRecord): boolean {
+  return value instanceof Struct && isEnvelope(value);
+}
+
 function envelopeEvent(envelope: Struct): RecordEvent {
   const op = structField(envelope, 'op');
   const source = structField(envelope, 'source');

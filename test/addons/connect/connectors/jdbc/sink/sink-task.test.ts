@@ -5,11 +5,12 @@ import {
   SqlError,
 } from '../../../../../../src/addons/connect/connectors/database/postgres-database.ts';
 import { REQUIRED } from '../../../../../../src/addons/connect/data/schema-builders.ts';
+import type { Properties } from '../../../../../../src/addons/connect/plugin/plugin.ts';
 import { startSink } from '../../../../../e2e/conformance/support/jdbc-sink.ts';
-import { COPY, row } from '../support/records.ts';
+import { COPY, envelope, row } from '../support/records.ts';
 
 /** The table has these integer columns, and each INSERT fails with the next of the SQLSTATEs. */
-async function tolerantSink(columns: string[], states: string[] = []) {
+async function tolerantSink(columns: string[], states: string[] = [], more: Properties = {}) {
   const writes: string[] = [];
   async function query(text: string) {
     const [verb] = /^(?:INSERT|ALTER|COMMIT)/.exec(text) ?? [];
@@ -23,7 +24,7 @@ async function tolerantSink(columns: string[], states: string[] = []) {
     .mockResolvedValue({ query, begin: query, destroy() {}, close() {} } as never);
   onTestFinished(() => connect.mockRestore());
   const config = { ...COPY.debezium, 'connection.url': 'jdbc:postgresql:shop?user=u', 'errors.tolerance': 'all' };
-  return { ...(await startSink('debezium', config)), writes };
+  return { ...(await startSink('debezium', { ...config, ...more })), writes };
 }
 
 it.each([
@@ -49,4 +50,19 @@ it.each([
   const { put, writes, reports } = await tolerantSink(['other']);
   await put(record);
   expect([writes, reports]).toEqual([['COMMIT'], [expect.stringContaining(message)]]);
+});
+
+it.each([
+  ['insert', 'none', 1],
+  ['insert', 'record_key', 1],
+  ['insert', 'kafka', 0],
+  ['upsert', 'record_key', 0],
+])('warns once if change events would duplicate the rows of a copy (%s, %s)', async (insertMode, keyMode, count) => {
+  const config = { 'insert.mode': insertMode, 'primary.key.mode': keyMode, 'delete.enabled': 'false' };
+  const { put, warnings } = await tolerantSink(['id'], [], config);
+  await put(row(1));
+  expect(warnings).toEqual([]);
+  await put(envelope('c', row(2)));
+  await put(envelope('u', row(2)));
+  expect(warnings).toEqual(Array(count).fill(expect.stringContaining('set insert.mode=upsert')));
 });
