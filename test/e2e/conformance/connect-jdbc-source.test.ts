@@ -470,6 +470,16 @@ for (const product of ['postgresql', 'mysql', 'mariadb'] as const) {
         expect(source.warnings()).toContain(GRANT);
       });
 
+      it.each([BY_ID, BY_TIME])('logs once what mode $mode may miss', async (mode) => {
+        await create();
+        const source = await startReader({ ...mode, ...SEARCHING });
+        await sql(insert());
+        await source.untilIds(1);
+        await sql(insert());
+        await source.untilIds(1, 2);
+        expect(source.logged).toEqual(mode === BY_TIME ? [expect.stringContaining(GRANT)] : []);
+      });
+
       it('says what a query may miss', async () => {
         await create();
         await sql(insert());

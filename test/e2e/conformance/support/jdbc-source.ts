@@ -22,12 +22,13 @@ export async function startSource(config: Properties, stored: readonly SourceOff
   const records: SourceRecord[] = [];
   const offsets: SourceOffset[] = [];
   const skips: Skip[] = [];
+  const logged: string[] = [];
   const clock = { ...nodeRuntime.clock, monotonicMs: () => nodeRuntime.clock.monotonicMs() * speed };
   const keyOf = (partition: SourcePosition): string => JSON.stringify(Object.entries(partition).sort());
   const task = await jdbcSource.start(parseConfig(jdbcSource.config, { 'poll.interval.ms': '20', ...config }), {
     ...{
       runtime: { ...nodeRuntime, clock },
-      logger: SILENT_LOGGER,
+      logger: { ...SILENT_LOGGER, warn: (message: string) => logged.push(message) },
       connector: 'source',
       task: 0,
       signal: controller.signal,
@@ -54,7 +55,7 @@ export async function startSource(config: Properties, stored: readonly SourceOff
   });
   const values = () => records.map(({ value }) => (value as Struct).values);
   return {
-    ...{ records, offsets, skips, failure, values },
+    ...{ records, offsets, skips, logged, failure, values },
     warnings: () => [...warnings.values()].join('\n'),
     /** Waits until the first fields of all records are these. */
     untilIds: (...ids: unknown[]) =>

@@ -50,6 +50,11 @@ export class Polling {
     const hidden = settings.awaitsCommits ? await session.hiddenWriters() : null;
     const isCovered = hidden === null || (hidden.canProbe && readers.every((reader) => reader.isSelfContained));
     context.setWarning?.('hidden writers', isCovered ? null : lateCommitWarning(hidden));
+    // A probe cannot see a statement that has taken its time, but is blocked before it opens the table.
+    if (hidden !== null && isCovered && settings.timeColumns !== null && this.#hiddenWriters === null)
+      context.logger.warn(
+        `A row whose statement waits for a lock on another table can be missed, because ${hidden.reason}`,
+      );
     this.#hiddenWriters = hidden;
     this.#searchAtMs = context.runtime.clock.monotonicMs() + settings.tablePollIntervalMs;
   }
