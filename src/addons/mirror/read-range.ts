@@ -60,7 +60,8 @@ export async function firstRecord(
   place: TopicPartition,
   start: number,
   end: number,
+  settings: Partial<ConsumerSettings> = {},
 ): Promise<ConsumerRecord | undefined> {
-  for await (const [first] of readRange(cluster, place, start, end, FIRST_BATCH)) return first;
+  for await (const [first] of readRange(cluster, place, start, end, { ...FIRST_BATCH, ...settings })) return first;
   return undefined;
 }

@@ -44,3 +44,19 @@ it('moves a compacted, transactional topic and its groups to the target, and bac
   start();
   await eventually(target.values).toEqual(['a1', 'c1', 'b2', 'd1', 'e1', 'f1', 'g1', 'h1']);
 });
+
+it('warns that the records of an aborted transaction are copied again, but not after a clean stop', async () => {
+  await source.cluster.createTopics({ orders: { records: ['a'] } });
+  const copy = async (...values: string[]) => {
+    const mirror = start();
+    await eventually(target.values).toEqual(values);
+    await mirror.stop();
+    return mirror.output();
+  };
+  await copy('a');
+  await source.cluster.produce('orders', ['b']);
+  expect(await copy('a', 'b')).not.toContain('aborted');
+  await source.cluster.produce('orders', ['c']);
+  await target.cluster.produce('orders', ['c'], { transaction: 'open', transactionalId: '_kts-mirror.default' });
+  expect(await copy('a', 'b', 'c')).toMatch(/^warning: .* aborted transaction in orders-0 .*read_committed$/m);
+});

@@ -7,8 +7,10 @@ import type { FoundOffsets } from '../../../admin/completeness/offset-lookup.ts'
 import { KtsError } from '../../../base/kts-error.ts';
 import type { TopicView } from '../../../client/cluster/metadata.ts';
 import { partitionKey, type TopicPartition } from '../../../client/offsets.ts';
+import { listed } from '../../../schemas/errors.ts';
 import { isHeartbeats } from '../mirror-maker/policy.ts';
 import { readPositions } from '../mirror-maker/takeover.ts';
+import { WARNING } from '../problems.ts';
 import { boundOf, firstRecord, offsetIn } from '../read-range.ts';
 import { PartitionCopy } from '../run/partition-copy.ts';
 import type { MirrorOptions } from '../settings.ts';
@@ -83,6 +85,9 @@ export class Adopter {
       if (reversed !== undefined)
         this.#options.report(`${name} continues where the mirror in the opposite direction was cut over`);
       partitions = reversed ?? partitions;
+    } else {
+      const resumed = checked.filter((partition) => stored.has(partition));
+      await this.#warnOfAborted(adoption, resumed, opposites);
     }
     if (!isKnown) for (const old of MirroredPartition.loadAll(state, name).slice(places.length)) old.delete();
     for (const partition of partitions) {
@@ -101,6 +106,26 @@ export class Adopter {
     if (partitions.some((partition, at) => partition === inherited[at]))
       this.#options.report(`${name} continues at the offsets that MirrorMaker has stored`);
     return partitions.map((partition) => this.#copyOf(partition, endOf(adoption, partition)));
+  }
+
+  /** No committed record follows the copied records of these partitions, so any record there belongs to an aborted transaction. */
+  async #warnOfAborted(
+    adoption: Adoption,
+    partitions: readonly MirroredPartition[],
+    opposites: readonly MirrorState[],
+  ): Promise<void> {
+    const { target, report } = this.#options;
+    const keys: string[] = [];
+    for (const stored of partitions) {
+      // The records that a mirror in the opposite direction has passed are those of the applications.
+      const passed = opposites.map((state) => state.get('partition', stored.topic, stored.partition)?.next ?? 0);
+      const start = Math.max(stored.targetEnd, ...passed);
+      const reading = firstRecord(target, stored.target, start, endOf(adoption, stored), { readCommitted: false });
+      if ((await reading.catch(() => undefined)) !== undefined) keys.push(stored.target.key);
+    }
+    if (keys.length === 0) return;
+    const effect = 'consumers of the target read them twice unless they set isolation.level=read_committed';
+    report(`${WARNING}the records of an aborted transaction in ${listed(keys)} are copied again; ${effect}`);
   }
 
   #copyOf(stored: MirroredPartition, targetEnd: number): PartitionCopy {
