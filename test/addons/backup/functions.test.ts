@@ -20,7 +20,8 @@ it('restores a deleted cluster from a full and an incremental backup, and its co
   await source.reset();
 
   expect((await verifyBackups(directory)).faults).toEqual([]);
-  expect(await restore()).toMatchObject({ topics: [{ name: 'orders', records: 5 }], missing: [], warnings: [] });
+  const warnings = [expect.stringContaining('the offsets of topic orders differ')];
+  expect(await restore()).toMatchObject({ topics: [{ name: 'orders', records: 5 }], missing: [], warnings });
   expect(await target.cluster.read('orders')).toEqual(records);
   const unread = await Promise.all(['removed', 'aborted', 'end'].map((group) => target.unread(group)));
   expect(unread).toEqual([['c1', 'b2', 'd1', 'e1'], ['d1', 'e1'], []]);

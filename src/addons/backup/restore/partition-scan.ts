@@ -31,6 +31,8 @@ export class PartitionScan {
   readonly #marks: number[];
   readonly #translated = new Map<number, number>();
   records = 0;
+  /** The source offset after the last counted record. */
+  sourceEnd: number | undefined;
   /** The source offset of the first record after `untilMs`. */
   cut = Number.POSITIVE_INFINITY;
   cutMs = -1;
@@ -82,6 +84,7 @@ export class PartitionScan {
       this.#marks.pop();
     }
     this.records += count;
+    this.sourceEnd = first + count;
   }
 
   /** Returns the new offset of the first restored record at or after one of the marks, or else the new end offset. */

@@ -4,13 +4,14 @@ import { mapConcurrently } from '../../../base/map-concurrently.ts';
 import { appendTo } from '../../../base/maps.ts';
 import { counted } from '../../../base/plural.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
+import { SCHEMAS_TOPIC } from '../../inventory/rows.ts';
 import { findBounds, offsetIn } from '../../mirror/read-range.ts';
 import { LOCAL_CONFIGS } from '../../mirror/sync/configs.ts';
 import { viewTopics } from '../../mirror/view-topics.ts';
 import type { Run } from '../run.ts';
 import { checkExisting, checkPresent, ELSEWHERE, refusal } from '../target/checks.ts';
 import type { RestoreOptions } from '../types.ts';
-import { filledOf, limitOf, type ScannedTopic, sourceKey, type TargetTopic } from './scan.ts';
+import { filledOf, limitOf, type ScannedPartition, type ScannedTopic, sourceKey, type TargetTopic } from './scan.ts';
 import type { NamedTopic } from './sources.ts';
 
 const TIERED = 'remote.storage.enable';
@@ -95,5 +96,12 @@ export function checkRecords(topics: readonly ScannedTopic[], run: Run): void {
   warn(
     (topic) => Number(topic.neededBytes > limitOf(topic)),
     (_, names) => `max.message.bytes of ${names} is raised during the restore, because a record is larger`,
+  );
+  // An empty partition counts too, because its next record gets offset 0.
+  const isShifted = ({ scan, range }: ScannedPartition) => (scan.sourceEnd ?? range.start) !== scan.records;
+  warn(
+    ({ name, partitions }) => Number(name !== SCHEMAS_TOPIC && partitions.some(isShifted)),
+    (_, names) =>
+      `the offsets of ${names} differ from the original ones; if a program such as Flink stores offsets outside Kafka, position it by time`,
   );
 }

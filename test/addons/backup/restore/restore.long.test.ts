@@ -282,3 +282,17 @@ it('raises retention limits that would delete restored records', async () => {
   await eventually(async () => Number((await overrides())['retention.ms'])).toBeGreaterThan(12_600_000);
   expect(Object.keys(await overrides())).not.toContain('message.timestamp.after.max.ms');
 });
+
+it.each([
+  ['its first records were deleted', () => deleteRecords(1)],
+  ['all of its records were deleted', () => deleteRecords(2)],
+  [
+    'a transaction was aborted',
+    () => cluster.produce('orders', ['x'], { transaction: 'abort' }).then(() => cluster.produce('orders', ['c'])),
+  ],
+])('warns that the offsets of a topic shift if %s', async (_, change) => {
+  await cluster.createTopics({ orders: { records: ['a', 'b'] }, intact: { records: ['a'] } });
+  await change();
+  await backUp();
+  expect((await restore()).warnings).toEqual([expect.stringMatching(/^the offsets of topic orders differ .* Flink/)]);
+});
