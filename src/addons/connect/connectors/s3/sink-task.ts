@@ -13,14 +13,12 @@ const TOMBSTONE_MESSAGE =
   'the record is a tombstone; set behavior.on.null.values=ignore to leave tombstones out, but note that this drops the ' +
   'deletes of ExtractNewRecordState unless it has delete.tombstone.handling.mode=rewrite';
 const STALL_MINUTES = 10;
-const STALL_MESSAGE =
-  `a partition has been quiet for ${STALL_MINUTES} minutes, and its last records are not uploaded until more arrive; ` +
-  'set rotate.schedule.interval.ms to upload them by the clock';
 
 export class S3SinkTask implements SinkTask {
   readonly #context: SinkContext;
   readonly #shared: WriterContext;
   readonly #writers = new Map<string, PartitionWriter>();
+  #hasWarnedOfStall = false;
 
   constructor(settings: Settings, target: ObjectTarget, context: SinkContext) {
     this.#context = context;
@@ -56,7 +54,7 @@ export class S3SinkTask implements SinkTask {
     }
   }
 
-  async tick({ positions, isPaused }: Pick<SinkTick, 'positions'> & Partial<SinkTick>): Promise<void> {
+  async tick({ positions }: Pick<SinkTick, 'positions'>): Promise<void> {
     const { signal, runtime } = this.#context;
     for (const position of positions) {
       const writer =
@@ -66,9 +64,7 @@ export class S3SinkTask implements SinkTask {
     for (const writer of this.#writers.values()) {
       if (!signal.aborted && writer.isDue(runtime.clock.nowMs())) await writer.upload();
     }
-    const sinceMs = runtime.clock.nowMs() - STALL_MINUTES * 60_000;
-    const isStalled = !isPaused && this.#writers.values().some((writer) => writer.isStalledSince(sinceMs));
-    this.#context.setWarning?.('s3-stalled', isStalled ? STALL_MESSAGE : null);
+    this.#warnOfStall();
     const offsets = [...this.#writers.values()].flatMap((writer) => writer.takeOffset() ?? []);
     if (offsets.length > 0) await this.#shared.offsets.commit(offsets);
   }
@@ -84,6 +80,20 @@ export class S3SinkTask implements SinkTask {
 
   async stop(): Promise<void> {
     this.#shared.target.close();
+  }
+
+  /** The warning is only logged, and only once, because the records are late but not lost, and the config is common. */
+  #warnOfStall(): void {
+    if (this.#hasWarnedOfStall) return;
+    const { logger, runtime } = this.#context;
+    const sinceMs = runtime.clock.nowMs() - STALL_MINUTES * 60_000;
+    const [key] = this.#writers.entries().find(([, writer]) => writer.isStalledSince(sinceMs)) ?? [];
+    if (key === undefined) return;
+    this.#hasWarnedOfStall = true;
+    logger.warn(
+      `the last records of partition ${key} have waited for ${STALL_MINUTES} minutes, and are not uploaded until more arrive; ` +
+        'set rotate.schedule.interval.ms to upload them by the clock',
+    );
   }
 
   async #open(partition: TopicPartition): Promise<PartitionWriter> {

@@ -200,7 +200,7 @@ it.each<[Properties, number]>([
   [{ 'rotate.schedule.interval.ms': String(HOUR_MS) }, 0],
   [{ 'rotate.interval.ms': String(HOUR_MS) }, 0],
   [partitioner('Daily'), 0],
-])('warns of a quiet partition only if no clock will upload its records, with %o', async (config, count) => {
+])('logs a quiet partition once, if no clock will upload its records, with %o', async (config, count) => {
   const world = new World();
   const task = world.start(config);
   for (const offset of [0, 1]) {
@@ -208,9 +208,11 @@ it.each<[Properties, number]>([
     world.nowMs += HOUR_MS / 6 - 1;
     await task.tick({ positions: [] });
   }
+  expect(world.logged).toEqual([]);
   world.nowMs++;
-  await task.tick({ positions: [], isPaused: true });
-  expect(world.warnings).toEqual([]);
   await task.tick({ positions: [] });
-  expect(world.warnings).toEqual(Array(count).fill(expect.stringContaining('set rotate.schedule.interval.ms')));
+  await task.tick({ positions: [] });
+  expect(world.logged).toEqual(Array(count).fill(expect.stringMatching(/t-0 .* set rotate.schedule.interval.ms/)));
+  // A warning in the status would change the exit code of kts connectors list.
+  expect(world.warnings).toEqual([]);
 });

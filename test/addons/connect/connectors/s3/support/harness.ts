@@ -38,6 +38,7 @@ export class World {
   readonly objects = new Map<string, Buffer>();
   readonly committed = new Map<number, OffsetToCommit>();
   readonly warnings: string[] = [];
+  readonly logged: string[] = [];
   readonly reported: string[] = [];
   nowMs = Date.UTC(2026, 11, 31, 23, 30);
   #generation = 0;
@@ -60,12 +61,12 @@ export class World {
     };
     return new S3SinkTask(settingsOf(config), target, {
       runtime: { ...nodeRuntime, clock: { ...nodeRuntime.clock, nowMs: () => this.nowMs } },
-      logger: SILENT_LOGGER,
+      logger: { ...SILENT_LOGGER, warn: (message) => void this.logged.push(message) },
       connector: 's3',
       task: 0,
       signal: new AbortController().signal,
       // Nobody sees the status of a zombie.
-      setWarning: (_, message) => void (generation === this.#generation && message && this.warnings.push(message)),
+      setWarning: (_, message) => void (generation === this.#generation && this.warnings.push(String(message))),
       report: async ({ origin }, error) => void this.reported.push(`${origin.offset}: ${error.message}`),
       offsets,
     });
