@@ -57,6 +57,7 @@ export class BatchSender {
   readonly #hasSnapshots: boolean;
   readonly #readyTopics = new Set<string>();
   #admin: ClusterClient | undefined;
+  #hasWarnedOfRetention = false;
 
   constructor(plan: TaskPlan, producer: Producer, hasSnapshots: boolean) {
     const snapshot = `run ${connectorCommand('snapshot', plan.attempt.context.connector)}`;
@@ -128,14 +129,19 @@ export class BatchSender {
     }
     await unlessAborted(this.#createTopic(topic), this.#plan.attempt.signal);
     this.#readyTopics.add(topic);
-    if (this.#hasSnapshots && isSnapshotRow(record)) void this.#checkRetention(topic);
+    if (this.#hasSnapshots && !this.#hasWarnedOfRetention && isSnapshotRow(record)) void this.#checkRetention(topic);
     return true;
   }
 
-  /** The warning is only logged, because a consumer that keeps up misses nothing. No record waits for the check. */
+  /**
+   * The warning is only logged, because a consumer that keeps up misses nothing, and only once, because a connector can have
+   * thousands of topics. No record waits for the check.
+   */
   async #checkRetention(topic: string): Promise<void> {
     const warning = await retentionWarning(this.#producer.cluster, topic);
-    if (warning !== undefined) this.#plan.attempt.context.logger.warn(warning);
+    if (warning === undefined || this.#hasWarnedOfRetention) return;
+    this.#hasWarnedOfRetention = true;
+    this.#plan.attempt.context.logger.warn(warning);
   }
 
   async #createTopic(topic: string): Promise<void> {

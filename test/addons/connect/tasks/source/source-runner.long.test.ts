@@ -13,9 +13,14 @@ import {
   resetOffsets,
 } from '../../../../../src/addons/connect/tasks/offsets/connector-offsets.ts';
 import { fenceSourceTasks } from '../../../../../src/addons/connect/tasks/source/fencing.ts';
+import { retentionWarning } from '../../../../../src/addons/connect/tasks/source/snapshot-retention.ts';
 import { Admin } from '../../../../../src/client/admin/admin.ts';
+import { createTopics } from '../../../../../src/client/admin/topics.ts';
+import { ClusterClient } from '../../../../../src/client/cluster/cluster-client.ts';
+import { waitForTopics } from '../../../../../src/client/cluster/wait-for-topics.ts';
 import { Producer } from '../../../../../src/client/producer/producer.ts';
 import { startBroker } from '../../../../../src/entry/broker.ts';
+import { nodeRuntime } from '../../../../../src/runtime/node/node-runtime.ts';
 import { struct } from '../../connectors/jdbc/support/records.ts';
 import { sharedBroker } from '../support/broker.ts';
 import { PARTITION, ScriptedSource, sourceRecord, testHost, testTask, WAIT } from '../support/host.ts';
@@ -70,28 +75,41 @@ describe('at least once', () => {
     expect(topics).toEqual(['keys']);
   });
 
-  it("warns if a snapshot goes to a topic with the brokers' limited retention", async () => {
+  it("warns once if a snapshot goes to topics with the brokers' limited retention", async () => {
     const { source, host, config } = setUp('retention', {
       'topic.creation.default.partitions': '1',
       'topic.creation.default.replication.factor': '1',
-      'topic.creation.groups': 'chosen,compacted',
+      'topic.creation.groups': 'chosen,keyed',
       'topic.creation.chosen.include': 'chosen',
       'topic.creation.chosen.retention.ms': '3600000',
-      'topic.creation.compacted.include': 'compacted',
-      'topic.creation.compacted.cleanup.policy': 'compact',
+      'topic.creation.keyed.include': 'keyed',
+      'topic.creation.keyed.cleanup.policy': 'compact',
     });
     Object.assign(source, { signalTypes: ['execute-snapshot'] });
     testTask(host, config);
-    const records = Object.entries({ chosen: 'r', compacted: 'r', streamed: 'c', expiring: 'r' }).map(
-      ([topic, op], at) => {
-        const value = struct({ op: [REQUIRED.string, op] });
-        return sourceRecord(topic, at, { key: 'k', value, valueSchema: value.schema });
-      },
-    );
+    const ops = { chosen: 'r', keyed: 'r', streamed: 'c', expiring: 'r', expiringToo: 'r' };
+    const records = Object.entries(ops).map(([topic, op], at) => {
+      const value = struct({ op: [REQUIRED.string, op] });
+      return sourceRecord(topic, at, { key: 'k', value, valueSchema: value.schema });
+    });
     source.push({ records });
+    await source.untilCommitted(records.length - 1);
     await expect
       .poll(() => host.log.filter((line) => line.includes('its snapshot')), WAIT)
-      .toEqual([expect.stringContaining('topic expiring deletes its snapshot after 7 d')]);
+      .toEqual([expect.stringMatching(/topic expiring(Too)? deletes its snapshot after 7 d/)]);
+  });
+
+  it("does not warn of the brokers' retention if it is practically unlimited", async () => {
+    const lasting = await startBroker({ properties: { 'log.retention.hours': 2_147_483_647 } });
+    onTestFinished(() => lasting.stop());
+    const cluster = new ClusterClient({
+      runtime: nodeRuntime,
+      settings: { bootstrapServers: lasting.bootstrapServers },
+    });
+    onTestFinished(() => cluster.close());
+    await createTopics(cluster, [{ name: 'lasting', partitions: 1 }]);
+    await waitForTopics(cluster, ['lasting']);
+    expect(await retentionWarning(cluster, 'lasting')).toBeUndefined();
   });
 
   it("commits the polled batches at a built-in connector's request", async () => {
