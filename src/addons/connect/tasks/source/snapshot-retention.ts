@@ -17,6 +17,7 @@ export async function retentionWarning(cluster: ClusterClient, topic: string): P
   if (retention?.source === ConfigSource.topic || !policy?.value?.includes('delete')) return;
   return (
     `topic ${topic} deletes its snapshot after ${durationText(retentionMs, 'en')}, so a later consumer will miss rows; ` +
-    "set retention.ms=-1 on each of the connector's topics, and topic.creation.default.retention.ms=-1 on the connector for new topics"
+    "set retention.ms=-1 on each of the connector's topics; for new topics, give the connector topic.creation.default.retention.ms=-1, " +
+    'which also needs topic.creation.default.partitions=-1 and topic.creation.default.replication.factor=-1 unless it has those keys'
   );
 }

@@ -97,6 +97,13 @@ describe('at least once', () => {
     await expect
       .poll(() => host.log.filter((line) => line.includes('its snapshot')), WAIT)
       .toEqual([expect.stringMatching(/topic expiring(Too)? deletes its snapshot after 7 d/)]);
+
+    const advice = host.log.join('\n').matchAll(/(topic\.creation\.[\w.]+)=(-?\d+)/g);
+    const advised = setUp('advised', Object.fromEntries(advice.map(([, key, value]) => [key, value])));
+    testTask(advised.host, advised.config);
+    advised.source.push({ records: [sourceRecord('advised', 0)] });
+    await advised.source.untilCommitted(0);
+    expect(await retentionWarning(broker.cluster(), 'advised')).toBeUndefined();
   });
 
   it("does not warn of the brokers' retention if it is practically unlimited", async () => {
