@@ -156,3 +156,8 @@ export interface Diagnosis {
    */
   readonly isComplete: boolean;
 }
+
+/** Returns the checks that did not cover the whole cluster, whether or not they have a finding. */
+export function incompleteChecks(diagnosis: Pick<Diagnosis, 'skipped' | 'partlyChecked'>): SkippedCheck[] {
+  return [...diagnosis.skipped, ...(diagnosis.partlyChecked ?? [])];
+}

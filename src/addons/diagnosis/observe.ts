@@ -7,7 +7,7 @@ import { EXIT, KtsError } from '../../base/kts-error.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
 import { Diagnoser } from './diagnoser.ts';
-import type { Diagnosis } from './finding.ts';
+import { type Diagnosis, incompleteChecks } from './finding.ts';
 import { worstSeverity } from './harm.ts';
 import type { Services } from './services/lookups.ts';
 
@@ -70,8 +70,8 @@ export async function observeCluster(
     if (isLast || (options.durationMs === undefined && !isQuorumOpen)) {
       const diagnosis = await diagnoser.diagnose(snapshot);
       const mayExtend = options.durationMs === undefined && !signal?.aborted && leftMs > -durationMs;
-      const { findings, skipped, partlyChecked = [] } = diagnosis;
-      const awaitsCommit = mayExtend && [...skipped, ...partlyChecked].some(({ check }) => check === 'consumers');
+      const { findings } = diagnosis;
+      const awaitsCommit = mayExtend && incompleteChecks(diagnosis).some(({ check }) => check === 'consumers');
       if ((isLast && !awaitsCommit) || worstSeverity(findings) === 'critical') return diagnosis;
     }
     await pause(client.runtime, Math.min(MAX_PAUSE_MS, durationMs / MIN_SAMPLES || MAX_PAUSE_MS));

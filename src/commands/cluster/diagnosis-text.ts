@@ -1,6 +1,14 @@
 /** Words a diagnosis for the terminal. */
 
-import type { Check, Diagnosis, Finding, Repair, SkippedCheck, Symptom } from '../../addons/diagnosis/finding.ts';
+import {
+  type Check,
+  type Diagnosis,
+  type Finding,
+  incompleteChecks,
+  type Repair,
+  type SkippedCheck,
+  type Symptom,
+} from '../../addons/diagnosis/finding.ts';
 import {
   durationOf,
   type Incident,
@@ -256,7 +264,8 @@ export function diagnosisLines(
     }
   }
   const hasBackups =
-    checked.includes('backups') || [...skipped, ...partlyChecked].some(({ check }) => check === 'backups');
+    checked.includes('backups') ||
+    incompleteChecks({ skipped, partlyChecked }).some(({ check }) => check === 'backups');
   if (isHealthy && !hasBackups) lines.push('not checked: backups (pass --backup DIR)');
   return (lines.at(-1) === '' ? lines.slice(0, -1) : lines).map((line) => printable(line));
 }

@@ -6,7 +6,7 @@ import type { Snapshot } from '../../../../admin/cluster/snapshot.ts';
 import type { Gap } from '../../../../admin/completeness/gap.ts';
 import { getOrCreate } from '../../../../base/maps.ts';
 import { ORDINARY_GAPS } from '../../../diagnosis/diagnoser.ts';
-import type { Check, Diagnosis, SkippedCheck } from '../../../diagnosis/finding.ts';
+import { type Check, type Diagnosis, incompleteChecks, type SkippedCheck } from '../../../diagnosis/finding.ts';
 import { parseFindingId } from '../../../diagnosis/headlines.ts';
 import { matchesFinding } from '../../../diagnosis/silences/silence.ts';
 import type { Reading } from '../history.ts';
@@ -22,14 +22,9 @@ export type Examined = Pick<
 /** While groups cannot commit, these checks are neither run nor reported as skipped. */
 const GROUP_CHECKS: readonly Check[] = ['consumers', 'assignments', 'transactions'];
 
-/** A check that has one finding may still have missed another. */
-function limitsOf({ skipped, partlyChecked = [] }: Examined): SkippedCheck[] {
-  return [...skipped, ...partlyChecked];
-}
-
 /** A check that the brokers do not support has not found anything before either. */
 function missedChecks(examined: Examined): Set<Check> {
-  const failed = limitsOf(examined)
+  const failed = incompleteChecks(examined)
     .filter(({ reason }) => reason !== 'unsupported')
     .map(({ check }) => check);
   return new Set([...failed, ...GROUP_CHECKS.filter((check) => !examined.checked.includes(check))]);
@@ -63,7 +58,7 @@ const limitKey = (limit: SkippedCheck | Gap) => JSON.stringify(limit);
 export function lastingLimits(examined: Examined | undefined): Set<string> {
   if (examined === undefined) return new Set();
   const { gaps } = examined;
-  const checks = limitsOf(examined).filter(({ reason }) => reason === 'denied' || reason === 'too-many');
+  const checks = incompleteChecks(examined).filter(({ reason }) => reason === 'denied' || reason === 'too-many');
   return new Set(
     [...checks, ...gaps.filter(({ what, reason }) => what === 'size' && reason === 'offline')].map(limitKey),
   );
@@ -73,8 +68,8 @@ function coverageDespite(examined: Examined, limits: ReadonlySet<string>): (id: 
   const isNew = (limit: SkippedCheck | Gap) => !limits.has(limitKey(limit));
   const rest = {
     ...examined,
-    checked: [...examined.checked, ...limitsOf(examined).map(({ check }) => check)],
-    skipped: limitsOf(examined).filter(isNew),
+    checked: [...examined.checked, ...incompleteChecks(examined).map(({ check }) => check)],
+    skipped: incompleteChecks(examined).filter(isNew),
     partlyChecked: [],
     gaps: examined.gaps.filter((gap) => gap.what !== 'size' || isNew(gap)),
   };

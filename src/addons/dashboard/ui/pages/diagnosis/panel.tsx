@@ -10,6 +10,7 @@ import { SilenceFindingDialog, SilenceList, type SilenceTarget, silencedIncident
 import './diagnosis.css';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
+import { incompleteChecks } from '../../../../diagnosis/finding.ts';
 import { type Gap, type Output, type Resource, useData } from '../../api.ts';
 import { CloseContext } from '../../changes/change-dialog.tsx';
 import { GapNote } from '../../components/gaps.tsx';
@@ -41,17 +42,12 @@ function useIsPhone(): boolean {
   return isPhone;
 }
 
-/** Returns the checks that did not cover the whole cluster, whether or not they have a finding. */
-function limitsOf({ skipped, partlyChecked = [] }: Diagnosis): Diagnosis['skipped'] {
-  return [...skipped, ...partlyChecked];
-}
-
 /** Whether a problem could have gone unnoticed because a part of the cluster does not respond. */
 function isInconclusive(diagnosis: Diagnosis): boolean {
   return (
     diagnosis.gaps.some(
       ({ reason }) => reason === 'pending' || reason === 'unreachable' || reason === 'no-controller',
-    ) || limitsOf(diagnosis).some(({ reason }) => reason === 'failed')
+    ) || incompleteChecks(diagnosis).some(({ reason }) => reason === 'failed')
   );
 }
 
@@ -215,7 +211,7 @@ interface PanelProps {
 
 export function DiagnosisPanel({ resource, gaps, isWall, children }: PanelProps) {
   const { silenced = [], silences = [], omitted = 0, checked = [] } = resource.data ?? {};
-  const skipped = resource.data ? limitsOf(resource.data) : [];
+  const skipped = resource.data ? incompleteChecks(resource.data) : [];
   const incidents = [...incidentsOf(resource.data?.findings ?? []), ...silencedIncidents(silenced)];
   const maySilence = useAllowed('change') && !isWall;
   const [target, setTarget] = useState<SilenceTarget>();
