@@ -3,6 +3,7 @@
 import { isBuiltInColumn } from '../../admin/records/columns/built-in-columns.ts';
 import { isAggregate, isOrderFreeAggregate, itemOf, MEASURES, type Measure, OTHER_AGGREGATE } from './aggregation.ts';
 import {
+  CLOCK_NAMES,
   callsIn,
   fieldCall,
   nodesIn,
@@ -87,7 +88,7 @@ export interface Prefilter {
 /** SQLite reads the clock once per statement, so a prefilter would see an earlier time than the query. */
 function readsClock(node: SqlNode): boolean {
   if (node.type === 'string') return /^(?:now|subsec|subsecond)$/i.test(node.text);
-  if (node.type === 'column') return ['current_date', 'current_time', 'current_timestamp'].includes(node.name);
+  if (node.type === 'column') return CLOCK_NAMES.includes(node.name);
   return node.type === 'call' && TIME_FUNCTIONS.includes(node.name) && node.arity <= Number(node.name === 'strftime');
 }
 

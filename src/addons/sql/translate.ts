@@ -19,6 +19,7 @@ import {
   type CallNode,
   columnValue,
   fieldCall,
+  INTEGER_COLUMNS,
   isLiteral,
   nodesIn,
   type QueryNode,
@@ -71,7 +72,7 @@ const sortsNullsFirst = ({ isDescending, placesNulls }: SortNode): boolean => !i
 /** Returns whether an expression is a count or a position, which is whole and not null. */
 function isCounter(node: SqlNode): boolean {
   if (node.type === 'call') return node.name === 'count';
-  return node.type === 'column' && ['partition', 'offset', 'timespan'].includes(node.name);
+  return node.type === 'column' && INTEGER_COLUMNS.includes(node.name);
 }
 
 class Translator {

@@ -11,6 +11,7 @@ import { quotedName, quotedText } from '../syntax/tokens.ts';
 import {
   type CallNode,
   type ColumnNode,
+  INTEGER_COLUMNS,
   nodesIn,
   type QueryNode,
   type SqlNode,
@@ -29,7 +30,6 @@ export const CURRENT_TIMES: ReadonlyMap<string, string> = new Map([
 ]);
 /** These need numbers, and reject strings that hold one, such as Protobuf's 64-bit integers. */
 export const PERCENTILES: readonly string[] = ['median', 'percentile', 'percentile_cont', 'percentile_disc'];
-const INTEGER_COLUMNS = ['timespan', 'offset', 'partition'];
 
 export function isInterval(node: SqlNode | undefined): boolean {
   const inner = node && withoutParentheses(node);

@@ -10,6 +10,7 @@ import { FUNCTION_COLUMNS, type ResolvedColumn } from '../result-columns.ts';
 import { sqlError, UNNEST_FORM } from '../sql-error.ts';
 import { quotedName } from '../syntax/tokens.ts';
 import {
+  CLOCK_NAMES,
   type ColumnNode,
   callsIn,
   fieldCall,
@@ -41,7 +42,7 @@ export interface Reference {
   readonly isOptional: boolean;
 }
 
-const OWN_NAMES = [...ROW_IDS, 'current_date', 'current_time', 'current_timestamp'];
+const OWN_NAMES = [...ROW_IDS, ...CLOCK_NAMES];
 
 const isUnnest = ({ isFunction, name }: TableReference) => isFunction && name === 'unnest';
 const labelOf = ({ alias, name }: TableReference) => alias ?? name;

@@ -2,6 +2,10 @@
 
 /** SQLite's names for the number of a row. */
 export const ROW_IDS: readonly string[] = ['rowid', 'oid', '_rowid_'];
+/** The names under which SQLite reads the clock. */
+export const CLOCK_NAMES: readonly string[] = ['current_date', 'current_time', 'current_timestamp'];
+/** The built-in columns whose values are whole numbers, and never null. */
+export const INTEGER_COLUMNS: readonly string[] = ['partition', 'offset', 'timespan'];
 
 /** Positions in the statement's text. */
 export interface Span {
