@@ -4,6 +4,7 @@
  */
 import { type TableName, tableId } from '../../capture/config/settings.ts';
 import { ALL_TABLES, type TableEdit } from '../binlog/statements.ts';
+import { removeIfEmpty } from '../gaps/ledger.ts';
 import type { Session } from '../session.ts';
 import { type Layout, restoredLayout, storedLayout } from './layout.ts';
 import { alteredLayout, createdLayout } from './table-definition.ts';
@@ -28,9 +29,8 @@ export class Layouts {
   set(id: string, layout: Layout | null): void {
     const { ledger } = this.#session;
     if (layout === null ? !ledger.entries.has(id) : this.has(id, layout)) return;
-    const entry = ledger.entry(id);
-    entry.layout = layout === null ? undefined : storedLayout(layout);
-    if (layout === null && entry.topic === undefined && ledger.gapsOf(id).length === 0) ledger.entries.delete(id);
+    ledger.entry(id).layout = layout === null ? undefined : storedLayout(layout);
+    removeIfEmpty(ledger, id);
     ledger.isDirty = true;
   }
 

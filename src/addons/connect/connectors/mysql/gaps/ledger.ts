@@ -62,6 +62,12 @@ export function forgetLayouts(ledger: MySqlLedger): void {
   for (const entry of ledger.entries.values()) entry.layout = undefined;
 }
 
+/** Removes a table's entry once it has no topic, layout or gap. */
+export function removeIfEmpty(ledger: MySqlLedger, id: string): void {
+  const { topic, layout } = ledger.entry(id);
+  if (topic === undefined && layout === undefined && ledger.gapsOf(id).length === 0) ledger.entries.delete(id);
+}
+
 function upgraded({ gaps, topics, ...page }: StoredPage): Page<TableEntry> {
   if (topics === undefined) return page;
   const entries = new Map<string, TableEntry>(topics.map(([id, topic]) => [id, { topic, gaps: {} }]));

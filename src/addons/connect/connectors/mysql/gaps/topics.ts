@@ -8,7 +8,7 @@ import { type TableName, tableFilter, tableId, wantsExistingRows } from '../../c
 import type { Settings } from '../config/settings.ts';
 import type { Table } from '../events/table.ts';
 import type { Cause } from './causes.ts';
-import type { MySqlLedger, Topic } from './ledger.ts';
+import { type MySqlLedger, removeIfEmpty, type Topic } from './ledger.ts';
 
 const MAX_DROPPED_COLUMNS = 50;
 
@@ -88,10 +88,9 @@ export class Topics {
   }
 
   forget(id: string): void {
-    const { entries } = this.#ledger;
     if (!this.has(id)) return;
     this.#set(id, undefined);
-    if (this.#ledger.gapsOf(id).length === 0 && entries.get(id)?.layout === undefined) entries.delete(id);
+    removeIfEmpty(this.#ledger, id);
   }
 
   #get(id: string): Topic | undefined {
