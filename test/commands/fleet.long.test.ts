@@ -134,7 +134,7 @@ describe.skipIf(process.platform === 'win32')('kts cluster on several hosts', ()
     expect(started).toMatchObject({ code: 0, stderr: '' });
     expect(started.stdout).toMatch(/^h1: node 1 has started \(pid \d+\)\nh2: node 2 has started \(pid \d+\)\nNODE/);
     expect(started.stdout).toMatch(/^2 +broker +\d+ +ready/m);
-    expect((await cluster('start', '--file', file)).stdout).toMatch(/^h1: node 1 runs already/);
+    expect((await cluster('start', '--file', file)).stdout).toMatch(/^h1: node 1 is already running/);
 
     const preview = async (action: string) => (await cluster(action, '--file', file, '--dry-run')).stdout;
     expect(await preview('stop')).toBe('Would stop node 1 on h1.\nWould stop node 2 on h2.\n');

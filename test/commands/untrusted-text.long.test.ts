@@ -64,7 +64,7 @@ describe('line breaks in group ids', () => {
 
 describe('table headings', () => {
   it('keep their released text in a pipe', async () => {
-    expect((await kts('top --interval 0.1')).stdout).toMatch(/ TROUBLE\n.* GROWS /s);
+    expect((await kts('top --interval 0.1')).stdout).toMatch(/ UNHEALTHY\n.* GROWTH /s);
     expect((await kts('lag', { terminal })).stdout).toContain('GROWTH');
   });
 });

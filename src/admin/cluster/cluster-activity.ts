@@ -15,7 +15,7 @@ export interface TopicActivity extends Rates {
   readonly topic: string;
   readonly partitions: number;
   /** The number of under-replicated or leaderless partitions. */
-  readonly inTrouble: number;
+  readonly unhealthy: number;
 }
 
 export interface BrokerActivity extends Rates {
@@ -69,7 +69,7 @@ export class ActivityWatch {
     const topics = sample.topics.map(({ name, partitions }) => ({
       topic: name,
       partitions: partitions.length,
-      inTrouble: partitions.filter(({ leader, isr, replicas }) => leader < 0 || isr.length < replicas.length).length,
+      unhealthy: partitions.filter(({ leader, isr, replicas }) => leader < 0 || isr.length < replicas.length).length,
       ...ratesOf(partitions),
     }));
     const all = sample.topics.flatMap(({ partitions }) => partitions);

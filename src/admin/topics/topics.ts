@@ -110,7 +110,7 @@ export async function withConfigs(
 }
 
 /** Returns the topics, each with only the partitions that have one of the problems. */
-export async function inTrouble(
+export async function unhealthyTopics(
   { cluster }: AdminClient,
   topics: readonly TopicStatus[],
   problems: readonly PartitionProblem[],
@@ -139,7 +139,7 @@ export async function findUnhealthyTopics(
   const error = described.find((topic) => topic instanceof KafkaError);
   if (names !== undefined && error !== undefined) throw error;
   const topics = described.flatMap((topic) => (topic instanceof KafkaError ? [] : [topic]));
-  const found = await inTrouble(client, (await withConfigs(client, topics)).found, problems);
+  const found = await unhealthyTopics(client, (await withConfigs(client, topics)).found, problems);
   return found.filter(({ partitions }) => partitions.length > 0);
 }
 

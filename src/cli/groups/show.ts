@@ -69,8 +69,8 @@ const OFFSETS: readonly Column[] = [
   { head: 'CLIENT', key: 'client_id', isOptional: true },
 ];
 
-function offsetsSheet({ group, partitions: rows = [], total }: DescribedGroup, showsRanges: boolean): Sheet {
-  const lag = total && lagCell(total, String, showsRanges);
+function offsetsSheet({ group, partitions: rows = [], total }: DescribedGroup): Sheet {
+  const lag = total && lagCell(total, String);
   const isIdle = group.members.length === 0;
   return {
     title: group.id,
@@ -174,7 +174,7 @@ function stateData({ group, coordinator }: DescribedGroup) {
   };
 }
 
-export function showDescribed({ what, groups }: DescribeGroupsResult, showsRanges: boolean): Shown {
+export function showDescribed({ what, groups }: DescribeGroupsResult): Shown {
   if (what === 'state') {
     const columns: Column[] = [
       GROUP,
@@ -188,7 +188,7 @@ export function showDescribed({ what, groups }: DescribeGroupsResult, showsRange
   const members = what === 'members';
   return {
     data: members ? groups.map(membersData) : groups.map(offsetsData),
-    sheets: groups.map((group) => (members ? membersSheet(group) : offsetsSheet(group, showsRanges))),
+    sheets: groups.map((group) => (members ? membersSheet(group) : offsetsSheet(group))),
     csv: {
       columns: [GROUP, ...(members ? MEMBERS : OFFSETS)],
       rows: groups.flatMap((described) => {
@@ -223,7 +223,7 @@ export function showDeleted({ deleted, failed }: DeletedGroups, failure: Error |
     columns: [
       GROUP,
       { head: 'DELETED', key: 'deleted' },
-      { head: 'ERROR', pipedHead: 'WHY NOT', key: 'error', mark: () => 'bad' },
+      { head: 'ERROR', key: 'error', mark: () => 'bad' },
     ],
     rows: rows.map((row) => [row.group, row.deleted, row.error]),
   };
@@ -244,7 +244,7 @@ export function showDeletedOffsets(result: DeletedOffsets, failure: Error | unde
       TOPIC,
       PARTITION,
       { head: 'DELETED', key: 'deleted' },
-      { head: 'ERROR', pipedHead: 'WHY NOT', key: 'error' },
+      { head: 'ERROR', key: 'error' },
     ],
     rows: rows.map((row) => [row.group, row.topic, row.partition, row.deleted, row.error]),
   };

@@ -63,8 +63,8 @@ export function readSheet(span: ReadSpan): Shown {
     { head: 'SECONDS', key: 'seconds', right: true },
     { head: 'RECORDS/S', key: 'records_per_second', right: true },
     { head: 'MB/S', key: 'megabytes_per_second', right: true },
-    { head: 'REBALANCE MS', pipedHead: 'JOINING MS', key: 'rebalance_ms', right: true },
-    { head: 'FETCH RECORDS/S', pipedHead: 'THEN RECORDS/S', key: 'fetch_records_per_second', right: true },
+    { head: 'REBALANCE MS', key: 'rebalance_ms', right: true },
+    { head: 'FETCH RECORDS/S', key: 'fetch_records_per_second', right: true },
   ];
   const { recordsPerSecond, fetchRecordsPerSecond } = data;
   const rate = [Math.round(recordsPerSecond), round(data.megabytesPerSecond, 2), Math.round(data.rebalanceMs)];

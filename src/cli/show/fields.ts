@@ -84,7 +84,6 @@ export function selectFields(shown: Shown | undefined, options: ParsedOptions): 
     ...drawn.find((column) => isSameField(column.key, key)),
     key,
     head: headOf(key),
-    pipedHead: undefined,
     isOptional: false,
     right: rows.some((row) => typeof row[at] === 'number'),
   }));

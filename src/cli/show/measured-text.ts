@@ -11,9 +11,9 @@ export function measuredText(quantity: Measured, format: (value: number) => stri
   return quantity.gaps.length === 0 ? null : 'unknown';
 }
 
-/** With `showsRanges`, a lag with two bounds is a range such as `90-590`. Scripts that read a table expect `>=90`. */
-export function lagCell(lag: Measured, format: (value: number) => string, showsRanges: boolean): string | null {
-  const range = showsRanges ? lagRange([lag]) : undefined;
+/** A lag with two bounds is a range such as `90-590`. */
+export function lagCell(lag: Measured, format: (value: number) => string): string | null {
+  const range = lagRange([lag]);
   return range?.atLeast ? `${format(range.atLeast)}-${format(range.atMost)}` : measuredText(lag, format);
 }
 
@@ -31,5 +31,5 @@ export function delayData({ lag, behindMs, growth }: Delay) {
 /** In the table of --fields, the lower bound of a range must not look like the exact lag. */
 export function delayTableData(delay: Delay): object {
   const data = delayData(delay);
-  return data.lagAtMost === null ? data : { ...data, lag: lagCell(delay.lag, String, true) };
+  return data.lagAtMost === null ? data : { ...data, lag: lagCell(delay.lag, String) };
 }

@@ -7,16 +7,12 @@ import { paints } from './paint.ts';
 import type { Format, Mark, Sheet, Shown } from './shown.ts';
 import { wrapWords } from './wrap-words.ts';
 
-function withPipedHeads(sheet: Sheet): Sheet {
-  return { ...sheet, columns: sheet.columns.map((column) => ({ ...column, head: column.pipedHead ?? column.head })) };
-}
-
 export async function tablesText(context: CommandContext, sheets: readonly Sheet[]): Promise<string> {
   const { drawTable } = await import('./table.ts');
   const paint = await paints(context.output.colour);
   const columns = context.output.outIsTerminal ? context.terminal?.columns : undefined;
   const hidden = new Set<string>();
-  const parts = (context.output.outIsTerminal ? sheets : sheets.map(withPipedHeads)).map((sheet) => {
+  const parts = sheets.map((sheet) => {
     const around = (mark: Mark | undefined, text = '') => {
       const lines = text === '' ? [] : wrapWords(printable(text), columns ?? Number.POSITIVE_INFINITY);
       return lines.map((line) => `${mark === undefined ? line : paint(mark, line)}\n`).join('');

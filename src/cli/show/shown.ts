@@ -12,8 +12,6 @@ export type Mark = 'good' | 'warn' | 'bad' | 'name' | 'dim';
 export interface Column {
   /** The heading in a table. */
   readonly head: string;
-  /** The heading in a pipe or a file, if it differs. Scripts depend on it, so it must not be reworded. */
-  readonly pipedHead?: string;
   /** The name in the first line of CSV. */
   readonly key: string;
   /** Whether the column is right-aligned, as numbers are. */

@@ -157,7 +157,7 @@ function ageText({ ageMs, terminating }: PushingClient): string {
 
 const METRIC_COLUMNS: readonly Column[] = [
   { head: 'METRIC', key: 'metric' },
-  { head: 'ATTRIBUTES', pipedHead: 'OF', key: 'of' },
+  { head: 'ATTRIBUTES', key: 'attributes' },
   { head: 'VALUE', key: 'value', right: true },
 ];
 
@@ -189,8 +189,8 @@ function csvSheet(clients: readonly PushingClient[]): Sheet {
   const columns = [{ head: 'CLIENT', key: 'client' }, { head: 'INSTANCE', key: 'instance' }, ...METRIC_COLUMNS];
   const rows = clients.flatMap((client) =>
     client.points.map(({ name, attributes, value }) => {
-      const of = attributes.map(([key, text]) => `${key}=${text}`).join(' ');
-      return [client.clientId, client.clientInstanceId, name, of || null, value];
+      const labels = attributes.map(([key, text]) => `${key}=${text}`).join(' ');
+      return [client.clientId, client.clientInstanceId, name, labels || null, value];
     }),
   );
   return { columns, rows };

@@ -23,7 +23,7 @@ function value(entry: ConfigEntry): string {
 }
 
 /** The value that would apply without this entry. */
-function otherwise(entry: ConfigEntry): string {
+function fallback(entry: ConfigEntry): string {
   const next = entry.synonyms[1];
   return next === undefined || entry.isSensitive ? '' : (next.value ?? '');
 }
@@ -41,10 +41,10 @@ function entitySheet(entity: EntityConfigs): Sheet {
     columns: [
       { head: 'CONFIG', key: 'config', mark: () => 'name' },
       { head: 'VALUE', key: 'value' },
-      { head: 'SOURCE', pipedHead: 'FROM', key: 'source', mark: fromMark },
-      { head: 'FALLBACK', pipedHead: 'OTHERWISE', key: 'otherwise', mark: () => 'dim' },
+      { head: 'SOURCE', key: 'source', mark: fromMark },
+      { head: 'FALLBACK', key: 'fallback', mark: () => 'dim' },
     ],
-    rows: entity.entries.map((entry) => [entry.name, value(entry), FROM[entry.source] ?? 'unknown', otherwise(entry)]),
+    rows: entity.entries.map((entry) => [entry.name, value(entry), FROM[entry.source] ?? 'unknown', fallback(entry)]),
   };
 }
 
@@ -74,7 +74,7 @@ function showQuotas({ quotas, credentials, failure }: DescribeConfigsResult): Sh
   }
   const sheet: Sheet = {
     columns: [
-      { head: 'ENTITY', pipedHead: 'WHOSE', key: 'entity', mark: () => 'name' },
+      { head: 'ENTITY', key: 'entity', mark: () => 'name' },
       { head: 'CONFIG', key: 'config' },
       { head: 'VALUE', key: 'value' },
     ],

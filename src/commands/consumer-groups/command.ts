@@ -130,7 +130,7 @@ export default class ConsumerGroups extends Command<GroupsResult> {
     const show = await import('../../cli/groups/show.ts');
     const { listed, described, reset, deleted, deletedOffsets } = result;
     if (listed !== undefined) return show.showList(listed.groups, listed.showState || listed.showType);
-    if (described !== undefined) return show.showDescribed(described, this.context.output.outIsTerminal);
+    if (described !== undefined) return show.showDescribed(described);
     if (reset !== undefined) return show.showReset(reset, this.#resetFailure(reset));
     if (deleted !== undefined) return this.#withDryRun(show.showDeleted(deleted, this.#deleteFailure(deleted)));
     if (deletedOffsets !== undefined) {

@@ -176,9 +176,9 @@ function levelOfRelease(text: string): number {
 function shownLevels({ epoch, features }: FeatureLevels): Shown {
   const columns = [
     { head: 'FEATURE', key: 'feature' },
-    { head: 'FINALIZED', pipedHead: 'IN USE', key: 'finalized' },
-    { head: 'MIN', pipedHead: 'FROM', key: 'min' },
-    { head: 'MAX', pipedHead: 'TO', key: 'max' },
+    { head: 'FINALIZED', key: 'finalized' },
+    { head: 'MIN', key: 'min' },
+    { head: 'MAX', key: 'max' },
   ];
   const rows = features.map((feature) => [
     feature.name,

@@ -33,12 +33,12 @@ const growthMark = (cell: Cell): Mark | undefined =>
 const AMOUNTS: readonly Column[] = [
   { head: 'LAG', key: 'lag', right: true },
   { head: 'BEHIND', key: 'behind', right: true },
-  { head: 'GROWTH', pipedHead: 'GROWS', key: 'growth', right: true, mark: growthMark },
+  { head: 'GROWTH', key: 'growth', right: true, mark: growthMark },
 ];
 
-function amountsOf({ lag, behindMs, growth }: Delay, showsRanges: boolean): Cell[] {
+function amountsOf({ lag, behindMs, growth }: Delay): Cell[] {
   return [
-    lagCell(lag, countText, showsRanges),
+    lagCell(lag, countText),
     exactValue(lag) === 0 ? null : measuredText(behindMs, spanText),
     growth === undefined ? null : growthText(growth),
   ];
@@ -102,13 +102,12 @@ export default class Lag extends Command<readonly GroupDelay[]> {
 
   override async show(groups: readonly GroupDelay[]): Promise<Shown> {
     const isDetailed = this.options.has('partitions') || (this.options.words.length > 0 && groups.length === 1);
-    const showsRanges = this.context.output.outIsTerminal || this.options.value('output') === 'table';
     const sheets = isDetailed
-      ? groups.map((group) => partitionSheet(group, showsRanges))
-      : [groupSheet(groups, showsRanges)];
+      ? groups.map((group) => partitionSheet(group))
+      : [groupSheet(groups)];
     const shown = {
       data: groups.map((group) => dataOf(group, delayData)),
-      tableData: showsRanges ? groups.map((group) => dataOf(group, delayTableData)) : undefined,
+      tableData: groups.map((group) => dataOf(group, delayTableData)),
       sheets,
       csv: csvSheet(groups),
       empty: this.exitCode === EXIT.ok ? 'no groups yet' : '',
@@ -136,27 +135,27 @@ function mayExceed({ lag, behindMs }: GroupDelay, limit: Limit): boolean {
   return (upperBound(quantity) ?? Number.POSITIVE_INFINITY) > max;
 }
 
-function groupSheet(groups: readonly GroupDelay[], showsRanges: boolean): Sheet {
+function groupSheet(groups: readonly GroupDelay[]): Sheet {
   return {
     columns: [{ head: 'GROUP', key: 'group', mark: () => 'name' }, ...AMOUNTS, { head: 'STATE', key: 'state' }],
-    rows: groups.map((group) => [group.id, ...amountsOf(group, showsRanges), group.state || null]),
+    rows: groups.map((group) => [group.id, ...amountsOf(group), group.state || null]),
   };
 }
 
-function lagText(lag: Measured, showsRanges: boolean): string {
+function lagText(lag: Measured): string {
   const least = lowerBound(lag);
   const most = upperBound(lag);
   if (lag.state === 'exact') return `${counted(lag.value, 'record')} behind`;
   if (least === null) return most === null ? 'lag unknown' : `lag unknown, up to ${counted(most, 'record')} behind`;
-  const range = showsRanges ? lagRange([lag]) : undefined;
+  const range = lagRange([lag]);
   if (range !== undefined) return `${countText(range.atLeast)} to ${counted(range.atMost, 'record')} behind`;
   return `at least ${counted(least, 'record')} behind`;
 }
 
-function partitionSheet({ id, state, lag, partitions }: GroupDelay, showsRanges: boolean): Sheet {
+function partitionSheet({ id, state, lag, partitions }: GroupDelay): Sheet {
   return {
     title: id,
-    detail: `${state}, ${lagText(lag, showsRanges)}`,
+    detail: `${state}, ${lagText(lag)}`,
     columns: [
       { head: 'TOPIC', key: 'topic' },
       { head: 'PARTITION', key: 'partition', right: true },
@@ -167,7 +166,7 @@ function partitionSheet({ id, state, lag, partitions }: GroupDelay, showsRanges:
     rows: partitions.map((partition) => [
       partition.topic,
       partition.partition,
-      ...amountsOf(partition, showsRanges),
+      ...amountsOf(partition),
       partition.committed ?? null,
       partition.end ?? null,
     ]),

@@ -100,7 +100,7 @@ export function showElections({ kind, dryRun, elected, notNeeded, failed }: Show
       { head: 'TOPIC', key: 'topic', mark: () => 'name' },
       { head: 'PARTITION', key: 'partition', right: true },
       { head: 'ELECTION', key: 'election', mark: (cell) => (cell === 'failed' ? 'bad' : 'good') },
-      { head: 'REASON', pipedHead: 'WHY', key: 'why' },
+      { head: 'REASON', key: 'reason' },
     ],
     rows: [
       ...elected.map((partition) => [partition.topic, partition.partition, dryRun ? 'would be held' : 'done', null]),

@@ -40,12 +40,11 @@ const COLUMNS: readonly Column[] = [
   { head: 'SIZE', key: 'size', right: true },
   {
     head: 'OFFSET LAG',
-    pipedHead: 'BEHIND',
     key: 'offset_lag',
     right: true,
     mark: (cell) => (cell === 0 ? 'dim' : 'warn'),
   },
-  { head: 'FUTURE', pipedHead: 'MOVES IN', key: 'is_future' },
+  { head: 'FUTURE', key: 'is_future' },
 ];
 
 function bySize({ replicas }: LogDirectory) {

@@ -3,7 +3,7 @@ import { type MirrorStatus, mirrorStatus } from '../../addons/mirror/inspect/sta
 import { verifyMirror } from '../../addons/mirror/inspect/verify.ts';
 import { spanText } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import { counted, countText, plural } from '../../base/plural.ts';
+import { counted, countText } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
 import type { Column } from '../../cli/show/shown.ts';
 import { type Invocation, type Result, report } from './invocation.ts';
@@ -72,10 +72,8 @@ export async function verify(invocation: Invocation): Promise<Result> {
   const oneSided = sum('oneSided');
   const pending = sum('pending');
   for (const text of incomplete) report(invocation, `incomplete: ${text}`);
-  // Scripts match the piped text.
-  const unit = invocation.context.output.outIsTerminal ? ` record${plural(equal)}` : '';
   const lines = [
-    `Compared ${counted(partitions.length, 'partition')}: ${countText(equal)}${unit} equal, ${countText(different)} different.`,
+    `Compared ${counted(partitions.length, 'partition')}: ${counted(equal, 'record')} equal, ${countText(different)} different.`,
     ...partitions.flatMap(({ topic, partition, firstDifference }) =>
       firstDifference === null ? [] : [printable(`${topic}-${partition}: ${firstDifference}`)],
     ),

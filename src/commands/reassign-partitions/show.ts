@@ -44,12 +44,12 @@ function planSheet(current: PlanFile, proposed: PlanFile['partitions']): Sheet {
   const columns = [
     TOPIC,
     PARTITION,
-    { head: 'CURRENT', pipedHead: 'NOW', key: 'replicas' },
-    { head: 'TARGET', pipedHead: 'THEN', key: 'target' },
+    { head: 'CURRENT', key: 'replicas' },
+    { head: 'TARGET', key: 'target' },
   ];
   const more = [
-    { head: 'CURRENT DIRECTORIES', pipedHead: 'DIRECTORIES NOW', key: 'log_dirs' },
-    { head: 'TARGET DIRECTORIES', pipedHead: 'DIRECTORIES THEN', key: 'target_log_dirs' },
+    { head: 'CURRENT DIRECTORIES', key: 'log_dirs' },
+    { head: 'TARGET DIRECTORIES', key: 'target_log_dirs' },
   ];
   return { columns: named ? [...columns, ...more] : columns, rows };
 }

@@ -114,9 +114,7 @@ export default class ServerStop extends Command<readonly number[]> {
   }
 
   render(pids: readonly number[]): void {
-    // Scripts match the piped text.
-    const noun = this.context.output.outIsTerminal ? 'the node with pid' : 'node';
-    if (this.#dryRun) for (const pid of pids) this.print(`Would stop ${noun} ${pid}.`);
+    if (this.#dryRun) for (const pid of pids) this.print(`Would stop the node with pid ${pid}.`);
     else if (!this.strict) this.report(`asked ${pids.join(', ')} to stop`);
   }
 }

@@ -81,10 +81,10 @@ export default class Top extends Command<ClusterActivity | undefined> {
   override async show(activity: ClusterActivity | undefined): Promise<Shown | undefined> {
     if (activity === undefined) return undefined;
     const topics = topicSheet(activity.topics, 'messages', activity);
-    const groups = groupSheet(activity.groups, this.context.output.outIsTerminal);
+    const groups = groupSheet(activity.groups);
     const sheets = [topics, groups, brokerSheet(activity.brokers)];
     const csv = topicSheet(activity.topics, 'messages', { isCsv: true });
-    const tableData = this.context.output.outIsTerminal ? activityData(activity, delayTableData) : undefined;
+    const tableData = activityData(activity, delayTableData);
     return { data: activityData(activity), tableData, sheets: sheets.filter(({ rows }) => rows.length > 0), csv };
   }
 }

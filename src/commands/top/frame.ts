@@ -53,13 +53,13 @@ function counts(list: readonly unknown[], what: string): string {
 }
 
 function headline({ topics, groups, brokers, total, lag }: ClusterActivity, { time, order }: View): string[] {
-  const unhealthy = topics.reduce((all, topic) => all + topic.inTrouble, 0);
+  const unhealthy = topics.reduce((all, topic) => all + topic.unhealthy, 0);
   const messages = topics.length === 0 ? null : measuredText(total.messagesPerSecond, countText);
   const bytes = lowerBound(total.bytesPerSecond) === null ? '' : `, ${measuredText(total.bytesPerSecond, sizeText)}/s`;
   const rates = messages === null ? 'measuring' : `${messages} msg/s${bytes}`;
   const error = unhealthy === 0 ? '' : `, ${unhealthy} under-replicated or offline`;
   const counted = [counts(brokers, 'broker'), `${counts(topics, 'topic')} by ${order}`, counts(groups, 'group')];
-  return [`${time}  ${counted.join(', ')}`, `${rates}, ${lagCell(lag, countText, true)} records behind${error}`];
+  return [`${time}  ${counted.join(', ')}`, `${rates}, ${lagCell(lag, countText)} records behind${error}`];
 }
 
 export function renderFrame(activity: ClusterActivity, view: View, size: Size, paint: Paint): string[] {
@@ -67,14 +67,14 @@ export function renderFrame(activity: ClusterActivity, view: View, size: Size, p
   // Clearing to the end of the line would erase a character in the last column.
   const columns = size.columns - 1;
   const [first = '', second = ''] = headline(activity, view).map((line) => shortened(line, columns));
-  const isBad = view.error !== undefined || activity.topics.some(({ inTrouble }) => inTrouble > 0);
+  const isBad = view.error !== undefined || activity.topics.some(({ unhealthy }) => unhealthy > 0);
   const status = view.error === undefined ? second : shortened(view.error, columns);
   const gaps = summarizeGaps(activity.gaps).slice(0, MAX_GAP_LINES);
   const notes = gaps.map(({ message }) => paint('warn', shortened(printable(message), columns)));
   const head = [first, isBad ? paint('bad', status) : status, ...notes];
   const sheets: Readonly<Record<Section, () => Sheet>> = {
     topics: () => topicSheet(activity.topics, view.order, activity),
-    groups: () => groupSheet(activity.groups, true),
+    groups: () => groupSheet(activity.groups),
     brokers: () => brokerSheet(activity.brokers),
   };
   const shown = view.section === undefined ? SECTIONS : [view.section];

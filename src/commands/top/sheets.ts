@@ -21,8 +21,7 @@ const RATES: readonly Column[] = [
   { head: 'BYTES/S', key: 'bytes_per_second', right: true },
   { head: 'SIZE', key: 'size', right: true },
 ];
-/** Scripts match this text in piped output. */
-const NOT_RESPONDING = 'does not answer';
+const NOT_RESPONDING = 'not responding';
 const unhealthyMark = (cell: Cell): Mark | undefined => (cell === 0 ? 'dim' : 'bad');
 const growthMark = (cell: Cell): Mark | undefined => (growthText(Number(cell)).startsWith('+') ? 'bad' : 'dim');
 
@@ -63,27 +62,27 @@ export function topicSheet(
     columns: [
       { head: 'TOPIC', key: 'topic', mark: () => 'name' },
       ...RATES.map((column) =>
-        hasTieredStorage && column.key === 'size' ? { ...column, head: 'LOCAL SIZE', pipedHead: 'SIZE' } : column,
+        hasTieredStorage && column.key === 'size' ? { ...column, head: 'LOCAL SIZE' } : column,
       ),
       { head: 'PARTITIONS', key: 'partitions', right: true },
-      { head: 'UNHEALTHY', pipedHead: 'TROUBLE', key: 'in_trouble', right: true, mark: unhealthyMark },
+      { head: 'UNHEALTHY', key: 'unhealthy', right: true, mark: unhealthyMark },
     ],
-    rows: sorted.map((topic) => [topic.topic, ...cellsOf(topic), topic.partitions, topic.inTrouble]),
+    rows: sorted.map((topic) => [topic.topic, ...cellsOf(topic), topic.partitions, topic.unhealthy]),
   };
 }
 
-export function groupSheet(groups: readonly GroupDelay[], showsRanges: boolean): Sheet {
+export function groupSheet(groups: readonly GroupDelay[]): Sheet {
   return {
     columns: [
       { head: 'GROUP', key: 'group', mark: () => 'name' },
       { head: 'LAG', key: 'lag', right: true },
       { head: 'BEHIND', key: 'behind', right: true },
-      { head: 'GROWTH', pipedHead: 'GROWS', key: 'growth', right: true, format: growthText, mark: growthMark },
+      { head: 'GROWTH', key: 'growth', right: true, format: growthText, mark: growthMark },
       { head: 'STATE', key: 'state' },
     ],
     rows: groups.map(({ id, lag, behindMs, growth, state }) => {
       const behind = exactValue(lag) === 0 ? null : measuredText(behindMs, spanText);
-      return [id, lagCell(lag, countText, showsRanges), behind, growth ?? null, state || null];
+      return [id, lagCell(lag, countText), behind, growth ?? null, state || null];
     }),
   };
 }

@@ -4,7 +4,7 @@ import { TIERED_KEY, type TieredPartition } from '../../admin/tiered/tiered-part
 import { isPlainName } from '../../admin/topics/topic-pattern.ts';
 import {
   hasOverrides,
-  inTrouble,
+  unhealthyTopics,
   type PartitionProblem,
   type PartitionStatus,
   replicationFactor,
@@ -109,7 +109,7 @@ export async function describe(
   const topics = overrides ? found.filter(hasOverrides) : found;
   const unhealthy = FILTERS.filter((filter) => options.has(filter)).map((filter) => PARTITION_FILTERS[filter]);
   const show = { topics: unhealthy.length === 0, partitions: !overrides };
-  return { topics: unhealthy.length === 0 ? topics : await inTrouble({ cluster }, topics, unhealthy), gaps, show };
+  return { topics: unhealthy.length === 0 ? topics : await unhealthyTopics({ cluster }, topics, unhealthy), gaps, show };
 }
 
 function partitionLine(topic: TopicStatus, p: PartitionStatus): string {

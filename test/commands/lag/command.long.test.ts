@@ -47,7 +47,7 @@ describe('lag', () => {
   it('shows the group that is furthest behind in time first', async () => {
     const { stdout, exitCode } = await kts('lag');
     const rows = stdout.split('\n').map((line) => line.split(/ {2,}/));
-    expect(rows[0]?.map((cell) => cell.trim())).toEqual(['GROUP', 'LAG', 'BEHIND', 'GROWS', 'STATE']);
+    expect(rows[0]?.map((cell) => cell.trim())).toEqual(['GROUP', 'LAG', 'BEHIND', 'GROWTH', 'STATE']);
     expect(rows.slice(1, 4).map(([group]) => group?.split(' ')[0])).toEqual(['billing', 'shipping', 'audit']);
     expect(stdout).toMatch(/billing +7 +1\.9 h|billing +7 +2 h/);
     expect(exitCode).toBe(0);

@@ -90,7 +90,7 @@ it('mirrors both directions without a loop, and is inspected and cut over by its
   });
   expect(await runTool(['mirror', 'verify', ...BOTH])).toMatchObject({
     exitCode: 0,
-    stdout: 'Compared 1 partition: 2 equal, 0 different.\n',
+    stdout: 'Compared 1 partition: 2 records equal, 0 different.\n',
   });
   expect((await runTool(['mirror', 'offsets', 'orders:0:0', 'orders:0:0', ...TO])).stdout).toBe(
     'A.orders:0:0\nA.orders:0:0\n',

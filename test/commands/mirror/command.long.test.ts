@@ -118,7 +118,7 @@ it('mirrors records, groups, ACLs and schemas with read access to the source, an
   expect((await runTool(['mirror', 'verify', ...FROM, ...TO], { terminal })).stdout).toContain('3 records equal');
   expect(await mirror('verify', ...FROM, ...TO)).toMatchObject({
     exitCode: 0,
-    stdout: 'Compared 1 partition: 3 equal, 0 different.\n',
+    stdout: 'Compared 1 partition: 3 records equal, 0 different.\n',
   });
   expect(await mirror('offsets', 'orders:0:2', ...TO)).toMatchObject({ exitCode: 0, stdout: `orders:0:${offset}\n` });
   expect(await mirror('offsets', '--file', write('spark.json', '{"orders":{"0":1}}'), ...TO)).toMatchObject({

@@ -35,7 +35,7 @@ it('computes rates from two samples', async () => {
   expect(first.topics[0]).toMatchObject({
     topic: 'orders',
     partitions: 2,
-    inTrouble: 0,
+    unhealthy: 0,
     messagesPerSecond: unknown([]),
   });
   await using producer = client.producer();

@@ -15,7 +15,7 @@ const RATES = { messagesPerSecond: exact(1234.5), bytesPerSecond: exact(5_000_00
 const ACTIVITY: ClusterActivity = {
   topics: Array.from({ length: 40 }, (_, i) => {
     const topic = `${'a-rather-long-name-of-a-topic-'.repeat(i % 4)}${i}`;
-    return { ...RATES, messagesPerSecond: exact(i), topic, partitions: 3, inTrouble: i === 7 ? 1 : 0 };
+    return { ...RATES, messagesPerSecond: exact(i), topic, partitions: 3, unhealthy: i === 7 ? 1 : 0 };
   }),
   groups: [
     {

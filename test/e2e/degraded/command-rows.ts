@@ -118,7 +118,7 @@ export const COMMAND_ROWS: Readonly<Record<string, Row>> = {
     },
   },
   'top -d 0.1 --output json': {
-    right: /"topic":"orders","partitions":2,"inTrouble":0,"messagesPerSecond":0,"bytesPerSecond":0,"sizeBytes":[1-9]/,
+    right: /"topic":"orders","partitions":2,"unhealthy":0,"messagesPerSecond":0,"bytesPerSecond":0,"sizeBytes":[1-9]/,
     except: {
       ...withoutQuorum(6, /"isController":false/),
       ...withoutBroker2(

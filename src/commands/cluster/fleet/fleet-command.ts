@@ -93,7 +93,7 @@ export class FleetCommand {
 
   #report(outcome: NodeOutcome): void {
     if (isFailure(outcome)) this.#context.output.err(`kts: ${outcomeLine(outcome)}\n`);
-    else this.#printProgress(outcomeLine(outcome, !this.#context.output.outIsTerminal));
+    else this.#printProgress(outcomeLine(outcome));
   }
 
   async #clientSettings(): Promise<Partial<ClientSettings>> {
@@ -295,9 +295,7 @@ export class FleetCommand {
     const findings = diagnose(facts, tried, this.#fleet.clusterId);
     const isAllReached = reached.length === facts.length && probes.every(({ failure }) => failure === undefined);
     const hosts = new Set(reached.map(({ node }) => node.host)).size;
-    // Scripts match the piped text.
-    const verdict = this.#context.output.outIsTerminal ? 'no problems found in' : 'nothing is wrong with';
-    const none = `${verdict} ${reached.length} nodes on ${hosts} host${plural(hosts)}\n`;
+    const none = `no problems found in ${reached.length} nodes on ${hosts} host${plural(hosts)}\n`;
     const exitCode = isAllReached ? (findings.length === 0 ? EXIT.ok : EXIT.failed) : EXIT.unreachable;
     const text = findingsText(findings) || (isAllReached ? none : '');
     return { exitCode, text, shown: { data: findings, sheets: [] } };

@@ -135,11 +135,8 @@ const OUTCOME_TEXTS: Readonly<Record<OutcomeKind, string>> = {
   unreached: 'cannot be reached',
 };
 
-/** Scripts match these texts, so they must not be reworded. */
-const PIPED_OUTCOME_TEXTS = { ...OUTCOME_TEXTS, running: 'runs already' };
-
-export function outcomeLine({ node, kind, pid, why, hint }: NodeOutcome, isPiped = false): string {
-  const text = (isPiped ? PIPED_OUTCOME_TEXTS : OUTCOME_TEXTS)[kind];
+export function outcomeLine({ node, kind, pid, why, hint }: NodeOutcome): string {
+  const text = OUTCOME_TEXTS[kind];
   const about = [why, hint].filter((text) => text !== undefined).join('; ');
   const process = pid === undefined ? '' : ` (pid ${pid})`;
   if (kind === 'unreached') return `${node.host}: cannot be reached: ${about}`;
