@@ -212,13 +212,20 @@ describe('parsing', () => {
     expect(stdout + stderr).toContain(message);
   });
 
+  it.each(['verifiable-consumer --ver', 'cluster cluster-id --command f', 'cluster list', 'features upgrade --d'])(
+    "accepts Kafka's abbreviation in %s",
+    async (line) => expect((await runTool([...line.split(' '), '--help'])).exitCode).toBe(0),
+  );
+
   it.each([
-    'verifiable-consumer --ver',
-    'cluster cluster-id --command f',
-    'cluster status --p 1',
-    'schemas import --dr',
-  ])('keeps the abbreviation in %s unique', async (line) =>
-    expect((await runTool([...line.split(' '), '--help'])).exitCode).toBe(0),
+    'cluster status --node 1',
+    'cluster status --boot h:1',
+    'cluster roll',
+    'features describe --out json',
+    'schemas import --dry',
+    'schemas del s',
+  ])('rejects the abbreviation in %s, which is not from Kafka', async (line) =>
+    expect((await runTool(line.split(' '))).exitCode).toBe(2),
   );
 
   it.each([

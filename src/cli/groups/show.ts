@@ -220,11 +220,7 @@ export function showDeleted({ deleted, failed }: DeletedGroups, failure: Error |
     ...failed.map(({ group, error }) => ({ group, deleted: false, error: error.message })),
   ];
   const sheet: Sheet = {
-    columns: [
-      GROUP,
-      { head: 'DELETED', key: 'deleted' },
-      { head: 'ERROR', key: 'error', mark: () => 'bad' },
-    ],
+    columns: [GROUP, { head: 'DELETED', key: 'deleted' }, { head: 'ERROR', key: 'error', mark: () => 'bad' }],
     rows: rows.map((row) => [row.group, row.deleted, row.error]),
   };
   return { ...one(rows, sheet), failure };
@@ -239,13 +235,7 @@ export function showDeletedOffsets(result: DeletedOffsets, failure: Error | unde
     error: row.error?.message ?? null,
   }));
   const sheet: Sheet = {
-    columns: [
-      GROUP,
-      TOPIC,
-      PARTITION,
-      { head: 'DELETED', key: 'deleted' },
-      { head: 'ERROR', key: 'error' },
-    ],
+    columns: [GROUP, TOPIC, PARTITION, { head: 'DELETED', key: 'deleted' }, { head: 'ERROR', key: 'error' }],
     rows: rows.map((row) => [row.group, row.topic, row.partition, row.deleted, row.error]),
   };
   return { ...one(rows, sheet), failure };

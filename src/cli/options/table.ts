@@ -44,8 +44,6 @@ export interface OptionRow {
   readonly ktsAlias?: string;
   /** A one-letter name that only default mode accepts. */
   readonly ktsShort?: string;
-  /** The option cannot be abbreviated, because it would make a released abbreviation of another option ambiguous. */
-  readonly isExact?: boolean;
   /** The option is one of those that `tool` adds to many commands. */
   readonly isCommon?: boolean;
   /** The option's values count as positional arguments, and precede the others. */
@@ -226,7 +224,7 @@ export function canBeAttached({ ktsShort }: OptionRow, letter: string, text: str
 }
 
 function common(row: OptionRow): OptionRow {
-  return { ...row, ktsOnly: true, isCommon: true, isExact: true };
+  return { ...row, ktsOnly: true, isCommon: true };
 }
 
 /** An option that can take the place of the positional arguments, as Kafka's tools require it to. */
@@ -341,15 +339,14 @@ export const TARGET_CLIENT: readonly OptionRow[] = [
     ktsOnly: true,
   }),
   value('--to-profile', 'NAME', 'the profile of the target cluster (see kts profile)', { ktsOnly: true }),
-  { ...value('--to-via', 'ROUTE', 'like --via, for the target cluster', { ktsOnly: true, many: true }), isExact: true },
+  value('--to-via', 'ROUTE', 'like --via, for the target cluster', { ktsOnly: true, many: true }),
 ];
 export const SCHEMA_REGISTRY = value('--schema-registry', 'URL', 'the schema registry, such as http://localhost:8081', {
   ktsOnly: true,
 });
-export const CONNECT_URL: OptionRow = {
-  ...value('--connect-url', 'URL', 'a Kafka Connect worker, such as http://localhost:8083', { ktsOnly: true }),
-  isExact: true,
-};
+export const CONNECT_URL = value('--connect-url', 'URL', 'a Kafka Connect worker, such as http://localhost:8083', {
+  ktsOnly: true,
+});
 export const HELP = flag('--help', 'show this help');
 /** For tools that accept -h in strict mode too. */
 export const SHORT_HELP = flag('--help', 'show this help', { short: '-h' });

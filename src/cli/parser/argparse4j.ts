@@ -1,7 +1,8 @@
 /**
  * Parses the argparse4j grammar, as used by kafka-storage.sh: a subcommand with its own options, short options that can
  * be combined, and unique prefixes of long options and subcommands. Anything else is an error. Some tools, such as
- * kafka-producer-perf-test.sh, have no subcommands.
+ * kafka-producer-perf-test.sh, have no subcommands. Only Kafka's own names can be abbreviated, so that an option or a
+ * subcommand that kts adds never makes a prefix ambiguous.
  */
 import { canBeAttached, type OptionRow, type OptionType, type Subcommand, type ToolTable } from '../options/table.ts';
 import { OptionError, rejectFalseFlag } from './option-error.ts';
@@ -25,11 +26,17 @@ function displayName(row: OptionRow): string {
   return row.names.join('/');
 }
 
+function isFromKafka(table: ToolTable, command?: Subcommand): boolean {
+  return Boolean(table.javaClasses?.length) && !command?.ktsOnly;
+}
+
 /** Returns the subcommand with this name or unique prefix. */
 function findSubcommand(table: ToolTable, word: string): Subcommand {
   const exact = table.subcommands.find((command) => command.name === word);
   if (exact !== undefined) return exact;
-  const candidates = table.subcommands.filter((command) => command.name.startsWith(word));
+  const candidates = table.subcommands.filter(
+    (command) => isFromKafka(table, command) && command.name.startsWith(word),
+  );
   if (candidates.length === 1) return candidates[0] as Subcommand;
   if (candidates.length > 1) {
     throw usage(`ambiguous command: ${word} could match ${candidates.map((command) => command.name).join(', ')}`);
@@ -38,11 +45,11 @@ function findSubcommand(table: ToolTable, word: string): Subcommand {
   throw new OptionError('choice', word, `invalid choice: '${word}' (choose from ${choices})`);
 }
 
-function findLong(rows: readonly OptionRow[], name: string): OptionRow | undefined {
+function findLong(rows: readonly OptionRow[], name: string, allowsPrefix: boolean): OptionRow | undefined {
   const exact = rows.find((row) => row.names.includes(name));
-  if (exact !== undefined) return exact;
+  if (exact !== undefined || !allowsPrefix) return exact;
   const candidates = rows.filter(
-    (row) => !row.isExact && row.names.some((other) => other.startsWith('--') && other.startsWith(name)),
+    (row) => row.ktsOnly !== true && row.names.some((other) => other.startsWith('--') && other.startsWith(name)),
   );
   if (candidates.length > 1) {
     throw usage(`ambiguous option: ${name} could match ${candidates.map((row) => row.names[0]).join(', ')}`);
@@ -56,6 +63,7 @@ class ArgparseParse {
   readonly #given = new Map<string, string[]>();
   readonly #command: Subcommand;
   readonly #isStrict: boolean;
+  readonly #allowsPrefix: boolean;
   /**
    * The positional arguments, or undefined if none are allowed. Default mode allows them in every tool without
    * subcommands.
@@ -63,10 +71,11 @@ class ArgparseParse {
   readonly #words: string[] | undefined;
   #next: number;
 
-  constructor(command: Subcommand, argv: readonly string[], isStrict: boolean, words?: string[]) {
+  constructor(table: ToolTable, command: Subcommand, argv: readonly string[], isStrict: boolean, words?: string[]) {
     this.#words = words;
     this.#command = command;
     this.#isStrict = isStrict;
+    this.#allowsPrefix = isFromKafka(table, command);
     this.#rows = command.options;
     this.#argv = argv;
     this.#next = 1;
@@ -90,7 +99,7 @@ class ArgparseParse {
 
   #long(token: string): void {
     const equals = token.indexOf('=');
-    const row = findLong(this.#rows, equals < 0 ? token : token.slice(0, equals));
+    const row = findLong(this.#rows, equals < 0 ? token : token.slice(0, equals), this.#allowsPrefix);
     if (row === undefined) throw usage(`unrecognized arguments: '${token}'`);
     this.#take(row, equals < 0 ? undefined : token.slice(equals + 1));
   }
@@ -184,7 +193,7 @@ function countLeadingArguments(table: ToolTable, argv: readonly string[]): numbe
   let at = 0;
   for (let token = argv[0]; token?.startsWith('-'); token = argv[at]) {
     const [name = '', value] = token.split('=', 2);
-    const row = findLong(table.options, name);
+    const row = findLong(table.options, name, isFromKafka(table));
     if (row === undefined) throw usage(`unrecognized arguments: '${token}'`);
     const plain = plainName(row.names[0] as string);
     if (STOP_OPTIONS.includes(plain)) return new ParsedOptions(table.options, new Map([[plain, []]]), []);
@@ -222,17 +231,23 @@ export function parseArgparse4j(table: ToolTable, argv: readonly string[], isStr
   );
   if (misplaced !== undefined) throw usage(`unrecognized arguments: '${misplaced}'`);
   const words = [word, ...argv.slice(0, at), ...remaining];
-  return new ArgparseParse(withToolOptions(table, command), words, isStrict, command.word && []).run();
+  return new ArgparseParse(table, withToolOptions(table, command), words, isStrict, command.word && []).run();
 }
 
 /** Parses the arguments of a tool without subcommands. */
 function parseFlat(table: ToolTable, argv: readonly string[], isStrict: boolean): ParsedOptions {
   const rows = table.options.filter((row) => !isStrict || row.ktsOnly !== true);
   const command = { name: '', summary: table.summary, options: rows, exclusive: table.exclusive ?? [] };
-  return new ArgparseParse(command, ['', ...argv], isStrict, isStrict && !table.takesCommand ? undefined : []).run();
+  return new ArgparseParse(
+    table,
+    command,
+    ['', ...argv],
+    isStrict,
+    isStrict && !table.takesCommand ? undefined : [],
+  ).run();
 }
 
 function isToolOption(table: ToolTable, command: Subcommand, token: string): boolean {
   const name = token.split('=', 1)[0] as string;
-  return findLong(command.options, name) === undefined && findLong(table.options, name) !== undefined;
+  return findLong(command.options, name, true) === undefined && findLong(table.options, name, true) !== undefined;
 }

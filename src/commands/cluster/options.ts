@@ -57,8 +57,6 @@ const NODE_ID = value('--node-id', 'ID', 'act on this node only; may be repeated
   many: true,
 });
 const TIMEOUT = value('--timeout', 'TIME', 'how long to wait', { ktsOnly: true, default: '60s' });
-/** `--d` abbreviates `--dir`. */
-const NODES_DRY_RUN = { ...DRY_RUN, isExact: true };
 
 const INIT: Subcommand = {
   name: 'init',
@@ -105,7 +103,7 @@ const RESTART: Subcommand = {
   name: 'restart',
   summary: 'stop all nodes, then start them again',
   ktsOnly: true,
-  options: [SHORT_HELP, FILE, DIRECTORY, NODE_ID, TIMEOUT, PARALLEL, NODES_DRY_RUN],
+  options: [SHORT_HELP, FILE, DIRECTORY, NODE_ID, TIMEOUT, PARALLEL, DRY_RUN],
   exclusive: [],
 };
 
@@ -120,7 +118,7 @@ const ROLLING_RESTART: Subcommand = {
     NODE_ID,
     value('--timeout', 'TIME', 'how long each node may take to rejoin the cluster', { ktsOnly: true, default: '10m' }),
     PARALLEL,
-    NODES_DRY_RUN,
+    DRY_RUN,
   ],
   exclusive: [],
 };
@@ -150,7 +148,7 @@ const EXEC: Subcommand = {
     help: 'a command with its arguments, or one quoted shell command line',
     isCommand: true,
   },
-  options: [SHORT_HELP, FILE, DIRECTORY, NODE_ID, PARALLEL, NODES_DRY_RUN],
+  options: [SHORT_HELP, FILE, DIRECTORY, NODE_ID, PARALLEL, DRY_RUN],
   exclusive: [],
 };
 
@@ -264,7 +262,7 @@ const START: Subcommand = {
     NODE_ID,
     TIMEOUT,
     PARALLEL,
-    NODES_DRY_RUN,
+    DRY_RUN,
     OUTPUT,
   ],
   exclusive: [
@@ -286,7 +284,7 @@ const STOP: Subcommand = {
     flag('--remove', 'also delete the local cluster and all its data', KTS_ONLY),
     TIMEOUT,
     PARALLEL,
-    NODES_DRY_RUN,
+    DRY_RUN,
     OUTPUT,
   ],
   exclusive: [],

@@ -102,9 +102,7 @@ export default class Lag extends Command<readonly GroupDelay[]> {
 
   override async show(groups: readonly GroupDelay[]): Promise<Shown> {
     const isDetailed = this.options.has('partitions') || (this.options.words.length > 0 && groups.length === 1);
-    const sheets = isDetailed
-      ? groups.map((group) => partitionSheet(group))
-      : [groupSheet(groups)];
+    const sheets = isDetailed ? groups.map((group) => partitionSheet(group)) : [groupSheet(groups)];
     const shown = {
       data: groups.map((group) => dataOf(group, delayData)),
       tableData: groups.map((group) => dataOf(group, delayTableData)),

@@ -41,12 +41,7 @@ function planSheet(current: PlanFile, proposed: PlanFile['partitions']): Sheet {
     const cells: Cell[] = [partition.topic, partition.partition, partition.replicas, other?.replicas ?? null];
     return named ? [...cells, partition.log_dirs, other?.log_dirs ?? null] : cells;
   });
-  const columns = [
-    TOPIC,
-    PARTITION,
-    { head: 'CURRENT', key: 'replicas' },
-    { head: 'TARGET', key: 'target' },
-  ];
+  const columns = [TOPIC, PARTITION, { head: 'CURRENT', key: 'replicas' }, { head: 'TARGET', key: 'target' }];
   const more = [
     { head: 'CURRENT DIRECTORIES', key: 'log_dirs' },
     { head: 'TARGET DIRECTORIES', key: 'target_log_dirs' },

@@ -131,10 +131,7 @@ export const schemasTable = tool({
       'register the schemas of an export under the same ids and versions',
       ['FILE', 'a file from kts schemas export, or - for stdin'],
       [
-        {
-          ...flag('--drop-rules', 'leave out the data contract rules, for a registry that does not store them'),
-          isExact: true,
-        },
+        flag('--drop-rules', 'leave out the data contract rules, for a registry that does not store them'),
         DRY_RUN,
         OUTPUT,
       ],

@@ -21,13 +21,10 @@ export const serverStartTable = tool({
       type: 'file',
     }),
     flag('--ui', 'also run the web dashboard, on kts.ui.port (default: 8048)', { ktsOnly: true }),
-    {
-      ...value('--ui-port', 'PORT', 'also run the web dashboard, on this port; 0 picks a free port', {
-        ktsOnly: true,
-        type: 'int32',
-      }),
-      isExact: true,
-    },
+    value('--ui-port', 'PORT', 'also run the web dashboard, on this port; 0 picks a free port', {
+      ktsOnly: true,
+      type: 'int32',
+    }),
     flag('--schema-registry', 'also run a schema registry, on kts.schema.registry.port (default: 8081)', {
       ktsOnly: true,
     }),

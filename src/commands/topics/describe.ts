@@ -4,11 +4,11 @@ import { TIERED_KEY, type TieredPartition } from '../../admin/tiered/tiered-part
 import { isPlainName } from '../../admin/topics/topic-pattern.ts';
 import {
   hasOverrides,
-  unhealthyTopics,
   type PartitionProblem,
   type PartitionStatus,
   replicationFactor,
   type TopicStatus,
+  unhealthyTopics,
   withConfigs,
 } from '../../admin/topics/topics.ts';
 import { inJavaOrder } from '../../base/java/order.ts';
@@ -109,7 +109,11 @@ export async function describe(
   const topics = overrides ? found.filter(hasOverrides) : found;
   const unhealthy = FILTERS.filter((filter) => options.has(filter)).map((filter) => PARTITION_FILTERS[filter]);
   const show = { topics: unhealthy.length === 0, partitions: !overrides };
-  return { topics: unhealthy.length === 0 ? topics : await unhealthyTopics({ cluster }, topics, unhealthy), gaps, show };
+  return {
+    topics: unhealthy.length === 0 ? topics : await unhealthyTopics({ cluster }, topics, unhealthy),
+    gaps,
+    show,
+  };
 }
 
 function partitionLine(topic: TopicStatus, p: PartitionStatus): string {
