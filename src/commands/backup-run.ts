@@ -11,7 +11,7 @@ import { connectAdmin } from '../cli/connection/connect.ts';
 import { lineStart } from '../cli/output.ts';
 import type { ParsedOptions } from '../cli/parser/parsed-options.ts';
 import { startProgress } from '../cli/progress.ts';
-import { stopExitCode } from '../cli/stop-exit-code.ts';
+import { STOP_EXIT } from '../cli/stop-exit-code.ts';
 import type { ClusterClient } from '../client/cluster/cluster-client.ts';
 import { withoutOption } from './inventory-table.ts';
 
@@ -69,7 +69,7 @@ export async function runWithCluster<Result extends { readonly missing: readonly
     return result;
   } catch (error) {
     if (!stop.signal.aborted || !(error instanceof KtsError)) throw error;
-    const exitCode = stopExitCode(stop.signal.reason as StopReason, EXIT.failed);
+    const exitCode = STOP_EXIT[stop.signal.reason as StopReason];
     throw new KtsError(error.message, { hint: error.hint ?? 'nothing was changed', exitCode, cause: error });
   } finally {
     spinner.stop();

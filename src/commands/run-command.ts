@@ -16,11 +16,9 @@ import { OptionError } from '../cli/parser/option-error.ts';
 import type { ParsedOptions } from '../cli/parser/parsed-options.ts';
 import { resolvePositionals } from '../cli/parser/positionals.ts';
 import type { MayRun } from '../cli/plugins/hooks.ts';
+import { STOP_EXIT } from '../cli/stop-exit-code.ts';
 import { markUntrusted, withTerminalEscaping } from '../cli/terminal-output.ts';
 import type { Runtime } from '../runtime/runtime.ts';
-
-/** The exit code that a shell reports for a closed pipe: 128 + SIGPIPE. */
-const STRICT_PIPE_EXIT = 141;
 
 async function parse(table: ToolTable, argv: readonly string[], context: CommandContext): Promise<ParsedOptions> {
   const isStrict = context.mode === 'strict';
@@ -225,7 +223,7 @@ export async function runCommand(
     const running = runParsed(commandClass, argv, { ...context, output, runtime, giveUp, addressSources }, mayRun);
     return await Promise.race([running, givenUp]);
   } catch (error) {
-    if (isClosedPipe(error)) return context.mode === 'strict' ? STRICT_PIPE_EXIT : EXIT.ok;
+    if (isClosedPipe(error)) return context.mode === 'strict' ? STOP_EXIT.EPIPE : EXIT.ok;
     const { reportFailure } = await import('./report-failure.ts');
     return reportFailure(error, commandClass, argv, { ...context, addressSources });
   }

@@ -170,7 +170,10 @@ describe('kts sql', () => {
 
   it('kills a query that does not end', async () => {
     const query = 'with recursive c(n) as (select 1 union all select n + 1 from c) select count(*) from c';
-    expect((await sql(query, '--max-time', '300ms')).stderr).toContain('time limit of 0.3 s');
+    expect(await sql(query, '--max-time', '300ms')).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringContaining('kts: the query exceeded the time limit of 0.3 s'),
+    });
   });
 
   it.each([

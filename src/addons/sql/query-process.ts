@@ -48,10 +48,9 @@ export class QueryProcess implements Disposable {
     if (end === 'cancelled') return new KtsError('the query was cancelled');
     if (end === 'disk') return this.#diskError('half of the free space is used up');
     const limit = end === 'timeout' ? `time limit of ${limitMs / 1000} s` : 'memory limit';
-    return sqlError(
-      `it exceeded the ${limit}`,
-      `${FEWER_RECORDS}, or see "Memory and joins" in docs/reference/records/queries.md`,
-    );
+    return new KtsError(`the query exceeded the ${limit}`, {
+      hint: `${FEWER_RECORDS}, or see "Memory and joins" in docs/reference/records/queries.md`,
+    });
   }
 
   #diskError(reason: string): KtsError {

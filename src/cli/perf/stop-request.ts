@@ -3,7 +3,7 @@ import type { Timers } from '../../runtime/runtime.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
 import { Cancellation } from '../cancellation.ts';
 import type { CommandContext, StopReason } from '../command.ts';
-import { SIGNAL_EXIT, stopExitCode } from '../stop-exit-code.ts';
+import { STOP_EXIT } from '../stop-exit-code.ts';
 
 export class StopRequest {
   readonly #timers: Timers;
@@ -27,7 +27,7 @@ export class StopRequest {
 
   /** The shell's exit code for the signal, or 0 if there was no signal. */
   get exitCode(): number {
-    return this.#reason === undefined ? 0 : stopExitCode(this.#reason, 1, { onHangUp: SIGNAL_EXIT.SIGHUP });
+    return this.#reason === undefined ? 0 : STOP_EXIT[this.#reason];
   }
 
   get requested(): Promise<void> {

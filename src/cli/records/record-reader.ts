@@ -24,7 +24,7 @@ import { printGaps, reportGapsInAnyMode } from '../errors/report-gaps.ts';
 import { isClosedPipe } from '../output.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { DecodingHint, recordDecoder } from '../schemas/decoding.ts';
-import { stopExitCode } from '../stop-exit-code.ts';
+import { STOP_EXIT } from '../stop-exit-code.ts';
 import { noSuchTopic } from '../topics/select.ts';
 import { parseRangeOptions, warnIfBeyondEnd } from './range-options.ts';
 import { ReadProgress } from './read-progress.ts';
@@ -153,7 +153,7 @@ export class RecordReader {
     const release = this.#command.context.onStop((reason) => {
       progress.stopped = true;
       progress.quiet = reason === 'EPIPE';
-      this.#command.exitCode = stopExitCode(reason, this.#command.exitCode);
+      if (!progress.quiet) this.#command.exitCode = STOP_EXIT[reason];
     });
     const flush = () => {
       if (progress.quiet) return;

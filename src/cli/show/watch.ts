@@ -13,7 +13,7 @@ import type { CommandClass, CommandContext, StopReason } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { draw, type Output } from '../output.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
-import { SIGNAL_EXIT, stopExitCode } from '../stop-exit-code.ts';
+import { STOP_EXIT } from '../stop-exit-code.ts';
 import { escapeForTerminal } from '../terminal-output.ts';
 import { printData } from './print.ts';
 import type { Format } from './shown.ts';
@@ -146,8 +146,8 @@ class Watch {
       unsubscribe?.();
       release();
     }
-    if (this.#stoppedBy === 'EPIPE') return EXIT.ok;
-    return stopExitCode(this.#stoppedBy, SIGNAL_EXIT.SIGINT);
+    const reason = this.#stoppedBy;
+    return reason === undefined || reason === 'EPIPE' ? EXIT.ok : STOP_EXIT[reason];
   }
 
   async #runOnce(first: boolean): Promise<string> {

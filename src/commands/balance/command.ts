@@ -34,7 +34,7 @@ import { canPrompt, confirm, type StateReader } from '../../cli/prompt.ts';
 import { formatOf } from '../../cli/show/format.ts';
 import { tablesText } from '../../cli/show/print.ts';
 import type { Sheet, Shown } from '../../cli/show/shown.ts';
-import { SIGNAL_EXIT, stopExitCode } from '../../cli/stop-exit-code.ts';
+import { STOP_EXIT } from '../../cli/stop-exit-code.ts';
 import { selectNamedTopics } from '../../cli/topics/select.ts';
 import { balanceTable } from './options.ts';
 import { withRemedy } from './remedy.ts';
@@ -208,7 +208,7 @@ export default class Balance extends Command<Outcome> {
     const abort = new AbortController();
     const release = context.onStop((reason) => {
       if (reason === 'EPIPE') return;
-      this.exitCode = stopExitCode(reason, SIGNAL_EXIT.SIGINT, { onHangUp: SIGNAL_EXIT.SIGHUP });
+      this.exitCode = STOP_EXIT[reason];
       abort.abort();
       report(
         context,

@@ -15,7 +15,7 @@ import { usageError } from '../../cli/command-error.ts';
 import { lossyOutput } from '../../cli/lossy-output.ts';
 import { durationOption } from '../../cli/parser/duration-option.ts';
 import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
-import { stopExitCode } from '../../cli/stop-exit-code.ts';
+import { STOP_EXIT } from '../../cli/stop-exit-code.ts';
 import { readClusterOptions } from '../cluster-options-file.ts';
 import { chaosTable } from './options.ts';
 
@@ -81,7 +81,7 @@ export default class Chaos extends Command<ChaosReport | null> {
     } catch (error) {
       if (stopReason === undefined) throw error;
       this.report('the run was stopped, so it has no result');
-      this.exitCode = stopExitCode(stopReason, EXIT.failed);
+      this.exitCode = STOP_EXIT[stopReason];
       return null;
     } finally {
       await cluster?.stop();

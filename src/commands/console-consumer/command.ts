@@ -24,7 +24,7 @@ import { startProgress } from '../../cli/progress.ts';
 import { patternQuoteCheck, whereFilter } from '../../cli/records/selection-options.ts';
 import { confluentType } from '../../cli/schemas/confluent-classes.ts';
 import { recordDecoder } from '../../cli/schemas/decoding.ts';
-import { stopExitCode } from '../../cli/stop-exit-code.ts';
+import { STOP_EXIT } from '../../cli/stop-exit-code.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
@@ -130,7 +130,7 @@ export default class ConsoleConsumer extends Command<void> {
       progress.stopped = true;
       stopping.resolve('late');
       progress.quiet = reason === 'EPIPE';
-      this.exitCode = stopExitCode(reason, this.exitCode);
+      if (!progress.quiet) this.exitCode = STOP_EXIT[reason];
     });
     // On a terminal, the printed records already show the progress.
     const spinner = context.output.outIsTerminal

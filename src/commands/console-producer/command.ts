@@ -15,7 +15,7 @@ import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
 import { awaitTopic } from '../../cli/producer/await-topic.ts';
 import { type ProducerPlan, planProducer, producerOptionNames } from '../../cli/producer/producer-settings.ts';
 import { confluentType } from '../../cli/schemas/confluent-classes.ts';
-import { stopExitCode } from '../../cli/stop-exit-code.ts';
+import { STOP_EXIT } from '../../cli/stop-exit-code.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { toKafkaError } from '../../client/error-text.ts';
 import { Producer } from '../../client/producer/producer.ts';
@@ -170,7 +170,7 @@ export default class ConsoleProducer extends Command<LineDelivery | undefined> {
   }
 
   #stop(reason: StopReason): void {
-    this.exitCode = stopExitCode(reason, EXIT.failed);
+    this.exitCode = STOP_EXIT[reason];
     this.#delivery?.stop();
   }
 

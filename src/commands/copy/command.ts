@@ -35,7 +35,7 @@ import { type RecordReader, withRecordReader } from '../../cli/records/record-re
 import { replayWarningText } from '../../cli/records/replay-warnings.ts';
 import { DECODING_HINT } from '../../cli/schemas/decoding.ts';
 import type { Shown } from '../../cli/show/shown.ts';
-import { SIGNAL_EXIT, stopExitCode } from '../../cli/stop-exit-code.ts';
+import { STOP_EXIT } from '../../cli/stop-exit-code.ts';
 import type { ConfigEntry } from '../../client/admin/configs.ts';
 import type { TopicDescription } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -353,7 +353,7 @@ export default class Copy extends Command<Summary> {
     const total = copy.remaining;
     const release = this.context.onStop((reason) => {
       copy.isStopped = true;
-      this.exitCode = stopExitCode(reason, SIGNAL_EXIT.SIGINT);
+      this.exitCode = STOP_EXIT[reason];
     });
     let added: readonly TopicPartition[] = [];
     // New source partitions stop the copy, because the placement of records depends on both partition counts.

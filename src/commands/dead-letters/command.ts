@@ -17,7 +17,7 @@ import { canPrompt, confirm } from '../../cli/prompt.ts';
 import { type RecordReader, withRecordReader } from '../../cli/records/record-reader.ts';
 import { replayWarningText } from '../../cli/records/replay-warnings.ts';
 import type { Shown } from '../../cli/show/shown.ts';
-import { SIGNAL_EXIT, stopExitCode } from '../../cli/stop-exit-code.ts';
+import { STOP_EXIT } from '../../cli/stop-exit-code.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { hasErrorCode } from '../../protocol/kafka-error.ts';
 import { deadLettersTable } from './options.ts';
@@ -116,7 +116,7 @@ export default class DeadLetters extends Command<Result> {
   async #send(replay: Replay, { browser }: RecordReader, query: Query & { readonly target: string }): Promise<void> {
     const release = this.context.onStop((reason) => {
       replay.cancel();
-      this.exitCode = stopExitCode(reason, SIGNAL_EXIT.SIGINT);
+      this.exitCode = STOP_EXIT[reason];
     });
     try {
       await replay.run(browser, query);

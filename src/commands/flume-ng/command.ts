@@ -11,7 +11,7 @@ import { Command, type StopReason } from '../../cli/command.ts';
 import { CommandError, usageError } from '../../cli/command-error.ts';
 import { asCommandError, oneLineFailure } from '../../cli/one-line-failure.ts';
 import { serviceLogger } from '../../cli/service-logger.ts';
-import { SIGNAL_EXIT, stopExitCode } from '../../cli/stop-exit-code.ts';
+import { STOP_EXIT } from '../../cli/stop-exit-code.ts';
 import { versionText } from '../../cli/version-text.ts';
 import { systemProperties } from '../../config/sources/java-options.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
@@ -135,7 +135,7 @@ export default class FlumeNg extends Command<void> {
       await agent.stop();
       if ('error' in ended) throw ended.error;
       host.log.info('Stopped');
-      if (this.strict) this.exitCode = stopExitCode(ended.why, 0, { onHangUp: SIGNAL_EXIT.SIGHUP });
+      if (this.strict) this.exitCode = STOP_EXIT[ended.why];
     } finally {
       release();
     }

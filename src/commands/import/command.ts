@@ -24,7 +24,7 @@ import { producerPlan } from '../../cli/producer/producer-settings.ts';
 import { startProgress } from '../../cli/progress.ts';
 import { rejectSchemaOptions } from '../../cli/schemas/framing.ts';
 import type { Shown } from '../../cli/show/shown.ts';
-import { SIGNAL_EXIT, stopExitCode } from '../../cli/stop-exit-code.ts';
+import { STOP_EXIT } from '../../cli/stop-exit-code.ts';
 import { inputOptions } from './input-options.ts';
 import { noticeText } from './notice-text.ts';
 import { importTable } from './options.ts';
@@ -112,7 +112,7 @@ export default class Import extends Command<Importer> {
     const { context } = this;
     const release = context.onStop((reason) => {
       this.#stop.abort();
-      this.exitCode = stopExitCode(reason, SIGNAL_EXIT.SIGTERM);
+      this.exitCode = STOP_EXIT[reason];
       context.input().stop();
     });
     const isDryRun = this.options.has('dry-run');

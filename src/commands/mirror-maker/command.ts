@@ -1,7 +1,6 @@
 /** `kts mirror-maker`: runs the flows and heartbeats of an mm2.properties file until it is stopped or all flows are cut over. */
 import { type FlowPlan, type MirrorMakerPlan, planMirrorMaker } from '../../addons/mirror/mirror-maker/plan.ts';
 import { targetTopicOf } from '../../addons/mirror/mirror-maker/policy.ts';
-import { EXIT } from '../../base/kts-error.ts';
 import { printable } from '../../base/printable.ts';
 import { Command } from '../../cli/command.ts';
 import { usageError } from '../../cli/command-error.ts';
@@ -11,7 +10,7 @@ import { MIRROR_MAKER_CLASS } from '../../cli/java-classes.ts';
 import { reportingStart } from '../../cli/nodes/reporting-start.ts';
 import { asCommandError, oneLineFailure } from '../../cli/one-line-failure.ts';
 import { serviceLogger } from '../../cli/service-logger.ts';
-import { stopExitCode } from '../../cli/stop-exit-code.ts';
+import { STOP_EXIT } from '../../cli/stop-exit-code.ts';
 import { Flows } from './flows.ts';
 import { mirrorMakerTable } from './options.ts';
 
@@ -62,7 +61,7 @@ export default class MirrorMaker extends Command<void> {
     }
     if (options.has('dry-run')) return;
     const reason = await flows.run(options.value('metrics'), onStarted);
-    this.exitCode = stopExitCode(reason, EXIT.ok);
+    if (reason !== undefined) this.exitCode = STOP_EXIT[reason];
   }
 
   #selected(plan: MirrorMakerPlan): MirrorMakerPlan {

@@ -11,7 +11,7 @@ import type { StopReason } from '../../cli/command.ts';
 import { usageError } from '../../cli/command-error.ts';
 import { connectRegistry, optionsOf } from '../../cli/connection/registry.ts';
 import { durationOption } from '../../cli/parser/duration-option.ts';
-import { stopExitCode } from '../../cli/stop-exit-code.ts';
+import { STOP_EXIT } from '../../cli/stop-exit-code.ts';
 import type { ListenerHandle } from '../../runtime/runtime.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
 import { printInventory, withoutOption } from '../inventory-table.ts';
@@ -99,7 +99,7 @@ export async function run(invocation: Invocation): Promise<Result> {
       invocation,
       phase === 'cut-over' ? `cut over ${copied}` : `stopped ${copied}; run the same command again to resume`,
     );
-    return { lines: [], exitCode: phase === 'cut-over' ? EXIT.ok : stopExitCode(stopReason, EXIT.ok) };
+    return { lines: [], exitCode: phase === 'cut-over' || stopReason === undefined ? EXIT.ok : STOP_EXIT[stopReason] };
   } finally {
     release();
     await metrics?.close();

@@ -12,7 +12,7 @@ import { checkProperties, connect } from '../../cli/connection/connect.ts';
 import { bootstrapOf, clientProperties } from '../../cli/connection/target.ts';
 import { failureText } from '../../cli/errors/java-exceptions.ts';
 import { showsTimeZones } from '../../cli/show/format.ts';
-import { stopExitCode } from '../../cli/stop-exit-code.ts';
+import { STOP_EXIT } from '../../cli/stop-exit-code.ts';
 import { patternOf } from '../../cli/topics/select.ts';
 import { OffsetSpec } from '../../client/offsets.ts';
 import { replicaVerificationTable } from './options.ts';
@@ -53,7 +53,7 @@ export default class ReplicaVerificationCommand extends Command {
     let isStopped = false;
     const release = context.onStop((why) => {
       isStopped = true;
-      this.exitCode = stopExitCode(why, 0);
+      if (why !== 'EPIPE') this.exitCode = STOP_EXIT[why];
       // Closing the connections aborts the pending requests.
       cluster.close();
     });

@@ -11,7 +11,7 @@ import { parsePairs, readProperties, readPropertiesFile } from '../../cli/files/
 import { NODE_CLASS } from '../../cli/java-classes.ts';
 import { reportingStart } from '../../cli/nodes/reporting-start.ts';
 import type { ToolTable } from '../../cli/options/table.ts';
-import { stopExitCode } from '../../cli/stop-exit-code.ts';
+import { STOP_EXIT } from '../../cli/stop-exit-code.ts';
 import { BrokerConfig } from '../../config/broker-config.ts';
 import { configReport, printableValue } from '../../config/config-report.ts';
 import { CONNECT_PORT, SCHEMA_REGISTRY_PORT, UI_PORT } from '../../config/keys/kts-keys.ts';
@@ -406,7 +406,7 @@ export default class ServerStart extends Command<void> {
           cause: why,
         });
       }
-      this.exitCode = stopExitCode(why, EXIT.failed);
+      this.exitCode = STOP_EXIT[why];
     } finally {
       release();
       // A failure to flush the rest of the log must not change the command's result.

@@ -19,7 +19,7 @@ import { gatherProperties } from '../../cli/parser/property-options.ts';
 import { producerPlan } from '../../cli/producer/producer-settings.ts';
 import { canSpin, startProgress } from '../../cli/progress.ts';
 import type { Shown } from '../../cli/show/shown.ts';
-import { SIGNAL_EXIT, stopExitCode } from '../../cli/stop-exit-code.ts';
+import { STOP_EXIT } from '../../cli/stop-exit-code.ts';
 import { nodeFollowedFiles } from '../../runtime/files/followed-files.ts';
 import { nodeProcesses } from '../../runtime/process/processes.ts';
 import type { Clock } from '../../runtime/runtime.ts';
@@ -176,7 +176,7 @@ export default class TailSource extends Command<Preview> {
     const { context } = this;
     const release = context.onStop((reason) => {
       // Stopping is the normal end of following, but it interrupts --once.
-      if (once) this.exitCode = stopExitCode(reason, SIGNAL_EXIT.SIGINT);
+      if (once) this.exitCode = STOP_EXIT[reason];
       collector.stop().catch(() => undefined);
     });
     const spinner = startProgress(context, progressText(collector, context.runtime.clock));

@@ -12,7 +12,7 @@ import { bootstrapOf, clientProperties } from '../../cli/connection/target.ts';
 import { reportFigureGaps } from '../../cli/errors/report-gaps.ts';
 import { delayTableData } from '../../cli/show/measured-text.ts';
 import type { Shown } from '../../cli/show/shown.ts';
-import { SIGNAL_EXIT, stopExitCode } from '../../cli/stop-exit-code.ts';
+import { STOP_EXIT } from '../../cli/stop-exit-code.ts';
 import { pause } from '../../runtime/scheduling/deadline.ts';
 import { topTable } from './options.ts';
 import { activityData, brokerSheet, groupSheet, topicSheet } from './sheets.ts';
@@ -54,7 +54,7 @@ export default class Top extends Command<ClusterActivity | undefined> {
         const { LiveTop } = await import('./live.ts');
         const live = new LiveTop({ context, terminal, watch, everyMs: (seconds ?? LIVE_SECONDS) * 1000 });
         const why = await live.run();
-        if (why !== undefined) this.exitCode = stopExitCode(why, SIGNAL_EXIT.SIGINT);
+        if (why !== undefined) this.exitCode = STOP_EXIT[why];
         return undefined;
       }
       const filter = (group: string) => !isCopyGroup(group);
