@@ -139,7 +139,7 @@ it('finds the next record after deleted records, also when two groups read the s
   for (const { behindMs } of found) expect(exactValue(behindMs)).toBeLessThan(60_000);
 });
 
-it('shows a range while a group has committed in only some partitions, and keeps the lower bound for scripts', async () => {
+it('shows a range while a group has committed in only some partitions, and gives data formats the lower bound', async () => {
   await client.createTopics([{ name: 'split', partitions: 2 }]);
   await using producer = client.producer();
   for (const partition of [0, 0, 0, 1, 1, 1, 1, 1]) await producer.send({ topic: 'split', partition, value: 'x' });
@@ -157,10 +157,10 @@ it('shows a range while a group has committed in only some partitions, and keeps
   expect(await drawn('consumer-groups --describe --group half')).toContain('lag: 2-7');
   expect(await piped('lag half -o table --fields group,lag')).toMatch(/^half +2-7$/m);
 
-  expect(await kts('lag')).toMatchObject({ exitCode: 6, stdout: expect.stringMatching(/^half +>=2 /m) });
-  expect(await piped('lag half')).toContain('at least 2 records behind');
+  expect(await kts('lag')).toMatchObject({ exitCode: 6, stdout: expect.stringMatching(/^half +2-7 /m) });
+  expect(await piped('lag half')).toContain('2 to 7 records behind');
   expect(await piped('lag half --fields group,lag')).toMatch(/^half\s+2$/m);
-  expect(await piped('top -d 0.1')).toMatch(/^half +>=2 /m);
+  expect(await piped('top -d 0.1')).toMatch(/^half +2-7 /m);
   expect(await drawn('lag half -o csv --fields group,lag')).toContain('half,2\n');
   expect(JSON.parse(await drawn('lag half --json --fields lag,lagAtMost'))).toEqual([{ lag: 2, lagAtMost: 7 }]);
 });

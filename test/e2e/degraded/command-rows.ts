@@ -114,7 +114,7 @@ export const COMMAND_ROWS: Readonly<Record<string, Row>> = {
     except: {
       ...withoutBroker2(6, 'groups of __consumer_offsets-1', /^shipping +unknown +unknown/m),
       ...denied(0),
-      'uncommitted partition': { code: 6, says: /audit-0/, has: /^shipping +>=15 /m },
+      'uncommitted partition': { code: 6, says: /audit-0/, has: /^shipping +15-\d+ /m },
     },
   },
   'top -d 0.1 --output json': {
@@ -140,7 +140,7 @@ export const COMMAND_ROWS: Readonly<Record<string, Row>> = {
   },
   'consumer-groups --describe --group shipping --output table': {
     right: /lag: 15\n/,
-    except: { ...withoutBroker2(6, 'orders-1', /lag: unknown\n/), 'uncommitted partition': { right: /lag: >=15\n/ } },
+    except: { ...withoutBroker2(6, 'orders-1', /lag: unknown\n/), 'uncommitted partition': { right: /lag: 15-\d+\n/ } },
   },
   'consumer-groups --describe --group billing': {
     right: /orders +1 +5 +20 +15 /,
