@@ -163,22 +163,6 @@ export function checkInstalls() {
     expectMatch(run(process.execPath, ['program.cjs'], app), /^true$/m);
   });
 
-  check('the alias folder that users copied from earlier releases still works', () => {
-    const aliased = path.join(work, 'aliased');
-    fs.mkdirSync(aliased);
-    fs.writeFileSync(path.join(aliased, 'package.json'), '{"private":true}');
-    fs.cpSync(path.join(examples, '../fixtures/copied-alias'), path.join(aliased, 'kafkajs-alias'), {
-      recursive: true,
-    });
-    run('npm', ['install', ...INSTALL_FLAGS, tarball, './kafkajs-alias'], aliased);
-    const program =
-      "import('kafkajs').then(({ Kafka }) => console.log(Kafka === require('kts/kafkajs').Kafka && Kafka === require('kafkajs').Kafka))";
-    expectMatch(run(process.execPath, ['-e', program], aliased), /^true$/m);
-    // Loaders that cannot require an ES module, such as jest, get the CommonJS build.
-    const commonJs = "console.log(Object.keys(new (require('kafkajs').Kafka)({ brokers: [] }).admin()).join())";
-    expectMatch(run(process.execPath, ['--no-experimental-require-module', '-e', commonJs], aliased), /createTopics/);
-  });
-
   checkScopedInstalls();
 }
 

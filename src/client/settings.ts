@@ -23,8 +23,6 @@ export interface ClientSettings {
   readonly apiTimeoutMs: number;
   /** How long a new client tries to reach its first broker. */
   readonly bootstrapTimeoutMs: number;
-  /** @deprecated Use `bootstrapTimeoutMs`. */
-  readonly bootstrapPatienceMs?: number | undefined;
   /** The timeout for opening a connection. It doubles with each consecutive failure, up to `connectTimeoutMaxMs`. */
   readonly connectTimeoutMs: number;
   /** The upper limit of the connection timeout. */

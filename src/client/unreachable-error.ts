@@ -10,13 +10,10 @@ import { KafkaError } from '../protocol/kafka-error.ts';
 export class UnreachableError extends KtsError {
   /** The name of the operation that failed, such as `createTopics`. */
   readonly operation: string;
-  /** @deprecated Use `operation`. */
-  readonly doing: string;
 
   constructor(message: string, hint: string, operation: string, cause: unknown) {
     super(message, { hint, exitCode: EXIT.unreachable, cause });
     this.operation = operation;
-    this.doing = operation;
   }
 }
 

@@ -324,13 +324,3 @@ export { ConfigError } from '../config/config-error.ts';
 export { AuthenticationError } from '../protocol/authentication-error.ts';
 export { ErrorCode } from '../protocol/error-codes.ts';
 export { KafkaError } from '../protocol/kafka-error.ts';
-export {
-  type Cancelled,
-  DamagedBatchError,
-  type Elections,
-  holdElections,
-  type OffsetAnswer,
-  type PartitionTrouble,
-  type Reassigned,
-  topicsInTrouble,
-} from './deprecated.ts';

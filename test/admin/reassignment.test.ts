@@ -82,7 +82,7 @@ describe('a proposal', () => {
     cluster.racks.set(1, 'r1');
     expect(await propose()).toMatchObject({ outcome: 'racks in part' });
     expect(await propose({ rackAware: false })).toMatchObject({ outcome: 'proposed' });
-    expect(await propose({ heedsRacks: false })).toMatchObject({ outcome: 'proposed' });
+    expect(await propose({ rackAware: false })).toMatchObject({ outcome: 'proposed' });
     expect(await propose({ brokers: [2, 3] })).toMatchObject({ outcome: 'proposed' });
   });
 });

@@ -112,7 +112,6 @@ const OPTION_GROUPS: readonly OptionGroup[] = [
 ];
 
 const code = (text: string) => (text === '' ? '' : `\`${text}\``);
-const isDeprecated = ({ doc }: Pick<Member, 'doc'>) => doc.startsWith('@deprecated');
 const membersOf = (name: string) =>
   exported(name).members.filter((member) => !INTERNAL.includes(member.name) && !member.doc.includes('@internal'));
 const callOf = ({ name, parameters }: Member) => code(parameters ? `${name}(${parameters.join(', ')})` : name);
@@ -131,20 +130,17 @@ function optionsOf({ rows, defaults, interfaces }: OptionGroup) {
 }
 
 function optionSection(group: OptionGroup): string[] {
-  const rows = optionsOf(group)
-    .filter((option) => !isDeprecated(option))
-    .map(({ name, row, doc, fallback }) => [
-      code(name),
-      fallback === undefined ? 'none' : code(JSON.stringify(fallback).replaceAll('"', "'").replaceAll(',', ', ')),
-      IMPLIED_VALUES.includes(row.expected) ? doc : `${doc} Must be ${row.expected}.`,
-      code(row.aliases.find((alias) => alias.includes('.')) ?? ''),
-    ]);
+  const rows = optionsOf(group).map(({ name, row, doc, fallback }) => [
+    code(name),
+    fallback === undefined ? 'none' : code(JSON.stringify(fallback).replaceAll('"', "'").replaceAll(',', ', ')),
+    IMPLIED_VALUES.includes(row.expected) ? doc : `${doc} Must be ${row.expected}.`,
+    code(row.aliases.find((alias) => alias.includes('.')) ?? ''),
+  ]);
   return [`### ${group.title}`, table(['Option', 'Default', 'Description', 'Equivalent property'], rows)];
 }
 
 function memberTable(head: readonly string[], members: readonly Member[]): string {
-  const current = members.filter((member) => !isDeprecated(member));
-  const rows = current.map((member) => [callOf(member), code(member.type), member.doc]);
+  const rows = members.map((member) => [callOf(member), code(member.type), member.doc]);
   return table(head, rows);
 }
 
@@ -153,18 +149,12 @@ function memberSection(name: string, head: readonly string[]): string[] {
 }
 
 function page(): string {
-  const rest = EXPORTS.filter((one) => !isDeprecated(one) && ![...OBJECTS, ...OTHER_OPTIONS].includes(one.name));
+  const rest = EXPORTS.filter((one) => ![...OBJECTS, ...OTHER_OPTIONS].includes(one.name));
   const ofKind = (...kinds: Declaration['kind'][]) => rest.filter(({ kind }) => kinds.includes(kind));
   const isAdminFunction = ({ parameters }: Member) => ['admin', 'source', 'target'].includes(parameters?.[0] ?? '');
   const fieldsOf = ({ name, members }: Declaration) =>
-    /(?:Settings|Options)$/.test(name)
-      ? ''
-      : members.flatMap((member) => (isDeprecated(member) ? [] : code(member.name))).join(', ');
+    /(?:Settings|Options)$/.test(name) ? '' : members.map((member) => code(member.name)).join(', ');
   const summary = (one: Declaration) => [code(one.name), one.doc, fieldsOf(one)];
-  const deprecated = [
-    ...EXPORTS,
-    ...EXPORTS.flatMap(({ name, members }) => members.map((one) => ({ ...one, name: `${name}.${one.name}` }))),
-  ].filter(isDeprecated);
   const isSelfEvident = (one: Declaration) => SELF_EVIDENT.test(one.doc) && fieldsOf(one) === '';
   const types = ofKind('interface', 'type');
   const functionHead = ['Function', 'Returns', 'Description'];
@@ -174,7 +164,7 @@ function page(): string {
     'Every export of `kts/client` and `kts/broker`, with options and defaults. The root export, `kts`, has all of them.\n' +
       'For an introduction, see [the client guide](../guides/develop/client.md) and\n' +
       '[testing with the embedded broker](../guides/develop/embedded-broker.md).',
-    ['Options', 'Objects', 'Functions', 'Admin functions', 'Errors', 'Constants', 'Types', 'Deprecated names']
+    ['Options', 'Objects', 'Functions', 'Admin functions', 'Errors', 'Constants', 'Types']
       .map((title) => `[${title}](#${title.toLowerCase().replace(' ', '-')})`)
       .join(' · '),
     '## Options',
@@ -206,12 +196,6 @@ function page(): string {
       .filter(isSelfEvident)
       .map(({ name }) => code(name))
       .join(', ')}.`,
-    '## Deprecated names',
-    'These names continue to work.',
-    table(
-      ['Name', 'Replacement'],
-      deprecated.map(({ name, doc }) => [code(name), doc.replace('@deprecated ', '')]),
-    ),
   ];
   return `${blocks.join('\n\n')}\n`;
 }

@@ -43,7 +43,7 @@ const FETCH = {
 const CASES: Record<string, readonly [values: object, call: (values: object) => unknown]> = {
   ClientSettings: [
     {
-      ...{ requestTimeoutMs: HOUR, apiTimeoutMs: DAY, bootstrapTimeoutMs: DAY, bootstrapPatienceMs: DAY, retries: 1e6 },
+      ...{ requestTimeoutMs: HOUR, apiTimeoutMs: DAY, bootstrapTimeoutMs: DAY, retries: 1e6 },
       ...{ connectTimeoutMs: MINUTE, connectTimeoutMaxMs: HOUR, connectionsMaxIdleMs: 30 * DAY, metadataMaxAgeMs: DAY },
       ...{ reconnectBackoffMs: MINUTE, reconnectBackoffMaxMs: HOUR, retryBackoffMs: MINUTE, retryBackoffMaxMs: HOUR },
     },

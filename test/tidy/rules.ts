@@ -79,7 +79,6 @@ export const TOP_FILES: Readonly<Record<string, readonly string[]>> = {
   'oclif.ts': ['runtime', 'cli', 'commands'],
   'plugin.ts': ['runtime', 'cli'],
   'connect.ts': ['connect'],
-  'deprecated.ts': ['client', 'admin'],
   'index.ts': [],
 };
 

@@ -34,8 +34,6 @@ export interface ReassignmentProgress {
   readonly moves: readonly MoveProgress[];
   /** Whether any reassignment in the cluster, or a log directory move of this plan, is in progress. */
   readonly anyInProgress: boolean;
-  /** @deprecated Use `anyInProgress`. */
-  readonly anyUnderWay: boolean;
 }
 
 async function describeExistingTopics({ cluster }: AdminClient, targets: readonly TopicPartition[]) {
@@ -91,5 +89,5 @@ export async function reassignmentProgress(
       : await moveProgress(client, plan.moves, { live: await liveBrokers(client), isStrict });
   const anyMoves = moves.some(({ state }) => state === 'in progress' || state === 'elsewhere');
   const anyInProgress = anyReassigned || anyMoves;
-  return { partitions, moves, anyInProgress, anyUnderWay: anyInProgress };
+  return { partitions, moves, anyInProgress };
 }

@@ -17,8 +17,6 @@ export interface ProposalOptions {
   readonly brokers?: readonly number[] | undefined;
   /** Whether to spread each partition's replicas over racks, if brokers have racks. Default: true. */
   readonly rackAware?: boolean;
-  /** @deprecated Use `rackAware`. */
-  readonly heedsRacks?: boolean;
 }
 
 interface ClusterState {
@@ -66,7 +64,7 @@ export async function currentPlan(
 /** Generates a plan that spreads the partitions of the topics over brokers. Nothing is moved. */
 export async function proposeReassignment(client: AdminClient, options: ProposalOptions): Promise<Proposal> {
   checkProposalOptions(options);
-  const { topics: names, brokers: wanted, rackAware = options.heedsRacks ?? true } = options;
+  const { topics: names, brokers: wanted, rackAware = true } = options;
   const { topics, missing } = await findTopics(client, names);
   if (missing.length > 0) return { outcome: 'unknown topics', topics: missing };
   const live = await liveBrokers(client);
@@ -96,7 +94,6 @@ const PROPOSAL: OptionTable<ProposalOptions> = {
   topics: listOf('a list of names', (name) => typeof name === 'string', 'topic'),
   brokers: listOf('a list of broker ids', Number.isInteger, 'brokerIds'),
   rackAware: flag(),
-  heedsRacks: flag(),
 };
 
 function checkProposalOptions(options: ProposalOptions): void {

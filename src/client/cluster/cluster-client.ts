@@ -114,8 +114,7 @@ export class ClusterClient {
     this.#minRequestMs = options.minRequestMs ?? 0;
     this.#onResponse = options.onResponse;
     this.memberCheckMs = options.memberCheckMs;
-    const bootstrapTimeoutMs = options.settings?.bootstrapPatienceMs ?? DEFAULT_SETTINGS.bootstrapTimeoutMs;
-    this.settings = { ...DEFAULT_SETTINGS, bootstrapTimeoutMs, ...options.settings };
+    this.settings = { ...DEFAULT_SETTINGS, ...options.settings };
     const { metadata, settings } = this;
     const addresses = () => this.#connections.candidates;
     this.reporter = new Reporter({ ...options, clientId: settings.clientId, addresses });

@@ -76,8 +76,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
 
   constructor(cluster: ClusterClient, settings: Partial<ConsumerSettings> = {}, onClose: () => void = () => undefined) {
     this.cluster = cluster;
-    const exclusive = settings.exclusive ?? settings.isAlone ?? DEFAULT_CONSUMER_SETTINGS.exclusive;
-    this.settings = { ...DEFAULT_CONSUMER_SETTINGS, ...settings, exclusive, isAlone: exclusive };
+    this.settings = { ...DEFAULT_CONSUMER_SETTINGS, ...settings };
     checkDeserializers(this.settings);
     this.#tracing = cluster.tracing?.consumer(this.settings.groupId);
     this.#poller = new Poller({
@@ -345,11 +344,6 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   /** Whether a seek or a rebalance has invalidated the latest result of `nextBatches`. */
   isStale(partition: TopicPartition): boolean {
     return this.stateOf(partition)?.position !== this.#afterBatches;
-  }
-
-  /** @deprecated Use `nextBatches`. */
-  nextPiece(timeoutMs: number): Promise<FetchedPartition | undefined> {
-    return this.nextBatches(timeoutMs);
   }
 
   /** Lets the consumer reuse the memory of batches from `nextBatches`. Calling it is optional. */

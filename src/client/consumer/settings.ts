@@ -23,8 +23,6 @@ export interface ConsumerSettings {
    * completes.
    */
   readonly exclusive: boolean;
-  /** @deprecated Use `exclusive`. */
-  readonly isAlone: boolean;
   /** The assignors for the classic protocol, in order of preference: names or custom assignors. */
   readonly assignors: readonly (string | GroupAssignor)[];
   /** The coordinator evicts the member after this long without a heartbeat. Classic protocol only. */
@@ -77,7 +75,6 @@ export const DEFAULT_CONSUMER_SETTINGS: ConsumerSettings = {
   groupProtocol: 'classic',
   remoteAssignor: undefined,
   exclusive: false,
-  isAlone: false,
   assignors: ['range', 'cooperative-sticky'],
   sessionTimeoutMs: 45_000,
   heartbeatIntervalMs: 3_000,

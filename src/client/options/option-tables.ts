@@ -62,7 +62,6 @@ export const CONNECT_OPTIONS: OptionTable<ConnectRows> = {
   requestTimeoutMs: whole(1, 'request.timeout.ms', 'requestTimeout', 'socket.timeout.ms'),
   apiTimeoutMs: atLeast(0, 'default.api.timeout.ms', 'timeout'),
   bootstrapTimeoutMs: atLeast(0),
-  bootstrapPatienceMs: atLeast(0),
   connectTimeoutMs: atLeast(1, 'socket.connection.setup.timeout.ms', 'connectionTimeout', 'connectTimeout'),
   connectTimeoutMaxMs: atLeast(1, 'socket.connection.setup.timeout.max.ms'),
   reconnectBackoffMs: atLeast(0, 'reconnect.backoff.ms'),
@@ -149,7 +148,6 @@ export const CONSUMER_OPTIONS: OptionTable<ConsumerSettings> = {
   ),
   remoteAssignor: text('group.remote.assignor'),
   exclusive: flag(),
-  isAlone: flag(),
   assignors: listOf(
     `a list of ${[...ASSIGNORS.keys()].join(', ')} or custom assignors`,
     isAssignor,

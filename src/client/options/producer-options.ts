@@ -52,8 +52,10 @@ export function checkProducer(settings: Partial<ProducerSettings>): Partial<Prod
   if (level === undefined) return settings;
   const codec = codecName(compression);
   const range = LEVELS[codec];
-  // As in Kafka, a level is ignored for a codec without levels, so that a program can change only its codec.
-  if (range !== undefined && (level < range[0] || level > range[1])) {
+  if (range === undefined) {
+    throw new ConfigError(`compression '${codec}' has no levels; remove compressionLevel, or use gzip or zstd`);
+  }
+  if (level < range[0] || level > range[1]) {
     throw new ConfigError(`compressionLevel must be ${range[0]} to ${range[1]} for ${codec}, but is ${level}`);
   }
   return settings;

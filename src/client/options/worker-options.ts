@@ -30,7 +30,7 @@ import { type AnyProducerOptions, checkProducer, producerSettingsOf } from './pr
 /** The worker polls and commits by itself. */
 const FIXED_FOR_CONSUMER = [
   ...(['autoCommit', 'autoCommitIntervalMs', 'maxPollRecords', 'maxPollIntervalMs'] as const),
-  ...(['interceptors', 'exclusive', 'isAlone'] as const),
+  ...(['interceptors', 'exclusive'] as const),
 ];
 /** Failed records are copied as bytes, and must not be lost. */
 const FIXED_FOR_PRODUCER = ['acks', 'transactionalId', 'twoPhaseCommit', 'keySerializer', 'valueSerializer'] as const;

@@ -10,7 +10,7 @@ export interface ProducerSettings {
   readonly idempotent: boolean;
   /** A CODEC number. */
   readonly compression: number;
-  /** The compression level: -1 to 9 for gzip, up to 22 for zstd. Other codecs ignore it. */
+  /** The compression level: -1 to 9 for gzip, up to 22 for zstd. Other codecs have no levels. */
   readonly compressionLevel: number | undefined;
   /** The size at which a batch is sent. `createProducer` defaults to Java's 16384. */
   readonly batchBytes: number;

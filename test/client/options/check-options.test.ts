@@ -42,10 +42,13 @@ const ofProducer = (options: unknown) => refusal(() => connect().producer(option
 const ofConsumer = (options: unknown) => refusal(() => connect().consumer(options as ConsumerOptions));
 const ofShareConsumer = (options: unknown) => refusal(() => connect().shareConsumer(options as ShareConsumerOptions));
 
-it('accepts what earlier versions accepted: an empty client id, and a level for a codec without levels', () => {
-  expect(connect({ clientId: '' }).producer({ compression: 'lz4', compressionLevel: 9 }).settings).toMatchObject({
-    compressionLevel: 9,
-  });
+it('accepts an empty client id, as Kafka does', () => {
+  expect(ofConnect({ clientId: '' })).toBe('nothing was refused');
+});
+
+it('rejects a level for a codec without levels', () => {
+  expect(ofProducer({ compression: 'lz4', compressionLevel: 9 })).toContain("compression 'lz4' has no levels");
+  expect(ofProducer({ compressionLevel: 9 })).toContain("compression 'none' has no levels");
 });
 
 describe('an unknown option name', () => {

@@ -54,7 +54,6 @@ beforeAll(async () => {
   const sources = {
     real: 'node_modules/kafkajs',
     alias: 'examples/kafkajs-alias',
-    copied: 'test/e2e/packaging/fixtures/copied-alias',
   };
   for (const [name, source] of Object.entries(sources)) {
     fs.cpSync(path.join(ROOT, source), path.join(folder, name, 'node_modules/kafkajs'), { recursive: true });
@@ -139,11 +138,6 @@ describe.each([
 });
 
 describe('the alias', () => {
-  it('gives each span once in the form that earlier releases had', async () => {
-    const spans = await traced('opentelemetry', 'copied/main.cjs', 'message');
-    expect(spans.slice(2).map((span) => span.path)).toEqual([BUILT_IN, `${BUILT_IN} > query`]);
-  });
-
   // Under another name, the instrumentation does not find the package.
   it.each(['kafkajs', 'renamed'])("gives each span once behind a program's own wrappers, as %s", async (name) => {
     fs.cpSync(path.join(ROOT, 'examples/kafkajs-alias'), path.join(folder, 'wrapped/node_modules', name), {
