@@ -9,7 +9,6 @@ await client.producer().sendAll('parcels', [{ value: '3 apples' }, { value: '2 p
 const consumer = client.consumer({
   groupId: 'shipping',
   autoCommit: false,
-  readCommitted: true,
   offsetReset: 'earliest',
 });
 consumer.subscribe(['parcels']);
@@ -35,7 +34,7 @@ for (let done = 0; done < 3; ) {
 }
 await consumer.close();
 
-const reader = client.consumer({ readCommitted: true });
+const reader = client.consumer();
 reader.assign([{ topic: 'labels', partition: 0, offset: 0 }]);
 for (let read = 0; read < 3; ) {
   for (const { value } of await reader.poll(1_000)) {

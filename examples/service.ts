@@ -30,7 +30,7 @@ const worker = client.worker({
 });
 process.once('SIGTERM', () => void worker.close());
 
-const bills = client.consumer({ readCommitted: true });
+const bills = client.consumer();
 bills.assign([{ topic: 'bills', partition: 0, offset: 0 }]);
 for await (const { key, value } of bills) {
   console.log(`${value}`);

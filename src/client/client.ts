@@ -8,6 +8,8 @@ import type { ListedTopic, NewTopic, TopicDescription } from './admin/topics.ts'
 import type { ClusterClient } from './cluster/cluster-client.ts';
 import { waitForTopics } from './cluster/wait-for-topics.ts';
 import { Consumer } from './consumer/consumer.ts';
+import { NewPartitions } from './consumer/new-partitions.ts';
+import { LIBRARY_DEFAULTS } from './consumer/settings.ts';
 import type { ClientMetrics } from './events/metrics.ts';
 import { type ClientProperties, newCluster, readProperties } from './from-properties.ts';
 import { type ConnectOptions, connectConfigOf } from './options/connect-options.ts';
@@ -142,10 +144,13 @@ export class Client implements AsyncDisposable {
   ): Consumer<Decoded<K, KS>, Decoded<V, VS>>;
   consumer<K = Buffer, V = Buffer>(options: ConsumerOptions<K, V>): Consumer<K, V>;
   consumer<K, V>(options: object = {}): Consumer<K, V> {
-    const settings = checkConsumer(consumerSettingsOf(options));
+    const settings = checkConsumer({ ...LIBRARY_DEFAULTS, ...consumerSettingsOf(options) });
     const consumer: Consumer<K, V> = new Consumer<K, V>(this.#cluster, settings, () => {
       this.#open.delete(consumer);
     });
+    const { groupId, exclusive, offsetReset } = settings;
+    if (groupId !== undefined && !exclusive && offsetReset === undefined)
+      consumer.newPartitions = new NewPartitions(consumer);
     this.#open.add(consumer);
     return consumer;
   }

@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { DEFAULT_CONSUMER_SETTINGS } from '../../src/client/consumer/settings.ts';
+import { DEFAULT_CONSUMER_SETTINGS, LIBRARY_DEFAULTS } from '../../src/client/consumer/settings.ts';
 import type { Option } from '../../src/client/options/option.ts';
 import {
   CONNECT_OPTIONS,
@@ -84,7 +84,7 @@ const OPTION_GROUPS: readonly OptionGroup[] = [
   {
     title: 'Consumer options',
     rows: CONSUMER_OPTIONS,
-    defaults: DEFAULT_CONSUMER_SETTINGS,
+    defaults: { ...DEFAULT_CONSUMER_SETTINGS, ...LIBRARY_DEFAULTS },
     interfaces: [exported('ConsumerSettings')],
   },
   {

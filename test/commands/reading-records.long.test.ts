@@ -321,7 +321,7 @@ it('completes topic names after the pattern', async () => {
   expect(await found(['tail', 'payments', 'ord'])).toEqual(['orders-eu', 'orders-us']);
 });
 
-it('tail warns only if it has printed an aborted record', async () => {
+it('tail, grep and count leave out aborted records unless they are asked for', async () => {
   await kts(['topics', '--create', 'ledger']);
   await using producer = client.producer({ transactionalId: 'ledger' });
   await producer.transaction((tx) => tx.send({ topic: 'ledger', key: 'a', value: '1' }));
@@ -331,9 +331,10 @@ it('tail warns only if it has printed an aborted record', async () => {
   });
   await expect(aborted).rejects.toThrow('abort');
   await producer.transaction((tx) => tx.send({ topic: 'ledger', key: 'b', value: '3' }));
-  const run = await kts(['tail', 'ledger', '--key', 'a', '-n', '1']);
-  expect(values(run.stdout)).toEqual(['2']);
-  expect(run).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('aborted records, such as ledger:0:2;') });
-  expect((await kts(['tail', 'ledger', '-n', '1'])).stderr).toBe('');
-  expect((await kts(['tail', 'ledger', '--isolation-level', 'read_uncommitted'])).stderr).toBe('');
+  const printed = async (...args: string[]) => values((await kts(args)).stdout);
+  await expect.poll(() => printed('tail', 'ledger')).toEqual(['1', '3']);
+  expect(await printed('tail', 'ledger', '--key', 'a', '-n', '1')).toEqual(['1']);
+  expect(await printed('grep', '.', 'ledger')).toEqual(['1', '3']);
+  expect(await kts(['grep', '--all', '--count', 'ledger'])).toMatchObject({ stdout: '2\n', stderr: '', exitCode: 0 });
+  expect(await printed('tail', 'ledger', '--isolation-level', 'read_uncommitted')).toEqual(['1', '2', '3']);
 });

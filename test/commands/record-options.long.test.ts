@@ -81,15 +81,15 @@ it.each([
   [['-e', '(log)', '-e', String.raw`(x)\1`], 'catalog\nxx\n'],
 ])('searches with %j', async (args, found) => expect(await out(['grep', ...args, 'text', '--values'])).toBe(found));
 
-it('omits aborted records with read_committed', async () => {
+it('shows aborted records only with read_uncommitted', async () => {
   await using client = connect({ bootstrapServers: broker.bootstrapServers });
   const producer = client.producer({ transactionalId: 'aborting' });
   await producer.initTransactions();
   producer.beginTransaction();
   await producer.send({ topic: 'aborted', value: 'x' });
   await producer.abortTransaction();
-  expect(await out(['tail', 'aborted', '--values'])).toBe('x\n');
-  expect(await kts(['tail', 'aborted', '--isolation-level', 'read_committed'])).toMatchObject({
+  expect(await out(['tail', 'aborted', '--values', '--isolation-level', 'read_uncommitted'])).toBe('x\n');
+  expect(await kts(['tail', 'aborted'])).toMatchObject({
     stdout: '',
     exitCode: 0,
   });

@@ -212,7 +212,7 @@ export class RecordBrowser {
     count: number,
     visit: RecordVisitor,
     progress: ScanProgress,
-    selection: Pick<ScanOptions, 'accepts' | 'acceptsBatch' | 'onFetched'> = {},
+    selection: Pick<ScanOptions, 'accepts' | 'acceptsBatch'> = {},
   ): Promise<PlannedRange> {
     const nowMs = this.consumer.cluster.runtime.clock.nowMs();
     const { starts: partitions, readableEnds, gaps } = await this.plan({ from: undefined, to: { kind: 'latest' } });

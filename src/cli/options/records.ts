@@ -35,7 +35,7 @@ export const KEY_OPTIONS: readonly OptionRow[] = [
 ];
 export const ISOLATION_LEVEL: OptionRow = value('--isolation-level', 'LEVEL', 'read_committed or read_uncommitted', {
   ktsOnly: true,
-  default: 'read_uncommitted',
+  default: 'read_committed',
 });
 export const DECODER_OPTIONS: readonly OptionRow[] = DECODED_PARTS.map((part) =>
   value(

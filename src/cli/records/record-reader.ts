@@ -1,13 +1,12 @@
 /** Connects a `RecordBrowser` to a command's options, signals and output. Used by tail, grep, export and copy. */
 import type { Gap } from '../../admin/completeness/gap.ts';
-import { AbortedWatch } from '../../admin/records/aborted-watch.ts';
 import { RecordBrowser } from '../../admin/records/browser.ts';
 import { CompactionWatch } from '../../admin/records/compaction-watch.ts';
 import { DECODED_PARTS, DECODER_NAMES } from '../../admin/records/decoder-names.ts';
 import { ExportWatch } from '../../admin/records/export-watch.ts';
 import type { Filter } from '../../admin/records/filter/filter.ts';
 import type { PlannedRange, ResolvedRange } from '../../admin/records/range.ts';
-import type { RecordDecoder, RecordVisitor } from '../../admin/records/record-view.ts';
+import type { RecordDecoder } from '../../admin/records/record-view.ts';
 import type { ScanOptions } from '../../admin/records/scan.ts';
 import { NoMatchingTopicError } from '../../admin/records/topic-selection.ts';
 import type { ConsumerSettings } from '../../client/consumer/settings.ts';
@@ -117,23 +116,10 @@ export class RecordReader {
   /** Prints the newest records of each topic. Returns the range that follows them, unless the command was stopped. */
   async printNewest(count: number, format: RecordFormat): Promise<PlannedRange | undefined> {
     const { browser, progress } = this;
-    const { context, options } = this.#command;
-    const watch = options.has('isolation-level') ? undefined : new AbortedWatch();
-    const selection = { ...this.#selection(undefined), onFetched: watch?.onFetched };
-    const print = this.#hint.watch(format.format);
-    const visit: RecordVisitor = (record, partition, topic) => {
-      watch?.onShown(record, partition, topic);
-      print(record, partition, topic);
-    };
+    const selection = this.#selection(undefined);
+    const visit = this.#hint.watch(format.format);
     const rest = await this.#run(format, () => browser.readNewest(count, visit, progress, selection));
-    if (progress.stopped) return undefined;
-    const aborted = await watch?.findAborted(browser.consumer.cluster);
-    if (aborted !== undefined) {
-      context.output.err(
-        `kts: warning: the output includes aborted records, such as ${aborted.topic}:${aborted.partition}:${aborted.offset}; add --isolation-level read_committed to hide them\n`,
-      );
-    }
-    return rest;
+    return progress.stopped ? undefined : rest;
   }
 
   /** A batch check searches the stored bytes, which do not contain the text of decoded records. */
@@ -246,7 +232,7 @@ export async function withRecordReader<Result>(
       lookup,
       decoder,
       readsContent: readsContent || filter?.readsContent,
-      settings: { ...configured.settings, ...isolation, ...settings },
+      settings: { readCommitted: true, ...configured.settings, ...isolation, ...settings },
       onGaps: follows ? (gaps: readonly Gap[]) => printGaps(context.output, gaps, { follows }) : undefined,
     };
     reader = new RecordReader(command, await RecordBrowser.open(cluster, browserOptions), filter, spinner);

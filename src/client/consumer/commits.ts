@@ -23,7 +23,7 @@ import { partitionKey, type TopicPartition } from '../offsets.ts';
 import { isUnreachable } from '../unreachable-error.ts';
 import type { OffsetToCommit } from './record.ts';
 import type { ConsumerSettings } from './settings.ts';
-import type { TopicPartitionState } from './topic-partition-state.ts';
+import type { OffsetAndEpoch, TopicPartitionState } from './topic-partition-state.ts';
 
 /**
  * The identity to commit with: a group member, no member (manual assignment), or the reason why committing is not
@@ -64,6 +64,7 @@ export interface CommitsOptions {
   readonly settings: ConsumerSettings;
   readonly states: () => ReadonlyMap<string, TopicPartitionState>;
   readonly identity: () => CommitIdentity;
+  readonly withNote: (offset: OffsetToCommit) => OffsetToCommit;
   /** The coordinator no longer knows this member's generation. */
   readonly onLost: (isMemberGone: boolean) => void;
   readonly onFailure: (error: Error) => void;
@@ -77,6 +78,9 @@ export class Commits {
   #waiting: Waiting | undefined;
   #running: Promise<void> = Promise.resolve();
   #isRunning = false;
+  /** The starting positions that have yet to be committed. */
+  readonly #starts = new Map<TopicPartitionState, OffsetAndEpoch>();
+  #nextStartsMs = 0;
 
   constructor(options: CommitsOptions) {
     this.#options = options;
@@ -196,7 +200,7 @@ export class Commits {
     offsets: readonly OffsetToCommit[],
     { deadline: given, once, topicIds, before }: CommitOptions,
   ): Promise<void> {
-    const { cluster, coordinators, identity: identityOf } = this.#options;
+    const { cluster, coordinators, identity: identityOf, withNote } = this.#options;
     const deadline = given ?? cluster.deadline();
     const missingUntil = cluster.deadline(UNKNOWN_TOPIC_RETRY_MS);
     let wanted = offsets;
@@ -205,7 +209,8 @@ export class Commits {
       if ('denied' in identity) throw identity.denied;
       const { member } = identity;
       const options = { once, deadline, topicIds, ...(member === undefined ? {} : { member }) };
-      const rejected = this.#settle(wanted, await commitOffsets(coordinators, this.#groupId, wanted, options));
+      const outcomes = await commitOffsets(coordinators, this.#groupId, wanted.map(withNote), options);
+      const rejected = this.#settle(wanted, outcomes);
       if (rejected === undefined) return;
       const { error } = rejected;
       const isFinal = once || deadline.passed;
@@ -294,8 +299,37 @@ export class Commits {
     return toKafkaError(error.code, NOT_A_MEMBER);
   }
 
+  /**
+   * Commits the positions at which partitions have just started, even without `autoCommit`. That marks no delivered
+   * record as consumed, and keeps the next owner from starting at a later end.
+   */
+  started(states: readonly TopicPartitionState[]): void {
+    for (const state of states) this.#starts.set(state, state.position as OffsetAndEpoch);
+    this.#commitStarts();
+  }
+
+  #commitStarts(): void {
+    const { states, identity, cluster, onFailure } = this.#options;
+    if (this.#starts.size === 0 || this.#now() < this.#nextStartsMs || 'denied' in identity()) return;
+    // Once records are delivered, this commit could overwrite that of a transaction.
+    const starts = [...this.#starts].filter(
+      ([state, start]) =>
+        state.position === start &&
+        state.committedOffset === undefined &&
+        states().get(partitionKey(state.topic, state.partition)) === state,
+    );
+    this.#starts.clear();
+    const offsets = starts.map(([{ topic, partition }, start]) => ({ topic, partition, ...start }));
+    this.commit(offsets, undefined, true).catch((error: unknown) => {
+      this.#nextStartsMs = this.#now() + cluster.settings.retryBackoffMs;
+      if (isHarmless(error)) for (const [state, start] of starts) this.#starts.set(state, start);
+      else if (!cluster.isClosed) onFailure(error as Error);
+    });
+  }
+
   /** Called with every poll: starts a commit when one is due. */
   auto(): void {
+    this.#commitStarts();
     const { settings, onFailure, cluster } = this.#options;
     if (!settings.autoCommit || settings.groupId === undefined || this.#isRunning || this.#now() < this.#nextAutoMs)
       return;

@@ -32,6 +32,7 @@ import { Fetcher, NO_RECORD, type StartOffset } from './fetch/fetcher.ts';
 import type { ResetHooks } from './fetch/position-finder.ts';
 import { GroupSubscription } from './group/group-subscription.ts';
 import { type LoopContext, LoopSteps } from './loop-steps.ts';
+import type { NewPartitions } from './new-partitions.ts';
 import { pipeRecords } from './pipe-records.ts';
 import { CHECK_INTERVAL_MS, Poller } from './poller.ts';
 import type { ConsumerInterceptor, ConsumerRecord, OffsetToCommit, RebalanceListener } from './record.ts';
@@ -56,6 +57,11 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   readonly settings: ConsumerSettings;
   /** @internal */
   resetHooks: ResetHooks | undefined;
+  /**
+   * If set, the consumer commits where its group has started, and reads later partitions from their beginning.
+   * @internal
+   */
+  newPartitions: NewPartitions | undefined;
   readonly #fetcher: Fetcher;
   readonly #commits: Commits;
   readonly #coordinators: Coordinators;
@@ -93,11 +99,12 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
     this.#delivered = new DeliveredRecords(this.settings.groupId !== undefined && !this.settings.autoCommit);
     this.#coordinators = new Coordinators(cluster);
     const hasOffsets = this.settings.groupId !== undefined && !this.settings.exclusive;
+    const withNote = (offset: OffsetToCommit) => this.newPartitions?.withNote(offset) ?? offset;
     this.#fetcher = new Fetcher({
       cluster,
       settings: this.settings,
-      fetchCommitted: hasOffsets ? (list) => this.#commits.startOffsets(list) : undefined,
-      resetHooks: () => this.resetHooks,
+      fetchCommitted: hasOffsets ? (list) => this.#startOffsets(list) : undefined,
+      resetHooks: () => this.resetHooks ?? (this.newPartitions && this.#defaultHooks(this.newPartitions)),
       wake: this.#poller.wake,
     });
     this.#reader = new RecordReader(this.#fetcher, this.settings);
@@ -107,6 +114,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
       settings: this.settings,
       states: () => this.#fetcher.states,
       identity: () => this.#commitIdentity(),
+      withNote,
       onLost: (isMemberGone) => this.#subscription?.lost(isMemberGone),
       onFailure: this.#poller.fail,
     });
@@ -115,11 +123,29 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
       fetcher: this.#fetcher,
       delivered: this.#delivered,
       identity: () => this.#subscription?.identityInTransaction,
+      withNote,
     }).belongTo(this);
   }
 
   #now(): number {
     return this.cluster.runtime.clock.monotonicMs();
+  }
+
+  #defaultHooks(newPartitions: NewPartitions): ResetHooks {
+    const { offsetResetOf, autoCommit } = this.settings;
+    const hasDefault = ({ topic }: TopicPartition) => offsetResetOf?.(topic) === undefined;
+    // With a manual assignment and manual commits, the program may only be inspecting the group.
+    const commitsStarts = this.#subscription !== undefined || autoCommit;
+    return {
+      isNew: (partition) => hasDefault(partition) && newPartitions.has(partition),
+      onStarted: (states) => this.#commits.started(commitsStarts ? states.filter(hasDefault) : []),
+    };
+  }
+
+  async #startOffsets(partitions: readonly TopicPartition[]): Promise<Map<string, CommittedOffset>> {
+    if (this.newPartitions !== undefined && this.#subscription === undefined)
+      await this.newPartitions.prepare([...new Set(partitions.map(({ topic }) => topic))]);
+    return this.#commits.startOffsets(partitions);
   }
 
   #commitIdentity(): CommitIdentity {
@@ -188,6 +214,7 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
       settings: this.settings,
       fetcher: this.#fetcher,
       commits: this.#commits,
+      newPartitions: this.newPartitions,
       onFailure: this.#poller.fail,
       wake: this.#poller.wake,
       isPolled: () => this.#poller.isPolling,
@@ -513,8 +540,10 @@ export class Consumer<K = Buffer, V = Buffer> implements AsyncDisposable {
   }
 
   /** Returns the group's committed offsets, keyed by `topic-partition`. */
-  committed(partitions: readonly TopicPartition[]): Promise<Map<string, CommittedOffset>> {
-    return this.#commits.committed(partitions);
+  async committed(partitions: readonly TopicPartition[]): Promise<Map<string, CommittedOffset>> {
+    const offsets = await this.#commits.committed(partitions);
+    for (const [key, offset] of offsets) offsets.set(key, this.newPartitions?.withoutNote(offset) ?? offset);
+    return offsets;
   }
 
   // ---- closing ----

@@ -1,4 +1,4 @@
-/** The settings of a consumer, with Kafka's defaults. */
+/** The settings of a consumer, and their defaults. */
 import type { Deserializer } from '../serdes.ts';
 import type { GroupAssignor } from './group/assignors.ts';
 import type { ConsumerInterceptor } from './record.ts';
@@ -37,8 +37,11 @@ export interface ConsumerSettings {
   readonly autoCommit: boolean;
   /** The interval between automatic commits. */
   readonly autoCommitIntervalMs: number;
-  /** Where to start without a committed offset, or when the offset is out of range. */
-  readonly offsetReset: OffsetReset;
+  /**
+   * Where to start without a committed offset, or when the offset is out of range. By default, a new group starts at
+   * the end, and from then on skips no retained record.
+   */
+  readonly offsetReset: OffsetReset | undefined;
   /** Returns where to start in one topic, or undefined to use `offsetReset`. */
   readonly offsetResetOf: ((topic: string) => 'earliest' | 'latest' | undefined) | undefined;
   /** Whether to skip aborted transactions and wait for open ones. */
@@ -69,6 +72,7 @@ export interface ConsumerSettings {
   readonly valueDeserializer: Deserializer<unknown> | undefined;
 }
 
+/** Kafka's defaults, which apply to Java's properties and to the consumers inside kts. */
 export const DEFAULT_CONSUMER_SETTINGS: ConsumerSettings = {
   groupId: undefined,
   groupInstanceId: undefined,
@@ -98,6 +102,9 @@ export const DEFAULT_CONSUMER_SETTINGS: ConsumerSettings = {
   keyDeserializer: undefined,
   valueDeserializer: undefined,
 };
+
+/** Where `client.consumer()` and workers differ from Kafka, whose defaults skip records and deliver aborted ones. */
+export const LIBRARY_DEFAULTS = { offsetReset: undefined, readCommitted: true } as const;
 
 /** The labels of a consumer's pushed metrics, named as in Kafka's clients. */
 export function consumerLabels({ groupId, groupInstanceId, rack }: ConsumerSettings) {

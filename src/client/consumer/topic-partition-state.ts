@@ -32,6 +32,8 @@ export class TopicPartitionState implements TopicPartition {
   reset: OffsetReset | undefined;
   /** While the position is looked up again, the offset that the log no longer has. Undefined after a seek. */
   invalidOffset: number | undefined;
+  /** The offset of the last seek. If it is past the end, reading continues at the end. */
+  soughtOffset: number | undefined;
   paused = false;
   /** Incremented on every seek or reset, which invalidates all data fetched before. */
   restarts = 0;

@@ -31,6 +31,7 @@ export interface ConsumerInTransactionOptions {
   readonly fetcher: Fetcher;
   readonly delivered: DeliveredRecords;
   readonly identity: () => MemberIdentity | undefined;
+  readonly withNote: (offset: OffsetToCommit) => OffsetToCommit;
 }
 
 const CONSUMERS = new WeakMap<object, ConsumerInTransaction>();
@@ -98,7 +99,7 @@ export class ConsumerInTransaction {
       if (position !== undefined) taken.push({ state, offset: { topic, partition, ...position } });
     }
     return {
-      offsets: taken.map(({ offset }) => offset),
+      offsets: taken.map(({ offset }) => this.#options.withNote(offset)),
       committed: () => {
         for (const { state, offset } of taken) {
           state.committedOffset = offset.offset;

@@ -5,7 +5,7 @@ import { isObject } from '../../base/is-object.ts';
 import { ConfigError } from '../../config/config-error.ts';
 import { nodeRuntime } from '../../runtime/node/node-runtime.ts';
 import type { OffsetToCommit, RebalanceListener } from '../consumer/record.ts';
-import type { ConsumerSettings } from '../consumer/settings.ts';
+import { type ConsumerSettings, LIBRARY_DEFAULTS } from '../consumer/settings.ts';
 import type { Data } from '../producer/record.ts';
 import { DEFAULT_PRODUCER_SETTINGS, type ProducerSettings } from '../producer/settings.ts';
 import { adaptValidators } from '../standard-schema.ts';
@@ -198,6 +198,7 @@ export function workerConfigOf<K, V>(
   const fields: Record<string, unknown> = { circuitBreaker: batchHandler !== undefined && BATCH_BREAKER, ...given };
   if (state !== undefined) fields.transactionalId ??= newTransactionalId({ ...defaults, ...given });
   const consumer = {
+    ...LIBRARY_DEFAULTS,
     assignors: ['cooperative-sticky'],
     ...(state && consumerDefaultsOf(state, given.groupProtocol ?? defaults.groupProtocol)),
     ...defaults,
@@ -205,7 +206,7 @@ export function workerConfigOf<K, V>(
   };
   const config = processingConfigOf(
     select(fields, (name) => name in PROCESSING_OPTIONS),
-    checkConsumer({ readCommitted: true, ...consumer }),
+    checkConsumer(consumer),
   );
   checkWorkerTopics(topics, config.settings);
   const listener = given as RebalanceListener;

@@ -3,9 +3,10 @@ import { fetchOffsets } from '../admin/committed-offsets.ts';
 import { isOfConsumers, listGroups } from '../admin/groups.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { Coordinators } from '../cluster/coordinator.ts';
+import { hashOf } from '../consumer/new-partitions.ts';
 import type { ConsumerRecord } from '../consumer/record.ts';
 import { positionText } from '../worker/errors.ts';
-import { decodeNote, hashOf } from '../worker/progress-note.ts';
+import { decodeNote } from '../worker/progress-note.ts';
 
 /** A smaller difference between two clocks is ordinary. */
 export const SKEW_MS = 60_000;

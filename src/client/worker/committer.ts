@@ -8,12 +8,12 @@
 import type { TimerHandle } from '../../runtime/runtime.ts';
 import { isHarmless } from '../consumer/commits.ts';
 import type { Consumer } from '../consumer/consumer.ts';
+import type { NewPartitions } from '../consumer/new-partitions.ts';
 import type { OffsetToCommit } from '../consumer/record.ts';
 import type { TopicPartitionState } from '../consumer/topic-partition-state.ts';
 import type { Attempt } from './attempt.ts';
 import { reasonOf, rejectedWithState } from './errors.ts';
 import type { Job } from './job.ts';
-import type { NewPartitions } from './new-partitions.ts';
 import type { Obstacles } from './obstacles.ts';
 import { isRejection } from './output.ts';
 import type { PartitionWork } from './partition-work.ts';

@@ -2,7 +2,6 @@
  * How far a worker has come in one input partition. The note is part of the metadata of the committed offset, so it needs no
  * records, and describes exactly the output that was written before that offset.
  */
-import { crc32 } from 'node:zlib';
 
 export const NO_TIME = -1;
 
@@ -26,11 +25,7 @@ export interface ProgressNote extends TimeProgress {
   readonly ancestors: readonly string[];
 }
 
-const NOTE = / ?kts-time\/1:(-?\d+):(-?\d*):(-?\d*):(\d+):(\d+):([\w,]*):([\w,]*)/;
-
-export function hashOf(name: string | RegExp): string {
-  return crc32(String(name)).toString(36);
-}
+const NOTE = /kts-time\/1:(-?\d+):(-?\d*):(-?\d*):(\d+):(\d+):([\w,]*):([\w,]*)/;
 
 export function encodeNote(note: ProgressNote): string {
   const { timeMs, pendingMs, upstreamMs, movedAtMs, topics, outputs, ancestors } = note;
@@ -53,8 +48,4 @@ export function decodeNote(metadata: string): ProgressNote | undefined {
     outputs: outputs ? outputs.split(',') : [],
     ancestors: ancestors ? ancestors.split(',') : [],
   };
-}
-
-export function withoutNote(metadata: string): string {
-  return metadata.replace(NOTE, '');
 }

@@ -1,8 +1,9 @@
 /** Writes the notes with which a worker tells the workers that read its output how far it has come. */
 import type { Consumer } from '../consumer/consumer.ts';
+import { hashOf } from '../consumer/new-partitions.ts';
 import type { Job } from './job.ts';
 import type { PartitionWork } from './partition-work.ts';
-import { encodeNote, hashOf, NO_TIME } from './progress-note.ts';
+import { encodeNote, NO_TIME } from './progress-note.ts';
 import type { Upstream } from './upstream.ts';
 
 /** Keeps a note well below the default `offset.metadata.max.bytes`. */

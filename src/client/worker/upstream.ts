@@ -9,9 +9,10 @@ import { KtsError } from '../../base/kts-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
+import { hashOf } from '../consumer/new-partitions.ts';
 import { OffsetSpec, partitionKey, requireOffsets } from '../offsets.ts';
 import type { PartitionWork } from './partition-work.ts';
-import { hashOf, NO_TIME } from './progress-note.ts';
+import { NO_TIME } from './progress-note.ts';
 import {
   REQUEST_MS,
   type UpstreamClock,

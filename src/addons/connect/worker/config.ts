@@ -66,6 +66,7 @@ export function withWorkerDefaults(given: ReadonlyMap<string, string>): Map<stri
     ['key.converter', JSON_CONVERTER],
     ['value.converter', JSON_CONVERTER],
     ['offset.flush.interval.ms', '10000'],
+    ['consumer.isolation.level', 'read_committed'],
     ...given,
   ]);
 }

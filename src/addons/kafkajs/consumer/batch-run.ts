@@ -5,13 +5,13 @@
 
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { Consumer } from '../../../client/consumer/consumer.ts';
+import { NewPartitions } from '../../../client/consumer/new-partitions.ts';
 import type { OffsetToCommit } from '../../../client/consumer/record.ts';
 import { Signal } from '../../../client/consumer/signal.ts';
 import type { TopicPartition } from '../../../client/offsets.ts';
 import { isRetriable } from '../../../client/unreachable-error.ts';
 import { waitAtMost } from '../../../client/wait-at-most.ts';
 import { consumerProblems, type Health, healthOf } from '../../../client/worker/health.ts';
-import { NewPartitions } from '../../../client/worker/new-partitions.ts';
 import { nodeTimers } from '../../../runtime/node/node-timers.ts';
 import { captureContext } from '../../../runtime/process/async-context.ts';
 import { BatchScheduler } from './batch-scheduler.ts';
@@ -98,7 +98,7 @@ export class BatchRun implements RunMode {
     while (topics.length > 0 && isRunning()) {
       try {
         await newPartitions.prepare(topics);
-        client.resetHooks = { isNew: newPartitions.has, onSkipped: () => {} };
+        client.resetHooks = { isNew: newPartitions.has };
         return;
       } catch (error) {
         if (!isRetriable(error)) throw error;

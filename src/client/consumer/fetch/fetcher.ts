@@ -111,7 +111,10 @@ export class Fetcher {
       if (offset === NO_RECORD) state.forget('latest');
       else if (offset !== undefined) state.moveTo({ offset, leaderEpoch });
       else if (known === undefined) state.isCommittedKnown = this.#options.fetchCommitted === undefined;
-      if (offset !== undefined) moved.add(state);
+      if (offset !== undefined) {
+        state.soughtOffset = offset;
+        moved.add(state);
+      }
       this.#states.set(key, state);
     }
     for (const [key, state] of before) if (this.#states.get(key) !== state) state.restarts++;
@@ -140,6 +143,7 @@ export class Fetcher {
 
   seek(state: TopicPartitionState, place: OffsetAndEpoch): void {
     state.moveTo(place);
+    state.soughtOffset = place.offset;
     state.validEpoch = -1;
     this.#drop([state]);
     this.#pumpOnce();

@@ -15,6 +15,7 @@ import { partitionKey, type TopicPartition } from '../../offsets.ts';
 import { waitAtMost } from '../../wait-at-most.ts';
 import type { Commits } from '../commits.ts';
 import type { Fetcher } from '../fetch/fetcher.ts';
+import type { NewPartitions } from '../new-partitions.ts';
 import type { RebalanceListener } from '../record.ts';
 import type { ConsumerSettings } from '../settings.ts';
 import { ASSIGNORS, type GroupAssignor } from './assignors.ts';
@@ -37,6 +38,7 @@ export interface GroupSubscriptionOptions {
   readonly settings: ConsumerSettings;
   readonly fetcher: Fetcher;
   readonly commits: Commits;
+  readonly newPartitions: NewPartitions | undefined;
   readonly onFailure: (error: Error) => void;
   readonly wake: () => void;
   /** Whether a poll is running. */
@@ -47,6 +49,8 @@ export class GroupSubscription {
   readonly #options: GroupSubscriptionOptions;
   readonly #member: Membership;
   #topics: readonly string[] | RegExp;
+  /** The topics for which `newPartitions` is prepared. */
+  #prepared: readonly string[] | RegExp | undefined;
   #listener: RebalanceListener;
   /** The subscribed topic names as of the last metadata check. */
   #names: readonly string[] = [];
@@ -181,8 +185,12 @@ export class GroupSubscription {
   // ---- topics ----
 
   async #lookUp(): Promise<readonly string[]> {
-    const { cluster, settings } = this.#options;
+    const { cluster, settings, newPartitions } = this.#options;
     const topics = this.#topics;
+    if (newPartitions !== undefined && this.#prepared !== topics) {
+      await newPartitions.prepare(topics);
+      this.#prepared = topics;
+    }
     if (topics instanceof RegExp) {
       const response = await cluster.refresh(null);
       this.#names = response.topics.flatMap(({ name, isInternal }) => {

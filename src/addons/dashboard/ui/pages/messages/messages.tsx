@@ -52,7 +52,7 @@ function commandOf(topic: string, query: MessageQuery, isLive: boolean, masked: 
     where,
     partition,
     ...(isLive ? {} : range),
-    'isolation-level': isolation === 'read_committed' ? isolation : undefined,
+    'isolation-level': isolation === 'read_committed' ? undefined : 'read_uncommitted',
     'key-decoder': masked.includes('key') ? undefined : query.keyDecoder,
     'value-decoder': masked.includes('value') ? undefined : query.valueDecoder,
     'header-decoder': query.headerDecoder,

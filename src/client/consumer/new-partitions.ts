@@ -4,29 +4,33 @@
  * A missing offset proves nothing, because other clients commit only partitions that they have read from, and a subscription
  * can change. The metadata of each commit therefore has a note on what existed at the start.
  */
+import { crc32 } from 'node:zlib';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { fetchOffsets } from '../admin/committed-offsets.ts';
+import { type CommittedOffset, fetchOffsets } from '../admin/committed-offsets.ts';
 import { Coordinators } from '../cluster/coordinator.ts';
-import type { Consumer } from '../consumer/consumer.ts';
-import type { OffsetToCommit } from '../consumer/record.ts';
 import { partitionKey, type TopicPartition } from '../offsets.ts';
-import { firstLatePartition } from './late-partitions.ts';
-import { hashOf, withoutNote } from './progress-note.ts';
+import { firstLatePartition, type GroupReader } from './late-partitions.ts';
+import type { OffsetToCommit } from './record.ts';
 
 /** The version, the topic's initial partition count, and a hash of the regex or of each listed topic that was missing. */
-const NOTE = /^kts-worker\/1 (\d+) ?(.*)$/;
+const NOTE = /^kts-worker\/1 (\d+)((?: \w+(?= |$))*)/;
 /** Keeps a note well below the default `offset.metadata.max.bytes`. A hash of the whole list covers further topics. */
 const MAX_AWAITED = 200;
 
+export function hashOf(name: string | RegExp): string {
+  return crc32(String(name)).toString(36);
+}
+
 export class NewPartitions {
-  readonly #consumer: Consumer;
+  readonly #consumer: GroupReader;
   /** For each topic, the number of partitions to which `offsetReset` applies. */
   readonly #initial = new Map<string, number>();
-  /** The metadata of each partition's last known commit. */
+  /** The note of each partition's last known commit. */
   readonly #stored = new Map<string, string>();
   #awaited: string[] = [];
+  #isRegex = false;
 
-  constructor(consumer: Consumer) {
+  constructor(consumer: GroupReader) {
     this.#consumer = consumer;
   }
 
@@ -37,6 +41,17 @@ export class NewPartitions {
     return ['kts-worker/1', this.#initial.get(topic) ?? 0, ...this.#awaited].join(' ');
   }
 
+  /** Adds the note, unless the program has its own metadata or the topic was not prepared. */
+  withNote(offset: OffsetToCommit): OffsetToCommit {
+    const isKnown = this.#isRegex || this.#initial.has(offset.topic);
+    return offset.metadata || !isKnown ? offset : { ...offset, metadata: this.noteFor(offset) };
+  }
+
+  /** Returns the offset as the program has committed it. */
+  withoutNote(offset: CommittedOffset): CommittedOffset {
+    return NOTE.test(offset.metadata) ? { ...offset, metadata: '' } : offset;
+  }
+
   /** Whether the partition needs a commit even if its offset is unchanged. */
   lacksNote(of: TopicPartition): boolean {
     return this.#stored.get(partitionKey(of.topic, of.partition)) !== this.noteFor(of);
@@ -44,7 +59,7 @@ export class NewPartitions {
 
   committed(offsets: readonly OffsetToCommit[]): void {
     for (const { topic, partition, metadata = '' } of offsets)
-      this.#stored.set(partitionKey(topic, partition), withoutNote(metadata));
+      this.#stored.set(partitionKey(topic, partition), NOTE.exec(metadata)?.[0] ?? '');
   }
 
   /** Call it before subscribing. */
@@ -64,10 +79,12 @@ export class NewPartitions {
     for (const { name, partitions, errorCode } of (await cluster.refresh(isRegex ? null : topics)).topics) {
       if (name === null || this.#initial.has(name)) continue;
       if (wasAwaited.has(subscription) || wasAwaited.has(hashOf(name))) this.#initial.set(name, 0);
-      // A topic that the worker may not describe can have a history.
+      // A topic that the consumer may not describe can have a history.
       else if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) this.#initial.set(name, Infinity);
-      else this.#initial.set(name, await firstLatePartition(cluster, name, partitions.length, started.get(name) ?? []));
+      else
+        this.#initial.set(name, await firstLatePartition(this.#consumer, name, partitions.length, started.get(name)));
     }
+    this.#isRegex = isRegex;
     const awaited = isRegex ? [] : topics.filter((name) => this.#initial.get(name) === 0 && !started.has(name));
     this.#awaited = awaited.slice(0, MAX_AWAITED).map(hashOf);
     if (isRegex || awaited.length > MAX_AWAITED) this.#awaited.push(subscription);

@@ -4,18 +4,25 @@
  * A client that commits its starting points leaves only new partitions without an offset. Any other client has read the record
  * before each committed offset. Either way, a partition whose first record is later than those records has no history.
  */
+
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { listOffsets, partitionKey } from '../offsets.ts';
 import { type RecordPlace, timesOfRecords } from '../record-times.ts';
+import type { ConsumerSettings } from './settings.ts';
 
 const TIMEOUT_MS = 5_000;
 
-/** Returns the first of a topic's `count` partitions from which on all are new, or `count` if there is no evidence. */
+export interface GroupReader {
+  readonly cluster: ClusterClient;
+  readonly settings: ConsumerSettings;
+}
+
+/** Returns the first of a topic's `count` partitions from which on all are new, or `count` if none is. */
 export async function firstLatePartition(
-  cluster: ClusterClient,
+  { cluster, settings }: GroupReader,
   topic: string,
   count: number,
-  committed: readonly RecordPlace[],
+  committed: readonly RecordPlace[] = [],
 ): Promise<number> {
   const known = committed.reduce((most, { partition }) => Math.max(most, partition + 1), 0);
   if (known === 0 || known >= count) return count;
@@ -23,10 +30,11 @@ export async function firstLatePartition(
   const lastRead = committed.flatMap(({ partition, offset: end }) =>
     [end - 1, end - 2].filter((offset) => offset >= 0).map((offset) => ({ topic, partition, offset, end })),
   );
-  // An unreadable record that the group has passed must not stop the worker.
+  // An unreadable record that the group has passed must not stop the consumer.
   const found = await timesOfRecords(cluster, lastRead).catch(() => undefined);
   const readMs = found?.times.values().reduce<number>((latest, ms) => Math.max(latest, ms ?? -1), -1) ?? -1;
-  if (readMs < 0) return count;
+  // Without evidence, only an explicit `offsetReset` may skip records.
+  if (readMs < 0) return settings.offsetReset === undefined ? known : count;
   const queries = Array.from({ length: count - known }, (_, index) => ({
     topic,
     partition: known + index,
