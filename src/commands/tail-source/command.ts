@@ -83,6 +83,8 @@ export default class TailSource extends Command<Preview> {
     if (options.values('exclude').includes('')) throw usageError('--exclude must not be empty');
     if (options.has('container-logs') && options.has('encoding'))
       throw usageError('--container-logs cannot be combined with --encoding');
+    if (options.has('from-beginning') && options.has('from-end'))
+      throw usageError('--from-beginning cannot be combined with --from-end');
     const stateHome = stateDirectory(context.env, nodeProcesses.homeDirectory);
     return {
       files: options.words,
@@ -91,6 +93,7 @@ export default class TailSource extends Command<Preview> {
       positionFile:
         options.value('position-file') ?? join(stateHome, 'tail-source', cluster, `${topic.slice(0, 230)}.json`),
       once: options.has('once'),
+      fromBeginning: options.has('from-beginning'),
       skipToEnd: options.has('from-end'),
       multilineStart: regexOption(options, 'multiline-start'),
       multilineTimeoutMs: this.#atLeast('multiline-timeout-ms', 0),
@@ -147,6 +150,7 @@ export default class TailSource extends Command<Preview> {
       collector = startCollector(collectorOptions, {
         runtime: context.runtime,
         files: nodeFollowedFiles,
+        host: nodeProcesses.hostname,
         connect: () => connect(options.has('once') && !collector?.status().delivery ? context : patient, client),
         producer: settings,
       });

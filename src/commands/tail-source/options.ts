@@ -18,11 +18,14 @@ export const tailSourceTable = tool({
     value(
       '--position-file',
       'FILE',
-      "where to keep the positions, in Flume's format; delete it to read everything again (default: a file in ~/.local/state/kts/tail-source)",
+      "where to keep the positions, in Flume's format (default: a file in ~/.local/state/kts/tail-source)",
       { type: 'file', ktsOnly },
     ),
     flag('--once', 'send what the files contain now, then exit', { ktsOnly }),
-    flag('--dry-run', 'list the files and the offsets at which reading would start, and send nothing', { ktsOnly }),
+    flag('--dry-run', 'list the files with their offsets in the position file, and send nothing', { ktsOnly }),
+    flag('--from-beginning', 'with a new position file, also send the lines that earlier collectors have sent', {
+      ktsOnly,
+    }),
     flag('--from-end', 'on the first start, skip the lines that the files already contain', { ktsOnly }),
     value('--multiline-start', 'REGEX', 'join lines into one record, which begins at each line that matches', {
       ktsOnly,

@@ -93,7 +93,7 @@ it('finds what was rotated while it was stopped', async () => {
   expect(await lines()).toEqual(['1', '2', '3', '4', '5', 'unfinished', '6']);
 });
 
-it("shares Flume's position file, and reads again only if it is deleted", async () => {
+it("shares Flume's position file, and reads again only with a new one and --from-beginning", async () => {
   const { log, positionFile, append, once, run, lines } = await setUp();
   const flumeAt = (pos: number) => `[{"inode":${fs.statSync(log).ino},"pos":${pos},"file":"${log}"}]`;
   append('1\n2\n');
@@ -110,6 +110,10 @@ it("shares Flume's position file, and reads again only if it is deleted", async 
   }
   fs.rmSync(positionFile);
   await once();
+  expect(await lines()).toEqual(['2', '4']);
+  fs.rmSync(positionFile);
+  await once('--from-beginning');
+  await once('--from-beginning');
   expect(await lines()).toEqual(['2', '4', '1', '2', '3', '4']);
 });
 

@@ -15,14 +15,19 @@ import { FileTracker } from './file-tracker.ts';
 import { LineReader } from './line-reader.ts';
 import { OpenFiles } from './open-files.ts';
 import type { Collector, CollectorOptions, CollectorStatus, FileStatus } from './options.ts';
-import { type CommittedState, cannotWrite, lockPositionFile, PositionStore } from './position-store.ts';
+import { cannotWrite, lockPositionFile, PositionStore } from './position-store.ts';
+import type { StoredPosition } from './position-topic.ts';
+import { Predecessors } from './predecessors.ts';
 import type { RecordWriter } from './record-writer.ts';
 import { Sender } from './sender.ts';
+import { type Destination, NO_CLUSTER } from './session.ts';
 import { type Settings, settingsOf } from './settings.ts';
 
 export interface CollectorEnvironment {
   readonly runtime: Runtime;
   readonly files: FollowedFiles;
+  /** The host's name, by which a later collector recognizes these positions even if the files have been replaced. */
+  readonly host?: string;
   /** Returns a new client, which the collector closes. Undefined if the route delivers all lines itself. */
   readonly connect: (() => ClusterClient) | undefined;
   readonly producer: Partial<ProducerSettings>;
@@ -108,6 +113,7 @@ class RunningCollector implements Collector {
   readonly done: Promise<void>;
   readonly #settings: Settings;
   readonly #runtime: Runtime;
+  readonly #environment: CollectorEnvironment;
   readonly #store: PositionStore;
   readonly #openFiles: OpenFiles;
   readonly #tracker: FileTracker;
@@ -122,7 +128,7 @@ class RunningCollector implements Collector {
   #isSaveFailing = false;
 
   constructor(settings: Settings, environment: CollectorEnvironment, unlock: () => void) {
-    const { runtime, files, connect, producer, beforeCommit } = environment;
+    const { runtime, files, host, connect, producer, beforeCommit } = environment;
     const store = new PositionStore(runtime, settings);
     const openFiles = new OpenFiles(runtime, files, settings.idleTimeoutMs);
     const alarms = {
@@ -133,17 +139,33 @@ class RunningCollector implements Collector {
     };
     const onEvent = settings.once ? undefined : () => alarms.follow.ring();
     const tracker = new FileTracker({ runtime, files, openFiles, settings, store, onEvent });
-    const sleep = (ms: number) => alarms.retry.wait(ms);
+    const sleep = async (ms: number) => {
+      // The end at which a new collector starts must not move for as long as the cluster is unavailable.
+      if (settings.skipToEnd && !store.isResumed && !this.#isStopped) await this.#restore([], NO_CLUSTER);
+      await alarms.retry.wait(ms);
+    };
     const isStopped = () => this.#isStopped;
     this.#settings = settings;
     this.#runtime = runtime;
+    this.#environment = environment;
     this.#store = store;
     this.#openFiles = openFiles;
     this.#alarms = alarms;
     this.#tracker = tracker;
     const Reader = settings.containerLogs ? ContainerReader : LineReader;
     this.#reader = new Reader({ settings, formats: store.formats, clock: runtime.clock, tracker, openFiles });
-    this.#sender = new Sender({ runtime, settings, store, tracker, connect, producer, beforeCommit, sleep, isStopped });
+    this.#sender = new Sender({
+      runtime,
+      settings,
+      host,
+      store,
+      tracker,
+      connect,
+      producer,
+      beforeCommit,
+      sleep,
+      isStopped,
+    });
     const ready = Promise.withResolvers<void>();
     this.ready = ready.promise;
     this.done = this.#run(ready.resolve).finally(unlock).finally(ready.resolve);
@@ -197,10 +219,15 @@ class RunningCollector implements Collector {
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
   }
 
-  async #restore(committed: readonly CommittedState[]): Promise<void> {
+  async #restore(positions: readonly StoredPosition[], session: Destination): Promise<void> {
     if (this.#isRestored) return;
-    const { files, start } = this.#store.restore(committed);
-    await this.#tracker.start(files, start);
+    const store = this.#store;
+    const settings = this.#settings;
+    const { files: own, start } = store.restore(positions.filter(({ collector }) => collector === store.name));
+    const { files, host } = this.#environment;
+    const hasWritten = (producerId: number) => session.hasWritten(producerId, settings.topic as string);
+    const predecessors = new Predecessors({ files, settings, host, collector: store.name, own, positions, hasWritten });
+    await this.#tracker.start(store.mayInherit ? store.inherit(own, await predecessors.find()) : own, start);
     if (this.#store.mustSave) {
       await this.#write().catch((cause) => Promise.reject(cannotWrite(this.#settings.positionFile, cause)));
     }
@@ -210,9 +237,9 @@ class RunningCollector implements Collector {
   }
 
   async #send(onReady: () => void): Promise<void> {
-    // A new collector has no committed positions, so it can follow its files before it reaches the cluster.
-    if (!this.#store.isResumed) await this.#restore([]);
-    await this.#sender.start((committed) => this.#restore(committed));
+    // A collector that needs no committed positions can follow its files before it reaches the cluster.
+    if (!this.#store.isResumed && !this.#store.mayInherit) await this.#restore([], NO_CLUSTER);
+    await this.#sender.start((positions, session) => this.#restore(positions, session));
     onReady();
     const { unread } = this.#tracker;
     while (!this.#isStopped) {

@@ -70,9 +70,14 @@ export interface CollectorOptions {
   readonly topic?: string | undefined;
   /**
    * The path of the position file, in the format of Flume's TAILDIR source. Further state is kept beside it, in a file
-   * with the suffix `.kts`. Delete the position file to read everything again.
+   * with the suffix `.kts`. Without them, a file continues where an earlier collector for the same topic has stopped.
    */
   readonly positionFile: string;
+  /**
+   * Ignores how far other collectors have sent the files, so that a new position file reads everything again. A restart
+   * repeats nothing. With `route`, the default is true, because the topic then does not say where the lines have gone.
+   */
+  readonly fromBeginning?: boolean | undefined;
   /** Skips the present content of files without a position, when their group is first followed. A restart skips nothing. */
   readonly skipToEnd?: boolean | undefined;
   /** Stops after the present content of the files has been sent. */

@@ -17,6 +17,7 @@ import type { FileLock, Runtime } from '../../../runtime/runtime.ts';
 import { crc32 } from './fingerprint.ts';
 import { LineFormats } from './line-format.ts';
 import { type FlumePosition, formatPositions, parsePositions } from './position-file.ts';
+import type { InheritedLog } from './predecessors.ts';
 import type { Settings } from './settings.ts';
 import { StartPositions } from './start-positions.ts';
 import type { FileState } from './tracked-file.ts';
@@ -69,6 +70,7 @@ export class PositionStore {
   /** The positions that another program wrote. */
   readonly #foreign: readonly FlumePosition[] | undefined;
   readonly #newGroups = new Set<string>();
+  #hasInherited = false;
   /** Whether positions may have been committed after the snapshot. */
   readonly isResumed: boolean;
   /** Whether the state file still accepts the previous position file, so that it should be saved once more. */
@@ -113,6 +115,28 @@ export class PositionStore {
     }
   }
 
+  /** The start of this collector's keys in the position topic. */
+  get name(): string {
+    return `${this.id}/${this.epoch}`;
+  }
+
+  /** Whether the positions of other collectors count. A position file from Flume or a person takes precedence. */
+  get mayInherit(): boolean {
+    const { topic, fromBeginning, delivery } = this.#settings;
+    return topic !== undefined && !fromBeginning && delivery !== 'at-least-once' && !this.#foreign?.length;
+  }
+
+  /** Returns `files` with the inherited logs in place of its own. Their groups have been followed before. */
+  inherit(files: readonly FileState[], logs: ReadonlyMap<string, InheritedLog>): FileState[] {
+    for (const [{ key }, ofGroup] of Map.groupBy(logs.values(), ({ group }) => group)) {
+      const states = ofGroup.flatMap((log) => log.files);
+      const lastReadMs = states.reduce((latest, { modifiedMs }) => Math.max(latest, modifiedMs), 0);
+      if (this.#newGroups.delete(key)) this.sinceMs[key] = lastReadMs + 1;
+      this.#hasInherited = true;
+    }
+    return [...files.filter(({ log }) => !logs.has(log)), ...logs.values().flatMap((log) => log.files)];
+  }
+
   #newId(): string {
     return randomHex(this.#runtime.random, 8);
   }
@@ -151,7 +175,7 @@ export class PositionStore {
 
   /** Whether the start has made decisions that a restart would make differently, so that they must be saved. */
   get mustSave(): boolean {
-    return this.#newGroups.size > 0;
+    return this.#newGroups.size > 0 || this.#hasInherited;
   }
 
   /** Combines the snapshot, the position topic and a foreign position file. */

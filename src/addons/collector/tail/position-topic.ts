@@ -3,6 +3,7 @@
  * key is `collector/epoch/file`, and the value is JSON with the file's state.
  */
 import { prepareStateTopic } from '../../../admin/state-topic/prepare.ts';
+import { jsonFields } from '../../../base/try-json.ts';
 import { fetchReplicas } from '../../../client/admin/replica-fetch.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { toKafkaError } from '../../../client/error-text.ts';
@@ -21,6 +22,15 @@ const SEGMENT_BYTES = 16 << 20;
 export interface PositionRecord extends CommittedState {
   /** Identifies the process that wrote the record. */
   readonly run: string;
+  /** The topic of the lines, or '' if a route decides, and the collector's host. Not every stored record has them. */
+  readonly topic?: string | undefined;
+  readonly host?: string | undefined;
+}
+
+export interface StoredPosition extends PositionRecord {
+  /** The id and the epoch in the key. */
+  readonly collector: string;
+  readonly producerId: number;
 }
 
 export function encodePosition(record: PositionRecord): string {
@@ -41,16 +51,15 @@ export async function preparePositionTopic(
 }
 
 /**
- * Returns a collector's committed records by key. Its own transactions must have ended. A read_committed consumer
- * would also wait for the open transaction of any other collector that has crashed, so this reads the markers itself.
+ * Returns the committed records whose keys start with `prefix`, the oldest first. A read_committed consumer would wait
+ * for the open transaction of any collector that has crashed, so this reads the markers itself.
  */
 export async function readPositions(
   cluster: ClusterClient,
   topic: string,
-  id: string,
-): Promise<Map<string, PositionRecord>> {
-  const prefix = `${id}/`;
-  const values = new Map<string, string>();
+  prefix: string,
+): Promise<Map<string, StoredPosition>> {
+  const values = new Map<string, { readonly value: string; readonly producerId: number }>();
   const uncommitted = new Map<number, [string, string | undefined][]>();
   await forEachBatchOf(cluster, topic, (bytes, at) => {
     const producerId = producerIdAt(bytes, at);
@@ -59,8 +68,8 @@ export async function readPositions(
       uncommitted.delete(producerId);
       if (records.length === 0 || !readEndTxnMarker(bytes, at)?.isCommit) return;
       for (const [key, value] of records) {
-        if (value === undefined) values.delete(key);
-        else values.set(key, value);
+        values.delete(key);
+        if (value !== undefined) values.set(key, { value, producerId });
       }
       return;
     }
@@ -70,7 +79,13 @@ export async function readPositions(
     });
     if (records.length > 0) uncommitted.set(producerId, records);
   });
-  return new Map([...values].map(([key, value]) => [key, JSON.parse(value) as PositionRecord]));
+  const positions = new Map<string, StoredPosition>();
+  for (const [key, { value, producerId }] of values) {
+    const record = jsonFields(value) as Partial<PositionRecord> & { readonly version?: number };
+    const collector = key.slice(0, key.lastIndexOf('/'));
+    if (record.version === VERSION) positions.set(key, { ...(record as PositionRecord), collector, producerId });
+  }
+  return positions;
 }
 
 async function forEachBatchOf(

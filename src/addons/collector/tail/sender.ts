@@ -19,7 +19,7 @@ import type { FileTracker } from './file-tracker.ts';
 import type { Cursor } from './fingerprint.ts';
 import type { Delivery } from './options.ts';
 import type { PositionStore } from './position-store.ts';
-import { encodePosition, type PositionRecord } from './position-topic.ts';
+import { encodePosition, type PositionRecord, type StoredPosition } from './position-topic.ts';
 import { RecordWriter } from './record-writer.ts';
 import { type Destination, MissingTopicError, NO_CLUSTER, Session } from './session.ts';
 import type { Settings } from './settings.ts';
@@ -29,6 +29,7 @@ import { TransactionSize } from './transaction-size.ts';
 export interface SenderOptions {
   readonly runtime: Runtime;
   readonly settings: Settings;
+  readonly host: string | undefined;
   readonly store: PositionStore;
   readonly tracker: FileTracker;
   readonly connect: (() => ClusterClient) | undefined;
@@ -118,25 +119,39 @@ export class Sender {
       this.#report('the cluster does not acknowledge records');
   }
 
-  /** Establishes the first session. `restore` receives the committed positions, before anything is written. */
-  async start(restore: (committed: PositionRecord[]) => Promise<void>): Promise<void> {
-    const { store, tracker } = this.#options;
+  /** Establishes the first session. `restore` receives the positions of all collectors, before anything is written. */
+  async start(restore: (positions: StoredPosition[], session: Destination) => Promise<void>): Promise<void> {
+    const { store, tracker, settings } = this.#options;
     let restored: Promise<void> | undefined;
-    await this.#connect(async (session, committed) => {
-      const current = [...committed].filter(([key]) => key.startsWith(this.#key('')));
-      restored ??= restore(current.map(([, record]) => record));
+    await this.#connect('', async (session, committed) => {
+      restored ??= restore([...committed.values()], session);
       await restored;
       const used = new Set(tracker.files.values().map(({ id }) => this.#key(id)));
       // This also proves that the position topic is writable, before any line is sent.
-      const stale = [this.#key(''), ...committed.keys().filter((key) => !used.has(key))];
-      await session.commit(stale.map((key) => ({ key, value: null })));
+      const stale = [
+        this.#key(''),
+        ...committed.keys().filter((key) => key.startsWith(`${store.id}/`) && !used.has(key)),
+      ];
+      // A successor has only the topic, so it also needs the positions of files from which nothing is sent.
+      const unlisted = tracker.files
+        .values()
+        .filter(({ id }) => committed.get(this.#key(id))?.topic !== (settings.topic ?? ''));
+      await session.commit([
+        ...stale.map((key) => ({ key, value: null })),
+        ...unlisted.map((file) => this.#positionOf(file, file.committed, store.sequence)),
+      ]);
       store.usesTransactions ||= session.isTransactional;
     });
   }
 
   #key(fileId: string): string {
-    const { id, epoch } = this.#options.store;
-    return `${id}/${epoch}/${fileId}`;
+    return `${this.#options.store.name}/${fileId}`;
+  }
+
+  #positionOf(file: TrackedFile, cursor: Cursor, sequence: number) {
+    const { settings, host } = this.#options;
+    const record = { sequence, run: this.#run, topic: settings.topic ?? '', host, file: file.stateAt(cursor) };
+    return { key: this.#key(file.id), value: encodePosition(record) };
   }
 
   /** Runs `fill` in a transaction, and commits. Returns whether there was anything to send. */
@@ -154,10 +169,8 @@ export class Sender {
       const cursors = new Map(writer.files.values().map((file) => [file, file.cursor]));
       const forgotten = [...tracker.forgotten];
       this.#unresolved = { sequence, cursors, counts: writer.counts };
-      const encode = (file: TrackedFile) =>
-        encodePosition({ sequence, run: this.#run, file: file.stateAt(file.cursor) });
       await session.commit([
-        ...writer.files.values().map((file) => ({ key: this.#key(file.id), value: encode(file) })),
+        ...writer.files.values().map((file) => this.#positionOf(file, file.cursor, sequence)),
         ...forgotten.map((id) => ({ key: this.#key(id), value: null })),
       ]);
       for (const id of forgotten) tracker.forgotten.delete(id);
@@ -168,7 +181,7 @@ export class Sender {
       this.#waitingSinceMs = undefined;
       this.#size.failed();
       await this.#failed(rootOf(error));
-      await this.#connect(async (_, committed) => this.#resolveFrom([...committed.values()]));
+      await this.#connect(`${store.id}/`, async (_, committed) => this.#resolveFrom([...committed.values()]));
     } finally {
       this.#waitingSinceMs = undefined;
     }
@@ -207,9 +220,10 @@ export class Sender {
 
   /** Retries until a session is established or the collector is stopped. */
   async #connect(
-    prepare: (session: Destination, committed: Map<string, PositionRecord>) => Promise<void>,
+    prefix: string,
+    prepare: (session: Destination, committed: Map<string, StoredPosition>) => Promise<void>,
   ): Promise<void> {
-    const { settings, store, isStopped } = this.#options;
+    const { settings, isStopped } = this.#options;
     while (!isStopped()) {
       const session = this.#newSession();
       this.#session = session;
@@ -218,7 +232,7 @@ export class Sender {
         if (settings.topic !== undefined) await session.openTopic(settings.topic);
         isTopicOpen = true;
         this.#hasReachedCluster ||= settings.topic !== undefined;
-        await prepare(session, await session.recover(store.id));
+        await prepare(session, await session.recover(prefix));
         if (this.delivery === undefined) this.#recovered();
         this.delivery = session.isTransactional ? 'exactly-once' : 'at-least-once';
         return;

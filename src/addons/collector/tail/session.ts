@@ -4,14 +4,16 @@
  */
 import { readTopicConfigs } from '../../../admin/records/topic-settings.ts';
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
+import { describeProducers } from '../../../client/admin/transactions.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { toKafkaError } from '../../../client/error-text.ts';
+import { OffsetSpec, requireOffsets } from '../../../client/offsets.ts';
 import type { BulkWriter, PartitionWriter } from '../../../client/producer/bulk-writer.ts';
 import { Producer } from '../../../client/producer/producer.ts';
 import { DEFAULT_PRODUCER_SETTINGS, type ProducerSettings } from '../../../client/producer/settings.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { TOPIC_NAME_HINT, topicNameProblem } from '../../../protocol/topic-name.ts';
-import { type PositionRecord, preparePositionTopic, readPositions } from './position-topic.ts';
+import { preparePositionTopic, readPositions, type StoredPosition } from './position-topic.ts';
 
 /** Large batches need fewer requests. The buffer bounds the collector's memory. */
 const PRODUCER_DEFAULTS = { batchBytes: 256 * 1024, bufferBytes: 8 << 20, maxBlockMs: 15_000 };
@@ -55,6 +57,7 @@ export const NO_CLUSTER: Destination = {
   isTransactional: false,
   acknowledgedAtMs: 0,
   recover: async () => new Map(),
+  hasWritten: async () => false,
   topic: () => undefined,
   openTopic: (name) => Promise.reject(new Error(`no cluster is configured for the topic ${name}`)),
   tick: () => 0,
@@ -95,13 +98,28 @@ export class Session {
     });
   }
 
-  /** Ends the transaction of an earlier producer, and returns the committed positions of this collector. */
-  async recover(id: string): Promise<Map<string, PositionRecord>> {
+  /** Ends the transaction of an earlier producer, and returns the committed positions with this key prefix. */
+  async recover(prefix: string): Promise<Map<string, StoredPosition>> {
     const { cluster, positionTopic, warn } = this.#options;
     if (!this.isTransactional) return new Map();
     await this.#producer.initTransactions();
     await preparePositionTopic(cluster, positionTopic, warn);
-    return readPositions(cluster, positionTopic, id);
+    return readPositions(cluster, positionTopic, prefix);
+  }
+
+  /** Returns undefined if the cluster cannot tell, because it forgets idle producers or denies the request. */
+  async hasWritten(producerId: number, topic: string): Promise<boolean | undefined> {
+    const { cluster } = this.#options;
+    const partitions = (cluster.metadata.topic(topic)?.partitions ?? []).map(({ partition }) => ({ topic, partition }));
+    const queries = partitions.map((partition) => ({ ...partition, timestamp: OffsetSpec.latest }));
+    const results = await Promise.all([requireOffsets(cluster, queries), describeProducers(cluster, partitions)]).catch(
+      () => undefined,
+    );
+    if (results === undefined) return undefined;
+    const [ends, producers] = results;
+    if (ends.values().every(({ offset }) => offset === 0)) return false;
+    const known = [...producers.values()].flatMap((states) => (states instanceof Error ? [] : states));
+    return known.some((state) => state.producerId === producerId) || undefined;
   }
 
   topic(name: string): TopicWriter | undefined {

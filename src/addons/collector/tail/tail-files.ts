@@ -40,7 +40,7 @@ const BOOTSTRAP_TIMEOUT_MS = 3_000;
  * ```
  */
 export function tailFiles(options: TailFilesOptions): Collector {
-  const { client = {}, warn = emitWarning } = options;
+  const { client = {}, warn = emitWarning, fromBeginning = options.route !== undefined } = options;
   const given: [string, unknown][] = client instanceof Map ? [...client] : Object.entries(client);
   const used = given.filter(([key, value]) => value !== undefined && !IGNORED_PROPERTIES.includes(key));
   const world = { env: nodeProcesses.env, files: nodeRuntime.files };
@@ -52,10 +52,11 @@ export function tailFiles(options: TailFilesOptions): Collector {
   const defaults = { clientId: 'kts-tail-source', bootstrapTimeoutMs: BOOTSTRAP_TIMEOUT_MS };
   const settings = { ...defaults, ...clientSettings(values, world.env['KAFKA_OPTS']) };
   return startCollector(
-    { ...options, warn },
+    { ...options, warn, fromBeginning },
     {
       runtime: nodeRuntime,
       files: nodeFollowedFiles,
+      host: nodeProcesses.hostname,
       connect: () => new ClusterClient({ runtime: nodeRuntime, settings }),
       producer: producerSettings(values),
     },

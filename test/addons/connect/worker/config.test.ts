@@ -101,6 +101,12 @@ describe('the worker config', () => {
   });
 });
 
+it("gives sinks only committed records, unless the worker's file asks for the others", () => {
+  const key = 'consumer.isolation.level';
+  expect(withWorkerDefaults(new Map()).get(key)).toBe('read_committed');
+  expect(withWorkerDefaults(new Map([[key, 'read_uncommitted']])).get(key)).toBe('read_uncommitted');
+});
+
 describe("the variables of Confluent's image", () => {
   const env = { KTS_CONTAINER: '1', CONNECT_BOOTSTRAP_SERVERS: 'kafka:9092', CONNECT_REST_PORT: '8084' };
   const listenersOf = async (variables: Record<string, string>) =>

@@ -135,6 +135,8 @@ export function planTaildir(section: Section, host: AgentHost, pipeline: Pipelin
   const options = {
     ...extensions(section.child('kts')),
     files,
+    // As in Flume, only the position file says what has been sent.
+    fromBeginning: true,
     skipToEnd: section.boolean('skipToEnd', false),
     idleTimeoutMs: section.integer('idleTimeout', 1),
     fileHeader: section.boolean('fileHeader', false) ? fileHeaderKey : undefined,
