@@ -69,7 +69,7 @@ describe('an export', () => {
 
   it('can contain several topics', async () => {
     const { stdout } = await kts(['export', 'orders', 'payments']);
-    const run = await kts(['import'], { stdin: stdout });
+    const run = await kts(['import', '--append'], { stdin: stdout });
     expect(run.stderr).toBe('kts: stored 32 records in orders (31), payments (1)\n');
     expect((await kts(['grep', '-c', 'paid', 'payments'])).stdout).toBe('2\n');
   });
@@ -379,5 +379,31 @@ describe('restore', () => {
     expect(run.stderr).toMatch(
       /kts: nothing was stored\nkts: 1 line was invalid\n +the failed lines are listed above\n$/,
     );
+  });
+});
+
+describe('a topic that has records', () => {
+  const exported = (topic: string) => `${JSON.stringify({ topic, partition: 0, offset: 7, value: 'v' })}\n`;
+  const count = async (topic: string) => Number((await kts(['grep', '--all', '--count', topic])).stdout);
+
+  it.each([[[]], [['--dry-run']], [['--topic', 'twice']]])('gets no export a second time, with %j', async (more) => {
+    await kts(['import'], { stdin: exported('twice') });
+    const run = await kts(['import', ...more], { stdin: exported('twice') });
+    expect(run).toMatchObject({ exitCode: 4, stderr: expect.stringMatching(/twice already has records.*--append/s) });
+    expect(await count('twice')).toBe(1);
+  });
+
+  it('is left out when an interrupted import of several topics is repeated', async () => {
+    await kts(['import'], { stdin: exported('done') });
+    const run = await kts(['import'], { stdin: exported('done') + exported('missing') + exported('missing') });
+    expect([run.exitCode, await count('done'), await count('missing')]).toEqual([6, 1, 2]);
+  });
+
+  it('accepts records without an offset, and an export once it has been emptied', async () => {
+    const line = '{"key": "a", "value": "v"}\n';
+    for (const stdin of [line, line]) await kts(['import', '--topic', 'emptied'], { stdin });
+    expect(await count('emptied')).toBe(2);
+    await client.admin.deleteRecords([{ topic: 'emptied', partition: 0, beforeOffset: 2 }]);
+    expect((await kts(['import'], { stdin: exported('emptied') })).exitCode).toBe(0);
   });
 });

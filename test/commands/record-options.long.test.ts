@@ -98,7 +98,7 @@ it('shows aborted records only with read_uncommitted', async () => {
 it('changes nothing in a dry run of import or copy', async () => {
   const stdin = await out(['export', 'text']);
   expect(await out(['import', '--topic', 'new', '--dry-run'], { stdin })).toBe('Would store 6 records in new.\n');
-  expect((await kts(['import', '--dry-run'], { stdin: `${stdin}oops\n` })).exitCode).toBe(2);
+  expect((await kts(['import', '--dry-run', '--append'], { stdin: `${stdin}oops\n` })).exitCode).toBe(2);
   expect(await out(['copy', 'text', 'new', '--dry-run'])).toBe('Would copy up to 6 records to new.\n');
   expect(await out(['topics', '--list'])).not.toContain('new');
   expect(await out(['grep', '-c', '', 'text'])).toBe('6\n');

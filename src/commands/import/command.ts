@@ -63,6 +63,7 @@ export default class Import extends Command<Importer> {
       cluster,
       producerSettings: plan.settings,
       inferPartitions: () => inferPartitionCounts(files, () => signal.aborted),
+      append: options.has('append'),
       isDryRun: options.has('dry-run'),
       notify: (notice) => {
         this.report(noticeText(notice, options.has('dry-run')));
@@ -146,6 +147,7 @@ export default class Import extends Command<Importer> {
         if (signal.aborted) break;
         this.#isPlain = batch.isPlain;
         await importer.send({ ...batch, recordAt: this.#recordReader(batch) }, source.name);
+        if (input.hasTopic && importer.occupiedTopics.size > 0) return;
         if (batch.lines.length > 0) last = `after ${batch.unit} ${batch.lines.at(-1)?.number}`;
       }
     } catch (error) {
@@ -186,9 +188,18 @@ export default class Import extends Command<Importer> {
     return { data: { ...data, ...preview }, sheets: [], failure: this.#failure(importer) };
   }
 
-  #failure({ invalidLines, rejectedRecords, storedCount }: Importer): CommandError | undefined {
-    if (invalidLines + rejectedRecords === 0) return undefined;
+  #failure({ invalidLines, rejectedRecords, storedCount, occupiedTopics }: Importer): CommandError | undefined {
     const isDryRun = this.options.has('dry-run');
+    const isPartial = storedCount > 0 && !isDryRun;
+    if (occupiedTopics.size > 0) {
+      const topics = `${[...occupiedTopics].join(', ')} already ${occupiedTopics.size === 1 ? 'has' : 'have'} records`;
+      return new CommandError(`${topics}, which the export may repeat`, {
+        stage: 'run',
+        exitCode: this.exitCode || (isPartial ? EXIT.partial : EXIT.refused),
+        hint: 'import into a new or empty topic, or pass --append to add the records',
+      });
+    }
+    if (invalidLines + rejectedRecords === 0) return undefined;
     const rejected = isDryRun ? 'would be rejected' : `${rejectedRecords === 1 ? 'was' : 'were'} not acknowledged`;
     const failures = [
       ...(invalidLines === 0
@@ -198,7 +209,6 @@ export default class Import extends Command<Importer> {
     ];
     const isComplete = Math.max(invalidLines, rejectedRecords) <= MAX_REPORTED_LINES;
     const listed = isComplete ? 'the failed lines are listed above' : 'the first failed lines are listed above';
-    const isPartial = storedCount > 0 && !isDryRun;
     return new CommandError(failures.join(', '), {
       stage: 'run',
       exitCode: this.exitCode || (isPartial ? EXIT.partial : rejectedRecords === 0 ? EXIT.usage : EXIT.refused),

@@ -34,6 +34,7 @@ export const importTable = tool({
       'key: hash each key; number: keep the exported partition number (default: number if the partition counts match, otherwise key)',
       { ktsOnly: true },
     ),
+    flag('--append', 'add exported records to a topic that already has records', { ktsOnly: true }),
     flag('--reset-timestamps', 'give every record the current time instead of its exported timestamp', {
       ktsOnly: true,
     }),

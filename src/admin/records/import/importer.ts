@@ -1,6 +1,6 @@
 /**
  * Sends the records of an input's lines to their topics. Every line has exactly one outcome: stored, rejected by the brokers,
- * or invalid. Lines that are not stored are counted, and the first few are reported with their line numbers.
+ * invalid, or left out because its topic has records. The first few failed lines are reported with their line numbers.
  */
 import { gzipSync } from 'node:zlib';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
@@ -11,13 +11,12 @@ import type { ProducerSettings } from '../../../client/producer/settings.ts';
 import { CODEC } from '../../../protocol/compression/compression.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { hasErrorCode, KafkaError } from '../../../protocol/kafka-error.ts';
-import type { TopicSettings } from '../topic-settings.ts';
 import { LEADING_LINES } from './input-format.ts';
 import type { ImportNotice } from './notices.ts';
 import { type InferredCount, isMisplaced, type PartitionBy, Placement } from './partitioning.ts';
 import type { InputBatch } from './read-input.ts';
 import { type ImportedRecord, InvalidLineError, UnsupportedVersionError } from './record-lines.ts';
-import { TargetTopic } from './target-topic.ts';
+import { type TargetRequest, TargetTopic } from './target-topic.ts';
 
 /** The number of invalid lines, and of rejected records, that are reported individually. */
 export const MAX_REPORTED_LINES = 10;
@@ -43,6 +42,8 @@ export interface ImportOptions {
   readonly configs: Readonly<Record<string, string>>;
   readonly partitionBy: PartitionBy | undefined;
   readonly resetTimestamps: boolean;
+  /** Whether exported records may be added to a topic that has records, which may be the same ones. */
+  readonly append: boolean;
   /** Validates the lines and the topics and reports the same notices, but creates, changes and sends nothing. */
   readonly isDryRun?: boolean;
   /** Infers the partition counts of the source topics. Called at most once, for input that does not state them. */
@@ -123,6 +124,8 @@ export class Importer {
   #wake: () => void = () => undefined;
   /** The number of acknowledged records, by topic. */
   readonly stored = new Map<string, number>();
+  /** The topics for which nothing is sent, because they already have records. */
+  readonly occupiedTopics = new Set<string>();
   invalidLines = 0;
   /** The number of valid records that were not stored. */
   rejectedRecords = 0;
@@ -150,6 +153,10 @@ export class Importer {
         continue;
       }
       const { target } = route;
+      if (target.isOccupied) {
+        this.occupiedTopics.add(target.name);
+        continue;
+      }
       if (route.placement === undefined && isMisplaced(record, target.partitions)) {
         route.placement = this.#placement(target, knownCount(await this.#inferPartitions(record), target));
       }
@@ -207,9 +214,13 @@ export class Importer {
     // The record's own topic comes first, even if the user has edited the line's "topic".
     const [source, ...emptyTopics] = record.topics ?? [];
     const name = topic ?? (record.topic as string);
-    const target = await this.#target(name, source, async () => (await this.#inferPartitions(record))?.count);
+    const mustBeEmpty = record.isExported && !this.#options.append;
+    const target = await this.#target(
+      { name, source, mustBeEmpty },
+      async () => (await this.#inferPartitions(record))?.count,
+    );
     for (const empty of topic === undefined ? emptyTopics : []) {
-      const result = await this.#target(empty.name, empty, async () => undefined);
+      const result = await this.#target({ name: empty.name, source: empty, mustBeEmpty }, async () => undefined);
       if (result instanceof KafkaError) {
         this.#options.notify({
           kind: 'not-stored',
@@ -232,8 +243,7 @@ export class Importer {
 
   /** If the brokers reject a topic that a line names, only the lines of that topic fail. */
   async #target(
-    name: string,
-    source: TopicSettings | undefined,
+    { name, source, mustBeEmpty }: Omit<TargetRequest, 'partitions'>,
     infer: () => Promise<number | undefined>,
   ): Promise<TargetTopic | KafkaError> {
     const { topic, configs, notify, isDryRun } = this.#options;
@@ -241,7 +251,7 @@ export class Importer {
     const target =
       this.#targets.get(name) ??
       (await TargetTopic.open(
-        { name, source, partitions },
+        { name, source, mustBeEmpty, partitions },
         { producer: this.#producer, configs, notify, isDryRun },
       ).catch((error: unknown) => {
         if (topic === undefined && error instanceof KafkaError && !error.retriable) return error;

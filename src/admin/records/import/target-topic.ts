@@ -6,6 +6,7 @@ import { maxReplicationFactor } from '../../../base/broker-hosts.ts';
 import { alterConfigs, ResourceType } from '../../../client/admin/configs.ts';
 import { createTopics, type NewTopic } from '../../../client/admin/topics.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
+import { OffsetSpec, requireOffsets } from '../../../client/offsets.ts';
 import type { Producer } from '../../../client/producer/producer.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { hasErrorCode, KafkaError } from '../../../protocol/kafka-error.ts';
@@ -36,6 +37,8 @@ export interface TargetOptions {
 export interface TargetRequest {
   readonly name: string;
   readonly source: TopicSettings | undefined;
+  /** Whether to check that an existing topic has no records. */
+  readonly mustBeEmpty: boolean;
   /** Returns the partition count for a new topic, or undefined for the broker's default. */
   readonly partitions: () => Promise<number | undefined>;
 }
@@ -59,6 +62,8 @@ function retentionMsOf(source: TopicSettings | undefined): number {
 export class TargetTopic {
   readonly name: string;
   partitions = 0;
+  /** The topic had to be empty, but has records. */
+  isOccupied = false;
   readonly #options: TargetOptions;
   readonly #cluster: ClusterClient;
   #isCreated = false;
@@ -104,7 +109,8 @@ export class TargetTopic {
       // Kafka's defaults would hide a shorter retention that the topic was created with.
       if (this.#configs.size === 0) this.#assumeConfigs(created?.configs ?? {});
     }
-    if (created !== undefined) {
+    if (created === undefined && request.mustBeEmpty && (await this.#hasRecords())) this.isOccupied = true;
+    else if (created !== undefined) {
       const configs = { ...created.configs, ...this.#deferred };
       notify({
         kind: 'created',
@@ -122,6 +128,16 @@ export class TargetTopic {
     else if (this.#retentionMs >= 0 && this.#policy.includes('delete')) {
       this.protectBeforeMs = this.#cluster.runtime.clock.nowMs() - this.#retentionMs;
     }
+  }
+
+  async #hasRecords(): Promise<boolean> {
+    const offsetsAt = (timestamp: number) =>
+      requireOffsets(
+        this.#cluster,
+        Array.from({ length: this.partitions }, (_, partition) => ({ topic: this.name, partition, timestamp })),
+      );
+    const [starts, ends] = await Promise.all([offsetsAt(OffsetSpec.earliest), offsetsAt(OffsetSpec.latest)]);
+    return ends.entries().some(([key, end]) => end.offset > (starts.get(key)?.offset ?? 0));
   }
 
   /** A limit that the source had, or that the user has asked for, is no loss. */
