@@ -93,7 +93,7 @@ describe('lag', () => {
   });
 
   it('judges a partition without a committed offset by the most that its member can have left to read', async () => {
-    await using consumer = client.consumer({ groupId: 'fresh', autoCommit: false });
+    await using consumer = client.consumer({ groupId: 'fresh', autoCommit: false, offsetReset: 'latest' });
     consumer.subscribe(['orders']);
     while (consumer.assignment.length === 0) await consumer.poll(50);
     const run = await kts('lag fresh');
@@ -105,7 +105,11 @@ describe('lag', () => {
   });
 
   it('shows a console consumer, which never commits, without failing the other groups for it', async () => {
-    await using consumer = client.consumer({ groupId: 'console-consumer-4711', autoCommit: false });
+    await using consumer = client.consumer({
+      groupId: 'console-consumer-4711',
+      autoCommit: false,
+      offsetReset: 'latest',
+    });
     consumer.subscribe(['orders']);
     while (consumer.assignment.length === 0) await consumer.poll(50);
     const run = await kts('lag');
@@ -144,7 +148,7 @@ it('shows a range while a group has committed in only some partitions, and gives
   await using producer = client.producer();
   for (const partition of [0, 0, 0, 1, 1, 1, 1, 1]) await producer.send({ topic: 'split', partition, value: 'x' });
   await commit('half', 'split', 1);
-  await using consumer = client.consumer({ groupId: 'half', autoCommit: false });
+  await using consumer = client.consumer({ groupId: 'half', autoCommit: false, offsetReset: 'latest' });
   consumer.subscribe(['split']);
   while (consumer.assignment.length < 2) await consumer.poll(50);
   const piped = async (line: string) => (await kts(line)).stdout;

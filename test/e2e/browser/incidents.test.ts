@@ -60,7 +60,7 @@ async function submit(): Promise<void> {
 
 /** Joins a group, and never commits. */
 async function startConsumer(groupId: string, topic: string) {
-  const consumer = client.consumer({ groupId, autoCommit: false, readCommitted: true });
+  const consumer = client.consumer({ groupId, autoCommit: false, offsetReset: 'latest' });
   consumer.subscribe([topic]);
   while (consumer.assignment.length === 0) await consumer.poll(100);
   return consumer;

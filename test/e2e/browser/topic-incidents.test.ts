@@ -42,7 +42,7 @@ it('never folds lost data away, and keeps warnings short on the pages of a topic
   await client.createTopics([{ name: 'a', partitions: 1 }]);
   const producer = client.producer();
   await producer.send({ topic: 'a', key: 'k', value: 'v' });
-  const consumer = client.consumer({ groupId: 'new', autoCommit: false });
+  const consumer = client.consumer({ groupId: 'new', autoCommit: false, offsetReset: 'latest' });
   consumer.subscribe(['a']);
   while (consumer.assignment.length === 0) await consumer.poll(100);
   const dashboard = await startDashboard({

@@ -26,11 +26,11 @@ const groupNames = ({ groups }: { groups: readonly string[] }) =>
 
 /** Rows by command line. Arguments are separated by spaces, and `_` stands for a space within an argument. */
 export const COMMAND_ROWS: Readonly<Record<string, Row>> = {
-  'tail orders audit -n 100 --values': {
+  'tail orders audit -n 100 --values --isolation-level read-uncommitted': {
     right: lines(34),
     except: { ...withoutBroker2(6, 'orders-1', lines(14)), ...deniedOrders(lines(3)) },
   },
-  'tail orders -n 100 --values --isolation-level read-committed': {
+  'tail orders -n 100 --values': {
     right: lines(30),
     except: {
       ...withoutBroker2(6, 'orders-1', lines(10)),
@@ -41,7 +41,11 @@ export const COMMAND_ROWS: Readonly<Record<string, Row>> = {
   'tail secret': { right: /^$/, except: { ...withoutBroker2(6, 'secret-1'), ...denied() } },
   'grep -c record orders audit': {
     right: /^audit:3\norders:30\n$/,
-    except: { ...withoutBroker2(6, 'orders-1', /orders:10\n/), ...deniedOrders(/^audit:3\n/) },
+    except: {
+      ...withoutBroker2(6, 'orders-1', /orders:10\n/),
+      ...deniedOrders(/^audit:3\n/),
+      'open transaction': { code: 6, says: OPEN, has: /orders:25\n/ },
+    },
   },
   'grep -q record orders audit': { right: /^$/ },
   'sql select_count(*)_as_n_from_orders --output json': {

@@ -17,7 +17,7 @@ import { type Degraded, PLAIN_MODULE, STATES, type State, startDegraded, until }
 const TIMEOUT_MS = 8_000;
 /** Lines on stderr that do not concern the completeness of a result. */
 const REMARKS =
-  /^(?:Processed a total.*|Consumer group .* has no active members\.|Share group .*|.*cannot be reached.*; retrying|kts: a dry run cannot check.*|.*output includes aborted records.*|)\n/gm;
+  /^(?:Processed a total.*|Consumer group .* has no active members\.|Share group .*|.*cannot be reached.*; retrying|kts: a dry run cannot check.*|)\n/gm;
 
 const SASL = `security.protocol=SASL_PLAINTEXT
 sasl.mechanism=PLAIN

@@ -163,7 +163,7 @@ async function degrade(state: State, client: Client, cluster: TestCluster): Prom
     );
   }
   if (state === 'uncommitted partition') {
-    const consumer = client.consumer({ groupId: 'shipping', autoCommit: false });
+    const consumer = client.consumer({ groupId: 'shipping', autoCommit: false, offsetReset: 'latest' });
     consumer.subscribe(['orders', 'audit']);
     await until(async () => {
       await consumer.poll(50);
