@@ -1,10 +1,8 @@
-/** Reads the memory limit of the process's container, and frees garbage before it can take the process beyond a limit. */
+/** Frees garbage before it can take the process beyond a limit. */
 import process from 'node:process';
 import { nodeTimers } from '../node/node-timers.ts';
 import { keepHeapMinimal } from './small-heap.ts';
 
-/** Without a limit, Node reports 0 or a number close to 2^64. */
-const MAX_LIMIT_BYTES = 2 ** 50;
 /** V8 collects unused buffers only when they reach 64 MiB. With this much room left, that is soon enough. */
 const AMPLE_ROOM_BYTES = 112 * 1024 * 1024;
 /** With less room, garbage is collected whenever the buffers have grown by this much. */
@@ -12,12 +10,6 @@ const MAX_GROWTH_BYTES = 8 * 1024 * 1024;
 const CHECK_MS = { ample: 200, tight: 25 } as const;
 /** The pause after a collection is this many times its duration, so that a large heap leaves time for requests. */
 const PAUSE_FACTOR = 4;
-
-/** Returns the limit of the process's control group, or null if there is none. */
-export function containerLimitBytes(): number | null {
-  const bytes = process.constrainedMemory?.() ?? 0;
-  return bytes > 0 && bytes < MAX_LIMIT_BYTES ? bytes : null;
-}
 
 let collect: (() => void) | undefined;
 

@@ -1,20 +1,5 @@
-import process from 'node:process';
-import { afterEach, expect, it, vi } from 'vitest';
-import { collectBuffersAbove, containerLimitBytes } from '../../../src/runtime/process/process-memory.ts';
-
-afterEach(() => {
-  vi.restoreAllMocks();
-});
-
-it.each([
-  [0, null],
-  [2 ** 63 - 4096, null],
-  [2 ** 64, null],
-  [268_435_456, 268_435_456],
-])('reads a reported limit of %d as %s', (reported, limit) => {
-  vi.spyOn(process, 'constrainedMemory').mockReturnValue(reported);
-  expect(containerLimitBytes()).toBe(limit);
-});
+import { expect, it } from 'vitest';
+import { collectBuffersAbove } from '../../../src/runtime/process/process-memory.ts';
 
 it('collects unused buffers', async () => {
   const unused = new WeakRef(new ArrayBuffer(2 ** 20));

@@ -1,7 +1,7 @@
 /** Starts a node with all of its brokers, within its memory budget. The supervisor is loaded only for more than one. */
 
 import { describeBudget, memoryWarnings, planMemory } from '../../../config/memory-budget.ts';
-import { containerLimitBytes } from '../../../runtime/process/process-memory.ts';
+import { containerLimitBytes } from '../../../runtime/process/control-group.ts';
 import { hasAddedBrokers } from '../../../server/host/has-added-brokers.ts';
 import { type NodeOptions, type RunningNode, startNode } from '../../../server/node.ts';
 import type { LogStyle } from './messages.ts';
