@@ -20,6 +20,7 @@ import {
 } from '../../protocol/batch/batch-validation.ts';
 import { decompressWrapper, type OldMessage, oldMessageAt } from '../../protocol/batch/old-messages.ts';
 import { CODEC, DecompressedTooLargeError } from '../../protocol/compression/compression.ts';
+import { ScratchBuffer } from '../../protocol/compression/scratch-buffer.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError, ProtocolError } from '../../protocol/kafka-error.ts';
 import type { ValidatedBatch } from '../produce/validate-batches.ts';
@@ -28,6 +29,10 @@ import type { ValidatedBatch } from '../produce/validate-batches.ts';
 const MAX_SHRINKAGE = 5;
 /** Within this range, the difference of two timestamps is exact. */
 const MAX_TIMESTAMP = 2 ** 52;
+
+/** A small set can expand to megabytes, which would otherwise be left as garbage twice. */
+const messagesScratch = new ScratchBuffer();
+const recordsScratch = new ScratchBuffer();
 
 /** Reports whether the message set is certain to exceed the topic's limit as a batch. */
 export function isOversized(messageSet: Buffer, maxMessageBytes: number): boolean {
@@ -64,7 +69,11 @@ function upgrade(messageSet: Buffer, rules: ProducedBatchRules): Buffer {
   if (first === undefined) return messageSet.subarray(0, 0);
   const isWrapper = first.codec !== CODEC.none;
   const plain = isWrapper ? unwrap(first, messageSet, rules) : messageSet;
-  const builder = new BatchBuilder({ compression: first.codec, initialBytes: plain.length + 64 });
+  const builder = new BatchBuilder({
+    compression: first.codec,
+    initialBytes: plain.length + 64,
+    allocate: (bytes) => recordsScratch.reserve(bytes, bytes),
+  });
   let lastOffset = 0;
   for (const message of messagesIn(plain, isWrapper ? null : rules)) {
     if (message.magic !== first.magic) throw new ProtocolError('A message set mixes formats');
@@ -90,7 +99,8 @@ function unwrap(wrapper: OldMessage, messageSet: Buffer, rules: ProducedBatchRul
   const [second] = messagesIn(messageSet.subarray(wrapper.bytes.length), rules);
   if (second !== undefined) throw new ProtocolError('A compressed message is not alone in its message set');
   if (wrapper.codec > CODEC.lz4) throw new ProtocolError(`A message cannot have the compression type ${wrapper.codec}`);
-  return decompressWrapper(wrapper, rules.maxDecompressedBytes ?? maxDecompressedBytes(rules.maxMessageBytes));
+  const maxBytes = rules.maxDecompressedBytes ?? maxDecompressedBytes(rules.maxMessageBytes);
+  return decompressWrapper(wrapper, maxBytes, messagesScratch);
 }
 
 /** Yields the intact messages. As in Kafka, an incomplete last one is ignored. `rules` limits the size of each. */

@@ -46,6 +46,8 @@ export interface BatchOptions {
   readonly prefixBytes?: number;
   /** The initial size of the buffer. */
   readonly initialBytes?: number;
+  /** Provides the initial buffer, which the builder overwrites. */
+  readonly allocate?: (bytes: number) => Buffer;
 }
 
 export interface HeaderInput {
@@ -80,7 +82,8 @@ export class BatchBuilder {
     this.#options = options;
     this.#prefix = options.prefixBytes ?? 0;
     const first = this.#prefix + BATCH_HEADER_BYTES;
-    this.#buffer = Buffer.allocUnsafeSlow(Math.max(first, options.initialBytes ?? DEFAULT_INITIAL_BYTES));
+    const { allocate = Buffer.allocUnsafeSlow, initialBytes = DEFAULT_INITIAL_BYTES } = options;
+    this.#buffer = allocate(Math.max(first, initialBytes));
     this.#at = first;
   }
 

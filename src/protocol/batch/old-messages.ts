@@ -5,6 +5,7 @@
 
 import { CODEC, DecompressedTooLargeError, decompress } from '../compression/compression.ts';
 import { decompressLz4 } from '../compression/lz4.ts';
+import type { ScratchBuffer } from '../compression/scratch-buffer.ts';
 import { ProtocolError } from '../kafka-error.ts';
 import { batchSizeAt, CODEC_MASK, int32At, int64At, magicAt, NO_TIMESTAMP, TIMESTAMP_TYPE_BIT } from './batch.ts';
 import { DEFAULT_MAX_DECOMPRESSED_BYTES } from './record.ts';
@@ -86,14 +87,18 @@ export function oldRecords(outer: OldMessage): readonly OldMessage[] {
   });
 }
 
-/** Returns the inner message set of a compressed wrapper. */
-export function decompressWrapper({ magic, codec, value }: OldMessage, maxBytes: number): Buffer {
+/** Returns the inner message set of a compressed wrapper. See `decompress` for `scratch`. */
+export function decompressWrapper(
+  { magic, codec, value }: OldMessage,
+  maxBytes: number,
+  scratch?: ScratchBuffer,
+): Buffer {
   if (value === null) throw new ProtocolError('a compressed legacy message has no value');
   const tooLarge = () => new DecompressedTooLargeError(`legacy messages decompress to more than ${maxBytes} bytes`);
   // The first Kafka clients with LZ4 computed the header checksum over the wrong range.
   const bytes =
     magic === 0 && codec === CODEC.lz4
-      ? decompressLz4(value, { maxBytes, tooLarge, ignoresHeaderChecksum: true })
-      : decompress(codec, value, maxBytes);
+      ? decompressLz4(value, { maxBytes, tooLarge, scratch, ignoresHeaderChecksum: true })
+      : decompress(codec, value, maxBytes, scratch);
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }
