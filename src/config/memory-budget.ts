@@ -22,6 +22,7 @@ const SHARES = {
   /** Applies twice: to requests that are arriving, and to those that await their response. */
   requests: { fraction: 1 / 16, maxBytes: 64 * MIB },
   responses: { fraction: 1 / 16, maxBytes: 96 * MIB },
+  sockets: { fraction: 1 / 8, maxBytes: 1024 * MIB },
   replication: { fraction: 1 / 16, maxBytes: 256 * MIB },
   compaction: { fraction: 1 / 8, maxBytes: 128 * MIB },
   remoteCache: { fraction: 1 / 8, maxBytes: 48 * MIB },
@@ -29,6 +30,9 @@ const SHARES = {
 
 /** A broker gets one thread of a kind for each of these amounts beyond `FIXED_BYTES`. A thread takes 10 to 25 MiB. */
 const BYTES_PER_THREAD = { write: 96 * MIB, compression: 96 * MIB, network: 128 * MIB } as const;
+
+/** A broker accepts one connection for each of these amounts beyond `FIXED_BYTES`. An idle one takes about a quarter of it. */
+const BYTES_PER_CONNECTION = 64 * 1024;
 
 export interface MemoryBudget {
   readonly source: 'key' | 'container' | 'default';
@@ -58,6 +62,14 @@ export interface MemoryShares {
   /** For the records that wait for the disk of one log directory. */
   readonly pendingWriteBytes: number;
   readonly responseBytes: number;
+  /** For the kernel's buffers of all sockets, in the directions for which `socketBuffers` has no size. */
+  readonly socketBytes: number;
+  readonly socketBuffers: {
+    readonly receiveBufferBytes: number | undefined;
+    readonly sendBufferBytes: number | undefined;
+  };
+  /** Infinite if nothing enforces the budget, or if `max.connections` is set. */
+  readonly connections: number;
   /** For the responses of all replica fetchers. Infinite if the size of each response is set explicitly. */
   readonly replicationBytes: number;
   readonly compactionBytes: number;
@@ -112,6 +124,15 @@ export function memoryShares(budget: MemoryBudget, config: BrokerConfig): Memory
     largestRequestBytes: explicit('socket.request.max.bytes') ?? largestRequestBytes,
     pendingWriteBytes: 4 * requestBytes,
     responseBytes: shareOf(budget, 'responses'),
+    socketBytes: shareOf(budget, 'sockets'),
+    socketBuffers: {
+      receiveBufferBytes: explicit('socket.receive.buffer.bytes') ?? undefined,
+      sendBufferBytes: explicit('socket.send.buffer.bytes') ?? undefined,
+    },
+    connections:
+      budget.source === 'default' || config.values.given.has('max.connections')
+        ? Number.POSITIVE_INFINITY
+        : Math.floor(sharedBytes / BYTES_PER_CONNECTION),
     replicationBytes:
       explicit('replica.fetch.response.max.bytes') === null ? shareOf(budget, 'replication') : Number.POSITIVE_INFINITY,
     compactionBytes: explicit('log.cleaner.dedupe.buffer.size') ?? shareOf(budget, 'compaction'),

@@ -3,13 +3,11 @@
  * their own buffer (see `target`). Small frames are copied once, out of a buffer that all connections share. A request
  * therefore retains no memory but its own.
  *
- * The size prefix is not trusted: beyond SMALL_FRAME_BYTES a frame gets only the memory that its owner grants, and beyond
- * LARGE_FRAME_BYTES its memory grows only with the bytes actually received.
+ * The size prefix is not trusted: beyond SMALL_FRAME_BYTES a frame gets memory only when its owner grants all of it.
  */
 import { copyInto } from '../base/copy-bytes.ts';
 import { ProtocolError } from '../protocol/kafka-error.ts';
 
-export const LARGE_FRAME_BYTES = 1024 * 1024;
 export const SMALL_FRAME_BYTES: number = 16 * 1024;
 
 /** A smaller remainder is not worth a read of its own, because the same read could also deliver the next frame. */
@@ -18,21 +16,14 @@ const DIRECT_BYTES = 16 * 1024;
 export interface FrameReaderOptions {
   readonly maxBytes: number;
   /**
-   * Called when the buffer `begun` is full and its frame needs more memory. If it returns false, the frame waits for the
-   * next call of `next`.
+   * Asks for the memory of a frame that is not small. `begun` is null if only the size is known. If that is denied, the frame
+   * starts with SMALL_FRAME_BYTES, and asks again with those bytes at each call of `next`.
    */
-  readonly reserve: (bytes: number, begun: Buffer, frameBytes: number) => boolean;
-  /**
-   * Called when only the size of a frame is known. If it returns false, the frame starts with SMALL_FRAME_BYTES. If absent,
-   * the memory is granted.
-   */
-  readonly reserveEarly?: (bytes: number) => boolean;
+  readonly reserve: (frameBytes: number, begun: Buffer | null) => boolean;
   /** Returns uninitialised memory for a frame, or for the start of a large one. */
   readonly allocate: (size: number) => Buffer;
   /** Takes back a buffer from `allocate` that its frame has outgrown. */
   readonly release?: (buffer: Buffer) => void;
-  /** LARGE_FRAME_BYTES by default; larger where the peer is trusted. */
-  readonly largeBytes?: number;
   /** The smallest remainder of a frame that is read directly into the frame's buffer. Defaults to DIRECT_BYTES. */
   readonly directBytes?: number;
 }
@@ -51,12 +42,11 @@ function isText(size: number): boolean {
 }
 
 export class FrameReader {
-  #maxBytes: number;
+  /** A change applies from the next frame on. */
+  maxBytes: number;
   readonly #reserve: FrameReaderOptions['reserve'];
-  readonly #reserveEarly: FrameReaderOptions['reserveEarly'];
   readonly #allocate: (size: number) => Buffer;
   readonly #release: FrameReaderOptions['release'];
-  #largeBytes: number;
   readonly #directBytes: number;
   /** Received bytes that are not part of a frame yet. The last chunk may be borrowed until `keep`. */
   readonly #chunks: Uint8Array[] = [];
@@ -67,23 +57,13 @@ export class FrameReader {
   /** The frame that is being assembled, and how many of its bytes have arrived. */
   #frame: Buffer | null = null;
   #filled = 0;
-  /** The memory for all of a large frame, of which `#frame` is the granted part. Untouched pages cost nothing. */
-  #whole: Buffer | null = null;
 
   constructor(options: FrameReaderOptions) {
-    this.#maxBytes = options.maxBytes;
+    this.maxBytes = options.maxBytes;
     this.#reserve = options.reserve;
-    this.#reserveEarly = options.reserveEarly;
     this.#allocate = options.allocate;
     this.#release = options.release;
-    this.#largeBytes = options.largeBytes ?? LARGE_FRAME_BYTES;
     this.#directBytes = options.directBytes ?? DIRECT_BYTES;
-  }
-
-  /** Changes the limits from the next frame on. An unauthenticated peer gets lower limits. */
-  bound({ maxBytes, largeBytes }: { readonly maxBytes: number; readonly largeBytes: number }): void {
-    this.#maxBytes = maxBytes;
-    this.#largeBytes = largeBytes;
   }
 
   /** True when a frame has begun and is not complete. */
@@ -141,16 +121,11 @@ export class FrameReader {
     if (this.#frame === null) {
       if (!this.#readSize()) return null;
       const isHere = this.#chunks.length > 0 && (this.#chunks[0] as Uint8Array).length - this.#chunkAt >= this.#size;
-      this.#frame = this.#allocate(isHere ? this.#size : this.#firstBytes());
+      const isWhole = isHere || this.#size <= SMALL_FRAME_BYTES || this.#reserve(this.#size, null);
+      this.#frame = this.#allocate(isWhole ? this.#size : SMALL_FRAME_BYTES);
       this.#filled = 0;
     }
     return this.#fill(this.#frame);
-  }
-
-  #firstBytes(): number {
-    const bytes = Math.min(this.#size, this.#largeBytes);
-    const isDenied = bytes > SMALL_FRAME_BYTES && this.#reserveEarly?.(bytes - SMALL_FRAME_BYTES) === false;
-    return isDenied ? SMALL_FRAME_BYTES : bytes;
   }
 
   #readSize(): boolean {
@@ -162,10 +137,10 @@ export class FrameReader {
       this.#advance(chunk, 1);
     }
     if (this.#size < 0) throw new ProtocolError(`invalid frame size ${this.#size}`);
-    if (this.#size > this.#maxBytes) {
+    if (this.#size > this.maxBytes) {
       const isTls = this.#size >>> 16 === TLS_HANDSHAKE;
       if (isTls) throw new ProtocolError('the client uses TLS, but this listener does not');
-      const message = `frame size ${this.#size} is larger than the maximum of ${this.#maxBytes} bytes`;
+      const message = `frame size ${this.#size} is larger than the maximum of ${this.maxBytes} bytes`;
       throw isText(this.#size) ? new TextProtocolError(message) : new LargeFrameError(message);
     }
     return true;
@@ -175,9 +150,8 @@ export class FrameReader {
     let frame = begun;
     while (this.#filled < this.#size) {
       if (this.#filled === frame.length) {
-        const size = Math.min(this.#size, frame.length * 2);
-        if (!this.#reserve(size - frame.length, frame, this.#size)) return null;
-        frame = this.#grow(frame, size);
+        if (!this.#reserve(this.#size, frame)) return null;
+        frame = this.#grow(frame);
       }
       const chunk = this.#chunks[0];
       if (chunk === undefined) return null;
@@ -188,25 +162,15 @@ export class FrameReader {
       this.#advance(chunk, part.length);
     }
     this.#frame = null;
-    this.#whole = null;
     this.#size = 0;
     this.#sizeBytes = 0;
     return frame;
   }
 
-  #grow(full: Buffer, size: number): Buffer {
-    if (size > LARGE_FRAME_BYTES && size > this.#largeBytes) {
-      // Copying into ever larger buffers would leave more garbage than the frame's size.
-      if (this.#whole === null) {
-        this.#whole = Buffer.allocUnsafeSlow(this.#size);
-        this.#whole.set(full);
-      }
-      this.#frame = this.#whole.subarray(0, size);
-    } else {
-      this.#frame = size <= this.#largeBytes ? this.#allocate(size) : Buffer.allocUnsafeSlow(size);
-      this.#frame.set(full);
-    }
-    if (full.length <= this.#largeBytes) this.#release?.(full);
+  #grow(begun: Buffer): Buffer {
+    this.#frame = this.#allocate(this.#size);
+    this.#frame.set(begun);
+    this.#release?.(begun);
     return this.#frame;
   }
 

@@ -332,7 +332,13 @@ export interface NetworkThreads {
   close(): void;
 }
 
-export interface ListenOptions {
+/** Fixed sizes for the buffers of accepted sockets, on systems that can set them. */
+export interface SocketBufferSizes {
+  readonly receiveBufferBytes?: number | undefined;
+  readonly sendBufferBytes?: number | undefined;
+}
+
+export interface ListenOptions extends SocketBufferSizes {
   /** An empty host means all interfaces. */
   readonly host: string;
   /** Port 0 means any free port. */

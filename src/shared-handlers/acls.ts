@@ -66,7 +66,7 @@ export function describeAclsRow({ authorization, acls }: KnownAcls): ApiRow {
       if (isUnknownFilter(request)) return CLOSE_CONNECTION;
       authorization.authorizeCluster(context, Operation.DESCRIBE);
       if (!authorization.isEnforced) return response(ErrorCode.SECURITY_DISABLED, NO_AUTHORIZER);
-      return new SlicedResponse(describeAcls(request, acls()));
+      return new SlicedResponse(() => describeAcls(request, acls()));
     },
     errorResponse: (_request, code, message) => response(code, message),
   });

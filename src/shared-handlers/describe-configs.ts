@@ -46,7 +46,7 @@ export function describeConfigsRow(
   return apiRow({
     request: describeConfigsRequest,
     response: describeConfigsResponse,
-    handle: (request, context) => new SlicedResponse(respond(request, context)),
+    handle: (request, context) => new SlicedResponse(() => respond(request, context)),
     errorResponse: (request, code, message) => ({
       throttleTimeMs: 0,
       results: request.resources.map((resource) => notDescribed(resource, code, message)),

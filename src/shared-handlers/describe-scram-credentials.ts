@@ -61,7 +61,7 @@ export function describeScramCredentialsRow(services: {
     response: describeUserScramCredentialsResponse,
     handle: (request, context) => {
       services.authorization.authorizeCluster(context, Operation.DESCRIBE);
-      return new SlicedResponse(describeUsers(services.image().scram, request));
+      return new SlicedResponse(() => describeUsers(services.image().scram, request));
     },
     errorResponse: ({ users }, errorCode, errorMessage) => ({
       throttleTimeMs: 0,

@@ -1,32 +1,28 @@
 import { randomBytes } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { FrameReader, LARGE_FRAME_BYTES, SMALL_FRAME_BYTES } from '../../src/network/frame-reader.ts';
+import { FrameReader, SMALL_FRAME_BYTES } from '../../src/network/frame-reader.ts';
 
-it('reserves at most twice what has arrived, and copies a large frame only while it is small', () => {
-  const body = randomBytes(5 * LARGE_FRAME_BYTES + 7);
-  const [memories, released] = [new Set<ArrayBufferLike>(), [] as number[]];
-  let [arrived, reserved] = [0, SMALL_FRAME_BYTES];
+it('holds only the start of a frame until all of its memory is granted', () => {
+  const body = randomBytes(500_007);
+  const allocated: number[] = [];
+  const released: number[] = [];
+  let isGranted = false;
   const reader = new FrameReader({
     maxBytes: body.length,
-    reserveEarly: () => false,
-    reserve(bytes, begun) {
-      reserved += bytes;
-      if (begun.length > LARGE_FRAME_BYTES) memories.add(begun.buffer);
-      return reserved <= 2 * arrived;
+    reserve: (frameBytes) => isGranted && frameBytes === body.length,
+    allocate(size) {
+      allocated.push(size);
+      return Buffer.alloc(size);
     },
-    allocate: (size) => Buffer.alloc(size),
-    release: ({ length }) => released.push(length / 1024),
+    release: ({ length }) => released.push(length),
   });
   const size = Buffer.alloc(4);
   size.writeInt32BE(body.length);
   reader.push(size);
-  let frame: Buffer | null = null;
-  while (arrived < body.length) {
-    reader.push(body.subarray(arrived, arrived + 10_000));
-    arrived += 10_000;
-    frame = reader.next();
-  }
-  expect(frame?.equals(body)).toBe(true);
-  expect([...memories].map((memory) => memory === frame?.buffer)).toEqual([true]);
-  expect(released).toEqual([16, 32, 64, 128, 256, 512, 1024]);
+  reader.push(body.subarray(0, 20_000));
+  expect([reader.next(), allocated]).toEqual([null, [SMALL_FRAME_BYTES]]);
+  isGranted = true;
+  reader.push(body.subarray(20_000));
+  expect(reader.next()?.equals(body)).toBe(true);
+  expect([allocated, released]).toEqual([[SMALL_FRAME_BYTES, body.length], [SMALL_FRAME_BYTES]]);
 });

@@ -87,7 +87,7 @@ export function describeClientQuotasRow(services: Pick<BrokerServices, 'authoriz
     response: describeClientQuotasResponse,
     handle: (request, context) => {
       services.authorization.authorizeCluster(context, Operation.DESCRIBE_CONFIGS);
-      return new SlicedResponse(describeQuotas(services.image().clientQuotas, request));
+      return new SlicedResponse(() => describeQuotas(services.image().clientQuotas, request));
     },
     errorResponse: (_request, errorCode, errorMessage) => ({
       throttleTimeMs: 0,

@@ -26,7 +26,7 @@ export function describeLogDirsRow(services: BrokerServices): ApiRow {
     response: describeLogDirsResponse,
     handle: (request, context) => {
       services.authorization.authorizeCluster(context, Operation.DESCRIBE);
-      return new SlicedResponse(describeLogDirs(services, request));
+      return new SlicedResponse(() => describeLogDirs(services, request));
     },
     errorResponse: (_request, code) => ({ throttleTimeMs: 0, errorCode: code, results: [] }),
   });

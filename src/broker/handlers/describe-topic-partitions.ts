@@ -25,7 +25,7 @@ export function describeTopicPartitionsRow(services: BrokerServices): ApiRow {
   return apiRow({
     request: describeTopicPartitionsRequest,
     response: describeTopicPartitionsResponse,
-    handle: (request, context) => new SlicedResponse(describePage(services, request, context)),
+    handle: (request, context) => new SlicedResponse(() => describePage(services, request, context)),
     errorResponse: (request, code) => ({
       throttleTimeMs: 0,
       topics: request.topics.map((topic) => failedTopic(topic.name, code)),

@@ -50,7 +50,7 @@ export function listOffsetsRow(services: BrokerServices): ApiRow {
   return apiRow({
     request: listOffsetsRequest,
     response: listOffsetsResponse,
-    handle: (request, context) => new SlicedResponse(listOffsets(services, request, context)),
+    handle: (request, context) => new SlicedResponse(() => listOffsets(services, request, context)),
     errorResponse: (request, code) => ({ topics: request.topics.map((topic) => rejectedTopic(topic, code)) }),
   });
 }

@@ -2,11 +2,13 @@
  * Metadata: returns brokers, topics and leaders from the committed image. Missing topics are auto-created, if allowed,
  * before responding, so that a client's first batch finds a leader.
  */
-import { awaitInSteps, mapInSteps, type Steps } from '../../base/steps.ts';
+import { getOrCreate } from '../../base/maps.ts';
+import { awaitInSteps, mapInSteps, mapNestedInSteps, type PureSteps, type Steps } from '../../base/steps.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { isInternalTopic } from '../../coordinator/internal-topics.ts';
 import type { MetadataImage, TopicImage } from '../../metadata/image.ts';
 import { type ApiRow, apiRow, type RequestContext, SlicedResponse } from '../../network/server/handler.ts';
+import { SharedResponses } from '../../network/server/shared-responses.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { type MetadataRequest, metadataRequest, metadataResponse } from '../../protocol/messages/metadata.ts';
@@ -22,11 +24,15 @@ type Response = Encodable<typeof metadataResponse>;
 type TopicResponse = Response['topics'][number];
 type RequestedTopics = NonNullable<MetadataRequest['topics']>;
 
+/** A response about all topics is shared between clients from this many partitions on. */
+const MIN_SHARED_PARTITIONS = 1000;
+const SHARED = new WeakMap<MetadataImage, SharedResponses<Response>>();
+
 export function metadataRow(services: BrokerServices): ApiRow {
   return apiRow({
     request: metadataRequest,
     response: metadataResponse,
-    handle: (request, context) => new SlicedResponse(handleMetadata(services, request, context)),
+    handle: (request, context) => new SlicedResponse(() => handleMetadata(services, request, context)),
     errorResponse: (request, code) => ({
       brokers: [],
       topics: (request.topics ?? []).map((topic) => failedTopic(topic.name ?? '', topic.topicId, code)),
@@ -38,7 +44,11 @@ export function metadataRow(services: BrokerServices): ApiRow {
 function* handleMetadata(services: BrokerServices, request: MetadataRequest, context: RequestContext): Steps<Response> {
   checkTopics(request, context.apiVersion);
   const described = describedTopics(services, request, context);
-  const missing = missingNames(services, request, context.apiVersion).filter((name) => described.has(name));
+  if (requestsAllTopics(request, context.apiVersion)) {
+    const response = yield* planAllTopics(services, request, context, described);
+    return yield* response;
+  }
+  const missing = missingNames(services, request).filter((name) => described.has(name));
   const created = missing.length === 0 ? new Map() : yield* autoCreate(services, missing, context);
   return yield* respond(services, request, context, { described, created });
 }
@@ -100,12 +110,11 @@ function requestsAllTopics(request: MetadataRequest, version: number): boolean {
   return request.topics === null || (version === 0 && request.topics.length === 0);
 }
 
-function missingNames(services: BrokerServices, request: MetadataRequest, version: number): string[] {
+function missingNames(services: BrokerServices, request: MetadataRequest): string[] {
   if (!request.allowAutoTopicCreation || !services.config.autoCreateTopicsEnable) return [];
-  if (request.topics === null || requestsAllTopics(request, version)) return [];
   const { topics } = services.image();
   const names: string[] = [];
-  for (const topic of request.topics) {
+  for (const topic of request.topics ?? []) {
     if (topic.topicId === ZERO_UUID && topic.name !== null && !topics.byName(topic.name)) names.push(topic.name);
   }
   return names;
@@ -131,16 +140,13 @@ function* respond(
   { described, created }: TopicAccess,
 ): Steps<Response> {
   const image = services.image();
-  const { authorization } = services;
-  const operations = (name: string) =>
-    request.includeTopicAuthorizedOperations ? topicOperations(authorization, context, name) : OPERATIONS_NOT_REQUESTED;
-  const describe = (topic: TopicImage) => topicResponse(image, topic, context, operations(topic.name));
+  const operations = (name: string) => operationsOn(services, request, context, name);
   function* describeRequested(wanted: RequestedTopics[number]): Steps<TopicResponse> {
     const byId = wanted.topicId !== ZERO_UUID;
     const found = byId ? image.topics.byId(wanted.topicId) : image.topics.byName(wanted.name ?? '');
     const name = found?.name ?? wanted.name;
     if (name !== null && !described.has(name)) return hiddenTopic(byId ? null : name, wanted.topicId);
-    if (found) return yield* describe(found);
+    if (found) return yield* topicResponse(image, found, context, operations(found.name));
     if (byId) return failedTopic(context.apiVersion >= 12 ? null : '', wanted.topicId, ErrorCode.UNKNOWN_TOPIC_ID);
     const code = created.get(wanted.name ?? '') ?? ErrorCode.NONE;
     const failed = code === ErrorCode.NONE ? absentTopicError(wanted.name ?? '') : code;
@@ -149,17 +155,63 @@ function* respond(
     return { ...failedTopic(wanted.name, ZERO_UUID, failed), topicAuthorizedOperations: operations(wanted.name ?? '') };
   }
   const topics: TopicResponse[] = [];
-  if (request.topics === null || requestsAllTopics(request, context.apiVersion)) {
-    for (const name of yield* sortedTopicNames(image)) {
-      if (described.has(name)) topics.push(yield* describe(image.topics.byName(name) as TopicImage));
-      yield;
-    }
-  } else {
-    for (const wanted of yield* distinctTopics(request.topics)) {
-      topics.push(yield* describeRequested(wanted));
-      yield;
-    }
+  for (const wanted of yield* distinctTopics(request.topics ?? [])) {
+    topics.push(yield* describeRequested(wanted));
+    yield;
   }
+  return { ...clusterFields(services, image, request, context), topics };
+}
+
+/**
+ * Authorizes the client, and returns the steps that produce its response. Clients that may see the same get the same
+ * response, and hold nothing while they wait for it.
+ */
+function* planAllTopics(
+  services: BrokerServices,
+  request: MetadataRequest,
+  context: RequestContext,
+  described: AuthorizedNames,
+): Steps<Steps<Response>> {
+  const image = services.image();
+  const names = yield* sortedTopicNames(image);
+  const topicOf = (name: string) => image.topics.byName(name) as TopicImage;
+  let partitionCount = 0;
+  // For each topic, the client's operations, or null if the topic is hidden.
+  const access = yield* mapInSteps(names, (name) => {
+    if (!described.has(name)) return null;
+    partitionCount += topicOf(name).partitions.length;
+    return operationsOn(services, request, context, name);
+  });
+  const cluster = clusterFields(services, image, request, context);
+  function* build(): PureSteps<Response> {
+    const visible = [...names.keys()].filter((index) => access[index] !== null);
+    const topics = yield* mapNestedInSteps(visible, (index) =>
+      topicResponse(image, topicOf(names[index] as string), context, access[index] as number),
+    );
+    return { ...cluster, topics };
+  }
+  if (partitionCount < MIN_SHARED_PARTITIONS) return build();
+  const shared = getOrCreate(SHARED, image, () => new SharedResponses<Response>(services.runtime, metadataResponse));
+  const key = [context.listenerName, cluster.controllerId, cluster.clusterAuthorizedOperations, access].join(' ');
+  return shared.get(key, context.apiVersion, build);
+}
+
+function operationsOn(
+  services: BrokerServices,
+  request: MetadataRequest,
+  context: RequestContext,
+  topic: string,
+): number {
+  if (!request.includeTopicAuthorizedOperations) return OPERATIONS_NOT_REQUESTED;
+  return topicOperations(services.authorization, context, topic);
+}
+
+function clusterFields(
+  services: BrokerServices,
+  image: MetadataImage,
+  request: MetadataRequest,
+  context: RequestContext,
+): Omit<Response, 'topics'> {
   const brokers = aliveNodes(image, context.listenerName);
   return {
     brokers,
@@ -168,9 +220,8 @@ function* respond(
     controllerId: brokers.some((broker) => broker.nodeId === services.nodeId)
       ? services.nodeId
       : (brokers[0]?.nodeId ?? -1),
-    topics,
     clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
-      ? clusterOperations(authorization, context)
+      ? clusterOperations(services.authorization, context)
       : OPERATIONS_NOT_REQUESTED,
   };
 }
@@ -180,7 +231,7 @@ function* topicResponse(
   topic: TopicImage,
   { listenerName, apiVersion }: RequestContext,
   operations: number,
-): Steps<TopicResponse> {
+): PureSteps<TopicResponse> {
   return {
     errorCode: ErrorCode.NONE,
     name: topic.name,

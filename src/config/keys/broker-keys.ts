@@ -168,8 +168,8 @@ const ROWS = [
     'LOW',
     { effect: true, update: 'per-broker' },
   ),
-  key('socket.send.buffer.bytes', 'INT', '102400', 'HIGH'),
-  key('socket.receive.buffer.bytes', 'INT', '102400', 'HIGH'),
+  key('socket.send.buffer.bytes', 'INT', '102400', 'HIGH', { effect: true }),
+  key('socket.receive.buffer.bytes', 'INT', '102400', 'HIGH', { effect: true }),
   key('socket.request.max.bytes', 'INT', '104857600', 'HIGH', { valid: atLeast(1), effect: true }),
   key('socket.listen.backlog.size', 'INT', '50', 'MEDIUM', { valid: atLeast(1), effect: true }),
   key('max.connections.per.ip', 'INT', '2147483647', 'MEDIUM', {

@@ -58,8 +58,10 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   'security.inter.broker.protocol':
     'The security protocol, and thus the listener, between brokers. An alternative to inter.broker.listener.name.',
   'early.start.listeners': 'The listeners that accept requests before the authorizer is ready.',
-  'socket.send.buffer.bytes': "The size of each socket's send buffer. -1 uses the operating system's default.",
-  'socket.receive.buffer.bytes': "The size of each socket's receive buffer. -1 uses the operating system's default.",
+  'socket.send.buffer.bytes':
+    "The size of each accepted socket's send buffer, on Linux. If not set, or -1, the size adapts to the connection, within the memory budget.",
+  'socket.receive.buffer.bytes':
+    "The size of each accepted socket's receive buffer, on Linux. If not set, or -1, the size adapts to the connection, within the memory budget.",
   'socket.request.max.bytes':
     'The maximum request size. A larger request closes the connection. If not set, a small memory budget lowers it.',
   'socket.listen.backlog.size': "The maximum number of pending connections, subject to the operating system's limit.",

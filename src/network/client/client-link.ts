@@ -85,7 +85,6 @@ export class ClientLink implements Link {
       maxBytes: MAX_FRAME_BYTES,
       reserve: () => true,
       allocate: options.allocate ?? Buffer.allocUnsafeSlow,
-      largeBytes: MAX_FRAME_BYTES,
     });
     if (connection.onRead === undefined) connection.onData((bytes) => this.#received(bytes));
     else {

@@ -1,17 +1,25 @@
 /** What a server shares with all its connections: bounded memory, and callbacks to the server. */
 
 import type { Clock } from '../../runtime/runtime.ts';
+import type { FairMemory } from './fair-memory.ts';
 import type { RejectionLog } from './rejection-log.ts';
-import type { RequestMemory } from './request-memory.ts';
 import type { ResponseWriterShared } from './response-writer.ts';
 import type { ServerConnection } from './server-connection.ts';
 import type { YieldedConnections } from './yielded-connections.ts';
 
+/** The accounts are separate, so that a client that stalls within a frame delays no small request. */
+export interface RequestMemory {
+  /** For complete requests that await their response. */
+  readonly requests: FairMemory;
+  /** For larger frames that are arriving, or waiting to become requests. */
+  readonly arriving: FairMemory;
+  /** Replaces `arriving` for unauthenticated clients, so that they can delay only each other. */
+  readonly logins: FairMemory;
+}
+
 export interface ConnectionShared extends ResponseWriterShared {
   readonly maxRequestBytes: number;
   readonly memory: RequestMemory;
-  /** A separate account for unauthenticated clients, so that they can delay only each other. */
-  readonly loginMemory: RequestMemory;
   /** The buffer that small requests are read into. It is emptied before the next read on any connection. */
   readonly scratch: Uint8Array;
   readonly rejections: RejectionLog | undefined;

@@ -43,6 +43,7 @@ import { type OldClients, RejectedVersionError } from './old-clients.ts';
 import type { RejectionLog } from './rejection-log.ts';
 import { type RequestMetrics, RequestTimes } from './request-metrics.ts';
 import { type Outcome, type RequestOrigin, ServerRequest } from './server-request.ts';
+import { encodedOnce, sharedFrame } from './shared-responses.ts';
 import type { SlicedJob, SliceQueue } from './slice-queue.ts';
 
 const UNKNOWN_SERVER_ERROR = -1;
@@ -164,7 +165,7 @@ export class Dispatcher {
     times?.handled();
     if (throttle?.isSet) throttle.pause(request);
     if (result instanceof DeferredResponse) {
-      if (result instanceof SlicedResponse) return this.#inSlices(request, result.steps, done);
+      if (result instanceof SlicedResponse) return this.#inSlices(request, result.start, done);
       const { compute } = result;
       result.whenDue((busyMs) => {
         times?.settled();
@@ -179,7 +180,7 @@ export class Dispatcher {
 
   #inSlices(
     request: ServerRequest,
-    steps: Steps<unknown>,
+    start: () => Steps<unknown>,
     done: (request: ServerRequest, outcome: Outcome) => void,
   ): Outcome | null {
     let immediate: Outcome | null = null;
@@ -187,12 +188,8 @@ export class Dispatcher {
       immediate = outcome;
     };
     const job: SlicedJob = {
-      steps: this.#buildAndEncode(
-        request,
-        steps,
-        () => job,
-        (outcome) => finish(outcome),
-      ),
+      start: () => this.#buildAndEncode(request, start, job, (outcome) => finish(outcome)),
+      steps: null,
       context: request,
       slices: 0,
       isCancelled: false,
@@ -210,16 +207,17 @@ export class Dispatcher {
 
   *#buildAndEncode(
     request: ServerRequest,
-    steps: Steps<unknown>,
-    job: () => SlicedJob,
+    start: () => Steps<unknown>,
+    job: SlicedJob,
     finish: (outcome: Outcome) => void,
   ): Steps<void> {
     let outcome: Outcome;
     try {
-      const response = yield* steps;
+      const response = yield* start();
       request.times?.handled();
       // If no slice has ended yet, the response is small, and the ordinary encoder is faster.
-      outcome = job().slices === 0 ? this.#outcome(request, response) : yield* this.#encodeInSteps(request, response);
+      const isQuick = job.slices === 0 || encodedOnce(response) !== undefined;
+      outcome = isQuick ? this.#outcome(request, response) : yield* this.#encodeInSteps(request, response);
     } catch (error) {
       outcome = this.#failure(request, error);
     }
@@ -333,8 +331,13 @@ export class Dispatcher {
     if (result === CLOSE_CONNECTION) return 'close';
     const { row, apiVersion, correlationId, times } = request;
     try {
-      const frame = encodeResponseFor(request.frameTarget, row.response, apiVersion, correlationId, result);
-      if (wroteErrorCode()) this.#options.rejections?.responded(row.name, request, request.body, result);
+      const shared = encodedOnce(result);
+      const frame =
+        shared === undefined
+          ? encodeResponseFor(request.frameTarget, row.response, apiVersion, correlationId, result)
+          : sharedFrame(shared, correlationId);
+      if (shared?.hasErrorCode ?? wroteErrorCode())
+        this.#options.rejections?.responded(row.name, request, request.body, result);
       times?.encoded(request, result);
       return frame;
     } catch (error) {

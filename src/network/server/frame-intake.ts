@@ -1,54 +1,65 @@
 /**
  * Cuts one connection's bytes into frames, and reserves their memory. All but small frames are charged from before they
  * get their buffer until they become requests, which have their own account. If memory is short, the intake asks to be called again.
+ *
+ * Invariant: a frame that waits for its buffer holds no memory.
  */
 import { ApiKey } from '../../protocol/apis.ts';
 import { int16At } from '../../protocol/batch/batch.ts';
 import type { Connection } from '../../runtime/runtime.ts';
-import { FrameReader, LARGE_FRAME_BYTES, SMALL_FRAME_BYTES } from '../frame-reader.ts';
+import { FrameReader, SMALL_FRAME_BYTES } from '../frame-reader.ts';
 import type { ConnectionShared } from './connection-shared.ts';
-import type { RequestMemory } from './request-memory.ts';
+import type { FairMemory, Holder } from './fair-memory.ts';
 
+/** A larger frame does not come from the pool, whose buffers can have twice the size that is asked for. */
+export const LARGE_FRAME_BYTES: number = 1024 * 1024;
 /** A Fetch of this size lists about 100,000 partitions. */
 const MAX_PASSING_FETCH_BYTES = 4 * 1024 * 1024;
 /** A connection receives one frame at a time, so this adds less than its socket's buffers take. */
 const MAX_PASSING_FRAME_BYTES = 64 * 1024;
-/** A larger authentication frame gets memory only as its bytes arrive. */
-const LARGE_LOGIN_BYTES = 4 * 1024;
 /** Each TLS record is a separate read anyway, and a frame usually ends with a record. */
 const DIRECT_TLS_BYTES = 1024;
 
 /** While other frames wait for memory, a client that holds some must send this much of its frame within the timeout. */
 const MIN_PROGRESS_BYTES = 64 * 1024;
 const STALLED_FRAME_TIMEOUT_MS = 10_000;
+/** Stands for all frames that may belong to a process that has frozen. */
+const SUSPECTS = 'suspects';
 
-type Shared = Pick<ConnectionShared, 'maxRequestBytes' | 'memory' | 'loginMemory' | 'pool' | 'crowded'>;
+type Shared = Pick<ConnectionShared, 'maxRequestBytes' | 'memory' | 'pool' | 'crowded'>;
+
+export interface IntakeOwner {
+  /** See `applicationKey`. */
+  application(): string;
+  /** Called when memory that was denied may have become available. */
+  readonly retry: () => void;
+}
 
 export class FrameIntake {
   readonly reader: FrameReader;
   readonly #shared: Shared;
-  readonly #retry: () => void;
+  readonly #owner: IntakeOwner;
   /** A complete frame that has not been taken yet. */
   #held: Buffer | null = null;
   #awaitsMemory = false;
-  /** The memory granted to the arriving frame beyond that of a small frame. */
-  #arrivingBytes = 0;
+  #isSuspect = false;
   /** When a frame last began or made progress, and the bytes received since. */
   #progressMs = 0;
   #bytesSinceProgress = 0;
-  /** The account that `#arrivingBytes` is charged to. Unauthenticated clients have a separate one. */
-  #arriving: RequestMemory;
+  /** The account for arriving frames. Unauthenticated clients have a separate one. */
+  #arriving: FairMemory;
+  /** The reservation of the arriving frame. */
+  #holder: Holder | null = null;
+  #arrivingBytes = 0;
 
-  /** `retry` is called when memory that was denied may have become available. */
-  constructor(connection: Connection, shared: Shared, retry: () => void) {
+  constructor(connection: Connection, shared: Shared, owner: IntakeOwner) {
     this.#shared = shared;
-    this.#retry = retry;
-    this.#arriving = shared.memory;
+    this.#owner = owner;
+    this.#arriving = shared.memory.arriving;
     this.reader = new FrameReader({
       maxBytes: shared.maxRequestBytes,
-      reserve: (bytes, begun, frameBytes) => this.#reserveLarge(bytes, begun, frameBytes),
-      reserveEarly: (bytes) => this.#reserveEarly(bytes),
-      allocate: (size) => shared.pool.take(size),
+      reserve: (frameBytes, begun) => this.#reserve(frameBytes, begun),
+      allocate: (size) => (size > LARGE_FRAME_BYTES ? Buffer.allocUnsafeSlow(size) : shared.pool.take(size)),
       release: (buffer) => shared.pool.give(buffer),
       ...(connection.isEncrypted ? { directBytes: DIRECT_TLS_BYTES } : {}),
     });
@@ -68,7 +79,11 @@ export class FrameIntake {
   }
 
   get isMidLargeFrame(): boolean {
-    return this.#arrivingBytes > 0 && this.#held === null;
+    return this.#holder !== null && this.#held === null;
+  }
+
+  get isSuspect(): boolean {
+    return this.#isSuspect;
   }
 
   /** Called for each read, before its bytes are pushed. */
@@ -83,15 +98,22 @@ export class FrameIntake {
     return this.isMidLargeFrame && nowMs - this.#progressMs >= STALLED_FRAME_TIMEOUT_MS;
   }
 
+  /** Moves a waiting frame out of its application's queue, to one that all suspects share. */
+  markSuspect(): void {
+    if (!this.#awaitsMemory || this.#isSuspect) return;
+    this.#isSuspect = true;
+    this.#owner.retry();
+  }
+
   /** Applies the limits for a client that has not authenticated. */
   limitToLogin(maxBytes: number): void {
-    this.#arriving = this.#shared.loginMemory;
-    this.reader.bound({ maxBytes, largeBytes: LARGE_LOGIN_BYTES });
+    this.#arriving = this.#shared.memory.logins;
+    this.reader.maxBytes = maxBytes;
   }
 
   limitToRequests(): void {
-    this.#arriving = this.#shared.memory;
-    this.reader.bound({ maxBytes: this.#shared.maxRequestBytes, largeBytes: LARGE_FRAME_BYTES });
+    this.#arriving = this.#shared.memory.arriving;
+    this.reader.maxBytes = this.#shared.maxRequestBytes;
   }
 
   /** Returns the next complete frame, and the same one again until `take` is called. */
@@ -105,54 +127,54 @@ export class FrameIntake {
 
   take(): void {
     this.#held = null;
+    this.#isSuspect = false;
     this.#bytesSinceProgress = MIN_PROGRESS_BYTES;
     this.releaseLarge();
   }
 
   /**
-   * Charges a frame to the request memory, or returns false if it must wait. When memory is short, an idle connection may
-   * still send a small request, or a Fetch of any size. A follower's Fetch completes the Produce requests that fill the
-   * memory, and can list thousands of partitions.
+   * Charges a frame to the request memory, or returns null if it must wait. An idle connection may always send a small
+   * request, or a Fetch of any size. A follower's Fetch completes the Produce requests that fill the memory, and can list
+   * thousands of partitions.
    */
-  admit(frame: Buffer, isIdle: boolean): boolean {
+  admit(frame: Buffer, isIdle: boolean): Holder | null {
+    const { requests } = this.#shared.memory;
     const mayPass = isIdle && (frame.length <= SMALL_FRAME_BYTES || int16At(frame, 0) === ApiKey.Fetch);
-    if (this.#shared.memory.admit(frame.length, mayPass)) return true;
-    this.#shared.memory.wait(this.#retry);
-    return false;
+    if (!mayPass) return requests.reserve(this.#owner.application(), frame.length, this.#owner.retry);
+    requests.stopWaiting(this.#owner.retry);
+    return requests.reserveExempt(frame.length);
   }
 
   /** Drops the complete frame and stops waiting for memory. */
   stop(): void {
     this.#held = null;
-    this.#shared.memory.stopWaiting(this.#retry);
-    this.#shared.loginMemory.stopWaiting(this.#retry);
+    this.#shared.memory.requests.stopWaiting(this.#owner.retry);
+    this.#arriving.stopWaiting(this.#owner.retry);
   }
 
   /** Releases the memory of the arriving frame. */
   releaseLarge(): void {
-    const bytes = this.#arrivingBytes;
-    if (bytes === 0) return;
-    this.#arrivingBytes = 0;
-    this.#arriving.releaseArriving(bytes, this);
+    const holder = this.#holder;
+    if (holder === null) return;
+    this.#holder = null;
+    this.#arriving.release(holder, this.#arrivingBytes);
   }
 
-  #reserveEarly(bytes: number): boolean {
-    if (!this.#arriving.reserveEarly(bytes)) return false;
-    this.#arrivingBytes += bytes;
-    return true;
+  #reserve(frameBytes: number, begun: Buffer | null): boolean {
+    const application = this.#isSuspect ? SUSPECTS : this.#owner.application();
+    this.#arrivingBytes = frameBytes;
+    if (this.#mayPass(frameBytes, begun)) this.#holder = this.#arriving.reserveExempt(frameBytes);
+    else if (begun === null) this.#holder = this.#arriving.tryReserve(application, frameBytes);
+    else this.#holder = this.#arriving.reserve(application, frameBytes, this.#owner.retry);
+    this.#awaitsMemory = this.#holder === null && begun !== null;
+    if (this.#awaitsMemory) this.#shared.crowded();
+    return this.#holder !== null;
   }
 
   /** A Fetch does not wait behind the Produce requests that it may have to complete, nor a modest frame behind slow uploads. */
-  #reserveLarge(bytes: number, begun: Buffer, frameBytes: number): boolean {
-    const isPassingFetch = int16At(begun, 0) === ApiKey.Fetch && begun.length + bytes <= MAX_PASSING_FETCH_BYTES;
-    const mayPass = this.#arriving === this.#shared.memory && (isPassingFetch || frameBytes <= MAX_PASSING_FRAME_BYTES);
-    if (this.#arriving.reserveArriving(bytes, this, mayPass)) {
-      this.#arrivingBytes += bytes;
-      return true;
-    }
-    this.#awaitsMemory = true;
-    this.#arriving.wait(this.#retry);
-    this.#shared.crowded();
-    return false;
+  #mayPass(frameBytes: number, begun: Buffer | null): boolean {
+    if (this.#arriving !== this.#shared.memory.arriving) return false;
+    const isFetch = begun !== null && int16At(begun, 0) === ApiKey.Fetch;
+    return frameBytes <= (isFetch ? MAX_PASSING_FETCH_BYTES : MAX_PASSING_FRAME_BYTES);
   }
 }

@@ -33,6 +33,11 @@ export interface RequestContext {
    */
   onConnectionClosed(run: () => void): () => void;
   /**
+   * For a request that may wait for minutes: releases its frame and its memory. `summary` replaces the decoded body in error
+   * responses and logs, and must not refer to the frame. Absent if the request did not come over a connection.
+   */
+  park?(summary: object): void;
+  /**
    * For a pipelined request that must wait before it takes effect: no later request on the connection starts until the
    * returned function is called. Absent if the request did not come over a connection.
    */
@@ -96,19 +101,21 @@ export class DeferredResponse<Res> {
 
 /**
  * A response that may list every partition of the cluster. If it takes longer than one slice, it is built and encoded
- * in several, between which other requests are served. It must not refer to state that changes.
+ * in several, between which other requests are served. It must not refer to state that changes, and its steps
+ * may be abandoned and started again.
  */
 export class SlicedResponse<Res> extends DeferredResponse<Res> {
-  readonly steps: Steps<Res>;
+  readonly start: () => Steps<Res>;
 
-  constructor(steps: Steps<Res>) {
+  constructor(start: () => Steps<Res>) {
     super(async () => {
+      const steps = start();
       for (let step = steps.next(); ; step = steps.next()) {
         if (step.done) return step.value;
         if (step.value !== undefined) await step.value;
       }
     });
-    this.steps = steps;
+    this.start = start;
   }
 
   override promise(): Promise<HandlerResult<Res>> {

@@ -5,8 +5,8 @@
 import { causeText, type Logger } from '../../base/logger.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
 import type { ConnectionLimits } from './connection-limits.ts';
+import type { FairMemory } from './fair-memory.ts';
 import type { NetworkMetrics } from './network-metrics.ts';
-import type { RequestMemory } from './request-memory.ts';
 import type { ServerConnection } from './server-connection.ts';
 
 /**
@@ -15,6 +15,9 @@ import type { ServerConnection } from './server-connection.ts';
  */
 const MIN_LOGIN_TIMEOUT_MS = 2000;
 const MAKE_ROOM_EVERY_MS = 500;
+/** The part of the budget's connections that is closed when there are too many. */
+const LEAKED_PART = 1 / 50;
+const LEAK_WARNING_INTERVAL_MS = 60_000;
 
 export interface OpenConnectionsOptions {
   readonly runtime: Pick<Runtime, 'clock' | 'timers'>;
@@ -22,7 +25,8 @@ export interface OpenConnectionsOptions {
   readonly metrics: NetworkMetrics;
   readonly limits: ConnectionLimits;
   /** The memory for which frames may have to wait. */
-  readonly memories: readonly RequestMemory[];
+  readonly memories: readonly FairMemory[];
+  readonly budgetedConnections: number;
   /** A negative value disables the idle timeout. */
   readonly maxIdleMs: number;
   /** Must delete the connection and release its slot. */
@@ -40,6 +44,7 @@ export class OpenConnections {
   #newest: ServerConnection | null = null;
   #roomTimer: TimerHandle | null = null;
   #idleTimer: TimerHandle | null = null;
+  #leakWarnedMs = Number.NEGATIVE_INFINITY;
   #isStopped = false;
 
   constructor(options: OpenConnectionsOptions) {
@@ -58,6 +63,7 @@ export class OpenConnections {
       this.makeRoomLater();
     }
     this.closeExcess();
+    if (this.#all.size > this.#options.budgetedConnections) this.#closeLeaked();
   }
 
   /** Returns false if the connection has already been deleted. */
@@ -89,24 +95,33 @@ export class OpenConnections {
   }
 
   get #isCrowded(): boolean {
-    return this.#options.memories.some((memory) => memory.isCrowded);
+    return this.#options.memories.some((memory) => memory.waitingCount > 0);
   }
 
   /**
    * A client that disappears within a large frame is noticed late, and until then holds the frame's memory.
    */
   #closeStalledFrames(): void {
+    if (!this.#isCrowded) return;
     const nowMs = this.#options.runtime.clock.monotonicMs();
-    let next = this.#oldest;
-    while (this.#isCrowded && next !== null) {
-      const connection = next;
-      next = connection.newer;
-      if (!connection.isStalled(nowMs)) continue;
+    const stalled = [...this.#all].filter((connection) => connection.isStalled(nowMs));
+    const frozen = stalled.filter(({ isSuspect }) => !isSuspect).map(({ application }) => application);
+    for (const application of new Set(frozen)) this.#markSuspects(application);
+    for (const connection of stalled) {
       this.#options.logger.info(
         `About to close ${connection.connectionId}: it stalled in the middle of a request while others wait for memory`,
       );
       connection.destroy();
     }
+  }
+
+  /**
+   * If a process has frozen, its other waiting frames will stall too, one after the other. They must not delay a process that
+   * the node cannot distinguish from it. The frame that began to wait last is the most likely to be alive, so it comes first.
+   */
+  #markSuspects(application: string): void {
+    const siblings = [...this.#all].filter((connection) => connection.application === application);
+    for (const sibling of siblings.reverse().sort((a, b) => b.lastActiveMs - a.lastActiveMs)) sibling.markSuspect();
   }
 
   /** Clients that connect and never authenticate must not lock out those that would. */
@@ -138,6 +153,33 @@ export class OpenConnections {
       quietest.destroy();
       // Free the slot now instead of waiting for the socket's close event.
       this.#options.forget(quietest);
+    }
+  }
+
+  /**
+   * Closes the longest-idle connections of the application that has the most. Clients reconnect when they need to. Closing several at
+   * once keeps the search rare.
+   */
+  #closeLeaked(): void {
+    const { budgetedConnections, logger, runtime, forget } = this.#options;
+    const clients = [...this.#all].filter(({ listenerName }) => !this.protectedListeners.has(listenerName));
+    const byApplication = [...Map.groupBy(clients, ({ application }) => application).values()];
+    const leaked = byApplication.reduce((most, own) => (own.length > most.length ? own : most), []);
+    const count = Math.ceil(budgetedConnections * LEAKED_PART);
+    const closed = leaked
+      .sort((a, b) => Number(a.isBusy) - Number(b.isBusy) || a.lastActiveMs - b.lastActiveMs)
+      .slice(0, count);
+    const nowMs = runtime.clock.monotonicMs();
+    if (nowMs - this.#leakWarnedMs >= LEAK_WARNING_INTERVAL_MS) {
+      this.#leakWarnedMs = nowMs;
+      logger.warn(
+        `The memory budget has room for ${budgetedConnections} connections, and ${leaked.length} come from ${leaked[0]?.application}. ` +
+          'Closing those that have been idle the longest. Reuse the clients of that application, or raise the budget',
+      );
+    }
+    for (const connection of closed) {
+      connection.destroy();
+      forget(connection);
     }
   }
 

@@ -30,5 +30,5 @@ export function respondInParts<Item, Field extends string, Response extends With
     const responses: Response[] = mustWait ? yield* awaitInSteps(Promise.all(pending)) : (pending as Response[]);
     return { ...(responses[0] as Response), [field]: responses.flatMap((response) => response[field] ?? []) };
   }
-  return new SlicedResponse(steps());
+  return new SlicedResponse(steps);
 }

@@ -120,8 +120,14 @@ export class RequestPipeline {
     if (outcome instanceof Buffer) this.#shared.pool.give(outcome);
   }
 
+  releaseMemory(request: ServerRequest): void {
+    const { holder } = request;
+    request.holder = null;
+    if (holder !== null) this.#shared.memory.requests.release(holder, request.frameBytes);
+  }
+
   #forget(request: ServerRequest): void {
-    this.#shared.memory.release(request.frame.length);
+    this.releaseMemory(request);
     // The handler has finished and kept no reference to the frame (see ApiRow). If the client disconnected first, the
     // handler may still be running.
     if (request.outcome !== null && request.row.ordering === 'pipelined') this.recycle(request.frame);

@@ -45,7 +45,7 @@ export class RequestQueue {
 
   add(request: ServerRequest): void {
     this.#count++;
-    this.#bytes += request.frame.length;
+    this.#bytes += request.frameBytes;
     if (this.#tail === null) this.#head = request;
     else this.#tail.next = request;
     this.#tail = request;
@@ -86,6 +86,6 @@ export class RequestQueue {
 
   #forget(request: ServerRequest): void {
     this.#count--;
-    this.#bytes -= request.frame.length;
+    this.#bytes -= request.frameBytes;
   }
 }

@@ -7,22 +7,29 @@ import type { AssertionFailure } from '../../base/assert.ts';
 import { FramePool, LARGEST } from '../../base/frame-pool.ts';
 import type { Logger } from '../../base/logger.ts';
 import { counted } from '../../base/plural.ts';
-import type { Connection, ListenerHandle, NetworkThreads, Runtime, ServerTls } from '../../runtime/runtime.ts';
+import type {
+  Connection,
+  ListenerHandle,
+  NetworkThreads,
+  Runtime,
+  ServerTls,
+  SocketBufferSizes,
+} from '../../runtime/runtime.ts';
 import type { ConnectionRates } from '../quotas/connection-rates.ts';
 import type { RequestThrottle } from '../quotas/request-throttle.ts';
 import type { ApiTable } from './api-table.ts';
 import type { FeatureVersions } from './api-versions.ts';
 import type { Authenticator } from './authenticator.ts';
 import { type ConnectionLimitOptions, ConnectionLimits, type PendingConnection } from './connection-limits.ts';
-import type { ConnectionShared } from './connection-shared.ts';
+import type { ConnectionShared, RequestMemory } from './connection-shared.ts';
 import { Dispatcher } from './dispatcher.ts';
+import { FairMemory } from './fair-memory.ts';
 import type { Interceptor } from './handler.ts';
 import type { Handshakes } from './handshakes.ts';
 import { NetworkMetrics } from './network-metrics.ts';
 import type { OldClients } from './old-clients.ts';
 import { OpenConnections } from './open-connections.ts';
 import type { RejectionLog } from './rejection-log.ts';
-import { RequestMemory } from './request-memory.ts';
 import type { RequestMetrics } from './request-metrics.ts';
 import { ServerConnection } from './server-connection.ts';
 import { SliceQueue } from './slice-queue.ts';
@@ -49,6 +56,9 @@ export interface RequestServerOptions {
   /** A negative value disables the idle timeout. */
   readonly connectionsMaxIdleMs?: number;
   readonly backlog?: number;
+  readonly socketBuffers?: SocketBufferSizes;
+  /** Beyond this number, the idle connections of the application with the most connections are closed. */
+  readonly budgetedConnections?: number;
   /** Called for each ApiVersions request. */
   readonly features: () => FeatureVersions;
   /** If absent, request times are not measured. */
@@ -138,22 +148,25 @@ export class RequestServer {
     this.#options = options;
     const requestBytes = options.queuedMaxRequestBytes ?? DEFAULT_REQUEST_MEMORY_BYTES;
     this.#pool = new FramePool(Math.min(LARGEST, requestBytes));
-    this.memory = new RequestMemory(requestBytes);
+    this.memory = {
+      requests: new FairMemory(requestBytes),
+      arriving: new FairMemory(requestBytes),
+      logins: new FairMemory(Math.min(LOGIN_MEMORY_BYTES, requestBytes / 4)),
+    };
     this.#limits = new ConnectionLimits(options.limits ?? NO_LIMITS);
-    const loginMemory = new RequestMemory(Math.min(LOGIN_MEMORY_BYTES, requestBytes / 4));
     this.#connections = new OpenConnections({
       runtime: options.runtime,
       logger: options.logger,
       metrics: this.metrics,
       limits: this.#limits,
-      memories: [this.memory, loginMemory],
+      memories: [this.memory.arriving, this.memory.logins],
+      budgetedConnections: options.budgetedConnections ?? Number.POSITIVE_INFINITY,
       maxIdleMs: options.connectionsMaxIdleMs ?? -1,
       forget: (connection) => this.#forget(connection),
     });
     this.#shared = {
       maxRequestBytes: options.socketRequestMaxBytes,
       memory: this.memory,
-      loginMemory,
       pool: this.#pool,
       scratch: Buffer.allocUnsafeSlow(SCRATCH_BYTES),
       metrics: this.metrics,
@@ -220,7 +233,7 @@ export class RequestServer {
     const tls = options.tls === undefined ? {} : { tls: true };
     if (options.tls !== undefined && this.#handshakes === null) await this.prepareTls();
     const handle = await this.#options.runtime.sockets.listen(
-      { host, port, threads, ...(backlog === undefined ? {} : { backlog }), ...tls },
+      { host, port, threads, ...this.#options.socketBuffers, ...(backlog === undefined ? {} : { backlog }), ...tls },
       (connection) => this.#arrive(connection, options, dispatcher),
     );
     if (options.isProtected) this.#connections.protectedListeners.add(options.name);

@@ -10,6 +10,7 @@ import { bytesOfRecords, type LentMemory, type RecordsSource } from '../../proto
 import { releaseRanges } from '../../runtime/file-ranges.ts';
 import type { Connection, FileRange, FileSending } from '../../runtime/runtime.ts';
 import type { NetworkMetrics } from './network-metrics.ts';
+import type { SharedFrame } from './shared-responses.ts';
 import { RANGE_OVERHEAD_BYTES, type ZeroCopy } from './zero-copy.ts';
 
 /** Above this, a peer counts as a slow reader until the kernel has taken everything. Not below 64 KiB: see onDrain. */
@@ -38,7 +39,7 @@ export class ResponseWriter {
   readonly #fileSending: FileSending | undefined;
   #ready: Buffer[] = [];
   #readyBytes = 0;
-  #hasWrittenSplit = false;
+  #hasWritten = false;
   /** The record bytes that the response being encoded will copy. */
   #copiedBytes = 0;
 
@@ -62,11 +63,13 @@ export class ResponseWriter {
   }
 
   /** Returns true if enough is queued that it should be flushed now. */
-  add(response: Buffer | SplitFrame): boolean {
+  add(response: Buffer | SplitFrame | SharedFrame): boolean {
     this.#shared.metrics.responses++;
     if (!(response instanceof Uint8Array)) {
       this.#writeReady();
-      this.#writeSplit(response);
+      if ('omissions' in response) this.#writeSplit(response);
+      else this.#writeShared(response);
+      this.#hasWritten = true;
       return true;
     }
     this.#ready.push(response);
@@ -76,8 +79,8 @@ export class ResponseWriter {
 
   /** Writes all queued responses. Returns true if the peer reads too slowly. */
   flush(): boolean {
-    if (this.#ready.length === 0 && !this.#hasWrittenSplit) return false;
-    this.#hasWrittenSplit = false;
+    if (this.#ready.length === 0 && !this.#hasWritten) return false;
+    this.#hasWritten = false;
     this.#writeReady();
     return this.#connection.bufferedBytes > MAX_UNREAD_BYTES;
   }
@@ -111,6 +114,13 @@ export class ResponseWriter {
       shared.responseBytes -= frame.length;
       shared.pool.give(frame);
     });
+  }
+
+  /** The body's memory is not charged, because it does not grow with the number of clients. */
+  #writeShared([head, body]: SharedFrame): void {
+    this.#shared.metrics.bytesOut += head.length + body.length;
+    this.#connection.write(head);
+    this.#connection.write(body);
   }
 
   /** Borrows the records only now, so that a response that is dropped before its turn has nothing to release. */
@@ -148,7 +158,6 @@ export class ResponseWriter {
     if (shared.zeroCopy?.isActive && this.#fileSending?.isZeroCopy) shared.zeroCopy.bytes += fileBytes;
     shared.responseBytes += retainedBytes;
     shared.splitResponses++;
-    this.#hasWrittenSplit = true;
     this.#fileSending?.write(parts, (error) => {
       shared.responseBytes -= retainedBytes;
       shared.splitResponses--;

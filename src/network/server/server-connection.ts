@@ -14,11 +14,13 @@ import { ProtocolError } from '../../protocol/kafka-error.ts';
 import type { Connection } from '../../runtime/runtime.ts';
 import { ANONYMOUS, type Principal } from '../../security/principal.ts';
 import { LargeFrameError, TextProtocolError } from '../frame-reader.ts';
+import { applicationKey } from './application.ts';
 import type { Authenticator } from './authenticator.ts';
 import { LookupRun } from './client-load.ts';
 import { ConnectionLogin } from './connection-login.ts';
 import type { ConnectionShared } from './connection-shared.ts';
 import type { Dispatcher, DispatchOrigin } from './dispatcher.ts';
+import type { Holder } from './fair-memory.ts';
 import { FrameIntake } from './frame-intake.ts';
 import type { EndTurn } from './handler.ts';
 import { RejectedVersionError } from './old-clients.ts';
@@ -31,6 +33,8 @@ const LARGE_FRAME_HINT =
 /** Limits on one connection's requests that have been read and await their response. */
 export const MAX_WAITING_REQUESTS = 256;
 export const MAX_WAITING_BYTES = 16 * 1024 * 1024;
+/** The part of the request memory from which one connection's further requests wait. */
+const CONNECTION_SHARE = 1 / 4;
 /** Node reads a busy socket up to 32 times in a row. After this much work, the other connections are read first. */
 const TIME_SLICE_MS = 2;
 /** A connection that has waited for memory gets this long to deliver the bytes that its client has sent meanwhile. */
@@ -71,6 +75,9 @@ export class ServerConnection implements DispatchOrigin {
   readonly #pipeline: RequestPipeline;
   readonly #whenClosed = new Set<() => void>();
   readonly #done = (request: ServerRequest, outcome: Outcome): void => this.#finishLater(request, outcome);
+  /** The client id of the latest request, and the key that follows from it. */
+  #clientId: string | null = null;
+  #application: string | null = null;
   #paused = false;
   #resumedMs = Number.NEGATIVE_INFINITY;
   /** The number of throttles and slow disks that currently mute the connection. */
@@ -103,7 +110,10 @@ export class ServerConnection implements DispatchOrigin {
     this.connectedAtMs = shared.clock.monotonicMs();
     this.listenerName = options.listenerName;
     this.clientAddress = connection.remoteAddress;
-    this.#intake = new FrameIntake(connection, shared, () => this.#proceed());
+    this.#intake = new FrameIntake(connection, shared, {
+      application: () => this.application,
+      retry: () => this.#proceed(),
+    });
     this.#pipeline = new RequestPipeline(connection, shared, {
       mayStart: () => !this.#closing && this.#mutes === 0,
       start: (request) => this.#start(request),
@@ -131,6 +141,12 @@ export class ServerConnection implements DispatchOrigin {
 
   get frameTarget(): FrameTarget {
     return this.#pipeline.frameTarget;
+  }
+
+  /** See `applicationKey`. */
+  get application(): string {
+    this.#application ??= applicationKey(this.principal, this.clientAddress, this.#clientId);
+    return this.#application;
   }
 
   /** Complete requests whose handlers have not started. */
@@ -161,6 +177,19 @@ export class ServerConnection implements DispatchOrigin {
   isStalled(nowMs: number): boolean {
     const waitsForClient = !this.#paused || this.#pipeline.isPeerSlow;
     return waitsForClient && nowMs - this.#resumedMs >= RESUMED_GRACE_MS && this.#intake.isStalled(nowMs);
+  }
+
+  get isSuspect(): boolean {
+    return this.#intake.isSuspect;
+  }
+
+  /** See `FrameIntake.markSuspect`. */
+  markSuspect(): void {
+    this.#intake.markSuspect();
+  }
+
+  park(request: ServerRequest): void {
+    this.#pipeline.releaseMemory(request);
   }
 
   setClientSoftware(name: string, version: string): void {
@@ -230,6 +259,7 @@ export class ServerConnection implements DispatchOrigin {
       pipeline: this.#pipeline,
       setPrincipal: (principal) => {
         this.principal = principal;
+        this.#application = null;
       },
       proceed: () => {
         this.#pipeline.flush();
@@ -349,8 +379,9 @@ export class ServerConnection implements DispatchOrigin {
       void this.#login.evaluate(frame);
       return false;
     }
-    if (!this.#intake.admit(frame, this.#pipeline.isIdle)) return false;
-    this.#enqueue(frame);
+    const holder = this.#intake.admit(frame, this.#pipeline.isIdle);
+    if (holder === null) return false;
+    this.#enqueue(frame, holder);
     this.#intake.take();
     return null;
   }
@@ -363,17 +394,22 @@ export class ServerConnection implements DispatchOrigin {
       this.#login?.isEvaluating === true ||
       (this.#wasMuted && this.#pipeline.isRunningPipelined) ||
       count >= MAX_WAITING_REQUESTS ||
-      (count > 0 && bytes >= Math.min(MAX_WAITING_BYTES, this.#shared.memory.connectionBytes))
+      (count > 0 && bytes >= Math.min(MAX_WAITING_BYTES, this.#shared.memory.requests.limitBytes * CONNECTION_SHARE))
     );
   }
 
-  #enqueue(frame: Buffer): void {
+  #enqueue(frame: Buffer, holder: Holder): void {
     let request: ServerRequest;
     try {
       request = this.#dispatcher.accept(this, frame);
     } catch (error) {
-      this.#shared.memory.release(frame.length);
+      this.#shared.memory.requests.release(holder, frame.length);
       throw error;
+    }
+    request.holder = holder;
+    if (request.clientId !== this.#clientId) {
+      this.#clientId = request.clientId;
+      this.#application = null;
     }
     // Produce and Fetch have the lowest keys.
     if (request.apiKey > ApiKey.Fetch) this.lookups.add(request.row.name, request.clientId, this.lastActiveMs);

@@ -4,8 +4,10 @@
  */
 import type { DecodedRequestHeader, FrameTarget, SplitFrame } from '../../protocol/frames.ts';
 import type { Principal } from '../../security/principal.ts';
+import type { Holder } from './fair-memory.ts';
 import type { ApiRow, EndTurn, RequestContext } from './handler.ts';
 import type { RequestTimes } from './request-metrics.ts';
+import type { SharedFrame } from './shared-responses.ts';
 
 /** The connection properties that a request handler can read. */
 export interface RequestOrigin {
@@ -16,7 +18,9 @@ export interface RequestOrigin {
   readonly principal: Principal;
   readonly clientSoftwareName: string;
   readonly clientSoftwareVersion: string;
+  readonly application: string;
   readonly frameTarget: FrameTarget;
+  park(request: ServerRequest): void;
   whenClosed(run: () => void): () => void;
   whenBlocked: (() => void) | null;
   beginTurn(request: ServerRequest): EndTurn | null;
@@ -25,7 +29,9 @@ export interface RequestOrigin {
 }
 
 /** `drop` sends nothing. `close` closes the connection when it is this request's turn. */
-export type Outcome = Buffer | SplitFrame | 'drop' | 'close';
+export type Outcome = Buffer | SplitFrame | SharedFrame | 'drop' | 'close';
+
+const NO_FRAME = Buffer.alloc(0);
 
 export class ServerRequest implements RequestContext {
   readonly apiKey: number;
@@ -33,7 +39,10 @@ export class ServerRequest implements RequestContext {
   readonly correlationId: number;
   readonly clientId: string | null;
   readonly bodyStart: number;
-  readonly frame: Buffer;
+  frame: Buffer;
+  readonly frameBytes: number;
+  /** What the frame's memory is charged to. Null once it has been released. */
+  holder: Holder | null = null;
   readonly row: ApiRow;
   readonly #origin: RequestOrigin;
   /** The decoded body, kept for building an error response. */
@@ -53,6 +62,7 @@ export class ServerRequest implements RequestContext {
     this.clientId = header.clientId;
     this.bodyStart = header.bodyStart;
     this.frame = frame;
+    this.frameBytes = frame.length;
   }
 
   get connectionId(): string {
@@ -83,6 +93,10 @@ export class ServerRequest implements RequestContext {
     return this.#origin.clientSoftwareVersion;
   }
 
+  get application(): string {
+    return this.#origin.application;
+  }
+
   get frameTarget(): FrameTarget {
     return this.#origin.frameTarget;
   }
@@ -97,6 +111,12 @@ export class ServerRequest implements RequestContext {
 
   beginTurn(): EndTurn | null {
     return this.#origin.beginTurn(this);
+  }
+
+  park(summary: object): void {
+    this.frame = NO_FRAME;
+    this.body = summary;
+    this.#origin.park(this);
   }
 
   holdConnection(): () => void {

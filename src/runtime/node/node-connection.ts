@@ -7,6 +7,7 @@ import type { Connection, FileRange, FileSending } from '../runtime.ts';
 import { FileSender } from './file-sender.ts';
 import { sendfileObstacle } from './kernel/sendfile.ts';
 import { nodeTimers } from './node-timers.ts';
+import { budgetedBuffer, type SocketBuffer } from './socket-budget.ts';
 import { writeInChunks } from './write-chunks.ts';
 
 const LINGER_MS = 250;
@@ -80,6 +81,8 @@ export class NodeConnection implements Connection {
   readonly remotePort: number;
   readonly localAddress: string;
   readonly localPort: number;
+  readonly #receiveBuffer: SocketBuffer | null;
+  readonly #sendBuffer: SocketBuffer | null;
   #failure: Error | undefined;
   #ended = false;
   /** Created for the first file range. While it is not empty, all writes go through it. */
@@ -94,10 +97,13 @@ export class NodeConnection implements Connection {
    */
   constructor(socket: Socket, readPath?: ReadPath, peerCertificate?: Uint8Array, ends: Ends = endsOf(socket)) {
     this.#socket = socket;
+    this.#receiveBuffer = budgetedBuffer(socket, 'receive');
+    this.#sendBuffer = budgetedBuffer(socket, 'send');
     if (peerCertificate !== undefined) this.peerCertificate = peerCertificate;
     if (readPath !== undefined) {
       this.onRead = (target, took) => {
         readPath.give(target, (bytes) => {
+          this.#receiveBuffer?.moved(bytes.length);
           if (!this.#ended) took(bytes);
         });
       };
@@ -133,6 +139,7 @@ export class NodeConnection implements Connection {
 
   /** See `FileSending.write`. */
   writeParts(parts: readonly (Uint8Array | FileRange)[], written: (error?: unknown) => void): void {
+    this.#sendBuffer?.moved(parts.reduce((sum, part) => sum + ('size' in part ? part.size : part.length), 0));
     this.#sender ??= this.#newSender();
     if (this.#ended) this.#sender.discard(parts, written);
     else this.#sender.write(parts, written);
@@ -168,6 +175,7 @@ export class NodeConnection implements Connection {
       return;
     }
     this.#socket.on('data', (bytes: Buffer) => {
+      this.#receiveBuffer?.moved(bytes.length);
       if (!this.#ended) receive(bytes);
     });
   }
@@ -187,6 +195,7 @@ export class NodeConnection implements Connection {
       if (written !== undefined) microtask(written);
       return;
     }
+    this.#sendBuffer?.moved(bytes.length);
     if (this.#sender?.isEmpty === false) this.#sender.write([bytes], written && (() => written()));
     else writeInChunks(this.#socket, bytes, written);
   }

@@ -18,6 +18,8 @@ import type {
   ServerTls,
   Sockets,
 } from '../runtime.ts';
+import { descriptorOf } from './kernel/sendfile.ts';
+import { setReceiveBuffer, setSendBuffer } from './kernel/socket-options.ts';
 import { endsOf, NodeConnection, ReadPath } from './node-connection.ts';
 import { nodeTimers } from './node-timers.ts';
 
@@ -88,6 +90,9 @@ function openListener(options: ListenOptions, acceptSocket: (accepted: Socket) =
       server.off('error', reject);
       // An accept error such as EMFILE drops that connection only; the listener stays open.
       server.on('error', () => {});
+      // Accepted sockets inherit the sizes.
+      if (options.receiveBufferBytes !== undefined) setReceiveBuffer(descriptorOf(server), options.receiveBufferBytes);
+      if (options.sendBufferBytes !== undefined) setSendBuffer(descriptorOf(server), options.sendBufferBytes);
       const address = server.address();
       if (address === null || typeof address === 'string') throw new TypeError('a TCP listener has an address');
       resolve({

@@ -441,6 +441,8 @@ function requestServer(options: NodeListenersOptions & ServerParts): RequestServ
     ...(connectionRates && { connectionRates }),
     socketRequestMaxBytes: options.memory.largestRequestBytes,
     queuedMaxRequestBytes: options.memory.requestBytes,
+    socketBuffers: options.memory.socketBuffers,
+    budgetedConnections: options.memory.connections,
     connectionsMaxIdleMs: config['connections.max.idle.ms'],
     backlog: config.values.isDefault('socket.listen.backlog.size') ? BACKLOG : config['socket.listen.backlog.size'],
     hasDescriptor: (isProtected) => options.descriptors.admit(isProtected),

@@ -122,7 +122,7 @@ export const CONNECTION_ROWS: readonly Metric<Servers>[] = [
     (servers) => queued(servers, ({ queuedResponses }) => queuedResponses),
   ),
   gauge('kafka.network:type=SocketServer,name=MemoryPoolUsed', 'Memory used by requests, in bytes.', (servers) => {
-    return total(servers, ({ memory }) => memory.requestBytes + memory.arrivingBytes);
+    return total(servers, ({ memory }) => memory.requests.bytes + memory.arriving.bytes);
   }),
 ];
 

@@ -1,8 +1,10 @@
 /** Metadata, DescribeCluster and DescribeTopicPartitions. */
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { LOST_DIR, UNASSIGNED_DIR, ZERO_UUID } from '../../../src/base/uuid.ts';
 import { OPERATIONS_NOT_REQUESTED } from '../../../src/broker/authorized-operations.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import type { Action } from '../../../src/security/authorizer/authorization.ts';
+import type { Principal } from '../../../src/security/principal.ts';
 import {
   type Asking,
   BrokerHarness,
@@ -311,4 +313,25 @@ describe('DescribeTopicPartitions', () => {
     expect(response.topics[0]).toMatchObject({ topicAuthorizedOperations: TOPIC_OPERATIONS });
     expect((await page(['nobody'])).topics[0]).toMatchObject({ topicAuthorizedOperations: TOPIC_OPERATIONS });
   });
+});
+
+it('shares the metadata of all topics only between clients that may see the same', async () => {
+  const authorize = ({ principal }: { readonly principal: Principal }, { resource }: Action) =>
+    resource.name === 'wide' || resource.name === principal.name;
+  const secured = await BrokerHarness.start({ authorizer: { authorize, authorizeByResourceType: () => false } });
+  onTestFinished(() => secured.remove());
+  secured.withTopics({ wide: { partitions: 1000, replicas: [2], isr: [2], leader: 2 }, ada: {}, bob: {} });
+  const visibleTo = async (name: string): Promise<string[]> => {
+    const asking = { principal: { type: 'User', name } };
+    const { topics } = await secured.ask(METADATA, 9, { topics: null }, asking).answer;
+    return topics.map((topic: { name: string }) => topic.name);
+  };
+  expect(await Promise.all(['ada', 'bob', 'eve', 'ada'].map(visibleTo))).toEqual([
+    ['ada', 'wide'],
+    ['bob', 'wide'],
+    ['wide'],
+    ['ada', 'wide'],
+  ]);
+  secured.apply(...topicRecords('eve', { id: topicId(90) }));
+  expect(await visibleTo('eve')).toEqual(['eve', 'wide']);
 });

@@ -55,7 +55,7 @@ function answer(frame: Buffer): Buffer {
 }
 
 function serve(socket: Socket): void {
-  const frames = new FrameReader({ maxBytes: 10_000, reserve: () => true, allocate: Buffer.alloc, largeBytes: 10_000 });
+  const frames = new FrameReader({ maxBytes: 10_000, reserve: () => true, allocate: Buffer.alloc });
   socket.on('error', () => socket.destroy());
   socket.on('data', (bytes: Buffer) => {
     frames.push(bytes);

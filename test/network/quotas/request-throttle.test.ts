@@ -88,7 +88,7 @@ it("a throttled client's further requests take no memory from others", async () 
   resolve({ responses: [] });
   await settled();
   expect(throttleTimes(client)[0]).toBeGreaterThan(1000);
-  expect([h.server.memory.arrivingBytes, h.server.memory.requestBytes]).toEqual([0, 0]);
+  expect([h.server.memory.arriving.bytes, h.server.memory.requests.bytes]).toEqual([0, 0]);
 });
 
 it('a client that disconnects while throttled leaks nothing', () => {

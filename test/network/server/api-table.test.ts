@@ -50,7 +50,7 @@ it('wait for the API, block later requests, and complete in order', async () => 
   table.add(rowsOf(ApiKey.ListGroups));
   await settled();
   expect(idsOf(client.frames())).toEqual([2, 3, 4]);
-  expect(h.server.memory.requestBytes).toBe(0);
+  expect(h.server.memory.requests.bytes).toBe(0);
 });
 
 it('close the connection while the broker is not serving', async () => {

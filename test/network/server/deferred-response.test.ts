@@ -44,7 +44,7 @@ it('are sent together and in order, and unblock later requests', async () => {
   endTurn();
   await settled();
   expect(idsOf(client.frames())).toEqual([4]);
-  expect(h.server.memory.requestBytes).toBe(0);
+  expect(h.server.memory.requests.bytes).toBe(0);
 });
 
 it('are sent before a closing server closes the connection', async () => {
@@ -66,7 +66,7 @@ it("keep the request's buffer if the client disconnects first", async () => {
   expect(new Set(memories).size).toBe(2);
   endTurn();
   await settled();
-  expect([idsOf(other.frames()), h.server.memory.requestBytes]).toEqual([[2], 0]);
+  expect([idsOf(other.frames()), h.server.memory.requests.bytes]).toEqual([[2], 0]);
   // The buffers of completed requests are reused.
   other.send(produceFrame(3, 5000));
   expect(memories[2]).toBe(memories[1]);

@@ -99,6 +99,6 @@ describe.each(socketPlaces())('RequestServer over TCP %s', (_place, threads) => 
     const answers = await Promise.all(clients.map((payloads) => exchange(port, payloads)));
     expect(answers).toEqual(clients.map((payloads) => payloads.map(digest)));
     await server.close(1000);
-    expect([server.memory.requestBytes, server.memory.arrivingBytes, server.responseBytes]).toEqual([0, 0, 0]);
+    expect([server.memory.requests.bytes, server.memory.arriving.bytes, server.responseBytes]).toEqual([0, 0, 0]);
   });
 });

@@ -37,7 +37,7 @@ describe('RequestServer', () => {
       await h.serve({ queuedMaxRequestBytes: 2_000_000 });
       const clients = Array.from({ length: 10 }, () => h.dial());
       for (const client of clients) for (let id = 0; id < 3; id++) client.send(produceFrame(id, 500_000));
-      expect(h.server.memory.requestBytes).toBeLessThanOrEqual(2_000_000);
+      expect(h.server.memory.requests.bytes).toBeLessThanOrEqual(2_000_000);
       expect(clients.filter((client) => client.server.isPaused).length).toBeGreaterThan(5);
       // A connection with nothing in flight may still send a small request.
       const other = h.dial();
@@ -46,10 +46,10 @@ describe('RequestServer', () => {
       while (answers.length > 0) {
         answers.shift()?.();
         await settled();
-        expect(h.server.memory.requestBytes).toBeLessThanOrEqual(2_000_000);
+        expect(h.server.memory.requests.bytes).toBeLessThanOrEqual(2_000_000);
       }
       expect(clients.map((client) => idsOf(client.frames()))).toEqual(clients.map(() => [0, 1, 2]));
-      expect(h.server.memory.requestBytes).toBe(0);
+      expect(h.server.memory.requests.bytes).toBe(0);
     });
 
     it('leaves most of the memory to others if one connection has many requests pending', async () => {
@@ -57,7 +57,7 @@ describe('RequestServer', () => {
       await h.serve({ queuedMaxRequestBytes: 2_000_000 });
       const client = h.dial();
       for (let id = 0; id < 20; id++) client.send(produceFrame(id, 100_000));
-      expect(h.server.memory.requestBytes).toBeLessThan(600_000);
+      expect(h.server.memory.requests.bytes).toBeLessThan(600_000);
     });
 
     it('keeps response order when a request waits for the memory of its predecessor', async () => {
@@ -73,7 +73,7 @@ describe('RequestServer', () => {
         await settled();
       }
       expect(idsOf(client.frames())).toEqual([1, 2, 3, 4]);
-      expect(h.server.memory.requestBytes).toBe(0);
+      expect(h.server.memory.requests.bytes).toBe(0);
     });
 
     it('admits an oversized request despite long-running requests', async () => {
@@ -105,9 +105,9 @@ describe('RequestServer', () => {
       await h.server.listen({ name: 'INSIDE', host: '', port: 9094, table: handlerTable([fetches]) });
       const producers = [h.dial(), h.dial(), h.dial()];
       for (const producer of producers) producer.send(produceFrame(1, 490_000));
-      expect(Math.floor(h.server.memory.requestBytes / 490_000)).toBe(2);
+      expect(Math.floor(h.server.memory.requests.bytes / 490_000)).toBe(2);
       for (let count = 0; count < 4; count++) h.dial().send(produceFrame(1, 900_000).subarray(0, 600_000));
-      expect(h.server.memory.isCrowded).toBe(true);
+      expect(h.server.memory.arriving.waitingCount).toBeGreaterThan(0);
       const follower = h.dial('10.0.0.1', 9094);
       const partitions = Array.from({ length: 1000 }, (_, partition) => ({
         partition,
@@ -141,9 +141,10 @@ describe('RequestServer', () => {
       h.time.advance(30_000);
       expect(idsOf(client.frames())).toEqual([2]);
       expect(gone.some(({ isClosed }) => isClosed)).toBe(true);
-      expect([client.isClosed, liar.isClosed]).toEqual([false, true]);
+      // The announced frame has never been granted any memory.
+      expect([client.isClosed, liar.isClosed]).toEqual([false, false]);
       for (const one of gone) one.own.destroy();
-      expect(h.server.memory.arrivingBytes).toBe(0);
+      expect(h.server.memory.arriving.bytes).toBe(0);
     });
 
     it('gives frames below 1 MiB their buffers only as memory allows, and lets small requests pass', async () => {
@@ -151,9 +152,9 @@ describe('RequestServer', () => {
       const frame = produceFrame(1, 900_000);
       const clients = Array.from({ length: 20 }, () => h.dial());
       const reading = () => clients.filter(({ server }) => !server.isPaused).length;
-      for (const client of clients) client.send(frame.subarray(0, 20_000));
+      for (const client of clients) client.send(frame.subarray(0, 10_000));
       expect(reading()).toBe(20);
-      for (const client of clients) client.send(frame.subarray(20_000, 600_000));
+      for (const client of clients) client.send(frame.subarray(10_000, 600_000));
       expect(reading()).toBeLessThanOrEqual(3);
       for (const small of [listFrame(1), produceFrame(1, 60_000)]) {
         const client = h.dial();
@@ -164,7 +165,7 @@ describe('RequestServer', () => {
       }
       for (const client of clients) client.send(frame.subarray(600_000));
       expect(clients.map((client) => idsOf(client.frames()))).toEqual(clients.map(() => [1]));
-      expect(h.server.memory.arrivingBytes).toBe(0);
+      expect(h.server.memory.arriving.bytes).toBe(0);
     });
 
     it('closes a client that trickles a frame while others wait for its memory, but not one that is only slow', async () => {
@@ -342,7 +343,7 @@ describe('RequestServer', () => {
       client.own.destroy();
       await settled();
       expect(gone).toEqual([1, 2]);
-      expect(h.server.memory.requestBytes).toBe(0);
+      expect(h.server.memory.requests.bytes).toBe(0);
     });
 
     it('expose their listener, address and id', async () => {
@@ -396,7 +397,7 @@ describe('RequestServer', () => {
       h.time.advance(1_001);
       await closed;
       expect(client.isClosed).toBe(true);
-      expect(h.server.memory.requestBytes).toBe(0);
+      expect(h.server.memory.requests.bytes).toBe(0);
       expect(h.logger.lines.at(-1)).toContain('Closing 1 connection after waiting 1000 ms');
     });
 

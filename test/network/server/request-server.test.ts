@@ -34,7 +34,7 @@ describe('RequestServer', () => {
       for (const byte of listFrame(1)) client.send(Buffer.from([byte]));
       client.send(Buffer.concat([listFrame(2), listFrame(3), produceFrame(4, 100)]));
       expect(idsOf(client.frames())).toEqual([1, 2, 3, 4]);
-      expect(h.server.memory.requestBytes).toBe(0);
+      expect(h.server.memory.requests.bytes).toBe(0);
     });
 
     it('serves a request with trailing bytes, and the next one', async () => {
@@ -91,7 +91,7 @@ describe('RequestServer', () => {
       const frame = produceFrame(7, 5 * 1024 * 1024);
       for (let at = 0; at < frame.length; at += 65_536) client.send(frame.subarray(at, at + 65_536));
       expect(idsOf(client.frames())).toEqual([7]);
-      expect([h.server.memory.requestBytes, h.server.memory.arrivingBytes]).toEqual([0, 0]);
+      expect([h.server.memory.requests.bytes, h.server.memory.arriving.bytes]).toEqual([0, 0]);
     });
 
     it.each([
@@ -190,8 +190,8 @@ describe('RequestServer', () => {
           client.own.destroy();
           expect(left).toBe(0);
           expect([
-            h.server.memory.requestBytes,
-            h.server.memory.arrivingBytes,
+            h.server.memory.requests.bytes,
+            h.server.memory.arriving.bytes,
             h.server.metrics.connectionsOpen,
           ]).toEqual([0, 0, 0]);
         }),
@@ -358,7 +358,7 @@ describe('RequestServer', () => {
             }
             const expected = kinds.flatMap((kind, id) => (kind === 'silent' ? [] : [id]));
             expect(idsOf(client.frames())).toEqual(expected);
-            expect(h.server.memory.requestBytes).toBe(0);
+            expect(h.server.memory.requests.bytes).toBe(0);
           },
         ),
         { numRuns: 60 },

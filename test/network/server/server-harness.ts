@@ -28,7 +28,9 @@ export type ProduceAnswer = Encodable<typeof produceResponse>;
 
 /** The behaviour of the test server's two APIs. */
 export interface Behaviour {
-  list(context: RequestContext): HandlerResult<ListAnswer> | Promise<HandlerResult<ListAnswer>>;
+  list(
+    context: RequestContext,
+  ): HandlerResult<ListAnswer> | Promise<HandlerResult<ListAnswer>> | DeferredResponse<ListAnswer>;
   produce(
     context: RequestContext,
   ): HandlerResult<ProduceAnswer> | Promise<HandlerResult<ProduceAnswer>> | DeferredResponse<ProduceAnswer>;
@@ -62,18 +64,13 @@ export function testTable(seen: (context: RequestContext) => void): ApiTable {
   return handlerTable(rows({ list, produce: () => ({ responses: [] }) }));
 }
 
-export function listFrame(correlationId: number, version = 0): Buffer {
-  return encodeRequestFrame(listGroupsRequest, version, { correlationId, clientId: 'test' }, {});
+export function listFrame(correlationId: number, version = 0, clientId = 'test'): Buffer {
+  return encodeRequestFrame(listGroupsRequest, version, { correlationId, clientId }, {});
 }
 
-export function produceFrame(correlationId: number, bytes = 0): Buffer {
+export function produceFrame(correlationId: number, bytes = 0, clientId = 'test'): Buffer {
   const topicData = [{ name: 't', partitionData: [{ index: 0, records: Buffer.alloc(bytes) }] }];
-  return encodeRequestFrame(
-    produceRequest,
-    7,
-    { correlationId, clientId: 'test' },
-    { acks: 1, timeoutMs: 1000, topicData },
-  );
+  return encodeRequestFrame(produceRequest, 7, { correlationId, clientId }, { acks: 1, timeoutMs: 1000, topicData });
 }
 
 export function apiVersionsFrame(

@@ -1,15 +1,24 @@
 /** Responses that are built and encoded in slices, tested over connections. */
 
 import { beforeEach, expect, it, vi } from 'vitest';
-import type { Steps } from '../../../src/base/steps.ts';
+import { oneStep, type Steps } from '../../../src/base/steps.ts';
 import { SlicedResponse } from '../../../src/network/server/handler.ts';
 import { RejectionLog } from '../../../src/network/server/rejection-log.ts';
+import { SharedResponses } from '../../../src/network/server/shared-responses.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { decodeResponseFrame } from '../../../src/protocol/frames.ts';
+import { decodeResponseFrame, encodeResponseFrame } from '../../../src/protocol/frames.ts';
 import { KafkaError } from '../../../src/protocol/kafka-error.ts';
 import { listGroupsResponse } from '../../../src/protocol/messages/list-groups.ts';
 import { produceResponse } from '../../../src/protocol/messages/produce.ts';
-import { idsOf, listFrame, type ProduceAnswer, produceFrame, ServerHarness, settled } from './server-harness.ts';
+import {
+  idsOf,
+  type ListAnswer,
+  listFrame,
+  type ProduceAnswer,
+  produceFrame,
+  ServerHarness,
+  settled,
+} from './server-harness.ts';
 
 let h: ServerHarness;
 /** The steps that each request has taken, by correlation id. */
@@ -26,7 +35,7 @@ async function serve(count: number, end: () => Steps<void> = function* () {}): P
     yield* end();
     return { responses: [{ name: 'built', partitionResponses: [] }] };
   }
-  h.behaviour.produce = ({ correlationId }) => new SlicedResponse(build(correlationId));
+  h.behaviour.produce = ({ correlationId }) => new SlicedResponse(() => build(correlationId));
   await h.serve();
 }
 
@@ -69,6 +78,29 @@ it('builds only four long responses at a time', async () => {
   expect(clients.flatMap((client) => idsOf(client.frames()))).toEqual([0, 1, 2, 3, 4, 5]);
 });
 
+it('keeps nothing of a response that must wait, and lets applications take turns', async () => {
+  const started: number[] = [];
+  const inProgress = new Set<number>();
+  function* build(id: number): Steps<ProduceAnswer> {
+    inProgress.add(id);
+    started.push(id);
+    try {
+      for (let step = 0; step < 20; step++) yield void h.time.sleep(0.25);
+    } finally {
+      inProgress.delete(id);
+    }
+    return { responses: [] };
+  }
+  h.behaviour.produce = ({ correlationId }) => new SlicedResponse(() => build(correlationId));
+  await h.serve();
+  const clients = Array.from({ length: 11 }, (_, id) => send(produceFrame(id, 0, id < 10 ? `flood-${id}` : 'quiet')));
+  expect([...inProgress]).toEqual([0, 1, 2, 3]);
+  started.length = 0;
+  await settled();
+  expect(started).toEqual([4, 10, 5, 6, 7, 8, 9]);
+  expect(clients.map((client) => client.frames().length)).toEqual(clients.map(() => 1));
+});
+
 it('does not queue a short response behind long ones after it has awaited a promise', async () => {
   await serve(100);
   for (const id of [0, 1, 2, 3]) send(produceFrame(id));
@@ -78,7 +110,7 @@ it('does not queue a short response behind long ones after it has awaited a prom
     whenResumed = Math.max(...progress);
     return { responses: [] };
   }
-  h.behaviour.produce = () => new SlicedResponse(short());
+  h.behaviour.produce = () => new SlicedResponse(() => short());
   const client = send(produceFrame(4));
   await settled();
   expect(idsOf(client.frames())).toEqual([4]);
@@ -125,4 +157,24 @@ it('keeps only four large responses in memory, and sends further ones at once', 
   expect(sentAtOnce()).toEqual([4, 5]);
   await settled();
   expect(sentAtOnce()).toEqual([4, 5]);
+});
+
+it('builds a shared response once, and gives each client its own correlation id', async () => {
+  const groups = Array.from({ length: 5000 }, (_, i) => ({ groupId: `g${i}`, protocolType: '' }));
+  const build = vi.fn(() => oneStep(() => ({ errorCode: 0, groups })));
+  const shared = new SharedResponses<ListAnswer>({ clock: h.time, timers: h.time }, listGroupsResponse);
+  h.behaviour.list = ({ apiVersion }) => new SlicedResponse(() => shared.get('all', apiVersion, build));
+  await h.serve();
+  const versions = [0, 0, 3, 3, 0];
+  const clients = versions.map((version, id) => send(listFrame(id, version)));
+  clients.shift()?.own.destroy();
+  await settled();
+  for (const [index, client] of clients.entries()) {
+    const expected = encodeResponseFrame(listGroupsResponse, versions[index + 1] as number, index + 1, {
+      errorCode: 0,
+      groups,
+    });
+    expect(client.frames().map((frame) => frame.equals(expected.subarray(4)))).toEqual([true]);
+  }
+  expect(build).toHaveBeenCalledTimes(2);
 });

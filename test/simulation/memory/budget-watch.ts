@@ -5,8 +5,8 @@
 import { FramePool } from '../../../src/base/frame-pool.ts';
 import { LeaderEndpoint } from '../../../src/broker/replication/leader-endpoint.ts';
 import type { MemoryShares } from '../../../src/config/memory-budget.ts';
-import { LARGE_FRAME_BYTES, SMALL_FRAME_BYTES } from '../../../src/network/frame-reader.ts';
-import { FrameIntake } from '../../../src/network/server/frame-intake.ts';
+import { SMALL_FRAME_BYTES } from '../../../src/network/frame-reader.ts';
+import { FrameIntake, LARGE_FRAME_BYTES } from '../../../src/network/server/frame-intake.ts';
 import { RequestServer } from '../../../src/network/server/request-server.ts';
 import { DiskMonitor } from '../../../src/storage/directories/disk-monitor.ts';
 import { replace } from '../planted-bug.ts';

@@ -1,7 +1,7 @@
 /** Fixed seeds of the memory budget's simulation. `node test/simulation/memory/run.ts 1 500` runs more. */
 import { expect, it } from 'vitest';
 import { FetchPlan } from '../../../src/broker/fetch/plan-fetch.ts';
-import { RequestMemory } from '../../../src/network/server/request-memory.ts';
+import { FairMemory } from '../../../src/network/server/fair-memory.ts';
 import { ZeroCopy } from '../../../src/network/server/zero-copy.ts';
 import { DiskMonitor } from '../../../src/storage/directories/disk-monitor.ts';
 import { outside } from '../../support/sim/outside.ts';
@@ -21,7 +21,13 @@ const PLANTED_BUGS: readonly (readonly [name: string, says: RegExp, plant: () =>
   [
     'arriving frames that are never denied memory',
     /requests take/,
-    () => [replace(RequestMemory.prototype, 'reserveEarly', { value: () => true })],
+    () => [
+      replace(FairMemory.prototype, 'tryReserve', {
+        value(this: FairMemory, _client: string, bytes: number) {
+          return this.reserveExempt(bytes);
+        },
+      }),
+    ],
   ],
   [
     'responses that copy all of their records',
@@ -34,7 +40,13 @@ const PLANTED_BUGS: readonly (readonly [name: string, says: RegExp, plant: () =>
   [
     'connections that are never woken when memory is free',
     /no progress/,
-    () => [replace(RequestMemory.prototype, 'wait', { value: () => {} })],
+    () => {
+      const { reserve } = FairMemory.prototype;
+      function withoutRetry(this: FairMemory, client: string, bytes: number) {
+        return reserve.call(this, client, bytes, () => {});
+      }
+      return [replace(FairMemory.prototype, 'reserve', { value: withoutRetry })];
+    },
   ],
   [
     'producers that are not paused for a slow disk',

@@ -19,7 +19,7 @@ export function joinGroupRow(deps: GroupHandlerDeps): ApiRow {
       const { apiVersion } = context;
       authorizeGroup(deps, context, 'READ', request.groupId);
       const result = deps.coordinator.joinGroup(requesterOf(context), toJoin(request, apiVersion));
-      return whileConnected(context, result, (joined) => toResponse(joined, apiVersion));
+      return whileConnected(context, request.groupId, result, (joined) => toResponse(joined, apiVersion));
     },
     errorResponse: (_request, code, _message, context) => toResponse(joinError(code), context.apiVersion),
   });

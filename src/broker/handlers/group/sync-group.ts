@@ -23,7 +23,8 @@ export function syncGroupRow(deps: GroupHandlerDeps): ApiRow {
       const assignments = new Map(
         request.assignments.map(({ memberId, assignment }) => [memberId, Uint8Array.from(assignment)]),
       );
-      return whileConnected(context, deps.coordinator.syncGroup({ ...request, assignments }), toResponse);
+      const result = deps.coordinator.syncGroup({ ...request, assignments });
+      return whileConnected(context, request.groupId, result, toResponse);
     },
     errorResponse: (_request, code) => toResponse(syncError(code)),
   });

@@ -1,14 +1,18 @@
-/** Applies a node's memory budget to what belongs to the whole process: its threads and its garbage. */
+/** Applies a node's memory budget to what belongs to the whole process: its threads, its sockets and its garbage. */
 import type { BrokerConfig } from '../../../config/broker-config.ts';
 import { type MemoryBudget, memoryShares } from '../../../config/memory-budget.ts';
+import { newSocketShare, useSocketShare } from '../../../runtime/node/socket-budget.ts';
 import { collectEarlyNear } from '../../../runtime/process/process-memory.ts';
 import { threadLimits } from '../../../runtime/threads/thread-limits.ts';
 
 /** `services` counts those that run in this process. */
 export function confineProcess(budget: MemoryBudget, config: BrokerConfig, services: number): void {
-  threadLimits.writeThreads = memoryShares(budget, config).writeThreads;
+  const { writeThreads, socketBytes, socketBuffers } = memoryShares(budget, config);
+  threadLimits.writeThreads = writeThreads;
+  const directions = (['receive', 'send'] as const).filter((name) => socketBuffers[`${name}BufferBytes`] === undefined);
+  useSocketShare(newSocketShare(socketBytes, directions));
   // Nothing enforces the default, so it is no reason to end a service, or to pause a node that has outgrown it.
   if (budget.source === 'default') return;
   threadLimits.serviceHeapMb = Math.floor(budget.maxServiceBytes / 2 ** 20);
-  collectEarlyNear(budget.brokerBytes + services * budget.serviceBytes);
+  collectEarlyNear(budget.brokerBytes + services * budget.serviceBytes - socketBytes);
 }

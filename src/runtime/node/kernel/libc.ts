@@ -10,11 +10,13 @@ const SIGNATURES = {
   close: { arguments: ['i32'], return: 'i32' },
   getpagesize: { return: 'i32' },
   getpeername: { arguments: ['i32', 'buffer', 'buffer'], return: 'i32' },
+  getsockopt: { arguments: ['i32', 'i32', 'i32', 'buffer', 'buffer'], return: 'i32' },
   mincore: { arguments: ['u64', 'u64', 'buffer'], return: 'i32' },
   mmap: { arguments: ['u64', 'u64', 'i32', 'i32', 'i32', 'i64'], return: 'u64' },
   munmap: { arguments: ['u64', 'u64'], return: 'i32' },
   send: { arguments: ['i32', 'buffer', 'u64', 'i32'], return: 'i64' },
   sendfile: { arguments: ['i32', 'i32', 'buffer', 'u64'], return: 'i64' },
+  setsockopt: { arguments: ['i32', 'i32', 'i32', 'buffer', 'u32'], return: 'i32' },
   socketpair: { arguments: ['i32', 'i32', 'i32', 'buffer'], return: 'i32' },
   sync_file_range: { arguments: ['i32', 'i64', 'i64', 'u32'], return: 'i32' },
 } as const;

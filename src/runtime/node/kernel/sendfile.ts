@@ -1,6 +1,6 @@
 /** The system calls that send a file's pages to a socket, and the self-test that must pass before they are used. */
 import fs from 'node:fs';
-import type { Socket } from 'node:net';
+import type { Server, Socket } from 'node:net';
 import { type Libc, libc } from './libc.ts';
 
 const AF_UNIX = 1;
@@ -29,7 +29,7 @@ export function sendfileObstacle(socket: Socket): string | null {
 }
 
 /** The descriptor is valid only until the caller returns to the event loop. -1 if the socket is closed. */
-export function descriptorOf(socket: Socket): number {
+export function descriptorOf(socket: Server | Socket): number {
   const fd = (socket as { _handle?: { fd?: unknown } | null })._handle?.fd;
   return typeof fd === 'number' ? fd : -1;
 }

@@ -4,6 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import type { ServerTls } from '../../runtime.ts';
+import type { SocketShare } from '../socket-budget.ts';
 import type { Payload } from './byte-ring.ts';
 
 /** A connection may always have this much read ahead of its owner. The owner reports its progress at half of it. */
@@ -14,6 +15,7 @@ export interface ThreadData {
   readonly reportMemory: SharedArrayBuffer;
   /** See truncation-count.ts. */
   readonly truncations: Int32Array;
+  readonly socketShare: SocketShare | null;
 }
 
 /** The event loop has checked that a range is cached up to `to`, and that none of the first `truncations` changed it. */

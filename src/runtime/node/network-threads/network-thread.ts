@@ -5,6 +5,7 @@ import { killIfBlockedAtExit } from '../../process/blocked-exit.ts';
 import type { ServerTls } from '../../runtime.ts';
 import { startThread } from '../../threads/thread.ts';
 import type { Ends } from '../node-connection.ts';
+import { socketShare } from '../socket-budget.ts';
 import { truncationCount } from '../truncation-count.ts';
 import { newRingMemory } from './byte-ring.ts';
 import { Mailbox } from './mailbox.ts';
@@ -48,6 +49,7 @@ export class NetworkThread implements ConnectionThread {
       commandMemory: newRingMemory(),
       reportMemory: newRingMemory(),
       truncations: truncationCount(),
+      socketShare: socketShare(),
     };
     this.#events = events;
     this.#worker = startThread('runtime/node/network-threads/network-worker', data);

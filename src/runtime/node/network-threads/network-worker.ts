@@ -9,12 +9,14 @@ import type { ServerTls } from '../../runtime.ts';
 import { NodeConnection } from '../node-connection.ts';
 import { withReadPath } from '../node-sockets.ts';
 import { startTls } from '../node-tls.ts';
+import { useSocketShare } from '../socket-budget.ts';
 import { InputSender } from './input-sender.ts';
 import { Mailbox } from './mailbox.ts';
 import { type Command, type Failure, failureOf, type Report, type ThreadData } from './messages.ts';
 import { ServedSocket, type SocketHost } from './served-socket.ts';
 
-const { commandMemory, reportMemory, truncations } = workerData as ThreadData;
+const { commandMemory, reportMemory, truncations, socketShare } = workerData as ThreadData;
+useSocketShare(socketShare);
 const mailbox = new Mailbox<Report, Command>({
   port: parentPort as MessagePort,
   outgoing: reportMemory,

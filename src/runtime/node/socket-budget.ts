@@ -1,0 +1,155 @@
+/**
+ * Keeps the kernel's socket buffers within a share of the memory budget. The kernel grows each busy socket's buffers to megabytes,
+ * fills them while the socket is paused or its peer does not read, and charges them to the container.
+ *
+ * Only the directions of sockets that move many bytes are charged, each with what its buffer may hold. A few get large buffers,
+ * and many get small ones. Invariant: the charges exceed the share only by buffers of the smallest size.
+ */
+import type { Socket } from 'node:net';
+import type { TimerHandle } from '../runtime.ts';
+import { descriptorOf } from './kernel/sendfile.ts';
+import { limitUnsentBytes, lockReceiveBuffer, setReceiveBuffer, socketMemory } from './kernel/socket-options.ts';
+import { nodeTimers } from './node-timers.ts';
+
+export type Direction = 'receive' | 'send';
+
+/** Can be passed to another thread, which then uses the same share. */
+export interface SocketShare {
+  readonly bytes: number;
+  /** The directions whose size no key has set. */
+  readonly directions: readonly Direction[];
+  /** The charged bytes, and the number of charged buffers. */
+  readonly counters: Int32Array;
+}
+
+const CHARGED_BYTES = 0;
+const CHARGED_BUFFERS = 1;
+/** On loopback, where a packet has 64 KiB, a receive buffer below the kernel's initial size makes the connection stall. */
+const MIN_BYTES: Readonly<Record<Direction, number>> = { receive: 128 * 1024, send: 32 * 1024 };
+/** One buffer never gets more than this part of the share, so that the next busy socket finds room at once. */
+const MAX_PART = 1 / 4;
+const FIRST_CHECK_BYTES = 32 * 1024;
+const CHECK_BYTES = 256 * 1024;
+const IDLE_MS = 10_000;
+
+let share: SocketShare | null = null;
+/** This thread's charged buffers. */
+const charged = new Set<SocketBuffer>();
+let idleTimer: TimerHandle | null = null;
+
+export function newSocketShare(bytes: number, directions: readonly Direction[]): SocketShare {
+  return { bytes, directions, counters: new Int32Array(new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEMENT)) };
+}
+
+/** Applies to the connections that this thread creates from now on. */
+export function useSocketShare(used: SocketShare | null): void {
+  share = used;
+}
+
+export function socketShare(): SocketShare | null {
+  return share;
+}
+
+/** Returns null if this direction is left to the kernel. */
+export function budgetedBuffer(socket: Socket, direction: Direction): SocketBuffer | null {
+  return share?.directions.includes(direction) ? new SocketBuffer(socket, direction, share) : null;
+}
+
+/** One direction of a socket. */
+export class SocketBuffer {
+  readonly #socket: Socket;
+  readonly #direction: Direction;
+  readonly #share: SocketShare;
+  readonly #closed = (): void => this.#charge(0);
+  #bytesUntilCheck = FIRST_CHECK_BYTES;
+  #chargedBytes = 0;
+  /** The size that the receive buffer would have without its limit, or 0 while the kernel chooses the size. */
+  #deniedBytes = 0;
+  #isIdle = false;
+
+  constructor(socket: Socket, direction: Direction, ofProcess: SocketShare) {
+    this.#socket = socket;
+    this.#direction = direction;
+    this.#share = ofProcess;
+  }
+
+  /** Called after bytes have been read, and before bytes are written. */
+  moved(bytes: number): void {
+    this.#bytesUntilCheck -= bytes;
+    if (this.#bytesUntilCheck > 0) return;
+    this.#bytesUntilCheck = CHECK_BYTES;
+    this.#isIdle = false;
+    const { bytes: shareBytes, counters } = this.#share;
+    const buffers = Atomics.load(counters, CHARGED_BUFFERS) + (this.#chargedBytes === 0 ? 1 : 0);
+    const freeBytes = shareBytes - Atomics.load(counters, CHARGED_BYTES) + this.#chargedBytes;
+    const allowedBytes = Math.min(shareBytes * MAX_PART, shareBytes / buffers, freeBytes);
+    this.#charge(this.#limitTo(Math.floor(Math.max(MIN_BYTES[this.#direction], allowedBytes))));
+  }
+
+  /** Shrinks the buffer if it has moved little since the last call. It stays charged while it holds more than it should. */
+  shrinkIfIdle(): void {
+    const minBytes = MIN_BYTES[this.#direction];
+    if (this.#isIdle) {
+      const bytes = this.#limitTo(minBytes);
+      this.#charge(bytes > minBytes ? bytes : 0);
+      this.#bytesUntilCheck = FIRST_CHECK_BYTES;
+    }
+    this.#isIdle = true;
+  }
+
+  /** Returns the most that the buffer holds from now on, or 0 if that is unknown. */
+  #limitTo(allowedBytes: number): number {
+    const descriptor = descriptorOf(this.#socket);
+    const memory = socketMemory(descriptor);
+    if (memory === null) return 0;
+    if (this.#direction === 'send') {
+      limitUnsentBytes(descriptor, allowedBytes);
+      return Math.max(allowedBytes, memory.queuedBytes);
+    }
+    const sizeBytes = this.#limitReceiveBuffer(descriptor, memory.receiveBufferBytes, allowedBytes);
+    return Math.max(Math.min(allowedBytes, 2 * sizeBytes), memory.unreadBytes);
+  }
+
+  /**
+   * Returns the new size. The kernel about doubles the buffer in each step, so it may take another one only below half of the limit.
+   * Its own growth is preferred, because a size that a program sets cannot exceed net.core.rmem_max, which is often 208 KiB.
+   */
+  #limitReceiveBuffer(descriptor: number, sizeBytes: number, allowedBytes: number): number {
+    if (sizeBytes > allowedBytes / 2) {
+      this.#deniedBytes = Math.max(this.#deniedBytes, 2 * sizeBytes);
+      if (sizeBytes > allowedBytes) setReceiveBuffer(descriptor, Math.floor(allowedBytes / 2));
+      else lockReceiveBuffer(descriptor, true);
+      return sizeBytes;
+    }
+    if (this.#deniedBytes === 0) return sizeBytes;
+    // Recent kernels grow a buffer only beyond the highest rate that it has ever had, so they would not undo the restriction.
+    const restoredBytes = Math.min(this.#deniedBytes, allowedBytes);
+    this.#deniedBytes = 0;
+    setReceiveBuffer(descriptor, Math.floor(restoredBytes / 2));
+    lockReceiveBuffer(descriptor, false);
+    return restoredBytes;
+  }
+
+  #charge(bytes: number): void {
+    const { counters } = this.#share;
+    Atomics.add(counters, CHARGED_BYTES, bytes - this.#chargedBytes);
+    Atomics.add(counters, CHARGED_BUFFERS, Math.sign(bytes) - Math.sign(this.#chargedBytes));
+    this.#chargedBytes = bytes;
+    if (bytes === 0 && charged.delete(this)) this.#socket.off('close', this.#closed);
+    if (bytes > 0 && !charged.has(this)) {
+      charged.add(this);
+      this.#socket.on('close', this.#closed);
+    }
+    shrinkIdleLater();
+  }
+}
+
+function shrinkIdleLater(): void {
+  if (idleTimer !== null || charged.size === 0) return;
+  const shrink = (): void => {
+    for (const buffer of charged) buffer.shrinkIfIdle();
+    idleTimer = null;
+    shrinkIdleLater();
+  };
+  idleTimer = nodeTimers.after(IDLE_MS, shrink, { unref: true });
+}

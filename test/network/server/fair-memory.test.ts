@@ -1,0 +1,129 @@
+/** One application's mistakes do not keep others waiting. */
+
+import { beforeEach, expect, it } from 'vitest';
+import { clientIdPattern } from '../../../src/network/server/application.ts';
+import { FairMemory, type Holder } from '../../../src/network/server/fair-memory.ts';
+import { fc } from '../../support/fast-check.ts';
+import type { MemoryClient } from '../../support/memory-sockets.ts';
+import { idsOf, listFrame, produceFrame, ServerHarness } from './server-harness.ts';
+
+let h: ServerHarness;
+
+beforeEach(() => {
+  h = new ServerHarness();
+});
+
+function connect(clientId: string): MemoryClient {
+  const client = h.dial();
+  client.send(listFrame(0, 0, clientId));
+  client.frames();
+  return client;
+}
+
+function freeze(count: number, clientIdOf: (index: number) => string): MemoryClient[] {
+  return Array.from({ length: count }, (_, index) => {
+    const client = connect(clientIdOf(index));
+    client.send(produceFrame(1, 900_000, clientIdOf(index)).subarray(0, 300_000));
+    return client;
+  });
+}
+
+function upload(client: MemoryClient, id: number, clientId: string): void {
+  const frame = produceFrame(id, 900_000, clientId);
+  client.send(frame.subarray(0, 20_000));
+  client.send(frame.subarray(20_000));
+}
+
+it.each([
+  ['producer-17', 'producer-*'],
+  ['consumer-billing-3', 'consumer-billing-*'],
+  ['app-0b9e1f2a-77c4-4d0e-9a51-c3f1e2d4a5b6-StreamThread-1-producer', 'app-*-StreamThread-*-producer'],
+  ['web-7f9c6bd5d4', 'web-*'],
+  ['rdkafka', 'rdkafka'],
+])('counts the client id %s as %s', (clientId, pattern) => {
+  expect(clientIdPattern(clientId)).toBe(pattern);
+});
+
+it('serves another application at once while 100 uploads of a frozen process wait', async () => {
+  await h.serve({ queuedMaxRequestBytes: 10_000_000 });
+  freeze(100, (index) => `producer-${index}`);
+  const other = connect('orders');
+  for (let id = 1; id < 40; id++) {
+    upload(other, id, 'orders');
+    expect(idsOf(other.frames())).toEqual([id]);
+    h.time.advance(1000);
+  }
+});
+
+it('delays a process that looks like the frozen one only until the first stall is noticed', async () => {
+  await h.serve({ queuedMaxRequestBytes: 10_000_000 });
+  const frozen = freeze(100, () => 'rdkafka');
+  const other = connect('rdkafka');
+  upload(other, 1, 'rdkafka');
+  h.time.advance(11_000);
+  expect(idsOf(other.frames())).toEqual([1]);
+  for (let id = 2; id < 200; id++) {
+    upload(other, id, 'rdkafka');
+    expect(idsOf(other.frames())).toEqual([id]);
+    h.time.advance(1000);
+  }
+  expect(frozen.filter(({ isClosed }) => isClosed).length).toBeGreaterThan(90);
+});
+
+it("serves another application at once while one's requests never complete", async () => {
+  h.behaviour.produce = ({ clientId }) => (clientId === 'stuck' ? new Promise(() => {}) : { responses: [] });
+  await h.serve({ queuedMaxRequestBytes: 10_000_000 });
+  for (let count = 0; count < 50; count++) upload(connect('stuck'), 1, 'stuck');
+  const other = connect('orders');
+  upload(other, 1, 'orders');
+  expect(idsOf(other.frames())).toEqual([1]);
+});
+
+it('charges nothing for a parked request', async () => {
+  h.behaviour.produce = (context) => {
+    context.park?.({});
+    return new Promise(() => {});
+  };
+  await h.serve({ queuedMaxRequestBytes: 1_000_000 });
+  const clients = Array.from({ length: 20 }, () => connect('member'));
+  for (const client of clients) upload(client, 1, 'member');
+  expect([h.server.metrics.requests, h.server.memory.requests.bytes]).toEqual([40, 0]);
+  for (const client of clients) client.own.destroy();
+  expect(h.server.memory.requests.bytes).toBe(0);
+});
+
+it('closes the oldest connections of the application that leaks them', async () => {
+  await h.serve({ budgetedConnections: 100 });
+  const other = connect('orders');
+  const leaked = Array.from({ length: 300 }, (_, index) => connect(`producer-${index}`));
+  expect([other.isClosed, leaked[0]?.isClosed, leaked.at(-1)?.isClosed]).toEqual([false, true, false]);
+  expect(h.server.connections.size).toBeLessThanOrEqual(100);
+  expect(h.logger.lines).toEqual([expect.stringContaining('with client id "producer-*"')]);
+});
+
+it('keeps its limit, and grants every reservation in the end', () => {
+  const wish = fc.record({ client: fc.constantFrom('a', 'b', 'c'), bytes: fc.integer({ min: 1, max: 150 }) });
+  const step = fc.oneof(wish, fc.nat());
+  fc.assert(
+    fc.property(fc.array(step, { size: 'large' }), (steps) => {
+      const memory = new FairMemory(100);
+      const held: [Holder, number][] = [];
+      const release = (index: number): void => {
+        for (const [holder, bytes] of held.splice(index % held.length, 1)) memory.release(holder, bytes);
+      };
+      for (const next of steps) {
+        if (typeof next === 'number') release(next);
+        else {
+          const retry = (): void => {
+            const holder = memory.reserve(next.client, next.bytes, retry);
+            if (holder !== null) held.push([holder, next.bytes]);
+          };
+          retry();
+        }
+        expect(memory.bytes - Math.max(0, ...held.map(([, bytes]) => bytes))).toBeLessThanOrEqual(100);
+      }
+      while (held.length > 0) release(0);
+      expect([memory.bytes, memory.waitingCount]).toEqual([0, 0]);
+    }),
+  );
+});

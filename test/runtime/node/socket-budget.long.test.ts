@@ -1,0 +1,85 @@
+/** The kernel's buffers of real sockets, as /proc/net/tcp reports them. */
+import net from 'node:net';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { libc } from '../../../src/runtime/node/kernel/libc.ts';
+import { nodeSockets } from '../../../src/runtime/node/node-sockets.ts';
+import { newSocketShare, useSocketShare } from '../../../src/runtime/node/socket-budget.ts';
+import type { Connection, SocketBufferSizes } from '../../../src/runtime/runtime.ts';
+import { socketQueueBytes } from '../../support/socket-queues.ts';
+
+const MIB = 1024 * 1024;
+const SHARE_BYTES = 8 * MIB;
+const CLIENTS = 20;
+/** The smallest buffer, and the packet by which the kernel may exceed it. */
+const SLACK_BYTES = CLIENTS * 192 * 1024;
+const PAYLOAD = Buffer.alloc(48 * MIB);
+
+afterEach(() => useSocketShare(null));
+
+/** Returns the bytes in the server's buffers once they have stopped growing. */
+async function bufferedBy(
+  serve: (connection: Connection, stalled: () => void) => void,
+  use: (client: net.Socket) => void,
+  sizes: SocketBufferSizes = {},
+): Promise<number> {
+  let stalled = 0;
+  const listener = await nodeSockets.listen({ host: '127.0.0.1', port: 0, ...sizes }, (connection) => {
+    onTestFinished(() => connection.destroy());
+    serve(connection, () => stalled++);
+  });
+  onTestFinished(() => listener.close());
+  for (let count = 1; count <= CLIENTS; count++) {
+    const client = net.connect(listener.port, '127.0.0.1').on('error', () => {});
+    onTestFinished(() => void client.destroy());
+    use(client);
+    await vi.waitUntil(() => stalled === count, { interval: 1, timeout: 30_000 });
+  }
+  let bytes = -1;
+  await vi.waitUntil(() => {
+    const before = bytes;
+    bytes = socketQueueBytes(listener.port);
+    return bytes === before;
+  }, 30_000);
+  return bytes;
+}
+
+function readThenPause(connection: Connection, stalled: () => void): void {
+  let left = 16 * MIB;
+  connection.onData(({ length }) => {
+    if (left > 0 && left <= length) {
+      connection.pause();
+      stalled();
+    }
+    left -= length;
+  });
+}
+
+function writeMuch(connection: Connection, stalled: () => void): void {
+  connection.write(PAYLOAD);
+  stalled();
+}
+
+// Only Linux with node:ffi can set the options.
+describe.skipIf(typeof libc() === 'string')('socket buffers', () => {
+  it('stay within the share while uploads are paused', async () => {
+    useSocketShare(newSocketShare(SHARE_BYTES, ['receive']));
+    expect(await bufferedBy(readThenPause, (client) => client.write(PAYLOAD))).toBeLessThan(SHARE_BYTES + SLACK_BYTES);
+  });
+
+  it('stay within the share while clients do not read, and are released with their sockets', async () => {
+    const share = newSocketShare(SHARE_BYTES, ['send']);
+    useSocketShare(share);
+    const clients: net.Socket[] = [];
+    expect(await bufferedBy(writeMuch, (client) => clients.push(client.pause()))).toBeLessThan(
+      SHARE_BYTES + SLACK_BYTES,
+    );
+    for (const client of clients) client.destroy();
+    await vi.waitFor(() => expect([...share.counters]).toEqual([0, 0]), 30_000);
+  });
+
+  it('have the sizes that the listener sets', async () => {
+    const sizes = { receiveBufferBytes: 64 * 1024, sendBufferBytes: 64 * 1024 };
+    expect(await bufferedBy(readThenPause, (client) => client.write(PAYLOAD), sizes)).toBeLessThan(SLACK_BYTES);
+    expect(await bufferedBy(writeMuch, (client) => client.pause(), sizes)).toBeLessThan(SLACK_BYTES);
+  });
+});
