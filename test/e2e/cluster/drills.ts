@@ -7,6 +7,7 @@ import { parseArgs } from 'node:util';
 import { copying } from './copying.ts';
 import { dashboard } from './dashboard.ts';
 import { kafkaTools } from './kafka-tools.ts';
+import { mistakes } from './mistakes.ts';
 import { rotation } from './rotation.ts';
 import type { Engine, Roles } from './support/nodes.ts';
 import { textbook } from './textbook.ts';
@@ -19,6 +20,7 @@ const USAGE = `npm run drills -- NAME [OPTIONS]
   copying    programs that read, write and commit in transactions are killed, and the nodes too; --minutes, --seed, --engines
   dashboard  the dashboard's pages, alerts and history while three nodes are killed; --minutes, --engines, --port FIRST
   tiered     tiered storage on SeaweedFS, with transactions, kills and outages of the store; --minutes, --seed, --only
+  mistakes   applications that freeze, flood and leak, beside one that behaves; --minutes, --only
   tools      Apache Kafka's own tools on a cluster of three; --engines
   mixed      kts and Apache Kafka in one cluster; --rounds N (1), --only NAME,...
   upgrade    a cluster of Apache Kafka 4.3.1 and kts goes up to the Kafka of today, node by node, under load
@@ -79,6 +81,7 @@ async function main(): Promise<void> {
   if (given.drill === 'copying') return copying({ ...given, say });
   if (given.drill === 'dashboard') return dashboard({ ...given, say });
   if (given.drill === 'tiered') return tiered({ ...given, say });
+  if (given.drill === 'mistakes') return mistakes({ ...given, say });
   if (given.drill === 'tools') return kafkaTools(given.engines, say);
   // These drills load the conformance tools, which `tools` must load only after it has found Kafka's jars.
   if (given.drill === 'mixed') return (await import('./mixed.ts')).mixed(given.only, given.rounds, say);

@@ -25,6 +25,7 @@ interface LaneOptions {
   readonly partition: number;
   readonly pauseMs: number;
   readonly recordBytes: number;
+  readonly inFlight: number;
 }
 
 /** A non-retriable produce error. */
@@ -49,6 +50,8 @@ export class Lane {
   /** The longest time between two acknowledgements. */
   longestGapMs = 0;
   lastAckMs = 0;
+  /** The time from each request to its response. */
+  readonly latenciesMs: number[] = [];
 
   constructor(options: LaneOptions) {
     this.#options = options;
@@ -97,7 +100,7 @@ export class Lane {
     while (!this.#stopping || flying.length > 0) {
       // A leader accepts any sequence from an unknown producer. If a Kafka broker rejected the first batch because it
       // is not the leader yet, the second would take its place.
-      const most = this.acknowledged === 0 ? 1 : MAX_IN_FLIGHT;
+      const most = this.acknowledged === 0 ? 1 : this.#options.inFlight;
       while (!this.#stopping && flying.length < most) fly(this.#next());
       const { code, offset } = await (flying.shift() as (typeof flying)[number]);
       if (code !== 0 && code !== DUPLICATE_SEQUENCE) {
@@ -150,6 +153,7 @@ export class Lane {
       timeoutMs: 8_000,
       topicData: [{ name: this.topic, partitionData: [{ index: this.partition, records: bytes }] }],
     });
+    this.latenciesMs.push(Date.now() - timestamp);
     const partition = answer.responses[0]?.partitionResponses[0];
     return { code: partition?.errorCode ?? -1, offset: Number(partition?.baseOffset ?? -1) };
   }
@@ -161,6 +165,7 @@ export interface ProducersOptions {
   /** The pause of a lane after each acknowledgement. */
   readonly pauseMs?: number;
   readonly recordBytes?: number;
+  readonly inFlight?: number;
 }
 
 /** A lane for each partition of each topic. */
@@ -168,11 +173,11 @@ export class AckedProducers {
   readonly lanes: readonly Lane[];
   readonly #running: Promise<void>[];
 
-  constructor({ probe, topics, pauseMs = 5, recordBytes = 300 }: ProducersOptions) {
+  constructor({ probe, topics, pauseMs = 5, recordBytes = 300, inFlight = MAX_IN_FLIGHT }: ProducersOptions) {
     this.lanes = topics.flatMap(({ name, partitions }) =>
       Array.from(
         { length: partitions },
-        (_, partition) => new Lane({ probe, topic: name, partition, pauseMs, recordBytes }),
+        (_, partition) => new Lane({ probe, topic: name, partition, pauseMs, recordBytes, inFlight }),
       ),
     );
     this.#running = this.lanes.map((lane) => lane.run());
