@@ -1,10 +1,12 @@
 /** Runs a Connect worker until it is stopped, for `kts connect` and for Kafka's two scripts. */
+import { isOpenToOtherHosts } from '../addons/connect/rest/config.ts';
 import { type WorkerMode, workerConfig } from '../addons/connect/worker/config.ts';
 import type { NewConnector } from '../addons/connect/worker/connector-request.ts';
 import { strayErrorText } from '../addons/connect/worker/failure-text.ts';
 import { startWorker, type WorkerOptions } from '../addons/connect/worker/worker.ts';
 import { createLogger } from '../base/logger.ts';
 import type { CommandContext } from '../cli/command.ts';
+import { usageError } from '../cli/command-error.ts';
 import { reportingStart } from '../cli/nodes/reporting-start.ts';
 import { asCommandError } from '../cli/one-line-failure.ts';
 import type { ParsedOptions } from '../cli/parser/parsed-options.ts';
@@ -20,6 +22,8 @@ export interface WorkerCommand {
   /** The file in the log directory that receives the output of a background process. */
   readonly outputName: string;
   readonly mode: WorkerMode;
+  /** As with Java's worker, connectors may use every file while only this machine can reach the API. */
+  readonly trustsLocalUsers: boolean;
   read(): Promise<{ readonly properties: ReadonlyMap<string, string>; readonly connectors?: readonly NewConnector[] }>;
 }
 
@@ -65,7 +69,18 @@ async function serve(
 export function runWorker(context: CommandContext, options: ParsedOptions, command: WorkerCommand): Promise<void> {
   const run = async (onStarted: () => void): Promise<void> => {
     const { properties, connectors = [] } = await command.read();
-    const config = await workerConfig(properties, command.mode, { env: context.env, files: context.runtime.files });
+    const { mode, trustsLocalUsers } = command;
+    const config = await workerConfig(properties, mode, {
+      env: context.env,
+      files: context.runtime.files,
+      trustsLocalUsers,
+    });
+    if (options.has('host') && isOpenToOtherHosts(config.rest)) {
+      throw usageError(
+        `--host ${options.value('host')} needs passwords`,
+        'add --users FILE; to let anyone run connectors, replace --host with --override listeners=http://HOST:PORT',
+      );
+    }
     if (options.has('daemon')) return background(context, options, command);
     await serve(context, { config, connectors }, onStarted);
   };

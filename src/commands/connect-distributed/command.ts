@@ -26,6 +26,7 @@ export default class ConnectDistributed extends Command<void> {
       word: CONNECT_DISTRIBUTED_CLASS,
       outputName: 'connectDistributed.out',
       mode: 'distributed',
+      trustsLocalUsers: true,
       read: async () => ({ properties: await readPropertiesFile(context, file) }),
     });
   }

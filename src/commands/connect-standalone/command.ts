@@ -30,6 +30,7 @@ export default class ConnectStandalone extends Command<void> {
       word: CONNECT_STANDALONE_CLASS,
       outputName: 'connectStandalone.out',
       mode: 'standalone',
+      trustsLocalUsers: true,
       read: async () => ({
         properties: await readPropertiesFile(context, file),
         connectors: await Promise.all(connectorFiles.map((path) => this.#readConnector(path))),

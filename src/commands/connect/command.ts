@@ -23,6 +23,7 @@ export default class Connect extends Command<void> {
       word: 'connect',
       outputName: 'connect.out',
       mode: 'distributed',
+      trustsLocalUsers: false,
       read,
     });
   }

@@ -42,8 +42,13 @@ export interface ConfigProblem {
   readonly isOutage?: boolean;
 }
 
+export interface PluginRuntime extends Runtime {
+  /** Throws if connectors may not use the file. Call it before opening a path from a config or an offset. */
+  readonly checkPath?: ((path: string) => void) | undefined;
+}
+
 export interface PluginContext {
-  readonly runtime: Runtime;
+  readonly runtime: PluginRuntime;
   readonly logger: Logger;
 }
 

@@ -1,4 +1,5 @@
 /** The settings of the REST API: listeners, TLS, authentication, and the names and origins that may reach it. */
+import { isLoopbackHost } from '../../../base/ip-address.ts';
 import { ConfigError } from '../../../config/config-error.ts';
 import { type PropertyReader, parseHttpListener, readNamedFile } from '../../../config/service-properties.ts';
 import { defaultConnectListener } from '../../../config/sources/connect-environment.ts';
@@ -30,6 +31,18 @@ export interface RestConfig extends CorsPolicy {
   readonly advertised: { readonly host: string | undefined; readonly port: number; readonly isSecure: boolean };
   /** Further names under which clients reach the worker, or `*`. */
   readonly allowedHosts: readonly string[];
+}
+
+/** Reports whether every caller needs a password or a client certificate. */
+export function needsCredentials({ auth, listeners }: RestConfig): boolean {
+  return auth !== undefined || listeners.every(({ tls }) => tls?.clientAuth === 'required');
+}
+
+/** Reports whether other hosts can call the API without credentials. */
+export function isOpenToOtherHosts({ auth, listeners }: RestConfig): boolean {
+  return (
+    auth === undefined && listeners.some(({ host, tls }) => !isLoopbackHost(host) && tls?.clientAuth !== 'required')
+  );
 }
 
 /** As in Kafka, one key with the listener's prefix makes the listener ignore all keys without it. */

@@ -1,4 +1,5 @@
 /** The routes of Connect's REST API, with the status codes and messages of Java's worker. */
+
 import { excerpt } from '../../../base/excerpt.ts';
 import { isObject } from '../../../base/is-object.ts';
 import { PROMETHEUS_TYPE } from '../../../base/prometheus-text.ts';
@@ -17,6 +18,7 @@ import {
   taskStatus,
   type WorkerParts,
 } from '../worker/connector-views.ts';
+import { checkNamedFiles } from '../worker/file-access.ts';
 import type { Operations } from '../worker/operations.ts';
 import { connectorType, entryVersion } from '../worker/plugin-info.ts';
 import { RequestError } from '../worker/request-error.ts';
@@ -114,6 +116,7 @@ async function validate(request: RestRequest, { host, store }: RouteDeps): Promi
       `Included connector type ${excerpt(included, 200)} does not match request type ${name}`,
     );
   }
+  checkNamedFiles(host, config);
   return { body: await validateConnector(host, config, store.configs.connectors) };
 }
 

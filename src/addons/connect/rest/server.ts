@@ -1,6 +1,5 @@
 /** Opens the listeners of the REST API, routes requests, and turns errors into Connect's error responses. */
 import { addressText } from '../../../base/address-text.ts';
-import { isLoopbackHost } from '../../../base/ip-address.ts';
 import { KtsError } from '../../../base/kts-error.ts';
 import { causeText } from '../../../base/logger.ts';
 import { ConfigError } from '../../../config/config-error.ts';
@@ -14,7 +13,7 @@ import type { ListenerHandle } from '../../../runtime/runtime.ts';
 import type { PluginContext } from '../plugin/plugin.ts';
 import { failureText } from '../worker/failure-text.ts';
 import { RequestError } from '../worker/request-error.ts';
-import type { RestConfig, RestListener } from './config.ts';
+import { isOpenToOtherHosts, type RestConfig, type RestListener } from './config.ts';
 import { checkBrowser, checkCredentials, type Guards } from './guards.ts';
 import { type Reply, RestRequest } from './request.ts';
 import { ROUTES, type RouteDeps, STARTING } from './routes.ts';
@@ -104,15 +103,15 @@ export async function openRestServer(config: RestConfig, { runtime, logger }: Pl
     handles.push(handle);
     const url = `${tls ? 'https' : 'http'}://${addressText({ host, port: handle.port })}`;
     opened.push({ ...listener, port: handle.port, url });
-    if (!isLoopbackHost(host) && config.auth === undefined && listener.tls?.clientAuth !== 'required') {
-      logger.warn(`anyone who can reach ${url} can read passwords and this machine's files: it has no authentication`);
-    }
   }
+  const url = opened.map((listener) => listener.url).join(',');
+  if (isOpenToOtherHosts(config))
+    logger.warn(`anyone who can reach ${url} can read passwords: it has no authentication`);
   if (config.auth === undefined && config.allowedOrigins.includes('*')) {
-    logger.warn("any web page can read passwords and this machine's files: access.control.allow.origin is *");
+    logger.warn('any web page can read passwords: access.control.allow.origin is *');
   }
   const serve = (given: RouteDeps): void => {
     deps = given;
   };
-  return { url: opened.map(({ url }) => url).join(','), workerId: workerIdOf(config, opened), serve, close };
+  return { url, workerId: workerIdOf(config, opened), serve, close };
 }

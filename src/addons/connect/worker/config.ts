@@ -2,6 +2,7 @@
  * A worker's configuration, from the keys of Kafka's `connect-distributed.properties` and `connect-standalone.properties`.
  * A security setting takes effect or stops the start; any other unknown setting is a warning.
  */
+
 import { VIA_KEY } from '../../../base/via-key.ts';
 import { clientReport, clientSettings, clientValues } from '../../../client/config/client-config.ts';
 import type { ClientSettings } from '../../../client/settings.ts';
@@ -16,6 +17,7 @@ import { checkIgnoredKeys } from '../../../security/http-service.ts';
 import { subConfig } from '../plugin/config.ts';
 import type { Properties } from '../plugin/plugin.ts';
 import { HTTPS_PREFIX, type RestConfig, readRestConfig } from '../rest/config.ts';
+import { type PathCheck, readPathCheck } from './file-access.ts';
 import type { GroupSettings } from './group/kafka-group.ts';
 import type { InternalTopic } from './state/internal-topics.ts';
 
@@ -44,6 +46,8 @@ export interface WorkerConfig {
   readonly properties: Properties;
   readonly client: Partial<ClientSettings>;
   readonly rest: RestConfig;
+  /** Undefined if connectors may use every file. */
+  readonly checkPath: PathCheck | undefined;
   readonly storage: DistributedConfig | { readonly offsetFile: string };
   readonly pluginPath: string | undefined;
   readonly tracksTopics: boolean;
@@ -168,7 +172,7 @@ const isIgnored = (key: string): boolean => !TASK_KEY.test(key) && !WITHOUT_EFFE
 export async function workerConfig(
   given: ReadonlyMap<string, string>,
   mode: WorkerMode,
-  context: { readonly env: Environment; readonly files: Files },
+  context: { readonly env: Environment; readonly files: Files; readonly trustsLocalUsers?: boolean },
 ): Promise<WorkerConfig> {
   const reader = new PropertyReader(resolveProviders(given, context));
   const storage =
@@ -180,6 +184,7 @@ export async function workerConfig(
     properties: Object.fromEntries(reader.properties),
     client: client.settings,
     rest,
+    checkPath: readPathCheck(reader, rest, context),
     storage,
     pluginPath: reader.text('plugin.path'),
     tracksTopics: isEnabled(reader, 'topic.tracking.enable'),

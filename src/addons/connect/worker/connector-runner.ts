@@ -2,12 +2,14 @@
  * A connector's instance. It is the only writer of the connector's task configs, and with exactly-once support it fences
  * the producers of the previous tasks before the next ones may start (KIP-618).
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import type { Properties } from '../plugin/plugin.ts';
 import { isOutage } from '../tasks/failures.ts';
 import { fenceSourceTasks, usesExactlyOnce } from '../tasks/source/fencing.ts';
 import { planTasks } from '../tasks/task-configs.ts';
 import { failureText } from './failure-text.ts';
+import { checkNamedFiles } from './file-access.ts';
 import { jobName } from './job.ts';
 import { JobRunner } from './job-runner.ts';
 import { connectorType } from './plugin-info.ts';
@@ -53,7 +55,11 @@ export class ConnectorRunner extends JobRunner {
 
   async #planTasks(config: Properties): Promise<readonly Properties[] | undefined> {
     if (this.#plan?.config === config) return this.#plan.tasks;
-    const tasks = await planTasks(this.context.host, config).catch((error: unknown) => this.#fail(config, error));
+    const plan = async () => {
+      checkNamedFiles(this.context.host, config);
+      return planTasks(this.context.host, config);
+    };
+    const tasks = await plan().catch((error: unknown) => this.#fail(config, error));
     this.#plan = { config, tasks };
     return tasks;
   }

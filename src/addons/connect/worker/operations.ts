@@ -2,6 +2,7 @@
  * The changes to connectors. Any worker serves them by appending to the config topic, so no request is forwarded. One
  * worker runs the changes to a connector in order; between workers, the last write wins.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { DISMISS_WARNINGS } from '../../../admin/connectors/signals.ts';
 import { excerpt } from '../../../base/excerpt.ts';
@@ -11,6 +12,7 @@ import { loadConnector } from '../tasks/config/check-connector.ts';
 import { validateConnector } from '../tasks/validate.ts';
 import { type NewConnector, namedConnector } from './connector-request.ts';
 import { configOf, connectorInfo, connectorStatus, type WorkerParts } from './connector-views.ts';
+import { checkNamedFiles } from './file-access.ts';
 import type { Job } from './job.ts';
 import { RequestError } from './request-error.ts';
 import { configRecords, type RestartRequest, type TargetState } from './state/config-state.ts';
@@ -168,6 +170,7 @@ export class Operations {
     };
     const isUnchanged = (): boolean => isDeepStrictEqual(store.configs.connectors.get(name)?.config, config);
     checkIsNew();
+    checkNamedFiles(host, config);
     // A deployment repeats its configs at each start, also during an outage.
     const acceptsOutage = isAtStart || isUnchanged();
     const { configs } = await validateConnector(host, config, store.configs.connectors, { acceptsOutage });

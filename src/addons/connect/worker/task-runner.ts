@@ -1,4 +1,5 @@
 /** Runs one task with the latest committed config, and follows the connector's target state and the task's signals. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { parseNotices } from '../../../admin/connectors/responses.ts';
 import { excerpt } from '../../../base/excerpt.ts';
@@ -9,6 +10,8 @@ import { usesExactlyOnce } from '../tasks/source/fencing.ts';
 import type { Notices, RunningTask, TaskStatus } from '../tasks/task.ts';
 import { TaskMetrics } from '../tasks/task-metrics.ts';
 import { MAX_TEXT_LENGTH } from '../tasks/task-notices.ts';
+import { failureText } from './failure-text.ts';
+import { checkNamedFiles } from './file-access.ts';
 import { jobName } from './job.ts';
 import { JobRunner } from './job-runner.ts';
 import { connectorType } from './plugin-info.ts';
@@ -121,6 +124,13 @@ export class TaskRunner extends JobRunner {
     // The connector's instance has yet to write new task configs, or to fence the previous tasks.
     if (!isDeepStrictEqual(set.connectorConfig, stored.config) || (isExactlyOnce && stored.needsFencing)) {
       this.report('UNASSIGNED');
+      return;
+    }
+    try {
+      // Another worker, with other rules, may have stored the configs.
+      for (const config of [set.connectorConfig, taskConfig]) checkNamedFiles(host, config);
+    } catch (error) {
+      this.report('FAILED', failureText(error, host, stored.config));
       return;
     }
     const isPaused = store.configs.target(connector) === 'PAUSED';

@@ -1,4 +1,5 @@
 /** Starts a Connect worker: an ordinary client of the cluster, with a REST API. */
+
 import { KtsError } from '../../../base/kts-error.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { ClusterClient } from '../../../client/cluster/cluster-client.ts';
@@ -6,6 +7,7 @@ import { ConfigError } from '../../../config/config-error.ts';
 import type { Environment } from '../../../config/sources/environment.ts';
 import { Exposition } from '../../../http/metrics/exposition.ts';
 import type { Runtime } from '../../../runtime/runtime.ts';
+import type { PluginRuntime } from '../plugin/plugin.ts';
 import { loadPlugins } from '../plugin/plugin-path.ts';
 import type { PluginRegistry } from '../plugin/registry.ts';
 import { WORKER_METRICS } from '../rest/metrics.ts';
@@ -103,7 +105,8 @@ export async function startWorker(options: WorkerOptions): Promise<RunningWorker
     awaited = 'the internal topics';
     const store = new Store(runtime, await orFailure(prepareLogs(cluster, options)));
     closers.push(() => store.close());
-    const context = { runtime, logger, env, worker: config.properties };
+    const pluginRuntime: PluginRuntime = { ...runtime, checkPath: config.checkPath };
+    const context = { runtime: pluginRuntime, logger, env, worker: config.properties };
     const offsets = 'offsetFile' in storage ? openOffsetFile(runtime, storage.offsetFile) : openOffsetTopic(context);
     closers.push(() => offsets.close());
     await orFailure(Promise.all([store.configLog.catchUp(), store.statusLog.catchUp()]));

@@ -1,10 +1,12 @@
 /** Turns the TLS settings of MySQL's JDBC driver, which name Java key stores, into the options of mysql2. */
+
 import type { SslOptions } from 'mysql2';
 import { causeText } from '../../../../base/logger.ts';
 import { ConfigError } from '../../../../config/config-error.ts';
 import type { Runtime } from '../../../../runtime/runtime.ts';
 import { pemCertificates, readKeyStore, type StoreEntry } from '../../../../security/tls/key-store.ts';
 import { toPem } from '../../../../security/tls/pem.ts';
+import type { PluginRuntime } from '../../plugin/plugin.ts';
 
 /** The values of Connector/J's `sslMode`, in lower case. */
 export const MYSQL_SSL_MODES = ['preferred', 'disabled', 'required', 'verify_ca', 'verify_identity'] as const;
@@ -33,9 +35,14 @@ export interface MySqlTlsSettings {
 
 const MAX_STORE_BYTES = 4 << 20;
 
-function readStore({ path, password }: StoreLocation, withKeys: boolean, { files }: Runtime): StoreEntry[] {
+function readStore(
+  { path, password }: StoreLocation,
+  withKeys: boolean,
+  { files, checkPath }: PluginRuntime,
+): StoreEntry[] {
   let bytes: Buffer;
   try {
+    checkPath?.(path);
     bytes = files.readFileSync(path, MAX_STORE_BYTES);
   } catch (error) {
     throw new ConfigError(`cannot read the ${withKeys ? 'key' : 'trust'} store '${path}': ${causeText(error)}`);

@@ -1,9 +1,11 @@
 /** Turns libpq's TLS settings into Node's options. The files are checked first, because OpenSSL's errors name none. */
+
 import type { KeyObject } from 'node:crypto';
 import type pg from 'pg';
 import { causeText } from '../../../../base/logger.ts';
 import { cryptoModule } from '../../../../runtime/modules/builtin-modules.ts';
 import type { Runtime } from '../../../../runtime/runtime.ts';
+import type { PluginRuntime } from '../../plugin/plugin.ts';
 
 /** The values of libpq's `sslmode`. */
 export const SSL_MODES = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'] as const;
@@ -35,10 +37,15 @@ export class TlsSettingError extends Error {
 
 const MAX_PEM_BYTES = 1 << 20;
 
-function readPem(parameter: Parameter, path: string | undefined, { files }: Runtime): Buffer | undefined {
+function readPem(
+  parameter: Parameter,
+  path: string | undefined,
+  { files, checkPath }: PluginRuntime,
+): Buffer | undefined {
   if (!path) return undefined;
   let content: Buffer;
   try {
+    checkPath?.(path);
     content = files.readFileSync(path, MAX_PEM_BYTES);
   } catch (error) {
     throw new TlsSettingError(parameter, `cannot read the ${parameter} file '${path}': ${causeText(error)}`);

@@ -51,6 +51,7 @@ export const fileSink: SinkConnector = {
         hint: "check the key 'file'",
       });
     };
+    if (!isOutput) runtime.checkPath?.(path);
     const file = isOutput ? STANDARD_OUTPUT : await openAppendedFile(path).catch(fail);
     let mayBeTorn = !isOutput;
     return {

@@ -40,7 +40,13 @@ async function start(config: Properties, context: SourceContext): Promise<Source
   let lastState = '';
   const file = new FollowedLines({
     runtime,
-    files: nodeFollowedFiles,
+    files: {
+      ...nodeFollowedFiles,
+      open(name) {
+        runtime.checkPath?.(name);
+        return nodeFollowedFiles.open(name);
+      },
+    },
     path,
     offset: committed === null ? undefined : parseOffset(committed),
     onEvent: () => change.resolve(),
@@ -50,7 +56,7 @@ async function start(config: Properties, context: SourceContext): Promise<Source
   });
   signal.addEventListener('abort', () => change.resolve());
 
-  const checkPath = () => {
+  const checkIsFile = () => {
     const stat = runtime.files.statSync(path);
     if (stat?.isDirectory || stat?.isSpecial)
       throw new KtsError(`${path} is not a regular file`, { hint: "check the key 'file'" });
@@ -60,7 +66,7 @@ async function start(config: Properties, context: SourceContext): Promise<Source
   };
   const read = async () => {
     const lines = await file.read(maxLines);
-    if (lines.length === 0) checkPath();
+    if (lines.length === 0) checkIsFile();
     return lines;
   };
   return {

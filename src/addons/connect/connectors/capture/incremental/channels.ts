@@ -25,7 +25,8 @@ async function readFile(
   positions: Positions,
   deliver: Deliver,
 ): Promise<void> {
-  const { files } = context.runtime;
+  const { files, checkPath } = context.runtime;
+  checkPath?.(path);
   const stat = files.statSync(path);
   if (stat === null) return;
   if (stat.isDirectory || stat.isSpecial) throw new Error('it is not a regular file');
