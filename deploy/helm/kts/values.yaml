@@ -92,6 +92,9 @@ connect:
   enabled: false
   replicas: 1
   port: 8083
+  # Accepts that anyone who reaches Connect can run connectors and read their passwords, if the cluster has no
+  # authentication. With TLS, Connect then needs tlsSecretName.
+  allowUnauthenticated: false
   # A Secret with the worker's own certificate: tls.crt, tls.key and ca.crt. Defaults to tls.secretName.
   tlsSecretName: ''
   # Worker keys, such as `exactly.once.source.support: enabled`. They are stored in a ConfigMap.
@@ -155,8 +158,6 @@ serviceAccount:
 # A node keeps its buffers within its memory limit. The limit includes the page cache, from which consumers are served.
 resources:
   requests: { cpu: 500m, memory: 512Mi }
-# If `resources` has no memory limit, sets one: the largest of 1Gi, the memory request and twice kts.memory.bytes.
-limitMemory: false
 
 # The jobs that apply `provisioning` and drain brokers.
 jobs:

@@ -66,7 +66,6 @@ basic.auth.user.info=admin:${dir:/mnt/sasl:admin}
 
 {{/* For the dashboard, and for commands that are run in a pod. */}}
 {{- define "kts.clientProperties" -}}
-{{- include "kts.defaults" . }}
 {{- include "kts.brokerClient" . }}
 {{- include "kts.secretFiles" . }}
 {{- if .Values.schemaRegistry.enabled }}{{ include "kts.registryClient" . }}{{ end }}

@@ -67,14 +67,13 @@ nodeSelector: {{ toJson .Values.nodeSelector }}
 tolerations: {{ toJson .Values.tolerations }}
 {{- end }}
 
-{{/* The parentheses allow for the values of a release that was installed by an earlier chart, which lack these keys. */}}
 {{- define "kts.hasServiceAccount" -}}
-{{ if or (.Values.tieredStorage).url (.Values.serviceAccount).annotations (include "kts.discovers" .) }}true{{ end }}
+{{ if or .Values.tieredStorage.url .Values.serviceAccount.annotations (include "kts.discovers" .) }}true{{ end }}
 {{- end }}
 
 {{/* Whether a node's pod runs files/discover.mjs. */}}
 {{- define "kts.discovers" -}}
-{{ if or (.Values.external).enabled (.Values.rack).enabled }}true{{ end }}
+{{ if or .Values.external.enabled .Values.rack.enabled }}true{{ end }}
 {{- end }}
 
 {{- define "kts.storeUrl" -}}
@@ -109,7 +108,7 @@ ssl.keystore.key=${dir:/mnt/tls:tls.key}
 {{- define "kts.serverProperties" -}}
 {{- $name := include "kts.name" . }}
 {{- $protocol := include "kts.protocol" . }}
-{{- $hasExternal := (.Values.external).enabled }}
+{{- $hasExternal := .Values.external.enabled }}
 {{- $voters := list }}
 {{- range until (int .Values.controllers) }}
 {{- $voters = append $voters (printf "%d@%s-%d.%s:%v" . $name . (include "kts.domain" $) $.Values.ports.controller) }}
@@ -129,7 +128,7 @@ transaction.state.log.replication.factor={{ $factor }}
 transaction.state.log.min.isr={{ $minIsr }}
 share.coordinator.state.topic.replication.factor={{ $factor }}
 share.coordinator.state.topic.min.isr={{ $minIsr }}
-{{- if (.Values.tieredStorage).url }}
+{{- if .Values.tieredStorage.url }}
 kts.remote.storage.url={{ include "kts.storeUrl" .Values.tieredStorage }}
 rlmm.config.remote.log.metadata.topic.replication.factor={{ $factor }}
 rlmm.config.remote.log.metadata.topic.min.isr={{ $minIsr }}
@@ -157,7 +156,7 @@ sasl.mechanism.inter.broker.protocol=PLAIN
 sasl.mechanism.controller.protocol=PLAIN
 listener.name.internal.plain.sasl.jaas.config={{ $plain }} {{ $node }};
 listener.name.controller.plain.sasl.jaas.config={{ $plain }} {{ $node }};
-listener.name.client.sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-512{{ if (.Values.kerberos).secretName }},GSSAPI
+listener.name.client.sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-512{{ if .Values.kerberos.secretName }},GSSAPI
 {{- /* A name with @ is rejected, so no principal becomes one of the super users. */}}
 sasl.kerberos.principal.to.local.rules=RULE:[1:$1@](node@|admin@),RULE:[2:$1@](node@|admin@),DEFAULT
 {{- end }}

@@ -1,4 +1,6 @@
-{{- include "kts.defaults" . }}
+{{- if .Values.limitMemory }}
+{{- fail "limitMemory has been removed; set resources.limits.memory, for example to 1Gi, and limitMemory=null" }}
+{{- end }}
 {{- if lt (int .Values.replicas) (int .Values.controllers) }}
 {{- fail (printf "replicas (%v) must be at least controllers (%v)" .Values.replicas .Values.controllers) }}
 {{- end }}
@@ -8,7 +10,7 @@
 {{- if and .Values.sasl.users (not .Values.sasl.secretName) }}
 {{- fail "sasl.users needs sasl.secretName" }}
 {{- end }}
-{{- if and (.Values.kerberos).secretName (not .Values.sasl.secretName) }}
+{{- if and .Values.kerberos.secretName (not .Values.sasl.secretName) }}
 {{- fail "kerberos.secretName needs sasl.secretName" }}
 {{- end }}
 {{- if and .Values.provisioning.acls (not .Values.sasl.secretName) (not (include "kts.hasOwnAuthorizer" .)) }}

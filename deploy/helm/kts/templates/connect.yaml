@@ -19,6 +19,9 @@ listeners.https.ssl.client.auth=required
 {{- end }}
 {{- if .Values.sasl.secretName }}
 kts.users.file=/tmp/users
+{{- else if not (include "kts.servicesNeedCertificate" .) }}
+{{- /* The empty list also keeps connectors from reading the worker's key through the provider. */}}
+kts.allowed.paths=
 {{- end }}
 {{- if .Values.schemaRegistry.enabled }}
 {{- range list "key.converter." "value.converter." }}
@@ -27,10 +30,18 @@ kts.users.file=/tmp/users
 {{- end }}
 {{- end }}
 
-{{- include "kts.defaults" . }}
 {{- if .Values.connect.enabled }}
 {{- $hasCertificateAcls := and (ne .Values.tls.clientAuth "none") (not .Values.sasl.secretName) (include "kts.hasOwnAuthorizer" .) }}
-{{- if and $hasCertificateAcls (has (.Values.connect.tlsSecretName | default "") (list "" .Values.tls.secretName)) }}
+{{- $hasNodeKey := and .Values.tls.secretName (has .Values.connect.tlsSecretName (list "" .Values.tls.secretName)) }}
+{{- if not (or .Values.sasl.secretName (include "kts.servicesNeedCertificate" .)) }}
+{{- if not .Values.connect.allowUnauthenticated }}
+{{- fail "connect.enabled needs sasl.secretName or tls.clientAuth=required; to let anyone run connectors, set connect.allowUnauthenticated=true" }}
+{{- end }}
+{{- if $hasNodeKey }}
+{{- fail "without authentication, Connect must not have the nodes' private key; set connect.tlsSecretName to a Secret with its own certificate" }}
+{{- end }}
+{{- end }}
+{{- if and $hasCertificateAcls $hasNodeKey }}
 {{- fail "with an authorizer and without SASL, set connect.tlsSecretName to a Secret with Connect's own certificate; otherwise every client could run connectors as a node" }}
 {{- end }}
 {{- /* Connectors run as admin, so no other user may create them. */}}

@@ -1,4 +1,3 @@
-{{- include "kts.defaults" . }}
 {{- $external := .Values.external }}
 {{- if $external.enabled }}
 {{- if not (or (include "kts.requiresAuthentication" .) $external.allowUnauthenticated) }}

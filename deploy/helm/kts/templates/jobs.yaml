@@ -65,7 +65,6 @@ kts ready --brokers "$REPLICAS" --timeout 2m "$@"
 exec kts apply --file /mnt/client/cluster.json "$@"
 {{- end }}
 
-{{- include "kts.defaults" . }}
 {{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "kts.name" .) }}
 {{- $installed := dig "spec" "replicas" 0 $set | int }}
 {{- $isScaleDown := gt $installed (int .Values.replicas) }}

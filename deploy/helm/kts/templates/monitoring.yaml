@@ -1,4 +1,3 @@
-{{- include "kts.defaults" . }}
 {{- $name := include "kts.name" . }}
 {{- $monitoring := .Values.monitoring }}
 {{- $labels := merge (include "kts.labels" . | fromYaml) ($monitoring.labels | default dict) }}

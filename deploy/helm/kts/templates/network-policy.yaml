@@ -1,4 +1,3 @@
-{{- include "kts.defaults" . }}
 {{- if .Values.networkPolicy.enabled }}
 {{- $labels := include "kts.selector" . | fromYaml }}
 {{- $nodes := list (dict "podSelector" (dict "matchLabels" (merge (dict "app.kubernetes.io/component" "node") $labels))) }}

@@ -1,9 +1,7 @@
-{{- include "kts.defaults" . }}
 {{- $ports := .Values.ports }}
 {{- $external := .Values.external }}
 {{- $host := printf "$(POD_NAME).%s" (include "kts.domain" .) }}
-{{- /* The values of a release that was installed by an earlier chart lack this key. */}}
-{{- $stopWait := ternary .Values.safeStopTimeoutSeconds 480 (hasKey .Values "safeStopTimeoutSeconds") | int }}
+{{- $stopWait := int .Values.safeStopTimeoutSeconds }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -28,7 +26,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: kts
         checksum/config: {{ include "kts.serverProperties" . | sha256sum | quote }}
-        {{- with (.Values.serviceAccount).annotations }}
+        {{- with .Values.serviceAccount.annotations }}
         {{- /* A pod gets its role when it is created. */}}
         checksum/service-account: {{ toJson . | sha256sum | quote }}
         {{- end }}
@@ -73,12 +71,12 @@ spec:
             - { name: NODE_EXTRA_CA_CERTS, value: /mnt/api/ca.crt }
             {{- if $external.enabled }}
             - { name: HAS_EXTERNAL, value: 'true' }
-            - { name: EXTERNAL_HOST, value: {{ $external.host | default "" | quote }} }
+            - { name: EXTERNAL_HOST, value: {{ quote $external.host }} }
             {{- end }}
             {{- if .Values.rack.enabled }}
             - { name: RACK_LABEL, value: {{ quote .Values.rack.label }} }
             {{- end }}
-          resources: {{ include "kts.nodeResources" . }}
+          resources: {{ toJson .Values.resources }}
           volumeMounts:
             - { name: tmp, mountPath: /tmp }
             - { name: config, mountPath: /mnt/chart, readOnly: true }
@@ -119,7 +117,7 @@ spec:
             {{- if not (contains `"name":"XDG_CONFIG_HOME"` (toJson .Values.env)) }}
             - { name: XDG_CONFIG_HOME, value: /mnt/profile }
             {{- end }}
-            {{- if (.Values.kerberos).secretName }}
+            {{- if .Values.kerberos.secretName }}
             - { name: KRB5_CONFIG, value: /mnt/kerberos/krb5.conf }
             - { name: KRB5RCACHEDIR, value: /tmp }
             - name: KAFKA_LISTENER_NAME_CLIENT_GSSAPI_SASL_JAAS_CONFIG
@@ -127,7 +125,7 @@ spec:
                 com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true storeKey=true
                 keyTab="/mnt/kerberos/kafka.keytab" principal="kafka/{{ $host }}";
             {{- end }}
-            {{- with $secret := (.Values.tieredStorage).secretName }}
+            {{- with $secret := .Values.tieredStorage.secretName }}
             {{- range list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" }}
             - { name: {{ . }}, valueFrom: { secretKeyRef: { name: {{ quote $secret }}, key: {{ . }} } } }
             {{- end }}
@@ -177,14 +175,14 @@ spec:
           readinessProbe:
             tcpSocket: { port: client }
             periodSeconds: 5
-          resources: {{ include "kts.nodeResources" . }}
+          resources: {{ toJson .Values.resources }}
           volumeMounts:
             - { name: data, mountPath: /var/lib/kts }
             - { name: tmp, mountPath: /tmp }
             - { name: config, mountPath: /mnt/shared/config, readOnly: true }
             - { name: profile, mountPath: /mnt/profile, readOnly: true }
             {{- include "kts.secretMounts" . | nindent 12 }}
-            {{- if (.Values.kerberos).secretName }}
+            {{- if .Values.kerberos.secretName }}
             - { name: kerberos, mountPath: /mnt/kerberos, readOnly: true }
             {{- end }}
       volumes:
@@ -204,7 +202,7 @@ spec:
         {{- with .Values.sasl.secretName }}
         - { name: sasl, secret: { secretName: {{ quote . }}, defaultMode: 0440 } }
         {{- end }}
-        {{- with (.Values.kerberos).secretName }}
+        {{- with .Values.kerberos.secretName }}
         - { name: kerberos, secret: { secretName: {{ quote . }}, defaultMode: 0440 } }
         {{- end }}
   volumeClaimTemplates:

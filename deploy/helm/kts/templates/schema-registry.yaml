@@ -15,7 +15,6 @@ kts.users.file=/tmp/users
 {{- end }}
 {{- end }}
 
-{{- include "kts.defaults" . }}
 {{- if .Values.schemaRegistry.enabled }}
 {{- include "kts.httpService" (dict "root" . "component" "schema-registry" "key" "schemaRegistry"
   "properties" (include "kts.registryProperties" .)

@@ -1,4 +1,3 @@
-{{- include "kts.defaults" . }}
 {{- $name := include "kts.name" . }}
 {{- $external := .Values.external }}
 {{- if include "kts.hasServiceAccount" . }}
@@ -7,7 +6,7 @@ kind: ServiceAccount
 metadata:
   name: {{ $name }}
   labels: {{- include "kts.labels" . | nindent 4 }}
-  annotations: {{ toJson ((.Values.serviceAccount).annotations | default dict) }}
+  annotations: {{ toJson (.Values.serviceAccount.annotations | default dict) }}
 automountServiceAccountToken: false
 {{- end }}
 {{- /* The permissions of files/discover.mjs. */}}

@@ -68,7 +68,7 @@ export class Namespace {
 
   upgrade(release: string, values: object, ...flags: string[]): Promise<string> {
     const file = this.write(`${release}.json`, JSON.stringify(values));
-    return this.helm('upgrade', release, CHART, '--reuse-values', '--values', file, ...flags);
+    return this.helm('upgrade', release, CHART, '--reset-then-reuse-values', '--values', file, ...flags);
   }
 
   async rollout(...workloads: string[]): Promise<void> {

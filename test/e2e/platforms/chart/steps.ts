@@ -128,7 +128,7 @@ async function rejectStrangers({ namespace }: Scenario): Promise<void> {
 async function rollWithRacks({ namespace, producer }: Scenario): Promise<void> {
   await namespace.upgrade('kts', {
     rack: { enabled: true, label: 'kubernetes.io/os' },
-    limitMemory: true,
+    resources: { limits: { memory: '1Gi' } },
     dashboard: { enabled: true, secretName: 'ui', tlsSecretName: 'ui-tls' },
     provisioning: { topics: [], acls: [], quotas: [] },
   });
@@ -169,6 +169,7 @@ async function scaleUpAndDown({ namespace, producer }: Scenario): Promise<void> 
   await whileAvailable(namespace, async () => {
     await namespace.upgrade('kts', { replicas: 4 });
     await namespace.rollout('statefulset/kts');
+    assert.match(await namespace.exec('kts-3', ['stat', '--format=%a', '/var/lib/kts/data']), /700$/m);
     await inPod(namespace, 'balance orders --execute');
     await outside(namespace, 'topics --create lonely --replica-assignment 3');
     await outside(namespace, 'produce lonely', 'only copy\n');
@@ -240,7 +241,7 @@ async function rejectRiskyUpgrades({ namespace, image }: Scenario): Promise<void
 
 export const STEPS: Readonly<Record<string, (scenario: Scenario) => Promise<void>>> = {
   'the earlier chart, with TLS and SASL': installEarlierChart,
-  'an upgrade with --reuse-values, while a Java client produces through a node port': upgradeUnderLoad,
+  'an upgrade, while a Java client produces through a node port': upgradeUnderLoad,
   'a schema and a connector, from a pod without options': useServicesWithoutOptions,
   'the registry and Connect reject strangers': rejectStrangers,
   'a rolling update that adds racks, a memory limit and the dashboard': rollWithRacks,

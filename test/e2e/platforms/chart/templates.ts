@@ -19,9 +19,10 @@ const render = (yaml: string) => helm('template kts --values=-', yaml);
 function checkTieredStorage(): void {
   const tiered = (values: string) => `tiered --set=replicas=1,controllers=1,${values}`;
   const url = 'tieredStorage.url=s3://logs/prod';
-  for (const values of ['tieredStorage.url=', 'tieredStorage=null,serviceAccount=null']) {
-    assert.doesNotMatch(helm(`template ${tiered(values)}`), /remote|AWS_|kind: ServiceAccount|serviceAccountName/);
-  }
+  assert.doesNotMatch(
+    helm(`template ${tiered('tieredStorage.url=')}`),
+    /remote|AWS_|kind: ServiceAccount|serviceAccountName/,
+  );
   assert.throws(() => helm(`template ${tiered('tieredStorage.secretName=s3')}`), /need tieredStorage.url/);
   assert.throws(() => helm(`template ${tiered('tieredStorage.url=/mnt/remote')}`), /must start with s3:/);
   assert.throws(() => helm(`template ${tiered('tieredStorage.url=s3://a:b@logs')}`), /must not contain credentials/);
@@ -35,7 +36,7 @@ function checkTieredStorage(): void {
 
 /** Checks the rendered Kerberos settings. No principal may map to one of the chart's super users. */
 function checkKerberos(): void {
-  assert.doesNotMatch(helm('template kts --set=sasl.secretName=sasl,kerberos=null'), /kerberos|GSSAPI/);
+  assert.doesNotMatch(helm('template kts --set=sasl.secretName=sasl'), /kerberos|GSSAPI/);
   assert.throws(() => helm('template kts --set=kerberos.secretName=krb'), /needs sasl.secretName/);
   const rendered = helm('template kts --set=sasl.secretName=sasl,kerberos.secretName=krb');
   assert.match(rendered, /client.sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-512,GSSAPI\n/);
@@ -63,8 +64,7 @@ function checkNodes(): void {
   for (const text of ['9223372036854775807', '9007199254740991', '-1', '0.5']) assert.equal(withNumber(text), text);
   assert.throws(() => withNumber('9007199254740993'), /log.roll.ms in config exactly/);
   // Autoscalers allow a pod ten minutes.
-  for (const values of ['replicas=3', 'safeStopTimeoutSeconds=null'])
-    assert.match(helm(`template kts --set=${values}`), /terminationGracePeriodSeconds: 600\n/);
+  assert.match(helm('template kts'), /terminationGracePeriodSeconds: 600\n/);
 }
 
 function checkExternalListener(): void {
@@ -80,7 +80,7 @@ function checkExternalListener(): void {
 }
 
 function checkServices(): void {
-  const services = 'schemaRegistry: { enabled: true }, connect: { enabled: true }';
+  const services = 'schemaRegistry: { enabled: true }, connect: { enabled: true, allowUnauthenticated: true }';
   assert.equal(render(`{ ${services}, sasl: { secretName: sasl } }`).match(/kts.users.file=/g)?.length, 2);
   for (const clientAuth of ['required', 'requested']) {
     const tls = `tls: { secretName: tls, clientAuth: ${clientAuth} }`;
@@ -101,33 +101,25 @@ function checkServices(): void {
   assert.match(monitored, /kind: PodMonitor[\s\S]*kafka_connect_connector_task_status/);
 }
 
-function checkMemoryLimit(): void {
-  const limitOf = (yaml: string) => /"limits":\{"memory":"(\w+)"/.exec(render(`limitMemory: true\n${yaml}`))?.[1];
-  assert.equal(limitOf(''), '1024Mi');
-  assert.equal(limitOf('resources: { requests: { memory: 1.5Gi } }'), '1536Mi');
-  assert.equal(limitOf('config: { kts.memory.bytes: 2147483648 }'), '4096Mi');
-  assert.equal(limitOf('resources: { limits: { memory: 600Mi } }'), '600Mi');
-  assert.doesNotMatch(render('replicas: 3'), /"limits":\{"memory"/);
+function checkUnauthenticatedConnect(): void {
+  for (const tls of ['{}', '{ secretName: tls }']) {
+    assert.throws(() => render(`{ connect: { enabled: true }, tls: ${tls} }`), /connect.allowUnauthenticated=true/);
+  }
+  const open = (secret: string) =>
+    render(
+      `{ connect: { enabled: true, allowUnauthenticated: true, tlsSecretName: '${secret}' }, tls: { secretName: tls } }`,
+    );
+  for (const secret of ['', 'tls']) assert.throws(() => open(secret), /must not have the nodes' private key/);
+  const connect = /kind: Deployment[\s\S]*?\n---/.exec(open('own'))?.[0] ?? '';
+  assert.deepEqual(connect.match(/secretName: "\w+"/g), ['secretName: "own"']);
+  assert.match(open('own'), /^ +kts.allowed.paths=$/m);
+  assert.doesNotMatch(render('{ connect: { enabled: true }, sasl: { secretName: sasl } }'), /kts.allowed.paths/);
 }
 
-/** After `--reuse-values`, a section has only the keys that the user sets. */
-function checkMissingDefaults(): void {
-  const base = `template kts --set=${SECURED},external.enabled=true,rack.enabled=true,schemaRegistry.enabled=true,connect.enabled=true`;
-  const serviceKeys = ['schemaRegistry', 'connect'].flatMap((name) =>
-    ['replicas', 'port', 'resources', 'config', 'env'].map((key) => `${name}.${key}`),
-  );
-  const keys = [
-    ...serviceKeys,
-    'external.type',
-    'external.port',
-    'external.host',
-    'rack.label',
-    'jobs',
-    'provisioning',
-    'monitoring',
-    'networkPolicy',
-  ];
-  assert.equal(helm(`${base},${keys.map((key) => `${key}=null`).join(',')}`), helm(base));
+function checkMemoryLimit(): void {
+  assert.throws(() => render('limitMemory: true'), /set resources.limits.memory/);
+  assert.match(render('resources: { limits: { memory: 600Mi } }'), /"limits":\{"memory":"600Mi"/);
+  assert.doesNotMatch(render('limitMemory: false'), /"limits":\{"memory"/);
 }
 
 /** Kubernetes signals only the job's shell, as this substitute for kts does once the drain has begun. */
@@ -149,7 +141,7 @@ export function checkChartTemplates(): void {
   checkKerberos();
   checkExternalListener();
   checkServices();
+  checkUnauthenticatedConnect();
   checkMemoryLimit();
-  checkMissingDefaults();
   inTemporaryDirectory(checkDeletedDrainJob);
 }
