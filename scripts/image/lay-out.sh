@@ -30,3 +30,5 @@ for name in /opt/bitnami/scripts/kafka/entrypoint.sh /entrypoint.sh; do ln -sf /
 
 chown -R "$user:0" $owned /etc/kafka /etc/confluent
 chmod -R g=u $owned /etc/kafka /etc/confluent
+# A new volume also inherits the mode, and a node leaves the mode of an existing directory alone.
+chmod o= /var/lib/kts /var/lib/kafka/data /bitnami/kafka/data /tmp/kraft-combined-logs /tmp/kafka-logs

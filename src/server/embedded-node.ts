@@ -8,6 +8,7 @@ import { BrokerConfig } from '../config/broker-config.ts';
 import { configReport } from '../config/config-report.ts';
 import { CONTROLLER_ONLY_KEYS } from '../config/keys/controller-keys.ts';
 import { resolveProviders } from '../config/sources/config-providers.ts';
+import { makePrivateDirectory } from '../runtime/files/private-files.ts';
 import { isFree } from '../runtime/net/free-address.ts';
 import { nodeProcesses } from '../runtime/process/processes.ts';
 import type { Runtime } from '../runtime/runtime.ts';
@@ -126,6 +127,6 @@ export async function startEmbeddedNode(options: EmbeddedNodeOptions): Promise<E
 /** Creates a directory for a node whose data is removed when it stops. */
 export function makeTemporaryDataDirectory({ random, files }: Runtime): string {
   const path = join(nodeProcesses.temporaryDirectory, `kts-${randomHex(random, 8)}`);
-  files.makeDirectorySync(path);
+  makePrivateDirectory(files, path);
   return path;
 }

@@ -4,12 +4,14 @@
  * An unreadable directory is not formatted: a new directory.id would make it a different voter and would not match its
  * assigned replicas.
  */
+
 import { join } from 'node:path';
 import { KtsError } from '../base/kts-error.ts';
 import type { Logger } from '../base/logger.ts';
 import { randomUuid, type Uuid } from '../base/uuid.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
 import { REPLACED_LOG_DIRS } from '../config/keys/kts-keys.ts';
+import { makePrivateDirectory } from '../runtime/files/private-files.ts';
 import type { FileLock, Files, Runtime } from '../runtime/runtime.ts';
 import {
   type MetaProperties,
@@ -111,7 +113,7 @@ function check(path: string, properties: MetaProperties, first: MetaProperties, 
 function adopt(directory: string, properties: MetaProperties, runtime: Runtime, logger: Logger): Uuid {
   const directoryId = randomUuid((size) => runtime.random.bytes(size));
   try {
-    if (runtime.files.statSync(directory) === null) runtime.files.makeDirectorySync(directory);
+    makePrivateDirectory(runtime.files, directory);
     writeMetaProperties(runtime.files, directory, { ...properties, directoryId });
     logger.info(`Initializing ${directory} with directory.id ${directoryId}`);
   } catch (error) {

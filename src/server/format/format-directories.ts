@@ -200,7 +200,7 @@ function formatDirectory(runtime: FormatRuntime, config: FormatConfig, plan: For
   const { files, clock } = runtime;
   const nowMs = clock.nowMs();
   const isMetadata = directory === config.metadataLogDir;
-  files.makeDirectorySync(directory);
+  makePrivateDirectory(files, directory);
   if (isMetadata && config.processRoles.has('controller')) writeBootstrapSnapshot(runtime, directory, plan);
   const directoryId = isMetadata ? plan.metadataDirectoryId : randomClusterId(runtime);
   const lines: [string, string][] = [

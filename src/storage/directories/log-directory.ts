@@ -2,10 +2,12 @@
  * One entry of `log.dirs`: its lock, identity, checkpoints and logs. A directory that goes offline stays offline until
  * the node restarts.
  */
+
 import { join } from 'node:path';
 import { KtsError } from '../../base/kts-error.ts';
 import type { Logger } from '../../base/logger.ts';
 import { MIGRATING_DIR, type Uuid } from '../../base/uuid.ts';
+import { makePrivateDirectory } from '../../runtime/files/private-files.ts';
 import type { FileLock, Files, Runtime } from '../../runtime/runtime.ts';
 import {
   CLEANER_OFFSET_CHECKPOINT,
@@ -173,7 +175,7 @@ export class LogDirectory {
   open(): void {
     if (this.#files.statSync(this.path) === null) {
       this.#logger.info(`Log directory ${this.path} not found, creating it.`);
-      this.#files.makeDirectorySync(this.path);
+      makePrivateDirectory(this.#files, this.path);
     }
     const lockFile = this.#files.statSync(join(this.path, LOCK_FILE)) !== null;
     this.#lock = this.#files.lockSync(join(this.path, LOCK_FILE));

@@ -30,6 +30,7 @@ it('runs as an arbitrary user with a read-only root and no capabilities, and sto
   await shell(
     'kts ready --timeout 120s; echo paid | kafka-console-producer.sh --bootstrap-server localhost:9092 --topic orders',
   );
+  expect((await shell('stat --format %a /var/lib/kts')).trim()).toBe('770');
   await docker('stop', '-t', '120', name);
   expect(await docker('inspect', '--format', '{{.State.ExitCode}}', name)).toBe('0');
   await docker('start', name);

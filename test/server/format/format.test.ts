@@ -1,5 +1,5 @@
 /** Compared with Kafka 4.4.0's output for the same options. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -426,4 +426,17 @@ describe('storage info', () => {
       '',
     ]);
   });
+});
+
+it.runIf(process.platform !== 'win32')('closes new directories to other users, and leaves existing ones alone', () => {
+  const directories = ['a', 'parent/b', 'existing'].map((name) => join(directory, name));
+  mkdirSync(join(directory, 'existing'));
+  chmodSync(join(directory, 'existing'), 0o775);
+  formatDirectories(
+    runtime,
+    config({ logDirs: directories }),
+    { ...NO_FORMAT_OPTIONS, clusterId: CLUSTER_ID },
+    () => {},
+  );
+  expect(directories.map((path) => statSync(path).mode & 0o777)).toEqual([0o700, 0o700, 0o775]);
 });
