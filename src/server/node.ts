@@ -59,6 +59,8 @@ export interface NodeOptions {
   readonly onFatal: (cause: unknown) => void;
   /** Resolves when the node should stop. A start that is still waiting for the quorum is then abandoned and rejects. */
   readonly whenAskedToStop?: Promise<unknown>;
+  /** Called when the start begins to depend on the controllers. */
+  readonly onWaitingForQuorum?: (() => void) | undefined;
   /**
    * The system properties that Kafka's JVM would be started with. They name the file with the users of SASL listeners.
    */
@@ -235,6 +237,7 @@ class Node implements RunningNode {
     this.#options.whenAskedToStop?.then(() => this.#abandonStart());
     await this.#serveMetrics();
     this.#quorum?.start();
+    this.#options.onWaitingForQuorum?.();
     void this.#failIfStuckOnFullDisk();
     await this.#startRoles();
     // Only a broker has read all of the metadata by now.

@@ -33,10 +33,25 @@ async function cloneOf(cluster: TestCluster, original: Member, id: number) {
 it('says on both sides why a cloned broker is rejected', async () => {
   const { cluster } = await start({ 1: BOTH, 2: ['broker'] });
   const { clone, properties } = await cloneOf(cluster, cluster.member(2), 3);
-  clone.start(properties).catch(() => {});
-  await vi.waitFor(() => expect(clone.said(/WARN.*INVALID_REGISTRATION \(.*2.*\).*cloned/)).toBe(true), WAIT);
+  await expect(clone.start(properties)).rejects.toMatchObject({
+    message: expect.stringMatching(/INVALID_REGISTRATION \(.*2.*\)/),
+    hint: expect.stringContaining('cloned'),
+  });
   const rejections = cluster.member(1).lines.filter((line) => line.includes('Rejected the registration of broker 3'));
   expect(rejections).toEqual([expect.stringContaining('WARN')]);
+});
+
+it.each([
+  ['a broker', { 1: BOTH, 2: ['broker'] }, {}],
+  ['a broker of a dynamic quorum', { 1: BOTH, 2: ['broker'] }, { dynamic: 'true' }],
+  ['a voter', { 1: BOTH, 2: BOTH, 3: BOTH }, {}],
+] as const)('ends the start of %s that has another cluster id', async (_, roles, properties) => {
+  const { cluster } = await start(roles, properties);
+  const member = cluster.member(2);
+  await member.stop();
+  const meta = path.join(member.logDirs[0] as string, 'meta.properties');
+  fs.writeFileSync(meta, fs.readFileSync(meta, 'utf8').replace(/^cluster.id=.*/m, 'cluster.id=Z2m4mKBFQvmNMZ2rQ0aQ3A'));
+  await expect(member.start()).rejects.toThrow(/different.*Z2m4mKBF|Z2m4mKBF.*different/);
 });
 
 it('does not start a clone of a running controller', async () => {

@@ -12,7 +12,7 @@ import { logDirectory } from '../data-directory.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
 import { failureLine } from './reporting-start.ts';
 
-/** The time for a busy machine to load the program. */
+/** The time for a busy machine to load the program, and for a node to open its directories and listeners. */
 const LOAD_TIMEOUT_MS = 30_000;
 /** The time for the start itself. It is short, because the server may be waiting for one that the caller starts next. */
 const START_TIMEOUT_MS = 3_000;

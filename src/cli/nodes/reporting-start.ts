@@ -4,19 +4,24 @@ import { causeText } from '../../base/logger.ts';
 import { printable } from '../../base/printable.ts';
 import { StartReporter } from '../../runtime/node/start-report.ts';
 
-/** Runs a server, and reports to the command that started it in the background. `serve` calls its argument once it is up. */
+/**
+ * Runs a server, and reports to the command that started it in the background. `serve` calls `onStarted` once it is up.
+ * The command's short wait for that begins at once, or with `reportsWaiting` when `serve` calls `onWaiting`.
+ */
 export async function reportingStart(
   env: NodeJS.ProcessEnv,
   name: string,
-  serve: (onStarted: () => void) => Promise<void>,
+  serve: (onStarted: () => void, onWaiting: () => void) => Promise<void>,
+  { reportsWaiting = false } = {},
 ): Promise<void> {
-  const reporter = new StartReporter(env);
+  let opened = reportsWaiting ? undefined : new StartReporter(env);
+  const reporter = (): StartReporter => (opened ??= new StartReporter(env));
   try {
-    await serve(() => reporter.finish({ state: 'started' }));
+    await serve(() => reporter().finish({ state: 'started' }), reporter);
   } catch (error) {
     const failure =
       error instanceof KtsError ? { message: error.message, hint: error.hint } : { message: causeText(error) };
-    reporter.finish({ state: 'failed', ...failure }, `\n${failureLine(name, failure)}`);
+    reporter().finish({ state: 'failed', ...failure }, `\n${failureLine(name, failure)}`);
     throw error;
   }
 }

@@ -47,6 +47,8 @@ export default class ServerStart extends Command<void> {
   /** Precedes each message of an added broker, because the brokers of a host share one log. */
   #logLabel = '';
   #onStarted: (() => void) | undefined;
+  /** Called before the start first waits for another process. */
+  #onWaiting: (() => void) | undefined;
 
   /** Kafka writes its log, including errors, to stdout. */
   static strictFailure(error: CommandError): StrictFailure {
@@ -59,10 +61,12 @@ export default class ServerStart extends Command<void> {
 
   run(): Promise<void> {
     if (this.context.env[ADDED_BROKER_VARIABLE]) return this.#addedBroker();
-    return reportingStart(this.context.env, 'the node', (onStarted) => {
+    const serve = (onStarted: () => void, onWaiting: () => void): Promise<void> => {
       this.#onStarted = onStarted;
+      this.#onWaiting = onWaiting;
       return this.#run();
-    });
+    };
+    return reportingStart(this.context.env, 'the node', serve, { reportsWaiting: true });
   }
 
   async #run(): Promise<void> {
@@ -184,9 +188,9 @@ export default class ServerStart extends Command<void> {
 
   async #brokerConfig(properties: ReadonlyMap<string, string>, logger: Logger): Promise<BrokerConfig> {
     const old = await oldBrokerFile(properties);
-    return old === undefined
-      ? BrokerConfig.from(properties)
-      : old.prepareBroker(properties, this.context.runtime, logger);
+    if (old === undefined) return BrokerConfig.from(properties);
+    this.#onWaiting?.();
+    return old.prepareBroker(properties, this.context.runtime, logger);
   }
 
   /** Opens the log file in LOG_DIR, which Kafka's scripts set and where operators look for server.log. */
@@ -227,6 +231,7 @@ export default class ServerStart extends Command<void> {
     const portOf = (key: string) => Number(overrides.get(key) ?? node.container?.config.properties.get(key) ?? -1);
     await this.#checkRegistry(portOf(SCHEMA_REGISTRY_PORT));
     await this.#checkConnect(portOf(CONNECT_PORT));
+    if (node.container !== undefined) this.#onWaiting?.();
     await node.container?.joinEnsemble(node.dataDirectory);
     const fromContainer = new Map([...(node.container?.config.properties ?? []), ...overrides]);
     this.context.debug?.settings(fromContainer, "the container's variables, files and defaults");
@@ -307,7 +312,7 @@ export default class ServerStart extends Command<void> {
 
   #startHost(options: NodeOptions, logStyle: LogStyle): Promise<RunningNode> {
     const services = Object.values(this.#wantedServices(options.config)).filter(Boolean).length;
-    return startHost(options, logStyle, services);
+    return startHost({ ...options, onWaitingForQuorum: this.#onWaiting }, logStyle, services);
   }
 
   /** Starts the schema registry, Connect and the dashboard if they are wanted. The result stops them and then the node. */

@@ -50,6 +50,15 @@ interface InFlightFetch {
   readonly generation: number;
 }
 
+/** Explains an error with which a controller rejects this node permanently. Returns undefined for any other code. */
+export function rejectionReason(errorCode: number, clusterId: string): string | undefined {
+  if (errorCode === ErrorCode.INCONSISTENT_CLUSTER_ID) {
+    return `belongs to a different cluster; this node was formatted with cluster id ${clusterId}`;
+  }
+  if (errorCode !== ErrorCode.CLUSTER_AUTHORIZATION_FAILED) return undefined;
+  return 'denies access to this node: add the principal that nodes authenticate as to its super.users (User:ANONYMOUS without authentication)';
+}
+
 export class LogFollower {
   readonly #state: RaftState;
   readonly #parts: FollowerParts;
@@ -141,16 +150,7 @@ export class LogFollower {
    */
   #isPermanentRejection(errorCode: number, { host, port }: NodeAddress): boolean {
     const { logger, clusterId } = this.#state.options;
-    const why = new Map<number, string>([
-      [
-        ErrorCode.INCONSISTENT_CLUSTER_ID,
-        `belongs to a different cluster; this node was formatted with cluster id ${clusterId}`,
-      ],
-      [
-        ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
-        'denies access to this node: add the principal that nodes authenticate as to its super.users (User:ANONYMOUS without authentication)',
-      ],
-    ]).get(errorCode);
+    const why = rejectionReason(errorCode, clusterId);
     if (why === undefined) return false;
     if (!this.#hasLoggedRejection) logger.error(`The controller at ${host}:${port} ${why}`);
     this.#hasLoggedRejection = true;

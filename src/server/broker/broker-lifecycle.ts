@@ -52,6 +52,8 @@ export interface BrokerLifecycleOptions {
   readonly metadataVersion: () => number;
   /** Describes the expected controllers and the current leader, for log messages while the broker waits. */
   readonly describeQuorum: () => string;
+  /** Resolves with the cause if the controllers reject this node before it can send its registration. */
+  readonly whenRejected: Promise<Error>;
   /** Resolves with whether so many voters are down that no controller can be elected. */
   readonly isQuorumGone: () => Promise<boolean>;
   /** Receives the cluster's time with each heartbeat, or -1 if the controller does not report it. */
@@ -129,7 +131,8 @@ export class BrokerLifecycle {
   async start(): Promise<void> {
     this.#logWaitingFor('to be registered');
     try {
-      await this.#register();
+      const rejection = await Promise.race([this.#register(), this.#options.whenRejected]);
+      if (rejection) throw rejection;
     } catch (error) {
       this.stop();
       throw error;
@@ -251,15 +254,13 @@ export class BrokerLifecycle {
       }
       const waitedMs = runtime.clock.monotonicMs() - startMs;
       const remedy = registrationRemedy(code, this.#options.registration.brokerId);
-      if (waitedMs >= registrationTimeoutMs) {
+      if (waitedMs >= registrationTimeoutMs || code === ErrorCode.INVALID_REGISTRATION) {
         throw new KtsError(`The broker could not be registered with the controller quorum: ${this.#lastFailure}.`, {
           hint: remedy ?? `Check the controllers: ${describeQuorum()}.`,
         });
       }
       // After a crash, the broker's previous session has to expire first.
-      const mayPass =
-        code === ErrorCode.DUPLICATE_BROKER_REGISTRATION &&
-        waitedMs < HEARTBEAT_TIMEOUTS_BEFORE_WARNING * heartbeatTimeoutMs;
+      const mayPass = waitedMs < HEARTBEAT_TIMEOUTS_BEFORE_WARNING * heartbeatTimeoutMs;
       if (remedy !== undefined && !mayPass && !hasWarned) {
         hasWarned = true;
         this.#options.logger.warn(`This broker cannot start, because ${this.#lastFailure}. ${remedy}`);

@@ -62,6 +62,7 @@ export function createLifecycle(
     replicaLogs: () => reporter.reports(),
     metadataVersion: () => metadataVersionOf(quorum.loader.image),
     describeQuorum: () => quorum.describe(),
+    whenRejected: quorum.rejections.whenRejected,
     isQuorumGone: () => quorum.isGone(),
     onClusterTime: (timeMs) => runtime.clock.setClusterTime(timeMs),
   });

@@ -18,9 +18,11 @@ import { SnapshotGenerator } from '../../metadata/snapshot-generator.ts';
 import { unsupportedStateError } from '../../metadata/supported-state.ts';
 import { type Address, addressText } from '../../network/address.ts';
 import type { ChannelSecurity } from '../../network/client/channel-security.ts';
+import { LinkError } from '../../network/client/link.ts';
 import type { LinkTraffic } from '../../network/client/link-traffic.ts';
 import type { FeatureVersions } from '../../network/server/api-versions.ts';
 import { RaftNode } from '../../raft/raft-node.ts';
+import { rejectionReason } from '../../raft/replication/log-follower.ts';
 import { isSameAddress } from '../../raft/voters/address-book.ts';
 import { isSameVoter, staticVoter, type VoterEndpoint } from '../../raft/voters/voters.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
@@ -31,7 +33,8 @@ import type { UnifiedLog } from '../../storage/log/unified-log.ts';
 import type { ControllerAddress } from '../channel/remote-controller-channel.ts';
 import { probe } from '../probe.ts';
 import { METADATA_TOPIC, MetadataLog } from './metadata-log.ts';
-import { RaftLinks } from './raft-transport.ts';
+import { QuorumRejections } from './quorum-rejections.ts';
+import { LINK_HINT, RaftLinks, type RaftLinksOptions } from './raft-transport.ts';
 
 export interface QuorumNodeOptions {
   readonly config: BrokerConfig;
@@ -52,6 +55,7 @@ export interface QuorumNodeOptions {
 export class QuorumNode {
   readonly raft: RaftNode;
   readonly loader: MetadataLoader;
+  readonly rejections: QuorumRejections;
   readonly flushTimes: Histogram;
   /** The metadata log has its own monitor and threads, so that it never queues behind the writes to topics. */
   readonly disk: DiskMonitor;
@@ -68,7 +72,12 @@ export class QuorumNode {
     const { config, runtime, logger, flushTimes = new Histogram() } = options;
     this.flushTimes = flushTimes;
     this.loader = new MetadataLoader(options.onFatal, runtime, config.nodeId);
-    this.#links = raftLinks(options);
+    const controllers = config.quorumVoters.length > 0 ? config.quorumVoters : config.quorumBootstrapServers;
+    const hasLeader = () => this.#hasFetched || this.raft.hasLiveLeader();
+    this.rejections = new QuorumRejections(controllers, runtime.timers, hasLeader);
+    this.#links = raftLinks(options, (address, outcome) =>
+      this.rejections.record(address, rejectionOf(outcome, options)),
+    );
     const context = logContext(options);
     this.disk = new DiskMonitor(runtime.clock, join(config.metadataLogDir, `${METADATA_TOPIC}-0`), context.logger);
     this.#log = MetadataLog.open(
@@ -271,10 +280,21 @@ function logContext({ config, runtime, logger, onFatal }: QuorumNodeOptions): Lo
   };
 }
 
-function raftLinks({ config, runtime, security, logger }: QuorumNodeOptions): RaftLinks {
+function raftLinks(
+  { config, runtime, security, logger }: QuorumNodeOptions,
+  onOutcome: NonNullable<RaftLinksOptions['onOutcome']>,
+): RaftLinks {
   const connectTimeoutMs = Math.max(1, config['controller.quorum.request.timeout.ms']);
   const named = logger.named('org.apache.kafka.clients.NetworkClient');
-  return new RaftLinks({ runtime, security, logger: named, nodeId: config.nodeId, connectTimeoutMs });
+  return new RaftLinks({ runtime, security, logger: named, nodeId: config.nodeId, connectTimeoutMs, onOutcome });
+}
+
+function rejectionOf(outcome: number | Error, { clusterId, config }: QuorumNodeOptions): string | undefined {
+  if (typeof outcome === 'number') return rejectionReason(outcome, clusterId);
+  if (!(outcome instanceof LinkError) || !outcome.isFinal) return undefined;
+  // SCRAM credentials are metadata, which a controller lacks until its quorum has a leader.
+  if (outcome.isRefused && config['sasl.mechanism.controller.protocol']?.startsWith('SCRAM')) return undefined;
+  return `cannot be used: ${outcome.reason}; ${LINK_HINT}`;
 }
 
 /** A quorum that was upgraded to kraft.version 1 may still be configured with its static voters. */

@@ -49,6 +49,7 @@ const ADD_VOTER = api(addRaftVoterRequest, addRaftVoterResponse);
 const REMOVE_VOTER = api(removeRaftVoterRequest, removeRaftVoterResponse);
 const UPDATE_VOTER = api(updateRaftVoterRequest, updateRaftVoterResponse);
 const RECONNECT_BACKOFF: Backoff = { firstMs: 20, maxMs: 200 };
+export const LINK_HINT = "compare the ssl and sasl keys of the controller listener in both nodes' files";
 
 export interface RaftLinksOptions {
   readonly runtime: Runtime;
@@ -57,16 +58,20 @@ export interface RaftLinksOptions {
   readonly nodeId: number;
   /** controller.quorum.request.timeout.ms */
   readonly connectTimeoutMs: number;
+  /** Receives the error code of each response, or the error of a request that got none. */
+  readonly onOutcome?: (address: NodeAddress, outcome: number | Error) => void;
 }
 
 export class RaftLinks implements RaftTransport {
   readonly #client: NetworkClient<NodeAddress>;
   #events: RaftTransportEvents = { refused: () => {} };
   readonly #logger: Logger;
+  readonly #onOutcome: RaftLinksOptions['onOutcome'];
   /** The last error logged for each address since its last connection, because it is retried several times a second. */
   readonly #loggedErrors = new Map<string, string>();
 
-  constructor({ runtime, security, logger, nodeId, connectTimeoutMs }: RaftLinksOptions) {
+  constructor({ runtime, security, logger, nodeId, connectTimeoutMs, onOutcome }: RaftLinksOptions) {
+    this.#onOutcome = onOutcome;
     this.#logger = logger;
     this.#client = new NetworkClient({
       runtime,
@@ -98,7 +103,14 @@ export class RaftLinks implements RaftTransport {
   }
 
   async send(to: NodeAddress, message: RaftRequest, timeoutMs: number): Promise<RaftResponse> {
-    return exchange(await this.#linkTo(to), message, timeoutMs);
+    try {
+      const response = await exchange(await this.#linkTo(to), message, timeoutMs);
+      this.#onOutcome?.(to, response.errorCode);
+      return response;
+    } catch (error) {
+      this.#onOutcome?.(to, error as Error);
+      throw error;
+    }
   }
 
   /** With `clusterId`, another kts node that responds at the address reports no versions. */
@@ -117,8 +129,7 @@ export class RaftLinks implements RaftTransport {
     const text = addressText(address);
     if (this.#loggedErrors.get(text) === error.reason) return;
     this.#loggedErrors.set(text, error.reason);
-    const hint = "compare the ssl and sasl keys of the controller listener in both nodes' files";
-    this.#logger.error(`This node cannot connect to the controller at ${text}: ${error.reason}; ${hint}`);
+    this.#logger.error(`This node cannot connect to the controller at ${text}: ${error.reason}; ${LINK_HINT}`);
   }
 
   /**

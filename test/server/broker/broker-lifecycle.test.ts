@@ -76,6 +76,7 @@ class World {
       cordonedLogDirs: () => ['JEXY6aqzQY-32P5TStzaFg'],
       metadataVersion: () => this.metadataVersion,
       describeQuorum: () => 'no leader is known (1@host:9093)',
+      whenRejected: new Promise(() => {}),
       isQuorumGone: async () => this.isQuorumGone,
     });
   }
