@@ -14,7 +14,7 @@ import { isEphemeral } from '../../runtime/files/mount-points.ts';
 import { embeddedProperties } from '../../server/embedded-default.ts';
 import { joinAddresses, parseZookeeperConnect } from './addresses.ts';
 import { checkAccessSettings } from './config/access-settings.ts';
-import { brokerFromZookeeper, givenId } from './config/broker-properties.ts';
+import { brokerFromZookeeper, givenId, hasIdOfLaterBroker } from './config/broker-properties.ts';
 import { isSecured, securesZookeeper } from './config/container.ts';
 import { CONNECT } from './config/copied-properties.ts';
 import { controllerTimeout, type EnsembleView } from './ensemble-view.ts';
@@ -43,17 +43,23 @@ export async function joinEnsemble(
   const logDirs = splitList(dataDirectory);
   const directories = { logDirs, metadataLogDir: given.get('metadata.log.dir') ?? logDirs[0] ?? '' };
   const stored = storedIdentity(directories, runtime.files);
-  const alone = (reason: string, remedy: string): OwnCluster => ({
-    note: `this node is a cluster of its own, because ${reason}; to join several brokers, ${remedy} and start with an empty ${dataDirectory}`,
-    storedId: stored?.nodeId,
-  });
+  const peerSetting = settingForPeers(given);
+  const alone = (reason: string, remedy: string, exitCode: number = EXIT.failed): OwnCluster => {
+    // Formatting the directory now would separate this broker from the others for good.
+    if (stored === null && peerSetting !== undefined) {
+      throw new KtsError(reason, { hint: `${remedy}; if this is the only broker, set ${peerSetting} to 1`, exitCode });
+    }
+    return {
+      note: `this node is a cluster of its own, because ${reason}; to join several brokers, ${remedy} and start with an empty ${dataDirectory}`,
+      storedId: stored?.nodeId,
+    };
+  };
   const obstacle = securityObstacle(given, env, where);
   const notes = [...container.notes];
   let view: EnsembleView | null;
   if (stored === null) {
     if (obstacle !== undefined) return alone(obstacle.reason, obstacle.remedy);
-    const needsPeers = Number(given.get('offsets.topic.replication.factor')) > 1;
-    const mayBeRemoved = !needsPeers && !given.has('zookeeper.connection.timeout.ms');
+    const mayBeRemoved = peerSetting === undefined && !given.has('zookeeper.connection.timeout.ms');
     const found = await findEnsembleService(servers, { timeoutMs: connectionTimeoutMs(given), mayBeRemoved }, runtime);
     if (found === 'zookeeper') return alone(`${where} is not a kts controller`, 'give that service the kts image too');
     // The server may be a busy controller, from which a cluster of its own would separate this broker for good.
@@ -63,17 +69,13 @@ export async function joinEnsemble(
       const hint = env['ZOOKEEPER_CLIENT_PORT']
         ? 'run the kts image there; if that service has the variables of both ZooKeeper and the broker, give it the command zookeeper-server-start'
         : 'run the kts image there with ZOOKEEPER_CLIENT_PORT set';
-      // Formatting the directory now would separate this broker from the others for good.
-      if (needsPeers) throw new KtsError(reason, { hint, exitCode: EXIT.unreachable });
-      return alone(reason, hint);
+      return alone(reason, hint, EXIT.unreachable);
     }
     view = found;
     // Recreating the containers would keep this broker's records, but not the topics that they belong to.
     if (found.isEphemeral && !logDirs.every((directory) => isEphemeral(directory, runtime.files))) {
       const reason = `${where} has no volume and would lose the metadata of this broker's records`;
-      const hint = 'mount a volume at /var/lib/kts in that service';
-      if (needsPeers) throw new KtsError(reason, { hint });
-      return alone(reason, hint);
+      return alone(reason, 'mount a volume at /var/lib/kts in that service');
     }
     if (container.scramUsers.length > 0) await addScramUsers(context, view, container.scramUsers);
   } else {
@@ -92,6 +94,12 @@ export async function joinEnsemble(
   if (chroot !== '') notes.push(`ignoring the path ${chroot}: a controller quorum serves only one cluster`);
   if (isSecured(given, env)) notes.push(`like ZooKeeper, ${where} accepts every connection; restrict access to it`);
   return { ...container, properties, clusterId: view?.clusterId, scramUsers: [], notes };
+}
+
+/** Names a setting whose value shows that the cluster has other brokers. */
+function settingForPeers(given: Properties): string | undefined {
+  const keys = ['offsets.topic.replication.factor', 'default.replication.factor', 'min.insync.replicas'];
+  return keys.find((key) => Number(given.get(key)) > 1) ?? (hasIdOfLaterBroker(given) ? "the broker's id" : undefined);
 }
 
 /** The controllers accept every connection, which would bypass the authentication and the ACLs of a secured broker. */

@@ -26,6 +26,7 @@ import {
   brokerFromZookeeper,
   type ConvertedConfig,
   givenId,
+  hasIdOfLaterBroker,
   standaloneFromZookeeper,
 } from './config/broker-properties.ts';
 import { tidyOldProperties } from './config/copied-properties.ts';
@@ -55,11 +56,8 @@ export async function prepareBroker(given: Properties, runtime: Runtime, logger:
     () => {},
   );
   const stored = storedIdentity(guess, runtime.files);
-  const own = await ownAddress(
-    servers,
-    runtime,
-    stored === null ? null : wasItsOwnController(guess, stored, runtime.files),
-  );
+  const wasAlone = stored === null ? null : wasItsOwnController(guess, stored, runtime.files);
+  const own = wasAlone === null && hasIdOfLaterBroker(properties) ? null : await ownAddress(servers, runtime, wasAlone);
   const view = own === null && stored === null ? await waitForEnsemble(servers, properties, runtime, logger) : null;
   if (own === null && stored !== null) {
     const view = await probeEnsemble(servers, runtime);
@@ -170,7 +168,7 @@ async function waitForEnsemble(
       throw new KtsError(`Timed out waiting for connection to the controllers at ${joinAddresses(servers)}.`, {
         hint:
           others.length === 0
-            ? 'Start them first (zkServer.sh start), or name them in zookeeper.connect.'
+            ? 'Start them first (zkServer.sh start), or name them in zookeeper.connect. Only a broker with the id 0 or 1 can run without them.'
             : `The process on ${joinAddresses(others)} is not a controller; replace ZooKeeper with the zkServer.sh from kts.`,
       });
     }

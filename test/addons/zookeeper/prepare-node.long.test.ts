@@ -47,13 +47,22 @@ async function startEnsemble(): Promise<number> {
   return port;
 }
 
+/** Responds as ZooKeeper does to a four-letter word that it does not allow. */
+const startRealZookeeper = () =>
+  nodeRuntime.sockets.listen({ host: '127.0.0.1', port: 0 }, (connection) => {
+    connection.onData(() => {
+      connection.write(Buffer.from('envi is not allowed\n'));
+      connection.end();
+    });
+  });
+
 const clusterOf = (directory: string) =>
   /cluster\.id=(.*)/.exec(readFileSync(join(directory, 'meta.properties'), 'utf8'))?.[1];
 
 describe('a ZooKeeper-era server.properties', () => {
   it('starts its own controller if there is none, also on later starts', async () => {
     const connect = `127.0.0.1:${await freePort()}`;
-    const config = await prepare({ 'broker.id': '5', 'zookeeper.connect': connect });
+    const config = await prepare({ 'broker.id': '1', 'zookeeper.connect': connect });
     expect([...config.processRoles]).toEqual(['broker', 'controller']);
     expect(lines.map((line) => /\] (\w+) /.exec(line)?.[1])).toEqual(['WARN', 'INFO']);
     // The first start may end at once, because its port is taken.
@@ -62,7 +71,14 @@ describe('a ZooKeeper-era server.properties', () => {
     const cluster = clusterOf(data());
     await nodes.pop()?.stop();
     const again = await prepare({ 'zookeeper.connect': connect });
-    expect([again.nodeId, again.isController, clusterOf(data())]).toEqual([5, true, cluster]);
+    expect([again.nodeId, again.isController, clusterOf(data())]).toEqual([1, true, cluster]);
+  });
+
+  it('does not start its own controller if its id shows that there are other brokers', async () => {
+    const file = { 'broker.id': '2', 'zookeeper.connection.timeout.ms': '1' };
+    const start = prepare({ ...file, 'zookeeper.connect': `127.0.0.1:${await freePort()}` });
+    await expect(start).rejects.toThrow('Timed out waiting for connection to the controllers');
+    expect(readdirSync(root)).toEqual([]);
   });
 
   it('does not generate the id of the combined node that is its controller', async () => {
@@ -260,9 +276,21 @@ describe('a container that names a ZooKeeper', () => {
     expect(await startContainer(port, own)).toContain('a cluster of its own, because anyone');
   });
 
-  it('stops instead of becoming its own cluster if it needs other brokers', async () => {
-    const variables = { KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '3', KAFKA_ZOOKEEPER_CONNECTION_TIMEOUT_MS: '1' };
-    expect(await startContainer(await freePort(), variables, 5)).toContain('no controller responds');
+  it.each([
+    ['KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR', 'offsets.topic.replication.factor'],
+    ['KAFKA_DEFAULT_REPLICATION_FACTOR', 'default.replication.factor'],
+    ['KAFKA_BROKER_ID', "the broker's id"],
+  ])('stops instead of becoming its own cluster if %s is above 1', async (name, setting) => {
+    const variables = { [name]: '2', KAFKA_ZOOKEEPER_CONNECTION_TIMEOUT_MS: '1' };
+    const absent = await startContainer(await freePort(), variables, 5);
+    expect(absent).toContain('no controller responds');
+    expect(absent).toContain(`set ${setting} to 1`);
+    const zookeeper = await startRealZookeeper();
+    expect(await startContainer(zookeeper.port, variables, 1)).toContain('is not a kts controller');
+    const secured = { ...variables, KAFKA_ZOOKEEPER_SET_ACL: 'true' };
+    expect(await startContainer(zookeeper.port, secured, 1)).toContain('cannot secure ZooKeeper');
+    await zookeeper.close();
+    expect(readdirSync(root)).toEqual([]);
   });
 
   it("keeps the id of a directory that was formatted without Debezium's BROKER_ID", async () => {
@@ -277,12 +305,7 @@ describe('a container that names a ZooKeeper', () => {
   });
 
   it('runs its own controller beside a real ZooKeeper, and keeps it when that service is replaced', async () => {
-    const zookeeper = await nodeRuntime.sockets.listen({ host: '127.0.0.1', port: 0 }, (connection) => {
-      connection.onData(() => {
-        connection.write(Buffer.from('envi is not allowed\n'));
-        connection.end();
-      });
-    });
+    const zookeeper = await startRealZookeeper();
     const own = { KAFKA_LISTENERS: 'INSIDE://127.0.0.1:0,CONTROLLER://127.0.0.1:0' };
     expect(await startContainer(zookeeper.port, own)).toContain('is not a kts controller');
     await zookeeper.close();

@@ -49,6 +49,11 @@ export function givenId(properties: Properties): string | null {
   return key === undefined ? null : (properties.get(key) as string).trim();
 }
 
+/** A single broker has the id 0 or 1, so a higher id shows that the cluster has other brokers. */
+export function hasIdOfLaterBroker(properties: Properties): boolean {
+  return Number(givenId(properties)) > 1;
+}
+
 /** Converts the properties that do not depend on where the controllers are. */
 function brokerPart(properties: Properties, id: string): Map<string, string> {
   const converted = new Map([...properties].filter(([key]) => !KEYS_BEFORE_KAFKA_4.test(key)));
