@@ -17,8 +17,7 @@ import { hasCredentials, isSecretKey, withoutUnknownParameters } from './keys/se
 import { pluginKey } from './keys/tiered-keys.ts';
 import { TOPIC_KEYS } from './keys/topic-keys.ts';
 import { unsupportedRestriction } from './rules/access-restrictions.ts';
-import { listenerWarnings, logWarnings } from './rules/broker-config-rules.ts';
-import { coordinatorWarnings } from './rules/coordinator-rules.ts';
+import { assignorWarnings } from './rules/coordinator-rules.ts';
 import { literalValues } from './sources/literal-values.ts';
 
 export interface ConfigReport {
@@ -79,9 +78,8 @@ export function configReport(config: BrokerConfig, explicit: Properties = config
   if (withoutEffect.length > 0) warnings.push(`set, but without effect in kts: ${withoutEffect.join(', ')}`);
   for (const name of withoutEffect.filter((key) => key.endsWith(UPLOAD_LIMIT)))
     warnings.push(`${name} does not limit uploads; set remote.log.manager.copy.max.bytes.per.second instead`);
-  if (config.isBroker)
-    warnings.push(...heartbeatWarning(config), ...coordinatorWarnings(config), ...logWarnings(config));
-  warnings.push(...controllerKeyWarnings(config, explicit), ...listenerWarnings(config), ...clientAuthWarnings(config));
+  if (config.isBroker) warnings.push(...heartbeatWarning(config), ...assignorWarnings(config));
+  warnings.push(...controllerKeyWarnings(config, explicit), ...clientAuthWarnings(config));
   return { withoutEffect, unknown, warnings };
 }
 

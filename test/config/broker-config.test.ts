@@ -24,9 +24,8 @@ const CASES = JSON.parse(
 
 /** kts cannot load Java classes, so Kafka's errors for unknown classes have no counterpart. */
 const JAVA_ONLY = ['principal.builder.class=com.x.Y', 'group.consumer.assignors=nope'];
-/** Earlier releases accepted these. The first two produce a warning, and the last is harmless. */
-const TOLD = ['controller advertised zero', 'controller alone advertised zero'];
-const TAKEN = [...JAVA_ONLY, ...TOLD, 'controller inter.broker.listener.name=CONTROLLER'];
+/** kts also accepts a harmless setting. */
+const TAKEN = [...JAVA_ONLY, 'controller inter.broker.listener.name=CONTROLLER'];
 
 const texts = (endpoints: readonly Endpoint[]): string[] =>
   endpoints.map(({ listener, host, port }) => `${listener}://${host}:${port}`);
@@ -51,12 +50,6 @@ describe('BrokerConfig', () => {
     },
   );
 
-  it.each(TOLD)('warns about "%s"', (name) => {
-    const properties = CASES.find((each) => each.name === name)?.properties ?? {};
-    const { warnings } = configReport(BrokerConfig.from(new Map(Object.entries(properties))));
-    expect(warnings.filter((line) => line.includes('0.0.0.0'))).toHaveLength(1);
-  });
-
   it.each(CASES.filter((each) => each.error === null))('accepts $name', (each) => {
     const config = BrokerConfig.from(new Map(Object.entries(each.properties)));
     expect(texts(config.listeners)).toEqual(each.listeners);
@@ -70,33 +63,31 @@ it.each([
   ['log.cleaner.threads', '0'],
   ['log.flush.interval.ms', '-1'],
   ['log.flush.scheduler.interval.ms', '-1'],
-])('warns about %s=%s, which Kafka rejects', (key, value) => {
-  const warningsWith = (text: string) => configReport(BrokerConfig.from(new Map([...NODE, [key, text]]))).warnings;
-  expect(warningsWith(value)).toEqual([expect.stringContaining(key.replace('scheduler.', ''))]);
-  expect(warningsWith('1')).toEqual([]);
+])('rejects %s=%s, as Kafka does', (key, value) => {
+  const configWith = (text: string) => BrokerConfig.from(new Map([...NODE, [key, text]]));
+  expect(() => configWith(value)).toThrow(key);
+  expect(configReport(configWith('1')).warnings).toEqual([]);
 });
 
 describe('coordinator settings', () => {
   const warningsFor = (properties: Case['properties']): readonly string[] =>
     configReport(BrokerConfig.from(new Map([...NODE, ...Object.entries(properties)]))).warnings;
 
-  /** These are the messages with which Kafka 4.4.0 rejects the values. Earlier kts releases accepted them. */
+  /** These are the messages with which Kafka 4.4.0 rejects the values. */
   it.each([
     ['group.consumer.assignment.interval.ms', 99999, '<=', 'group.consumer.max.assignment.interval.ms'],
     ['group.share.record.lock.duration.ms', 10000, '>=', 'group.share.min.record.lock.duration.ms'],
     ['group.share.max.share.sessions', 100, '>=', 'group.share.max.size'],
     ['group.streams.num.standby.replicas', 3, '<=', 'group.streams.max.standby.replicas'],
     ['group.streams.task.offset.interval.ms', 10, '>=', 'group.streams.min.task.offset.interval.ms'],
-  ] as const)('warns that %s=%d conflicts with other keys', (name, value, relation, other) => {
+  ] as const)('rejects %s=%d, which conflicts with other keys', (name, value, relation, other) => {
     const words = relation === '>=' ? 'greater' : 'less';
-    expect(warningsFor({ [name]: String(value) }).filter((line) => !line.includes('without effect'))).toEqual([
-      `${name} must be ${words} than or equal to ${other}: Apache Kafka does not start with these values`,
-    ]);
+    expect(() => warningsFor({ [name]: String(value) })).toThrow(`${name} must be ${words} than or equal to ${other}`);
   });
 
-  it('warns if the heartbeat interval is not below the session timeout', () => {
+  it('rejects a heartbeat interval that is not below the session timeout', () => {
     const late = { 'group.share.max.heartbeat.interval.ms': '60000', 'group.share.heartbeat.interval.ms': '45000' };
-    expect(warningsFor(late).join()).toContain(
+    expect(() => warningsFor(late)).toThrow(
       'group.share.heartbeat.interval.ms must be less than group.share.session.timeout.ms',
     );
   });

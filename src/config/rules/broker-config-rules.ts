@@ -16,6 +16,13 @@ function checkLogs(config: BrokerConfig): void {
     config.logRetentionMs >= 1 || config.logRetentionMs === -1,
     'log.retention.ms must be unlimited (-1) or, greater than or equal to 1',
   );
+  if (config.isBroker) {
+    requireConfig(config['log.cleaner.threads'] >= 1, 'log.cleaner.threads must be at least 1');
+    requireConfig(
+      config.logFlushIntervalMs >= 0,
+      'log.flush.interval.ms and log.flush.scheduler.interval.ms must be 0 or greater',
+    );
+  }
   const cordoned = config['cordoned.log.dirs'] ?? [];
   requireConfig(
     !cordoned.includes('*') || cordoned.length === 1,
@@ -90,26 +97,12 @@ function checkControllerListeners(config: BrokerConfig): void {
   );
 }
 
-/** Kafka rejects these values. kts only warns, so that existing nodes keep starting. */
-export function logWarnings(config: BrokerConfig): string[] {
-  const warnings: string[] = [];
-  if (config['log.cleaner.threads'] === 0) {
-    warnings.push('log.cleaner.threads is 0: compacted topics are never cleaned and will keep growing');
-  }
-  if (config.logFlushIntervalMs < 0) {
-    warnings.push(`a flush interval of ${config.logFlushIntervalMs} ms is treated as 0: see log.flush.interval.ms`);
-  }
-  return warnings;
-}
-
-const isWildcard = ({ host }: Endpoint): boolean => host === '0.0.0.0';
-
-/** Kafka rejects this address. kts only warns, so that existing nodes keep starting. */
-export function listenerWarnings(config: BrokerConfig): string[] {
-  if (!config.advertisedControllerListeners.some(isWildcard)) return [];
-  return [
-    'advertised.listeners has 0.0.0.0 for a controller listener: other nodes that use this address will connect to themselves',
-  ];
+function checkAdvertisedHosts(advertised: readonly Endpoint[]): void {
+  requireConfig(
+    !advertised.some(({ host }) => host === '0.0.0.0'),
+    'advertised.listeners cannot use the nonroutable meta-address 0.0.0.0. Use a routable IP address.',
+    'set advertised.listeners to the name that clients connect to, for example PLAINTEXT://localhost:9092',
+  );
 }
 
 function checkBrokerListeners(config: BrokerConfig): void {
@@ -128,11 +121,7 @@ function checkBrokerListeners(config: BrokerConfig): void {
     advertised.every((name) => own.includes(name)),
     `advertised.listeners listener names must be equal to or a subset of the ones defined in listeners. Found ${setText(advertised)}. The valid options based on the current configuration are ${setText(own)}`,
   );
-  requireConfig(
-    !config.advertisedListeners.some(isWildcard),
-    'advertised.listeners cannot use the nonroutable meta-address 0.0.0.0. Use a routable IP address.',
-    'set advertised.listeners to the name that clients connect to, for example PLAINTEXT://localhost:9092',
-  );
+  checkAdvertisedHosts(config.advertisedListeners);
 }
 
 function checkConnections(config: BrokerConfig): void {
@@ -189,6 +178,7 @@ export function checkBrokerConfig(config: BrokerConfig): void {
   checkQuorum(config);
   checkControllerListeners(config);
   if (config.isBroker) checkBrokerListeners(config);
+  checkAdvertisedHosts(config.advertisedControllerListeners);
   checkConnections(config);
   checkEarlyStart(config);
   checkRemoteStorage(config);

@@ -1,13 +1,9 @@
-/**
- * Constraints between coordinator keys, checked in Kafka's order and with Kafka's messages. Constraints that earlier
- * kts releases did not check produce only a startup warning, so that existing nodes keep starting.
- */
+/** Constraints between coordinator keys, with Kafka's messages. */
 import { assignorNames, unknownAssignors } from '../assignors.ts';
 import type { BrokerNumberKey, BrokerValues } from '../broker-config.ts';
 import { ConfigError, ILLEGAL_ARGUMENT } from '../config-error.ts';
 
 type Kind = 'consumer' | 'share' | 'streams';
-type Values = Pick<BrokerValues, BrokerNumberKey | `group.${Kind}.assignors`>;
 type Rule = readonly [one: BrokerNumberKey, relation: '>=' | '<=' | '<', other: BrokerNumberKey];
 
 const RELATION_TEXT = {
@@ -42,12 +38,10 @@ function limitsOf(what: 'delivery.count.limit' | 'record.lock.duration.ms' | 'pa
   ];
 }
 
-const ENFORCED_RULES: readonly Rule[] = KINDS.flatMap((kind) => [
-  ...bounded(kind, 'heartbeat.interval.ms'),
-  ...bounded(kind, 'session.timeout.ms'),
-]);
-const ADVISORY_RULES: readonly Rule[] = [
+const RULES: readonly Rule[] = [
   ...KINDS.flatMap((kind): Rule[] => [
+    ...bounded(kind, 'heartbeat.interval.ms'),
+    ...bounded(kind, 'session.timeout.ms'),
     [`group.${kind}.heartbeat.interval.ms`, '<', `group.${kind}.session.timeout.ms`],
     ...bounded(kind, 'assignment.interval.ms'),
   ]),
@@ -64,13 +58,6 @@ function reject(message: string, hint?: string): never {
   throw new ConfigError(message, { exception: ILLEGAL_ARGUMENT, ...(hint === undefined ? {} : { hint }) });
 }
 
-/** Returns a message for each violated rule. */
-function violations(rules: readonly Rule[], values: Values): string[] {
-  return rules
-    .filter(([key, relation, other]) => !COMPARE[relation](values[key], values[other]))
-    .map(([key, relation, other]) => `${key} ${RELATION_TEXT[relation]} ${other}`);
-}
-
 function checkCodec(
   values: BrokerValues,
   name: 'offsets.topic.compression.codec' | 'share.coordinator.state.topic.compression.codec',
@@ -82,23 +69,22 @@ function checkCodec(
 
 export function checkCoordinatorConfig(values: BrokerValues): void {
   checkCodec(values, 'offsets.topic.compression.codec');
-  for (const message of violations(ENFORCED_RULES, values)) reject(message);
+  for (const [key, relation, other] of RULES) {
+    if (!COMPARE[relation](values[key], values[other])) reject(`${key} ${RELATION_TEXT[relation]} ${other}`);
+  }
   checkCodec(values, 'share.coordinator.state.topic.compression.codec');
   if (!values['group.coordinator.rebalance.protocols'].includes('classic')) {
     throw new ConfigError("Disabling the 'classic' protocol is not supported.");
   }
 }
 
-/** Returns warnings for values that kts accepts although Kafka rejects them. */
-export function coordinatorWarnings(values: Values): string[] {
-  return [
-    ...violations(ADVISORY_RULES, values).map((message) => `${message}: Apache Kafka does not start with these values`),
-    ...KINDS.flatMap((kind) => {
-      const name = `group.${kind}.assignors` as const;
-      const unknown = unknownAssignors(kind, values[name]);
-      if (unknown.length === 0) return [];
-      const used = assignorNames(kind, values[name]).join(',');
-      return [`${name} has unknown assignors, and kts cannot load Java classes: ${unknown.join(',')}. In use: ${used}`];
-    }),
-  ];
+/** A class that kts lacks may exist in Kafka's class path, so it does not stop the start. */
+export function assignorWarnings(values: Pick<BrokerValues, `group.${Kind}.assignors`>): string[] {
+  return KINDS.flatMap((kind) => {
+    const name = `group.${kind}.assignors` as const;
+    const unknown = unknownAssignors(kind, values[name]);
+    if (unknown.length === 0) return [];
+    const used = assignorNames(kind, values[name]).join(',');
+    return [`${name} has unknown assignors, and kts cannot load Java classes: ${unknown.join(',')}. In use: ${used}`];
+  });
 }
