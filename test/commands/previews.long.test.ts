@@ -247,25 +247,14 @@ describe('every --dry-run', () => {
     expect(unlisted.map(({ name }) => name).sort()).toEqual(WITHOUT_SERVER.toSorted());
   });
 
-  const offline = previews.filter((line) => line.startsWith('metadata-quorum'));
-
-  it.each(offline)("works without the cluster, as Kafka's tool does, and says so: %s", async (line) => {
-    expect(await kts(`${line} --dry-run`, 'down')).toMatchObject({
-      exitCode: 0,
-      stderr: expect.stringContaining('did not check the voters'),
-    });
-  });
-
-  it('otherwise fails and claims nothing if the server is down', async () => {
+  it('fails and claims nothing if the server is down', async () => {
     // Each command retries its connection for a moment, so all run at once.
     await Promise.all(
-      previews
-        .filter((line) => !offline.includes(line))
-        .map(async (line) => {
-          const { exitCode, stdout, stderr } = await kts(`${line} --dry-run`, 'down');
-          expect.soft({ exitCode, stdout }, `${line}: ${stderr}`).toEqual({ exitCode: 5, stdout: '' });
-          expect.soft(stderr, line).not.toMatch(/would/i);
-        }),
+      previews.map(async (line) => {
+        const { exitCode, stdout, stderr } = await kts(`${line} --dry-run`, 'down');
+        expect.soft({ exitCode, stdout }, `${line}: ${stderr}`).toEqual({ exitCode: 5, stdout: '' });
+        expect.soft(stderr, line).not.toMatch(/would/i);
+      }),
     );
   });
 

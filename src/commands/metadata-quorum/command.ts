@@ -80,18 +80,10 @@ export default class MetadataQuorum extends Command<QuorumResult> {
     }
   }
 
-  /**
-   * Fails a dry run if the voters do not allow the change. Kafka's tool does not connect in a dry run, and scripts use
-   * that to check a new controller's files before the quorum runs.
-   */
+  /** Fails a dry run if the voters do not allow the change. Kafka's tool does not connect in a dry run. */
   async #checkChange(action: 'add' | 'remove', { id, directoryId }: Voter): Promise<void> {
     if (this.strict) return;
-    const quorum = await this.#withConnection(describeQuorum).catch((error: unknown) => {
-      if (!(error instanceof UnreachableError)) throw error;
-      this.report('the dry run did not check the voters, because the cluster is unreachable');
-    });
-    if (quorum === undefined) return;
-    const { voters } = quorum;
+    const { voters } = await this.#withConnection(describeQuorum);
     const hint = 'kts metadata-quorum describe --replication shows the voters';
     const rejection = (reason: string, exitCode: number) =>
       new CommandError(`cannot ${action} controller ${id}: ${reason}`, { stage: 'run', exitCode, hint });

@@ -83,22 +83,13 @@ function registryOf(settings: ReadonlyMap<string, string>): ImportedCluster['sch
 }
 
 /** kafka-ui allows several Connect clusters for one cluster. The dashboard shows the first. */
-function connectOf(settings: ReadonlyMap<string, string>): ImportedCluster['connect'] {
+function connectOf(prefix: string, settings: ReadonlyMap<string, string>): ImportedCluster['connect'] {
   const url = settings.get('KAFKACONNECT0ADDRESS');
   const user = settings.get('KAFKACONNECT0USERNAME');
   if (url === undefined) return undefined;
+  if (!/^https?:\/\//i.test(url))
+    throw usageError(`invalid ${prefix}_KAFKACONNECT_0_ADDRESS`, 'use an http:// or https:// URL');
   return { url, userInfo: user && `${user}:${settings.get('KAFKACONNECT0PASSWORD') ?? ''}` };
-}
-
-/** An unusable Connect cluster is left out, so that these variables neither stop the start nor require a token. */
-function withUsableConnect(cluster: ImportedCluster, hasSignIn: boolean, notices: string[]): ImportedCluster {
-  if (cluster.connect === undefined) return cluster;
-  const { url, userInfo } = cluster.connect;
-  const isUrl = /^https?:\/\/[^\s,?#]+$/i.test(url) && URL.canParse(url);
-  if (isUrl && (hasSignIn || !(userInfo || url.includes('@')))) return cluster;
-  const reason = isUrl ? 'its password needs AUTH_TYPE=LOGIN_FORM' : 'its address must be one http:// or https:// URL';
-  notices.push(`the Connect cluster of '${cluster.name}' is not shown: ${reason}`);
-  return { ...cluster, connect: undefined };
 }
 
 function clusterOf(prefix: string, variables: Variables): ImportedCluster {
@@ -117,7 +108,7 @@ function clusterOf(prefix: string, variables: Variables): ImportedCluster {
     properties,
     policy: { masks },
     schemaRegistry: registryOf(settings),
-    connect: connectOf(settings),
+    connect: connectOf(prefix, settings),
   };
   const servers = settings.get('BOOTSTRAPSERVERS');
   const zookeeper = settings.get('ZOOKEEPER');
@@ -168,7 +159,5 @@ export function kafkaUiSetup(env: NodeJS.ProcessEnv, port: number): ImportedSetu
     configuredAccount: accountOf(settings),
     publicUrl: prefix === '' ? undefined : `http://localhost:${port}/${prefix}`,
   };
-  const hasSignIn = options.configuredAccount !== undefined;
-  const clusters = groups.map(([name, own]) => withUsableConnect(clusterOf(name, own), hasSignIn, notices));
-  return { clusters, options, notices };
+  return { clusters: groups.map(([name, own]) => clusterOf(name, own)), options, notices };
 }

@@ -73,11 +73,14 @@ it("gives an HTTPS registry its credentials, its key store and the cluster's tru
   expect(notices).toEqual([]);
 });
 
-it.each([
-  [{ ADDRESS: 'connect:8083' }, 'must be one http'],
-  [{ ADDRESS: 'http://c:8083', USERNAME: 'ann', PASSWORD: 'pw' }, 'needs AUTH_TYPE=LOGIN_FORM'],
-])('starts without the Connect cluster %o', (variables, reason) => {
+it('rejects a Connect address that is not a URL', () => {
+  const env = { ...CLUSTER, KAFKA_CLUSTERS_0_KAFKACONNECT_0_ADDRESS: 'connect:8083' };
+  expect(() => kafkaUiSetup(env, 8080)).toThrow('invalid KAFKA_CLUSTERS_0_KAFKACONNECT_0_ADDRESS');
+});
+
+it("keeps Connect's password without a sign-in", () => {
+  const variables = { ADDRESS: 'http://c:8083', USERNAME: 'ann', PASSWORD: 'pw' };
   const named = Object.entries(variables).map(([name, value]) => [`KAFKA_CLUSTERS_0_KAFKACONNECT_0_${name}`, value]);
-  const { clusters, notices } = kafkaUiSetup({ ...CLUSTER, ...Object.fromEntries(named) }, 8080);
-  expect([clusters[0]?.connect, notices]).toEqual([undefined, [expect.stringContaining(reason)]]);
+  const { clusters } = kafkaUiSetup({ ...CLUSTER, ...Object.fromEntries(named) }, 8080);
+  expect(clusters[0]?.connect).toEqual({ url: 'http://c:8083', userInfo: 'ann:pw' });
 });
