@@ -9,7 +9,6 @@ import type { FileSystem, Runtime } from '../../runtime/runtime.ts';
 import { inSlices } from '../../runtime/scheduling/time-slicer.ts';
 import type { UnsyncedLog } from '../log/log-closing.ts';
 import type { UnifiedLog } from '../log/unified-log.ts';
-import { writeIndexMark } from '../recovery/transaction-index-mark.ts';
 import { writeCleanShutdownFile } from './clean-shutdown-file.ts';
 import type { DiskMonitor } from './disk-monitor.ts';
 import type { LogDirectory } from './log-directory.ts';
@@ -41,7 +40,6 @@ export async function closeDirectory(
   }
   logger.debug(`Writing clean shutdown marker for ${path}`);
   await disk.watchSync(writeCleanShutdownFile(files, path, brokerEpoch));
-  if (directory.hasTransactionIndexes) writeIndexMark(files, path, brokerEpoch);
 }
 
 /** Closes all logs, then throws the first error, if any. */

@@ -76,7 +76,7 @@ export class LogLoading {
       // A log that could not be opened still has to be scanned.
       if (!directory.hasTransactionIndexes && hasTransactions && directory.unopened.size > 0) return;
       directory.hasTransactionIndexes = true;
-      writeIndexMark(this.#options.files, directory.path, null);
+      writeIndexMark(this.#options.files, directory.path);
     });
   }
 

@@ -2,24 +2,20 @@
  * Tracks whether every aborted transaction in a log directory is recorded in a `.txnindex` file. Segments without
  * aborted transactions have no such file, so its absence proves nothing, and earlier versions of kts wrote none.
  *
- * A small marker file, next to Kafka's own files, therefore records which software last used the directory. If it is
- * missing, or an earlier version has run since, the records are scanned once.
+ * A marker file, next to Kafka's own files, therefore records that the indexes are complete. Without it, the
+ * records are scanned once, unless Apache Kafka used the directory last.
  */
 import { join } from 'node:path';
 import type { Files } from '../../runtime/runtime.ts';
 import type { CleanShutdown } from '../directories/clean-shutdown-file.ts';
 import { INDEX_SUFFIX, parsePartitionDirectory, TRANSACTION_INDEX_MARK } from '../file-names.ts';
 
-const IN_USE = 'in use';
 /** The number of logs to inspect. One is usually enough, because few logs have no index. */
 const LOGS_TO_INSPECT = 50;
 const INDEX_ENTRY_BYTES = 8;
 
-/**
- * Writes the marker: `stoppedAt` is null while the directory is in use, and the broker epoch after a clean shutdown.
- */
-export function writeIndexMark(files: Files, directory: string, stoppedAt: number | null): void {
-  files.writeFileSync(join(directory, TRANSACTION_INDEX_MARK), stoppedAt === null ? IN_USE : `stopped ${stoppedAt}`);
+export function writeIndexMark(files: Files, directory: string): void {
+  files.writeFileSync(join(directory, TRANSACTION_INDEX_MARK), '');
 }
 
 export function hasTransactionIndexes(
@@ -27,15 +23,9 @@ export function hasTransactionIndexes(
   directory: string,
   found: { readonly cleanShutdown: CleanShutdown | null; readonly lockFile: boolean },
 ): boolean {
-  const path = join(directory, TRANSACTION_INDEX_MARK);
-  const mark = files.statSync(path) === null ? null : files.readFileSync(path).toString('latin1');
-  if (found.cleanShutdown === null) return mark === IN_USE || wasKafkaKilled(files, directory);
+  if (files.statSync(join(directory, TRANSACTION_INDEX_MARK)) !== null) return true;
   // Apache Kafka deletes its lock file on a clean shutdown, whereas kts keeps it.
-  if (mark === `stopped ${found.cleanShutdown.brokerEpoch}` || !found.lockFile) return true;
-  // An earlier version ran after this one was killed. Remove the marker, or another kill before the scan finishes would
-  // hide that from the next start-up.
-  if (mark === IN_USE) files.removeSync(path);
-  return false;
+  return found.cleanShutdown === null ? wasKafkaKilled(files, directory) : !found.lockFile;
 }
 
 /**

@@ -54,12 +54,10 @@ const hasScanned = () => logger.matching(/once for aborted transactions/).length
 const aborted = (log: UnifiedLog) => log.abortedTransactions(0, log.logEndOffset);
 const indexes = () => fs.readdirSync(join(directory, 't-0')).filter((name) => name.endsWith('.txnindex'));
 
-/** Leaves the directory as an earlier version would: without the indexes, and with the marker file untouched. */
-function withoutIndexes(mark: string | null): void {
+/** Leaves the directory as an earlier version would: without the indexes and the marker file. */
+function withoutIndexes(): void {
   for (const name of indexes()) fs.unlinkSync(join(directory, 't-0', name));
-  const path = join(directory, '.kts_transaction_indexes');
-  if (mark === null) fs.unlinkSync(path);
-  else fs.writeFileSync(path, mark);
+  fs.unlinkSync(join(directory, '.kts_transaction_indexes'));
 }
 
 beforeEach(async () => {
@@ -107,7 +105,7 @@ describe('a directory that an earlier version has used', () => {
     await manager.shutdown(3);
     const whole = indexes();
     expect(whole.length).toBeGreaterThan(2);
-    withoutIndexes(null);
+    withoutIndexes();
     expect(aborted(await start())).toEqual(ABORTED);
     expect([hasScanned(), indexes()]).toEqual([true, whole]);
     await manager.shutdown(4);
@@ -117,7 +115,7 @@ describe('a directory that an earlier version has used', () => {
 
   it('is scanned again if a log could not be opened', async () => {
     await manager.shutdown(3);
-    withoutIndexes(null);
+    withoutIndexes();
     const metadata = join(directory, 't-0', 'partition.metadata');
     const whole = fs.readFileSync(metadata);
     fs.writeFileSync(metadata, 'garbage');
@@ -129,8 +127,7 @@ describe('a directory that an earlier version has used', () => {
 
   it('is scanned again if the first start was killed before the scan', async () => {
     await manager.shutdown(3);
-    // This version was killed before the earlier one ran.
-    withoutIndexes('in use');
+    withoutIndexes();
     await open();
     manager.abandon();
     expect(aborted(await start())).toEqual(ABORTED);
@@ -138,16 +135,16 @@ describe('a directory that an earlier version has used', () => {
 
   it('is not scanned if the cluster never had transactions', async () => {
     await manager.shutdown(3);
-    withoutIndexes(null);
+    withoutIndexes();
     await start(false);
     expect(hasScanned()).toBe(false);
   });
 
-  it('is scanned again if the earlier version ran in between', async () => {
+  it.each(['in use', 'stopped 3'])('is not scanned if its marker says %s', async (mark) => {
     await manager.shutdown(3);
-    withoutIndexes('stopped 2');
+    fs.writeFileSync(join(directory, '.kts_transaction_indexes'), mark);
     expect(aborted(await start())).toEqual(ABORTED);
-    expect(hasScanned()).toBe(true);
+    expect(hasScanned()).toBe(false);
   });
 });
 
@@ -159,7 +156,7 @@ it('a directory is not scanned beyond recovery after a kill', async () => {
 
 it('a directory that Apache Kafka shut down cleanly is trusted', async () => {
   await manager.shutdown(3);
-  withoutIndexes('stopped 2');
+  withoutIndexes();
   fs.unlinkSync(join(directory, '.lock'));
   expect(aborted(await start())).toEqual([]);
   expect(hasScanned()).toBe(false);
@@ -169,7 +166,7 @@ it.each([true, false])(
   'a directory is trusted after a kill only if Apache Kafka was running (%s)',
   async (isKafkas) => {
     manager.abandon();
-    withoutIndexes(null);
+    withoutIndexes();
     const active = fs
       .readdirSync(join(directory, 't-0'))
       .filter((name) => name.endsWith('.index'))

@@ -47,7 +47,6 @@ export interface CopiedRange {
 /** Copied ranges by source partition. */
 export type CopiedRanges = ReadonlyMap<number, CopiedRange>;
 
-/** Earlier releases ignore the suffixes. */
 function rangeText({ first, next, anchor, mayBeStale }: CopiedRange): string {
   return `${first}-${next}${anchor ? `@${anchor.offset}.${anchor.checksum}` : ''}${mayBeStale ? '?' : ''}`;
 }

@@ -1,6 +1,6 @@
 /**
  * The facts about its target that a copy passes on to the next run. They are stored as items of the progress metadata,
- * such as `p1000` and `message.timestamp.type=LogAppendTime`, which earlier releases ignore.
+ * such as `p1000` and `message.timestamp.type=LogAppendTime`.
  */
 import { type Configs, KEEPS_OLD_RECORDS } from '../../target-topics/rules.ts';
 

@@ -7,7 +7,7 @@ import type { Notification } from './notification.ts';
 
 export const MAX_UNDELIVERED = 1_000;
 
-/** These extend the tables of the alert feature in a way that releases without them ignore. */
+/** These extend the tables of the alert feature. Databases record them under their own feature name. */
 const MIGRATIONS = [
   `ALTER TABLE alert_outbox ADD recipients TEXT;
    ALTER TABLE alert_outbox ADD last_error TEXT;
