@@ -1,5 +1,5 @@
 # One kts node. It listens on port 9092 and keeps its data in /var/lib/kts, or in a volume mounted at another image's path:
-#   docker build -t kts . && docker run -p 9092:9092 -v kts:/var/lib/kts kts
+#   docker build -t kts . && docker run -p 127.0.0.1:9092:9092 -v kts:/var/lib/kts kts
 # It accepts the variables, commands and paths of the Apache, Confluent, Bitnami, wurstmeister and Debezium images: see docs/guides/deploy/containers.md.
 
 # The version of Node.js is the one that package.json pins. Zero-copy fetch needs it.

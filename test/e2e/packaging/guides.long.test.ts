@@ -58,7 +58,7 @@ const NOT_RUN: Readonly<Record<string, string>> = {
   'npm install -g ./kts-VERSION.tgz': 'needs a release; npm run build:release installs its files',
   'npm install kts@file:kts-VERSION.tgz': 'as above',
   'npm install kts-client@file:kts-client-VERSION.tgz': 'as above',
-  'docker run -p 9092:9092 ghcr.io/OWNER/kts:VERSION': 'as above',
+  'docker run -p 127.0.0.1:9092:9092 ghcr.io/OWNER/kts:VERSION': 'as above',
   'kts dump-log orders --from 10m --grep error':
     'the test broker has another data directory; test/commands/dump-log covers it',
   'ssh host /opt/kafka/bin/kafka-server-stop.sh': 'needs another machine, and stops every node of that user',
