@@ -14,6 +14,7 @@ const VARIABLES = [
   'CONNECT_VALUE_CONVERTER=org.apache.kafka.connect.storage.StringConverter',
   'CONNECT_PLUGIN_PATH=/usr/share/java,/usr/share/confluent-hub-components',
   'CONNECT_LOG4J_LOGGERS=org.reflections=ERROR',
+  'CONNECT_KTS_ALLOWED_PATHS=/home/appuser',
 ].join(' ');
 
 describe.runIf(hasImage())('Kafka Connect in the image', { timeout: IMAGE_TIMEOUT_MS }, () => {
