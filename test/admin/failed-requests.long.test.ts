@@ -1,9 +1,8 @@
 /** Commands that delete or move records neither lose nor repeat any if a request fails. */
 import { gzipSync } from 'node:zlib';
 import { expect, it, onTestFinished } from 'vitest';
-import type { ClusterFile } from '../../src/admin/apply/cluster-file.ts';
-import { checkConnectTopics } from '../../src/admin/apply/connect-topics.ts';
-import type { Plan } from '../../src/admin/apply/plan.ts';
+import { parseClusterFile } from '../../src/admin/apply/cluster-file.ts';
+import { preparePlan } from '../../src/admin/apply/execute.ts';
 import { planRecordSkip } from '../../src/admin/groups/record-skip.ts';
 import { RecordBrowser } from '../../src/admin/records/browser.ts';
 import { Replay } from '../../src/admin/records/copy/replay.ts';
@@ -80,9 +79,12 @@ it('lets a file with connectors prune a compacted topic that has no records left
   // Without its configs, any topic may be a compacted one.
   await cluster.addFault({ api: 'DescribeConfigs', error: 'TOPIC_AUTHORIZATION_FAILED' });
   await cluster.addFault({ api: 'Fetch', topic: 'secret', error: 'TOPIC_AUTHORIZATION_FAILED' });
-  const file = { name: 'cluster.yaml', connectors: [] } as unknown as ClusterFile;
-  const plan = { changes: ['secret', 'drained'].map((topic) => ({ type: 'deleteTopic', topic })) } as unknown as Plan;
-  expect(await checkConnectTopics(client, file, plan)).toEqual([expect.stringContaining('secret cannot be read')]);
+  const file = parseClusterFile('version: 1\ntopics: []', 'cluster.yaml');
+  const { changes, stateTopics } = await preparePlan(client, file, ['topics']);
+  expect(stateTopics.unread).toEqual(['secret']);
+  const subjects = changes.map(({ subject }) => subject);
+  expect(subjects).toContain('topic drained');
+  expect(subjects).not.toContain('topic secret');
 });
 
 it('protects old records from the retention of a created topic whose configs it cannot read', async () => {

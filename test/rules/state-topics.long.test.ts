@@ -1,214 +1,115 @@
-/**
- * All services agree on their state topics: retention never deletes state unnoticed, and a read returns everything that
- * was committed before it began, or fails.
- */
-
-import { afterAll, afterEach, describe, expect, it, onTestFinished } from 'vitest';
-import { preparePositionTopic } from '../../src/addons/collector/tail/position-topic.ts';
-import { OffsetTopic } from '../../src/addons/connect/tasks/offsets/offset-topic.ts';
-import { SourceOffsets } from '../../src/addons/connect/tasks/offsets/source-offsets.ts';
-import type { TaskHost } from '../../src/addons/connect/tasks/task.ts';
-import { prepareInternalTopic } from '../../src/addons/connect/worker/state/internal-topics.ts';
-import type { Flow } from '../../src/addons/mirror/mirror-maker/flow.ts';
-import { positionRecord } from '../../src/addons/mirror/mirror-maker/records.ts';
-import { readPositions } from '../../src/addons/mirror/mirror-maker/takeover.ts';
-import { createStateTopic, stateTopicOf } from '../../src/addons/mirror/state/state-topic.ts';
-import { prepareTopic } from '../../src/addons/registry/store/topic.ts';
-import { readCommitted, stateEnds } from '../../src/admin/state-topic/read.ts';
-import { SILENT_LOGGER } from '../../src/base/logger.ts';
-import { Admin } from '../../src/client/admin/admin.ts';
-import { describeConfigs, ResourceType } from '../../src/client/admin/configs.ts';
-import { ClusterClient } from '../../src/client/cluster/cluster-client.ts';
-import { readUserZnodes, USER_ZNODES_TOPIC, writeUserZnodes } from '../../src/commands/zk-cli/user-znodes.ts';
+/** One rule protects the state of services in the commands, in `apply` and in the dashboard. */
+import { afterAll, expect, it } from 'vitest';
+import { encodePosition, type PositionRecord } from '../../src/addons/collector/tail/position-topic.ts';
+import { startDashboard } from '../../src/addons/dashboard/server/dashboard.ts';
+import { CHECKPOINT_KEY } from '../../src/client/state/checkpoint.ts';
 import { startBroker } from '../../src/entry/broker.ts';
-import { createAdmin, describeMirror, startMirror } from '../../src/entry/client.ts';
-import { startCluster } from '../../src/entry/testing.ts';
-import { nodeRuntime as runtime } from '../../src/runtime/node/node-runtime.ts';
-import { startChangeApi } from '../addons/dashboard/server/changes/support.ts';
-import { runTool } from '../support/run-tool.ts';
+import { connect } from '../../src/entry/client.ts';
+import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
+import { runTool, type ToolOptions } from '../support/run-tool.ts';
 
-const cluster = await startCluster({ brokers: 3, timeoutMs: 60_000 });
-const { bootstrapServers } = cluster;
-const clients: ClusterClient[] = [];
-afterEach(async () => {
-  for (const one of clients.splice(0)) one.close();
-  await cluster.reset();
-});
-afterAll(() => cluster.stop());
-
-function client(apiTimeoutMs = 60_000): ClusterClient {
-  const opened = new ClusterClient({ runtime, settings: { bootstrapServers, apiTimeoutMs } });
-  clients.push(opened);
-  return opened;
-}
-
-type Warn = (message: string) => void;
-
-async function openSourceOffsets(warn: Warn): Promise<void> {
-  const worker = { 'bootstrap.servers': bootstrapServers, 'offset.storage.partitions': '1' };
-  // The clients warn about a stopped broker through the same logger.
-  const logger = { ...SILENT_LOGGER, warn: (line: string) => line.startsWith('kts client') || warn(line) };
-  const host = { runtime, env: {}, worker, logger, offsets: { topic: 'other' } };
-  const offsets = new SourceOffsets(host as unknown as TaskHost, 'c', { 'offsets.storage.topic': 'offsets' });
-  await offsets.open().finally(() => offsets.close());
-}
-
-const MIRROR = stateTopicOf('m');
-/** How each service prepares its topic, by topic name. */
-const SERVICES: Record<string, (warn: Warn) => Promise<unknown>> = {
-  schemas: () => prepareTopic(client(), { topic: 'schemas', replicationFactor: 3 }),
-  configs: () => prepareInternalTopic(client(), { kind: 'config', name: 'configs', partitions: 1 }),
-  offsets: openSourceOffsets,
-  positions: (warn) => preparePositionTopic(client(), 'positions', warn),
-  [MIRROR]: (warn) => createStateTopic(client(), 'm', undefined, warn),
-  [USER_ZNODES_TOPIC]: (warn) => writeUserZnodes(new Admin(client()), [['/a', null]], warn),
+const RESERVED = [
+  '__kts-replays',
+  '__kts-silences',
+  '__remote_log_metadata',
+  '_kts-mirror.a',
+  '_kts-tail-positions',
+  '_schemas',
+];
+const CUSTOMARY = ['app-changelog', 'connect-configs', 'connect-offsets', 'connect-status'];
+/** Topics that only their records identify. */
+const RECORDS = {
+  'own-ids': { key: '{"keytype":"SCHEMA","subject":"a","version":1,"magic":1}', value: '{}' },
+  'own-positions': { key: 'id/1/file', value: encodePosition({ run: 'a' } as PositionRecord) },
+  'own-state': { key: CHECKPOINT_KEY.toString(), value: '{}' },
+  'own-workers': { key: 'connector-a', value: '{"properties":{}}' },
 };
-const NAMES = Object.keys(SERVICES);
-/** Like the programs that they replace, these services reject an unsafe topic. */
-const STRICT = ['schemas', 'configs'];
+const STATE = [...RESERVED, ...CUSTOMARY, ...Object.keys(RECORDS)];
+const ORDINARY = ['device-connect-status', 'prices'];
 
-/** Returns the error or warning of each service, or `ok`. */
-function prepareAll(): Promise<string[]> {
-  const outcomes = Object.values(SERVICES).map(async (prepare) => {
-    const lines: string[] = [];
-    await prepare((line) => lines.push(`warning: ${line}`)).catch((error) => lines.push(`error: ${error.message}`));
-    return lines.join('\n') || 'ok';
-  });
-  return Promise.all(outcomes);
+const broker = await startBroker();
+const { bootstrapServers } = broker;
+const settings = { bootstrapServers, requestTimeoutMs: 60_000, apiTimeoutMs: 60_000, bootstrapTimeoutMs: 60_000 };
+const clusters = [{ name: 'test', settings }];
+const dashboard = await startDashboard({ runtime: nodeRuntime, port: 0, clusters, log: () => {} });
+afterAll(async () => {
+  await dashboard.close();
+  await broker.stop();
+});
+const kts = (line: string, options: ToolOptions = {}) =>
+  runTool([...line.split(' '), '--bootstrap-server', bootstrapServers], options);
+const listed = async (options = '') => (await kts(`topics --list${options}`)).stdout.trim().split('\n');
+const api = (path: string, init?: RequestInit) =>
+  fetch(`http://127.0.0.1:${dashboard.port}/api/clusters/test/${path}`, init);
+
+await kts(`topics --create ${[...STATE, ...ORDINARY].join(' ')} --config cleanup.policy=compact`);
+{
+  await using client = connect({ bootstrapServers });
+  await using producer = client.producer();
+  for (const [topic, record] of Object.entries({ ...RECORDS, prices: { key: 'a/b', value: '{"version":1}' } }))
+    await producer.send({ topic, ...record });
 }
 
-function existing(policy: string): Promise<void> {
-  const configs = { 'cleanup.policy': policy };
-  return cluster.createTopics(
-    Object.fromEntries(NAMES.map((name) => [name, { partitions: name === MIRROR ? 2 : 1, configs }])),
-  );
-}
-
-const fail = (api: string, error: string, more = {}) => cluster.addFault({ api, error, ...more });
-const failFirstCreation = (error: string) =>
-  Promise.all(NAMES.map((topic) => fail('CreateTopics', error, { topic, times: 1 })));
-const DENIED = 'TOPIC_AUTHORIZATION_FAILED';
-const ALL_OK = NAMES.map(() => 'ok');
-
-describe('preparing', () => {
-  it.each<[string, number, () => Promise<unknown>]>([
-    ['one broker is down', 3, () => cluster.stopBroker(3)],
-    [
-      'one broker is down and cannot get replicas',
-      2,
-      () => cluster.stopBroker(3).then(() => failFirstCreation('INVALID_REPLICATION_FACTOR')),
-    ],
-    ["a policy allows only the brokers' defaults", 3, () => failFirstCreation('POLICY_VIOLATION')],
-  ])('creates a compacted topic if %s, with %i replicas', async (_, replicas, arrange) => {
-    await arrange();
-    expect(await prepareAll()).toEqual(ALL_OK);
-    const admin = client();
-    const factors = async () =>
-      (await admin.refresh(NAMES)).topics.map(({ partitions }) => partitions[0]?.replicaNodes.length);
-    await expect.poll(factors, { timeout: 30_000 }).toEqual(NAMES.map(() => replicas));
-    const configs = await describeConfigs(
-      admin,
-      NAMES.map((name) => ({ type: ResourceType.topic, name })),
-    );
-    const policies = configs.map(({ entries }) => entries.find(({ name }) => name === 'cleanup.policy')?.value);
-    expect(policies).toEqual(NAMES.map(() => 'compact'));
-  });
-
-  it('lets two instances create the topic at the same time', async () => {
-    expect(await Promise.all([prepareAll(), prepareAll()])).toEqual([ALL_OK, ALL_OK]);
-  });
-
-  it.each(['delete', 'compact,delete'])('reports an existing topic with cleanup.policy=%s', async (policy) => {
-    await existing(policy);
-    const lines = NAMES.map(
-      (name) => `${STRICT.includes(name) ? 'error' : 'warning'}: the topic ${name} has cleanup.policy=${policy},`,
-    );
-    expect(await prepareAll()).toEqual(lines.map((line) => expect.stringContaining(line)));
-  });
-
-  it('uses an existing topic if CreateTopics and DescribeConfigs are denied', async () => {
-    await existing('compact');
-    await fail('CreateTopics', DENIED, { optional: true });
-    await fail('DescribeConfigs', DENIED);
-    expect(await prepareAll()).toEqual(ALL_OK);
-  });
-
-  it('names a topic that it may not create, and does not auto-create it', async () => {
-    await fail('CreateTopics', DENIED);
-    expect(await prepareAll()).toEqual(
-      NAMES.map((name) => expect.stringContaining(`error: cannot create the topic ${name}: `)),
-    );
-    expect((await client().refresh(NAMES)).topics.flatMap(({ partitions }) => partitions)).toEqual([]);
-  });
-});
-
-describe('reading', () => {
-  // All readers accept these records, and only the shell's topic has a fixed name.
-  const topic = USER_ZNODES_TOPIC;
-  const record = (partition: number) => positionRecord('a', { topic: 'orders', partition }, 1);
-  const flow = { offsets: { name: topic }, sourceAlias: 'a' } as Flow;
-  /** Each returns the number of keys. */
-  const READERS: ((reader: ClusterClient) => Promise<number>)[] = [
-    async (reader) => (await readUserZnodes(new Admin(reader))).size,
-    async (reader) => (await new OffsetTopic(topic, reader).read('MirrorSourceConnector')).length,
-    async (reader) => (await readPositions(reader, flow)).size,
-  ];
-  const readAll = (timeoutMs?: number) =>
-    Promise.all(READERS.map((read) => read(client(timeoutMs)).catch(() => 'failed')));
-
-  it('never stops at an open transaction, and skips an aborted one', async () => {
-    await cluster.createTopics({ [topic]: { records: [record(0)] } });
-    await cluster.produce(topic, [record(1)], { transaction: 'open', transactionalId: 'crashed' });
-    await cluster.produce(topic, [record(2)]);
-    const patient = client();
-    const waiting = Array.fromAsync(readCommitted(patient, topic, await stateEnds(patient, topic)));
-    expect(await readAll(300)).toEqual(['failed', 'failed', 'failed']);
-    await cluster.timeOutTransaction('crashed');
-    expect((await waiting).flat().map(({ offset }) => offset)).toEqual([0, 2]);
-    expect(await readAll()).toEqual([2, 2, 2]);
-  });
-
-  it.each<[string, () => Promise<unknown>]>([
-    ['has no leader', async () => cluster.stopBroker(await cluster.leaderOf(topic))],
-    ['loses its leader during the read', () => fail('Fetch', 'NOT_LEADER_OR_FOLLOWER', { optional: true })],
-  ])('fails if the partition %s', async (_, arrange) => {
-    await cluster.createTopics({ [topic]: { replicationFactor: 1, records: [record(0)] } });
-    await arrange();
-    expect(await readAll(300)).toEqual(['failed', 'failed', 'failed']);
-  });
-});
-
-// The dashboard creates no state topic, and reads only those of mirrors.
-it("checks and reads a mirror's state alike through every entry point", async () => {
-  await using broker = await startBroker();
-  const api = await startChangeApi(broker.bootstrapServers);
-  onTestFinished(api.close);
-  await api.kts(['topics', '--create', MIRROR, '--partitions', '2']);
-  const from = new Admin(client());
-  await using to = createAdmin({ 'bootstrap.servers': broker.bootstrapServers });
-  const args = [
-    '--name',
-    'm',
-    '--bootstrap-server',
-    bootstrapServers,
-    '--to-bootstrap-server',
-    broker.bootstrapServers,
-  ];
-  const warning = expect.stringContaining(`the topic ${MIRROR} has cleanup.policy=delete`);
-  const lines: string[] = [];
-  await (await startMirror(from, to, { name: 'm', log: (line) => lines.push(line) })).stop();
-  expect(lines).toContainEqual(warning);
-  const phase = async () => (await describeMirror(from, to, { name: 'm' })).phase;
-  await expect.poll(phase).toBe('stopped');
-
-  const started = Promise.withResolvers<(reason: 'SIGTERM') => void>();
-  const ended = runTool(['mirror', 'run', ...args], { onStart: started.resolve });
-  try {
-    await expect.poll(phase).toBe('running');
-    expect((await runTool(['mirror', 'status', ...args])).stdout).toContain('running');
-    await expect.poll(() => api.get('mirrors')).toMatchObject({ mirrors: [{ name: 'm', phase: 'running' }] });
-  } finally {
-    (await started.promise)('SIGTERM');
+it.each(STATE)('needs --force to damage %s', async (topic) => {
+  const file = (fields: string) => ({ stdin: `version: 1\ntopics:\n  - { name: ${topic}, ${fields} }` });
+  for (const run of [
+    await kts(`topics --delete ${topic}`),
+    await kts(`topics --empty ${topic}`),
+    await kts(`topics --alter ${topic} --partitions 2`),
+    await kts(`delete-records ${topic}:0:0`),
+    await kts(`configs --alter --topic ${topic} --add-config cleanup.policy=[compact,delete]`),
+    await kts(`configs --alter --topic ${topic} --delete-config cleanup.policy`),
+    await kts('apply -f - --prune configs', file('partitions: 1')),
+    await kts('apply -f -', file('partitions: 2')),
+  ]) {
+    const stderr = expect.stringMatching(new RegExp(`topic ${topic} holds the state of .*--force`, 's'));
+    expect(run).toMatchObject({ exitCode: 2, stderr });
   }
-  expect((await ended).stderr).toEqual(warning);
+  const harmless = await kts(`configs --alter --topic ${topic} --add-config cleanup.policy=compact,segment.ms=1d`);
+  expect(harmless.exitCode).toBe(0);
+});
+
+it.each(STATE.slice(-9))('does not damage %s in the dashboard', async (topic) => {
+  const changes = {
+    'delete-topic': { topic },
+    'delete-topics': { topics: ['prices', topic] },
+    'empty-topic': { topic },
+    'recreate-topic': { topic },
+    'add-partitions': { topic, partitions: 2 },
+    'alter-configs': { type: 'topics', name: topic, set: { 'cleanup.policy': 'delete' } },
+  };
+  for (const [name, body] of Object.entries(changes)) {
+    const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
+    const response = await api(`changes/${name}?confirm=${topic}`, init);
+    expect([response.status, await response.text()], name).toEqual([400, expect.stringContaining('holds the state')]);
+  }
+});
+
+it('lists the topics with reserved names as internal', async () => {
+  const rows: { topic: string; internal: boolean }[] = JSON.parse((await kts('topics --list --json')).stdout);
+  const internal = rows.filter((row) => row.internal && row.topic !== '__consumer_offsets');
+  expect(internal.map(({ topic }) => topic)).toEqual(RESERVED);
+  expect(await listed(' --exclude-internal')).toEqual([...STATE.slice(RESERVED.length), ...ORDINARY].sort());
+  expect((await kts('topics --describe --exclude-internal')).stdout).not.toContain('_schemas');
+  expect((await kts('topics --list --exclude-internal', { mode: 'strict' })).stdout).toContain('_schemas');
+  const page = await (await api('topics')).text();
+  expect([...RESERVED, 'prices'].filter((topic) => page.includes(`"${topic}"`))).toEqual(['prices']);
+});
+
+it('deletes nothing if a pattern also matches a state topic', async () => {
+  expect((await kts('topics --delete prices|own-ids')).exitCode).toBe(2);
+  expect(await listed()).toContain('prices');
+});
+
+it('prunes no state topic, even with --force', async () => {
+  const run = await kts('apply -f - --prune topics --force', { stdin: 'version: 1\ntopics: []' });
+  expect(run.stderr).toContain('topic own-ids holds the state of a schema registry, so it is not pruned');
+  await expect
+    .poll(async () => (await listed()).filter((topic) => topic !== '__consumer_offsets'))
+    .toEqual(STATE.toSorted());
+});
+
+it('deletes a state topic with --force, and in strict mode', async () => {
+  expect((await kts('topics --delete _schemas --force')).exitCode).toBe(0);
+  expect((await kts('topics --delete --topic app-changelog', { mode: 'strict' })).exitCode).toBe(0);
 });

@@ -9,6 +9,7 @@ import { alterClientQuotas } from '../../client/admin/quotas.ts';
 import { createPartitions, createTopics, deleteTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { findStateTopics, type StateTopics } from '../topics/state-topics.ts';
 import type { ClusterFile } from './cluster-file.ts';
 import { readClusterState } from './cluster-state.ts';
 import { type Change, type OnDrift, type Plan, type Prunable, planChanges } from './plan.ts';
@@ -152,16 +153,21 @@ export async function sendChanges(cluster: ClusterClient, changes: readonly Chan
   }
 }
 
-/** Compares the file with the cluster, and has the brokers validate the changes. Nothing is changed. */
+/** Compares the file with the cluster, and has the brokers validate the changes. Nothing is changed. State topics are never pruned. */
 export async function preparePlan(
   cluster: ClusterClient,
   file: ClusterFile,
   prune: readonly Prunable[] = [],
   onDrift?: OnDrift,
-): Promise<Plan> {
+): Promise<Plan & { readonly stateTopics: StateTopics }> {
   const plan = planChanges(file, await readClusterState(cluster, file), prune, onDrift);
-  await sendChanges(cluster, plan.changes, { validateOnly: true });
-  return plan;
+  const deleted = plan.changes.flatMap((change) => (change.type === 'deleteTopic' ? change.topic : []));
+  const stateTopics = await findStateTopics(cluster, deleted);
+  // Nobody has selected these topics, so one that cannot be checked is kept too.
+  const isKept = (topic: string) => stateTopics.owners.has(topic) || stateTopics.unread.includes(topic);
+  const changes = plan.changes.filter((change) => change.type !== 'deleteTopic' || !isKept(change.topic));
+  await sendChanges(cluster, changes, { validateOnly: true });
+  return { ...plan, changes, stateTopics };
 }
 
 /** Brokers learn of a change shortly after the controller has acknowledged it. */

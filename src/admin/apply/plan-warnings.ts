@@ -3,7 +3,7 @@ import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { ResourceType } from '../../client/admin/configs.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { aclWarnings } from '../warnings/acl-warnings.ts';
-import { configWarnings, newTopicWarnings } from '../warnings/config-warnings.ts';
+import { configWarnings, expiringTopics, newTopicWarnings } from '../warnings/config-warnings.ts';
 import { addPartitionsWarnings } from '../warnings/partition-warnings.ts';
 import { type CommitReader, readCommits } from '../warnings/retention-loss.ts';
 import type { ChangeWarning } from '../warnings/warning.ts';
@@ -16,17 +16,34 @@ function about(resource: string, warnings: readonly ChangeWarning[]): ChangeWarn
   );
 }
 
-async function changeWarnings(cluster: ClusterClient, change: Change, commits: CommitReader): Promise<ChangeWarning[]> {
-  if (change.type === 'createTopic') return about(`topic ${change.topic.name}`, newTopicWarnings(change.topic));
-  if (change.type === 'addPartitions') return addPartitionsWarnings(cluster, change.topic);
-  if (change.type !== 'alterConfigs') return [];
+function configChangeOf(change: Change) {
+  if (change.type !== 'alterConfigs') return undefined;
   const { resource, settings } = change;
-  if (resource.type !== ResourceType.topic && resource.type !== ResourceType.broker) return [];
+  if (resource.type !== ResourceType.topic && resource.type !== ResourceType.broker) return undefined;
   const type = resource.type === ResourceType.topic ? 'topics' : 'brokers';
   const set = new Map(settings.flatMap(({ name, to }) => (to === null ? [] : [[name, to] as const])));
   const removed = settings.filter(({ to }) => to === null).map(({ name }) => name);
-  const warnings = await configWarnings({ cluster }, { type, name: resource.name }, { set, removed }, { commits });
-  return about(resource.name === '' ? 'all brokers' : `${type.slice(0, -1)} ${resource.name}`, warnings);
+  return { target: { type, name: resource.name } as const, changes: { set, removed } };
+}
+
+async function changeWarnings(cluster: ClusterClient, change: Change, commits: CommitReader): Promise<ChangeWarning[]> {
+  if (change.type === 'createTopic') return about(`topic ${change.topic.name}`, newTopicWarnings(change.topic));
+  if (change.type === 'addPartitions') return addPartitionsWarnings(cluster, change.topic);
+  const config = configChangeOf(change);
+  if (config === undefined) return [];
+  const { type, name } = config.target;
+  const warnings = await configWarnings({ cluster }, config.target, config.changes, { commits });
+  return about(name === '' ? 'all brokers' : `${type.slice(0, -1)} ${name}`, warnings);
+}
+
+/** Returns the topics that get more partitions, or whose records expire earlier. Either would damage a state topic. */
+export async function endangeredTopics(cluster: ClusterClient, { changes }: Plan): Promise<string[]> {
+  const topics = await mapConcurrently(changes, async (change) => {
+    if (change.type === 'addPartitions') return [change.topic];
+    const config = configChangeOf(change);
+    return config === undefined ? [] : expiringTopics({ cluster }, config.target, config.changes);
+  });
+  return topics.flat();
 }
 
 export async function planWarnings(cluster: ClusterClient, { changes }: Plan): Promise<ChangeWarning[]> {

@@ -4,7 +4,7 @@ import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { Gap } from '../completeness/gap.ts';
 import { gapsOf, type Measured, measured, sumOf } from '../completeness/measured.ts';
 import type { GroupDelay } from '../groups/group-delays.ts';
-import { isInternalTopic, REMOTE_METADATA_TOPIC } from '../topics/internal-topic.ts';
+import { isReservedTopic, REMOTE_METADATA_TOPIC } from '../topics/internal-topic.ts';
 import { ClusterSampler, currentTopics, type Rates } from './cluster-sampler.ts';
 import { quorumGaps, quorumLeader } from './quorum-watch.ts';
 
@@ -61,7 +61,7 @@ export class ActivityWatch {
   async sample({ filter, isFinal = false }: ActivityOptions = {}): Promise<ClusterActivity> {
     const cluster = this.#cluster;
     const listed = await currentTopics(cluster);
-    const views = listed.filter((topic) => !isInternalTopic(topic));
+    const views = listed.filter((topic) => !isReservedTopic(topic));
     const hasTieredStorage = listed.some(({ name }) => name === REMOTE_METADATA_TOPIC);
     const controllerWaitMs = isFinal ? 2 * cluster.settings.apiTimeoutMs : CONTROLLER_MS;
     const sample = await this.#sampler.sample(views, { filter, controllerWaitMs });

@@ -17,7 +17,7 @@ import { connectTopicsAmong } from '../connectors/topic-names.ts';
 import type { GroupDelay } from '../groups/group-delays.ts';
 import { type RemoteState, remoteFigure } from '../tiered/tiered-partition.ts';
 import { TieredWatch } from '../tiered/tiered-watch.ts';
-import { isInternalTopic, OFFSETS_TOPIC, REMOTE_METADATA_TOPIC, SILENCES_TOPIC } from '../topics/internal-topic.ts';
+import { isReservedTopic, OFFSETS_TOPIC, REMOTE_METADATA_TOPIC } from '../topics/internal-topic.ts';
 import { offsetCount } from '../topics/topic-summary.ts';
 import {
   type ClusterSample,
@@ -30,8 +30,6 @@ import {
 import { directoryGaps } from './log-directories.ts';
 import { controllerGaps, type QuorumSample, quorumLeader } from './quorum-watch.ts';
 
-/** A schema registry's default topic. Brokers do not mark it as internal, but users did not create it. */
-const SCHEMAS_TOPIC = '_schemas';
 const MAX_ATTEMPTS = 3;
 const REMOTE_WAIT_MS = 2_000;
 
@@ -158,7 +156,7 @@ export class SnapshotBuilder {
       topics.set(name, {
         name,
         id,
-        isInternal: isInternalTopic({ name, isInternal }) || name === SCHEMAS_TOPIC || name === SILENCES_TOPIC,
+        isInternal: isReservedTopic({ name, isInternal }),
         isConnect: connectTopics.has(name),
         partitions,
         isHealthUnknown: hasNoController || hasSilentLeader,

@@ -1,4 +1,5 @@
 /** Topics that belong to a program instead of a user, although the brokers do not mark them as internal. */
+import { MIRROR_TOPIC_PREFIX } from './mirror-topic.ts';
 
 export const OFFSETS_TOPIC = '__consumer_offsets';
 export const TRANSACTIONS_TOPIC = '__transaction_state';
@@ -24,6 +25,26 @@ export function isInternalTopic({
   readonly isInternal: boolean;
 }): boolean {
   return isInternal || name === REMOTE_METADATA_TOPIC;
+}
+
+/** Returns the service that keeps its state in a topic whose name no application would choose. */
+export function reservedOwnerOf(name: string): string | undefined {
+  if (BROKER_STATE_TOPICS.includes(name)) return 'the brokers';
+  if (name === '_schemas') return 'a schema registry';
+  if (name === '_kts-tail-positions') return 'the log collector';
+  if (name.startsWith(MIRROR_TOPIC_PREFIX)) return 'a mirror';
+  return name.startsWith('__kts-') ? 'kts' : undefined;
+}
+
+/** Whether lists show the topic as internal. */
+export function isReservedTopic({
+  name,
+  isInternal,
+}: {
+  readonly name: string;
+  readonly isInternal: boolean;
+}): boolean {
+  return isInternal || reservedOwnerOf(name) !== undefined;
 }
 
 /** Matches the repartition topics of Kafka Streams, including the two of a foreign-key join. */

@@ -7,7 +7,6 @@ import type { AdminClient } from '../admin-client.ts';
 import type { ConfigChanges } from '../configs/config-changes.ts';
 import type { EntityType } from '../configs/config-entities.ts';
 import { startKeys, unknownKey } from '../configs/known-configs.ts';
-import { REMOTE_METADATA_TOPIC } from '../topics/internal-topic.ts';
 import { type CommitReader, type LimitedPartition, readCommits, retentionLossWarnings } from './retention-loss.ts';
 import { type ConfigTarget, changedKeys, keyAt, type TopicEffect, topicEffects } from './topic-effects.ts';
 import { type ChangeWarning, namesOf, namesText, warning } from './warning.ts';
@@ -102,15 +101,7 @@ function tieredWarnings(effects: readonly TopicEffect[], isImmediate: boolean): 
   );
   const advice = isImmediate ? '' : `; to keep them, leave it on and set ${KEEP_REMOTE} instead`;
   const deletes = `turning off remote storage will permanently delete the records of ${namesText(topics, 'topic')} that are only stored there${advice}`;
-  const expiring = effects.some(({ topic, before, after }) => {
-    const isLowered = (key: 'retention.ms' | 'retention.bytes') => limitOf(after[key]) < limitOf(before[key]);
-    return topic === REMOTE_METADATA_TOPIC && (isLowered('retention.ms') || isLowered('retention.bytes'));
-  });
-  const expires = `${REMOTE_METADATA_TOPIC} locates the remote segments of all topics, so a segment whose record expires can no longer be read`;
-  return [
-    ...(topics.count > 0 ? [warning({ kind: 'remote-deletes', topics }, deletes, true)] : []),
-    ...(expiring ? [warning({ kind: 'remote-metadata-expires' }, expires, true)] : []),
-  ];
+  return topics.count > 0 ? [warning({ kind: 'remote-deletes', topics }, deletes, true)] : [];
 }
 
 function limitedPartitions({ topic, partitions, before, after }: TopicEffect): LimitedPartition[] {
@@ -197,6 +188,27 @@ export async function configWarnings(
     const mayDelete = keys.some((key) => key !== 'min.insync.replicas');
     const message = `the effect on existing topics could not be checked: ${reason}`;
     return [...warnings, warning({ kind: 'unchecked', reason }, message, mayDelete)];
+  }
+}
+
+/**
+ * Returns the entity's name if it is a topic whose records the change lets expire earlier, or may do so. Unlike the
+ * warnings, this does not depend on how old the records are now.
+ */
+export async function expiringTopics(
+  client: AdminClient,
+  { type, name }: { readonly type: EntityType; readonly name: string },
+  changes: ConfigChanges,
+): Promise<string[]> {
+  if (type !== 'topics' || client.ofControllers) return [];
+  const target = { type, name };
+  if (changedKeys(target, changes).every((key) => key === 'min.insync.replicas')) return [];
+  try {
+    const effects = await topicEffects(client, target, changes, () => true);
+    return effects.some((effect) => limitedPartitions(effect).length > 0) ? [name] : [];
+  } catch (error) {
+    if (error instanceof KafkaError || error instanceof KtsError) return [name];
+    throw error;
   }
 }
 

@@ -39,7 +39,6 @@ export type WarningFacts =
   | { readonly kind: 'retention-unit'; readonly key: string; readonly ms: number }
   | { readonly kind: 'retention-ignored' | 'compaction-starts' | 'compaction-stops'; readonly topics: Names }
   | { readonly kind: 'remote-deletes'; readonly topics: Names }
-  | { readonly kind: 'remote-metadata-expires' }
   | { readonly kind: 'min-isr-above-replicas' | 'min-isr-above-isr'; readonly topics: Names; readonly minIsr: number }
   | { readonly kind: 'overridden'; readonly key: string; readonly topics: Names }
   | { readonly kind: 'unclean-election' }

@@ -3,7 +3,7 @@
  * that lists them.
  */
 
-import { isInternalTopic } from '../../admin/topics/internal-topic.ts';
+import { isReservedTopic } from '../../admin/topics/internal-topic.ts';
 import { listExcerpt } from '../../base/excerpt.ts';
 import { nearestWord } from '../../base/nearest.ts';
 import { listTopics } from '../../client/admin/topics.ts';
@@ -28,7 +28,7 @@ interface Question {
 async function namesOf(cluster: ClusterClient): Promise<string[]> {
   const topics = await listTopics(cluster);
   return topics
-    .filter((topic) => !isInternalTopic(topic))
+    .filter((topic) => !isReservedTopic(topic))
     .map((topic) => topic.name)
     .sort();
 }

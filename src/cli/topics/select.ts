@@ -1,5 +1,6 @@
 /** Selects the topics that match a pattern. */
 import { rejectHiddenTopic } from '../../admin/topics/hidden-topic.ts';
+import { isReservedTopic } from '../../admin/topics/internal-topic.ts';
 import { escapeExistingNames, matchingTopics, topicPattern } from '../../admin/topics/topic-pattern.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { expandWildcards } from '../../base/name-pattern.ts';
@@ -22,6 +23,12 @@ export function patternOf(text: string): RegExp {
       cause: error,
     });
   }
+}
+
+/** In default mode, --exclude-internal also omits the topics that only kts shows as internal. */
+export async function listMarkedTopics(cluster: ClusterClient, isStrict: boolean): Promise<ListedTopic[]> {
+  const topics = await listTopics(cluster);
+  return isStrict ? topics : topics.map((topic) => ({ ...topic, isInternal: isReservedTopic(topic) }));
 }
 
 export function matching(
@@ -95,7 +102,7 @@ export async function selectNamedTopics(
   options: Pick<SelectOptions, 'ifExists' | 'excludeInternal'>,
 ): Promise<string[]> {
   if (words.length === 0) return [];
-  const all = await listTopics(cluster);
+  const all = await listMarkedTopics(cluster, false);
   const selected = new Set<string>();
   for (const part of words.flatMap((word) => word.split(',')).map((text) => text.trim())) {
     if (part === '') throw usageError('a topic name is empty', 'name each topic, or use a regex');

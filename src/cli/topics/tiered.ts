@@ -1,29 +1,11 @@
 /** What the commands that change topics or delete records say about tiered storage. */
 
 import { TIERED_KEY } from '../../admin/tiered/tiered-partition.ts';
-import { REMOTE_METADATA_TOPIC } from '../../admin/topics/internal-topic.ts';
 import { namesOf, namesText } from '../../admin/warnings/warning.ts';
 import { UNIT_MS } from '../../base/duration.ts';
-import { EXIT } from '../../base/kts-error.ts';
 import { type ConfigEntry, ConfigSource, configValues, ResourceType } from '../../client/admin/configs.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { CommandContext } from '../command.ts';
-import { CommandError } from '../command-error.ts';
-import type { ParsedOptions } from '../parser/parsed-options.ts';
-
-/** Brokers do not protect the metadata of tiered storage, so default mode requires --force to change it. */
-export function protectRemoteMetadata(
-  { mode }: CommandContext,
-  options: ParsedOptions,
-  topics: readonly string[],
-): void {
-  if (mode === 'strict' || options.has('force') || !topics.includes(REMOTE_METADATA_TOPIC)) return;
-  throw new CommandError(`changing ${REMOTE_METADATA_TOPIC} can make the remote records of all topics unreadable`, {
-    stage: 'run',
-    exitCode: EXIT.usage,
-    hint: 'leave this topic out, or pass --force',
-  });
-}
 
 /** For a preview of a deletion. A topic whose configs cannot be read gets no note. */
 export async function noteRemoteRecords(

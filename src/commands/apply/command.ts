@@ -2,16 +2,17 @@
 
 import { type ClusterFile, parseClusterFile } from '../../admin/apply/cluster-file.ts';
 import { readClusterState } from '../../admin/apply/cluster-state.ts';
-import { checkConnectTopics } from '../../admin/apply/connect-topics.ts';
 import type { ConnectorChange } from '../../admin/apply/connectors.ts';
 import { diffLines } from '../../admin/apply/diff-text.ts';
 import { executePlan, preparePlan } from '../../admin/apply/execute.ts';
 import { exportClusterFile } from '../../admin/apply/export-file.ts';
 import { type Change, checkPrunable, PRUNABLE } from '../../admin/apply/plan.ts';
-import { planWarnings } from '../../admin/apply/plan-warnings.ts';
+import { endangeredTopics, planWarnings } from '../../admin/apply/plan-warnings.ts';
 import { readClusterFile } from '../../admin/apply/read-file.ts';
 import { MAX_FILE_BYTES } from '../../admin/apply/yaml-events.ts';
 import { topicIdentities } from '../../admin/reassignment/cluster-state.ts';
+import { stateText } from '../../admin/topics/state-topics.ts';
+import type { ChangeWarning } from '../../admin/warnings/warning.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { counted } from '../../base/plural.ts';
 import { printable } from '../../base/printable.ts';
@@ -25,6 +26,7 @@ import { readStandardInput } from '../../cli/files/text-file.ts';
 import { canPrompt, confirm } from '../../cli/prompt.ts';
 import { formatOf } from '../../cli/show/format.ts';
 import { paints } from '../../cli/show/paint.ts';
+import { protectStateTopics } from '../../cli/topics/protect-state.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { applyTable } from './options.ts';
 
@@ -57,7 +59,7 @@ export default class Apply extends Command<void> {
     await this.#withCluster(async (cluster) => {
       const brokerPrune = prune.filter((kind) => kind !== 'connectors');
       const brokerPlan = await preparePlan(cluster, file, brokerPrune);
-      const connectWarnings = await checkConnectTopics(cluster, file, brokerPlan);
+      await protectStateTopics(this, cluster, await endangeredTopics(cluster, brokerPlan));
       const connectors = await this.#planConnectors(file, prune.includes('connectors'));
       if (connectors?.changes.length) context.onHttpChange?.();
       const plan: Plan = {
@@ -65,10 +67,14 @@ export default class Apply extends Command<void> {
         kept: { ...brokerPlan.kept, ...(connectors && { connectors: connectors.kept }) },
       };
       if (!isJson) await this.#printDiff(plan);
-      reportWarnings(context, await planWarnings(cluster, brokerPlan));
-      for (const warning of connectWarnings) this.report(printable(warning));
+      const warnings = await planWarnings(cluster, brokerPlan);
+      reportWarnings(context, warnings);
+      const { owners, unread } = brokerPlan.stateTopics;
+      for (const [topic, owner] of owners) this.report(`${stateText(topic, owner)}, so it is not pruned`);
+      for (const topic of unread)
+        this.report(`topic ${topic} cannot be read and may hold state, so it is not pruned; use kts topics --delete`);
       if (!isDryRun) {
-        await this.#confirmDeletions(plan, async (deletedTopics) => [
+        await this.#confirmLosses(plan, warnings, async (deletedTopics) => [
           await topicIdentities({ cluster }, deletedTopics),
           diffLines((await preparePlan(cluster, file, brokerPrune)).changes),
           diffLines((await this.#planConnectors(file, prune.includes('connectors')))?.changes ?? []),
@@ -144,7 +150,11 @@ export default class Apply extends Command<void> {
     this.context.output.flush();
   }
 
-  async #confirmDeletions({ changes }: Plan, readState: (deletedTopics: string[]) => Promise<unknown>): Promise<void> {
+  async #confirmLosses(
+    { changes }: Plan,
+    warnings: readonly ChangeWarning[],
+    readState: (deletedTopics: string[]) => Promise<unknown>,
+  ): Promise<void> {
     const { context, options } = this;
     const topics = changes.flatMap((change) => (change.type === 'deleteTopic' ? [change.topic] : []));
     const connectors = changes.flatMap((change) => (change.type === 'deleteConnector' ? [change.name] : []));
@@ -152,18 +162,19 @@ export default class Apply extends Command<void> {
       { names: topics, count: counted(topics.length, 'topic'), detail: ' with all records' },
       { names: connectors, count: counted(connectors.length, 'connector'), detail: '' },
     ].filter(({ names }) => names.length > 0);
-    if (losses.length === 0 || options.has('force')) return;
-    const count = losses.map((loss) => loss.count).join(' and ');
+    const hasWarned = warnings.some(({ kind, isDestructive }) => isDestructive || kind === 'keys-move');
+    if ((losses.length === 0 && !hasWarned) || options.has('force')) return;
+    const what = losses.length === 0 ? 'this change' : `deleting ${losses.map((loss) => loss.count).join(' and ')}`;
     if (context.output.errIsTerminal && (options.value('file') ?? options.words[0]) === '-') {
       throw usageError(
-        `cannot ask before deleting ${count}, because standard input is the cluster file; nothing was changed`,
-        'pass --force to delete without a confirmation',
+        `cannot ask before ${what}, because standard input is the cluster file; nothing was changed`,
+        'pass --force to skip the confirmation',
       );
     }
     if (!canPrompt(context)) return;
     // The user has not seen the diff if the output is JSON or is redirected.
     const items = losses.map((loss) => `${loss.count}${loss.detail} (${printable(loss.names.join(', '))})`);
-    const question = `Delete ${items.join(' and ')}?`;
+    const question = items.length === 0 ? 'Apply the file anyway?' : `Delete ${items.join(' and ')}?`;
     await confirm(context, question, 'nothing was changed', () => readState(topics));
   }
 

@@ -5,6 +5,7 @@ import type { ConfigChanges } from '../../admin/configs/config-changes.ts';
 import type { EntityType } from '../../admin/configs/config-entities.ts';
 import { startKeys, unknownKey } from '../../admin/configs/known-configs.ts';
 import { checkTopicPreconditions, type TopicPreconditions } from '../../admin/configs/preconditions.ts';
+import { topicIdentities } from '../../admin/reassignment/cluster-state.ts';
 import { rejectHiddenTopic } from '../../admin/topics/hidden-topic.ts';
 import { EXIT } from '../../base/kts-error.ts';
 import { Command } from '../../cli/command.ts';
@@ -13,8 +14,10 @@ import { openAdmin } from '../../cli/connection/connect-either.ts';
 import { exitCodeOf } from '../../cli/errors/exit-code.ts';
 import { reportWarnings } from '../../cli/errors/report-warnings.ts';
 import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { canPrompt, confirm } from '../../cli/prompt.ts';
 import { redactValue } from '../../cli/redact-secrets.ts';
 import type { Shown } from '../../cli/show/shown.ts';
+import { protectStateTopics } from '../../cli/topics/protect-state.ts';
 import { describeScramCredentials } from '../../client/admin/scram.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -111,14 +114,28 @@ export default class Configs extends Command<ConfigsResult> {
   ): Promise<void> {
     const dryRun = this.#dryRun;
     const entity = { type: task.types[0] as EntityType, name: task.names[0] ?? '' };
+    const mayAsk = !this.strict && !dryRun && !this.options.has('force') && canPrompt(this.context);
     const warnings = this.strict
       ? []
-      : await (await configChecks()).configWarnings(client, entity, changes, { isImmediate: !dryRun });
+      : await (await configChecks()).configWarnings(client, entity, changes, { isImmediate: !dryRun && !mayAsk });
     // An invalid change gets its error, without warnings.
     if (dryRun || warnings.length > 0) await alter(client, task, changes, { validateOnly: true });
     if (dryRun && entity.type === 'users') await requireCredentials(client.cluster, entity.name, changes.removed);
     await checkTopicPreconditions(client.cluster, entity.name, preconditions, warnings);
+    if (!this.strict)
+      await protectStateTopics(
+        this,
+        client.cluster,
+        await (await configChecks()).expiringTopics(client, entity, changes),
+      );
     reportWarnings(this.context, warnings);
+    if (mayAsk && warnings.some(({ isDestructive }) => isDestructive)) {
+      await confirm(this.context, 'Change the config anyway?', 'nothing was changed', () =>
+        topicIdentities(client, entity.type === 'topics' ? [entity.name] : []),
+      );
+      // The repair's conditions may have ended while the question was open.
+      await checkTopicPreconditions(client.cluster, entity.name, preconditions, warnings);
+    }
     if (!dryRun) await alter(client, task, changes, { validateOnly: false });
     if (this.strict || entity.type !== 'topics') return;
     const { describeTopicConfigs } = await import('../../admin/records/topic-settings.ts');

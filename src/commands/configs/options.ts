@@ -64,6 +64,11 @@ export const configsTable = tool({
     ),
     value('--entity-name', 'NAME', 'the name of the entity, one for each --entity-type', { many: true }),
     flag('--entity-default', 'the defaults for all brokers, users, clients or ips'),
+    flag(
+      '--force',
+      'do not ask before a change that deletes records, and allow it on a topic that holds the state of a service',
+      { ktsOnly: true },
+    ),
     OUTPUT,
     WATCH,
     DRY_RUN,

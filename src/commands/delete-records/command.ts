@@ -8,7 +8,8 @@ import { connectAdmin } from '../../cli/connection/connect.ts';
 import { javaText } from '../../cli/errors/java-exceptions.ts';
 import { partialFailure } from '../../cli/errors/partial-failure.ts';
 import type { Shown } from '../../cli/show/shown.ts';
-import { noteRemoteRecords, protectRemoteMetadata } from '../../cli/topics/tiered.ts';
+import { protectStateTopics } from '../../cli/topics/protect-state.ts';
+import { noteRemoteRecords } from '../../cli/topics/tiered.ts';
 import type { RecordsToDelete } from '../../client/admin/partitions.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { toKafkaError } from '../../client/error-text.ts';
@@ -28,9 +29,9 @@ export default class DeleteRecords extends Command<readonly DeletedRecords[]> {
     const cluster = await connectAdmin(context, options);
     try {
       const wanted = await this.#requestedOffsets();
-      protectRemoteMetadata(
-        context,
-        options,
+      await protectStateTopics(
+        this,
+        cluster,
         wanted.map(({ topic }) => topic),
       );
       const outcomes = await this.#delete(cluster, wanted);
@@ -84,16 +85,15 @@ export default class DeleteRecords extends Command<readonly DeletedRecords[]> {
   }
 
   override async show(outcomes: readonly DeletedRecords[]): Promise<Shown> {
-    const rows = outcomes.map(({ topic, partition, lowWatermark, error }) => {
-      const logStartOffset = lowWatermark ?? null;
-      return { topic, partition, lowWatermark: logStartOffset, logStartOffset, error: error?.message ?? null };
+    const rows = outcomes.map(({ topic, partition, lowWatermark = null, error }) => {
+      return { topic, partition, logStartOffset: lowWatermark, error: error?.message ?? null };
     });
     const columns = [
       { head: 'TOPIC', key: 'topic' },
       { head: 'PARTITION', key: 'partition', right: true },
-      { head: this.#dryRun ? 'NEW START OFFSET' : 'START OFFSET', key: 'low_watermark', right: true },
+      { head: this.#dryRun ? 'NEW START OFFSET' : 'START OFFSET', key: 'log_start_offset', right: true },
     ];
-    const cells = rows.flatMap((row) => (row.error === null ? [[row.topic, row.partition, row.lowWatermark]] : []));
+    const cells = rows.flatMap((row) => (row.error === null ? [[row.topic, row.partition, row.logStartOffset]] : []));
     const failure = this.#failure(outcomes);
     const data = this.#dryRun ? { dryRun: true, partitions: rows } : rows;
     return { data, sheets: [{ columns, rows: cells }], failure };

@@ -26,7 +26,7 @@ export const deleteRecordsTable = tool({
       { required: true },
     ),
     DRY_RUN,
-    flag('--force', 'allow deleting records of __remote_log_metadata', { ktsOnly: true }),
+    flag('--force', 'allow deleting records of a topic that holds the state of a service', { ktsOnly: true }),
     OUTPUT,
     BOOTSTRAP,
     COMMAND_CONFIG,

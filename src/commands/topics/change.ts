@@ -199,6 +199,7 @@ export async function alter(
   cluster: ClusterClient,
   names: readonly string[],
   options: ParsedOptions,
+  confirm: (hasWarned: boolean) => Promise<void>,
 ): Promise<void> {
   const count = options.integer('partitions') as number;
   const text = options.value('replica-assignment');
@@ -208,10 +209,10 @@ export async function alter(
   const warningsOf = async (name: string) =>
     (await import('../../admin/warnings/partition-warnings.ts')).addPartitionsWarnings(cluster, name);
   const warnings = context.mode === 'strict' ? [] : await mapConcurrently(names, warningsOf);
-  if (warnings.some((list) => list.length > 0)) {
-    const validated = await submit(true);
-    reportWarnings(context, warnings.filter((_, index) => validated.get(names[index] as string) === null).flat());
-  }
+  const validated = warnings.some((list) => list.length > 0) ? await submit(true) : undefined;
+  const reported = warnings.filter((_, index) => validated?.get(names[index] as string) === null).flat();
+  reportWarnings(context, reported);
+  await confirm(reported.length > 0);
   const outcomes = await submit(options.has('dry-run'));
   checkOutcomes(outcomes, { context, what: 'altered', hints });
 }

@@ -1,7 +1,7 @@
 /** `kts topics`: kafka-topics.sh. */
 
 import { topicIdentities } from '../../admin/reassignment/cluster-state.ts';
-import { isInternalTopic } from '../../admin/topics/internal-topic.ts';
+import { isReservedTopic } from '../../admin/topics/internal-topic.ts';
 import { findLeaderWaits } from '../../admin/topics/leader-waits.ts';
 import { partitionText } from '../../admin/topics/partition-list.ts';
 import { AddressError } from '../../base/address-error.ts';
@@ -13,8 +13,9 @@ import { reportFigureGaps, reportGaps } from '../../cli/errors/report-gaps.ts';
 import { canPrompt } from '../../cli/prompt.ts';
 import { formatOf } from '../../cli/show/format.ts';
 import type { Shown } from '../../cli/show/shown.ts';
-import { matching, selectNamedTopics, selectTopics } from '../../cli/topics/select.ts';
-import { noteRemoteRecords, protectRemoteMetadata } from '../../cli/topics/tiered.ts';
+import { protectStateTopics } from '../../cli/topics/protect-state.ts';
+import { listMarkedTopics, matching, selectNamedTopics, selectTopics } from '../../cli/topics/select.ts';
+import { noteRemoteRecords } from '../../cli/topics/tiered.ts';
 import { type ListedTopic, listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
@@ -45,7 +46,7 @@ function listedRow(cluster: ClusterClient, topic: ListedTopic): ListedRow {
   return {
     name: topic.name,
     id: topic.id,
-    internal: isInternalTopic(topic),
+    internal: isReservedTopic(topic),
     partitions: partitions.length,
     replicationFactor: partitions[0]?.replicas.length ?? 0,
   };
@@ -78,7 +79,11 @@ export default class Topics extends Command<TopicsResult> {
   }
 
   async #list(cluster: ClusterClient, patterns: readonly string[]): Promise<ListedRow[]> {
-    const topics = matching(await listTopics(cluster), joined(patterns), this.options.has('exclude-internal'));
+    const topics = matching(
+      await listMarkedTopics(cluster, this.strict),
+      joined(patterns),
+      this.options.has('exclude-internal'),
+    );
     return topics.map((topic) => listedRow(cluster, topic));
   }
 
@@ -154,15 +159,19 @@ export default class Topics extends Command<TopicsResult> {
     if (options.has('replication-factor')) {
       return (await import('./replication.ts')).changeReplicationFactor(this, cluster, names);
     }
-    protectRemoteMetadata(context, options, names);
+    await protectStateTopics(this, cluster, names);
     if (action === 'empty') return (await import('./empty.ts')).emptyTopics(this, cluster, names);
-    const hasWarned = action === 'delete' && (await this.#warnOfUnread(cluster, names));
-    if (!this.#dryRun && !options.has('force')) {
+    const confirm = async (hasWarned: boolean) => {
+      if (this.#dryRun || options.has('force')) return;
       const readState = () => topicIdentities({ cluster }, names);
       await confirmMatches(context, action, topics.join(','), names, readState, hasWarned);
+    };
+    if (action === 'alter') {
+      await alter(context, cluster, names, options, confirm);
+      return { names };
     }
-    if (action === 'alter') await alter(context, cluster, names, options);
-    else if (this.#dryRun) await noteRemoteRecords(context, cluster, names);
+    await confirm(await this.#warnOfUnread(cluster, names));
+    if (this.#dryRun) await noteRemoteRecords(context, cluster, names);
     else await remove(context, cluster, names);
     return { names };
   }

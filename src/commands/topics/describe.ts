@@ -16,7 +16,7 @@ import { EXIT } from '../../base/kts-error.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { CommandError } from '../../cli/command-error.ts';
 import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
-import { noSuchTopic, selectTopics } from '../../cli/topics/select.ts';
+import { listMarkedTopics, noSuchTopic, selectTopics } from '../../cli/topics/select.ts';
 import { type ConfigEntry, ConfigSource } from '../../client/admin/configs.ts';
 import { describeTopicById, describeTopics, listTopics, type TopicDescription } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
@@ -77,7 +77,8 @@ async function byPattern(cluster: ClusterClient, pattern: string | undefined, op
   const limit = options.integer('partition-size-limit-per-response');
   const paging = limit === undefined ? {} : { partitionLimit: limit };
   const plain = pattern !== undefined && isPlainName(pattern) && !excludeInternal;
-  const names = plain ? [pattern] : await selectTopics(cluster, pattern, { ifExists, excludeInternal });
+  const listed = excludeInternal ? await listMarkedTopics(cluster, asJava) : undefined;
+  const names = plain ? [pattern] : await selectTopics(cluster, pattern, { ifExists, excludeInternal, listed });
   const described = await describeTopics(cluster, names, paging);
   const topics: TopicDescription[] = [];
   for (const [name, topic] of described) {

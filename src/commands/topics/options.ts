@@ -74,9 +74,13 @@ export const topicsTable = tool({
     OUTPUT,
     WATCH,
     DRY_RUN,
-    flag('--force', 'do not ask for confirmation on a terminal, and allow risky changes to internal topics', {
-      ktsOnly: true,
-    }),
+    flag(
+      '--force',
+      'do not ask for confirmation on a terminal, and allow changes that can destroy the state of a service',
+      {
+        ktsOnly: true,
+      },
+    ),
     BOOTSTRAP,
     COMMAND_CONFIG,
     HELP,

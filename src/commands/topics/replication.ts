@@ -3,7 +3,7 @@
 import { findTopics } from '../../admin/reassignment/cluster-state.ts';
 import { PLAN_VERSION } from '../../admin/reassignment/plan-file.ts';
 import { proposeReplicationFactor, type ReplicaChange } from '../../admin/reassignment/replication-factor.ts';
-import { isInternalTopic } from '../../admin/topics/internal-topic.ts';
+import { isReservedTopic } from '../../admin/topics/internal-topic.ts';
 import { partitionText } from '../../admin/topics/partition-list.ts';
 import { minIsrAboveReplicas } from '../../admin/warnings/config-warnings.ts';
 import { namesOf, namesText } from '../../admin/warnings/warning.ts';
@@ -31,7 +31,7 @@ async function warnOfMinIsr(context: CommandContext, cluster: ClusterClient, top
 }
 
 function protectInternalTopics({ metadata }: ClusterClient, changes: readonly ReplicaChange[]): void {
-  const isInternal = (name: string) => isInternalTopic({ name, isInternal: metadata.topic(name)?.isInternal === true });
+  const isInternal = (name: string) => isReservedTopic({ name, isInternal: metadata.topic(name)?.isInternal === true });
   const lowered = changes.find(({ topic, before, replicas }) => replicas.length < before.length && isInternal(topic));
   if (lowered === undefined) return;
   throw usageError(

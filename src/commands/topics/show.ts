@@ -1,7 +1,7 @@
 /** Topics as data, tables and CSV. */
 
 import type { TieredPartition } from '../../admin/tiered/tiered-partition.ts';
-import { isInternalTopic } from '../../admin/topics/internal-topic.ts';
+import { isReservedTopic } from '../../admin/topics/internal-topic.ts';
 import { partitionText } from '../../admin/topics/partition-list.ts';
 import { replicationFactor, type TopicStatus } from '../../admin/topics/topics.ts';
 import type { Cell, Mark, Sheet, Shown } from '../../cli/show/shown.ts';
@@ -121,7 +121,7 @@ function topicData(topic: TopicStatus, show: DescribeResult['show'], tiered: rea
     // A filter may have removed partitions.
     ...(show.topics &&
       first && { partitionCount: topic.partitions.length, replicationFactor: replicationFactor(first) }),
-    internal: isInternalTopic(topic),
+    internal: isReservedTopic(topic),
     configs: Object.fromEntries(overridesOf(topic).map((config) => [config.name, config.value])),
     ...(show.partitions
       ? {

@@ -8,14 +8,12 @@ import { readTopicConfigs } from '../../../src/admin/records/topic-settings.ts';
 import { REMOTE_METADATA_TOPIC } from '../../../src/admin/topics/internal-topic.ts';
 import { configWarnings } from '../../../src/admin/warnings/config-warnings.ts';
 import { parseJoptsimple } from '../../../src/cli/parser/joptsimple.ts';
-import { protectRemoteMetadata } from '../../../src/cli/topics/tiered.ts';
 import { describeTopics, type TopicDescription } from '../../../src/client/admin/topics.ts';
 import { describe } from '../../../src/commands/topics/describe.ts';
 import { topicsTable } from '../../../src/commands/topics/options.ts';
 import { showDescribed } from '../../../src/commands/topics/show.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { SegmentState } from '../../../src/protocol/records/remote-log-events.ts';
-import { commandContext } from '../../support/run-tool.ts';
 import { LOCAL_BYTES, offloaded, TieredCluster } from './support.ts';
 
 const { COPY_FINISHED, DELETE_STARTED } = SegmentState;
@@ -163,22 +161,6 @@ suite('changes', () => {
     expect(await warningsOf(fake, 't', 'remote.storage.enable', 'false')).toMatchObject([
       { kind: 'remote-deletes', isDestructive: true },
     ]);
-    fake.placed.set(REMOTE_METADATA_TOPIC, [{ replicas: [1] }]);
-    const kinds = (await warningsOf(fake, REMOTE_METADATA_TOPIC, 'retention.ms', '86400000')).map(({ kind }) => kind);
-    expect(kinds).toContain('remote-metadata-expires');
-  });
-
-  it('need --force for the metadata topic, except in strict mode', () => {
-    const protect =
-      (mode: 'default' | 'strict', ...words: string[]) =>
-      () =>
-        protectRemoteMetadata(commandContext({ mode }), parseJoptsimple(topicsTable.options, words), [
-          'a',
-          REMOTE_METADATA_TOPIC,
-        ]);
-    expect(protect('default')).toThrow('remote records of all topics');
-    expect(protect('default', '--force')).not.toThrow();
-    expect(protect('strict')).not.toThrow();
   });
 });
 

@@ -188,7 +188,7 @@ connectors:
   expect(await worker.get('/connectors')).toEqual([]);
 });
 
-it("warns before it prunes a worker's topics, and rejects that if the file has connectors", async () => {
+it("does not prune a worker's topics, whatever their names", async () => {
   const worker = await startTestWorker(quickWorker(broker.bootstrapServers, 'pruned'));
   const selection = ['--bootstrap-server', broker.bootstrapServers, '--connect-url', worker.url];
   const prune = (stdin: string, ...args: string[]) =>
@@ -199,15 +199,14 @@ it("warns before it prunes a worker's topics, and rejects that if the file has c
   await expect.poll(() => worker.get('/connectors/source/offsets'), WAIT).toMatchObject({ offsets: [{}] });
   await worker.untilStates('source', 'RUNNING', 'RUNNING');
 
-  const warned = await prune('version: 1\ntopics: []', '--dry-run');
-  expect(warned).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('- topic pruned-configs') });
-  expect(warned.stderr.match(/(?<=topic pruned-).*(?= of Kafka Connect)/g)).toEqual([
-    'configs holds the configs',
-    'offsets holds the source offsets',
-    'status holds the states',
+  const { exitCode, stdout, stderr } = await prune('version: 1\ntopics: []', '--dry-run');
+  expect(exitCode).toBe(0);
+  expect(stdout.match(/(?<=- topic pruned-)\w+/g)).toEqual(['lines']);
+  expect(stderr.match(/(?<=topic pruned-)\w+(?= holds the state of Kafka Connect)/g)?.sort()).toEqual([
+    'configs',
+    'offsets',
+    'status',
   ]);
-  const rejected = await prune('version: 1\ntopics: []\nconnectors: []', '--force');
-  expect(rejected).toMatchObject({ exitCode: 4, stdout: '', stderr: expect.stringContaining('pruned-configs') });
   const exported = await runTool(['apply', ...selection, '--export']);
   expect((await prune(exported.stdout)).stdout).toBe('Nothing to change.\n');
 });

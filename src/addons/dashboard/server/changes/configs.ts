@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { describeEntityConfigs, dynamicSource, entityNames } from '../../../../admin/configs/configs.ts';
 import { unknownKey } from '../../../../admin/configs/known-configs.ts';
 import { checkTopicPreconditions } from '../../../../admin/configs/preconditions.ts';
-import { configWarnings } from '../../../../admin/warnings/config-warnings.ts';
+import { configWarnings, expiringTopics } from '../../../../admin/warnings/config-warnings.ts';
 import { expandUnits } from '../../../../base/config-units.ts';
 import type { ConfigEntry } from '../../../../client/admin/configs.ts';
 import { brokerKey } from '../../../../config/config-layers.ts';
@@ -18,7 +18,7 @@ import { fingerprint } from './basis.ts';
 import { defineChange } from './change.ts';
 import { alterEntity, configsCommand, HIDDEN } from './entity-configs.ts';
 import { configKey, configValues } from './fields.ts';
-import { existingTopic } from './topics.ts';
+import { existingTopic, protectState } from './topics.ts';
 
 const entitySchema = z.object({
   type: z.enum(['topics', 'brokers', 'broker-loggers', 'groups']),
@@ -128,6 +128,7 @@ export const configChanges = [
       if (unknown?.near) throw new HttpError(400, `unknown config '${unknown.name}'`, `use '${unknown.near}'`);
       const entities = { types: [type], names: [name] };
       await alterEntity(cluster, entities, changes, { validateOnly: true });
+      await protectState(cluster, await expiringTopics({ cluster: cluster.client }, body, changes));
       const visible = <Value>(key: string, value: Value) =>
         entries.get(key)?.isSensitive || namesSecret(body, key) ? HIDDEN : value;
       const inherited = (key: string) =>

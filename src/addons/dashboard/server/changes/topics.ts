@@ -9,6 +9,7 @@ import { describeEntityConfigs } from '../../../../admin/configs/configs.ts';
 import { portableConfigs } from '../../../../admin/records/topic-settings.ts';
 import { deleteRecordsBefore } from '../../../../admin/topics/delete-records.ts';
 import { isInternalTopic } from '../../../../admin/topics/internal-topic.ts';
+import { rejectStateTopics } from '../../../../admin/topics/state-topics.ts';
 import { addPartitions } from '../../../../admin/topics/topics.ts';
 import { newTopicWarnings } from '../../../../admin/warnings/config-warnings.ts';
 import { addPartitionsWarnings } from '../../../../admin/warnings/partition-warnings.ts';
@@ -69,6 +70,17 @@ async function userTopic(cluster: Cluster, name: string): Promise<TopicDescripti
   const topic = await existingTopic(cluster, name);
   if (isInternalTopic(topic))
     throw new HttpError(400, `topic '${name}' is internal, and the brokers depend on its records`);
+  return topic;
+}
+
+/** The dashboard has no counterpart of --force. */
+export function protectState({ client }: Cluster, topics: readonly string[]): Promise<void> {
+  return rejectStateTopics(client, topics, 'to do it anyway, use the kts command with --force');
+}
+
+async function changeableTopic(cluster: Cluster, name: string): Promise<TopicDescription> {
+  const topic = await userTopic(cluster, name);
+  await protectState(cluster, [name]);
   return topic;
 }
 
@@ -177,7 +189,7 @@ export const topicChanges = [
     body: z.strictObject({ topic: topicName, partitions: partitionCount }),
     details: z.object({ before: z.number(), after: z.number() }),
     plan: async ({ topic, partitions: count }, cluster) => {
-      const { id, partitions: existing } = await userTopic(cluster, topic);
+      const { id, partitions: existing } = await changeableTopic(cluster, topic);
       const before = existing.length;
       const add = async (validateOnly: boolean) =>
         throwFirstError((await addPartitions({ cluster: cluster.client }, [topic], { count, validateOnly })).values());
@@ -202,7 +214,7 @@ export const topicChanges = [
     body: destructiveBody,
     details: lossSchema,
     plan: async ({ topic, token }, cluster, access, pinned) => {
-      const description = await userTopic(cluster, topic);
+      const description = await changeableTopic(cluster, topic);
       const admin = { cluster: cluster.client };
       const configs = await optional(describeEntityConfigs(admin, 'topics', [topic], { all: true }));
       if (configs?.[0]?.entries.find(({ name }) => name === 'cleanup.policy')?.value === 'compact') {
@@ -241,7 +253,7 @@ export const topicChanges = [
     body: destructiveBody,
     details: lossSchema,
     plan: async ({ topic, token }, cluster, access) => ({
-      ...(await describeLoss(cluster, access, await userTopic(cluster, topic))),
+      ...(await describeLoss(cluster, access, await changeableTopic(cluster, topic))),
       commands: [{ args: ['topics', '--delete', ...exactTopic(topic)] }],
       topics: [topic],
       confirmation: topic,
@@ -258,6 +270,7 @@ export const topicChanges = [
     plan: async ({ topics: named, token }, cluster, access) => {
       const topics = [...new Set(named)].sort();
       const descriptions = await mapConcurrently(topics, (topic) => userTopic(cluster, topic));
+      await protectState(cluster, topics);
       const snapshot = await currentSnapshot(cluster);
       const losses = descriptions.map((description) => ({
         topic: description.name,
@@ -298,7 +311,7 @@ export const topicChanges = [
     body: destructiveBody,
     details: lossSchema,
     plan: async ({ topic, token }, cluster, access) => {
-      const description = await userTopic(cluster, topic);
+      const description = await changeableTopic(cluster, topic);
       const [settings, { details, state }] = await Promise.all([
         settingsOf(cluster, description),
         describeLoss(cluster, access, description),

@@ -61,8 +61,6 @@ const wording = defineStrings<Wording>({
       `Compaction stops for ${en(topics)}, so retention can delete the latest message of a key.`,
     'remote-deletes': ({ topics }) =>
       `Turning off remote storage permanently deletes the messages of ${en(topics)} that are only stored there. Their number is unknown. To keep them, leave it on and set remote.log.copy.disable=true, local.retention.ms=-2 and local.retention.bytes=-2 instead.`,
-    'remote-metadata-expires': () =>
-      '__remote_log_metadata locates the remote segments of all topics, so a segment whose record expires can no longer be read.',
     'min-isr-above-replicas': ({ topics, minIsr }) =>
       `min.insync.replicas=${minIsr} exceeds the replication factor of ${en(topics)}. Writes with acks=all then need every replica and get no more copies, and older Kafka brokers reject them.`,
     'min-isr-above-isr': ({ topics, minIsr }) =>
@@ -98,7 +96,6 @@ const wording = defineStrings<Wording>({
     'compaction-stops': ({ topics }) => `${zh(topics)} 将不再压实，键的最新消息也可能因保留设置而被删除。`,
     'remote-deletes': ({ topics }) =>
       `关闭远程存储将永久删除 ${zh(topics)} 中仅存于远程的消息（数量未知）。如需保留，请保持开启，并改为设置 remote.log.copy.disable=true、local.retention.ms=-2 和 local.retention.bytes=-2。`,
-    'remote-metadata-expires': () => '__remote_log_metadata 记录着所有主题的远程日志段，记录过期的日志段将无法再读取。',
     'min-isr-above-replicas': ({ topics, minIsr }) =>
       `min.insync.replicas=${minIsr} 超过了 ${zh(topics)} 的副本因子。acks=all 的写入将需要全部副本，但不会得到更多副本；较旧的 Kafka Broker 会拒绝这些写入。`,
     'min-isr-above-isr': ({ topics, minIsr }) =>

@@ -108,22 +108,6 @@ it('rejects the preview of an ACL if the cluster has no authorizer', async () =>
   expect((await api.preview('add-acls', { rules })).error).toMatch(/authorizer/i);
 });
 
-it('warns about a valid config change, and does not stop a script on a terminal with a question', async () => {
-  const command = ['configs', '--alter', '--topic', 'purged', '--bootstrap-server', cluster.node(1).brokerAddress];
-  const alter = (configs: string) =>
-    runTool([...command, '--add-config', configs], { terminal: { columns: 120, rows: 40 } });
-  await api.kts(['topics', '--create', 'purged']);
-  expect(await alter('cleanup.policy=compact,segment.ms=x')).toMatchObject({
-    exitCode: 4,
-    stderr: expect.not.stringContaining('permanently delete'),
-  });
-  expect(await alter('cleanup.policy=compact')).toMatchObject({
-    exitCode: 0,
-    stderr: expect.stringContaining('permanently delete'),
-  });
-  expect(await api.kts(['configs', '--describe', 'purged'])).toContain('cleanup.policy=compact');
-});
-
 it('warns about the changes of kts topics that the cluster accepts', async () => {
   const env = { KTS_BOOTSTRAP_SERVER: cluster.node(1).brokerAddress };
   const topics = (line: string) => runTool(['topics', ...line.split(' ')], { env });
