@@ -60,8 +60,8 @@ it('does not prune a compacted topic that it cannot check for the state of the c
   await cluster.addFault({ api: 'Fetch', topic: 'offsets', error: 'CORRUPT_MESSAGE' });
   const file = 'version: 1\ntopics:\n  - name: orders\n';
   expect((await kts('apply -f - --prune topics --dry-run', file)).stderr).toContain('topic offsets cannot be read');
-  const { stderr } = await kts('apply -f - --prune topics --force', `${file}connectors: []\n`);
-  expect(stderr).toMatch(/cannot be read.*\(offsets\); nothing was changed/);
+  const { stderr } = await kts('apply -f - --prune topics --force', file);
+  expect(stderr).toContain('topic offsets cannot be read and may hold state, so it is not pruned');
   expect(await values('offsets')).toHaveLength(1);
 });
 

@@ -61,7 +61,7 @@ describe('--output', () => {
     expect((await kts('topics --list --output csv')).stdout).toMatch(
       /^topic,topic_id,partitions,replication_factor,internal\n1st,/,
     );
-    expect((await kts('topics --describe orders --output yaml')).stdout).toMatch(/^- name: orders\n {2}id: /);
+    expect((await kts('topics --describe orders --output yaml')).stdout).toMatch(/^- topic: orders\n {2}topicId: /);
   });
 
   it("defaults to a table on a terminal and to Kafka's text elsewhere", async () => {

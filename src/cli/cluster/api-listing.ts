@@ -31,9 +31,9 @@ export function shownApis(nodes: readonly BrokerApis[], kind: 'broker' | 'contro
     { head: 'VERSIONS', key: 'versions' },
     { head: 'USABLE', key: 'usable' },
   ];
-  const data = nodes.map(({ broker, apis }) => ({
+  const data = nodes.map(({ broker: { id, ...broker }, apis }) => ({
+    nodeId: id,
     ...broker,
-    nodeId: broker.id,
     ...(apis instanceof Error ? { error: apis.message } : { apis }),
   }));
   const rowsOf = ({ apis }: BrokerApis) =>

@@ -64,7 +64,7 @@ const OFFSETS: readonly Column[] = [
   { head: 'OFFSET', key: 'current_offset', right: true },
   { head: 'END', key: 'log_end_offset', right: true },
   { head: 'LAG', key: 'lag', right: true, mark: lagMark },
-  { head: 'CONSUMER', key: 'consumer_id', isOptional: true },
+  { head: 'CONSUMER', key: 'member_id', isOptional: true },
   { head: 'HOST', key: 'host', isOptional: true },
   { head: 'CLIENT', key: 'client_id', isOptional: true },
 ];
@@ -93,7 +93,6 @@ function offsetsData({ group, partitions = [] }: DescribedGroup) {
       logEndOffset: row.logEndOffset ?? null,
       lag: row.lag ?? null,
       leaderEpoch: row.leaderEpoch ?? null,
-      consumerId: row.member?.memberId ?? null,
       memberId: row.member?.memberId ?? null,
       host: row.member?.host ?? null,
       clientId: row.member?.clientId ?? null,
@@ -108,7 +107,7 @@ function partitionsText(partitions: readonly TopicPartition[] | undefined): stri
 }
 
 const MEMBERS: readonly Column[] = [
-  { head: 'CONSUMER', key: 'consumer_id' },
+  { head: 'CONSUMER', key: 'member_id' },
   { head: 'INSTANCE', key: 'group_instance_id' },
   { head: 'HOST', key: 'host' },
   { head: 'CLIENT', key: 'client_id' },
@@ -145,7 +144,6 @@ function membersData({ group }: DescribedGroup) {
     group: group.id,
     state: group.state,
     members: group.members.map((member) => ({
-      consumerId: member.memberId,
       memberId: member.memberId,
       groupInstanceId: member.instanceId,
       host: member.host,

@@ -280,7 +280,7 @@ export default class Balance extends Command<Outcome> {
   }
 
   override async show(outcome: Outcome): Promise<Shown> {
-    const brokers = 'moves' in outcome && outcome.brokers?.map((broker) => ({ ...broker, brokerId: broker.id }));
+    const brokers = 'moves' in outcome && outcome.brokers?.map(({ id, ...broker }) => ({ brokerId: id, ...broker }));
     return { data: { ...(this.#isDryRun && { dryRun: true }), ...outcome, ...(brokers && { brokers }) }, sheets: [] };
   }
 }

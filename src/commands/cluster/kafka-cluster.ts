@@ -133,7 +133,7 @@ export function listEndpoints(context: CommandContext, options: ParsedOptions): 
       return [String(id), host, String(port), String(rack), ...state(isFenced), type];
     });
     const data = nodes.map(({ id, host, port, rack, isFenced }) => {
-      return { id, nodeId: id, host, port, rack, type, ...(isBrokers ? { isFenced } : {}) };
+      return { nodeId: id, host, port, rack, type, ...(isBrokers ? { isFenced } : {}) };
     });
     const columns = head.map((word) => ({ head: word.replace('_', ' '), key: word.toLowerCase() }));
     return { lines: columnsText([head, ...rows], widths), shown: { data, sheets: [{ columns, rows }] } };

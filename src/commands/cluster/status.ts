@@ -296,7 +296,6 @@ export function showStatus(status: ClusterStatus): Shown {
     offlinePartitions: status.leaderless ?? null,
     gaps: summarizeGaps(status.gaps),
     nodes: status.nodes.map(({ node, pid, state, quorum, leads }) => ({
-      id: node.id,
       nodeId: node.id,
       roles: node.roles === 'both' ? ['broker', 'controller'] : [node.roles],
       pid: pid ?? null,

@@ -158,8 +158,8 @@ function partitionSheet({ id, state, lag, partitions }: GroupDelay): Sheet {
       { head: 'TOPIC', key: 'topic' },
       { head: 'PARTITION', key: 'partition', right: true },
       ...AMOUNTS,
-      { head: 'COMMITTED', key: 'committed', right: true },
-      { head: 'END', key: 'end', right: true },
+      { head: 'COMMITTED', key: 'current_offset', right: true },
+      { head: 'END', key: 'log_end_offset', right: true },
     ],
     rows: partitions.map((partition) => [
       partition.topic,
@@ -173,7 +173,17 @@ function partitionSheet({ id, state, lag, partitions }: GroupDelay): Sheet {
 
 /** One row per partition, with plain numbers. */
 function csvSheet(groups: readonly GroupDelay[]): Sheet {
-  const names = ['group', 'state', 'topic', 'partition', 'committed', 'end', 'lag', 'behind_ms', 'growth_per_second'];
+  const names = [
+    'group',
+    'state',
+    'topic',
+    'partition',
+    'current_offset',
+    'log_end_offset',
+    'lag',
+    'behind_ms',
+    'growth_per_second',
+  ];
   return {
     columns: names.map((key) => ({ head: key, key })),
     rows: groups.flatMap(({ id, state, partitions }) =>
@@ -195,15 +205,7 @@ function dataOf(delay: GroupDelay, figuresOf: (delay: Delay) => object) {
     gaps: summarizeGaps(gapsOf(lag, behindMs)),
     partitions: partitions.map((partitionDelay) => {
       const { topic, partition, committed = null, end = null } = partitionDelay;
-      return {
-        topic,
-        partition,
-        committed,
-        end,
-        currentOffset: committed,
-        logEndOffset: end,
-        ...figuresOf(partitionDelay),
-      };
+      return { topic, partition, currentOffset: committed, logEndOffset: end, ...figuresOf(partitionDelay) };
     }),
   };
 }

@@ -76,5 +76,9 @@ export function shareGroupTexts({ part, isVerbose, groups }: DescribedShareGroup
 
 export function showShareGroups({ part, isVerbose, groups }: DescribedShareGroups): Shown {
   const sheet = partSheet(groups.map((group) => TABLES[part](group, isVerbose)));
-  return { data: groups.map((group) => ({ group: group.id, ...group })), sheets: [sheet], empty: 'nothing to show' };
+  return {
+    data: groups.map(({ id, ...group }) => ({ group: id, ...group })),
+    sheets: [sheet],
+    empty: 'nothing to show',
+  };
 }

@@ -98,7 +98,7 @@ export function showStreamsGroups(
 ): Shown {
   const sheet = partSheet(groups.map((group) => TABLES[part](group, isVerbose)));
   return {
-    data: groups.map((group) => ({ group: group.groupId, ...group })),
+    data: groups.map(({ groupId, ...group }) => ({ group: groupId, ...group })),
     sheets: [sheet],
     empty: 'nothing to show: no group has members',
   };

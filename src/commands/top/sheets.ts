@@ -39,7 +39,6 @@ function plainRates({ messagesPerSecond, bytesPerSecond, sizeBytes }: Rates) {
     messagesPerSecond: exactValue(messagesPerSecond),
     bytesPerSecond: exactValue(bytesPerSecond),
     sizeBytes: exactValue(sizeBytes),
-    recordsPerSecond: exactValue(messagesPerSecond),
   };
 }
 
@@ -112,7 +111,7 @@ export function activityData(
   figuresOf: (delay: Delay) => object = delayData,
 ) {
   return {
-    brokers: brokers.map((broker) => ({ ...broker, brokerId: broker.id, ...plainRates(broker) })),
+    brokers: brokers.map(({ id, ...broker }) => ({ brokerId: id, ...broker, ...plainRates(broker) })),
     topics: topics.map((topic) => ({ ...topic, ...plainRates(topic) })),
     groups: groups.map((group) => ({ group: group.id, state: group.state, ...figuresOf(group) })),
     gaps: summarizeGaps(gaps),

@@ -71,13 +71,18 @@ async function byId(cluster: ClusterClient, id: string, ifExists: boolean): Prom
   });
 }
 
-async function byPattern(cluster: ClusterClient, pattern: string | undefined, options: ParsedOptions) {
+async function byPattern(
+  cluster: ClusterClient,
+  pattern: string | undefined,
+  options: ParsedOptions,
+  isStrict: boolean,
+) {
   const ifExists = options.has('if-exists');
   const excludeInternal = options.has('exclude-internal');
   const limit = options.integer('partition-size-limit-per-response');
   const paging = limit === undefined ? {} : { partitionLimit: limit };
   const plain = pattern !== undefined && isPlainName(pattern) && !excludeInternal;
-  const listed = excludeInternal ? await listMarkedTopics(cluster, asJava) : undefined;
+  const listed = excludeInternal ? await listMarkedTopics(cluster, isStrict) : undefined;
   const names = plain ? [pattern] : await selectTopics(cluster, pattern, { ifExists, excludeInternal, listed });
   const described = await describeTopics(cluster, names, paging);
   const topics: TopicDescription[] = [];
@@ -103,7 +108,7 @@ export async function describe(
   const isById = id !== undefined && id !== ZERO_UUID;
   const { found: sorted, gaps } = await withConfigs(
     { cluster },
-    isById ? await byId(cluster, id, options.has('if-exists')) : await byPattern(cluster, pattern, options),
+    isById ? await byId(cluster, id, options.has('if-exists')) : await byPattern(cluster, pattern, options, asJava),
   );
   const found = asJava ? inJavaOrder(sorted, ({ name }) => name) : sorted;
   const overrides = options.has('topics-with-overrides');

@@ -58,7 +58,12 @@ export function showList(rows: readonly ListedRow[], summaries?: Summaries): Sho
     columns: ['topic', 'topic_id', 'partitions', 'replication_factor', 'internal'].map((key) => ({ head: key, key })),
     rows: rows.map((row) => [row.name, row.id, row.partitions, row.replicationFactor, row.internal]),
   };
-  const data = rows.map((row) => ({ ...row, topic: row.name, topicId: row.id, ...summaryData(summaries, row.name) }));
+  const data = rows.map(({ name, id, ...row }) => ({
+    topic: name,
+    topicId: id,
+    ...row,
+    ...summaryData(summaries, name),
+  }));
   return { data, sheets: [sheet], csv, empty: 'no topics; create one with: kts topics --create NAME' };
 }
 
@@ -114,8 +119,6 @@ function topicSheet(topic: TopicStatus, show: DescribeResult['show']): Sheet {
 function topicData(topic: TopicStatus, show: DescribeResult['show'], tiered: readonly (TieredPartition | undefined)[]) {
   const [first] = topic.partitions;
   return {
-    name: topic.name,
-    id: topic.id,
     topic: topic.name,
     topicId: topic.id,
     // A filter may have removed partitions.

@@ -62,7 +62,7 @@ describe('a single sample', () => {
 
   it('prints data with --output', async () => {
     const data = JSON.parse((await kts('top -d 0.1 --output json')).stdout);
-    expect(data.topics[0]).toMatchObject({ topic: 'orders', partitions: 2, messagesPerSecond: 0, recordsPerSecond: 0 });
+    expect(data.topics[0]).toMatchObject({ topic: 'orders', partitions: 2, messagesPerSecond: 0 });
     expect(data.groups[0]).toMatchObject({ group: 'billing' });
     expect((await kts('top -d 0')).exitCode).toBe(2);
     expect((await kts('top orders')).exitCode).toBe(2);
