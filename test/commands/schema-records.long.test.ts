@@ -99,6 +99,18 @@ it('suggests a registry on a terminal if values have a schema id', async () => {
   expect(run.stderr.match(/pass --schema-registry URL/g)).toHaveLength(1);
 });
 
+it("decodes in a pipe with a client file's registry, except in console-consumer", async () => {
+  const config = path.join(path.dirname(file('order.avsc')), 'registry.properties');
+  fs.writeFileSync(config, `schema.registry.url=${registry.url}`);
+  const piped = async (line: string) =>
+    (await kts([...line.split(' '), '--command-config', config], { env: {} })).stdout;
+  const decoded = (await kts(['tail', 'orders', '--values', '--schema-registry', registry.url], { env: {} })).stdout;
+  expect(decoded).toMatch(/^\{"/);
+  expect(await piped('tail orders --values')).toBe(decoded);
+  expect(await piped('tail orders --values --no-decode')).toMatch(/^\0/);
+  expect(await piped('console-consumer orders --from-beginning --max-messages 1')).toMatch(/^\0/);
+});
+
 it.each([
   'schema.registry.url=https://{{ SR_ENDPOINT }}',
   'schema.registry.url=http://localhost:1\nbasic.auth.credentials.source=SASL_INHERIT',
@@ -106,9 +118,7 @@ it.each([
   const config = path.join(path.dirname(file('order.avsc')), 'client.properties');
   fs.writeFileSync(config, settings);
   const args = ['tail', 'orders', '--values', '--command-config', config];
-  // In a pipe, a client file alone selects no registry.
-  expect(await kts(args, { env: {} })).toMatchObject({ exitCode: 0, stderr: '' });
-  const run = await kts(args, { env: {}, terminal: { columns: 200, rows: 24 } });
+  const run = await kts(args, { env: {} });
   expect(run).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('records are not decoded') });
   expect(run.stdout).toContain('gift');
   expect((await kts(['export', 'orders', '--decode', '--command-config', config], { env: {} })).exitCode).not.toBe(0);

@@ -9,6 +9,7 @@ import { configValues, ResourceType } from '../../client/admin/configs.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KafkaError } from '../../protocol/kafka-error.ts';
 import { internalTopicKind } from '../connectors/internal-records.ts';
 import { byUsualNames, connectTopicsAmong, usualNameOf } from '../connectors/topic-names.ts';
 import type { RecordView } from '../records/record-view.ts';
@@ -52,7 +53,7 @@ async function mayBeCompacted(cluster: ClusterClient, names: readonly string[]):
   return names.filter((_, at) => {
     const config = configs[at];
     if (config instanceof Map) return config.get('cleanup.policy')?.includes('compact');
-    return config?.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+    return !(config instanceof KafkaError && config.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   });
 }
 

@@ -7,7 +7,6 @@ import { printable } from '../../base/printable.ts';
 import type { AcceptsBatch } from '../../client/consumer/fetch/fetched-partition.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { selectedProfile } from '../connection/profiles.ts';
 import { registryOptions } from '../connection/registry.ts';
 import { commandLineProperties } from '../connection/target.ts';
 import type { ParsedOptions } from '../parser/parsed-options.ts';
@@ -23,7 +22,7 @@ export const KEY_DECODING_HINT =
 
 const PARTS = ['key', 'value'] as const;
 
-/** Returns the decoder that the options, the environment or the profile select, if any. */
+/** Returns the decoder that the options, the environment, the profile or the client file select, if any. */
 export async function recordDecoder(
   context: CommandContext,
   options: ParsedOptions,
@@ -37,10 +36,6 @@ export async function recordDecoder(
     return undefined;
   }
   const isRequested = fileOption !== undefined || options.has('schema-registry') || options.has('decode');
-  // A client file often names a registry for other programs. That alone must not change the bytes that a script reads.
-  const isConfigured =
-    context.env['KTS_SCHEMA_REGISTRY'] || selectedProfile(context, { isRequired: false })?.schemaRegistry;
-  if (!isRequested && !isConfigured && !context.output.outIsTerminal) return undefined;
   // The brokers need these properties too, so an error in them ends the command.
   await commandLineProperties(context);
   try {

@@ -23,14 +23,13 @@ import { isClosedPipe } from '../../cli/output.ts';
 import { startProgress } from '../../cli/progress.ts';
 import { patternQuoteCheck, whereFilter } from '../../cli/records/selection-options.ts';
 import { confluentType } from '../../cli/schemas/confluent-classes.ts';
-import { recordDecoder } from '../../cli/schemas/decoding.ts';
 import { STOP_EXIT } from '../../cli/stop-exit-code.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
 import { type ConsumePlan, planConsume } from './check-options.ts';
-import { formatterDecoder, withDecoder } from './decoding.ts';
+import { consumerDecoder, formatterDecoder, withDecoder } from './decoding.ts';
 import { consoleConsumerTable } from './options.ts';
 import { startConsumer } from './start-consumer.ts';
 
@@ -103,7 +102,7 @@ export default class ConsoleConsumer extends Command<void> {
       const { makeTextFormat } = await import('../../cli/consumer/output-option.ts');
       const selected = await makeTextFormat(context, options, output);
       if (selected !== undefined) {
-        const callbacks = withDecoder({ accepts, formatter: selected.format }, await recordDecoder(context, options));
+        const callbacks = withDecoder({ accepts, formatter: selected.format }, await consumerDecoder(context, options));
         return { ...callbacks, output, bufferedFormat: undefined };
       }
     }
@@ -111,7 +110,7 @@ export default class ConsoleConsumer extends Command<void> {
       const { makeRecordFormat } = await import('../../cli/consumer/output-option.ts');
       const selected = await makeRecordFormat(context, options, output);
       if (selected !== undefined) {
-        const callbacks = withDecoder({ accepts, formatter: selected.format }, await recordDecoder(context, options));
+        const callbacks = withDecoder({ accepts, formatter: selected.format }, await consumerDecoder(context, options));
         return { ...callbacks, output, bufferedFormat: selected };
       }
     }

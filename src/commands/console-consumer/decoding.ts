@@ -2,9 +2,11 @@
 import { decoding, type RecordDecoder } from '../../admin/records/record-view.ts';
 import type { CommandContext } from '../../cli/command.ts';
 import { usageError } from '../../cli/command-error.ts';
+import { selectedProfile } from '../../cli/connection/profiles.ts';
 import type { ConsumeOptions } from '../../cli/consumer/consume.ts';
 import type { FormatterOptions, PrintedRecord } from '../../cli/consumer/formatter.ts';
-import type { ParsedOptions } from '../../cli/parser/parsed-options.ts';
+import { DECODING } from '../../cli/options/schemas.ts';
+import { type ParsedOptions, plainName } from '../../cli/parser/parsed-options.ts';
 import { confluentType } from '../../cli/schemas/confluent-classes.ts';
 import { recordDecoder } from '../../cli/schemas/decoding.ts';
 
@@ -28,7 +30,21 @@ export async function formatterDecoder(
   if (conflict !== undefined)
     throw usageError(`--${conflict} cannot be combined with a formatter or deserializer class`);
   if (isConfluent) return (await import('./confluent-formatter.ts')).confluentDecoder(context, formatter);
-  return isDefault && !hasValueClass ? recordDecoder(context, options, hasKeyClass) : undefined;
+  return isDefault && !hasValueClass ? consumerDecoder(context, options, hasKeyClass) : undefined;
+}
+
+/** Kafka's tool takes the same client file, so a registry in that file alone does not change the bytes in a pipe. */
+export async function consumerDecoder(
+  context: CommandContext,
+  options: ParsedOptions,
+  hasRawKeys = false,
+): Promise<RecordDecoder | undefined> {
+  const decodes =
+    context.output.outIsTerminal ||
+    DECODING.some(({ names }) => options.has(plainName(names[0] as string))) ||
+    (context.mode === 'default' &&
+      (context.env['KTS_SCHEMA_REGISTRY'] || selectedProfile(context, { isRequired: false })?.schemaRegistry));
+  return decodes ? recordDecoder(context, options, hasRawKeys) : undefined;
 }
 
 export function withDecoder(callbacks: Callbacks, decoder: RecordDecoder | undefined): Callbacks {
