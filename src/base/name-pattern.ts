@@ -2,6 +2,7 @@
  * The wildcard `*` in patterns that select topics, groups and other names. Patterns in the syntax of a replaced program,
  * such as those of `topics --delete` and MirrorMaker, have no wildcards: see `wholeNameRegex`.
  */
+import { EXIT, KtsError } from './kts-error.ts';
 
 /** A quotation, an escape, a class, a dot or a closing bracket, with the star that repeats it; or else wildcards. */
 const TOKEN = /(?:\\Q.*?(?:\\E|$)|\\(?:x\w\w|u\w{4}|[pP]\w|.)|\[(?:\\.|[^\\\]])*\]|[.)\]}])\*?|(\*+)/gs;
@@ -14,8 +15,21 @@ export function expandWildcards(pattern: string): string {
 /** Whether a pattern has regex syntax other than dots and stars. In `logs-0*[1-9]`, the star may be a repetition. */
 export const hasRegexSyntax = (pattern: string): boolean => /[[({|\\+?^$]/.test(pattern);
 
-export const isPlainWildcard = (pattern: string): boolean =>
-  !hasRegexSyntax(pattern) && expandWildcards(pattern) !== pattern;
+/** Returns the form of a regex whose stars cannot be taken for wildcards, such as `logs-[0]*` for `logs-0*`. */
+export function spellRepetitions(regex: string): string {
+  const marked = regex.replace(TOKEN, (token, wildcard) => (wildcard === undefined ? token : '\0'));
+  return marked.replace(/(.)\0/gs, '[$1]*');
+}
+
+/** Throws if the pattern is a valid regex in which a star may also be meant as a wildcard. */
+export function rejectAmbiguousStar(pattern: string): void {
+  const asWildcard = expandWildcards(pattern);
+  if (asWildcard === pattern || !hasRegexSyntax(pattern) || /(?:^|[(|*])\*/.test(pattern.replace(/\\./gs, 'x'))) return;
+  throw new KtsError(`the star in '${pattern}' can be a wildcard or a repetition`, {
+    hint: `write '${asWildcard}' for a wildcard, or '${spellRepetitions(pattern)}' for a repetition`,
+    exitCode: EXIT.usage,
+  });
+}
 
 /**
  * For roles, alert rules and hosts, where every other character is literal, so that `shop.*` grants nothing on `shopping`.

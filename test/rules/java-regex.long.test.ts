@@ -3,7 +3,7 @@
 import { afterAll, expect, it } from 'vitest';
 import { nameFilter } from '../../src/addons/connect/connectors/capture/config/name-patterns.ts';
 import { topicMatcher } from '../../src/addons/connect/transforms/topic-regex.ts';
-import { matcher } from '../../src/addons/mirror/settings.ts';
+import { regexMatcher } from '../../src/addons/mirror/settings.ts';
 import { parseMaskOption } from '../../src/commands/ui/mask-rules.ts';
 import { resolveProviders } from '../../src/config/sources/config-providers.ts';
 import { startBroker } from '../../src/entry/broker.ts';
@@ -50,7 +50,7 @@ const NOT_IN_RE2 = ['\\p{Alpha}+', '[a-z&&[^a]]'];
 const COMPILERS = [
   (regex: string) => topicMatcher({ regex }, 'regex'),
   nameFilter,
-  (regex: string) => matcher([regex]),
+  (regex: string) => regexMatcher([regex]),
 ];
 
 it.each([

@@ -1,12 +1,14 @@
 /** A pattern selects the same names on the command line, in the library and in the dashboard. */
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { startDashboard } from '../../src/addons/dashboard/server/dashboard.ts';
-import { Mirror } from '../../src/addons/mirror/mirror.ts';
-import { DEFAULT_INTERVALS } from '../../src/addons/mirror/settings.ts';
+import { selectionOf, topicSelector } from '../../src/addons/mirror/settings.ts';
+import type { StatusEntry } from '../../src/addons/mirror/state/state.ts';
+import { StateReader, writeControl } from '../../src/addons/mirror/state/state-topic.ts';
+import { fromStored, toStored } from '../../src/addons/mirror/state/stored-selection.ts';
 import { matchesPattern } from '../../src/base/name-pattern.ts';
 import { parseMaskOption } from '../../src/commands/ui/mask-rules.ts';
 import { startBroker } from '../../src/entry/broker.ts';
-import { backUp, createAdmin, restoreBackup, startMirror } from '../../src/entry/client.ts';
+import { backUp, createAdmin, startMirror } from '../../src/entry/client.ts';
 import { nodeRuntime } from '../../src/runtime/node/node-runtime.ts';
 import { temporaryFolder } from '../support/connect-worker.ts';
 import { runTool } from '../support/run-tool.ts';
@@ -39,6 +41,8 @@ it.each([
   ['orders\\d*', ['orders', 'orders12']],
   ['orders[0]*12', ['orders12']],
   ['(orders|pay)-.*u', ['orders-eu', 'pay-eu']],
+  ['*-(eu|us)', ['orders-eu', 'pay-eu']],
+  ['orders[0]*[1-9]+', ['orders12']],
 ])('selects the same topics with %s', async (pattern, selected) => {
   const { stdout } = await kts(['tail', pattern]);
   expect(TOPICS.filter((topic) => stdout.includes(`<${topic}>`))).toEqual(selected);
@@ -56,29 +60,22 @@ it.each([
   }
 });
 
-it('copies what a regex selects if its star follows a letter or a digit', async () => {
-  expect(await mirrored('orders0*[1-9]+')).toEqual(['orders12']);
-});
-
-it('warns wherever a star is a repetition that tail reads as a wildcard', async () => {
+it('rejects a star that can be a wildcard or a repetition, and shows both forms', async () => {
   const pattern = '(orders|pay)-*';
-  const warning = expect.stringContaining("write '(orders|pay)-.*' for a wildcard");
-  expect((await kts(['tail', pattern])).stdout).toContain('<pay-eu>');
+  const hint = "write '(orders|pay)-.*' for a wildcard, or '(orders|pay)[-]*' for a repetition";
   const directory = temporaryFolder();
-  expect(await backUp(from, { directory, topics: [pattern] })).toMatchObject({
-    topics: ['orders'],
-    warnings: [warning],
-  });
+  await expect(backUp(from, { directory, topics: [pattern] })).rejects.toMatchObject({ hint });
+  await backUp(from, { directory, topics: ['orders'] });
   for (const args of [
+    ['tail', pattern],
+    ['lag', pattern],
     ['mirror', 'run', pattern, '--dry-run', '--to-bootstrap-server', target.bootstrapServers],
     ['backup', 'create', temporaryFolder(), '--exclude-topic', pattern],
     ['restore', directory, '--topic', pattern, '--prefix', 'copy-', '--dry-run'],
   ]) {
-    expect(await kts(args)).toMatchObject({ exitCode: 0, stderr: warning });
+    expect(await kts(args), args[0]).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(hint) });
   }
-  const lines: string[] = [];
-  await (await startMirror(from, to, { topics: ['none'], groups: [pattern], log: (line) => lines.push(line) })).stop();
-  expect(lines).toContainEqual(warning);
+  await expect(startMirror(from, to, { topics: ['none'], groups: [pattern] })).rejects.toMatchObject({ hint });
 });
 
 it('masks both readings of a star in a regex', () => {
@@ -94,23 +91,34 @@ it('reads every other character of a role or an alert rule literally', () => {
   expect(matching('xaab')).toEqual(['', '*b', '*a*a*']);
 });
 
-it('expands no wildcard in a destructive command', async () => {
+it("expands no wildcard in kts topics, whose patterns are Kafka's", async () => {
   expect((await kts(['topics', '--delete', '--topic', 'pay-*'])).stderr).toContain("did you mean 'pay-.*'?");
-  const restoring = restoreBackup(to, { directory: temporaryFolder(), groups: ['app*'], overwriteOffsets: true });
-  await expect(restoring).rejects.toThrow("does not accept the wildcard 'app*'");
 });
 
-it('keeps the selection of a mirror that has stored its patterns as regexes', async () => {
-  const topics = ['orders-*'];
-  const old = new Mirror({
-    ...{ name: 'old', source: from.cluster, target: to.cluster, intervals: DEFAULT_INTERVALS, report: () => {} },
-    selection: { topics, excludedTopics: [], groups: ['.*'], excludedGroups: [] },
-  });
-  await old.run(() => Object.assign(old, { isStopping: true }));
-  const lines: string[] = [];
-  await (await startMirror(from, to, { name: 'old', topics, log: (line) => lines.push(line) })).stop();
-  expect(lines.join()).toContain("reads 'orders-*' as a regex; write 'orders-.*'");
-  expect(await mirrored('orders-*', '--name', 'old')).toEqual(['orders']);
-  expect(await mirrored('pay-eu', 'orders-*', '--name', 'old')).toEqual(['orders', 'pay-eu']);
+it('stops a mirror whose stored regex would now be a wildcard, until the pattern is spelled out', async () => {
+  await (await startMirror(from, to, { name: 'old', topics: ['orders'] })).stop();
+  const status = (await new StateReader(to.cluster, 'old').read('control')).get('status') as StatusEntry;
+  const selection = { topics: ['orders-*'], excludedTopics: [], groups: ['.*'], excludedGroups: [] };
+  await writeControl(to.cluster, 'old', (state) => state.set('status', [], { ...status, selection }));
+
+  const hint = "write 'orders[-]*' to select the same names, or 'orders-.*' for a wildcard";
+  await expect(startMirror(from, to, { name: 'old', topics: ['orders-*'] })).rejects.toMatchObject({ hint });
+  const preview = ['mirror', 'run', 'orders-*', '--name', 'old', '--dry-run'];
+  expect((await kts([...preview, '--to-bootstrap-server', target.bootstrapServers])).stderr).toContain(hint);
+  expect(await mirrored('orders[-]*', '--name', 'old')).toEqual(['orders']);
   expect(await mirrored('orders-e*', '--name', 'old')).toEqual(['orders-eu']);
+});
+
+it.each([
+  ['orders-*', undefined, ['orders']],
+  ['orders-*', true, ['orders-eu']],
+  ['(orders|pay)-*', true, ['orders']],
+])('reads the stored pattern %s with hasWildcards=%s as it was meant', (pattern, hasWildcards, selected) => {
+  const stored = { ...selectionOf({ topics: [pattern] }), hasWildcards };
+  expect(TOPICS.filter(topicSelector(fromStored(stored)))).toEqual(selected);
+});
+
+it('stores a selection without changing its meaning', () => {
+  const stored = toStored(selectionOf({ topics: ['*-(eu|us)', 'orders1*'] }));
+  expect(TOPICS.filter(topicSelector(fromStored(stored)))).toEqual(['orders-eu', 'orders12', 'pay-eu']);
 });

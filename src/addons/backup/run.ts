@@ -3,7 +3,6 @@
 import { KtsError } from '../../base/kts-error.ts';
 import { named } from '../inventory/rows.ts';
 import {
-  ambiguityWarnings,
   EVERYTHING,
   excluding,
   groupSelector,
@@ -24,7 +23,9 @@ export class Run {
   constructor(options: BackupRunOptions) {
     this.selection = selectionOf(options);
     this.#options = options;
-    for (const line of ambiguityWarnings(this.selection)) this.warn(line);
+    // An invalid pattern fails before anything is read or written.
+    topicSelector(this.selection);
+    groupSelector(this.selection);
   }
 
   /** Whether the topics are not selected by name. */

@@ -18,16 +18,10 @@ import type { Totals } from './run/copier.ts';
 import { Session, type SessionHost } from './run/session.ts';
 import { UnfinishedBacklogError } from './run/state-backlog.ts';
 import { WriteFailures } from './run/write-failures.ts';
-import {
-  ambiguityWarnings,
-  groupSelector,
-  type MirrorOptions,
-  matcher,
-  resumedSelection,
-  topicSelector,
-} from './settings.ts';
+import { groupSelector, type MirrorOptions, matcher, topicSelector } from './settings.ts';
 import type { CutoverEntry } from './state/state.ts';
 import { createStateTopic, StateReader, stateTopicOf, writeControl } from './state/state-topic.ts';
+import { checkSameReading } from './state/stored-selection.ts';
 import { kindsLeftOut } from './sync/contents.ts';
 
 const BACKOFF = { firstMs: 100, maxMs: 5_000 };
@@ -57,7 +51,7 @@ export class TakenOverError extends FinalError {}
 export class CutOverError extends FinalError {}
 
 export class Mirror implements SessionHost {
-  options: MirrorOptions;
+  readonly options: MirrorOptions;
   readonly instance: string;
   readonly problems: Problems;
   readonly totals: Totals;
@@ -73,10 +67,9 @@ export class Mirror implements SessionHost {
 
   /** Throws if the name or a pattern is invalid. */
   constructor(options: MirrorOptions) {
-    for (const line of ambiguityWarnings(options.selection)) options.report(WARNING + line);
     topicSelector(options.selection);
     groupSelector(options.selection);
-    matcher(options.stateTopics ?? [], true);
+    matcher(options.stateTopics ?? []);
     kindsLeftOut(options);
     this.options = options;
     this.instance = randomUuid((size) => options.target.runtime.random.bytes(size));
@@ -131,6 +124,7 @@ export class Mirror implements SessionHost {
     try {
       await createStateTopic(target, name, replicationFactor, (message) => report(WARNING + message));
       await this.readControl();
+      checkSameReading(this.options.selection, this.#control.state.get('status')?.selection);
       await writeControl(target, name, (state) => state.set('owner', [], { instance: this.instance }));
     } catch (cause) {
       if (!(cause instanceof KafkaError) || cause.code !== ErrorCode.TOPIC_AUTHORIZATION_FAILED) throw cause;
@@ -176,9 +170,6 @@ export class Mirror implements SessionHost {
       this.#isClaimRead = true;
       await this.readControl();
       if (this.#control.state.get('status')?.phase === 'cut-over' && this.#hasStarted) return 'cut-over';
-      // The session overwrites the stored selection, so it is read first, once the previous instance can no longer write.
-      const selection = resumedSelection(this.options, this.#control.state.get('status')?.selection);
-      this.options = { ...this.options, selection };
       this.session = new Session(this, producer, await new StateReader(target, name).read('progress'));
       return await this.session.run(onStarted);
     } finally {

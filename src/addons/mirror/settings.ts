@@ -6,7 +6,7 @@ import { REMOTE_METADATA_TOPIC } from '../../admin/topics/internal-topic.ts';
 import { MIRROR_TOPIC_PREFIX } from '../../admin/topics/mirror-topic.ts';
 import { wholeNameRegex } from '../../base/java/pattern.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { expandWildcards, hasRegexSyntax, isPlainWildcard } from '../../base/name-pattern.ts';
+import { expandWildcards, rejectAmbiguousStar } from '../../base/name-pattern.ts';
 import type { ListedGroup } from '../../client/admin/groups.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { ProducerSettings } from '../../client/producer/settings.ts';
@@ -18,14 +18,12 @@ import type { SelectionOptions } from './selection-options.ts';
 
 export const MARKS_LEFT_OUT: string = `${MARKS_TOPIC} applies only to its own cluster and is left out, so copied dead letters count as not replayed`;
 
-/** Names or Java regexes that must match a whole name. */
+/** Names, wildcards or Java regexes that must match a whole name. */
 export interface Selection {
   readonly topics: readonly string[];
   readonly excludedTopics: readonly string[];
   readonly groups: readonly string[];
   readonly excludedGroups: readonly string[];
-  /** Whether `orders-*` has a wildcard. Absent for MirrorMaker's files, and in state that an older kts has stored. */
-  readonly hasWildcards?: boolean;
   /** Renames topics as MirrorMaker does. Its rules replace the lists of topics and groups that are skipped by default. */
   readonly policy?: ReplicationPolicy | undefined;
 }
@@ -33,7 +31,7 @@ export interface Selection {
 /** Builds a selection from the options of a command or a function. */
 export function selectionOf(options: SelectionOptions): Selection {
   const { topics = ['.*'], groups = ['.*'], excludeTopics = [], excludeGroups = [] } = options;
-  return { topics, excludedTopics: excludeTopics, groups, excludedGroups: excludeGroups, hasWildcards: true };
+  return { topics, excludedTopics: excludeTopics, groups, excludedGroups: excludeGroups };
 }
 
 export const EVERYTHING = selectionOf({});
@@ -48,32 +46,6 @@ export function excluding(selection: Selection, topics: readonly string[]): Sele
 /** Whether a topic is kept back if it belongs to Connect. MirrorMaker's files and exact names ask for the records. */
 export function holdsBack({ flow, selection }: MirrorOptions, topic: string): boolean {
   return flow === undefined && !selection.topics.includes(topic);
-}
-
-function patternsOf({ topics, excludedTopics, groups, excludedGroups }: Selection): string[] {
-  return [...topics, ...excludedTopics, ...groups, ...excludedGroups];
-}
-
-/** Returns the patterns that select other names as wildcards than as regexes. */
-export const wildcardsOf = (selection: Selection): string[] => patternsOf(selection).filter(isPlainWildcard);
-
-/** In `(a|b)-e*u`, `tail` sees a wildcard. Here the star is a repetition, because existing scripts rely on that. */
-export function ambiguityWarnings(selection: Selection): string[] {
-  return [...new Set(selection.hasWildcards ? patternsOf(selection) : [])]
-    .filter((pattern) => hasRegexSyntax(pattern) && expandWildcards(pattern) !== pattern)
-    .map(
-      (pattern) =>
-        `'${pattern}' is read as a regex, so '*' repeats the character before it; write '${expandWildcards(pattern)}' for a wildcard, or put that character in [] for a repetition`,
-    );
-}
-
-/** A mirror whose patterns were stored as plain regexes keeps that reading for as long as one of them depends on it. */
-export function resumedSelection({ selection, report }: MirrorOptions, stored: Selection | undefined): Selection {
-  if (!selection.hasWildcards || stored === undefined || stored.hasWildcards) return selection;
-  const pattern = wildcardsOf(stored).find((wildcard) => wildcardsOf(selection).includes(wildcard));
-  if (pattern === undefined) return selection;
-  report(`warning: this mirror reads '${pattern}' as a regex; write '${expandWildcards(pattern)}' for a wildcard`);
-  return { ...selection, hasWildcards: false };
 }
 
 export interface Intervals {
@@ -119,11 +91,10 @@ const SKIPPED_TOPICS = ['__.*', 'mm2.*\\.internal', '.*\\.checkpoints\\.internal
 const COPY_GROUPS = `\\Q${COPY_PREFIX}\\E.*`;
 const SKIPPED_GROUPS = ['__.*', 'console-consumer-.*', COPY_GROUPS];
 
-/** Throws if a pattern is invalid. */
-export function matcher(patterns: readonly string[], hasWildcards = false): (name: string) => boolean {
+function matcherOf(patterns: readonly string[], toRegex: (pattern: string) => string): (name: string) => boolean {
   const regexes = patterns.map((pattern) => {
     try {
-      return wholeNameRegex(hasWildcards && isPlainWildcard(pattern) ? expandWildcards(pattern) : pattern);
+      return wholeNameRegex(toRegex(pattern));
     } catch (cause) {
       const hint = 'use a name, or a regex such as orders.*';
       throw new KtsError(`invalid pattern '${pattern}'`, { hint, exitCode: EXIT.usage, cause });
@@ -132,26 +103,39 @@ export function matcher(patterns: readonly string[], hasWildcards = false): (nam
   return (name) => patterns.includes(name) || regexes.some((regex) => regex.test(name));
 }
 
-function selector(included: readonly string[], excluded: readonly string[], skipped: string[], hasWildcards = false) {
-  const isIncluded = matcher(included, hasWildcards);
-  const isExcluded = matcher(excluded, hasWildcards);
-  const isSkipped = matcher(skipped);
+/** Throws if a pattern is invalid or ambiguous. */
+export function matcher(patterns: readonly string[]): (name: string) => boolean {
+  patterns.forEach(rejectAmbiguousStar);
+  return matcherOf(patterns, expandWildcards);
+}
+
+/** MirrorMaker's files have no wildcards. Throws if a regex is invalid. */
+export const regexMatcher = (regexes: readonly string[]) => matcherOf(regexes, String);
+
+export const matcherFor = ({ policy }: Selection) => (policy === undefined ? matcher : regexMatcher);
+
+function selector(selection: Selection, included: readonly string[], excluded: readonly string[], skipped: string[]) {
+  const isIncluded = matcherFor(selection)(included);
+  const isExcluded = matcherFor(selection)(excluded);
+  const isSkipped = regexMatcher(skipped);
   return (name: string): boolean =>
     isIncluded(name) && !isExcluded(name) && (included.includes(name) || !isSkipped(name));
 }
 
 /** Throws if a pattern is invalid. */
-export function topicSelector({ topics, excludedTopics, policy, hasWildcards }: Selection): (name: string) => boolean {
+export function topicSelector(selection: Selection): (name: string) => boolean {
+  const { topics, excludedTopics, policy } = selection;
   // The metadata of tiered storage and the marks of replays refer to the topic ids of their own cluster.
   const excluded = [...excludedTopics, REMOTE_METADATA_TOPIC, MARKS_TOPIC, `\\Q${MIRROR_TOPIC_PREFIX}\\E.*`];
-  if (policy === undefined) return selector(topics, excluded, SKIPPED_TOPICS, hasWildcards);
-  const isMatched = selector(topics, excluded, []);
+  if (policy === undefined) return selector(selection, topics, excluded, SKIPPED_TOPICS);
+  const isMatched = selector(selection, topics, excluded, []);
   return (name) => isMirrored(policy, name, isMatched(name));
 }
 
 /** Throws if a pattern is invalid. */
-export function groupSelector({ groups, excludedGroups, policy, hasWildcards }: Selection): (name: string) => boolean {
-  return selector(groups, excludedGroups, policy === undefined ? SKIPPED_GROUPS : [COPY_GROUPS], hasWildcards);
+export function groupSelector(selection: Selection): (name: string) => boolean {
+  const { groups, excludedGroups, policy } = selection;
+  return selector(selection, groups, excludedGroups, policy === undefined ? SKIPPED_GROUPS : [COPY_GROUPS]);
 }
 
 /** Returns the topics that only the user's patterns leave out. */
@@ -186,14 +170,14 @@ export function withoutOf(
 
 /** Returns the names that the selection asks for, and that only a default of kts or MirrorMaker leaves out. */
 export function skippedByDefault(selection: Selection, kind: 'topics' | 'groups', names: readonly string[]): string[] {
-  const { policy, hasWildcards } = selection;
+  const { policy } = selection;
   const [excluded, skipped, ofFlows, isSelected] =
     kind === 'topics'
       ? [selection.excludedTopics, SKIPPED_TOPICS, '.*\\.replica', topicSelector(selection)]
       : [selection.excludedGroups, SKIPPED_GROUPS, 'connect-.*', groupSelector(selection)];
   const defaults = policy === undefined ? skipped : excluded.filter((pattern) => pattern === ofFlows);
   const given = policy === undefined ? excluded : excluded.filter((pattern) => pattern !== ofFlows);
-  const isAsked = selector(selection[kind], given, [], hasWildcards);
-  const isDefault = matcher(defaults);
+  const isAsked = selector(selection, selection[kind], given, []);
+  const isDefault = regexMatcher(defaults);
   return names.filter((name) => name !== MARKS_TOPIC && isDefault(name) && isAsked(name) && !isSelected(name));
 }

@@ -3,11 +3,12 @@
  * An argument that equals an existing topic's name selects only that topic, even if it contains regex characters.
  */
 import { EXIT, KtsError } from '../../base/kts-error.ts';
-import { expandWildcards } from '../../base/name-pattern.ts';
+import { expandWildcards, rejectAmbiguousStar } from '../../base/name-pattern.ts';
 import type { ListedTopic } from '../../client/admin/topics.ts';
 import { matchingTopics, topicPattern } from './topic-pattern.ts';
 
 export function wordPattern(word: string, noun: 'topic' | 'group' = 'topic'): RegExp {
+  rejectAmbiguousStar(word);
   try {
     return topicPattern(expandWildcards(word));
   } catch (error) {

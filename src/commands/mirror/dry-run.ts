@@ -6,12 +6,11 @@ import {
   holdsBack,
   type MirrorOptions,
   matcher,
-  resumedSelection,
   skippedByDefault,
   topicSelector,
-  wildcardsOf,
 } from '../../addons/mirror/settings.ts';
 import { StateReader, stateTopicOf } from '../../addons/mirror/state/state-topic.ts';
+import { checkSameReading } from '../../addons/mirror/state/stored-selection.ts';
 import { ContentsSync } from '../../addons/mirror/sync/contents.ts';
 import { viewTopics } from '../../addons/mirror/view-topics.ts';
 import { isInternalTopic } from '../../admin/topics/internal-topic.ts';
@@ -25,16 +24,14 @@ function reportMissing(invocation: Invocation, inventory: readonly InventoryRow[
 }
 
 export async function previewRun(invocation: Invocation, options: MirrorOptions): Promise<Result> {
-  const { name, source, target, hasAcls, registries } = options;
+  const { name, selection, source, target, hasAcls, registries } = options;
   const targets = await viewTopics(target);
-  const needsState = targets.has(stateTopicOf(name)) && wildcardsOf(options.selection).length > 0;
-  const stored = needsState ? await new StateReader(target, name).read('control') : undefined;
-  const selection = resumedSelection(options, stored?.get('status')?.selection);
+  const stored = targets.has(stateTopicOf(name)) ? await new StateReader(target, name).read('control') : undefined;
+  checkSameReading(selection, stored?.get('status')?.selection);
   const isSelected = topicSelector(selection);
   const sources = await viewTopics(source, isSelected);
   for (const pattern of selection.topics) {
-    if (!sources.keys().some(matcher([pattern], selection.hasWildcards)))
-      report(invocation, `no topic of the source matches '${pattern}'`);
+    if (!sources.keys().some(matcher([pattern]))) report(invocation, `no topic of the source matches '${pattern}'`);
   }
   const names = [...sources.values()].flatMap((topic) => (isInternalTopic(topic) ? [] : topic.name));
   for (const skipped of skippedByDefault(selection, 'topics', names))
@@ -46,7 +43,7 @@ export async function previewRun(invocation: Invocation, options: MirrorOptions)
   );
   const copied = new Map(selected.map((view) => [view.name, view]));
   for (const { name } of connectTopics) copied.delete(name);
-  const contents = new ContentsSync({ ...options, selection }, { connectTopics, schemas: undefined, topics: copied });
+  const contents = new ContentsSync(options, { connectTopics, schemas: undefined, topics: copied });
   for (const { text } of await contents.preview([])) report(invocation, text);
   reportMissing(invocation, contents.rows ?? []);
   const topics = [...copied.values()].map(({ name, partitions }) => {

@@ -7,7 +7,7 @@ import type { TopicView } from '../../../client/cluster/metadata.ts';
 import type { RegistryClient } from '../../../schemas/registry-client.ts';
 import type { ConnectTopic } from '../../inventory/connect-topics.ts';
 import { groupRows, type OptionalKind, rowsOf, sortedRows } from '../../inventory/rows.ts';
-import { excludedTopics, groupSelector, selectionOf, topicSelector, withoutOf } from '../../mirror/settings.ts';
+import { excludedTopics, selectionOf, topicSelector, withoutOf } from '../../mirror/settings.ts';
 import { viewTopics } from '../../mirror/view-topics.ts';
 import { summaryOf } from '../inspect.ts';
 import { Run } from '../run.ts';
@@ -94,7 +94,6 @@ async function createIn(
 ): Promise<BackupResult> {
   const run = new Run(options);
   const isSelected = topicSelector(run.selection);
-  groupSelector(run.selection);
   const given = [...(options.without ?? []), ...(options.acls === false ? ['acls'] : [])];
   const without = withoutOf(run.selection, given, { acls: options.acls, schemas: registry });
   const all = await viewTopics(cluster, isSelected, () => run.throwIfStopped());

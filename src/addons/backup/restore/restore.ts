@@ -12,7 +12,7 @@ import type { RegistryClient } from '../../../schemas/registry-client.ts';
 import { Transfer } from '../../inventory/inventory.ts';
 import type { Target } from '../../inventory/kind.ts';
 import { isNeeded, reasonsIn, rowsOf, SCHEMAS_TOPIC, sortedRows } from '../../inventory/rows.ts';
-import { groupSelector, selectionOf, wildcardsOf, withoutOf } from '../../mirror/settings.ts';
+import { groupSelector, selectionOf, withoutOf } from '../../mirror/settings.ts';
 import { aclSelector } from '../../mirror/sync/acls.ts';
 import { isPurged } from '../moment/purging.ts';
 import { Run } from '../run.ts';
@@ -50,17 +50,6 @@ async function writeTopics(
     (topic) => configs.open(topic),
   );
   await writeRecords(cluster, source.run, remainingRecords(source, topics));
-}
-
-function checkWildcards(run: Run, options: RestoreOptions): void {
-  const wildcard = options.overwriteOffsets ? wildcardsOf(run.selection)[0] : undefined;
-  if (wildcard !== undefined) {
-    const hint = "use names, or write '.*' for any text and '{0,}' for a repetition";
-    throw new KtsError(`--overwrite-offsets does not accept the wildcard '${wildcard}'`, {
-      hint,
-      exitCode: EXIT.usage,
-    });
-  }
 }
 
 function targetOf(
@@ -139,7 +128,6 @@ async function restoreFrom(
   options: RestoreOptions,
 ): Promise<RestoreResult> {
   const run = new Run(options);
-  checkWildcards(run, options);
   store.checkExists();
   const source = { store, run, damage: new Damage(store, options.skipCorrupt === true) };
   const point = await RestorePoint.find(source, options);

@@ -35,7 +35,7 @@ export async function selectTopics(
     throw new KtsError(message, { hint, exitCode: EXIT.notFound });
   }
   const isIncluded = patterns === undefined ? () => true : topicSelector(run.selection);
-  const isExcluded = matcher(run.selection.excludedTopics, run.selection.hasWildcards);
+  const isExcluded = matcher(run.selection.excludedTopics);
   const selected = point.topics.filter(({ name }) => isIncluded(name) && !isExcluded(name));
   if (selected.length > 0) return selected;
   throw new KtsError(`all topics of backup ${point.newest.id} are excluded`, { exitCode: EXIT.usage });
@@ -58,7 +58,7 @@ export function selectGroups(point: RestorePoint, topics: ReadonlySet<string>, r
     throw new KtsError(`backup ${point.newest.id} has no group that matches '${pattern}'`, { exitCode: EXIT.notFound });
   }
   const isIncluded = options.groups === undefined ? () => true : groupSelector(run.selection);
-  const isExcluded = matcher(run.selection.excludedGroups, run.selection.hasWildcards);
+  const isExcluded = matcher(run.selection.excludedGroups);
   return all
     .filter(({ id }) => isIncluded(id) && !isExcluded(id))
     .map(({ offsets, ...group }): GroupEntry => ({ ...group, offsets: offsets.filter(([topic]) => topics.has(topic)) }))

@@ -31,10 +31,10 @@ function withoutFolders(stored: readonly ListedTopic[], run: Run): ListedTopic[]
 function matching(stored: readonly ListedTopic[], options: TieredRestoreOptions): ListedTopic[] {
   const { topics = ['.*'], excludeTopics = [], topicIds = [] } = options;
   const names = stored.map(({ name }) => name);
-  const unmatched = topics.find((pattern) => !names.some(matcher([pattern], true)));
+  const unmatched = topics.find((pattern) => !names.some(matcher([pattern])));
   if (unmatched !== undefined) throw notFound(`topic that matches '${unmatched}'`);
-  const isIncluded = matcher(topics, true);
-  const isExcluded = matcher(excludeTopics, true);
+  const isIncluded = matcher(topics);
+  const isExcluded = matcher(excludeTopics);
   const matched = stored.filter(({ name }) => isIncluded(name) && !isExcluded(name));
   if (matched.length === 0) throw usage('all topics of the store are excluded', 'check --exclude-topic');
   const unknown = topicIds.find((id) => !matched.some(({ topicId }) => topicId === id));

@@ -13,6 +13,7 @@ import { blocked, note, PROBLEM_KINDS, type Problem, type Problems, reasonOf } f
 import { findBounds, offsetIn } from '../read-range.ts';
 import { DEFAULT_INTERVALS, excluding, type MirrorOptions } from '../settings.ts';
 import type { CutoverEntry, MirrorState, StatusEntry } from '../state/state.ts';
+import { toStored } from '../state/stored-selection.ts';
 import { rememberSource, syncAcls } from '../sync/acls.ts';
 import { CompactionRepair } from '../sync/compaction.ts';
 import { ContentsSync } from '../sync/contents.ts';
@@ -327,9 +328,11 @@ export class Session {
       this.#lagDue?.passed === false && !Number.isNaN(lag) && problems.every(({ kind }) => kind !== 'blocked');
     return {
       ...{ lag: isMeasured ? lag : undefined, sourceClusterId: options.source.metadata.clusterId ?? undefined },
-      selection: excluding(
-        options.selection,
-        this.copier.connectTopics.map(({ name }) => name),
+      selection: toStored(
+        excluding(
+          options.selection,
+          this.copier.connectTopics.map(({ name }) => name),
+        ),
       ),
       inventory: this.#inventory(),
       ...{ instance, phase, problems, atMs: options.target.runtime.clock.nowMs() },

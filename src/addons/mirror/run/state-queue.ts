@@ -16,7 +16,7 @@ const ENTRY_BYTES = 512;
 export const RANK = { output: 0, table: 1, changelog: 2 } as const;
 
 export function rankOf(topic: string, cleanupPolicy = '', stateTopics: readonly string[] = []): number {
-  if (topic.endsWith('-changelog') || matcher(stateTopics, true)(topic)) return RANK.changelog;
+  if (topic.endsWith('-changelog') || matcher(stateTopics)(topic)) return RANK.changelog;
   return cleanupPolicy.includes('compact') ? RANK.table : RANK.output;
 }
 

@@ -6,8 +6,8 @@
 import { EXIT, KtsError } from '../../../base/kts-error.ts';
 import type { InventoryRow, OptionalKind } from '../../inventory/rows.ts';
 import { PROBLEM_KINDS, type Problem } from '../problems.ts';
-import type { Selection } from '../settings.ts';
 import type { Chunk } from './offset-map.ts';
+import type { StoredSelection } from './stored-selection.ts';
 
 const VERSION = 1;
 
@@ -65,7 +65,7 @@ export interface StatusEntry {
   readonly phase: 'running' | 'stopped' | 'cut-over';
   readonly isTransactional: boolean;
   readonly appends: boolean;
-  readonly selection: Selection;
+  readonly selection: StoredSelection;
   /** The number of groups whose offsets are in step. */
   readonly groups: number;
   /** The offsets that are not copied yet, if the source has responded for every partition. */

@@ -18,7 +18,7 @@ import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { hasErrorCode } from '../../../protocol/kafka-error.ts';
 import type { Flow } from '../mirror-maker/flow.ts';
-import { matcher } from '../settings.ts';
+import { regexMatcher } from '../settings.ts';
 
 export type Configs = Readonly<Record<string, string>>;
 
@@ -47,7 +47,7 @@ export function wantedConfigs(source: readonly ConfigEntry[], isCutover: boolean
 
 /** Follows MirrorMaker, which leaves out the defaults and the static broker configs of the source. */
 function wantedFlowConfigs({ configs }: Flow, source: readonly ConfigEntry[], isCutover: boolean): Configs {
-  const isExcluded = matcher(configs.excluded);
+  const isExcluded = regexMatcher(configs.excluded);
   const wanted = source.filter(({ name, value, source: origin, isReadOnly }) => {
     if (value === null || isReadOnly || isExcluded(name) || (!isCutover && DEFERRED.test(name))) return false;
     return origin === ConfigSource.default ? configs.hasDefaults : origin !== ConfigSource.staticBroker;

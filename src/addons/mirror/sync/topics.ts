@@ -30,6 +30,7 @@ import {
   MARKS_LEFT_OUT,
   type MirrorOptions,
   matcher,
+  matcherFor,
   skippedByDefault,
 } from '../settings.ts';
 import { ONLY_COPY } from '../state/mirrored-partition.ts';
@@ -135,11 +136,11 @@ export class TopicSync {
       ({ name, partitions }) => (targets.get(this.#targetNameOf(name))?.partitions.length ?? 0) > partitions.length,
     );
     const unmatched = selection.topics.filter((pattern) => {
-      const matches = matcher([pattern], selection.hasWildcards);
+      const matches = matcherFor(selection)([pattern]);
       return !sources.keys().some(matches);
     });
     const names = selected.map(({ name }) => name);
-    const unmatchedState = stateTopics.filter((pattern) => !names.some(matcher([pattern], true)));
+    const unmatchedState = stateTopics.filter((pattern) => !names.some(matcher([pattern])));
     const notes = [
       ...wider.map(
         ({ name }) => `${name} has more partitions in the target, so producers will place its keys differently there`,

@@ -41,7 +41,7 @@ it('selects the same topics as the regexes', async () => {
   const [star = '', hyphen = ''] = shellWords(await argumentsOf({ topics: 'logs*,-old' }));
   const names = ['log', 'logs', 'logs-2', '-old'];
   expect(hyphen).not.toMatch(/^-/);
-  expect(names.filter(matcher([star, hyphen], true))).toEqual(['log', 'logs', '-old']);
+  expect(names.filter(matcher([star, hyphen]))).toEqual(['log', 'logs', '-old']);
 });
 
 it('names files for the security settings, and quotes no credential', async () => {
