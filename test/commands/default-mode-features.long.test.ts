@@ -54,9 +54,9 @@ describe('topics --create --config', () => {
 describe('--output', () => {
   it('prints lists and descriptions as data', async () => {
     const topics = await json('topics --list');
-    expect(topics).toContainEqual(expect.objectContaining({ name: 'orders', internal: false, partitions: 2 }));
+    expect(topics).toContainEqual(expect.objectContaining({ topic: 'orders', internal: false, partitions: 2 }));
     const [described] = await json('topics --describe orders');
-    expect(described).toMatchObject({ name: 'orders', configs: { 'retention.ms': '60000' } });
+    expect(described).toMatchObject({ topic: 'orders', configs: { 'retention.ms': '60000' } });
     expect(described.partitions[1]).toMatchObject({ partition: 1, leader: 1, replicas: [1], isr: [1] });
     expect((await kts('topics --list --output csv')).stdout).toMatch(
       /^topic,topic_id,partitions,replication_factor,internal\n1st,/,

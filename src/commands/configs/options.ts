@@ -78,7 +78,7 @@ export const configsTable = tool({
     HELP,
     VERSION,
   ],
-  ignoredWith: { '--describe': ['add-config-file'], '--alter': ['all'] },
+  ignoredWith: { '--describe': ['add-config-file', 'force'], '--alter': ['all'] },
   examples: [
     { what: "show a topic's config overrides", line: 'kts configs --describe orders' },
     { what: 'keep records for a day', line: 'kts configs --alter orders --add-config retention.ms=86400000' },

@@ -50,7 +50,7 @@ const USED: Record<string, Record<string, string>> = {
   },
   configs: {
     '--describe t': `${ENTITY} all`,
-    '--alter t --add-config retention.ms=1d --dry-run': `${ENTITY} add-config.* delete-config if-.* dry-run`,
+    '--alter t --add-config retention.ms=1d --dry-run': `${ENTITY} add-config.* delete-config if-.* dry-run force`,
   },
   acls: {
     '--list': `${RESOURCE} principal`,

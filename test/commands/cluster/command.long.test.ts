@@ -117,7 +117,9 @@ describe.skipIf(process.platform === 'win32')('kts cluster', () => {
     // The values of --override may be passwords.
     expect(statSync(join(home, 'kts/cluster/node-1/server.properties')).mode & 0o777).toBe(0o600);
     const again = JSON.parse((await cluster('status', '--output', 'json')).stdout);
-    expect(again.nodes).toMatchObject([{ id: 1, state: 'ready', quorum: 'leader', roles: ['broker', 'controller'] }]);
+    expect(again.nodes).toMatchObject([
+      { nodeId: 1, state: 'ready', quorum: 'leader', roles: ['broker', 'controller'] },
+    ]);
   });
 
   it('rejects options that differ from the existing cluster', async () => {

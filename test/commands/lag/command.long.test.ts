@@ -56,7 +56,9 @@ describe('lag', () => {
   it('prints JSON and CSV with the partitions of each group', async () => {
     const [group] = JSON.parse((await kts('lag billing --output json')).stdout);
     expect(group).toMatchObject({ group: 'billing', lag: 7, growthPerSecond: null });
-    expect(group.partitions).toMatchObject([{ topic: 'orders', partition: 0, committed: 3, end: 10, lag: 7 }]);
+    expect(group.partitions).toMatchObject([
+      { topic: 'orders', partition: 0, currentOffset: 3, logEndOffset: 10, lag: 7 },
+    ]);
     expect(group.behindMs).toBeGreaterThanOrEqual(117 * 60_000);
     expect(group.behindMs).toBeLessThanOrEqual(Date.now() - (oldestMs + 3 * 60_000));
     expect((await kts('lag --output csv')).stdout).toMatch(
@@ -176,7 +178,7 @@ describe('transaction markers', () => {
   }
   const lagOf = async (group: string) => JSON.parse((await kts(`lag ${group} --output json`)).stdout)[0];
   const waitForEnd = (group: string, end: number) =>
-    expect.poll(async () => (await lagOf(group)).partitions[0].end, { timeout: 30_000 }).toBe(end);
+    expect.poll(async () => (await lagOf(group)).partitions[0].logEndOffset, { timeout: 30_000 }).toBe(end);
 
   it('counts a marker as lag only if a record follows it', async () => {
     await client.createTopics([{ name: 'ledger', partitions: 1 }]);
@@ -202,7 +204,7 @@ it('shows the lag of a share group', async () => {
     kts(`share-groups --reset-offsets --group workers --topic orders ${target} --execute`);
   expect(await reset('--to-earliest')).toMatchObject({ exitCode: 0 });
   const [group] = JSON.parse((await kts('lag workers --output json')).stdout);
-  expect(group.partitions).toMatchObject([{ topic: 'orders', committed: 0, end: 10, lag: 10 }]);
+  expect(group.partitions).toMatchObject([{ topic: 'orders', currentOffset: 0, logEndOffset: 10, lag: 10 }]);
   expect(group.behindMs).toBeGreaterThanOrEqual(2 * HOUR_MS);
   expect((await kts('lag')).stdout).toMatch(/^workers +10 /m);
   expect((await kts('lag workers --max 0')).exitCode).toBe(1);

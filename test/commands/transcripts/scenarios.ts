@@ -69,8 +69,8 @@ export function isPlayed({ argv }: TranscriptCase, { isKafka }: Pick<World, 'isK
 async function withTopicId(test: TranscriptCase, world: World): Promise<TranscriptCase> {
   if (!test.id.endsWith('topic-id') || !test.argv.includes('<TOPIC_ID>')) return test;
   const list = JSON.parse(await runKts(world.bootstrap, ['topics', '--list', '--output', 'json']));
-  const { id } = list.find(({ name }: { name: string }) => name === 'payments');
-  return { ...test, argv: test.argv.map((word) => (word === '<TOPIC_ID>' ? id : word)) };
+  const { topicId } = list.find(({ topic }: { topic: string }) => topic === 'payments');
+  return { ...test, argv: test.argv.map((word) => (word === '<TOPIC_ID>' ? topicId : word)) };
 }
 
 /** The run that waits a minute in Kafka and ten seconds in kts. */

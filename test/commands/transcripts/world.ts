@@ -114,6 +114,6 @@ export async function runKts(bootstrap: string, words: readonly string[], stdin 
 
 /** Deletes the matching topics, by default all but __consumer_offsets. A later write cannot reach the old topics. */
 export async function deleteTopics(world: World, pattern = '(?!__consumer_offsets$).*'): Promise<void> {
-  await runKts(world.bootstrap, ['topics', '--delete', '--if-exists', '--topic', pattern]);
+  await runKts(world.bootstrap, ['topics', '--delete', '--if-exists', '--force', '--topic', pattern]);
   await world.untilMetadataApplied?.();
 }

@@ -21,7 +21,7 @@ interface Desk {
 }
 
 interface NodeRow {
-  readonly id: number;
+  readonly nodeId: number;
   readonly broker: string | null;
 }
 
@@ -39,7 +39,9 @@ async function withCluster(say: AcknowledgeType, words: string, use: (desk: Desk
     await silent.run(`kts shims ${bin}`);
     await terminal.run(`kts cluster start ${words}`);
     const status = JSON.parse(await silent.run('kts cluster status --output json')) as { nodes: NodeRow[] };
-    const brokers = new Map(status.nodes.flatMap(({ id, broker }) => (broker === null ? [] : [[id, broker] as const])));
+    const brokers = new Map(
+      status.nodes.flatMap(({ nodeId, broker }) => (broker === null ? [] : [[nodeId, broker] as const])),
+    );
     await use({ terminal, brokers });
   } finally {
     await terminal.close();

@@ -194,7 +194,7 @@ it('rejects balancing while a broker is offline, but drains that broker', async 
   });
   await eventually(async () => (await plan('--drain', '2')).warnings).toEqual([]);
   const drain = await plan('--drain', '2');
-  expect(drain.brokers[1]).toMatchObject({ id: 2, rack: 'b' });
+  expect(drain.brokers[1]).toMatchObject({ brokerId: 2, rack: 'b' });
   expect(await balance(['--execute', '--plan', '-'], { stdin: JSON.stringify(drain) })).toMatchObject({ exitCode: 0 });
   await eventually(async () => String(await placement())).not.toContain('2');
   await eventually(throttles).toEqual([]);
