@@ -215,7 +215,9 @@ it.each([
   await using producer = client.producer();
   await producer.send({ topic: name, value: '', timestamp: Date.now() - ageMs });
   expect(await kts(`copy ${name} ${name}2`)).toMatchObject({ exitCode });
-  expect(await kts(`import --topic ${name}2`, (await kts(`export ${name}`)).stdout)).toMatchObject({ exitCode });
+  expect(await kts(`import --append --topic ${name}2`, (await kts(`export ${name}`)).stdout)).toMatchObject({
+    exitCode,
+  });
 });
 
 it("reports records that exceed the target's size limit", async () => {
@@ -225,8 +227,8 @@ it("reports records that exceed the target's size limit", async () => {
   expect(await kts('copy big small')).toMatchObject({ exitCode: 6, stderr });
   const { stdout } = await kts('export big');
   const exceeded = { exitCode: 6, stderr: expect.stringContaining('exceed retention.bytes=1 of small') };
-  expect(await kts('import --topic small', stdout)).toMatchObject(exceeded);
-  expect(await kts('import --topic small --dry-run', stdout)).toMatchObject({ stderr: exceeded.stderr });
+  expect(await kts('import --append --topic small', stdout)).toMatchObject(exceeded);
+  expect(await kts('import --append --topic small --dry-run', stdout)).toMatchObject({ stderr: exceeded.stderr });
   const chosen = 'import --topic chosen --config retention.bytes=1 --config segment.bytes=1048576';
   expect(await kts(chosen, stdout)).toMatchObject({ exitCode: 0 });
 });
