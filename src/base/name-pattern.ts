@@ -21,12 +21,16 @@ export function spellRepetitions(regex: string): string {
   return marked.replace(/(.)\0/gs, '[$1]*');
 }
 
-/** Throws if the pattern is a valid regex in which a star may also be meant as a wildcard. */
+/** Whether a star may be meant as a wildcard or as a repetition. In `*-(eu|us)`, it has nothing to repeat. */
+function hasAmbiguousStar(pattern: string): boolean {
+  if (!hasRegexSyntax(pattern) || expandWildcards(pattern) === pattern) return false;
+  return !/(?:^|[(|*])\*/.test(pattern.replace(/\\.|\[[^\]]*\]/gs, 'x'));
+}
+
 export function rejectAmbiguousStar(pattern: string): void {
-  const asWildcard = expandWildcards(pattern);
-  if (asWildcard === pattern || !hasRegexSyntax(pattern) || /(?:^|[(|*])\*/.test(pattern.replace(/\\./gs, 'x'))) return;
+  if (!hasAmbiguousStar(pattern)) return;
   throw new KtsError(`the star in '${pattern}' can be a wildcard or a repetition`, {
-    hint: `write '${asWildcard}' for a wildcard, or '${spellRepetitions(pattern)}' for a repetition`,
+    hint: `write '${expandWildcards(pattern)}' for a wildcard, or '${spellRepetitions(pattern)}' for a repetition`,
     exitCode: EXIT.usage,
   });
 }

@@ -41,7 +41,6 @@ it.each([
   ['orders\\d*', ['orders', 'orders12']],
   ['orders[0]*12', ['orders12']],
   ['(orders|pay)-.*u', ['orders-eu', 'pay-eu']],
-  ['*-(eu|us)', ['orders-eu', 'pay-eu']],
   ['orders[0]*[1-9]+', ['orders12']],
 ])('selects the same topics with %s', async (pattern, selected) => {
   const { stdout } = await kts(['tail', pattern]);
@@ -58,6 +57,13 @@ it.each([
     const response = await fetch(`http://127.0.0.1:${dashboard.port}/api/clusters/test/topics/${topic}/messages/0/0`);
     expect(await response.text()).toContain(selected.includes(topic) ? '***' : `<${topic}>`);
   }
+});
+
+it('reads a star that has nothing to repeat as a wildcard', async () => {
+  const { stdout } = await kts(['tail', '*-(eu|us)']);
+  expect(TOPICS.filter((topic) => stdout.includes(`<${topic}>`))).toEqual(['orders-eu', 'pay-eu']);
+  expect(await mirrored('*-(eu|us)')).toEqual(['orders-eu', 'pay-eu']);
+  await expect(mirrored('[|*]?orders-*')).rejects.toThrow('can be a wildcard or a repetition');
 });
 
 it('rejects a star that can be a wildcard or a repetition, and shows both forms', async () => {
