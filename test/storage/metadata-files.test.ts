@@ -169,7 +169,7 @@ describe('producer snapshots', () => {
   it('round-trip, with 46 bytes per producer', () => {
     const bytes = encodeProducerSnapshot([entry, { ...entry, producerId: 1, batches: new RecentBatches() }], 2);
     expect(bytes).toHaveLength(10 + 2 * 46);
-    expect(decodeProducerSnapshot(bytes, 's')).toEqual([
+    expect(decodeProducerSnapshot(bytes, 's').toArray()).toEqual([
       entry,
       { ...entry, producerId: 1, batches: new RecentBatches() },
     ]);

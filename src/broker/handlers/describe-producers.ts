@@ -41,7 +41,7 @@ function describe(services: BrokerServices, topic: string, index: number) {
   const partition = services.replicas.get(topic, index);
   const code = partition ? partition.checkReplica(-1) : services.absentPartitionError(topic, index);
   if (!partition || code !== ErrorCode.NONE) return rejection(index, code, messageOf(code));
-  const activeProducers = [...partition.log.producers.entries()].map(stateOf);
+  const activeProducers = Array.from(partition.log.producers.entries(), stateOf);
   return { partitionIndex: index, errorCode: ErrorCode.NONE, errorMessage: null, activeProducers };
 }
 

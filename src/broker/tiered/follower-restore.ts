@@ -69,7 +69,9 @@ export async function stateAfter(
   ]);
   const key = objectKey(segment, INDEXES_OBJECT);
   // The log would silently drop a corrupt snapshot.
-  const producers = decodeProducerSnapshot(snapshot, key);
+  const producers = decodeProducerSnapshot(snapshot, key)
+    .filter(({ batches }) => batches.mayHaveOlder)
+    .toArray();
   const earlier = decodeEpochCheckpoint(checkpoint.toString(), key).filter(
     ({ startOffset }) => startOffset < segment.startOffset,
   );

@@ -21,10 +21,7 @@ const PREFETCH_SHARE = 0.9;
 export function unusedPart(block: ProducerIdBlock, logs: Iterable<UnifiedLog>, logger: Logger): ProducerIdBlock {
   const end = block.first + block.size;
   let { first } = block;
-  for (const { producers } of logs) {
-    for (const { producerId } of producers.entries())
-      if (producerId >= first && producerId < end) first = producerId + 1;
-  }
+  for (const { producers } of logs) first = Math.max(first, producers.highestIdBelow(end) + 1);
   if (first > block.first) {
     logger.warn(
       `Skipping producer ids ${block.first} to ${first - 1}, because this broker's logs already have some of them. If the controllers were restored from an old copy, partitions without a replica here may drop a new producer's records as duplicates`,

@@ -13,6 +13,8 @@ import type { LogHealth } from './log-health.ts';
 import { planRetention, type RetentionLog } from './log-retention.ts';
 import type { LogStart } from './log-start.ts';
 
+const MAX_FORGOTTEN_PRODUCERS = 100;
+
 interface ExpiringLog extends RetentionLog {
   readonly segments: readonly LogSegment[];
   readonly producers: ProducerState;
@@ -29,6 +31,11 @@ interface RetentionParts {
   readonly appender: LogAppender;
 }
 
+/** A recovery replays the active segment, and would bring back all of its forgotten producers at once. */
+function needsNewSnapshot({ producers, segments }: ExpiringLog): boolean {
+  return producers.forgottenCount >= MAX_FORGOTTEN_PRODUCERS && (segments.at(-1) as LogSegment).size > 0;
+}
+
 /** Returns the number of deleted segments. */
 export function applyRetention(log: ExpiringLog, { context, local, health, appender }: RetentionParts): number {
   appender.writePending();
@@ -36,7 +43,7 @@ export function applyRetention(log: ExpiringLog, { context, local, health, appen
   const plan = health.reading(() => planRetention(log, expiryTimeMs(context.clock)));
   return health.changing(`deleting old segments of ${log.name}`, () => {
     // The log must always have an active segment. If it cannot roll now, it keeps the last existing segment.
-    if (plan.mustRoll && appender.isEmpty) {
+    if ((plan.mustRoll || needsNewSnapshot(log)) && appender.isEmpty) {
       const threaded = appender.switchToThread();
       if (threaded !== null) threaded.startRoll();
       else health.tryWithSpace(() => log.roll());

@@ -19,12 +19,13 @@ interface Copy {
 }
 
 /** Returns the producers with their batches before the copy's first segment. A truncation may remove later ones. */
-function producersBeforeCopy(original: ProducerState, { segments }: Copy): ProducerEntry[] {
+function producersBeforeCopy(original: ProducerState, { segments }: Copy): IteratorObject<ProducerEntry> {
   const offset = segments[0]?.baseOffset ?? 0;
-  if (offset === 0) return [];
+  if (offset === 0) return [].values();
   // An expired segment that cannot be read must not prevent a move away from its disk.
   tryOr(() => original.completeBatches(), undefined);
-  return [...original.entries()]
+  return original
+    .entries()
     .map((entry) => ({ ...entry, batches: entry.batches.before(offset), currentTxnFirstOffset: NO_OFFSET }))
     .filter(({ batches }) => batches.length > 0);
 }
@@ -32,9 +33,8 @@ function producersBeforeCopy(original: ProducerState, { segments }: Copy): Produ
 /** Called before the copy rolls a segment, so that each of its snapshots includes the producers of deleted batches. */
 export function seedProducers(original: ProducerState, copy: Copy): void {
   for (const entry of producersBeforeCopy(original, copy)) {
-    const known = copy.producers.get(entry.producerId);
-    if (known === undefined) copy.producers.putBack(entry.producerId, entry);
-    else addOlderBatches(known, entry);
+    if (copy.producers.get(entry.producerId) === undefined) copy.producers.putBack(entry.producerId, entry);
+    else copy.producers.addOlderBatches(entry);
   }
 }
 
@@ -56,15 +56,17 @@ export async function saveInheritedProducers(context: LogContext, original: Prod
   const { files, clock, logger } = context;
   const { path, segments } = copy;
   const offset = segments[0]?.baseOffset ?? 0;
-  const entries = producersBeforeCopy(original, copy);
+  const entries = () => producersBeforeCopy(original, copy);
   const oldestMs = clock.nowMs() - RETRY_WINDOW_MS;
-  const history = encodeDeletedBatches(entries, offset, (message) => {
-    if (entries.some(({ lastTimestamp }) => lastTimestamp > oldestMs)) logger.warn(`${path}: ${message}`);
+  const history = encodeDeletedBatches(entries(), offset, (message) => {
+    if (entries().some(({ lastTimestamp }) => lastTimestamp > oldestMs)) logger.warn(`${path}: ${message}`);
   });
   if (history === null) return;
   const snapshot = snapshotPath(path, offset);
   // The copy of a tiered log has its own snapshot, which includes the open transactions.
-  if (files.statSync(snapshot) === null)
-    await watchSync(context, files.replaceFile(snapshot, encodeProducerSnapshot(entries, entries.length)));
+  if (files.statSync(snapshot) === null) {
+    const count = entries().reduce((sum) => sum + 1, 0);
+    await watchSync(context, files.replaceFile(snapshot, encodeProducerSnapshot(entries(), count)));
+  }
   await watchSync(context, files.replaceFile(childPath(path, PRODUCER_HISTORY), history));
 }

@@ -45,12 +45,12 @@ export function restoreRecentBatches(
     if (!(error instanceof KafkaError)) throw error;
     return;
   }
-  for (const entry of producers.entries()) {
-    const known = history.get(entry.producerId);
-    const last = entry.batches.last;
-    if (known === undefined || last === undefined || known.epoch !== entry.epoch) continue;
+  for (const known of history.entries()) {
+    const entry = producers.get(known.producerId);
+    const last = entry?.batches.last;
+    if (entry === undefined || last === undefined || known.epoch !== entry.epoch) continue;
     if (known.batches.last?.lastOffset === last.lastOffset && known.batches.length > entry.batches.length)
-      entry.batches = known.batches;
+      producers.putBack(entry.producerId, { ...entry, batches: known.batches });
   }
 }
 
@@ -63,16 +63,15 @@ export function saveBeforeDeletion(
 ): void {
   const remaining = log.segments.slice(count);
   if (producers.size === 0 || remaining.reduce((bytes, { size }) => bytes + size, 0) >= TAIL_BYTES) return;
-  const entries = [...producers.entries()];
   const nowMs = clock.nowMs();
   const isRecent = (ms: number) => nowMs - ms < RETRY_WINDOW_MS;
   try {
     // The records of a backfill have old timestamps.
     const wasWrittenRecently = isRecent((log.segments[count - 1] as LogSegment).lastModifiedMs);
-    if (!wasWrittenRecently && !entries.some(({ lastTimestamp }) => isRecent(lastTimestamp))) return;
+    if (!wasWrittenRecently && !producers.entries().some(({ lastTimestamp }) => isRecent(lastTimestamp))) return;
     producers.completeBatches();
     const warn = (message: string) => logger.warn(`${log.path}: ${message}`);
-    const bytes = encodeDeletedBatches(entries, (remaining[0] as LogSegment).baseOffset, warn);
+    const bytes = encodeDeletedBatches(producers.entries(), (remaining[0] as LogSegment).baseOffset, warn);
     if (bytes !== null) log.writeOptionalFile(PRODUCER_HISTORY, bytes);
   } catch (error) {
     // An expired segment that cannot be read must not take the log offline.

@@ -6,13 +6,13 @@
 import { int16At, int32At, int64At, setInt16At, setInt32At, setInt64At } from '../../protocol/batch/batch.ts';
 import { crc32c } from '../../protocol/batch/crc32c.ts';
 import type { ProducerEntry } from './producer-state.ts';
-import { RecentBatches } from './recent-batches.ts';
+import { type ProducerBatch, RecentBatches } from './recent-batches.ts';
 
 const VERSION = 1;
 const CRC_AT = 2;
 const ENTRIES_AT = 6;
 const HEADER_BYTES = 10;
-const ENTRY_BYTES = 46;
+export const ENTRY_BYTES = 46;
 
 export class CorruptSnapshotError extends Error {
   override readonly name = 'CorruptSnapshotError';
@@ -24,22 +24,32 @@ export function encodeProducerSnapshot(entries: Iterable<ProducerEntry>, count: 
   setInt32At(bytes, ENTRIES_AT, count);
   let at = HEADER_BYTES;
   for (const entry of entries) {
-    const last = entry.batches.last;
-    setInt64At(bytes, at, entry.producerId);
-    setInt16At(bytes, at + 8, entry.epoch);
-    setInt32At(bytes, at + 10, last?.lastSequence ?? -1);
-    setInt64At(bytes, at + 14, last?.lastOffset ?? -1);
-    setInt32At(bytes, at + 22, last?.offsetDelta ?? 0);
-    setInt64At(bytes, at + 26, entry.lastTimestamp);
-    setInt32At(bytes, at + 34, entry.coordinatorEpoch);
-    setInt64At(bytes, at + 38, entry.currentTxnFirstOffset);
+    writeEntry(bytes, at, entry, entry.batches.last, entry.lastTimestamp);
     at += ENTRY_BYTES;
   }
   setInt32At(bytes, CRC_AT, crc32c(bytes, ENTRIES_AT));
   return bytes;
 }
 
-export function decodeProducerSnapshot(bytes: Buffer, path: string): ProducerEntry[] {
+export function writeEntry(
+  bytes: Buffer,
+  at: number,
+  entry: ProducerEntry,
+  batch: ProducerBatch | undefined,
+  timestamp: number,
+): void {
+  setInt64At(bytes, at, entry.producerId);
+  setInt16At(bytes, at + 8, entry.epoch);
+  setInt32At(bytes, at + 10, batch?.lastSequence ?? -1);
+  setInt64At(bytes, at + 14, batch?.lastOffset ?? -1);
+  setInt32At(bytes, at + 22, batch?.offsetDelta ?? 0);
+  setInt64At(bytes, at + 26, timestamp);
+  setInt32At(bytes, at + 34, entry.coordinatorEpoch);
+  setInt64At(bytes, at + 38, entry.currentTxnFirstOffset);
+}
+
+/** Checks the snapshot at once, but decodes an entry only when it is reached, because there may be millions. */
+export function decodeProducerSnapshot(bytes: Buffer, path: string): Generator<ProducerEntry> {
   const broken = (why: string) => new CorruptSnapshotError(`Producer snapshot ${path} is corrupt: ${why}`);
   if (bytes.length < HEADER_BYTES) throw broken(`it has only ${bytes.length} bytes`);
   const version = int16At(bytes, 0);
@@ -47,22 +57,32 @@ export function decodeProducerSnapshot(bytes: Buffer, path: string): ProducerEnt
   if (crc32c(bytes, ENTRIES_AT) !== int32At(bytes, CRC_AT) >>> 0) throw broken('its checksum is wrong');
   const count = int32At(bytes, ENTRIES_AT);
   if (bytes.length !== HEADER_BYTES + count * ENTRY_BYTES) throw broken(`its size does not match ${count} producers`);
-  const entries: ProducerEntry[] = [];
-  for (let at = HEADER_BYTES; at < bytes.length; at += ENTRY_BYTES) entries.push(entryAt(bytes, at));
-  return entries;
+  return entriesIn(bytes);
 }
 
-function entryAt(bytes: Buffer, at: number): ProducerEntry {
-  const lastOffset = int64At(bytes, at + 14);
-  const timestamp = int64At(bytes, at + 26);
+function* entriesIn(bytes: Buffer): Generator<ProducerEntry> {
+  for (let at = HEADER_BYTES; at < bytes.length; at += ENTRY_BYTES) yield entryAt(bytes, at);
+}
+
+/** The last offset is -1 if the entry has no batch. */
+export function batchAt(bytes: Buffer, at: number): ProducerBatch {
+  return {
+    lastSequence: int32At(bytes, at + 10),
+    lastOffset: int64At(bytes, at + 14),
+    offsetDelta: int32At(bytes, at + 22),
+    timestamp: int64At(bytes, at + 26),
+  };
+}
+
+export function entryAt(bytes: Buffer, at: number): ProducerEntry {
+  const batch = batchAt(bytes, at);
   const batches = new RecentBatches();
-  if (lastOffset >= 0)
-    batches.add({ lastSequence: int32At(bytes, at + 10), lastOffset, offsetDelta: int32At(bytes, at + 22), timestamp });
+  if (batch.lastOffset >= 0) batches.add(batch);
   return {
     producerId: int64At(bytes, at),
     epoch: int16At(bytes, at + 8),
     batches,
-    lastTimestamp: timestamp,
+    lastTimestamp: batch.timestamp,
     coordinatorEpoch: int32At(bytes, at + 34),
     currentTxnFirstOffset: int64At(bytes, at + 38),
   };

@@ -22,6 +22,7 @@ import { readEndTxnMarker, type TransactionMarker } from '../../protocol/batch/c
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { type EndedTransaction, OpenTransactions } from './open-transactions.ts';
+import { ProducerTable } from './producer-table.ts';
 import { type ProducerBatch, RecentBatches } from './recent-batches.ts';
 import { TransactionVerifications } from './transaction-verifications.ts';
 
@@ -45,9 +46,11 @@ export interface ProducerEntry {
 export class ProducerState {
   /** Loads the batches that the snapshot omitted. Set if that was deferred, and called when a producer needs them. */
   loadOlderBatches: (() => void) | null = null;
+  /** The number of producers that have been forgotten since the last snapshot, which a restart would load again. */
+  forgottenCount = 0;
   readonly transactions = new OpenTransactions();
   readonly #verifications: TransactionVerifications;
-  readonly #entries = new Map<number, ProducerEntry>();
+  readonly #entries = new ProducerTable();
   readonly #partition: string;
 
   /** `verifies` reports whether a producer's first transactional batch needs a verification guard. */
@@ -60,6 +63,11 @@ export class ProducerState {
     return this.#entries.size;
   }
 
+  get estimatedBytes(): number {
+    return this.#entries.estimatedBytes;
+  }
+
+  /** The result may be a copy, so a change takes effect only with `putBack`. */
   get(producerId: number): ProducerEntry | undefined {
     return this.#entries.get(producerId);
   }
@@ -73,11 +81,24 @@ export class ProducerState {
   /** Restores a state saved by `copyOf`, undoing non-transactional batches whose write failed. */
   putBack(producerId: number, entry: ProducerEntry | undefined): void {
     if (entry === undefined) this.#entries.delete(producerId);
-    else this.#entries.set(producerId, entry);
+    else this.#entries.set(entry);
   }
 
-  entries(): IterableIterator<ProducerEntry> {
-    return this.#entries.values();
+  /** The entries may be copies, and the state must not change meanwhile. */
+  entries(): Generator<ProducerEntry> {
+    return this.#entries.entries();
+  }
+
+  /** Returns -1 if there is none. */
+  highestIdBelow(limit: number): number {
+    return this.#entries.highestIdBelow(limit);
+  }
+
+  /** Adds the batches of `older` that lead up to its producer's own. */
+  addOlderBatches(older: ProducerEntry): void {
+    const entry = this.#entries.get(older.producerId);
+    addOlderBatches(entry, older);
+    if (entry !== undefined) this.#entries.set(entry);
   }
 
   /** Runs `loadOlderBatches`, unless it has already succeeded. */
@@ -93,9 +114,12 @@ export class ProducerState {
   }
 
   /** Loads the entries of a snapshot, and registers their open transactions in offset order. */
-  restore(entries: readonly ProducerEntry[]): void {
-    for (const entry of entries) this.#entries.set(entry.producerId, entry);
-    const open = entries.filter((entry) => entry.currentTxnFirstOffset !== NO_OFFSET);
+  restore(entries: Iterable<ProducerEntry>): void {
+    const open: ProducerEntry[] = [];
+    for (const entry of entries) {
+      this.#entries.set(entry);
+      if (entry.currentTxnFirstOffset !== NO_OFFSET) open.push(entry);
+    }
     open.sort((a, b) => a.currentTxnFirstOffset - b.currentTxnFirstOffset);
     for (const { producerId, currentTxnFirstOffset } of open)
       this.transactions.begin(producerId, currentTxnFirstOffset);
@@ -204,22 +228,27 @@ export class ProducerState {
 
   /** Forgets producers that wrote nothing for `expirationMs` and have no open transaction. */
   expire(nowMs: number, expirationMs: number): number {
-    let expired = 0;
-    for (const entry of this.#entries.values()) {
-      if (!isExpired(entry, nowMs, expirationMs)) continue;
-      this.#entries.delete(entry.producerId);
-      expired++;
-    }
     this.#verifications.expire(nowMs, expirationMs);
-    return expired;
+    return this.#forget((entry) => isExpired(entry, nowMs, expirationMs));
+  }
+
+  /** Forgets the producers whose last batch is before `offset`, except transactional ones, whose epoch fences late batches. */
+  forgetBefore(offset: number): void {
+    this.#forget(({ batches, coordinatorEpoch, currentTxnFirstOffset }) => {
+      const isTransactional = currentTxnFirstOffset !== NO_OFFSET || coordinatorEpoch >= 0;
+      return !isTransactional && (batches.last?.lastOffset ?? offset) < offset;
+    });
+  }
+
+  #forget(matches: (entry: ProducerEntry) => boolean): number {
+    const count = this.#entries.deleteIf(matches);
+    this.forgottenCount += count;
+    return count;
   }
 
   #entryOf(producerId: number, epoch: number): ProducerEntry {
-    let entry = this.#entries.get(producerId);
-    if (entry === undefined) {
-      entry = newEntry(producerId);
-      this.#entries.set(producerId, entry);
-    }
+    const entry = this.#entries.get(producerId) ?? newEntry(producerId);
+    this.#entries.set(entry);
     if (entry.epoch !== epoch) {
       entry.epoch = epoch;
       entry.batches = new RecentBatches();
@@ -243,7 +272,7 @@ export class ProducerState {
     const duplicate = entry.batches.find(first, last);
     if (duplicate !== null || this.loadOlderBatches === null || entry.batches.isFull) return duplicate;
     this.completeBatches();
-    return entry.batches.find(first, last);
+    return this.#entries.get(entry.producerId)?.batches.find(first, last) ?? null;
   }
 
   #checkSequence(entry: ProducerEntry, epoch: number, first: number, offset: number): void {

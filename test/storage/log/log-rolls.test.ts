@@ -68,7 +68,7 @@ describe('a roll on a slow disk', () => {
     runNext();
     expect([bases(), read(TIME_INDEX).length, read(NEW_LOG).length]).toEqual([[0, 2], 12, 0]);
     // The producer state already included the third and fourth record when the segment rolled.
-    expect(decodeProducerSnapshot(read(SNAPSHOT), '')).toMatchObject([{ batches: { lastSequence: 1 } }]);
+    expect(decodeProducerSnapshot(read(SNAPSHOT), '').toArray()).toMatchObject([{ batches: { lastSequence: 1 } }]);
     const open = vi.spyOn(files, 'openSync');
     runAll();
     await log.flush();
@@ -174,7 +174,7 @@ describe('retention on a slow disk', () => {
     const { log, runAll, names } = deleting();
     expect(names()).not.toContain(PRODUCER_HISTORY);
     runAll();
-    expect(decodeProducerSnapshot(fs.readFileSync(join(log.path, PRODUCER_HISTORY)), '')).toHaveLength(2);
+    expect(decodeProducerSnapshot(fs.readFileSync(join(log.path, PRODUCER_HISTORY)), '').toArray()).toHaveLength(2);
     await log.close();
   });
 

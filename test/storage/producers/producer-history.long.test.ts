@@ -183,10 +183,10 @@ describe('batches in deleted segments', () => {
     for (let producerId = 400; producerId > 100; producerId--)
       log.producers.apply(batch({ producerId, producerEpoch: 0, baseSequence: 0, baseOffset: 500 - producerId }), 0);
     const saved = decodeProducerSnapshot(encodeDeletedBatches([...log.producers.entries()], 1000, warn) as Buffer, '');
-    expect(saved.map(({ producerId }) => producerId)).toEqual(Array.from({ length: 200 }, (_, i) => 300 - i));
+    expect(Array.from(saved, ({ producerId }) => producerId)).toEqual(Array.from({ length: 200 }, (_, i) => 300 - i));
     // Producers without deleted batches do not count.
     expect(
-      decodeProducerSnapshot(encodeDeletedBatches([...log.producers.entries()], 4, warn) as Buffer, ''),
+      decodeProducerSnapshot(encodeDeletedBatches([...log.producers.entries()], 4, warn) as Buffer, '').toArray(),
     ).toHaveLength(4);
     expect(warn).toHaveBeenCalledOnce();
   });
