@@ -15,6 +15,7 @@ import type { Runtime } from '../runtime/runtime.ts';
 import type { Authorization } from '../security/authorizer/authorization.ts';
 import type { LogManager } from '../storage/directories/log-manager.ts';
 import type { FetchSessionCache } from './fetch/fetch-session-cache.ts';
+import type { ProducerLimit } from './leaks/producer-limit.ts';
 import type { ReplicaManager } from './partition/replica-manager.ts';
 import type { AppendBacklog } from './produce/append-backlog.ts';
 import type { PooledValidation } from './produce/pooled-validation.ts';
@@ -91,7 +92,9 @@ export interface BrokerServices {
   readonly clientQuotas: ClientQuotas;
   /** Null unless the node receives client metrics. */
   readonly clientMetrics: ClientMetricsManager | null;
-  readonly memory: Pick<MemoryShares, 'compressionThreads' | 'remoteCacheBytes'>;
+  readonly memory: Pick<MemoryShares, 'compressionThreads' | 'remoteCacheBytes' | 'groupBytes' | 'transactionBytes'>;
+  /** Omitted if producers are not limited. */
+  readonly producerLimit?: ProducerLimit;
   /** Returns the current committed metadata. */
   image(): MetadataImage;
   /**

@@ -25,6 +25,9 @@ const SHARES = {
   sockets: { fraction: 1 / 8, maxBytes: 1024 * MIB },
   replication: { fraction: 1 / 16, maxBytes: 256 * MIB },
   compaction: { fraction: 1 / 8, maxBytes: 128 * MIB },
+  producers: { fraction: 1 / 4, maxBytes: 1024 * MIB },
+  groups: { fraction: 1 / 4, maxBytes: 1024 * MIB },
+  transactions: { fraction: 1 / 16, maxBytes: 256 * MIB },
   remoteCache: { fraction: 1 / 8, maxBytes: 48 * MIB },
 } as const;
 
@@ -74,6 +77,10 @@ export interface MemoryShares {
   readonly replicationBytes: number;
   readonly compactionBytes: number;
   readonly remoteCacheBytes: number;
+  /** This and the next two limits are for the state that clients create. */
+  readonly producerBytes: number;
+  readonly groupBytes: number;
+  readonly transactionBytes: number;
   readonly writeThreads: number;
   /** This and the next limit apply only if no key sets the number of threads. */
   readonly compressionThreads: number;
@@ -108,6 +115,11 @@ function shareOf({ brokerBytes }: MemoryBudget, name: keyof typeof SHARES): numb
   return Math.min(maxBytes, Math.floor((brokerBytes - FIXED_BYTES) * fraction));
 }
 
+/** A large cluster may have more state than fits the default budget, which nothing enforces. */
+function stateShareOf(budget: MemoryBudget, name: keyof typeof SHARES): number {
+  return budget.source === 'default' ? SHARES[name].maxBytes : shareOf(budget, name);
+}
+
 /** `config` may include dynamic configs. */
 export function memoryShares(budget: MemoryBudget, config: BrokerConfig): MemoryShares {
   const sharedBytes = budget.brokerBytes - FIXED_BYTES;
@@ -137,6 +149,9 @@ export function memoryShares(budget: MemoryBudget, config: BrokerConfig): Memory
       explicit('replica.fetch.response.max.bytes') === null ? shareOf(budget, 'replication') : Number.POSITIVE_INFINITY,
     compactionBytes: explicit('log.cleaner.dedupe.buffer.size') ?? shareOf(budget, 'compaction'),
     remoteCacheBytes: explicit(REMOTE_READ_CACHE) ?? shareOf(budget, 'remoteCache'),
+    producerBytes: stateShareOf(budget, 'producers'),
+    groupBytes: stateShareOf(budget, 'groups'),
+    transactionBytes: stateShareOf(budget, 'transactions'),
     writeThreads: threads('write') + 1,
     compressionThreads: threads('compression'),
     networkThreads: threads('network'),

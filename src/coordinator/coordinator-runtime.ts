@@ -7,6 +7,7 @@
 import type { AssertionFailure } from '../base/assert.ts';
 import { Histogram } from '../base/histogram.ts';
 import type { Logger } from '../base/logger.ts';
+import { tryOr } from '../base/try-or.ts';
 import type { MetadataDelta } from '../metadata/delta.ts';
 import { EMPTY_IMAGE, type MetadataImage } from '../metadata/image.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
@@ -129,6 +130,12 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard<Record>, Record> 
       }
     }
     return responses;
+  }
+
+  /** Returns the sum of a query's results over the loaded shards, or for one partition. A shard that is not loaded counts as 0. */
+  sum(query: (shard: Shard) => number, partition?: number): number {
+    const coordinators = partition === undefined ? [...this.#partitions.values()] : [this.#partitions.get(partition)];
+    return coordinators.reduce((sum, coordinator) => sum + tryOr(() => coordinator?.read(query) ?? 0, 0), 0);
   }
 
   /** Fails waiting operations with NOT_COORDINATOR. */

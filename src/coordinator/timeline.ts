@@ -46,6 +46,11 @@ export class TimelineMap<V> implements TimelineState {
     timeline.register(this);
   }
 
+  /** The number of committed keys. */
+  get size(): number {
+    return this.#committed.size;
+  }
+
   get(key: string, view: View = 'latest'): V | undefined {
     const write = view === 'latest' ? this.#pending.get(key) : undefined;
     return write === undefined ? this.#committed.get(key) : (write.value ?? undefined);

@@ -287,7 +287,12 @@ export class BrokerHarness {
       clientMetrics: openClientMetrics(config, { clock: this.time, random }, () => this.#published),
       image: () => this.#published,
       absentPartitionError: (topic, partition) => absentPartitionError(this.#published, 1, topic, partition),
-      memory: { compressionThreads: 4, remoteCacheBytes: 48 * 1024 * 1024 },
+      memory: {
+        compressionThreads: 4,
+        remoteCacheBytes: 48 * 1024 * 1024,
+        groupBytes: 2 ** 30,
+        transactionBytes: 2 ** 30,
+      },
       responseBytesLeft: () => this.responseBytesLeft,
       autoCreateTopics: (names) => this.controller.autoCreate(names),
     };

@@ -46,6 +46,7 @@ function handleProduce(
     }
   }
   const writable = authorization.isEnforced ? writableTopics(services, request, context) : null;
+  services.producerLimit?.admitProducers(services, request, context);
   return new ProduceOperation(services, request, context, writable).start();
 }
 

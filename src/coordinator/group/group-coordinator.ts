@@ -30,10 +30,17 @@ import { TopicPatterns } from './consumer/topic-patterns.ts';
 import type { FetchingMember } from './group.ts';
 import type { GroupCoordinatorConfig } from './group-config.ts';
 import { type GroupContext, type GroupOutcome, groupContext, groupResult, type Requester } from './group-context.ts';
+import { bytesToAdd, shardBytes } from './group-memory.ts';
 import type { DescribedGroup, GroupFilter, ListedGroup } from './group-queries.ts';
 import { GROUP_RECORD_SERDE, type GroupRecord } from './group-records.ts';
 import { GroupShard } from './group-shard.ts';
-import type { CommitRequest, FetchedTopic, FetchTopic, PartitionsResult } from './offsets/group-offsets.ts';
+import type {
+  CommitRequest,
+  CommitTopic,
+  FetchedTopic,
+  FetchTopic,
+  PartitionsResult,
+} from './offsets/group-offsets.ts';
 import { reportHangingOffsets } from './offsets/missing-markers.ts';
 import { expireOffsets } from './offsets/offset-expiration.ts';
 import { ShareGroups } from './share/share-groups.ts';
@@ -122,6 +129,18 @@ export class GroupCoordinator implements Coordinator {
 
   get loadTimes(): Histogram {
     return this.#runtime.loadTimes;
+  }
+
+  get estimatedBytes(): number {
+    return this.#runtime.sum(({ context }) => shardBytes(context));
+  }
+
+  /** Returns an estimate of the memory that joining the group, or committing to it, would add. */
+  bytesToAdd(groupId: string, commits: readonly CommitTopic[]): number {
+    return this.#runtime.sum(
+      ({ context }) => bytesToAdd(context, groupId, commits),
+      this.#options.partitionOf(groupId),
+    );
   }
 
   // Notifications from the broker.

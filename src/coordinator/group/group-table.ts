@@ -10,6 +10,10 @@ export class GroupTable {
     this.#groups = new TimelineMap(timeline);
   }
 
+  get size(): number {
+    return this.#groups.size;
+  }
+
   get(groupId: string, view: View = 'latest'): Group | undefined {
     return this.#groups.get(groupId, view);
   }

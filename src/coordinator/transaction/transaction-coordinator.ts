@@ -70,6 +70,15 @@ export class TransactionCoordinator implements Coordinator {
     return this.#runtime.loadTimes;
   }
 
+  get estimatedBytes(): number {
+    return this.#runtime.sum((shard) => shard.estimatedBytes);
+  }
+
+  /** Returns an estimate of the memory that initializing the id would add. */
+  bytesToAdd(transactionalId: string): number {
+    return this.#runtime.sum((shard) => shard.bytesToAdd(transactionalId), this.#options.partitionOf(transactionalId));
+  }
+
   // Notifications from the broker.
 
   onElected(partition: number, leaderEpoch: number, loader: PartitionLoader): void {

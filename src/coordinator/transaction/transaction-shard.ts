@@ -28,6 +28,9 @@ import { TransactionQueries } from './transaction-queries.ts';
 import type { TransactionRecord } from './transaction-records.ts';
 import { TransactionTable } from './transaction-table.ts';
 
+/** The measured size of an id's metadata and of its history in `LateRequests`. */
+const TRANSACTIONAL_ID_BYTES = 1000;
+
 export interface PartitionsRequest extends ProducerRequest {
   readonly partitions: TopicPartitions;
 }
@@ -59,6 +62,14 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
     this.#waiters = new TransitionWaiters(context.deadlines);
     this.#lateRequests = new LateRequests(context.clock, context.logger);
     this.queries = new TransactionQueries(context.clock, this.#table, this.#completion);
+  }
+
+  get estimatedBytes(): number {
+    return this.#table.committed().size * TRANSACTIONAL_ID_BYTES;
+  }
+
+  bytesToAdd(transactionalId: string): number {
+    return this.#table.get(transactionalId) === undefined ? TRANSACTIONAL_ID_BYTES : 0;
   }
 
   replay(offset: number, _producerId: number, { transactionalId, metadata }: TransactionRecord): void {

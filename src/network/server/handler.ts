@@ -47,6 +47,8 @@ export interface RequestContext {
    * Absent if the request did not come over a connection.
    */
   pauseConnection?(): () => void;
+  /** Drops the connection's later requests, and closes it after this response. Absent if there is no connection. */
+  endConnection?(): void;
   /**
    * Sets a callback that runs once, when the connection next has a request that it cannot start or read. It replaces
    * the connection's previous callback. Absent if the request did not come over a connection.

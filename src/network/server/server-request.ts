@@ -25,6 +25,7 @@ export interface RequestOrigin {
   whenBlocked: (() => void) | null;
   beginTurn(request: ServerRequest): EndTurn | null;
   hold(): () => void;
+  finish(): void;
   mute(isThrottled?: boolean): () => void;
 }
 
@@ -121,6 +122,10 @@ export class ServerRequest implements RequestContext {
 
   holdConnection(): () => void {
     return this.#origin.hold();
+  }
+
+  endConnection(): void {
+    this.#origin.finish();
   }
 
   pauseConnection(): () => void {

@@ -11,6 +11,7 @@ import { endpointOf } from '../../broker/cluster-nodes.ts';
 import type { Coordinators } from '../../broker/coordinators.ts';
 import { FetchSessionCache } from '../../broker/fetch/fetch-session-cache.ts';
 import { startupRows } from '../../broker/handlers/startup-apis.ts';
+import { ProducerLimit } from '../../broker/leaks/producer-limit.ts';
 import { IsrExpiration } from '../../broker/partition/isr-expiration.ts';
 import { absentPartitionError } from '../../broker/partition/missing-partition-errors.ts';
 import type { PartitionContext } from '../../broker/partition/partition.ts';
@@ -299,6 +300,7 @@ export class BrokerNode {
     if (this.#tiered !== null) loader.addPublisher(this.#tiered);
     logs.start();
     this.#isrExpiration.start();
+    this.#services.producerLimit?.start();
     loader.addPublisher(this.#withdrawals);
     this.#withdrawals.start();
     await lifecycle.unfence();
@@ -352,6 +354,7 @@ export class BrokerNode {
     this.#tiered?.stop();
     this.#assignmentsManager?.stop();
     this.#isrExpiration.stop();
+    this.#services.producerLimit?.stop();
     this.#withdrawals.stop();
     this.#alterPartitionManager?.stop();
     this.#coordinators?.shutdown();
@@ -412,6 +415,12 @@ export class BrokerNode {
       backlog: new AppendBacklog(runtime, this.#memory.requestBytes),
       minWideCost: this.#options.minWideCost ?? MIN_WIDE_COST,
       memory: this.#memory,
+      producerLimit: new ProducerLimit({
+        limitBytes: this.#memory.producerBytes,
+        logs: () => Iterator.from(logs.logs()),
+        runtime,
+        logger: logger.named('kafka.server.KafkaApis'),
+      }),
       get validation() {
         return validation();
       },

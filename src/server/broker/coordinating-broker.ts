@@ -7,6 +7,7 @@ import { groupHandlers } from '../../broker/handlers/group/group-handlers.ts';
 import { shareRows } from '../../broker/handlers/share/share-rows.ts';
 import { shareStateRows } from '../../broker/handlers/share/share-state-rows.ts';
 import { transactionHandlers } from '../../broker/handlers/transaction/transaction-handlers.ts';
+import { type CoordinatorLimits, coordinatorLimits } from '../../broker/leaks/coordinator-limits.ts';
 import type { BrokerServices } from '../../broker/services.ts';
 import { DeadLetters } from '../../broker/share/dead-letters.ts';
 import { SharePartitions } from '../../broker/share/share-partitions.ts';
@@ -25,6 +26,7 @@ export interface CoordinatingBrokerOptions extends Omit<CoordinatorsOptions, 'wr
 export class CoordinatingBroker {
   readonly coordinators: Coordinators;
   readonly shares: SharePartitions;
+  readonly limits: CoordinatorLimits;
   readonly rows: readonly ApiRow[];
 
   constructor(options: CoordinatingBrokerOptions) {
@@ -35,6 +37,7 @@ export class CoordinatingBroker {
       writeMarkers: async (marker, partitions) => (await writeTxnMarkers(services, [{ ...marker, partitions }])).flat(),
     });
     this.coordinators = coordinators;
+    this.limits = coordinatorLimits(services, coordinators);
     const deadLetters = new DeadLetters(options);
     this.shares = new SharePartitions({ ...options, persister: coordinators.sharePersister, deadLetters });
     const streamsTopics = new StreamsTopicCreation({
@@ -48,6 +51,7 @@ export class CoordinatingBroker {
       ...groupHandlers({
         ...options,
         coordinator: coordinators.group,
+        limit: this.limits.groups,
         authorization,
         createStreamsTopics: (topics, client) => streamsTopics.create(topics, authorization.isEnforced ? client : null),
         rebalanceProtocols: () => options.config()['group.coordinator.rebalance.protocols'],
@@ -55,6 +59,7 @@ export class CoordinatingBroker {
       }),
       ...transactionHandlers({
         coordinator: coordinators.transaction,
+        limit: this.limits.transactions,
         producerIds,
         image,
         authorization,

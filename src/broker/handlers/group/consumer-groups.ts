@@ -14,6 +14,7 @@ import {
 import { allowedTopics } from '../../../security/authorizer/allowed-topics.ts';
 import { describeAllowedGroups } from './describe-authorization.ts';
 import {
+  admitGroup,
   authorizeGroup,
   authorizeTopics,
   type GroupHandlerDeps,
@@ -30,6 +31,7 @@ export function consumerGroupHeartbeatRow(deps: GroupHandlerDeps): ApiRow {
       requireFeature(deps, GROUP_VERSION, 'Consumer groups');
       authorizeGroup(deps, context, 'READ', request.groupId);
       authorizeTopics(deps, context, request.subscribedTopicNames ?? []);
+      if (request.memberEpoch === 0) admitGroup(deps, context, request.groupId);
       const requester = {
         ...requesterOf(context),
         describable: (topics: readonly string[]) =>

@@ -4,6 +4,7 @@ import { javaAddress } from '../../../base/java/partition-for.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { Requester } from '../../../coordinator/group/group-context.ts';
 import type { GroupCoordinator } from '../../../coordinator/group/group-coordinator.ts';
+import type { CommitTopic } from '../../../coordinator/group/offsets/group-offsets.ts';
 import { GROUP_VERSION, STREAMS_VERSION } from '../../../metadata/features.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
 import type { RequestContext } from '../../../network/server/handler.ts';
@@ -13,6 +14,7 @@ import { KafkaError } from '../../../protocol/kafka-error.ts';
 import { Operation, ResourceType } from '../../../security/authorizer/acl.ts';
 import { allowedTopics } from '../../../security/authorizer/allowed-topics.ts';
 import type { Authorization } from '../../../security/authorizer/authorization.ts';
+import type { StateLimit } from '../../leaks/state-limit.ts';
 import type { CreatableTopic } from '../../topics/create-topics.ts';
 import type { TransactionPartitions } from '../../transactions/transaction-verifier.ts';
 
@@ -20,6 +22,8 @@ export interface GroupHandlerDeps {
   readonly nodeId: number;
   readonly authorization: Authorization;
   readonly coordinator: GroupCoordinator;
+  /** Omitted if groups are not limited. */
+  readonly limit?: StateLimit;
   /** Returns the current committed metadata. */
   readonly image: () => MetadataImage;
   /** Creates an internal topic. Settles within half a second, whether or not creation has finished. */
@@ -52,6 +56,16 @@ export function authorizeGroup(
 ): void {
   if (authorization.authorize(context, Operation[operation], ResourceType.GROUP, groupId)) return;
   throw new KafkaError(ErrorCode.GROUP_AUTHORIZATION_FAILED, 'Group authorization failed.');
+}
+
+/** Throws THROTTLING_QUOTA_EXCEEDED if the request would add to the state of groups, and its application may not. */
+export function admitGroup(
+  { limit, coordinator }: GroupHandlerDeps,
+  context: RequestContext,
+  groupId: string,
+  commits: readonly CommitTopic[] = [],
+): void {
+  limit?.admit(context, coordinator.bytesToAdd(groupId, commits));
 }
 
 /** Throws TOPIC_AUTHORIZATION_FAILED unless the client may describe all of the topics. */

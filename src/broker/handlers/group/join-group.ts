@@ -5,7 +5,7 @@ import type { JoinRequest as Join } from '../../../coordinator/group/classic/joi
 import { type ApiRow, apiRow } from '../../../network/server/handler.ts';
 import { type JoinGroupRequest, joinGroupRequest, joinGroupResponse } from '../../../protocol/messages/join-group.ts';
 import type { Encodable } from '../../../protocol/schema.ts';
-import { authorizeGroup, type GroupHandlerDeps, requesterOf } from './group-handler-deps.ts';
+import { admitGroup, authorizeGroup, type GroupHandlerDeps, requesterOf } from './group-handler-deps.ts';
 import { whileConnected } from './while-connected.ts';
 
 /** The first version that encodes a missing protocol as null instead of an empty string. */
@@ -18,6 +18,7 @@ export function joinGroupRow(deps: GroupHandlerDeps): ApiRow {
     handle: (request, context) => {
       const { apiVersion } = context;
       authorizeGroup(deps, context, 'READ', request.groupId);
+      admitGroup(deps, context, request.groupId);
       const result = deps.coordinator.joinGroup(requesterOf(context), toJoin(request, apiVersion));
       return whileConnected(context, request.groupId, result, (joined) => toResponse(joined, apiVersion));
     },

@@ -9,7 +9,7 @@ import {
 } from '../../../protocol/messages/offset-commit.ts';
 import type { Encodable } from '../../../protocol/schema.ts';
 import { admitCommits, committed, failedTopics } from './admit-commits.ts';
-import { authorizeGroup, type GroupHandlerDeps } from './group-handler-deps.ts';
+import { admitGroup, authorizeGroup, type GroupHandlerDeps } from './group-handler-deps.ts';
 
 type Response = Encodable<typeof offsetCommitResponse>;
 
@@ -37,6 +37,7 @@ async function commit(
   if (admitted.length > 0) {
     // Version 0 stores offsets in ZooKeeper. Kafka 3.9 in KRaft mode fails the whole request in the same way.
     if (apiVersion === 0) throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, 'OffsetCommit version 0 needs ZooKeeper');
+    admitGroup(deps, context, request.groupId, admitted);
     const committing = deps.coordinator.commitOffsets(apiVersion, {
       groupId: request.groupId,
       memberId: request.memberId,

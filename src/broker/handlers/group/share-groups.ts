@@ -13,6 +13,7 @@ import {
 } from '../../../protocol/messages/share-group-heartbeat.ts';
 import { describeAllowedGroups } from './describe-authorization.ts';
 import {
+  admitGroup,
   authorizeGroup,
   authorizeTopics,
   type GroupHandlerDeps,
@@ -29,6 +30,7 @@ export function shareGroupHeartbeatRow(deps: GroupHandlerDeps): ApiRow {
       requireFeature(deps, SHARE_VERSION, 'Share groups');
       authorizeGroup(deps, context, 'READ', request.groupId);
       authorizeTopics(deps, context, request.subscribedTopicNames ?? []);
+      if (request.memberEpoch === 0) admitGroup(deps, context, request.groupId);
       const result = await deps.coordinator.shares.heartbeat(requesterOf(context), request);
       return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, ...result };
     },

@@ -30,6 +30,7 @@ import { CLUSTER_NAME, Operation, ResourceType } from '../../../security/authori
 import type { CreatableTopic } from '../../topics/create-topics.ts';
 import { describeAllowedGroups } from './describe-authorization.ts';
 import {
+  admitGroup,
   authorizeGroup,
   authorizeTopics,
   type GroupHandlerDeps,
@@ -54,6 +55,7 @@ function heartbeatRow(deps: GroupHandlerDeps): ApiRow {
       const topics = namedTopics(request.topology);
       checkNames(topics);
       authorizeTopics(deps, context, topics);
+      if (request.memberEpoch === 0) admitGroup(deps, context, request.groupId);
       const result = await deps.coordinator.streams.heartbeat(requesterOf(context), request);
       return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, ...withCreation(deps, context, result) };
     },

@@ -13,7 +13,7 @@ import {
 import type { Encodable } from '../../../protocol/schema.ts';
 import { authorizeTransactionalId } from '../transaction/transaction-handler-deps.ts';
 import { admitCommits, committed, failedTopics } from './admit-commits.ts';
-import { authorizeGroup, type GroupHandlerDeps } from './group-handler-deps.ts';
+import { admitGroup, authorizeGroup, type GroupHandlerDeps } from './group-handler-deps.ts';
 
 type Response = Encodable<typeof txnOffsetCommitResponse>;
 
@@ -51,6 +51,7 @@ async function commit(
   authorizeGroup(deps, context, 'READ', request.groupId);
   const { admitted, builder } = admitCommits(deps, context, request.topics, apiVersion >= TOPIC_IDS_FROM);
   if (admitted.length === 0) return { throttleTimeMs: 0, topics: builder.topics };
+  admitGroup(deps, context, request.groupId, admitted);
   const { transactionalId, producerId, producerEpoch } = request;
   const transaction = { transactionalId, producerId, producerEpoch };
   const committing = deps.coordinator.commitTransactionalOffsets(

@@ -29,6 +29,7 @@ export function initProducerIdRow(deps: TransactionHandlerDeps): ApiRow {
         const producerId = await deps.producerIds.next();
         return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, producerId, producerEpoch: 0 };
       }
+      deps.limit?.admit(context, deps.coordinator.bytesToAdd(request.transactionalId));
       const result = await deps.coordinator.initProducerId({
         ...requested(request, request.transactionalId),
         connection: context,

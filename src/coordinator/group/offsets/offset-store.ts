@@ -5,6 +5,7 @@
  */
 
 import { PendingWrites, type Timeline, type TimelineState, type View } from '../../timeline.ts';
+import { offsetBytes } from '../group-memory.ts';
 import { type CommittedOffset, type OffsetAndMetadata, type OffsetKey, offsetKeyText } from './committed-offset.ts';
 import { TransactionalOffsets } from './transactional-offsets.ts';
 
@@ -23,6 +24,8 @@ export class OffsetStore implements TimelineState {
   readonly #committed = new Map<string, Map<string, Map<number, CommittedOffset>>>();
   readonly #pending = new PendingWrites<OffsetWrite>();
   readonly transactional = new TransactionalOffsets();
+  /** The memory that the committed offsets take. */
+  estimatedBytes = 0;
 
   constructor(timeline: Timeline) {
     this.#timeline = timeline;
@@ -84,6 +87,8 @@ export class OffsetStore implements TimelineState {
       topics = new Map();
       this.#committed.set(key.group, topics);
     }
+    this.estimatedBytes +=
+      offsetBytes(value?.metadata) - offsetBytes(topics.get(key.topic)?.get(key.partition)?.metadata);
     applyTo(topics, key, value);
     if (topics.size === 0) this.#committed.delete(key.group);
   }
