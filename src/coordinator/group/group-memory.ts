@@ -3,7 +3,7 @@ import type { GroupContext } from './group-context.ts';
 import type { CommitTopic } from './offsets/group-offsets.ts';
 
 const GROUP_BYTES = 1800;
-const OFFSET_BYTES = 250;
+const OFFSET_BYTES = 180;
 /** Kafka Streams and other libraries commit a few dozen characters with each offset. */
 const ORDINARY_METADATA_LENGTH = 256;
 
