@@ -4,6 +4,7 @@
  */
 import process from 'node:process';
 import { parseArgs } from 'node:util';
+import { container } from './container.ts';
 import { copying } from './copying.ts';
 import { dashboard } from './dashboard.ts';
 import { kafkaTools } from './kafka-tools.ts';
@@ -21,6 +22,7 @@ const USAGE = `npm run drills -- NAME [OPTIONS]
   dashboard  the dashboard's pages, alerts and history while three nodes are killed; --minutes, --engines, --port FIRST
   tiered     tiered storage on SeaweedFS, with transactions, kills and outages of the store; --minutes, --seed, --only
   mistakes   applications that freeze, flood and leak, beside one that behaves; --minutes, --only
+  container  a burst, readers and a compaction under a limit of 256 MB, on Docker's engine; --image NAME (kts), --port
   tools      Apache Kafka's own tools on a cluster of three; --engines
   mixed      kts and Apache Kafka in one cluster; --rounds N (1), --only NAME,...
   upgrade    a cluster of Apache Kafka 4.3.1 and kts goes up to the Kafka of today, node by node, under load
@@ -52,6 +54,7 @@ function options() {
       static: { type: 'boolean', default: false },
       rounds: { type: 'string', default: '1' },
       only: { type: 'string' },
+      image: { type: 'string', default: 'kts' },
       port: { type: 'string' },
       help: { type: 'boolean', default: false },
     },
@@ -59,6 +62,7 @@ function options() {
   return {
     drill: positionals[0],
     help: values.help,
+    image: values.image,
     minutes: Number(values.minutes),
     rounds: Number(values.rounds),
     seed: Number(values.seed),
@@ -82,6 +86,7 @@ async function main(): Promise<void> {
   if (given.drill === 'dashboard') return dashboard({ ...given, say });
   if (given.drill === 'tiered') return tiered({ ...given, say });
   if (given.drill === 'mistakes') return mistakes({ ...given, say });
+  if (given.drill === 'container') return container({ ...given, say });
   if (given.drill === 'tools') return kafkaTools(given.engines, say);
   // These drills load the conformance tools, which `tools` must load only after it has found Kafka's jars.
   if (given.drill === 'mixed') return (await import('./mixed.ts')).mixed(given.only, given.rounds, say);
