@@ -63,7 +63,7 @@ export function planStart(input: InputStart): number | undefined {
   if (included !== undefined && committed !== undefined && committed.offset < included) {
     throw new KtsError(
       `the state includes ${topic}-${partition} up to offset ${included}, but group ${groupId} was reset to ` +
-        `${committed.offset}; delete topic ${changelogTopic} to rebuild the state, or delete the group to keep it`,
+        `${committed.offset}; delete topic ${changelogTopic} with --force to rebuild the state, or delete the group to keep it`,
     );
   }
   return committed?.offset ?? included;
