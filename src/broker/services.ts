@@ -6,6 +6,8 @@ import type { MemoryShares } from '../config/memory-budget.ts';
 import type { Validity } from '../config/status-keys.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import type { ClientQuotas } from '../network/quotas/client-quotas.ts';
+import type { ClientTraffic } from '../network/server/client-traffic.ts';
+import type { RequestMemory } from '../network/server/connection-shared.ts';
 import type { RequestContext } from '../network/server/handler.ts';
 import type { OldClients } from '../network/server/old-clients.ts';
 import type { RejectionLog } from '../network/server/rejection-log.ts';
@@ -14,6 +16,7 @@ import type { Decoded, Encodable, Message } from '../protocol/schema.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 import type { Authorization } from '../security/authorizer/authorization.ts';
 import type { LogManager } from '../storage/directories/log-manager.ts';
+import type { ClientWatch } from './clients/client-watch.ts';
 import type { FetchSessionCache } from './fetch/fetch-session-cache.ts';
 import type { ProducerLimit } from './leaks/producer-limit.ts';
 import type { ReplicaManager } from './partition/replica-manager.ts';
@@ -55,6 +58,8 @@ export interface ListenerStatus {
   readonly splitResponses: number;
   readonly rejections: RejectionLog;
   readonly oldClients: OldClients;
+  readonly traffic: ClientTraffic;
+  readonly requestMemory: RequestMemory;
   readonly brokerConnections: ReadonlySet<ServerConnection>;
   certificates(): Record<string, Validity[]>;
 }
@@ -89,6 +94,8 @@ export interface BrokerServices {
   readonly leaderQuota: ReplicationQuota;
   /** Omitted if requests do not come over the network. */
   readonly listeners?: ListenerStatus;
+  /** Omitted if requests do not come over the network. */
+  readonly clientWatch?: ClientWatch;
   readonly clientQuotas: ClientQuotas;
   /** Null unless the node receives client metrics. */
   readonly clientMetrics: ClientMetricsManager | null;

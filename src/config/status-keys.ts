@@ -3,6 +3,19 @@
  * that names them, so that listings of configs stay the same as Kafka's.
  */
 
+/** A value that is too long for one protocol string continues under the names that this function returns, from 1 on. */
+export function statusPartName(key: string, part: number): string {
+  return part === 0 ? key : `${key}#${part}`;
+}
+
+/** Returns undefined if the broker has not reported the key. */
+export function parseStatus<Status>(configs: ReadonlyMap<string, string | null>, key: string): Status | undefined {
+  let text = '';
+  for (let part = 0; configs.has(statusPartName(key, part)); part++)
+    text += configs.get(statusPartName(key, part)) ?? '';
+  return JSON.parse(text || 'null') ?? undefined;
+}
+
 /** A `CleanerStatus` as JSON. */
 export const CLEANER_KEY: string = 'kts.status.cleaner';
 export const MAX_UNCLEANABLE: number = 100;
@@ -76,6 +89,8 @@ export interface ClientLoad {
   readonly connections?:
     | {
         readonly address?: string;
+        /** The most common client id of the idle connections, with `*` in place of numbers and random ids. */
+        readonly clientId?: string;
         readonly count: number;
         readonly idle: number;
         /** The distinct ages of the newest idle connections. */
@@ -109,4 +124,100 @@ export interface OldClient {
   /** Such as `Produce v2`. */
   readonly requests: readonly string[];
   readonly lastAgoMs: number;
+}
+
+/** An application: the connections of one user, from one address, whose client ids differ only in numbers or random ids. */
+export interface ClientIdentity {
+  /** Such as `User:alice`. All three names are `*` for the applications that a broker has no room to record separately. */
+  readonly user: string;
+  readonly address: string;
+  /** If the application has several client ids, `*` replaces their numbers and random ids. */
+  readonly clientId: string;
+  /** One of the client ids, if the application has several. */
+  readonly latestClientId?: string | undefined;
+}
+
+/**
+ * A `BrokerClients` as JSON, or `"denied"` without Describe on the cluster. The key followed by `:` and a topic selects that topic's
+ * writers. Topics that the reader may not describe are left out.
+ */
+export const CLIENTS_KEY: string = 'kts.status.clients';
+/** The number of topics whose writers one request may ask for. */
+export const MAX_WRITER_TOPICS: number = 20;
+
+export interface BrokerClients {
+  /** The time for which the broker knows all writers. */
+  readonly coveredMs: number;
+  readonly clients: readonly ClientRecord[];
+}
+
+/** An application's writes to one topic. */
+export interface TopicWrites {
+  readonly topic: string;
+  readonly bytesPerSecond: number;
+  readonly lastWriteAgoMs: number;
+}
+
+/** An application's traffic. The rates and the counts that start with `new` cover about the last minute. */
+export interface ClientRecord extends ClientIdentity {
+  readonly bytesInPerSecond: number;
+  readonly bytesOutPerSecond: number;
+  readonly requestsPerSecond: number;
+  /** The open connections. */
+  readonly connections: number;
+  readonly newConnections: number;
+  /** The producer ids that were given to idempotent producers without a transactional id. */
+  readonly newProducers: number;
+  readonly newGroups: number;
+  readonly newTransactionalIds: number;
+  readonly lastRequestAgoMs: number;
+  /** The topics that the application has written to, starting with the busiest. */
+  readonly topics: readonly TopicWrites[];
+  /** Whether `topics` is incomplete, because each broker lists only 20. */
+  readonly hasMoreTopics: boolean;
+}
+
+/** A `ClientPressure` as JSON. */
+export const PRESSURE_KEY: string = 'kts.status.memory';
+
+export type StateKind = 'producers' | 'groups' | 'transactionalIds';
+
+export interface MemoryUse {
+  readonly use: 'process' | StateKind;
+  readonly usedBytes: number;
+  readonly limitBytes: number;
+  /** The process is near its limit, or applications that leak this kind of state are rejected. */
+  readonly isTight: boolean;
+}
+
+export interface WaitingWriters {
+  readonly connections: number;
+  readonly applications: number;
+}
+
+export interface HeavyWriter {
+  readonly client: ClientIdentity;
+  readonly bytesPerSecond: number;
+  /** A `producer_byte_rate` that about halves the writes. Absent if the application is too slow for a quota to help. */
+  readonly quotaBytes?: number;
+}
+
+export interface ClientLeak {
+  readonly kind: StateKind;
+  readonly client: ClientIdentity;
+  /** How many the application has created in about the last minute, and since the broker has known it. */
+  readonly recent: number;
+  readonly total: number;
+  readonly heldBytes: number;
+}
+
+/** A broker's memory, and the applications that strain it. The fields that name one require Describe on the cluster. */
+export interface ClientPressure {
+  readonly memory: readonly MemoryUse[];
+  /** Present if connections keep waiting for request memory. */
+  readonly waiting?: WaitingWriters | undefined;
+  readonly heaviestWriter?: HeavyWriter | undefined;
+  /** The requests that have stalled while they were arriving. */
+  readonly stalls?: readonly { readonly client: ClientIdentity; readonly count: number }[];
+  readonly leaks?: readonly ClientLeak[];
 }

@@ -435,4 +435,6 @@ export interface Runtime {
   readonly openNetworkThreads?: (options: NetworkThreadOptions) => Promise<NetworkThreads | string>;
   /** The number of cores, which decides whether network threads pay. Absent means one. */
   readonly coreCount?: () => number;
+  /** The memory of the process and its sockets. Absent or null unless the process has a budget that is enforced. */
+  readonly processMemory?: () => { readonly usedBytes: number; readonly limitBytes: number } | null;
 }

@@ -15,6 +15,7 @@ import { PROGRESS_CAUSES } from '../../src/addons/diagnosis/causes/groups/progre
 import { EARLY_DELETION_CAUSES, LATE_DELETION_CAUSES } from '../../src/addons/diagnosis/causes/logs/retention.ts';
 import { COMPACTION_CAUSES, TIERED_CAUSES } from '../../src/addons/diagnosis/causes/logs/storage.ts';
 import { BACKUP_CAUSES, CONNECTOR_CAUSES, MIRROR_CAUSES } from '../../src/addons/diagnosis/causes/services.ts';
+import { MEMORY_CAUSES } from '../../src/addons/diagnosis/causes/traffic/memory.ts';
 import { PAYLOAD_CAUSES, PRODUCER_CAUSES } from '../../src/addons/diagnosis/causes/traffic/records.ts';
 import { LEAK_CAUSES, TOPIC_CAUSES } from '../../src/addons/diagnosis/causes/traffic/usage.ts';
 import { UNIT_MS } from '../../src/base/duration.ts';
@@ -29,7 +30,7 @@ const PAGES: Readonly<Record<string, readonly object[]>> = {
   groups: [{ ...PROGRESS_CAUSES, ...MEMBER_CAUSES, ...OFFSET_CAUSES }],
   logs: [EARLY_DELETION_CAUSES, LATE_DELETION_CAUSES, COMPACTION_CAUSES, TIERED_CAUSES],
   flows: [FLOW_CAUSES],
-  traffic: [PAYLOAD_CAUSES, PRODUCER_CAUSES, TOPIC_CAUSES, LEAK_CAUSES],
+  traffic: [PAYLOAD_CAUSES, PRODUCER_CAUSES, TOPIC_CAUSES, { ...LEAK_CAUSES, ...MEMORY_CAUSES }],
   services: [CONNECTOR_CAUSES, MIRROR_CAUSES, BACKUP_CAUSES],
 };
 const TABLE = /^\| `cause` \|.*\n(?:\|.*\n)*/gm;
@@ -94,6 +95,6 @@ it('keeps checks and Node modules out of the definitions, which the browser load
     const imports = name.startsWith('src/') ? readSource(name).imports : [];
     for (const { target, specifier, kind } of imports) if (kind !== 'type') loaded.add(target ?? specifier);
   }
-  const allowed = /^src\/(?:addons\/diagnosis\/(?:causes|wording)|base|admin\/topics)\//;
+  const allowed = /^src\/(?:addons\/diagnosis\/(?:causes|wording)|base|admin\/topics)\/|^src\/config\/client-identity/;
   expect([...loaded].filter((name) => !allowed.test(name))).toEqual([]);
 });

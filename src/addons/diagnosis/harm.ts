@@ -52,6 +52,7 @@ function harmOfCause(finding: Finding): Harm {
     case 'clients-throttled':
     case 'records-expiring':
     case 'mirror-behind':
+    case 'writers-waiting':
     case 'broker-slow':
     case 'disk-slow':
       return 'lag';

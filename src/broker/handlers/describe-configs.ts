@@ -1,21 +1,26 @@
 /** DescribeConfigs on a broker's listener. */
 
+import { unicodeEscape } from '../../base/printable.ts';
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import type { DescribedConfig } from '../../config/describe-configs.ts';
 import {
   CERTIFICATES_KEY,
   CLEANER_KEY,
   CLIENT_LOAD_KEY,
+  CLIENTS_KEY,
   type CleanerStatus,
   type ClientLoad,
   LOST_READS_KEY,
   MAX_LOST_READS,
   MAX_UNCLEANABLE,
+  MAX_WRITER_TOPICS,
   OLD_CLIENTS_KEY,
   type OldClient,
+  PRESSURE_KEY,
   REJECTIONS_KEY,
   type Rejection,
   SLOW_DISKS_KEY,
+  statusPartName,
   TIME_KEY,
 } from '../../config/status-keys.ts';
 import { describeResources } from '../../metadata/describe-resources.ts';
@@ -26,6 +31,7 @@ import { MAX_STRING_BYTES } from '../../protocol/compiler/reader.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { CLUSTER_NAME, Operation, ResourceType } from '../../security/authorizer/acl.ts';
 import { describeConfigsRow as sharedRow } from '../../shared-handlers/describe-configs.ts';
+import { brokerClients, clientPressure } from '../clients/client-status.ts';
 import type { BrokerServices } from '../services.ts';
 
 const UNKNOWN_SOURCE = 0;
@@ -102,7 +108,23 @@ function heaviestClients(services: BrokerServices, reader: RequestContext): Clie
   return clientLoad(others, runtime.clock.monotonicMs(), maySeeClients(services, reader));
 }
 
+function pressure(services: BrokerServices, reader: RequestContext): object | null {
+  return services.clientWatch ? clientPressure(services.clientWatch, maySeeClients(services, reader)) : null;
+}
+
+function clients(services: BrokerServices, reader: RequestContext, topic?: string): object | 'denied' | null {
+  const { listeners, authorization, runtime } = services;
+  if (listeners === undefined) return null;
+  if (!maySeeClients(services, reader)) return 'denied';
+  const isVisible = (name: string) =>
+    services.image().topics.byName(name) !== undefined &&
+    authorization.authorize(reader, Operation.DESCRIBE, ResourceType.TOPIC, name, UNLOGGED);
+  return brokerClients(listeners.traffic, { topic, isVisible, nowMs: runtime.clock.monotonicMs() });
+}
+
 const STATUSES = [
+  [CLIENTS_KEY, clients],
+  [PRESSURE_KEY, pressure],
   [CLIENT_LOAD_KEY, heaviestClients],
   [OLD_CLIENTS_KEY, oldClients],
   [REJECTIONS_KEY, rejections],
@@ -120,10 +142,20 @@ function statusText(value: unknown): string {
   return statusText(value.slice(0, Math.floor(0.9 * value.length)));
 }
 
-function statusConfig(name: string, value: unknown): DescribedConfig {
+/** Any other value that is too long continues in further configs. */
+function statusConfigs(name: string, value: unknown): DescribedConfig[] {
+  const text = statusText(value);
+  if (Buffer.byteLength(text) <= MAX_STRING_BYTES) return [statusConfig(name, text)];
+  const ascii = text.replace(/[^ -~]/g, unicodeEscape);
+  return Array.from({ length: Math.ceil(ascii.length / MAX_STRING_BYTES) }, (_, part) =>
+    statusConfig(statusPartName(name, part), ascii.slice(part * MAX_STRING_BYTES, (part + 1) * MAX_STRING_BYTES)),
+  );
+}
+
+function statusConfig(name: string, value: string): DescribedConfig {
   return {
     name,
-    value: statusText(value),
+    value,
     readOnly: true,
     configSource: UNKNOWN_SOURCE,
     isSensitive: false,
@@ -138,9 +170,14 @@ export function describeConfigsRow(services: BrokerServices, config: BrokerConfi
     describeResources({ config, image: services.image(), logger: services.logger }, request).map((result, at) => {
       const isThisBroker = result.resourceType === ConfigResourceType.BROKER && result.resourceName !== '';
       if (!isThisBroker || result.errorCode !== ErrorCode.NONE) return result;
-      const wanted = STATUSES.filter(([name]) => request.resources[at]?.configurationKeys?.includes(name));
-      const statuses = wanted.map(([name, read]) => statusConfig(name, read(services, context)));
-      return { ...result, configs: [...result.configs, ...statuses] };
+      const keys = request.resources[at]?.configurationKeys ?? [];
+      const wanted = STATUSES.filter(([name]) => keys.includes(name));
+      const statuses = wanted.flatMap(([name, read]) => statusConfigs(name, read(services, context)));
+      const writers = keys
+        .filter((key) => key.startsWith(`${CLIENTS_KEY}:`))
+        .slice(0, MAX_WRITER_TOPICS)
+        .flatMap((key) => statusConfigs(key, clients(services, context, key.slice(CLIENTS_KEY.length + 1))));
+      return { ...result, configs: [...result.configs, ...statuses, ...writers] };
     }),
   );
 }

@@ -58,6 +58,11 @@ export class StateLimit {
     return this.usedBytes >= this.limitBytes / 2;
   }
 
+  /** Returns the estimate of an application's part of the state. */
+  ownBytesOf(application: string): number {
+    return this.#ownBytes.get(application) ?? 0;
+  }
+
   /** Charges state that a request is about to create. Throws THROTTLING_QUOTA_EXCEEDED if its application may not. */
   admit({ principal, clientAddress, clientId }: Creator, bytes: number): void {
     if (bytes === 0) return;

@@ -1,6 +1,7 @@
 /** Finds the clients with the most idle connections and the most lookups, when a diagnosis asks for them. */
 import { excerpt } from '../../base/excerpt.ts';
 import type { ClientLoad } from '../../config/status-keys.ts';
+import { clientIdPattern } from './application.ts';
 
 const LOOKUP = /^(?:Metadata|ApiVersions|FindCoordinator|OffsetFetch|List|Describe)/;
 const PAUSE_MS = 1_000;
@@ -41,12 +42,22 @@ interface Peer {
   readonly lookups: LookupRun;
 }
 
+function commonestClientId(peers: readonly Peer[]): string {
+  const byPattern = [...Map.groupBy(peers, ({ lookups }) => clientIdPattern(lookups.clientId))];
+  return byPattern.sort(([, a], [, b]) => b.length - a.length)[0]?.[0] ?? '';
+}
+
 export function clientLoad(peers: readonly Peer[], nowMs: number, showsClients: boolean): ClientLoad {
   const holders = [...Map.groupBy(peers, (peer) => peer.clientAddress)].map(([address, own]) => {
     const idle = own.filter((peer) => nowMs - peer.lastActiveMs > peer.lastActiveMs - peer.connectedAtMs);
     const ages = new Set(idle.map((peer) => Math.round((nowMs - peer.connectedAtMs) / 1000)));
     const ageSeconds = [...ages].sort((a, b) => a - b).slice(0, MAX_AGES);
-    return { ...(showsClients && { address }), count: own.length, idle: idle.length, ageSeconds };
+    return {
+      ...(showsClients && { address, clientId: commonestClientId(idle) }),
+      count: own.length,
+      idle: idle.length,
+      ageSeconds,
+    };
   });
   const running = peers.filter(
     ({ lookups }) => nowMs - lookups.lastMs <= PAUSE_MS && nowMs - lookups.firstMs >= MIN_RUN_MS,

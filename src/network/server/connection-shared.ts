@@ -1,6 +1,7 @@
 /** What a server shares with all its connections: bounded memory, and callbacks to the server. */
 
 import type { Clock } from '../../runtime/runtime.ts';
+import type { ClientTraffic } from './client-traffic.ts';
 import type { FairMemory } from './fair-memory.ts';
 import type { RejectionLog } from './rejection-log.ts';
 import type { ResponseWriterShared } from './response-writer.ts';
@@ -23,6 +24,7 @@ export interface ConnectionShared extends ResponseWriterShared {
   /** The buffer that small requests are read into. It is emptied before the next read on any connection. */
   readonly scratch: Uint8Array;
   readonly rejections: RejectionLog | undefined;
+  readonly traffic: ClientTraffic | undefined;
   readonly clock: Clock;
   readonly yielded: YieldedConnections;
   /** The connection that was read last. */

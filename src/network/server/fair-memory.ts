@@ -49,6 +49,11 @@ export class FairMemory {
     return this.#waiting.size;
   }
 
+  /** The clients that hold memory or wait for it. */
+  get holders(): Iterable<Holder> {
+    return this.#holders.values();
+  }
+
   /** Charges memory that is bounded for each connection. It never waits, and makes nobody wait. */
   reserveExempt(bytes: number): Holder {
     this.#exempt.bytes += bytes;

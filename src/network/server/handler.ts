@@ -7,6 +7,7 @@ import { type Api, advertisedVersions, apiOf } from '../../protocol/apis.ts';
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts';
 import type { Principal } from '../../security/principal.ts';
 import { ApiTable } from './api-table.ts';
+import type { ClientAccount } from './client-traffic.ts';
 
 export interface RequestContext {
   readonly apiKey: number;
@@ -20,6 +21,8 @@ export interface RequestContext {
   readonly listenerName: string;
   readonly clientAddress: string;
   readonly principal: Principal;
+  /** Counts the application's traffic. Null or absent if the request did not come over a broker's listener. */
+  readonly account?: ClientAccount | null;
   /** Reported by ApiVersions from version 3 on; otherwise `unknown`. */
   readonly clientSoftwareName: string;
   readonly clientSoftwareVersion: string;

@@ -108,6 +108,8 @@ export class OpenConnections {
     const frozen = stalled.filter(({ isSuspect }) => !isSuspect).map(({ application }) => application);
     for (const application of new Set(frozen)) this.#markSuspects(application);
     for (const connection of stalled) {
+      const { account } = connection;
+      if (account !== null) account.counts.stalls.total++;
       this.#options.logger.info(
         `About to close ${connection.connectionId}: it stalled in the middle of a request while others wait for memory`,
       );

@@ -57,6 +57,10 @@ export class RequestPipeline {
     return this.#running > 0 && !this.#serialRunning;
   }
 
+  countSentBytesIn(counter: { total: number }): void {
+    this.#out.sentBytes = counter;
+  }
+
   /** While held, the running requests count as a serial one. */
   setHeld(isHeld: boolean): void {
     this.#serialRunning = isHeld;

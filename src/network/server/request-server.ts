@@ -20,6 +20,7 @@ import type { RequestThrottle } from '../quotas/request-throttle.ts';
 import type { ApiTable } from './api-table.ts';
 import type { FeatureVersions } from './api-versions.ts';
 import type { Authenticator } from './authenticator.ts';
+import type { ClientTraffic } from './client-traffic.ts';
 import { type ConnectionLimitOptions, ConnectionLimits, type PendingConnection } from './connection-limits.ts';
 import type { ConnectionShared, RequestMemory } from './connection-shared.ts';
 import { Dispatcher } from './dispatcher.ts';
@@ -69,6 +70,8 @@ export interface RequestServerOptions {
   readonly acceptsOldVersions?: boolean | undefined;
   /** If absent, the clients that send such versions are not recorded. */
   readonly oldClients?: OldClients | undefined;
+  /** If absent, traffic is not counted by application. */
+  readonly traffic?: ClientTraffic | undefined;
   /** If absent, all records are copied. */
   readonly zeroCopy?: ZeroCopy;
   /** If absent, clients have no quotas. */
@@ -172,6 +175,7 @@ export class RequestServer {
       metrics: this.metrics,
       logger: options.logger,
       rejections: options.rejections,
+      traffic: options.traffic,
       clock: options.runtime.clock,
       yielded: new YieldedConnections(options.runtime),
       zeroCopy: options.zeroCopy ?? null,

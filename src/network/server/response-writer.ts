@@ -34,6 +34,8 @@ export interface ResponseWriterShared {
 export class ResponseWriter {
   /** How this connection's responses are encoded. */
   readonly target: FrameTarget;
+  /** Also counts the bytes that are sent, for the connection's application. */
+  sentBytes: { total: number } | null = null;
   readonly #connection: Connection;
   readonly #shared: ResponseWriterShared;
   readonly #fileSending: FileSending | undefined;
@@ -102,9 +104,14 @@ export class ResponseWriter {
     }
   }
 
+  #count(bytes: number): void {
+    this.#shared.metrics.bytesOut += bytes;
+    if (this.sentBytes !== null) this.sentBytes.total += bytes;
+  }
+
   #write(frame: Buffer): void {
     const shared = this.#shared;
-    shared.metrics.bytesOut += frame.length;
+    this.#count(frame.length);
     if (frame.length <= JOIN_BYTES) {
       this.#connection.write(frame);
       return;
@@ -118,7 +125,7 @@ export class ResponseWriter {
 
   /** The body's memory is not charged, because it does not grow with the number of clients. */
   #writeShared([head, body]: SharedFrame): void {
-    this.#shared.metrics.bytesOut += head.length + body.length;
+    this.#count(head.length + body.length);
     this.#connection.write(head);
     this.#connection.write(body);
   }
@@ -154,7 +161,7 @@ export class ResponseWriter {
       return;
     }
     if (from < bytes.length) parts.push(bytes.subarray(from));
-    shared.metrics.bytesOut += omissions.reduce((sum, { source }) => sum + source.sizeInBytes, bytes.length);
+    this.#count(omissions.reduce((sum, { source }) => sum + source.sizeInBytes, bytes.length));
     if (shared.zeroCopy?.isActive && this.#fileSending?.isZeroCopy) shared.zeroCopy.bytes += fileBytes;
     shared.responseBytes += retainedBytes;
     shared.splitResponses++;

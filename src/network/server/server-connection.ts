@@ -17,6 +17,7 @@ import { LargeFrameError, TextProtocolError } from '../frame-reader.ts';
 import { applicationKey } from './application.ts';
 import type { Authenticator } from './authenticator.ts';
 import { LookupRun } from './client-load.ts';
+import type { ClientAccount } from './client-traffic.ts';
 import { ConnectionLogin } from './connection-login.ts';
 import type { ConnectionShared } from './connection-shared.ts';
 import type { Dispatcher, DispatchOrigin } from './dispatcher.ts';
@@ -78,6 +79,7 @@ export class ServerConnection implements DispatchOrigin {
   /** The client id of the latest request, and the key that follows from it. */
   #clientId: string | null = null;
   #application: string | null = null;
+  #account: ClientAccount | null = null;
   #paused = false;
   #resumedMs = Number.NEGATIVE_INFINITY;
   /** The number of throttles and slow disks that currently mute the connection. */
@@ -147,6 +149,15 @@ export class ServerConnection implements DispatchOrigin {
   get application(): string {
     this.#application ??= applicationKey(this.principal, this.clientAddress, this.#clientId);
     return this.#application;
+  }
+
+  /** Null if the server does not count traffic, or the connection has closed. */
+  get account(): ClientAccount | null {
+    if (this.#account === null && this.#shared.traffic !== undefined && !this.#closed) {
+      this.#account = this.#shared.traffic.open(this, this.#clientId);
+      this.#pipeline.countSentBytesIn(this.#account.counts.bytesOut);
+    }
+    return this.#account;
   }
 
   /** Complete requests whose handlers have not started. */
@@ -246,6 +257,12 @@ export class ServerConnection implements DispatchOrigin {
     this.#connection.destroy();
   }
 
+  #leaveApplication(): void {
+    if (this.#account !== null) this.#account.openConnections--;
+    this.#account = null;
+    this.#application = null;
+  }
+
   #authenticate(authenticator: Authenticator): void {
     const opened = authenticator.open(this.#connection, this);
     if (!('receive' in opened)) {
@@ -259,7 +276,7 @@ export class ServerConnection implements DispatchOrigin {
       pipeline: this.#pipeline,
       setPrincipal: (principal) => {
         this.principal = principal;
-        this.#application = null;
+        this.#leaveApplication();
       },
       proceed: () => {
         this.#pipeline.flush();
@@ -409,8 +426,10 @@ export class ServerConnection implements DispatchOrigin {
     request.holder = holder;
     if (request.clientId !== this.#clientId) {
       this.#clientId = request.clientId;
-      this.#application = null;
+      this.#leaveApplication();
     }
+    request.account = this.account;
+    request.account?.received(frame.length, this.lastActiveMs);
     // Produce and Fetch have the lowest keys.
     if (request.apiKey > ApiKey.Fetch) this.lookups.add(request.row.name, request.clientId, this.lastActiveMs);
     this.#pipeline.requests.add(request);
@@ -523,6 +542,7 @@ export class ServerConnection implements DispatchOrigin {
     const listeners = [...this.#whenClosed];
     this.#whenClosed.clear();
     for (const run of listeners) run();
+    this.#leaveApplication();
     this.#shared.closed(this);
   }
 }

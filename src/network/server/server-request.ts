@@ -4,6 +4,7 @@
  */
 import type { DecodedRequestHeader, FrameTarget, SplitFrame } from '../../protocol/frames.ts';
 import type { Principal } from '../../security/principal.ts';
+import type { ClientAccount } from './client-traffic.ts';
 import type { Holder } from './fair-memory.ts';
 import type { ApiRow, EndTurn, RequestContext } from './handler.ts';
 import type { RequestTimes } from './request-metrics.ts';
@@ -44,6 +45,7 @@ export class ServerRequest implements RequestContext {
   readonly frameBytes: number;
   /** What the frame's memory is charged to. Null once it has been released. */
   holder: Holder | null = null;
+  account: ClientAccount | null = null;
   readonly row: ApiRow;
   readonly #origin: RequestOrigin;
   /** The decoded body, kept for building an error response. */

@@ -9,6 +9,7 @@ import { nodeFiles } from './node-files.ts';
 import { nodeSockets } from './node-sockets.ts';
 import { nodeClock, nodeRandom } from './node-time.ts';
 import { nodeTimers } from './node-timers.ts';
+import { processMemory } from './process-limit.ts';
 
 export const nodeRuntime: Runtime = {
   clock: nodeClock,
@@ -20,5 +21,6 @@ export const nodeRuntime: Runtime = {
   openPool: async (options) => new (await import('./thread-pool.ts')).NodeThreadPool(options),
   openNetworkThreads: async (options) =>
     (await import('./network-threads/network-threads.ts')).openNetworkThreads(options),
+  processMemory,
   coreCount: () => process.getBuiltinModule('node:os').availableParallelism(),
 };

@@ -50,6 +50,10 @@ export function socketShare(): SocketShare | null {
   return share;
 }
 
+export function chargedSocketBytes(): number {
+  return share === null ? 0 : Atomics.load(share.counters, CHARGED_BYTES);
+}
+
 /** Returns null if this direction is left to the kernel. */
 export function budgetedBuffer(socket: Socket, direction: Direction): SocketBuffer | null {
   return share?.directions.includes(direction) ? new SocketBuffer(socket, direction, share) : null;

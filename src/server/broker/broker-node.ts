@@ -7,6 +7,7 @@ import { assert } from '../../base/assert.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import { BrokerMetadataPublisher } from '../../broker/broker-metadata-publisher.ts';
 import type { BrokerRequests } from '../../broker/broker-requests.ts';
+import { ClientWatch } from '../../broker/clients/client-watch.ts';
 import { endpointOf } from '../../broker/cluster-nodes.ts';
 import type { Coordinators } from '../../broker/coordinators.ts';
 import { FetchSessionCache } from '../../broker/fetch/fetch-session-cache.ts';
@@ -301,6 +302,7 @@ export class BrokerNode {
     logs.start();
     this.#isrExpiration.start();
     this.#services.producerLimit?.start();
+    this.#services.clientWatch?.start();
     loader.addPublisher(this.#withdrawals);
     this.#withdrawals.start();
     await lifecycle.unfence();
@@ -355,6 +357,7 @@ export class BrokerNode {
     this.#assignmentsManager?.stop();
     this.#isrExpiration.stop();
     this.#services.producerLimit?.stop();
+    this.#services.clientWatch?.stop();
     this.#withdrawals.stop();
     this.#alterPartitionManager?.stop();
     this.#coordinators?.shutdown();
@@ -401,6 +404,15 @@ export class BrokerNode {
     const validation = () => this.#validation;
     const clientMetrics = () => this.#clientMetrics;
     const transactions = () => this.#coordinators?.verifier ?? STILL_LOADING;
+    const producerLimit = new ProducerLimit({
+      limitBytes: this.#memory.producerBytes,
+      logs: () => Iterator.from(logs.logs()),
+      runtime,
+      logger: logger.named('kafka.server.KafkaApis'),
+    });
+    const { listeners } = this.#options;
+    const clientWatch = new ClientWatch({ listeners, runtime, logger: logger.named('kafka.server.KafkaApis') });
+    clientWatch.limits.set('producers', producerLimit);
     return {
       nodeId: config.nodeId,
       clusterId,
@@ -415,12 +427,8 @@ export class BrokerNode {
       backlog: new AppendBacklog(runtime, this.#memory.requestBytes),
       minWideCost: this.#options.minWideCost ?? MIN_WIDE_COST,
       memory: this.#memory,
-      producerLimit: new ProducerLimit({
-        limitBytes: this.#memory.producerBytes,
-        logs: () => Iterator.from(logs.logs()),
-        runtime,
-        logger: logger.named('kafka.server.KafkaApis'),
-      }),
+      producerLimit,
+      clientWatch,
       get validation() {
         return validation();
       },
@@ -457,7 +465,7 @@ export class BrokerNode {
         logs.deferred.has(topic, partition)
           ? ErrorCode.NOT_LEADER_OR_FOLLOWER
           : absentPartitionError(this.#image, config.nodeId, topic, partition),
-      listeners: this.#options.listeners,
+      listeners,
       responseBytesLeft: () => Math.max(0, this.#memory.responseBytes - responseBytes()),
       autoCreateTopics: (names, client) =>
         this.#topicCreation.create(names, this.#options.authorization.isEnforced ? client : null),

@@ -38,6 +38,7 @@ export class CoordinatingBroker {
     });
     this.coordinators = coordinators;
     this.limits = coordinatorLimits(services, coordinators);
+    services.clientWatch?.limits.set('groups', this.limits.groups).set('transactionalIds', this.limits.transactions);
     const deadLetters = new DeadLetters(options);
     this.shares = new SharePartitions({ ...options, persister: coordinators.sharePersister, deadLetters });
     const streamsTopics = new StreamsTopicCreation({

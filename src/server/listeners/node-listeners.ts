@@ -23,6 +23,7 @@ import { RequestThrottle } from '../../network/quotas/request-throttle.ts';
 import { ApiTable } from '../../network/server/api-table.ts';
 import type { FeatureVersions } from '../../network/server/api-versions.ts';
 import type { Authenticator } from '../../network/server/authenticator.ts';
+import { ClientTraffic } from '../../network/server/client-traffic.ts';
 import type { ConnectionLimitOptions } from '../../network/server/connection-limits.ts';
 import type { ApiRow, Interceptor } from '../../network/server/handler.ts';
 import { OldClients } from '../../network/server/old-clients.ts';
@@ -116,6 +117,7 @@ export class NodeListeners {
   /** Covers the broker's listeners. */
   readonly rejections: RejectionLog;
   readonly oldClients: OldClients;
+  readonly traffic: ClientTraffic;
   readonly zeroCopy: ZeroCopy;
   readonly #connectionRates: ConnectionRates | undefined;
   #hostname: string;
@@ -152,6 +154,7 @@ export class NodeListeners {
       zeroCopy: this.zeroCopy,
     };
     this.rejections = new RejectionLog(runtime.clock);
+    this.traffic = new ClientTraffic(runtime.clock);
     this.oldClients = new OldClients(runtime.clock, logger);
     this.#broker = {
       table: new ApiTable([], options.isServing),
@@ -160,6 +163,7 @@ export class NodeListeners {
         features,
         rejections: this.rejections,
         oldClients: this.oldClients,
+        traffic: this.traffic,
         acceptsOldVersions: options.config[OLD_REQUEST_VERSIONS],
       }),
     };
@@ -284,6 +288,10 @@ export class NodeListeners {
   /** A listener's current TLS settings, or undefined if this node has no TLS listener with that name. */
   tlsOf(listener: string): ServerTls | undefined {
     return this.#security?.tlsOf(listener);
+  }
+
+  get requestMemory(): RequestServer['memory'] {
+    return this.#broker.server.memory;
   }
 
   get brokerConnections(): RequestServer['connections'] {
@@ -426,6 +434,7 @@ interface ServerParts {
   readonly rejections?: RejectionLog;
   readonly acceptsOldVersions?: boolean;
   readonly oldClients?: OldClients;
+  readonly traffic?: ClientTraffic;
   readonly requestMetrics?: RequestMetrics;
   readonly connectionRates: ConnectionRates | undefined;
   readonly descriptors: DescriptorBudget;
@@ -450,6 +459,7 @@ function requestServer(options: NodeListenersOptions & ServerParts): RequestServ
     rejections: options.rejections,
     acceptsOldVersions: options.acceptsOldVersions,
     oldClients: options.oldClients,
+    traffic: options.traffic,
     intercept: options.intercept,
     features,
     onBug,

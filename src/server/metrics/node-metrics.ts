@@ -11,6 +11,7 @@ import { GROUP_ROWS } from './group-rows.ts';
 import { LOG_ROWS } from './log-rows.ts';
 import { MeasuredGroups } from './measured-groups.ts';
 import type { MeasuredNode } from './measured-node.ts';
+import { MEMORY_ROWS, measureMemory } from './memory-rows.ts';
 import { AUTHENTICATION_ROWS, CONNECTION_ROWS, DATA_PATH_ROWS, OLD_CLIENT_ROWS, REQUEST_ROWS } from './network-rows.ts';
 import { measurePartitions, PARTITION_ROWS } from './partition-rows.ts';
 import { PROCESS_ROWS } from './process-rows.ts';
@@ -34,6 +35,11 @@ export const NODE_METRICS: readonly MetricGroup<MeasuredNode, unknown>[] = [
   metricGroup({ title: 'Requests', source: ({ listeners }) => listeners.requestMetrics, metrics: REQUEST_ROWS }),
   metricGroup({ title: 'Old clients', source: ({ listeners }) => listeners.oldClients, metrics: OLD_CLIENT_ROWS }),
   metricGroup({ title: 'Connections', source: ({ listeners }) => listeners.servers, metrics: CONNECTION_ROWS }),
+  metricGroup({
+    title: 'Memory budget',
+    source: ({ broker }) => (broker?.services.clientWatch ? measureMemory(broker.services.clientWatch) : null),
+    metrics: MEMORY_ROWS,
+  }),
   metricGroup({ title: 'Authentication', source: ({ listeners }) => listeners, metrics: AUTHENTICATION_ROWS }),
   metricGroup({
     title: 'Zero-copy and network threads',

@@ -11,6 +11,7 @@ import { PROGRESS_CAUSES } from './groups/progress.ts';
 import { EARLY_DELETION_CAUSES, LATE_DELETION_CAUSES } from './logs/retention.ts';
 import { COMPACTION_CAUSES, TIERED_CAUSES } from './logs/storage.ts';
 import { BACKUP_CAUSES, CONNECTOR_CAUSES, MIRROR_CAUSES } from './services.ts';
+import { MEMORY_CAUSES } from './traffic/memory.ts';
 import { PAYLOAD_CAUSES, PRODUCER_CAUSES } from './traffic/records.ts';
 import { LEAK_CAUSES, TOPIC_CAUSES } from './traffic/usage.ts';
 
@@ -33,6 +34,7 @@ export const CAUSES: typeof NODE_CAUSES &
   typeof PAYLOAD_CAUSES &
   typeof PRODUCER_CAUSES &
   typeof TOPIC_CAUSES &
+  typeof MEMORY_CAUSES &
   typeof LEAK_CAUSES = {
   ...NODE_CAUSES,
   ...REPLICATION_CAUSES,
@@ -53,6 +55,7 @@ export const CAUSES: typeof NODE_CAUSES &
   ...PRODUCER_CAUSES,
   ...TOPIC_CAUSES,
   ...LEAK_CAUSES,
+  ...MEMORY_CAUSES,
 };
 
 /** What is wrong, with the evidence. */

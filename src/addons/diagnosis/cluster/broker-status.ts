@@ -7,9 +7,12 @@ import {
   CERTIFICATES_KEY,
   CLIENT_LOAD_KEY,
   type ClientLoad,
+  type ClientPressure,
   LOST_READS_KEY,
   OLD_CLIENTS_KEY,
   type OldClient,
+  PRESSURE_KEY,
+  parseStatus,
   REJECTIONS_KEY,
   type Rejection,
   SLOW_DISKS_KEY,
@@ -36,7 +39,7 @@ const AUTO_ELECTION_KEY = 'auto.leader.rebalance.enable';
 const KEYS = [
   ...[SLOW_DISKS_KEY, LOST_READS_KEY, REJECTIONS_KEY, CERTIFICATES_KEY, TIME_KEY, CLIENT_LOAD_KEY, AUTO_ELECTION_KEY],
   ...[LEADER_RATE, FOLLOWER_RATE, 'advertised.listeners', 'log.retention.minutes', 'log.retention.hours', ROLES_KEY],
-  OLD_CLIENTS_KEY,
+  ...[OLD_CLIENTS_KEY, PRESSURE_KEY],
   ...Object.values(FACTOR_KEYS),
   ...UNIFORM_KEYS,
 ];
@@ -50,6 +53,7 @@ export interface BrokerStatus {
   readonly rejections?: readonly Rejection[] | undefined;
   readonly oldClients?: readonly OldClient[] | undefined;
   readonly clientLoad?: ClientLoad | undefined;
+  readonly pressure?: ClientPressure | undefined;
   /** The certificates of each TLS listener. */
   readonly certificates?: Readonly<Record<string, readonly Validity[]>> | undefined;
   /** The difference to this machine's clock that the duration of the request cannot explain. */
@@ -70,7 +74,7 @@ export async function brokerStatus(cluster: ClusterClient, id: number): Promise<
   const sentMs = clock.nowMs();
   const [configs] = await configValues(cluster, id, ResourceType.broker, [String(id)], KEYS);
   if (!(configs instanceof Map)) return configs as Error;
-  const status = (key: string) => JSON.parse(configs.get(key) || 'null') ?? undefined;
+  const status = <Status>(key: string) => parseStatus<Status>(configs, key);
   const timeMs: number | undefined = status(TIME_KEY);
   return {
     slowDisks: status(SLOW_DISKS_KEY),
@@ -78,6 +82,7 @@ export async function brokerStatus(cluster: ClusterClient, id: number): Promise<
     rejections: status(REJECTIONS_KEY),
     oldClients: status(OLD_CLIENTS_KEY),
     clientLoad: status(CLIENT_LOAD_KEY),
+    pressure: status(PRESSURE_KEY),
     certificates: status(CERTIFICATES_KEY),
     clockAheadMs: timeMs && timeMs - Math.min(clock.nowMs(), Math.max(sentMs, timeMs)),
     electsPreferred: configs.get(AUTO_ELECTION_KEY) !== 'false',

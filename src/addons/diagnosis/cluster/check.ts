@@ -1,6 +1,7 @@
 /** Runs the checks of nodes, clients' requests, replication, resilience and balance. */
 import type { Examination } from '../examination.ts';
 import { checkClientLoad } from '../traffic/load-checks.ts';
+import { checkMemory } from '../traffic/memory-checks.ts';
 import { checkAddresses, probeAddresses } from './address-checks.ts';
 import { checkBalance } from './balance-checks.ts';
 import { checkDiskGrowth } from './disk-growth.ts';
@@ -37,6 +38,7 @@ export async function checkCluster(exam: Examination): Promise<boolean> {
       'clocks',
       'certificates',
       'client-load',
+      'memory',
     ] as const)
       exam.skip(check, reason);
   }
@@ -54,6 +56,7 @@ export async function checkCluster(exam: Examination): Promise<boolean> {
   checkCertificates(exam, statuses, probes);
   checkClocks(exam, statuses);
   checkClientLoad(exam, statuses);
+  checkMemory(exam, statuses);
   checkOldClients(exam, statuses);
   const unavailable = troubles.flatMap(({ topic, state }) => (state === 'under-replicated' ? [] : [topic]));
   await Promise.all([

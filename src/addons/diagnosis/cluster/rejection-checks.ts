@@ -65,6 +65,8 @@ const GROUP_WRITE = /Group|OffsetCommit/;
 function adviceFor({ api, error }: Rejection): RejectionAdvice {
   // As in Kafka, this is the coordinator's error for a record that is too large.
   if (error === 'UNKNOWN_SERVER_ERROR' && GROUP_WRITE.test(api)) return 'fit-group-state';
+  // Only the requests that change topics get this error from a quota.
+  if (error === 'THROTTLING_QUOTA_EXCEEDED' && QUOTAS[api] !== 'controller_mutation_rate') return 'stop-leak';
   // A reader gets this error for a batch that is already stored.
   if (error === 'CORRUPT_MESSAGE' && api.endsWith('Fetch')) return 'check-log-dirs';
   return ADVICE.find(([errors]) => errors.test(error))?.[1] ?? 'read-client-log';

@@ -36,5 +36,6 @@ export const CHECK_NAMES = {
   leaks: { en: 'leaked groups and topics', zh: '消费者组和主题泄漏' },
   'schema-ids': { en: 'schema IDs', zh: 'Schema ID' },
   'client-load': { en: 'connection leaks and request floods', zh: '连接泄漏和请求风暴' },
+  memory: { en: 'broker memory', zh: 'Broker 内存' },
   'old-clients': { en: 'old clients', zh: '旧版客户端' },
 };

@@ -27,9 +27,12 @@ export function initProducerIdRow(deps: TransactionHandlerDeps): ApiRow {
       if (isKnown !== (request.producerEpoch !== -1)) return rejection(ErrorCode.INVALID_REQUEST);
       if (request.transactionalId === null) {
         const producerId = await deps.producerIds.next();
+        if (context.account && !isKnown) context.account.counts.producers.total++;
         return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, producerId, producerEpoch: 0 };
       }
-      deps.limit?.admit(context, deps.coordinator.bytesToAdd(request.transactionalId));
+      const bytes = deps.coordinator.bytesToAdd(request.transactionalId);
+      deps.limit?.admit(context, bytes);
+      if (context.account && bytes > 0) context.account.counts.transactionalIds.total++;
       const result = await deps.coordinator.initProducerId({
         ...requested(request, request.transactionalId),
         connection: context,

@@ -1,6 +1,7 @@
 /** Applies a node's memory budget to what belongs to the whole process: its threads, its sockets and its garbage. */
 import type { BrokerConfig } from '../../../config/broker-config.ts';
 import { type MemoryBudget, memoryShares } from '../../../config/memory-budget.ts';
+import { processLimit } from '../../../runtime/node/process-limit.ts';
 import { newSocketShare, useSocketShare } from '../../../runtime/node/socket-budget.ts';
 import { collectEarlyNear } from '../../../runtime/process/process-memory.ts';
 import { threadLimits } from '../../../runtime/threads/thread-limits.ts';
@@ -14,5 +15,6 @@ export function confineProcess(budget: MemoryBudget, config: BrokerConfig, servi
   // Nothing enforces the default, so it is no reason to end a service, or to pause a node that has outgrown it.
   if (budget.source === 'default') return;
   threadLimits.serviceHeapMb = Math.floor(budget.maxServiceBytes / 2 ** 20);
-  collectEarlyNear(budget.brokerBytes + services * budget.serviceBytes - socketBytes);
+  processLimit.bytes = budget.brokerBytes + services * budget.serviceBytes;
+  collectEarlyNear(processLimit.bytes - socketBytes);
 }

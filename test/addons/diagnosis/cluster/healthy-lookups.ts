@@ -9,6 +9,7 @@ export const STATUS: BrokerStatus = {
   electsPreferred: true,
   rejections: [],
   clientLoad: {},
+  pressure: { memory: [], stalls: [], leaks: [] },
   oldClients: [],
   certificates: {},
   clockAheadMs: 0,

@@ -155,13 +155,15 @@ export const LEAK_CAUSES = {
       minShare: 0.8,
     },
     title: ['Broker {broker} has many idle connections', 'Broker {broker} 有大量空闲连接'],
-    en: ({ broker, address = 'one address', count, idle }) => [
+    en: ({ broker, address = 'one address', clientId, count, idle }) => [
       `broker ${broker} has ${countText(count)} connections from ${address}`,
       `${countText(idle)} of them are idle. An application may be creating clients without closing them, or many quiet clients share this address.`,
+      clientId && `Their most common client id is '${clientId}'.`,
     ],
-    zh: ({ broker, address, count, idle }) => [
+    zh: ({ broker, address, clientId, count, idle }) => [
       `Broker ${broker} 有 ${countText(count)} 个连接来自${address ? ` ${address}` : '同一地址'}`,
       `其中 ${countText(idle)} 个处于空闲状态。可能是应用创建客户端后没有关闭，也可能是大量低流量客户端共用该地址。`,
+      clientId && `其中最常见的客户端 ID 是“${clientId}”。`,
     ],
     reference: ({ notice, minShare }, say) => [
       `At least ${say.count(notice)} connections from one address are idle, and they are at least ${say.percent(minShare)} of the connections from that address. This needs kts brokers.`,

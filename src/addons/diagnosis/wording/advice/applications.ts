@@ -149,6 +149,24 @@ export const APPLICATION_ADVICE = {
     en: 'Create each producer and consumer once and reuse it, instead of one per request. Close the ones that you replace',
     zh: '生产者和消费者应只创建一次并复用，不要为每个请求新建。被替换的实例要关闭',
   },
+  'check-frozen-client': {
+    en: 'Check whether that process is paused, swapping or cut off from the network, and restart it. A quota cannot contain a client that sends nothing',
+    zh: '检查该进程是否被暂停、正在换页或网络中断，并重启它。配额无法约束不发送数据的客户端',
+  },
+  'limit-writer': adviceWith<{ scope: 'client' | 'user' | 'instance' }>({
+    en: ({ scope }) =>
+      scope === 'instance'
+        ? 'A quota matches a whole client id. Give all instances of that application the same id, and limit its writes'
+        : `Limit the writes of that ${scope === 'user' ? "application's user" : 'client id'} with a quota`,
+    zh: ({ scope }) =>
+      scope === 'instance'
+        ? '配额只匹配完整的客户端 ID。请让该应用的所有实例使用同一个 ID，并限制其写入'
+        : `用配额限制该${scope === 'user' ? '应用所属用户' : '客户端 ID '}的写入`,
+  }),
+  'raise-memory': {
+    en: "If the load is intended, raise kts.memory.bytes or the container's memory limit",
+    zh: '如果该负载符合预期，请调高 kts.memory.bytes 或容器的内存上限',
+  },
   'reuse-names': {
     en: 'Unless this is intended, use a fixed name instead of one per request or restart. Consumers that each need every record must not share a group',
     zh: '如非有意，请使用固定的名称，不要在每次请求或重启时生成。各自需要全部消息的消费者不能共用一个组',

@@ -1,0 +1,106 @@
+/** The causes that concern a broker's memory, and the applications that use it up. Only kts brokers report them. */
+import { counted, countText } from '../../../../base/plural.ts';
+import { identityText } from '../../../../config/client-identity.ts';
+import type {
+  ClientIdentity,
+  ClientLeak,
+  HeavyWriter,
+  MemoryUse,
+  WaitingWriters,
+} from '../../../../config/status-keys.ts';
+import { brokers } from '../../wording/phrases.ts';
+import type { Style } from '../../wording/style.ts';
+import { define } from '../definition.ts';
+
+const STATE = { producers: 'producers', groups: 'groups', transactionalIds: 'transactional ids' } as const;
+const STATE_IN_CHINESE = { producers: '生产者', groups: '消费者组', transactionalIds: '事务 ID' } as const;
+
+type Writer = HeavyWriter | undefined;
+
+const writerText = (writer: Writer, say: Style) =>
+  writer && `The heaviest writer is ${identityText(writer.client)}, with ${say.bytes(writer.bytesPerSecond)}/s.`;
+const writerInChinese = (writer: Writer, say: Style) =>
+  writer && `写入最多的客户端是 ${identityText(writer.client)}，速率为 ${say.bytes(writer.bytesPerSecond)}/s。`;
+
+export const MEMORY_CAUSES = {
+  /** The counts are sums over `brokers`. `share` is the largest part of a broker's limit that this kind of state takes. */
+  'client-leaking': define<Omit<ClientLeak, 'heldBytes'> & { brokers: readonly number[]; share: number }>(
+    'memory',
+    462,
+  ).as({
+    title: ['A client leaks state: {name}', '客户端泄漏状态：{name}'],
+    en: (finding) => [
+      `client ${identityText(finding.client)} keeps creating ${STATE[finding.kind]}`,
+      `It has created ${countText(finding.total)} on ${brokers(finding.brokers)}, including ${countText(finding.recent)} in the last minute.`,
+      `Up to ${Math.ceil(100 * finding.share)}% of a broker's memory for ${STATE[finding.kind]} is used. From 50% on, the broker rejects this client's new ones.`,
+    ],
+    zh: (finding) => [
+      `客户端 ${identityText(finding.client)} 不断创建${STATE_IN_CHINESE[finding.kind]}`,
+      `它已在 Broker ${finding.brokers.join('、')} 上创建 ${countText(finding.total)} 个，其中 ${countText(finding.recent)} 个是最近一分钟创建的。`,
+      `Broker 为此预留的内存最多已使用 ${Math.ceil(100 * finding.share)} %。达到 50 % 后，Broker 将拒绝该客户端继续创建。`,
+    ],
+    reference: [
+      "An application keeps creating producers, groups or transactional ids: 60 a minute on one broker, or until they fill an eighth of that broker's limit.",
+    ],
+  }),
+  /** `waiting` is present if other connections keep waiting for the memory. */
+  'uploads-stalled': define<{
+    broker: number;
+    client: ClientIdentity;
+    count: number;
+    waiting?: WaitingWriters | undefined;
+  }>('memory', 464).as({
+    thresholds: { warning: 5 },
+    title: [
+      'A client stalls within its requests to broker {broker}: {name}',
+      '客户端向 Broker {broker} 发送请求时中途停顿：{name}',
+    ],
+    en: ({ broker, client, count, waiting }) => [
+      `client ${identityText(client)} has stopped in the middle of ${counted(count, 'request')} to broker ${broker}`,
+      'Such a request holds memory. The broker closes its connection when others need that memory.',
+      waiting && `Writers keep waiting for memory, most recently on ${counted(waiting.connections, 'connection')}.`,
+    ],
+    zh: ({ broker, client, count, waiting }) => [
+      `客户端 ${identityText(client)} 发往 Broker ${broker} 的 ${countText(count)} 个请求中途停顿`,
+      '这类请求会占用内存。其他请求需要内存时，Broker 会关闭其连接。',
+      waiting && `写入方持续等待内存，最近一次有 ${countText(waiting.connections)} 个连接在等待。`,
+    ],
+    reference: ({ warning }, say) => [
+      `An application has stopped sending in the middle of a request. The finding is a notice unless writers wait, or ${say.count(warning)} requests have stalled.`,
+    ],
+  }),
+  'writers-waiting': define<{ broker: number; writer?: Writer } & WaitingWriters>('memory', 466).as({
+    title: ['Writers wait for memory on broker {broker}', '写入方在等待 Broker {broker} 的内存'],
+    en: ({ broker, connections, applications, writer }, say) => [
+      `writers keep waiting for request memory on broker ${broker}`,
+      `Most recently, ${counted(connections, 'connection')} of ${counted(applications, 'application')} waited.`,
+      writerText(writer, say),
+    ],
+    zh: ({ broker, connections, applications, writer }, say) => [
+      `写入方持续等待 Broker ${broker} 的请求内存`,
+      `最近一次有 ${countText(applications)} 个应用的 ${countText(connections)} 个连接在等待。`,
+      writerInChinese(writer, say),
+    ],
+    reference: [
+      'Connections have waited for request memory in three samples of the last minute. The finding is a notice if only one application waits.',
+    ],
+  }),
+  'memory-near-limit': define<{ broker: number; writer?: Writer } & Omit<MemoryUse, 'isTight'>>('memory', 468).as({
+    title: ['Broker {broker} is short of memory ({name})', 'Broker {broker} 内存不足（{name}）'],
+    en: ({ broker, use, usedBytes, limitBytes, writer }, say) => [
+      `broker ${broker} uses ${say.bytes(usedBytes)} of its ${say.bytes(limitBytes)} of memory${use === 'process' ? '' : ` for ${STATE[use]}`}`,
+      use === 'process'
+        ? 'A container that exceeds its limit is killed.'
+        : 'Applications that have created many of them can create no more.',
+      writerText(writer, say),
+    ],
+    zh: ({ broker, use, usedBytes, limitBytes, writer }, say) => [
+      `Broker ${broker} ${use === 'process' ? '' : `用于${STATE_IN_CHINESE[use]}`}的内存已使用 ${say.bytes(usedBytes)}，上限为 ${say.bytes(limitBytes)}`,
+      use === 'process' ? '容器超出内存上限后会被终止。' : '已大量创建的应用无法继续创建。',
+      writerInChinese(writer, say),
+    ],
+    reference: [
+      'A node uses 90% of an enforced [memory budget](memory.md), or half of its limit for producers, groups or transactional ids.',
+    ],
+  }),
+};

@@ -1,0 +1,152 @@
+/** Samples a broker's memory, finds the application that is behind a shortage, and names it in the log. */
+import type { Logger } from '../../base/logger.ts';
+import { counted } from '../../base/plural.ts';
+import { printable } from '../../base/printable.ts';
+import { shellQuoted } from '../../base/shell-words.ts';
+import { sizeText } from '../../base/size-text.ts';
+import { identityText, quotaArguments } from '../../config/client-identity.ts';
+import type { HeavyWriter, MemoryUse, StateKind, WaitingWriters } from '../../config/status-keys.ts';
+import { type ClientAccount, INTERVAL_MS, RecentCount } from '../../network/server/client-traffic.ts';
+import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
+import type { StateLimit } from '../leaks/state-limit.ts';
+import type { ListenerStatus } from '../services.ts';
+
+/** From this part of its limit on, the process counts as near the limit. */
+const NEAR_LIMIT = 0.9;
+/** A burst makes writers wait for a moment, which is the purpose of the limit. */
+const MIN_WAITING_SAMPLES = 3;
+/** An application that writes less is no burden, and a lower quota would stall requests of the default size. */
+const MIN_QUOTA_BYTES = 1024 * 1024;
+const WARNING_INTERVAL_MS = 60_000;
+
+export type WatchedListeners = Pick<ListenerStatus, 'traffic' | 'requestMemory' | 'brokerConnections'>;
+
+export interface ClientWatchOptions {
+  readonly listeners: WatchedListeners;
+  readonly runtime: Pick<Runtime, 'clock' | 'timers' | 'processMemory'>;
+  readonly logger: Logger;
+}
+
+export class ClientWatch {
+  readonly listeners: WatchedListeners;
+  /** The coordinators add their limits once their code is loaded. */
+  readonly limits = new Map<StateKind, StateLimit>();
+  readonly #options: ClientWatchOptions;
+  readonly #waitingSamples = new RecentCount();
+  /** From the latest sample in which connections waited. */
+  #waiting = { connections: 0, applications: 0 };
+  #warnedMs = Number.NEGATIVE_INFINITY;
+  #timer: TimerHandle | null = null;
+
+  constructor(options: ClientWatchOptions) {
+    this.#options = options;
+    this.listeners = options.listeners;
+  }
+
+  start(): void {
+    const check = (): void => {
+      this.start();
+      this.listeners.traffic.endInterval();
+      this.#sample();
+      this.#warn();
+    };
+    this.#timer = this.#options.runtime.timers.after(INTERVAL_MS, check, { unref: true });
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+  }
+
+  /** The process comes first, if its budget is enforced. */
+  memoryUses(): MemoryUse[] {
+    const ofProcess = this.#options.runtime.processMemory?.();
+    const ofState = Array.from(this.limits, ([use, { usedBytes, limitBytes, isTight }]) => {
+      return { use, usedBytes: Math.round(usedBytes), limitBytes, isTight };
+    });
+    if (!ofProcess) return ofState;
+    return [
+      { use: 'process', ...ofProcess, isTight: ofProcess.usedBytes >= NEAR_LIMIT * ofProcess.limitBytes },
+      ...ofState,
+    ];
+  }
+
+  /** Returns undefined unless connections have kept waiting for request memory. */
+  waitingWriters(): WaitingWriters | undefined {
+    return this.#waitingSamples.recent >= MIN_WAITING_SAMPLES ? this.#waiting : undefined;
+  }
+
+  /** Returns each application's connections that are stalled within a request, or were recently closed for that reason. */
+  stalls(): Map<ClientAccount, number> {
+    const nowMs = this.#options.runtime.clock.monotonicMs();
+    const stalls = new Map<ClientAccount, number>();
+    for (const account of this.listeners.traffic.accounts.values()) {
+      if (account.counts.stalls.recent > 0) stalls.set(account, account.counts.stalls.recent);
+    }
+    for (const connection of this.listeners.brokerConnections) {
+      const account = connection.isStalled(nowMs) ? connection.account : null;
+      if (account !== null) stalls.set(account, (stalls.get(account) ?? 0) + 1);
+    }
+    return stalls;
+  }
+
+  /** Returns the application that held the most memory while connections waited, or else the one that sends the most. */
+  heaviestWriter(): HeavyWriter | undefined {
+    const { traffic } = this.listeners;
+    const [account] = [...traffic.accounts.values()].sort(
+      ({ counts: a }, { counts: b }) =>
+        b.contendedBytes.recent - a.contendedBytes.recent || b.bytesIn.recent - a.bytesIn.recent,
+    );
+    if (account === undefined) return undefined;
+    const bytesPerSecond = Math.round(traffic.perSecond(account, account.counts.bytesIn));
+    if (bytesPerSecond <= MIN_QUOTA_BYTES && account.counts.contendedBytes.recent === 0) return undefined;
+    const quotaBytes = MIN_QUOTA_BYTES * Math.max(1, Math.floor(bytesPerSecond / 2 / MIN_QUOTA_BYTES));
+    return { client: account.identity, bytesPerSecond, ...(quotaBytes < bytesPerSecond && { quotaBytes }) };
+  }
+
+  #sample(): void {
+    const { traffic, requestMemory } = this.listeners;
+    const { requests, arriving } = requestMemory;
+    this.#waitingSamples.endInterval();
+    const connections = requests.waitingCount + arriving.waitingCount;
+    if (connections === 0) return;
+    const holders = [...requests.holders, ...arriving.holders];
+    const waiters = new Set(holders.filter(({ waiting }) => waiting.size > 0).map(({ client }) => client));
+    this.#waitingSamples.total++;
+    this.#waiting = { connections, applications: waiters.size };
+    for (const { client, bytes } of holders) {
+      const account = traffic.accounts.get(client);
+      if (account !== undefined) account.counts.contendedBytes.total += bytes;
+    }
+  }
+
+  #warn(): void {
+    const { runtime, logger } = this.#options;
+    const nowMs = runtime.clock.monotonicMs();
+    if (nowMs - this.#warnedMs < WARNING_INTERVAL_MS) return;
+    const waiting = this.waitingWriters();
+    const [first] = this.memoryUses();
+    const isNearLimit = first?.use === 'process' && first.isTight;
+    if (waiting === undefined && !isNearLimit) return;
+    this.#warnedMs = nowMs;
+    const sentences = [
+      isNearLimit && `The node uses ${sizeText(first.usedBytes)} of its memory budget of ${sizeText(first.limitBytes)}`,
+      waiting &&
+        `Writers keep waiting for request memory, most recently on ${counted(waiting.connections, 'connection')}`,
+      this.#culpritText(),
+    ];
+    logger.warn(printable(sentences.filter(Boolean).join('. ')));
+  }
+
+  #culpritText(): string {
+    const [stalled] = [...this.stalls()].sort(([, a], [, b]) => b - a);
+    if (stalled !== undefined) {
+      return `The client ${identityText(stalled[0].identity)} has stalled within ${counted(stalled[1], 'request')}. Check whether it is frozen`;
+    }
+    const writer = this.heaviestWriter();
+    if (writer === undefined) return 'No client writes much. Raise the budget';
+    const heaviest = `The heaviest writer is ${identityText(writer.client)}, with ${sizeText(writer.bytesPerSecond)}/s`;
+    if (writer.quotaBytes === undefined) return `${heaviest}. Check the disks and the followers, or raise the budget`;
+    const command = quotaArguments(writer.client, writer.quotaBytes).map(shellQuoted).join(' ');
+    return `${heaviest}. Raise the budget, or set a quota: kts ${command}`;
+  }
+}

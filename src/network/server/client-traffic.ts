@@ -1,0 +1,193 @@
+/**
+ * Counts a broker's traffic by application. A connection looks up its account once, so a request only adds to a few numbers.
+ *
+ * Invariant: the accounts and their topics are bounded. Applications beyond the bound share one account.
+ */
+import { excerpt } from '../../base/excerpt.ts';
+import type { ClientIdentity } from '../../config/status-keys.ts';
+import type { Clock } from '../../runtime/runtime.ts';
+import { principalText } from '../../security/principal.ts';
+import { clientIdPattern } from './application.ts';
+import type { RequestOrigin } from './server-request.ts';
+
+export const INTERVAL_MS = 10_000;
+/** The number of complete intervals that count as recent. */
+export const RECENT_INTERVALS = 6;
+export const MAX_ACCOUNTS = 1000;
+/** For the topics of all accounts together. */
+export const MAX_WRITTEN_TOPICS = 10_000;
+/** A job that runs once a day still counts as a writer. */
+const RETENTION_MS = 25 * 3_600_000;
+/** The part of each bound that is kept free for new entries. */
+const FREE_PART = 1 / 4;
+const MAX_NAME_LENGTH = 255;
+
+/** A counter that also knows its growth in the last minute. */
+export class RecentCount {
+  total = 0;
+  /** The total at the start of each interval, oldest first. */
+  readonly #marks = [0];
+
+  get recent(): number {
+    return this.total - (this.#marks[0] as number);
+  }
+
+  /** The number of recent intervals in which the counter grew, including the current one. */
+  get activeIntervals(): number {
+    return this.#marks.filter((mark, index) => (this.#marks[index + 1] ?? this.total) > mark).length;
+  }
+
+  endInterval(): void {
+    if (this.#marks.push(this.total) > RECENT_INTERVALS + 1) this.#marks.shift();
+  }
+}
+
+export interface WrittenTopic {
+  readonly bytes: RecentCount;
+  lastMs: number;
+}
+
+export class ClientAccount {
+  readonly counts = {
+    bytesIn: new RecentCount(),
+    bytesOut: new RecentCount(),
+    requests: new RecentCount(),
+    connections: new RecentCount(),
+    producers: new RecentCount(),
+    groups: new RecentCount(),
+    transactionalIds: new RecentCount(),
+    /** Connections that were closed because they stalled within a request. */
+    stalls: new RecentCount(),
+    /** The request memory that the application held, summed over the samples in which connections waited. */
+    contendedBytes: new RecentCount(),
+  } as const;
+  readonly topics = new Map<string, WrittenTopic>();
+  readonly createdMs: number;
+  identity: ClientIdentity;
+  openConnections = 0;
+  lastMs: number;
+  readonly #traffic: ClientTraffic;
+
+  constructor(traffic: ClientTraffic, identity: ClientIdentity, nowMs: number) {
+    this.#traffic = traffic;
+    this.identity = identity;
+    this.createdMs = nowMs;
+    this.lastMs = nowMs;
+  }
+
+  received(bytes: number, nowMs: number): void {
+    this.counts.requests.total++;
+    this.counts.bytesIn.total += bytes;
+    this.lastMs = nowMs;
+  }
+
+  wrote(topic: string, bytes: number): void {
+    let written = this.topics.get(topic);
+    if (written === undefined) {
+      if (!this.#traffic.admitTopic()) return;
+      written = { bytes: new RecentCount(), lastMs: 0 };
+      this.topics.set(topic, written);
+    }
+    written.bytes.total += bytes;
+    written.lastMs = this.lastMs;
+  }
+}
+
+type Origin = Pick<RequestOrigin, 'application' | 'principal' | 'clientAddress'>;
+
+const OTHERS: ClientIdentity = { user: '*', address: '*', clientId: '*' };
+
+export class ClientTraffic {
+  /** By `applicationKey`. */
+  readonly accounts = new Map<string, ClientAccount>();
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  /** The start of each recent interval, oldest first. */
+  readonly #startsMs: number[];
+  #topicCount = 0;
+  /** Every write since this time is in an account. */
+  #completeSinceMs: number;
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+    this.#clock = clock;
+    this.#completeSinceMs = clock.monotonicMs();
+    this.#startsMs = [this.#completeSinceMs];
+  }
+
+  /** The time for which all writers are known. */
+  get coveredMs(): number {
+    return Math.min(RETENTION_MS, this.#clock.monotonicMs() - this.#completeSinceMs);
+  }
+
+  /** Returns the rate of one of the account's counters. */
+  perSecond({ createdMs }: ClientAccount, { recent }: RecentCount): number {
+    const spanMs = this.#clock.monotonicMs() - Math.max(createdMs, this.#startsMs[0] as number);
+    return (1000 * recent) / Math.max(1000, spanMs);
+  }
+
+  /** Adds a connection to its application's account. The caller decrements `openConnections` when the connection leaves. */
+  open({ application, principal, clientAddress: address }: Origin, sentClientId: string | null): ClientAccount {
+    const clientId = excerpt(sentClientId ?? '', MAX_NAME_LENGTH);
+    const hasRoom = this.accounts.has(application) || this.accounts.size < MAX_ACCOUNTS;
+    const key = hasRoom ? application : '';
+    let account = this.accounts.get(key);
+    if (account === undefined) {
+      const user = excerpt(principalText(principal), MAX_NAME_LENGTH);
+      account = new ClientAccount(this, hasRoom ? { user, address, clientId } : OTHERS, this.#clock.monotonicMs());
+      this.accounts.set(key, account);
+    } else if (hasRoom && account.identity.clientId !== clientId) {
+      account.identity = { ...account.identity, clientId: clientIdPattern(sentClientId), latestClientId: clientId };
+    }
+    account.openConnections++;
+    account.counts.connections.total++;
+    return account;
+  }
+
+  /** Returns whether an account may record another topic. */
+  admitTopic(): boolean {
+    const hasRoom = this.#topicCount < MAX_WRITTEN_TOPICS;
+    if (hasRoom) this.#topicCount++;
+    else this.#completeSinceMs = this.#clock.monotonicMs();
+    return hasRoom;
+  }
+
+  /** Must be called every `INTERVAL_MS`. */
+  endInterval(): void {
+    const nowMs = this.#clock.monotonicMs();
+    if (this.#startsMs.push(nowMs) > RECENT_INTERVALS + 1) this.#startsMs.shift();
+    this.#forgetTopics(nowMs);
+    this.#forgetAccounts(nowMs);
+    for (const { counts, topics } of this.accounts.values()) {
+      for (const count of Object.values(counts)) count.endInterval();
+      for (const { bytes } of topics.values()) bytes.endInterval();
+    }
+  }
+
+  #forgetTopics(nowMs: number): void {
+    const entries = [...this.accounts.values()].flatMap((account) =>
+      Array.from(account.topics, ([topic, { lastMs }]) => ({ account, topic, lastMs })),
+    );
+    const excess = entries.length - MAX_WRITTEN_TOPICS * (1 - FREE_PART);
+    if (excess > 0) entries.sort((a, b) => a.lastMs - b.lastMs);
+    for (const [index, { account, topic, lastMs }] of entries.entries()) {
+      if (index < excess || nowMs - lastMs > RETENTION_MS) this.#forgetTopic(account, topic, lastMs);
+    }
+  }
+
+  #forgetTopic(account: ClientAccount, topic: string, lastMs: number): void {
+    account.topics.delete(topic);
+    this.#topicCount--;
+    this.#completeSinceMs = Math.max(this.#completeSinceMs, lastMs);
+  }
+
+  /** Writers are kept the longest, because nothing else in a cluster remembers them. */
+  #forgetAccounts(nowMs: number): void {
+    const excess = this.accounts.size - MAX_ACCOUNTS * (1 - FREE_PART);
+    const closed = [...this.accounts].filter(([, { openConnections }]) => openConnections === 0);
+    closed.sort(([, a], [, b]) => Math.sign(a.topics.size) - Math.sign(b.topics.size) || a.lastMs - b.lastMs);
+    for (const [index, [key, account]] of closed.entries()) {
+      if (index >= excess && nowMs - account.lastMs <= RETENTION_MS) continue;
+      for (const [topic, { lastMs }] of account.topics) this.#forgetTopic(account, topic, lastMs);
+      this.accounts.delete(key);
+    }
+  }
+}
