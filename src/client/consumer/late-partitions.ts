@@ -1,5 +1,6 @@
 /**
- * Recognizes new partitions by their timestamps, in a group whose commits have no note.
+ * Recognizes new partitions in a group whose commits have no note. By default, every partition without an offset is new,
+ * because a group that has started must skip nothing. With an explicit `offsetReset`, timestamps decide.
  *
  * A client that commits its starting points leaves only new partitions without an offset. Any other client has read the record
  * before each committed offset. Either way, a partition whose first record is later than those records has no history.
@@ -25,7 +26,12 @@ export async function firstLatePartition(
   committed: readonly RecordPlace[] = [],
 ): Promise<number> {
   const known = committed.reduce((most, { partition }) => Math.max(most, partition + 1), 0);
-  if (known === 0 || known >= count) return count;
+  if (known === 0) return count;
+  if (settings.offsetReset === undefined) {
+    const partitions = committed.map(({ partition }) => partition).sort((a, b) => a - b);
+    return partitions.filter((partition, index) => partition === index).length;
+  }
+  if (known >= count) return count;
   // The last offset may be that of a transaction marker.
   const lastRead = committed.flatMap(({ partition, offset: end }) =>
     [end - 1, end - 2].filter((offset) => offset >= 0).map((offset) => ({ topic, partition, offset, end })),
@@ -33,8 +39,7 @@ export async function firstLatePartition(
   // An unreadable record that the group has passed must not stop the consumer.
   const found = await timesOfRecords(cluster, lastRead).catch(() => undefined);
   const readMs = found?.times.values().reduce<number>((latest, ms) => Math.max(latest, ms ?? -1), -1) ?? -1;
-  // Without evidence, only an explicit `offsetReset` may skip records.
-  if (readMs < 0) return settings.offsetReset === undefined ? known : count;
+  if (readMs < 0) return count;
   const queries = Array.from({ length: count - known }, (_, index) => ({
     topic,
     partition: known + index,

@@ -72,6 +72,20 @@ it('reads an added partition of a group whose commits have no note and no record
   expect(await run(join(), 2)).toBe('ab');
 });
 
+it.each([0, 1, 2])('reads the other partitions of a group that has committed only partition %i', async (partition) => {
+  const { client, topic, join } = await setUp('', 3);
+  // Records can be older than those that the group has read, for example if they carry the time of their event.
+  const records = [0, 1, 2].flatMap((index) =>
+    keyed(index === partition ? 'x' : 'a', index).map((record) => ({
+      ...record,
+      timestamp: Date.now() - (index === partition ? 0 : 60_000),
+    })),
+  );
+  await client.producer().sendAll(topic, records);
+  await client.admin.alterGroupOffsets(topic, [{ topic, partition, offset: 1 }]);
+  expect(await run(join(), 3)).toBe('aa');
+});
+
 it.each([1, 99])('continues at the oldest record if the committed offset %i is out of range', async (offset) => {
   const { client, topic, join, start, committed } = await setUp('abcde');
   const reset = () => client.admin.alterGroupOffsets(topic, [{ topic, partition: 0, offset }]);
