@@ -38,7 +38,7 @@ interface Snapshot {
   /** The checksums that the position file can have. There are two while it is being replaced. */
   readonly published: readonly number[];
   readonly files: readonly FileState[];
-  /** The fields below are missing in the snapshots of earlier releases, which ignore them. See PositionStore. */
+  /** The fields below are missing in the snapshots of earlier releases. See PositionStore. */
   readonly obeysMarks?: boolean;
   readonly targetsSinceMs?: number;
   readonly ignored?: Readonly<Record<string, readonly string[]>>;
