@@ -19,6 +19,7 @@ import { Coordinators } from '../client/cluster/coordinator.ts';
 import type { TopicPartition } from '../client/offsets.ts';
 import type { KafkaError } from '../protocol/kafka-error.ts';
 import type { AdminClient } from './admin-client.ts';
+import type { ClientListing, ListClientsOptions } from './cluster/client-traffic.ts';
 import type { Listing } from './completeness/gap.ts';
 import type { FenceOptions } from './terminate-transaction.ts';
 import type { TieredPartition } from './tiered/tiered-partition.ts';
@@ -29,6 +30,16 @@ const shareGroups = () => import('../client/admin/share-groups.ts');
 const streamsGroups = () => import('../client/admin/streams-groups.ts');
 const tokens = () => import('../client/admin/tokens.ts');
 const transactions = () => import('../client/admin/transactions.ts');
+
+// ---- clients ----
+
+/**
+ * Returns each active application's traffic, or with `topic` the applications that have written to that topic. Only kts
+ * brokers record this, and it needs Describe and DescribeConfigs on the cluster. `gaps` names the brokers that did not report.
+ */
+export async function listClients({ cluster }: AdminClient, options: ListClientsOptions = {}): Promise<ClientListing> {
+  return (await import('./cluster/client-traffic.ts')).listClients(cluster, options);
+}
 
 // ---- tiered storage ----
 

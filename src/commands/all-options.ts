@@ -8,6 +8,7 @@ import { brokerApiVersionsTable } from './broker-api-versions/options.ts';
 import { certificatesTable } from './certificates/options.ts';
 import { chaosTable } from './chaos/options.ts';
 import { clientMetricsTable } from './client-metrics/options.ts';
+import { clientsTable } from './clients/options.ts';
 import { clusterTable } from './cluster/options.ts';
 import { completionTable } from './completion/options.ts';
 import { configsTable } from './configs/options.ts';
@@ -100,6 +101,7 @@ export const ALL_TABLES: readonly ToolTable[] = [
   logDirsTable,
   clientMetricsTable,
   mcpTable,
+  clientsTable,
   clusterTable,
   serverStopTable,
   configsTable,

@@ -100,6 +100,7 @@ export {
   describeTransaction,
   expireDelegationToken,
   fenceProducer,
+  listClients,
   listTransactions,
   removeRaftVoter,
   renewDelegationToken,
@@ -108,6 +109,7 @@ export {
   unregisterController,
 } from '../admin/admin-functions.ts';
 export { executeBalance, planBalance } from '../admin/balance-functions.ts';
+export type { ClientListing, ClientTraffic, ListClientsOptions } from '../admin/cluster/client-traffic.ts';
 export type { Gap } from '../admin/completeness/gap.ts';
 export type { Measured } from '../admin/completeness/measured.ts';
 export { alterEntityConfigs, type ConfigChanges, type ConfigFault } from '../admin/configs/config-changes.ts';

@@ -4,6 +4,7 @@ import { lowerBound } from '../../admin/completeness/measured.ts';
 import { spanText } from '../../base/duration.ts';
 import { counted } from '../../base/plural.ts';
 import { sizeText } from '../../base/size-text.ts';
+import { clientRoutes } from '../dashboard/server/routes/clients.ts';
 import { configRoutes } from '../dashboard/server/routes/configs.ts';
 import { connectorRoutes } from '../dashboard/server/routes/connectors.ts';
 import { diagnosisRoutes } from '../dashboard/server/routes/diagnosis.ts';
@@ -56,6 +57,7 @@ export const TOOLS: readonly Tool[] = [
     limits: ({ omitted }) => [omitted > 0 && `${counted(omitted, 'further finding')} omitted`],
   }),
   routeTool('list_brokers', nodeRoutes, '/brokers'),
+  routeTool('list_clients', clientRoutes, '/clients', { limits: pageLimits }),
   routeTool('list_topics', topicRoutes, '/topic-usage', { limits: pageLimits }),
   routeTool('describe_topic', topicRoutes, '/topics/:topic', {
     description: 'Describe a topic: its size, rates and replication',

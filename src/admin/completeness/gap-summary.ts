@@ -25,6 +25,7 @@ const SUBJECTS: Readonly<Record<Gap['what'], (places: string) => string>> = {
   'remote-size': (places) => `the remote size of ${places} cannot be read from __remote_log_metadata`,
   groups: (places) => `the groups of ${places} are not listed`,
   transactions: (places) => `the transactions of ${places} are not listed`,
+  clients: (places) => `the clients of ${places} are unknown`,
   quorum: () => 'the state of the metadata quorum is unknown',
   reassignments: () => 'ongoing reassignments are unknown',
 };
@@ -49,6 +50,7 @@ const REASONS: Readonly<Record<Gap['reason'], string>> = {
   'no-registry': 'the request for their schema failed',
   'no-remote-metadata': 'that topic is missing or lacks some segments',
   unreadable: 'the broker cannot read the records from remote storage or its disk, and returned',
+  'not-recorded': 'only kts brokers record them',
   error: 'the broker returned',
 };
 
@@ -86,9 +88,9 @@ export function summarizeGaps(gaps: readonly Gap[]): GapSummary[] {
 }
 
 /** The error for a gap that leaves no useful result. */
-export function gapError(gap: Gap): KtsError {
-  const isRejected = gap.reason === 'denied' || gap.reason === 'error';
+export function gapError(gap: Gap, hint?: string): KtsError {
+  const isRejected = ['denied', 'not-recorded', 'error'].includes(gap.reason);
   const isGone = ['deleted', 'records-deleted', 'compacted', 'recreated'].includes(gap.reason);
   const exitCode = isRejected ? EXIT.refused : isGone ? EXIT.notFound : EXIT.unreachable;
-  return new KtsError((summarizeGaps([gap])[0] as GapSummary).message, { exitCode });
+  return new KtsError((summarizeGaps([gap])[0] as GapSummary).message, { exitCode, ...(hint && { hint }) });
 }

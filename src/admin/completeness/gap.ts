@@ -16,6 +16,7 @@ export const GAP_SUBJECTS = [
   'remote-size',
   'groups',
   'transactions',
+  'clients',
   'quorum',
   'reassignments',
 ] as const;
@@ -40,6 +41,7 @@ export const GAP_REASONS = [
   'no-registry',
   'no-remote-metadata',
   'unreadable',
+  'not-recorded',
   'error',
 ] as const;
 

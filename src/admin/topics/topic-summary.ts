@@ -10,6 +10,7 @@ import { offsetsOfGroups } from '../../client/group-offsets.ts';
 import { listOffsets, OffsetSpec, partitionKey } from '../../client/offsets.ts';
 import { waitAtMost } from '../../client/wait-at-most.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import { type ClientListing, readClients } from '../cluster/client-traffic.ts';
 import { liveDirectories, sampleOffsets, sizesOnLeaders } from '../cluster/cluster-sampler.ts';
 import { listFromCoordinators } from '../completeness/coordinator-listing.ts';
 import { causeOfError, type Gap, type Listing } from '../completeness/gap.ts';
@@ -174,6 +175,17 @@ function recordCount(offsets: Measured, { mayHaveOffsetGaps }: TopicContents): M
   if (!mayHaveOffsetGaps) return offsets;
   if (offsets.state !== 'exact') return unknown(gapsOf(offsets));
   return offsets.value === 0 ? offsets : { state: 'unknown', atMost: offsets.value, gaps: [] };
+}
+
+/** Returns the writers of at most `MAX_WRITER_TOPICS` topics by name, and waits no longer than a summary does. */
+export async function summarizeWriters(
+  cluster: ClusterClient,
+  names: readonly string[],
+): Promise<Map<string, ClientListing>> {
+  const writersOf = await inTime(cluster, 'clients', readClients(cluster, names));
+  const listingOf = (name: string) =>
+    typeof writersOf === 'function' ? writersOf(name) : { found: [], gaps: [writersOf], coveredMs: null };
+  return new Map(names.map((name) => [name, listingOf(name)]));
 }
 
 /** Returns the summaries by name. The client must have the current metadata of the topics. */

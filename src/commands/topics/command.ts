@@ -19,6 +19,7 @@ import { noteRemoteRecords } from '../../cli/topics/tiered.ts';
 import { type ListedTopic, listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { UnreachableError } from '../../client/unreachable-error.ts';
+import { MAX_WRITER_TOPICS } from '../../config/status-keys.ts';
 import { hasCollisionChars } from '../../protocol/topic-name.ts';
 import { alter, COLLISION_WARNING, create, remove } from './change.ts';
 import { checkTopicsOptions, isKtsAction, type TopicsAction, topicsOf } from './check-options.ts';
@@ -68,7 +69,7 @@ export default class Topics extends Command<TopicsResult> {
       if (action === 'describe') {
         const described = await this.#describe(cluster, patterns);
         const topics = described.show.topics ? described.topics : [];
-        return { described, summaries: await this.#summarize(cluster, topics) };
+        return { described, summaries: await this.#summarize(cluster, topics, topics.length <= MAX_WRITER_TOPICS) };
       }
       const topics = patterns.length > 0 ? patterns : [await this.#ask(cluster, action)];
       const { names, details, lines } = await this.#change(cluster, action, topics);
@@ -101,6 +102,7 @@ export default class Topics extends Command<TopicsResult> {
   async #summarize(
     cluster: ClusterClient,
     topics: readonly { readonly name: string }[],
+    hasWriters = false,
   ): Promise<Summaries | undefined> {
     const { context, options } = this;
     if (this.strict || topics.length === 0) return undefined;
@@ -108,11 +110,15 @@ export default class Topics extends Command<TopicsResult> {
       ? options.values('fields').some((fields) => SUMMARY_FIELDS.test(fields))
       : context.output.outIsTerminal && formatOf(context, options) === 'table';
     if (!isWanted) return undefined;
-    const { summarizeTopics } = await import('../../admin/topics/topic-summary.ts');
+    const { summarizeTopics, summarizeWriters } = await import('../../admin/topics/topic-summary.ts');
     const names = topics.map(({ name }) => name);
     // A description does not come from the client's metadata.
     if (names.some((name) => cluster.metadata.topic(name) === undefined)) await cluster.refresh(names);
-    return { byName: await summarizeTopics(cluster, names), atMs: context.runtime.clock.nowMs() };
+    const [byName, writers] = await Promise.all([
+      summarizeTopics(cluster, names),
+      hasWriters && !options.has('fields') ? summarizeWriters(cluster, names) : undefined,
+    ]);
+    return { byName, writers, atMs: context.runtime.clock.nowMs() };
   }
 
   /** Kafka's text and CSV have no place for the sizes, so they are not requested for those formats. */

@@ -1,4 +1,5 @@
 /** Shows the summaries of topics: as columns of the list, as a line of a description, and as fields. */
+import type { ClientListing } from '../../admin/cluster/client-traffic.ts';
 import type { Gap } from '../../admin/completeness/gap.ts';
 import { exactValue, gapsOf, type Measured, upperBound } from '../../admin/completeness/measured.ts';
 import type { TopicSummary } from '../../admin/topics/topic-summary.ts';
@@ -11,6 +12,8 @@ import type { Cell, Column } from '../../cli/show/shown.ts';
 
 export interface Summaries {
   readonly byName: ReadonlyMap<string, TopicSummary>;
+  /** Only a description of a few topics has them. */
+  readonly writers?: ReadonlyMap<string, ClientListing> | undefined;
   readonly atMs: number;
 }
 
@@ -72,8 +75,14 @@ export function summaryNote({ byName }: Summaries): string | undefined {
   return notes.filter(Boolean).join(' ') || undefined;
 }
 
-/** For example: `records: 1,200, size: 84 KiB, newest: 5 min ago; read by group billing`. */
-export function summaryLine({ byName, atMs }: Summaries, topic: string): string | undefined {
+function writersText({ found, gaps, coveredMs }: ClientListing): string {
+  const names = [...new Set(found.map(({ clientId, address }) => clientId || address))];
+  if (names.length > 0) return `written by ${gaps.length > 0 ? 'at least ' : ''}${namesText(namesOf(names), 'client')}`;
+  return gaps.length > 0 || coveredMs === null ? 'writers unknown' : `no writers in the last ${spanText(coveredMs)}`;
+}
+
+/** For example: `records: 1,200, size: 84 KiB, newest: 5 min ago; written by client shop; read by group billing`. */
+export function summaryLine({ byName, writers, atMs }: Summaries, topic: string): string | undefined {
   const summary = byName.get(topic);
   if (summary === undefined) return undefined;
   const { records, sizeBytes, groups } = summary;
@@ -86,7 +95,12 @@ export function summaryLine({ byName, atMs }: Summaries, topic: string): string 
     groups.found.length > 0
       ? `read by ${groups.gaps.length > 0 ? 'at least ' : ''}${namesText(namesOf(groups.found), 'group')}`
       : groups.gaps.length === 0 && 'no groups';
-  return [...figures.flatMap(([label, text]) => (text ? [`${label}: ${text}`] : [])), readers]
+  const written = writers?.get(topic);
+  return [
+    ...figures.flatMap(([label, text]) => (text ? [`${label}: ${text}`] : [])),
+    written && writersText(written),
+    readers,
+  ]
     .filter(Boolean)
     .join('; ');
 }

@@ -118,6 +118,8 @@ const SELF_CHECKING = [
   'drain',
   'add-partitions',
   'unregister-broker',
+  // A quota loses nothing, and does not affect a client that has slowed down meanwhile.
+  'limit-writer',
 ];
 
 function requirePreconditions(diagnosis: Diagnosis): Diagnosis {

@@ -91,6 +91,7 @@ const topic = 'orders';
 const CALLS: Record<string, [Record<string, unknown>, object]> = {
   diagnose_cluster: [{}, { findings: expect.any(Array), checked: expect.arrayContaining([expect.any(String)]) }],
   list_brokers: [{}, [{ id: 1 }]],
+  list_clients: [{}, { rows: expect.any(Array), gaps: [] }],
   list_topics: [
     { q: 'ord' },
     { rows: [{ name: topic, messages: 3, newestRecordMs: expect.any(Number), groups: expect.any(Array) }] },

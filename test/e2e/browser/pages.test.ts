@@ -52,6 +52,7 @@ it.each([
   ['brokers/1?q=log.dirs', 'Log directories'],
   ['quorum', 'Leader epoch'],
   ['transactions', 'No transactional producers'],
+  ['clients', 'Requests/s'],
   ['mirrors', 'No mirror writes to this cluster'],
   ['schemas', 'No schemas yet'],
   ['sql', 'Query topics with SQL'],

@@ -4,6 +4,7 @@ import { changeRoutes } from './changes/routes.ts';
 import { accountRoutes } from './routes/accounts.ts';
 import { alertChannelRoutes } from './routes/alert-channels.ts';
 import { alertRoutes } from './routes/alerts.ts';
+import { clientRoutes } from './routes/clients.ts';
 import { configRoutes } from './routes/configs.ts';
 import { connectorRoutes } from './routes/connectors.ts';
 import { flowGraphRoute } from './routes/flow-graph.ts';
@@ -22,6 +23,7 @@ import { topicRoutes } from './routes/topics.ts';
 import { transactionRoutes } from './routes/transactions.ts';
 
 export const ROUTES = [
+  ...clientRoutes,
   ...configRoutes,
   ...connectorRoutes,
   flowGraphRoute,

@@ -32,6 +32,7 @@ export interface Page {
   readonly isVisible?: (session: Session) => boolean;
 }
 
+const ClientsPage = lazyPage(async () => (await import('./pages/clients.tsx')).ClientsPage);
 const FlowPage = lazyPage(async () => (await import('./pages/flow/page.tsx')).FlowPage);
 const ConnectorPage = lazyPage(async () => (await import('./pages/connectors/connector.tsx')).ConnectorPage);
 const ConnectorsPage = lazyPage(async () => (await import('./pages/connectors/connectors.tsx')).ConnectorsPage);
@@ -51,6 +52,12 @@ export const PAGES: readonly Page[] = [
   { path: 'flow', component: FlowPage, navigation: { label: common.map, section: 'explore' } },
   { path: 'brokers', component: BrokersPage, navigation: { label: common.brokers, section: 'operate' } },
   { path: 'brokers/:name', component: BrokerPage },
+  {
+    path: 'clients',
+    component: ClientsPage,
+    navigation: { label: common.clients, section: 'operate' },
+    isVisible: (session) => isAllowed(session, 'view'),
+  },
   { path: 'quorum', component: QuorumPage, navigation: { label: common.quorum, section: 'operate' } },
   {
     path: 'transactions',

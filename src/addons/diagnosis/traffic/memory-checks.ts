@@ -20,7 +20,7 @@ function remedies(writer: HeavyWriter | undefined): Report['actions'] {
 }
 
 function checkBroker(exam: Examination, broker: number, pressure: ClientPressure): void {
-  const { memory, waiting, stalls = [], heaviestWriter } = pressure;
+  const { memory, waiting, stalls = [], leaks = [], heaviestWriter } = pressure;
   const link = { to: 'broker', broker } as const;
   for (const { client, count } of stalls) {
     const severity = waiting !== undefined || count >= STALLS.warning ? 'warning' : 'notice';
@@ -38,7 +38,8 @@ function checkBroker(exam: Examination, broker: number, pressure: ClientPressure
     );
   }
   for (const { isTight, ...figures } of memory) {
-    if (!isTight) continue;
+    // The finding of a leak already reports the memory that it has filled.
+    if (!isTight || leaks.some(({ kind }) => kind === figures.use)) continue;
     const writer = figures.use === 'process' ? suspect : undefined;
     exam.report(
       { cause: 'memory-near-limit', broker, ...figures, writer },

@@ -29,6 +29,7 @@ const strings = defineStrings({
       'remote-size': (places) => `The remote size of ${places} cannot be read from __remote_log_metadata`,
       groups: (places) => `The groups of ${places} are not listed`,
       transactions: (places) => `The transactions of ${places} are not listed`,
+      clients: (places) => `The clients of ${places} are unknown`,
       quorum: () => 'The state of the quorum is unknown',
       reassignments: () => 'Ongoing reassignments are unknown',
     } as Record<Gap['what'], (places: string) => string>,
@@ -52,6 +53,7 @@ const strings = defineStrings({
       'no-registry': 'the request for their schema failed',
       'no-remote-metadata': 'that topic is missing or lacks some segments',
       unreadable: 'the broker cannot read the messages from remote storage or its disk',
+      'not-recorded': 'only kts brokers record them',
       error: 'the broker returned an error',
     } satisfies Record<Gap['reason'], string>,
   },
@@ -73,6 +75,7 @@ const strings = defineStrings({
       'remote-size': (places) => `无法从 __remote_log_metadata 读取 ${places} 的远程大小`,
       groups: (places) => `未列出 ${places} 的消费者组`,
       transactions: (places) => `未列出 ${places} 的事务`,
+      clients: (places) => `${places} 的客户端未知`,
       quorum: () => '仲裁状态未知',
       reassignments: () => '进行中的分区重分配未知',
     },
@@ -96,6 +99,7 @@ const strings = defineStrings({
       'no-registry': '获取其 Schema 的请求失败',
       'no-remote-metadata': '该主题不存在或缺少部分日志段的记录',
       unreadable: 'Broker 无法从远程存储或磁盘读取这些消息',
+      'not-recorded': '只有 kts Broker 会记录客户端',
       error: 'Broker 返回了错误',
     },
   },
@@ -128,7 +132,11 @@ export function needsNote({ reason }: Gap): boolean {
 export function GapNote({ gaps, isBrief }: { gaps: readonly Gap[]; isBrief?: boolean }) {
   if (gaps.length === 0) return null;
   const isLost = gaps.some(({ reason }) => reason === 'no-controller');
-  const tone = isLost ? 'bad' : gaps.every(({ reason }) => reason === 'denied') ? 'plain' : 'warn';
+  const tone = isLost
+    ? 'bad'
+    : gaps.every(({ reason }) => reason === 'denied' || reason === 'not-recorded')
+      ? 'plain'
+      : 'warn';
   const lines = [...new Set(gaps.map(gapText))];
   if (isBrief) {
     return (

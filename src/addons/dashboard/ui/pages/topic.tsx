@@ -1,4 +1,4 @@
-/** The page of one topic: its figures, and tabs for its partitions, consumers, metrics, configs and access. */
+/** The page of one topic: its figures, and tabs for its partitions, producers, consumers, metrics, configs and access. */
 
 import { WHOLE_CLUSTER } from '../../server/permissions.ts';
 import { type Output, useData } from '../api.ts';
@@ -14,6 +14,7 @@ import { formatBytes, formatCount, formatDuration, unbroken } from '../format.ts
 import { currentQuery, href } from '../router.ts';
 import { isAllowed, useSession } from '../session.ts';
 import { common } from '../strings.ts';
+import { ClientTable } from './clients.tsx';
 import { ConfigTable } from './configs.tsx';
 import { PageIncidents, useDiagnosis } from './diagnosis/panel.tsx';
 import { GroupList } from './groups.tsx';
@@ -222,6 +223,7 @@ const TABS: readonly TopicTab[] = [
   ...TOPIC_TABS,
   { id: 'partitions', label: text.partitions, component: Partitions },
   { id: 'replicas', label: text.replicas, component: ReplicaOffsets },
+  { id: 'producers', label: text.producers, component: ClientTable, resource: WHOLE_CLUSTER },
   { id: 'consumers', label: text.consumers, component: ({ topic }) => <GroupList topic={topic} /> },
   { id: 'metrics', label: text.metrics, component: Metrics },
   { id: 'configuration', label: text.configuration, component: Configs },

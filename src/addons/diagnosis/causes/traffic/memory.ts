@@ -15,10 +15,13 @@ import { define } from '../definition.ts';
 const STATE = { producers: 'producers', groups: 'groups', transactionalIds: 'transactional ids' } as const;
 const STATE_IN_CHINESE = { producers: '生产者', groups: '消费者组', transactionalIds: '事务 ID' } as const;
 
+/** From this part of a limit on, a broker rejects the applications that leak. */
+const TIGHT_SHARE = 0.5;
+
 type Writer = HeavyWriter | undefined;
 
 const writerText = (writer: Writer, say: Style) =>
-  writer && `The heaviest writer is ${identityText(writer.client)}, with ${say.bytes(writer.bytesPerSecond)}/s.`;
+  writer ? `; the heaviest writer is ${identityText(writer.client)}, with ${say.bytes(writer.bytesPerSecond)}/s` : '';
 const writerInChinese = (writer: Writer, say: Style) =>
   writer && `写入最多的客户端是 ${identityText(writer.client)}，速率为 ${say.bytes(writer.bytesPerSecond)}/s。`;
 
@@ -30,12 +33,12 @@ export const MEMORY_CAUSES = {
   ).as({
     title: ['A client leaks state: {name}', '客户端泄漏状态：{name}'],
     en: (finding) => [
-      `client ${identityText(finding.client)} keeps creating ${STATE[finding.kind]}`,
+      `client ${identityText(finding.client)} keeps creating ${STATE[finding.kind]}${finding.share >= TIGHT_SHARE ? ', and brokers are short of memory for them' : ''}`,
       `It has created ${countText(finding.total)} on ${brokers(finding.brokers)}, including ${countText(finding.recent)} in the last minute.`,
       `Up to ${Math.ceil(100 * finding.share)}% of a broker's memory for ${STATE[finding.kind]} is used. From 50% on, the broker rejects this client's new ones.`,
     ],
     zh: (finding) => [
-      `客户端 ${identityText(finding.client)} 不断创建${STATE_IN_CHINESE[finding.kind]}`,
+      `客户端 ${identityText(finding.client)} 不断创建${STATE_IN_CHINESE[finding.kind]}${finding.share >= TIGHT_SHARE ? '，Broker 为此预留的内存已不足' : ''}`,
       `它已在 Broker ${finding.brokers.join('、')} 上创建 ${countText(finding.total)} 个，其中 ${countText(finding.recent)} 个是最近一分钟创建的。`,
       `Broker 为此预留的内存最多已使用 ${Math.ceil(100 * finding.share)} %。达到 50 % 后，Broker 将拒绝该客户端继续创建。`,
     ],
@@ -72,9 +75,8 @@ export const MEMORY_CAUSES = {
   'writers-waiting': define<{ broker: number; writer?: Writer } & WaitingWriters>('memory', 466).as({
     title: ['Writers wait for memory on broker {broker}', '写入方在等待 Broker {broker} 的内存'],
     en: ({ broker, connections, applications, writer }, say) => [
-      `writers keep waiting for request memory on broker ${broker}`,
+      `writers keep waiting for request memory on broker ${broker}${writerText(writer, say)}`,
       `Most recently, ${counted(connections, 'connection')} of ${counted(applications, 'application')} waited.`,
-      writerText(writer, say),
     ],
     zh: ({ broker, connections, applications, writer }, say) => [
       `写入方持续等待 Broker ${broker} 的请求内存`,
@@ -88,11 +90,10 @@ export const MEMORY_CAUSES = {
   'memory-near-limit': define<{ broker: number; writer?: Writer } & Omit<MemoryUse, 'isTight'>>('memory', 468).as({
     title: ['Broker {broker} is short of memory ({name})', 'Broker {broker} 内存不足（{name}）'],
     en: ({ broker, use, usedBytes, limitBytes, writer }, say) => [
-      `broker ${broker} uses ${say.bytes(usedBytes)} of its ${say.bytes(limitBytes)} of memory${use === 'process' ? '' : ` for ${STATE[use]}`}`,
+      `broker ${broker} uses ${say.bytes(usedBytes)} of its ${say.bytes(limitBytes)} of memory${use === 'process' ? writerText(writer, say) : ` for ${STATE[use]}`}`,
       use === 'process'
         ? 'A container that exceeds its limit is killed.'
         : 'Applications that have created many of them can create no more.',
-      writerText(writer, say),
     ],
     zh: ({ broker, use, usedBytes, limitBytes, writer }, say) => [
       `Broker ${broker} ${use === 'process' ? '' : `用于${STATE_IN_CHINESE[use]}`}的内存已使用 ${say.bytes(usedBytes)}，上限为 ${say.bytes(limitBytes)}`,
@@ -100,7 +101,7 @@ export const MEMORY_CAUSES = {
       writerInChinese(writer, say),
     ],
     reference: [
-      'A node uses 90% of an enforced [memory budget](memory.md), or half of its limit for producers, groups or transactional ids.',
+      'A node uses 90% of an enforced [memory budget](memory.md), or half of its limit for producers, groups or transactional ids without a leak that explains it.',
     ],
   }),
 };

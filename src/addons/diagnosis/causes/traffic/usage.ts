@@ -156,9 +156,8 @@ export const LEAK_CAUSES = {
     },
     title: ['Broker {broker} has many idle connections', 'Broker {broker} 有大量空闲连接'],
     en: ({ broker, address = 'one address', clientId, count, idle }) => [
-      `broker ${broker} has ${countText(count)} connections from ${address}`,
+      `broker ${broker} has ${countText(count)} connections from ${address}${clientId ? `, most often of client '${clientId}'` : ''}`,
       `${countText(idle)} of them are idle. An application may be creating clients without closing them, or many quiet clients share this address.`,
-      clientId && `Their most common client id is '${clientId}'.`,
     ],
     zh: ({ broker, address, clientId, count, idle }) => [
       `Broker ${broker} 有 ${countText(count)} 个连接来自${address ? ` ${address}` : '同一地址'}`,

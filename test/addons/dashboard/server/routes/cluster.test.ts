@@ -31,6 +31,7 @@ it.each<[string, object]>([
   ['brokers', [{ id: 1, isOnline: true, sizeBytes: expect.any(Number), gaps: [] }]],
   ['quorum', { leaderId: 1 }],
   ['transactions', { rows: [], gaps: [] }],
+  ['clients?writesTo=orders', { rows: [{ topics: ['orders'] }], gaps: [] }],
   ['reassignments', []],
   ['scram-credentials', []],
 ])('GET %s', async (path, expected) => {

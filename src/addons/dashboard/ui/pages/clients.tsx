@@ -1,0 +1,154 @@
+/** The applications that use the cluster, and the writers of one topic. */
+import { type Output, useData } from '../api.ts';
+import { CommandLine } from '../components/command-line.tsx';
+import { Card, EmptyState, PageHeader } from '../components/layout.tsx';
+import { Loaded } from '../components/loaded.tsx';
+import { type Column, Pager, SearchBox, Table } from '../components/table.tsx';
+import { formatAtLeast, formatBytes, formatCount, formatCountOf, formatDuration, formatRate } from '../format.ts';
+import { defineStrings } from '../language.ts';
+import { currentQuery } from '../router.ts';
+import { common } from '../strings.ts';
+import { TopicLinks } from './status.tsx';
+
+type ClientList = Output<'/clusters/:cluster/clients'>;
+type Client = ClientList['rows'][number];
+type Figure = Extract<keyof Client, `${string}PerSecond` | 'connections'>;
+
+const CREATED = ['newProducers', 'newGroups', 'newTransactionalIds'] as const;
+
+const text = defineStrings({
+  en: {
+    filter: 'Filter by client id',
+    clientId: 'Client id',
+    noClientId: '(none)',
+    user: 'User',
+    address: 'Address',
+    bytesInPerSecond: 'In/s',
+    bytesOutPerSecond: 'Out/s',
+    requestsPerSecond: 'Requests/s',
+    connections: 'Connections',
+    writtenBytesPerSecond: 'Writes/s',
+    created: 'Created',
+    newProducers: (count: number) => formatCountOf(count, 'producer'),
+    newGroups: (count: number) => formatCountOf(count, 'group'),
+    newTransactionalIds: (count: number) => formatCountOf(count, 'transactional id'),
+    writesTo: 'Writes to',
+    lastWrite: 'Last write',
+    ago: (age: string) => `${age} ago`,
+    unknown: 'The clients are unknown',
+    noWriters: (span: string) => `No client has written to this topic in the last ${span}`,
+    period: 'The figures cover the last minute. A * stands for the numbers or random ids of several instances.',
+    writerPeriod: (span: string) => `The brokers have recorded the writers in the last ${span}.`,
+  },
+  zh: {
+    filter: '按客户端 ID 筛选',
+    clientId: '客户端 ID',
+    noClientId: '（无）',
+    user: '用户',
+    address: '地址',
+    bytesInPerSecond: '流入/秒',
+    bytesOutPerSecond: '流出/秒',
+    requestsPerSecond: '请求/秒',
+    connections: '连接',
+    writtenBytesPerSecond: '写入/秒',
+    created: '新建',
+    newProducers: (count) => `${formatCount(count)} 个生产者`,
+    newGroups: (count) => `${formatCount(count)} 个消费者组`,
+    newTransactionalIds: (count) => `${formatCount(count)} 个事务 ID`,
+    writesTo: '写入的主题',
+    lastWrite: '最近写入',
+    ago: (age) => `${age}前`,
+    unknown: '客户端未知',
+    noWriters: (span) => `最近 ${span}内没有客户端写入该主题`,
+    period: '数据涵盖最近一分钟。* 代表多个实例的编号或随机 ID。',
+    writerPeriod: (span) => `Broker 记录了最近 ${span}内的写入方。`,
+  },
+});
+
+function columnsOf({ gaps }: ClientList, isOfTopic: boolean): Column<Client>[] {
+  const figure = (field: Figure, format = formatCount, isOptional = true): Column<Client> => ({
+    label: text[field],
+    cell: (client) => formatAtLeast(format, gaps.length === 0 ? client[field] : null, client[field]),
+    csv: [[text[field], (client) => client[field]]],
+    sort: `-${field}`,
+    isNumeric: true,
+    isOptional,
+  });
+  const identity: Column<Client>[] = [
+    { label: text.clientId, cell: ({ name }) => name || <span class="dim">{text.noClientId}</span>, sort: 'name' },
+    { label: text.user, cell: ({ user }) => user.replace(/^User:/, ''), isOptional: true },
+    { label: text.address, cell: ({ address }) => address },
+  ];
+  if (isOfTopic) {
+    return [
+      ...identity,
+      figure('writtenBytesPerSecond', formatBytes, false),
+      {
+        label: text.lastWrite,
+        cell: ({ lastWriteAgoMs }) => text.ago(formatDuration(lastWriteAgoMs)),
+        isNumeric: true,
+      },
+      figure('connections'),
+    ];
+  }
+  return [
+    ...identity,
+    figure('bytesInPerSecond', formatBytes, false),
+    figure('bytesOutPerSecond', formatBytes),
+    figure('requestsPerSecond', formatRate),
+    figure('connections'),
+    {
+      label: text.created,
+      cell: (client) => CREATED.flatMap((field) => (client[field] > 0 ? text[field](client[field]) : [])).join(', '),
+      sort: '-created',
+      isOptional: true,
+    },
+    { label: text.writesTo, cell: ({ topics }) => <TopicLinks topics={topics} />, isOptional: true },
+  ];
+}
+
+function emptyTitle({ gaps, coveredMs }: ClientList, isFiltered: boolean): string {
+  if (gaps.length > 0) return text.unknown;
+  return isFiltered ? common.noMatches : text.noWriters(formatDuration(coveredMs));
+}
+
+/** With `topic`, it lists that topic's writers. */
+export function ClientTable({ topic }: { topic?: string }) {
+  const { q, page, sort = topic === undefined ? '-bytesInPerSecond' : undefined } = currentQuery();
+  return (
+    <Loaded resource={useData('/clusters/:cluster/clients', { writesTo: topic, q, sort, page })}>
+      {(list) => (
+        <>
+          <Card>
+            {list.total === 0 ? (
+              <EmptyState title={emptyTitle(list, Boolean(q))} />
+            ) : (
+              <Table
+                label={common.clients}
+                {...list}
+                rowKey={({ name, user, address }) => `${name} ${user} ${address}`}
+                columns={columnsOf(list, topic !== undefined)}
+              />
+            )}
+            <Pager {...list} />
+            <CommandLine args={topic === undefined ? ['clients'] : ['clients', topic]} />
+          </Card>
+          {list.total > 0 && (
+            <p class="dim">{topic === undefined ? text.period : text.writerPeriod(formatDuration(list.coveredMs))}</p>
+          )}
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+export function ClientsPage() {
+  return (
+    <>
+      <PageHeader title={common.clients}>
+        <SearchBox label={text.filter} />
+      </PageHeader>
+      <ClientTable />
+    </>
+  );
+}

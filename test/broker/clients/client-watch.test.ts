@@ -1,0 +1,140 @@
+/** Follows a broker's evidence from its accounts to its log and to the diagnosis. */
+import { beforeEach, expect, it } from 'vitest';
+import { clientPressure } from '../../../src/broker/clients/client-status.ts';
+import { ClientWatch } from '../../../src/broker/clients/client-watch.ts';
+import { StateLimit } from '../../../src/broker/leaks/state-limit.ts';
+import { applicationKey } from '../../../src/network/server/application.ts';
+import {
+  ClientTraffic,
+  INTERVAL_MS,
+  MAX_ACCOUNTS,
+  MAX_WRITTEN_TOPICS,
+} from '../../../src/network/server/client-traffic.ts';
+import { FairMemory } from '../../../src/network/server/fair-memory.ts';
+import { ANONYMOUS } from '../../../src/security/principal.ts';
+import { STATUS } from '../../addons/diagnosis/cluster/healthy-lookups.ts';
+import { always, setUp } from '../../addons/diagnosis/support.ts';
+import { LineLogger } from '../../storage/support.ts';
+import { ManualTime } from '../../support/manual-time.ts';
+
+const MIB = 2 ** 20;
+
+let time: ManualTime;
+let logger: LineLogger;
+let traffic: ClientTraffic;
+let requests: FairMemory;
+let watch: ClientWatch;
+let processBytes: number;
+
+beforeEach(() => {
+  time = new ManualTime();
+  logger = new LineLogger();
+  traffic = new ClientTraffic(time);
+  requests = new FairMemory(100);
+  processBytes = 100 * MIB;
+  const requestMemory = { requests, arriving: new FairMemory(100), logins: new FairMemory(100) };
+  const processMemory = () => ({ usedBytes: processBytes, limitBytes: 256 * MIB });
+  const listeners = { traffic, requestMemory, brokerConnections: new Set<never>() };
+  watch = new ClientWatch({ listeners, runtime: { clock: time, timers: time, processMemory }, logger });
+  watch.limits.set(
+    'groups',
+    new StateLimit({ name: 'groups', advice: '', limitBytes: MIB, measure: () => 0, clock: time, logger }),
+  );
+  watch.start();
+});
+
+const keyOf = (clientId: string, address = '10.0.0.1') => applicationKey(ANONYMOUS, address, clientId);
+const open = (clientId: string, clientAddress = '10.0.0.1') =>
+  traffic.open({ application: keyOf(clientId, clientAddress), principal: ANONYMOUS, clientAddress }, clientId);
+
+function forOneMinute(step: () => void = () => {}): void {
+  for (let interval = 0; interval < 6; interval++) {
+    step();
+    time.advance(INTERVAL_MS);
+  }
+}
+
+async function findings(showsClients = true) {
+  const { diagnoseAfter } = setUp({
+    brokerStatus: always({ ...STATUS, pressure: clientPressure(watch, showsClients) }),
+  });
+  return (await diagnoseAfter(7, {})).findings;
+}
+
+function congest(): void {
+  for (const clientId of ['bulk', 'bulk', 'bulk', 'shop']) requests.reserve(keyOf(clientId), 50, () => {});
+}
+
+it('names an application that keeps creating groups, but not a deployment that creates them at once', async () => {
+  open('fleet').counts.groups.total += 500;
+  forOneMinute(() => {
+    open('job-1').counts.groups.total += 10;
+    open('job-2').counts.groups.total += 10;
+  });
+  expect(await findings()).toMatchObject([
+    { cause: 'client-leaking', client: { clientId: 'job-*' }, brokers: [1, 2, 3] },
+  ]);
+  expect(await findings(false)).toEqual([]);
+  forOneMinute();
+  expect(await findings()).toEqual([]);
+});
+
+it('names the writer that holds the memory for which others wait, with a quota', async () => {
+  congest();
+  forOneMinute(() => open('bulk').received(100 * MIB, time.monotonicMs()));
+  const command = 'configs --alter --entity-type clients --entity-name=bulk --add-config producer_byte_rate=5242880';
+  expect(logger.matching(new RegExp(`keep waiting.*'bulk'.*kts ${command}`))).toHaveLength(1);
+  const [finding] = await findings();
+  expect(finding).toMatchObject({ cause: 'writers-waiting', severity: 'warning' });
+  expect(finding?.repairs[0]?.command?.join(' ')).toBe(command);
+  expect(JSON.stringify(clientPressure(watch, false))).not.toMatch(/bulk|10\.0/);
+});
+
+it('blames the client that has stalled instead of the heaviest writer', async () => {
+  congest();
+  forOneMinute(() => {
+    open('bulk').received(100 * MIB, time.monotonicMs());
+    open('frozen').counts.stalls.total++;
+  });
+  const all = await findings();
+  expect(all[0]).toMatchObject({ cause: 'uploads-stalled', severity: 'warning', client: { clientId: 'frozen' } });
+  expect(JSON.stringify([all, logger.matching(/./)])).not.toContain('bulk');
+});
+
+it('reports a process near its limit, and blames no light writer', async () => {
+  forOneMinute(() => open('shop').received(1000, time.monotonicMs()));
+  expect([await findings(), logger.matching(/./)]).toEqual([[], []]);
+  processBytes = 240 * MIB;
+  forOneMinute();
+  expect(logger.matching(/uses 240 MiB of its memory budget of 256 MiB. No client/)).toHaveLength(1);
+  expect((await findings())[0]).toMatchObject({ cause: 'memory-near-limit', writer: undefined });
+});
+
+it('bounds the accounts, and forgets writers last', () => {
+  const writer = open('shop');
+  writer.wrote('orders', 1);
+  writer.openConnections--;
+  for (let index = 0; index < 2 * MAX_ACCOUNTS; index++) open('tool', `host-${index}`).openConnections--;
+  expect(traffic.accounts.size).toBe(MAX_ACCOUNTS + 1);
+  forOneMinute();
+  expect(traffic.accounts.size).toBeLessThan(MAX_ACCOUNTS);
+  expect([traffic.accounts.get(keyOf('shop')), traffic.coveredMs]).toEqual([writer, 60_000]);
+});
+
+it('bounds the topics, and then claims to know the writers only from that time on', () => {
+  forOneMinute();
+  const writer = open('shop');
+  for (let index = 0; index <= MAX_WRITTEN_TOPICS; index++) writer.wrote(`topic-${index}`, 1);
+  expect([writer.topics.size, traffic.coveredMs]).toEqual([MAX_WRITTEN_TOPICS, 0]);
+});
+
+it.each([
+  ['OffsetCommit', 'stop-leak'],
+  ['CreateTopics', 'review-client-quota'],
+])('explains THROTTLING_QUOTA_EXCEEDED for %s with %s', async (api, action) => {
+  const rejections = [
+    { api, error: 'THROTTLING_QUOTA_EXCEEDED', count: 50, seconds: 50, firstAgoMs: 50_000, lastAgoMs: 0 },
+  ];
+  const { diagnoseAfter } = setUp({ brokerStatus: always({ ...STATUS, rejections }) });
+  expect((await diagnoseAfter(7, {})).findings).toMatchObject([{ repairs: [{ action }] }]);
+});
