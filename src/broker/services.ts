@@ -22,6 +22,7 @@ import type { ProducerLimit } from './leaks/producer-limit.ts';
 import type { ReplicaManager } from './partition/replica-manager.ts';
 import type { AppendBacklog } from './produce/append-backlog.ts';
 import type { PooledValidation } from './produce/pooled-validation.ts';
+import type { RejectedBatches } from './produce/rejected-batches.ts';
 import type { WriteBatcher } from './produce/write-batcher.ts';
 import type { DirectoryMoves } from './replication/directory-moves.ts';
 import type { ReplicationQuota } from './replication/replication-quota.ts';
@@ -75,6 +76,7 @@ export interface BrokerServices {
   readonly replicas: ReplicaManager;
   readonly appends: WriteBatcher;
   readonly backlog: AppendBacklog;
+  readonly rejectedBatches: RejectedBatches;
   /** The cost, in appends, from which a Produce request waits in the backlog. */
   readonly minWideCost: number;
   /** Null until its code has been loaded. Meanwhile all batches are validated on the event loop. */

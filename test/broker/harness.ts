@@ -17,6 +17,7 @@ import type { Partition } from '../../src/broker/partition/partition.ts';
 import { ReplicaManager } from '../../src/broker/partition/replica-manager.ts';
 import { AppendBacklog } from '../../src/broker/produce/append-backlog.ts';
 import { PooledValidation } from '../../src/broker/produce/pooled-validation.ts';
+import { RejectedBatches } from '../../src/broker/produce/rejected-batches.ts';
 import { MIN_WIDE_COST } from '../../src/broker/produce/wide-request.ts';
 import { WriteBatcher } from '../../src/broker/produce/write-batcher.ts';
 import { DirectoryMoves } from '../../src/broker/replication/directory-moves.ts';
@@ -257,6 +258,7 @@ export class BrokerHarness {
       logger: this.logger,
       authorization: new Authorization(parts.options.authorizer ?? null),
       replicas: this.replicas,
+      rejectedBatches: new RejectedBatches(),
       backlog: new AppendBacklog({ clock: this.time, timers: this.time }, 64 * 1024 * 1024),
       minWideCost: parts.options.minWideCost ?? MIN_WIDE_COST,
       appends: new WriteBatcher({ clock: this.time, timers: this.time }),

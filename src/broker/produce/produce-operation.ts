@@ -230,7 +230,9 @@ export class ProduceOperation implements QueuedRequest, BatchedRequest, WideRequ
       this.#services.listeners?.rejections.responded('Produce', this.#context, this.#request, response);
       return CLOSE_CONNECTION;
     }
-    return hasFailed ? withLeaders(this.#services, response, this.#context) : response;
+    if (!hasFailed) return response;
+    this.#services.rejectedBatches.review(this.#request, this.#responses);
+    return withLeaders(this.#services, response, this.#context);
   }
 
   #fail(error: unknown): void {

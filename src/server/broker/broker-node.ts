@@ -20,6 +20,7 @@ import { ReplicaManager } from '../../broker/partition/replica-manager.ts';
 import { Withdrawals } from '../../broker/partition/withdrawals.ts';
 import { AppendBacklog } from '../../broker/produce/append-backlog.ts';
 import type { PooledValidation } from '../../broker/produce/pooled-validation.ts';
+import { RejectedBatches } from '../../broker/produce/rejected-batches.ts';
 import { MIN_WIDE_COST } from '../../broker/produce/wide-request.ts';
 import { WriteBatcher } from '../../broker/produce/write-batcher.ts';
 import { DirectoryMoves } from '../../broker/replication/directory-moves.ts';
@@ -425,6 +426,7 @@ export class BrokerNode {
       replicas,
       appends: new WriteBatcher(runtime),
       backlog: new AppendBacklog(runtime, this.#memory.requestBytes),
+      rejectedBatches: new RejectedBatches(),
       minWideCost: this.#options.minWideCost ?? MIN_WIDE_COST,
       memory: this.#memory,
       producerLimit,
