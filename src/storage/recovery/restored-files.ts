@@ -1,6 +1,6 @@
 /** Detects that files of a log were removed, or overwritten by an older copy, while the node was down. */
 import { KafkaError } from '../../protocol/kafka-error.ts';
-import { DELETED_SUFFIX, LOG_SUFFIX, offsetOfName, SNAPSHOT_SUFFIX } from '../file-names.ts';
+import { DELETED_SUFFIX, INDEX_SUFFIX, LOG_SUFFIX, offsetOfName, SNAPSHOT_SUFFIX } from '../file-names.ts';
 import type { EpochEntry, LeaderEpochCache } from '../log/leader-epoch-cache.ts';
 import type { LogContext } from '../log/log-context.ts';
 import type { ListedLog, OpenLogOptions } from '../log/open-log-options.ts';
@@ -130,9 +130,17 @@ export function findRemovedStart(
   const isKnown = listedStart !== undefined || (!clean && hadEarlierSegment);
   const start = Math.max(listedStart ?? 0, logStartOffset);
   if (!isKnown || startsAnywhere === true || first.baseOffset <= start) return null;
-  const renamed = names.map((name) => offsetOfName(name, LOG_SUFFIX + DELETED_SUFFIX));
-  const wasExpired = renamed.some((offset) => offset >= 0 && offset <= (listedStart ?? first.baseOffset - 1));
-  if (wasExpired && !(clean && listed !== undefined)) return null;
+  const offsetsOf = (suffix: string) =>
+    new Set(names.map((name) => offsetOfName(name, suffix)).filter((offset) => offset >= 0));
+  const renamedLogs = offsetsOf(LOG_SUFFIX + DELETED_SUFFIX);
+  const renamedIndexes = offsetsOf(INDEX_SUFFIX + DELETED_SUFFIX);
+  const wasExpired = renamedLogs.values().some((offset) => offset <= (listedStart ?? first.baseOffset - 1));
+  // Retention renames a segment's index right after its log file. Any other index has lost its log file to an operator, and the
+  // renamed files are those of an earlier pass or of the cleaner.
+  const hasOrphan = offsetsOf(INDEX_SUFFIX)
+    .values()
+    .some((offset) => offset < first.baseOffset && (!renamedLogs.has(offset) || renamedIndexes.has(offset)));
+  if (wasExpired && !hasOrphan && !(clean && listed !== undefined)) return null;
   logger.warn(
     `The segments with offsets ${start} to ${first.baseOffset - 1} were removed from ${path}. This broker copies the partition again if another replica has them. To free the space for good, lower the topic's retention, or use kts delete-records or kts balance`,
   );
