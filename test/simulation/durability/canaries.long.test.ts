@@ -1,6 +1,7 @@
 /** Removes each protection in turn, and expects the durability simulation to find the loss. */
 import { expect, it, onTestFinished } from 'vitest';
 import { CompactionProgress } from '../../../src/broker/partition/compaction-progress.ts';
+import { RejectedBatches } from '../../../src/broker/produce/rejected-batches.ts';
 import { LogReporter } from '../../../src/broker/replication/log-reporter.ts';
 import { LogReports } from '../../../src/controller/partitions/log-reports.ts';
 import { EmptyLogGuard } from '../../../src/raft/election/empty-log-guard.ts';
@@ -9,6 +10,7 @@ import { TombstoneRemovals } from '../../../src/storage/cleaner/tombstone-remova
 import { IsrCheckpoint } from '../../../src/storage/directories/isr-checkpoint.ts';
 import { SegmentCheckpoint } from '../../../src/storage/directories/segment-checkpoint.ts';
 import { LogStart } from '../../../src/storage/log/log-start.ts';
+import { ProducerState } from '../../../src/storage/producers/producer-state.ts';
 import type { SimNode } from '../../support/sim/sim-node.ts';
 import { replace } from '../planted-bug.ts';
 import { expectFound, SEARCH_TIMEOUT_MS } from '../seed-search.ts';
@@ -99,6 +101,18 @@ const CANARIES: [name: string, episode: Episode, says: RegExp, plant: () => (() 
         },
       }),
     ],
+  ],
+  [
+    'a retriable error that is followed by a gap in the sequence',
+    'outage',
+    /stored twice/,
+    () => [replace(RejectedBatches.prototype, 'review', { value: () => {} })],
+  ],
+  [
+    'a restart that forgets the batches before the producer snapshot',
+    'outage',
+    /stored twice|failed with OUT_OF_ORDER_SEQUENCE_NUMBER/,
+    () => [replace(ProducerState.prototype, 'putBack', { value: () => {} })],
   ],
   ['an old copy that continues after removed tombstones', 'lostDisk', DIVERGED, () => [neverCopyAgain()]],
   [

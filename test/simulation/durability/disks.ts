@@ -122,18 +122,24 @@ export class Disks {
   }
 }
 
+/** Removes a middle segment or the newest one: only its records, or also its indexes and its producer snapshot. */
 function removeSegment(log: DiskDirectory, random: Seeded): void {
   const [, ...later] = [...log.entries.keys()].filter((name) => name.endsWith('.log')).sort();
-  if (later.length > 0) log.delete(random.pick(later));
+  if (later.length === 0) return;
+  const segment = random.pick([random.pick(later), random.pick(later.slice(-3))]);
+  const prefix = random.chance(0.5) ? segment : segment.replace('.log', '.');
+  for (const name of [...log.entries.keys()]) if (name.startsWith(prefix)) log.delete(name);
   log.sync();
 }
 
-/** Removes all files of the oldest segments, as an operator does on a full disk. */
+/** Removes the oldest segments, as an operator does on a full disk: only their records, or all of their files. */
 function removeStart(log: DiskDirectory, random: Seeded): void {
   const [, ...later] = [...log.entries.keys()].filter((name) => name.endsWith('.log')).sort();
   if (later.length === 0) return;
   const firstKept = Number.parseInt(random.pick(later), 10);
-  for (const name of [...log.entries.keys()]) if (Number.parseInt(name, 10) < firstKept) log.delete(name);
+  const suffix = random.pick(['', '.log']);
+  for (const name of [...log.entries.keys()])
+    if (Number.parseInt(name, 10) < firstKept && name.endsWith(suffix)) log.delete(name);
   log.sync();
 }
 

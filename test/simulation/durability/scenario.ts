@@ -1,7 +1,7 @@
 /**
  * Runs one seed of outages, absences, lost disks and wrong clocks on three brokers. Each episode leaves one broker intact that was in
- * every ISR. The cluster must recover without an operator, every acknowledged record and deletion must last, and every
- * replica must give a `read_committed` consumer the same state when it leads.
+ * every ISR. The cluster must recover without an operator, every acknowledged record and deletion must last, no retry
+ * may be stored twice, and every replica must give a `read_committed` consumer the same state when it leads.
  */
 
 import type { Seeded } from '../../../src/base/seeded.ts';
@@ -16,6 +16,7 @@ import { Watch } from '../watch.ts';
 import { Application, EVENTS, TABLE } from './application.ts';
 import { DAMAGES, Disks } from './disks.ts';
 import { Driver } from './driver.ts';
+import { PIPELINED, PipelinedProducer } from './pipelined-producer.ts';
 
 const EPISODES = [
   'outage',
@@ -49,6 +50,7 @@ class Scenario {
   readonly #watch: Watch;
   readonly #disks: Disks;
   readonly #application: Application;
+  readonly #pipelined: PipelinedProducer;
   #damages = 0;
 
   constructor(world: World, watch: Watch) {
@@ -72,10 +74,22 @@ class Scenario {
     this.#disks = new Disks(random.fork('disks'));
     const { runtime } = network.host('app').boot();
     this.#application = new Application(runtime, random.fork('app'), this.#cluster.bootstrapServers);
+    let leader = 1;
+    this.#pipelined = new PipelinedProducer({
+      runtime,
+      random: random.fork('pipelined'),
+      leader: () => {
+        const current = watch.placementOf(PIPELINED.topic, PIPELINED.partition)?.leader ?? -1;
+        if (current >= 0) leader = current;
+        return `n${leader}`;
+      },
+      isPaused: () => this.#application.isPaused,
+      fail: (reason) => world.fail(reason),
+    });
   }
 
   get counts(): Record<string, number> {
-    return { ...this.#application.counts, damages: this.#damages };
+    return { ...this.#application.counts, ...this.#pipelined.counts, damages: this.#damages };
   }
 
   run(episodes: readonly Episode[]): void {
@@ -91,9 +105,14 @@ class Scenario {
     const events = { name: EVENTS.topic, partitions: 1, replicationFactor: 3, configs: { 'segment.ms': '2000' } };
     this.#driver.call(
       'create the topics',
-      createTopics(client, [events, { ...events, name: TABLE.topic, configs: COMPACTED }]),
+      createTopics(client, [
+        events,
+        { ...events, name: TABLE.topic, configs: COMPACTED },
+        { ...events, name: PIPELINED.topic, configs: { 'segment.ms': '1000' } },
+      ]),
     );
     this.#application.run().catch((error: unknown) => this.#world.fail(`a write failed: ${error}`));
+    void this.#pipelined.run();
     for (let round = 0; round < EPISODES_PER_SEED; round++) {
       this.#awaitWrites();
       for (const node of brokers) this.#disks.copy(node);
@@ -190,7 +209,7 @@ class Scenario {
       node.host.skewMs -= CLOCK_STEP_MS;
     },
     move: ({ config }) => {
-      const move = { ...this.#random.pick([EVENTS, TABLE]), brokerId: config.nodeId };
+      const move = { ...this.#random.pick([EVENTS, TABLE, PIPELINED]), brokerId: config.nodeId };
       const directory = this.#random.pick(config.logDirs);
       this.#driver.call('move a log', alterReplicaLogDirs(this.#application.client, [{ ...move, directory }]));
     },
@@ -225,7 +244,7 @@ class Scenario {
     const ids = this.#cluster.brokers.map(({ config }) => config.nodeId);
     const states = ids.map((leader) => {
       const replicas = [leader, ...ids.filter((id) => id !== leader)];
-      const places = [EVENTS, TABLE].map((place) => ({ ...place, replicas }));
+      const places = [EVENTS, TABLE, PIPELINED].map((place) => ({ ...place, replicas }));
       this.#recover();
       this.#driver.call('reorder the replicas', alterReassignments(client, places));
       this.#driver.call('elect the leaders', electLeaders(client, 'preferred', places));
@@ -233,6 +252,7 @@ class Scenario {
         places.every(({ topic }) => this.#watch.placementOf(topic, 0)?.leader === leader),
       );
       this.#driver.pass(1_000);
+      this.#driver.call(`read the retries from broker ${leader}`, this.#pipelined.verify(client));
       return this.#driver.call(`read from broker ${leader}`, this.#application.verify());
     });
     if (new Set(states).size > 1) throw new Error(`the replicas differ: ${states.join(' and ')}`);
@@ -262,7 +282,7 @@ class Scenario {
 
   #pauseWrites(): void {
     this.#application.isPaused = true;
-    this.#driver.until('finish the writes', () => this.#application.isIdle);
+    this.#driver.until('finish the writes', () => this.#application.isIdle && this.#pipelined.isIdle);
     this.#driver.pass(2_000);
   }
 
