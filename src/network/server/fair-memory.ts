@@ -1,6 +1,6 @@
 /**
  * An amount of memory that clients share fairly. A client may hold at most as much as it leaves free, so one client gets half
- * of the limit, two get a third each, and a new client always finds room.
+ * of the limit, two get a third each, and a new client finds room: its first reservation may take all that is free, up to half of the limit.
  *
  * Deadlock is impossible, because a reservation is granted whole or not at all, and one reservation at a time may be of any size.
  */
@@ -105,7 +105,10 @@ export class FairMemory {
   }
 
   #fits(holder: Holder | undefined, bytes: number): boolean {
-    return (holder?.bytes ?? 0) + bytes <= this.limitBytes - this.#limitedBytes - bytes;
+    const freeBytes = this.limitBytes - this.#limitedBytes - bytes;
+    if (holder !== undefined && holder.bytes > 0) return holder.bytes + bytes <= freeBytes;
+    // What the other clients have left free is meant for a client that holds nothing.
+    return freeBytes >= 0 && 2 * bytes <= this.limitBytes;
   }
 
   #add(client: string): Holder {

@@ -55,6 +55,15 @@ it('serves another application at once while 100 uploads of a frozen process wai
   }
 });
 
+it('serves a third application at once while two are frozen', async () => {
+  await h.serve({ queuedMaxRequestBytes: 4_400_000 });
+  freeze(10, () => 'uploader');
+  freeze(10, () => 'importer');
+  const other = connect('orders');
+  upload(other, 1, 'orders');
+  expect(idsOf(other.frames())).toEqual([1]);
+});
+
 it('delays a process that looks like the frozen one only until the first stall is noticed', async () => {
   await h.serve({ queuedMaxRequestBytes: 10_000_000 });
   const frozen = freeze(100, () => 'rdkafka');
