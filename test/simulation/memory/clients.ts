@@ -1,20 +1,19 @@
 /** Greedy and stalling clients. They use bare connections, so that no client-side limit protects the broker. */
-import { type Api, api } from '../../../src/network/api.ts';
-import { FrameReader } from '../../../src/network/frame-reader.ts';
+import { api } from '../../../src/network/api.ts';
 import { forEachBatch, nextOffsetAt } from '../../../src/protocol/batch/batch.ts';
 import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
-import { decodeResponseFrame, encodeRequestFrame } from '../../../src/protocol/frames.ts';
 import { createTopicsRequest, createTopicsResponse } from '../../../src/protocol/messages/create-topics.ts';
 import { fetchRequest, fetchResponse } from '../../../src/protocol/messages/fetch.ts';
 import { metadataRequest, metadataResponse } from '../../../src/protocol/messages/metadata.ts';
 import { produceRequest, produceResponse } from '../../../src/protocol/messages/produce.ts';
-import type { Connection, Runtime } from '../../../src/runtime/runtime.ts';
+import type { Runtime } from '../../../src/runtime/runtime.ts';
 import { pause } from '../../../src/runtime/scheduling/deadline.ts';
+import { BareConnection } from '../bare-connection.ts';
 
-const HEADER = { correlationId: 1, clientId: 'greedy' };
-const PRODUCE = api(produceRequest, produceResponse);
-const FETCH = api(fetchRequest, fetchResponse);
-const VERSIONS = { produce: 9, fetch: 11, metadata: 12, createTopics: 5 } as const;
+const PRODUCE = { ...api(produceRequest, produceResponse), version: 9 };
+const FETCH = { ...api(fetchRequest, fetchResponse), version: 11 };
+const METADATA = { ...api(metadataRequest, metadataResponse), version: 12 };
+const CREATE_TOPICS = { ...api(createTopicsRequest, createTopicsResponse), version: 5 };
 const RETRY_MS = 100;
 
 export interface Topic {
@@ -24,33 +23,22 @@ export interface Topic {
 
 export class BareClient {
   readonly #runtime: Runtime;
-  readonly #connection: Connection;
-  readonly #waiting: ((frame: Buffer) => void)[] = [];
+  readonly #connection: BareConnection;
 
-  private constructor(runtime: Runtime, connection: Connection) {
+  private constructor(runtime: Runtime, connection: BareConnection) {
     this.#runtime = runtime;
     this.#connection = connection;
-    const frames = new FrameReader({ maxBytes: 2 ** 30, reserve: () => true, allocate: Buffer.allocUnsafeSlow });
-    connection.onClose(() => {});
-    connection.onData((bytes) => {
-      frames.push(bytes);
-      for (let frame = frames.next(); frame !== null; frame = frames.next()) this.#waiting.shift()?.(frame);
-      frames.keep();
-    });
   }
 
   static async connect(runtime: Runtime, host: string): Promise<BareClient> {
-    return new BareClient(runtime, await runtime.sockets.connect({ host, port: 9092, timeoutMs: 10_000 }));
+    return new BareClient(runtime, await BareConnection.open(runtime, host, 'greedy'));
   }
 
   /** The first replica leads every partition. */
   async create({ name, partitions }: Topic, brokerIds: readonly number[]): Promise<void> {
     const assignments = Array.from({ length: partitions }, (_, partitionIndex) => ({ partitionIndex, brokerIds }));
     const topics = [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs: [] }];
-    const create = api(createTopicsRequest, createTopicsResponse);
-    while (
-      (await this.#call(create, VERSIONS.createTopics, { topics, timeoutMs: 10_000 })).topics[0]?.errorCode !== 0
-    ) {
+    while ((await this.#connection.call(CREATE_TOPICS, { topics, timeoutMs: 10_000 })).topics[0]?.errorCode !== 0) {
       await pause(this.#runtime, RETRY_MS);
     }
   }
@@ -58,17 +46,17 @@ export class BareClient {
   /** A small request, whose response also shows that all earlier requests have been handled. */
   async ping(): Promise<void> {
     const request = { topics: [], allowAutoTopicCreation: false, includeTopicAuthorizedOperations: false };
-    await this.#call(api(metadataRequest, metadataResponse), VERSIONS.metadata, request);
+    await this.#connection.call(METADATA, request);
   }
 
   /** Writes one record, and returns the error code. */
   async produce(topic: Topic, index: number, bytes: number, acks: number): Promise<number> {
     const request = produceBody(topic, index, bytes, acks);
     if (acks !== 0) {
-      const response = await this.#call(PRODUCE, VERSIONS.produce, request);
+      const response = await this.#connection.call(PRODUCE, request);
       return response.responses[0]?.partitionResponses[0]?.errorCode ?? -1;
     }
-    this.#connection.write(encodeRequestFrame(produceRequest, VERSIONS.produce, HEADER, request));
+    this.#connection.socket.write(this.#connection.frame(PRODUCE, request));
     return 0;
   }
 
@@ -76,7 +64,7 @@ export class BareClient {
   async consume(topic: Topic, records: number): Promise<void> {
     const offsets = new Array<number>(topic.partitions).fill(0);
     while (offsets.reduce((sum, offset) => sum + offset) < records) {
-      const response = await this.#call(FETCH, VERSIONS.fetch, fetchBody(topic, offsets));
+      const response = await this.#connection.call(FETCH, fetchBody(topic, offsets));
       for (const read of response.responses[0]?.partitions ?? []) {
         forEachBatch((read.records ?? Buffer.alloc(0)) as Buffer, (batches, at) => {
           offsets[read.partitionIndex] = nextOffsetAt(batches, at);
@@ -87,21 +75,15 @@ export class BareClient {
 
   /** Requests the whole topic, and never reads the response. */
   stallInResponse(topic: Topic): void {
-    this.#connection.pause();
+    this.#connection.socket.pause();
     const request = fetchBody(topic, new Array<number>(topic.partitions).fill(0));
-    this.#connection.write(encodeRequestFrame(fetchRequest, VERSIONS.fetch, HEADER, request));
+    this.#connection.socket.write(this.#connection.frame(FETCH, request));
   }
 
   /** Sends only the first bytes of a large request. */
   stallInRequest(topic: Topic, sentBytes: number): void {
-    const frame = encodeRequestFrame(produceRequest, VERSIONS.produce, HEADER, produceBody(topic, 0, 900_000, 1));
-    this.#connection.write(frame.subarray(0, sentBytes));
-  }
-
-  async #call<In, Out>({ request, response }: Api<In, Out>, version: number, body: NoInfer<In>): Promise<Out> {
-    this.#connection.write(encodeRequestFrame(request, version, HEADER, body));
-    const frame = await new Promise<Buffer>((resolve) => this.#waiting.push(resolve));
-    return decodeResponseFrame(response, version, frame).body;
+    const frame = this.#connection.frame(PRODUCE, produceBody(topic, 0, 900_000, 1));
+    this.#connection.socket.write(frame.subarray(0, sentBytes));
   }
 }
 

@@ -2,11 +2,13 @@
 import { expect, it } from 'vitest';
 import { FetchPlan } from '../../../src/broker/fetch/plan-fetch.ts';
 import { FairMemory } from '../../../src/network/server/fair-memory.ts';
+import { ServerConnection } from '../../../src/network/server/server-connection.ts';
 import { ZeroCopy } from '../../../src/network/server/zero-copy.ts';
 import { DiskMonitor } from '../../../src/storage/directories/disk-monitor.ts';
 import { outside } from '../../support/sim/outside.ts';
 import { replace } from '../planted-bug.ts';
 import { expectFound, SEARCH_TIMEOUT_MS } from '../seed-search.ts';
+import { runMistakesSeed } from './mistakes-scenario.ts';
 import { runMemorySeed } from './scenario.ts';
 
 it.each(['1', '2', '3', '4', '5', '6'])('keeps the budget and serves every client with seed %s', (seed) =>
@@ -17,7 +19,13 @@ it.each(['1', '2', '3', '4', '5', '6'])('keeps the budget and serves every clien
   }),
 );
 
-const PLANTED_BUGS: readonly (readonly [name: string, says: RegExp, plant: () => (() => void)[]])[] = [
+it.each(['2', '36'])('serves a well-behaved application beside mistakes with seed %s', (seed) =>
+  outside(() => expect(runMistakesSeed(seed).failure).toBeNull()),
+);
+
+type PlantedBug = readonly [name: string, says: RegExp, plant: () => (() => void)[]];
+
+const PLANTED_BUGS: readonly PlantedBug[] = [
   [
     'arriving frames that are never denied memory',
     /requests take/,
@@ -55,15 +63,46 @@ const PLANTED_BUGS: readonly (readonly [name: string, says: RegExp, plant: () =>
   ],
 ];
 
-it.each(PLANTED_BUGS)('detects %s', { timeout: SEARCH_TIMEOUT_MS }, (_name, says, plant) =>
-  expectFound(says, async (seed) => {
+const PLANTED_UNFAIRNESS: readonly PlantedBug[] = [
+  [
+    'one share of memory for all applications',
+    /not acknowledged promptly/,
+    () => {
+      const { reserve, tryReserve } = FairMemory.prototype;
+      return [
+        replace(FairMemory.prototype, 'reserve', {
+          value(this: FairMemory, _client: string, bytes: number, retry: () => void) {
+            return reserve.call(this, 'all', bytes, retry);
+          },
+        }),
+        replace(FairMemory.prototype, 'tryReserve', {
+          value(this: FairMemory, _client: string, bytes: number) {
+            return tryReserve.call(this, 'all', bytes);
+          },
+        }),
+      ];
+    },
+  ],
+  [
+    'parked requests that keep their memory',
+    /large group did not form/,
+    () => [replace(ServerConnection.prototype, 'park', { value: () => {} })],
+  ],
+];
+
+function search(run: typeof runMemorySeed, [, says, plant]: PlantedBug): Promise<void> {
+  return expectFound(says, async (seed) => {
     const undos = plant();
     let failure: string | null = null;
     await outside(() => {
-      failure = runMemorySeed(seed).failure;
+      failure = run(seed).failure;
     }).finally(() => {
       for (const undo of undos) undo();
     });
     return failure;
-  }),
-);
+  });
+}
+
+it.each(PLANTED_BUGS)('detects %s', { timeout: SEARCH_TIMEOUT_MS }, (...bug) => search(runMemorySeed, bug));
+
+it.each(PLANTED_UNFAIRNESS)('detects %s', { timeout: SEARCH_TIMEOUT_MS }, (...bug) => search(runMistakesSeed, bug));

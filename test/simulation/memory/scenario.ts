@@ -4,16 +4,11 @@
  * finish without an error, and small requests must never wait long.
  */
 import type { Seeded } from '../../../src/base/seeded.ts';
-import { memoryShares, planMemory } from '../../../src/config/memory-budget.ts';
-import type { Runtime } from '../../../src/runtime/runtime.ts';
 import { pause } from '../../../src/runtime/scheduling/deadline.ts';
-import { SimNetwork } from '../../support/sim/sim-network.ts';
 import type { SimNode } from '../../support/sim/sim-node.ts';
 import { type Trace, World } from '../../support/sim/world.ts';
-import { buildCluster } from '../shapes.ts';
-import { Watch } from '../watch.ts';
-import { BudgetWatch } from './budget-watch.ts';
-import { BareClient, type Topic } from './clients.ts';
+import type { Topic } from './clients.ts';
+import { type MemoryResult, runOnStage, type Stage } from './stage.ts';
 
 const LARGE: Topic = { name: 'large', partitions: 40 };
 /** Its slices are so small that responses copy them, unless they can use zero-copy. */
@@ -21,68 +16,12 @@ const WIDE: Topic = { name: 'wide', partitions: 400 };
 const WIDE_RECORD_BYTES = 10_000;
 const PRODUCERS = 30;
 const RECORDS_EACH = 2;
-const DEADLINE_MS = 180_000;
 /** A slow write blocks the node once, before it is detected. */
 const MAX_PING_MS = 1_000;
-const PROPERTIES = {
-  'kts.memory.bytes': String(192 * 2 ** 20),
-  'kts.log.dir.stall.timeout.ms': '-1',
-  'log.flush.interval.messages': '1000000',
-  'replica.lag.time.max.ms': '30000',
-  'replica.fetch.max.bytes': '1048576',
-  'auto.leader.rebalance.enable': 'false',
-};
-
-export interface MemoryResult {
-  readonly failure: string | null;
-  readonly peaks: BudgetWatch['peaks'];
-}
-
-interface Stage {
-  readonly world: World;
-  readonly runtime: Runtime;
-  readonly random: Seeded;
-  connect(): Promise<BareClient>;
-}
 
 export function runMemorySeed(seed: string, { trace = null }: { readonly trace?: Trace | null } = {}): MemoryResult {
-  const world = new World(seed, trace);
-  const network = new SimNetwork(world);
-  const random = world.random.fork('setup');
-  const properties = { ...PROPERTIES, 'kts.zero.copy': String(random.chance(0.3)) };
-  const { nodes } = buildCluster(network, 'combined', random, properties);
-  const [leader, , absent] = nodes as [SimNode, SimNode, SimNode];
-  const shares = memoryShares(planMemory(leader.config, { limitBytes: null, services: 0 }), leader.config);
-  const budget = new BudgetWatch(shares, (reason) => world.fail(reason));
-  const watch = new Watch(world);
-  const process = network.host('clients').boot();
-  const { runtime } = process;
-  const stage = { world, runtime, random, connect: () => BareClient.connect(runtime, leader.name) };
-  const reach = (goal: string, isDone: () => boolean): void => {
-    const isReached = world.run(world.nowMs + DEADLINE_MS, () => {
-      budget.check();
-      return isDone();
-    });
-    if (!isReached) world.fail(`no progress: ${goal} within ${DEADLINE_MS} ms`);
-  };
-  const complete = (goal: string, work: (stage: Stage) => Promise<void>): void => {
-    let isDone = false;
-    process.after(0, goal, () => {
-      work(stage).then(
-        () => {
-          isDone = true;
-        },
-        (error: unknown) => world.fail(String(error)),
-      );
-    });
-    reach(goal, () => isDone);
-  };
-  try {
-    for (const node of nodes) {
-      node.onError = (error, during) => world.fail(`${node.name} failed to ${during}: ${String(error)}`);
-      node.start();
-    }
-    reach('the nodes did not start', () => nodes.every(({ state }) => state === 'running'));
+  return runOnStage(new World(seed, trace), {}, ({ nodes, random, watch, reach, complete }) => {
+    const [, , absent] = nodes;
     complete('the topics were not filled', prepare);
     absent.crash('kill');
     for (const node of nodes) slowDown(node, random.fork(node.name));
@@ -91,11 +30,7 @@ export function runMemorySeed(seed: string, { trace = null }: { readonly trace?:
     const isInSync = (partition: number): boolean => watch.placementOf(LARGE.name, partition)?.isr.length === 3;
     const partitions = Array.from({ length: LARGE.partitions }, (_, partition) => partition);
     reach('the follower did not catch up', () => absent.state === 'running' && partitions.every(isInSync));
-  } finally {
-    watch.stop();
-    budget.stop();
-  }
-  return { failure: world.failure, peaks: budget.peaks };
+  });
 }
 
 /** The first write to each log directory is slow enough to be detected. */
