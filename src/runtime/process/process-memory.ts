@@ -7,17 +7,25 @@ import { keepHeapMinimal } from './small-heap.ts';
 const AMPLE_ROOM_BYTES = 112 * 1024 * 1024;
 /** With less room, garbage is collected whenever the buffers have grown by this much. */
 const MAX_GROWTH_BYTES = 8 * 1024 * 1024;
+/** A full collection stops a large heap for a tenth of a second, so with this much room only the young generation is collected. */
+const MINOR_ROOM_BYTES = 56 * 1024 * 1024;
 const CHECK_MS = { ample: 200, tight: 25 } as const;
 /** The pause after a collection is this many times its duration, so that a large heap leaves time for requests. */
 const PAUSE_FACTOR = 4;
 
-let collect: (() => void) | undefined;
+type Collect = (options?: { readonly type: 'minor' }) => void;
+
+let collector: Collect | undefined;
+
+function collect(...options: Parameters<Collect>): void {
+  collector ??= exposeCollector();
+  collector(...options);
+}
 
 /** Collects this thread's garbage if its buffers exceed `maxBytes`, and returns the size of the remaining ones. */
 export function collectBuffersAbove(maxBytes: number): number {
   const bytes = process.memoryUsage().arrayBuffers;
   if (bytes <= maxBytes) return bytes;
-  collect ??= exposeCollector();
   collect();
   return process.memoryUsage().arrayBuffers;
 }
@@ -27,7 +35,8 @@ export function collectEarlyNear(limitBytes: number): void {
   let liveBytes = 0;
   let isHeapMinimal = false;
   const check = (): void => {
-    if (limitBytes - process.memoryUsage.rss() >= AMPLE_ROOM_BYTES) {
+    const roomBytes = limitBytes - process.memoryUsage.rss();
+    if (roomBytes >= AMPLE_ROOM_BYTES) {
       nodeTimers.after(CHECK_MS.ample, check, { unref: true });
       return;
     }
@@ -36,17 +45,23 @@ export function collectEarlyNear(limitBytes: number): void {
     const startMs = performance.now();
     const maxBytes = liveBytes + MAX_GROWTH_BYTES;
     const bytes = process.memoryUsage().arrayBuffers;
-    liveBytes = bytes > maxBytes ? collectBuffersAbove(maxBytes) : Math.min(liveBytes, bytes);
+    if (bytes <= maxBytes) liveBytes = Math.min(liveBytes, bytes);
+    else if (roomBytes < MINOR_ROOM_BYTES) liveBytes = collectBuffersAbove(maxBytes);
+    else {
+      // The buffers are freed in the background, so the next check finds how many are left.
+      collect({ type: 'minor' });
+      liveBytes = bytes;
+    }
     nodeTimers.after(Math.max(CHECK_MS.tight, PAUSE_FACTOR * (performance.now() - startMs)), check, { unref: true });
   };
   nodeTimers.after(CHECK_MS.ample, check, { unref: true });
 }
 
-function exposeCollector(): () => void {
+function exposeCollector(): Collect {
   if ('bun' in process.versions || 'deno' in process.versions) return () => {};
   const { setFlagsFromString } = process.getBuiltinModule('node:v8');
   setFlagsFromString('--expose-gc');
-  const exposed = process.getBuiltinModule('node:vm').runInNewContext('globalThis.gc') as (() => void) | undefined;
+  const exposed = process.getBuiltinModule('node:vm').runInNewContext('globalThis.gc') as Collect | undefined;
   // While a flag differs, V8 rejects the cached code of every thread that starts.
   setFlagsFromString('--no-expose-gc');
   return exposed ?? (() => {});
