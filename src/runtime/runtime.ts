@@ -373,6 +373,8 @@ export type PoolFunction<Input, Output> = (input: Input, parts: readonly Buffer[
 export interface PoolTask<Input, Output> {
   /** Owners take turns, so that one with many tasks does not delay the others. */
   readonly owner: object;
+  /** The task is too long for the caller, so it waits for a thread that is still starting. */
+  readonly isLong?: boolean;
   readonly input: Input;
   /** Borrowed until `done` is called or the task is cancelled. */
   readonly parts: readonly Buffer[];

@@ -101,13 +101,15 @@ export class PooledValidation {
   /** By connection id. A connection has a queue only while one of its requests waits. */
   readonly #queues = new Map<string, AppendQueue>();
   #pool: ThreadPool<readonly ValidationRules[], readonly ValidatedBatch[]> | null = null;
-  #state: 'unused' | 'opened' | 'closed';
+  #isClosed: boolean;
   /** Until a batch has been recompressed, uncompressed batches are not worth looking up their topic's codec. */
   #hasRecompressed = false;
 
   constructor(services: Services) {
     this.#services = services;
-    this.#state = services.config[COMPRESSION_THREADS] === 0 ? 'closed' : 'unused';
+    this.#isClosed = services.config[COMPRESSION_THREADS] === 0;
+    // The pool must exist before the first burst of batches. Its threads start on demand.
+    if (!this.#isClosed) void this.#open();
   }
 
   /** Validates the request's compressed batches if that is cheap. Returns null if the request can simply append. */
@@ -152,11 +154,14 @@ export class PooledValidation {
     };
     const entry: QueueEntry = { cancelTask: null, tryValidate, append };
     if (needsThread) {
-      entry.cancelTask = this.#start(queue, jobs, context, (tookMs) => {
-        queued.busyMs += tookMs;
-        entry.cancelTask = null;
-        queue.advance();
-      });
+      const start = () =>
+        this.#start(queue, jobs, context, (tookMs) => {
+          queued.busyMs += tookMs;
+          entry.cancelTask = null;
+          queue.advance();
+        });
+      // If no thread is ready, the attempt on the event loop finds the batches that must wait for one.
+      entry.cancelTask = start() ?? (tryValidate() ? null : start());
     }
     queue.add(entry, request.acks === 0 ? MAX_WAITING_WITHOUT_ACKS : Number.POSITIVE_INFINITY);
   }
@@ -169,7 +174,7 @@ export class PooledValidation {
   /** Ends the threads. Waiting and later requests are validated on the event loop. */
   close(): void {
     const pool = this.#pool;
-    this.#state = 'closed';
+    this.#isClosed = true;
     this.#pool = null;
     pool?.close();
   }
@@ -192,6 +197,7 @@ export class PooledValidation {
     const request = this.#requestRules(context);
     return this.#pool.start({
       owner,
+      isLong: jobs.some(({ exceedsInlineLimit }) => exceedsInlineLimit),
       input: jobs.map(({ partition, isMessageSet, settings: { compressionType, compressionLevel } }) => ({
         ...batchRules(partition, request),
         isMessageSet,
@@ -232,7 +238,7 @@ export class PooledValidation {
   /** Returns the batches that need decompression or compression, or none if there is no pool to run them. */
   #jobsOf(request: ProduceRequest, { apiVersion }: RequestContext, writable: AuthorizedNames | null): Job[] {
     const jobs: Job[] = [];
-    if (this.#state === 'closed') return jobs;
+    if (this.#pool === null) return jobs;
     const services = this.#services;
     const minUncompressedBytes = this.#hasRecompressed ? MIN_UNCOMPRESSED_BYTES : Number.POSITIVE_INFINITY;
     for (const topic of request.topicData) {
@@ -246,8 +252,7 @@ export class PooledValidation {
         if (job !== null) jobs.push(job);
       }
     }
-    if (jobs.length > 0 && this.#state === 'unused') void this.#open();
-    return this.#pool === null ? [] : jobs;
+    return jobs;
   }
 
   #isWorthHandOff(jobs: readonly Job[]): boolean {
@@ -256,7 +261,6 @@ export class PooledValidation {
 
   async #open(): Promise<void> {
     const { config, runtime, logger } = this.#services;
-    this.#state = 'opened';
     const onFailure = (error: unknown): void =>
       logger.warn(
         `A thread for compressed batches failed, so the node continues without it for now: ${causeText(error)}`,
@@ -274,7 +278,7 @@ export class PooledValidation {
     } catch (error) {
       onFailure(error);
     }
-    if (this.#state !== 'opened' || this.#pool === null) this.close();
+    if (this.#isClosed) this.close();
   }
 }
 

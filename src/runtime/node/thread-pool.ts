@@ -109,7 +109,7 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
   start(task: PoolTask<Input, Output>): (() => void) | null {
     if (!this.#hasReadyThread()) {
       this.#addThread();
-      return null;
+      if (!task.isLong || this.#threads.size === 0) return null;
     }
     const ticket = { task };
     const tickets = this.#waiting.get(task.owner);
@@ -169,7 +169,7 @@ export class NodeThreadPool<Input, Output> implements ThreadPool<Input, Output> 
       tickets.push(ticket);
       tasks.push(task);
       bytes += bytesOf(task);
-      if (bytes >= MESSAGE_BYTES) break;
+      if (bytes >= MESSAGE_BYTES || task.isLong) break;
     }
     this.#waitingBytes -= bytes;
     const slot = thread.messages[0]?.slot === 0 ? 1 : 0;

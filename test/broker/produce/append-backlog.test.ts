@@ -146,9 +146,6 @@ it.each([
   ['more requests than may wait', Array(MAX_WAITING_REQUESTS + 9).fill(UNACKNOWLEDGED)],
 ])('loses nothing when an acks=0 client sends %s and closes', async (_name, frames) => {
   const { broker, produce } = await start();
-  // The first compressed batch opens the pool.
-  const topicData = [{ name: 'other', partitionData: [{ index: 0, records: LZ4_BATCH }] }];
-  await broker.ask(ApiKey.Produce, 9, { ...request([]), topicData }).answer;
   const sockets = new MemorySockets();
   const server = new RequestServer({
     runtime: { clock: broker.time, timers: broker.time, sockets },

@@ -27,7 +27,7 @@ async function start(configs: Record<string, string> = {}, properties: Record<st
   };
   const broker = await BrokerHarness.start({ properties, openPool: async () => pool as never });
   onTestFinished(() => broker.remove());
-  broker.withTopics({ orders: { configs }, first: {} });
+  broker.withTopics({ orders: { configs } });
   const produce = (batch: Buffer, { acks = 1, name = 'orders', transactionalId = null as string | null } = {}) => {
     const topicData = [{ name, partitionData: [{ index: 0, records: batch }] }];
     const asked = broker.ask(ApiKey.Produce, 9, { acks, timeoutMs: 1000, transactionalId, topicData });
@@ -44,8 +44,6 @@ async function start(configs: Record<string, string> = {}, properties: Record<st
     const parts = task.parts.map((part) => Buffer.from(part));
     task.done(hasOutput ? structuredClone(validateBatches(task.input, parts)) : null, 1);
   };
-  // The first compressed batch opens the pool.
-  await produce(large(), { name: 'first' }).result();
   return { broker, pool, log: broker.partition('orders').log, tasks, produce, finish };
 }
 
@@ -171,6 +169,15 @@ it.each(['gzip', 'lz4', 'zstd'] as const)('leaves a small %s batch with large re
   expect([log.logEndOffset, tasks.size]).toEqual([200, 1]);
   finish();
   expect(await sent[1]?.result()).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: 200 });
+});
+
+it('lets such a batch wait for a thread that is starting, but not an ordinary one', async () => {
+  const { pool, log, tasks, produce } = await start();
+  const { start: startTask } = pool;
+  pool.start = (task) => (task.isLong ? startTask(task) : (null as never));
+  produce(large());
+  produce(expanding(CODEC.zstd));
+  expect([log.logEndOffset, tasks.size]).toEqual([200, 1]);
 });
 
 it('does not take such a batch back from its thread when many acks=0 requests wait', async () => {

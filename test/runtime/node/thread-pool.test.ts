@@ -30,6 +30,11 @@ function open(worker: string) {
 
 const IDLE_TASK = { owner: {}, input: [], parts: [], done: () => {} };
 
+it('keeps a long task until the first thread is ready', { timeout: 60_000 }, async () => {
+  const { pool } = open(VALIDATION_WORKER);
+  expect(await new Promise((done) => pool.start({ ...IDLE_TASK, isLong: true, done }))).toEqual([]);
+});
+
 it('runs tasks in a thread, with owners taking turns', { timeout: 60_000 }, async () => {
   const { pool, onFailure } = open(VALIDATION_WORKER);
   expect(pool.start(IDLE_TASK)).toBeNull();
