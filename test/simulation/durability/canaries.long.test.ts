@@ -17,7 +17,9 @@ import { expectFound, SEARCH_TIMEOUT_MS } from '../seed-search.ts';
 import { type Damage, Disks } from './disks.ts';
 import { type Episode, simulateDurability } from './scenario.ts';
 
-const LOST = /acknowledged record at offset \d+ is lost|has null instead|deleted records are back/;
+/** The pipelined producer may notice a loss first, as a gap before its oldest batch. */
+const LOST =
+  /acknowledged record at offset \d+ is lost|has null instead|deleted records are back|failed with OUT_OF_ORDER_SEQUENCE_NUMBER/;
 const DIVERGED = /key .* has .* instead of|consumers of table stop/;
 
 const neverCopyAgain = () => replace(CompactionProgress.prototype, 'forFollower', { value: () => null });
