@@ -17,7 +17,8 @@ export async function tablesText(context: CommandContext, sheets: readonly Sheet
       const lines = text === '' ? [] : wrapWords(printable(text), columns ?? Number.POSITIVE_INFINITY);
       return lines.map((line) => `${mark === undefined ? line : paint(mark, line)}\n`).join('');
     };
-    const above = around('name', sheet.title) + around(undefined, sheet.summary) + around('dim', sheet.detail);
+    const summary = (sheet.summary ?? []).map((line) => around(undefined, line));
+    const above = around('name', sheet.title) + summary.join('') + around('dim', sheet.detail);
     const below = around('warn', sheet.note) + around('dim', sheet.legend);
     const drawn = sheet.rows.length === 0 ? undefined : drawTable(sheet, { paint, columns });
     for (const { head } of drawn?.hidden ?? []) hidden.add(head);

@@ -26,8 +26,8 @@ export interface Column {
 export interface Sheet {
   /** Printed above a table, but not in CSV. */
   readonly title?: string;
-  /** Printed directly below the title. */
-  readonly summary?: string | undefined;
+  /** The lines directly below the title. */
+  readonly summary?: readonly string[] | undefined;
   /** Printed below the title, in a less prominent style. */
   readonly detail?: string;
   readonly columns: readonly Column[];

@@ -81,8 +81,8 @@ function writersText({ found, gaps, coveredMs }: ClientListing): string {
   return gaps.length > 0 || coveredMs === null ? 'writers unknown' : `no writers in the last ${spanText(coveredMs)}`;
 }
 
-/** For example: `records: 1,200, size: 84 KiB, newest: 5 min ago; written by client shop; read by group billing`. */
-export function summaryLine({ byName, writers, atMs }: Summaries, topic: string): string | undefined {
+/** For example: `records: 1,200, size: 84 KiB, newest: 5 min ago`, and `written by client shop; read by group billing`. */
+export function summaryLines({ byName, writers, atMs }: Summaries, topic: string): string[] | undefined {
   const summary = byName.get(topic);
   if (summary === undefined) return undefined;
   const { records, sizeBytes, groups } = summary;
@@ -96,13 +96,11 @@ export function summaryLine({ byName, writers, atMs }: Summaries, topic: string)
       ? `read by ${groups.gaps.length > 0 ? 'at least ' : ''}${namesText(namesOf(groups.found), 'group')}`
       : groups.gaps.length === 0 && 'no groups';
   const written = writers?.get(topic);
-  return [
-    ...figures.flatMap(([label, text]) => (text ? [`${label}: ${text}`] : [])),
-    written && writersText(written),
-    readers,
-  ]
-    .filter(Boolean)
-    .join('; ');
+  const lines = [
+    figures.map(([label, text]) => text && `${label}: ${text}`),
+    [written && writersText(written), readers],
+  ];
+  return lines.map((parts) => parts.filter(Boolean).join('; ')).filter(Boolean);
 }
 
 /** The fields that --fields can select. A value that is unknown or only a bound is null. */

@@ -12,7 +12,7 @@ import {
   type Summaries,
   summaryCells,
   summaryData,
-  summaryLine,
+  summaryLines,
   summaryNote,
 } from './show-summary.ts';
 import { tieredData, withTieredColumns } from './show-tiered.ts';
@@ -183,7 +183,7 @@ export function showDescribed(
     sheets: [
       ...drawn.map((topic) => ({
         ...withTieredColumns(topicSheet(topic, show), tieredOf(topic)),
-        summary: summaries && summaryLine(summaries, topic.name),
+        summary: summaries && summaryLines(summaries, topic.name),
       })),
       ...internalSummary(
         kept

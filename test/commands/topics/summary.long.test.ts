@@ -49,7 +49,7 @@ describe('the list', () => {
 
 it('describes the topic that is named without an action', async () => {
   expect(await out('topics orders', { terminal })).toMatch(
-    /records: 3; size: \d+ B; newest: .*; written by client .*read\s+by\s+group\s+billing/s,
+    /records: 3; size: \d+ B; newest: .*\nwritten by client .*; read by group billing/,
   );
   expect(await out('topics orders')).toBe(await out('topics --describe orders'));
 });

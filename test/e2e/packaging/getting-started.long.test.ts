@@ -18,7 +18,7 @@ function comparable(command: string, output: string): string[] {
     .replaceAll('\r', '')
     .replace(/\d{4}-\d\d-\d\dT[\d:.]{12}Z/g, 'TIME')
     .replace(/^[\w-]{22}(?=;)/gm, 'TOPIC_ID')
-    .replace(/size: \d+ B; newest: [^;]+/, 'SIZE_AND_AGE')
+    .replace(/size: \d+ B; newest: .+/, 'SIZE_AND_AGE')
     .split('\n');
   // A consumer reads the partitions in any order.
   return command.startsWith('kts console-consumer') ? lines.sort() : lines;
