@@ -98,13 +98,13 @@ export async function mistakes({ minutes, only, say }: MistakesOptions): Promise
     await verifyAcknowledged(probe, producers);
     say(`${producers.acknowledged} records are stored once`);
     assert(Math.max(...peaks) <= BUDGET_MIB, `a node exceeded ${BUDGET_MIB} MiB`);
-    assert(percentile(latencies(), 0.99) <= MAX_P99_MS, `the p99 exceeded ${MAX_P99_MS} ms`);
     const unnamed = chosen.filter(({ name, isCulprit }) => isCulprit && !findings.includes(name));
     assert.deepEqual(
       unnamed.map(({ name }) => name),
       [],
       'the doctor did not name every culprit',
     );
+    assert(percentile(latencies(), 0.99) <= MAX_P99_MS, `the p99 exceeded ${MAX_P99_MS} ms`);
   } finally {
     await cluster.close();
   }
