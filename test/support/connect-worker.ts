@@ -57,6 +57,8 @@ export function restApi(url: string, headers: Readonly<Record<string, string>> =
 
 export function temporaryFolder(): string {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-connect-'));
+  // A worker without passwords uses only the temporary files that every user may read.
+  fs.chmodSync(folder, 0o755);
   onTestFinished(() => fs.rmSync(folder, { recursive: true, force: true }));
   return folder;
 }

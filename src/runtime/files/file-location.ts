@@ -4,6 +4,7 @@ import { basename, dirname, isAbsolute, join, sep } from 'node:path';
 import { tryOr } from '../../base/try-or.ts';
 
 const READABLE_BY_OTHERS = 0o004;
+const SEARCHABLE_BY_OTHERS = 0o001;
 
 /** Returns the absolute path without symbolic links. Neither the path nor the target of a link has to exist. */
 export function fileLocation(path: string): string {
@@ -19,7 +20,13 @@ export function fileLocation(path: string): string {
   return fileLocation(isAbsolute(target) ? target : directory + sep + target);
 }
 
-/** Reports whether the file exists, and its mode keeps other users from reading it. */
-export function isPrivateFile(path: string): boolean {
-  return tryOr(() => (fs.statSync(path).mode & READABLE_BY_OTHERS) === 0, false);
+/** Reports whether the path exists, and its mode keeps other users from reading the file or entering the directory. */
+export function isPrivatePath(path: string): boolean {
+  const stats = tryOr(() => fs.statSync(path), null);
+  // Windows has no such modes.
+  return (
+    process.platform !== 'win32' &&
+    stats !== null &&
+    (stats.mode & (stats.isDirectory() ? SEARCHABLE_BY_OTHERS : READABLE_BY_OTHERS)) === 0
+  );
 }

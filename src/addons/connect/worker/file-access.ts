@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { tryOr } from '../../../base/try-or.ts';
 import { ConfigError } from '../../../config/config-error.ts';
 import type { PropertyReader } from '../../../config/service-properties.ts';
-import { fileLocation, isPrivateFile } from '../../../runtime/files/file-location.ts';
+import { fileLocation, isPrivatePath } from '../../../runtime/files/file-location.ts';
 import { nodeProcesses } from '../../../runtime/process/processes.ts';
 import type { Files } from '../../../runtime/runtime.ts';
 import { parseJaas } from '../../../security/sasl/jaas.ts';
@@ -35,9 +35,9 @@ function contains(directory: string, location: string): boolean {
 /** Temporary directories also hold ticket caches, and the data of nodes that use Kafka's default `log.dirs`. */
 function isSharedTemporaryFile(location: string, files: Files): boolean {
   const root = ['/tmp', nodeProcesses.temporaryDirectory].find((directory) => contains(directory, location));
-  if (root === undefined || isPrivateFile(location)) return false;
+  if (root === undefined || isPrivatePath(location)) return false;
   for (let path = dirname(location); !contains(path, fileLocation(root)); path = dirname(path)) {
-    if (files.statSync(join(path, 'meta.properties')) !== null) return false;
+    if (isPrivatePath(path) || files.statSync(join(path, 'meta.properties')) !== null) return false;
   }
   return true;
 }
@@ -62,7 +62,7 @@ export function readPathCheck(
     const location = fileLocation(path);
     if (directories.some((directory) => contains(directory, location))) return;
     if (!isListed && isLocal && isSharedTemporaryFile(location, files)) return;
-    const remedy = `add it or its directory to the worker's ${ALLOWED_PATHS}`;
+    const remedy = `add it or its directory to the worker's ${ALLOWED_PATHS} (CONNECT_KTS_ALLOWED_PATHS beside a node or in the image)`;
     throw new ConfigError(
       `connectors may not use the file '${path}'; ${remedy}${isListed ? '' : ', or require passwords with kts.users.file'}`,
     );

@@ -42,7 +42,16 @@ describe('the allowed files', () => {
     const shared = [fileWith(0o644), path.join(temporaryFolder(), 'new', 'file')];
     const data = temporaryFolder();
     fs.writeFileSync(path.join(data, 'meta.properties'), '');
-    const others = [fileWith(0o600), OUTSIDE, '/proc/self/environ', path.join(data, 'connect-configs-0', '0.log')];
+    const closed = temporaryFolder();
+    fs.chmodSync(closed, 0o700);
+    const others = [
+      fileWith(0o600),
+      fileWith(0o644, closed),
+      path.join(closed, 'new'),
+      OUTSIDE,
+      '/proc/self/environ',
+      path.join(data, 'connect-configs-0', '0.log'),
+    ];
     expect(await allowed({}, [...shared, ...others])).toEqual(shared);
   });
 
