@@ -53,7 +53,7 @@ interface InFlightFetch {
 /** Explains an error with which a controller rejects this node permanently. Returns undefined for any other code. */
 export function rejectionReason(errorCode: number, clusterId: string): string | undefined {
   if (errorCode === ErrorCode.INCONSISTENT_CLUSTER_ID) {
-    return `belongs to a different cluster; this node was formatted with cluster id ${clusterId}`;
+    return `belongs to a different cluster; this node was formatted with cluster id ${clusterId}. Correct the controllers' addresses, or format an empty directory with the id that 'kts cluster cluster-id' prints for that cluster`;
   }
   if (errorCode !== ErrorCode.CLUSTER_AUTHORIZATION_FAILED) return undefined;
   return 'denies access to this node: add the principal that nodes authenticate as to its super.users (User:ANONYMOUS without authentication)';
