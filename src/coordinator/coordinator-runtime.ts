@@ -132,10 +132,9 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard<Record>, Record> 
     return responses;
   }
 
-  /** Returns the sum of a query's results over the loaded shards, or for one partition. A shard that is not loaded counts as 0. */
-  sum(query: (shard: Shard) => number, partition?: number): number {
-    const coordinators = partition === undefined ? [...this.#partitions.values()] : [this.#partitions.get(partition)];
-    return coordinators.reduce((sum, coordinator) => sum + tryOr(() => coordinator?.read(query) ?? 0, 0), 0);
+  /** Returns the sum of a query's results over the shards that are loaded. */
+  sum(query: (shard: Shard) => number): number {
+    return this.#partitions.values().reduce((sum, coordinator) => sum + tryOr(() => coordinator.read(query), 0), 0);
   }
 
   /** Fails waiting operations with NOT_COORDINATOR. */

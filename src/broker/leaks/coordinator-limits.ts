@@ -26,14 +26,16 @@ export function coordinatorLimits(
       name: 'groups',
       advice: 'Give that application a fixed group id, and delete the unused groups',
       limitBytes: services.memory.groupBytes,
-      measure: () => coordinators.group.estimatedBytes * takeoverFactor(services, CONSUMER_OFFSETS.name),
+      measure: () => coordinators.group.estimatedBytes,
+      weight: () => takeoverFactor(services, CONSUMER_OFFSETS.name),
     }),
     transactions: new StateLimit({
       ...common,
       name: 'transactional ids',
       advice: 'Give that application fixed transactional ids',
       limitBytes: services.memory.transactionBytes,
-      measure: () => coordinators.transaction.estimatedBytes * takeoverFactor(services, TRANSACTION_STATE.name),
+      measure: () => coordinators.transaction.estimatedBytes,
+      weight: () => takeoverFactor(services, TRANSACTION_STATE.name),
     }),
   };
 }

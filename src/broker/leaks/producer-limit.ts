@@ -4,7 +4,7 @@
  */
 import type { Logger } from '../../base/logger.ts';
 import type { RequestContext } from '../../network/server/handler.ts';
-import { BATCH_HEADER_BYTES, baseSequenceAt, MAGIC_V2, magicAt, producerIdAt } from '../../protocol/batch/batch.ts';
+import { baseSequenceAt, producerIdAt } from '../../protocol/batch/batch.ts';
 import type { ProduceRequest } from '../../protocol/messages/produce.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
 import { inSlices } from '../../runtime/scheduling/time-slicer.ts';
@@ -12,6 +12,7 @@ import type { UnifiedLog } from '../../storage/log/unified-log.ts';
 import { RETRY_WINDOW_MS } from '../../storage/producers/producer-history.ts';
 import { ENTRY_BYTES } from '../../storage/producers/producer-snapshot.ts';
 import { topicName } from '../produce/produce-response.ts';
+import { isIdempotent } from '../produce/rejected-batches.ts';
 import type { BrokerServices } from '../services.ts';
 import { StateLimit } from './state-limit.ts';
 
@@ -92,6 +93,7 @@ export class ProducerLimit extends StateLimit {
   }
 }
 
+/** Some clients send the sequence number 0 without a producer id too. */
 function isFirstBatch(records: Buffer): boolean {
-  return records.length >= BATCH_HEADER_BYTES && baseSequenceAt(records, 0) === 0 && magicAt(records, 0) === MAGIC_V2;
+  return isIdempotent(records) && baseSequenceAt(records, 0) === 0;
 }

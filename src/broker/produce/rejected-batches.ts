@@ -79,7 +79,7 @@ export class RejectedBatches {
   }
 }
 
-function isIdempotent(records: Buffer | null): records is Buffer {
+export function isIdempotent(records: Buffer | null): records is Buffer {
   if (records === null || records.length < BATCH_HEADER_BYTES) return false;
   return magicAt(records, 0) === MAGIC_V2 && producerIdAt(records, 0) >= 0;
 }

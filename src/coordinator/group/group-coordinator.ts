@@ -7,6 +7,7 @@ import { AssertionFailure } from '../../base/assert.ts';
 import type { Histogram } from '../../base/histogram.ts';
 import type { Logger } from '../../base/logger.ts';
 import { ITEMS_PER_STEP } from '../../base/steps.ts';
+import { tryOr } from '../../base/try-or.ts';
 import type { MetadataDelta } from '../../metadata/delta.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { VerificationGuard } from '../../protocol/batch/append-origin.ts';
@@ -30,7 +31,7 @@ import { TopicPatterns } from './consumer/topic-patterns.ts';
 import type { FetchingMember } from './group.ts';
 import type { GroupCoordinatorConfig } from './group-config.ts';
 import { type GroupContext, type GroupOutcome, groupContext, groupResult, type Requester } from './group-context.ts';
-import { bytesToAdd, shardBytes } from './group-memory.ts';
+import { type GroupGrowth, growthOf, NO_GROWTH, shardBytes } from './group-memory.ts';
 import type { DescribedGroup, GroupFilter, ListedGroup } from './group-queries.ts';
 import { GROUP_RECORD_SERDE, type GroupRecord } from './group-records.ts';
 import { GroupShard } from './group-shard.ts';
@@ -135,12 +136,10 @@ export class GroupCoordinator implements Coordinator {
     return this.#runtime.sum(({ context }) => shardBytes(context));
   }
 
-  /** Returns an estimate of the memory that joining the group, or committing to it, would add. */
-  bytesToAdd(groupId: string, commits: readonly CommitTopic[]): number {
-    return this.#runtime.sum(
-      ({ context }) => bytesToAdd(context, groupId, commits),
-      this.#options.partitionOf(groupId),
-    );
+  /** Returns what joining the group, or committing to it, would add. That is nothing if its partition is not loaded. */
+  growthOf(groupId: string, commits: readonly CommitTopic[]): GroupGrowth {
+    const partition = this.#options.partitionOf(groupId);
+    return tryOr(() => this.#runtime.read(partition, ({ context }) => growthOf(context, groupId, commits)), NO_GROWTH);
   }
 
   // Notifications from the broker.

@@ -16,18 +16,33 @@ export function shardBytes({ groups, offsets }: GroupContext): number {
   return groups.size * GROUP_BYTES + offsets.estimatedBytes;
 }
 
-/** Returns what joining or committing would add. An existing group's ordinary commits count as 0, so that they are never rejected. */
-export function bytesToAdd({ groups, offsets }: GroupContext, group: string, commits: readonly CommitTopic[]): number {
+export interface GroupGrowth {
+  readonly bytes: number;
+  readonly isNew: boolean;
+  /** The group exists, and no offset gets much more metadata. Such a request is never rejected. */
+  readonly isOrdinary: boolean;
+}
+
+export const NO_GROWTH: GroupGrowth = { bytes: 0, isNew: false, isOrdinary: true };
+
+/** Returns what joining or committing would add. */
+export function growthOf(
+  { groups, offsets }: GroupContext,
+  group: string,
+  commits: readonly CommitTopic[],
+): GroupGrowth {
   const isNew = groups.get(group) === undefined;
   let bytes = isNew ? GROUP_BYTES : 0;
+  let isOrdinary = !isNew;
   for (const { name: topic, partitions } of commits) {
     for (const { partitionIndex: partition, committedMetadata } of partitions) {
+      const stored = offsets.get({ group, topic, partition }, 'committed')?.metadata;
       const metadata = committedMetadata ?? '';
-      if (!isNew && metadata.length <= ORDINARY_METADATA_LENGTH) continue;
-      const growthBytes =
-        offsetBytes(metadata) - offsetBytes(offsets.get({ group, topic, partition }, 'latest')?.metadata);
-      if (isNew || growthBytes > ORDINARY_METADATA_LENGTH) bytes += Math.max(0, growthBytes);
+      if (stored === undefined) bytes += offsetBytes(metadata);
+      if (metadata.length - (stored?.length ?? 0) <= ORDINARY_METADATA_LENGTH) continue;
+      if (stored !== undefined) bytes += metadata.length - stored.length;
+      isOrdinary = false;
     }
   }
-  return bytes;
+  return { bytes, isNew, isOrdinary };
 }

@@ -5,6 +5,7 @@
 import { AssertionFailure } from '../../base/assert.ts';
 import type { Histogram } from '../../base/histogram.ts';
 import type { Logger } from '../../base/logger.ts';
+import { tryOr } from '../../base/try-or.ts';
 import type { MetadataDelta } from '../../metadata/delta.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
@@ -76,7 +77,8 @@ export class TransactionCoordinator implements Coordinator {
 
   /** Returns an estimate of the memory that initializing the id would add. */
   bytesToAdd(transactionalId: string): number {
-    return this.#runtime.sum((shard) => shard.bytesToAdd(transactionalId), this.#options.partitionOf(transactionalId));
+    const partition = this.#options.partitionOf(transactionalId);
+    return tryOr(() => this.#runtime.read(partition, (shard) => shard.bytesToAdd(transactionalId)), 0);
   }
 
   // Notifications from the broker.

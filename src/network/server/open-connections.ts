@@ -164,8 +164,7 @@ export class OpenConnections {
    */
   #closeLeaked(): void {
     const { budgetedConnections, logger, runtime, forget } = this.#options;
-    const clients = [...this.#all].filter(({ listenerName }) => !this.protectedListeners.has(listenerName));
-    const byApplication = [...Map.groupBy(clients, ({ application }) => application).values()];
+    const byApplication = [...Map.groupBy(this.#all, ({ application }) => application).values()];
     const leaked = byApplication.reduce((most, own) => (own.length > most.length ? own : most), []);
     const count = Math.ceil(budgetedConnections * LEAKED_PART);
     const closed = leaked

@@ -11,7 +11,7 @@ import { runInSlices } from '../../runtime/scheduling/step-queue.ts';
 /** The size and the correlation id. */
 const HEAD_BYTES = 8;
 /** Clients differ in their listener, their version and their permissions. */
-const MAX_RESPONSES = 4;
+const MAX_RESPONSES = 8;
 
 export type SharedFrame = readonly [head: Buffer, sharedBody: Buffer];
 
@@ -38,7 +38,6 @@ export function sharedFrame({ body }: Encoded, correlationId: number): SharedFra
 export class SharedResponses<Response extends object> {
   readonly #runtime: Pick<Runtime, 'clock' | 'timers'>;
   readonly #message: Message;
-  /** The oldest comes first. */
   readonly #responses = new Map<string, Promise<Response>>();
 
   constructor(runtime: Pick<Runtime, 'clock' | 'timers'>, message: Message) {
@@ -46,13 +45,13 @@ export class SharedResponses<Response extends object> {
     this.#message = message;
   }
 
-  /** `key` must cover everything on which the response depends, apart from the version. */
+  /** `key` must cover everything on which the response depends, apart from the version. Too many kinds are not shared. */
   get(key: string, version: number, build: () => PureSteps<Response>): Steps<Response> {
     const fullKey = `${version} ${key}`;
+    if (!this.#responses.has(fullKey) && this.#responses.size >= MAX_RESPONSES) return build();
     // The work does not belong to the first request, whose client may disconnect.
     const response = this.#responses.get(fullKey) ?? runInSlices(this.#runtime, this.#encode(build(), version));
     this.#responses.set(fullKey, response);
-    if (this.#responses.size > MAX_RESPONSES) this.#responses.delete(this.#responses.keys().next().value as string);
     return awaitInSteps(response);
   }
 

@@ -8,7 +8,13 @@
 import type { Socket } from 'node:net';
 import type { TimerHandle } from '../runtime.ts';
 import { descriptorOf } from './kernel/sendfile.ts';
-import { limitUnsentBytes, lockReceiveBuffer, setReceiveBuffer, socketMemory } from './kernel/socket-options.ts';
+import {
+  canUnlockBuffers,
+  limitUnsentBytes,
+  lockReceiveBuffer,
+  setReceiveBuffer,
+  socketMemory,
+} from './kernel/socket-options.ts';
 import { nodeTimers } from './node-timers.ts';
 
 export type Direction = 'receive' | 'send';
@@ -94,7 +100,10 @@ export class SocketBuffer {
   shrinkIfIdle(): void {
     const minBytes = MIN_BYTES[this.#direction];
     if (this.#isIdle) {
-      const bytes = this.#limitTo(minBytes);
+      // Where a small receive buffer could never grow again, an empty one keeps its size until its next check.
+      const descriptor = descriptorOf(this.#socket);
+      const mayShrink = this.#direction === 'send' || canUnlockBuffers(descriptor);
+      const bytes = mayShrink ? this.#limitTo(minBytes) : (socketMemory(descriptor)?.unreadBytes ?? 0);
       this.#charge(bytes > minBytes ? bytes : 0);
       this.#bytesUntilCheck = FIRST_CHECK_BYTES;
     }

@@ -14,6 +14,8 @@ import { planRetention, type RetentionLog } from './log-retention.ts';
 import type { LogStart } from './log-start.ts';
 
 const MAX_FORGOTTEN_PRODUCERS = 100;
+/** Expired producers take memory only while their own log is being loaded. */
+const MAX_EXPIRED_PRODUCERS = 50_000;
 
 interface ExpiringLog extends RetentionLog {
   readonly segments: readonly LogSegment[];
@@ -33,7 +35,11 @@ interface RetentionParts {
 
 /** A recovery replays the active segment, and would bring back all of its forgotten producers at once. */
 function needsNewSnapshot({ producers, segments }: ExpiringLog): boolean {
-  return producers.forgottenCount >= MAX_FORGOTTEN_PRODUCERS && (segments.at(-1) as LogSegment).size > 0;
+  const { expired, forgotten } = producers.droppedCounts;
+  return (
+    (forgotten >= MAX_FORGOTTEN_PRODUCERS || expired >= MAX_EXPIRED_PRODUCERS) &&
+    (segments.at(-1) as LogSegment).size > 0
+  );
 }
 
 /** Returns the number of deleted segments. */

@@ -35,7 +35,7 @@ export class PackedProducers {
   /** The producer must be absent, and its timestamp must be that of its last batch. */
   add(entry: ProducerEntry): void {
     const batches = entry.batches.length === 0 ? [undefined] : entry.batches.toArray();
-    const length = batches.length * ENTRY_BYTES;
+    const length = lengthOf(entry);
     const page = this.#pageWithRoom(entry.producerId, length);
     let at = positionOf(page, entry.producerId);
     page.bytes.copyWithin(at + length, at, page.end);
@@ -61,13 +61,19 @@ export class PackedProducers {
 
   /** Deletes the matching producers, and frees their memory. */
   deleteIf(matches: (entry: ProducerEntry) => boolean): void {
-    if (!this.entries().some(matches)) return;
-    const pages = this.#pages.reverse();
-    this.#pages = [];
-    this.size = 0;
-    for (let page = pages.pop(); page !== undefined; page = pages.pop()) {
-      for (const entry of entriesOf(page)) if (!matches(entry)) this.add(entry);
+    for (const page of this.#pages) {
+      const { bytes, end } = page;
+      let from = 0;
+      page.end = 0;
+      for (const entry of entriesOf({ bytes, end })) {
+        const length = lengthOf(entry);
+        if (matches(entry)) this.size--;
+        else page.end += from === page.end ? length : bytes.copy(bytes, page.end, from, from + length);
+        from += length;
+      }
+      if (page.end > 0 && page.end < bytes.length / 4) page.bytes = withRoom(bytes.subarray(0, page.end));
     }
+    this.#pages = this.#pages.filter(({ end }) => end > 0);
   }
 
   /** Yields copies. Nothing may change meanwhile. */
@@ -134,6 +140,10 @@ function positionOf({ bytes, end }: Page, producerId: number): number {
   return ENTRY_BYTES * countWhile(end / ENTRY_BYTES, (row) => int64At(bytes, row * ENTRY_BYTES) < producerId);
 }
 
+function lengthOf({ batches }: ProducerEntry): number {
+  return Math.max(1, batches.length) * ENTRY_BYTES;
+}
+
 function isRowOf({ bytes, end }: Page, at: number, producerId: number): boolean {
   return at < end && int64At(bytes, at) === producerId;
 }
@@ -151,7 +161,7 @@ function unpack(page: Page, first: number): ProducerEntry {
 function* entriesOf(page: Page): Generator<ProducerEntry> {
   for (let at = 0; at < page.end; ) {
     const entry = unpack(page, at);
-    at += Math.max(1, entry.batches.length) * ENTRY_BYTES;
+    at += lengthOf(entry);
     yield entry;
   }
 }

@@ -46,8 +46,8 @@ export interface ProducerEntry {
 export class ProducerState {
   /** Loads the batches that the snapshot omitted. Set if that was deferred, and called when a producer needs them. */
   loadOlderBatches: (() => void) | null = null;
-  /** The number of producers that have been forgotten since the last snapshot, which a restart would load again. */
-  forgottenCount = 0;
+  /** The numbers of producers that have been dropped since the last snapshot, which a restart would load again. */
+  droppedCounts = { expired: 0, forgotten: 0 };
   readonly transactions = new OpenTransactions();
   readonly #verifications: TransactionVerifications;
   readonly #entries = new ProducerTable();
@@ -229,21 +229,17 @@ export class ProducerState {
   /** Forgets producers that wrote nothing for `expirationMs` and have no open transaction. */
   expire(nowMs: number, expirationMs: number): number {
     this.#verifications.expire(nowMs, expirationMs);
-    return this.#forget((entry) => isExpired(entry, nowMs, expirationMs));
+    const count = this.#entries.deleteIf((entry) => isExpired(entry, nowMs, expirationMs));
+    this.droppedCounts.expired += count;
+    return count;
   }
 
   /** Forgets the producers whose last batch is before `offset`, except transactional ones, whose epoch fences late batches. */
   forgetBefore(offset: number): void {
-    this.#forget(({ batches, coordinatorEpoch, currentTxnFirstOffset }) => {
+    this.droppedCounts.forgotten += this.#entries.deleteIf(({ batches, coordinatorEpoch, currentTxnFirstOffset }) => {
       const isTransactional = currentTxnFirstOffset !== NO_OFFSET || coordinatorEpoch >= 0;
       return !isTransactional && (batches.last?.lastOffset ?? offset) < offset;
     });
-  }
-
-  #forget(matches: (entry: ProducerEntry) => boolean): number {
-    const count = this.#entries.deleteIf(matches);
-    this.forgottenCount += count;
-    return count;
   }
 
   #entryOf(producerId: number, epoch: number): ProducerEntry {

@@ -79,6 +79,8 @@ it('rejects the new producers of an application that leaks them, without letting
   const [first, second] = await Promise.allSettled([produce(retrying, count), produce(retrying, count, 1)]);
   expect([first, second?.status]).toEqual([{ status: 'fulfilled', value: REJECTED }, 'rejected']);
   expect(await produce(await connect('job'), 0, 1)).toBe(ErrorCode.NONE);
+  // kafkajs and Sarama send the sequence number 0 without a producer id.
+  expect(await produce(await connect('job'), -1)).toBe(ErrorCode.NONE);
   expect(await produce(await connect('orders'), 1_000_000)).toBe(ErrorCode.NONE);
 
   // After a crash, the retry of a packed producer is still recognized.

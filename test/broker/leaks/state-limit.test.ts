@@ -47,6 +47,17 @@ it('leaves room for a new application if a hundred hosts leak', () => {
   expect([create('job', '10.0.1.7'), create('orders')]).toEqual([false, true]);
 });
 
+it.each([
+  [
+    'client id',
+    (index: number) => create(`job-${String(index).replace(/\d/g, (digit) => 'abcdefghij'.charAt(Number(digit)))}`),
+  ],
+  ['address', (index: number) => create('job', `10.1.${index >> 8}.${index & 255}`)],
+])('stops an application whose %s keeps changing at three quarters of the limit', (_name, leak) => {
+  for (let index = 0; index < 10_000; index++) leak(index);
+  expect([usedBytes, create('orders', '10.0.0.2')]).toEqual([75_000, true]);
+});
+
 it('admits new applications after a restart with more than half of the limit in use', () => {
   usedBytes = 60_000;
   expect(create('orders')).toBe(true);

@@ -39,6 +39,9 @@ it.each([
   ['consumer-billing-3', 'consumer-billing-*'],
   ['app-0b9e1f2a-77c4-4d0e-9a51-c3f1e2d4a5b6-StreamThread-1-producer', 'app-*-StreamThread-*-producer'],
   ['web-7f9c6bd5d4', 'web-*'],
+  ['consumer-grp_0b9e1f2a-abcd-4d0e-9a51-c3f1e2d4a5b6-1', 'consumer-grp_*-*'],
+  ['job-k9x2mzq7', 'job-*'],
+  ['billing2', 'billing*'],
   ['rdkafka', 'rdkafka'],
 ])('counts the client id %s as %s', (clientId, pattern) => {
   expect(clientIdPattern(clientId)).toBe(pattern);

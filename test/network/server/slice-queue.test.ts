@@ -178,3 +178,16 @@ it('builds a shared response once, and gives each client its own correlation id'
   }
   expect(build).toHaveBeenCalledTimes(2);
 });
+
+it('keeps sharing its responses when more kinds are asked for than it keeps', async () => {
+  const shared = new SharedResponses<ListAnswer>({ clock: h.time, timers: h.time }, listGroupsResponse);
+  const built: string[] = [];
+  for (const key of [...'abcdefghi'.repeat(2)]) {
+    shared.get(key, 0, () => {
+      built.push(key);
+      return oneStep(() => ({ errorCode: 0, groups: [] }));
+    });
+  }
+  expect(built.join('')).toBe('abcdefghii');
+  await settled();
+});

@@ -65,10 +65,10 @@ export function admitGroup(
   groupId: string,
   commits: readonly CommitTopic[] = [],
 ): void {
-  const bytes = coordinator.bytesToAdd(groupId, commits);
-  limit?.admit(context, bytes);
-  // Without commits, only a new group adds to the state.
-  if (bytes > 0 && context.account && coordinator.bytesToAdd(groupId, []) > 0) context.account.counts.groups.total++;
+  const { bytes, isNew, isOrdinary } = coordinator.growthOf(groupId, commits);
+  if (isOrdinary) limit?.charge(context, bytes);
+  else limit?.admit(context, bytes);
+  if (isNew && context.account) context.account.counts.groups.total++;
 }
 
 /** Throws TOPIC_AUTHORIZATION_FAILED unless the client may describe all of the topics. */
