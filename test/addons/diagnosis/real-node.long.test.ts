@@ -23,6 +23,8 @@ const DAY_MS = 86_400_000;
 const WAIT = { timeout: 60_000, interval: 200 };
 const TABLE = { 'cleanup.policy': 'compact', 'segment.bytes': String(2 ** 20) };
 const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-diagnosis-'));
+// A Connect worker without passwords uses only the temporary files that every user may read.
+fs.chmodSync(directory, 0o755);
 let broker: Broker;
 let client: Client;
 

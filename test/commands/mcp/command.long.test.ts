@@ -1,7 +1,7 @@
 /** `kts mcp` as a process, called by the official MCP client. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
@@ -21,6 +21,8 @@ const SECRET = 'secret-4111';
 const READING_API = /^(?:ApiVersions|Metadata|Fetch|OffsetFetch|FindCoordinator|List\w+|\w*Describe\w*)$/;
 
 const folder = mkdtempSync(path.join(tmpdir(), 'kts-mcp-'));
+// A Connect worker without passwords uses only the temporary files that every user may read.
+chmodSync(folder, 0o755);
 const env = { ...KTS_VARIABLES, XDG_CONFIG_HOME: folder };
 /** The client reports every line of standard output that is not a protocol message. */
 const protocolErrors: Error[] = [];
