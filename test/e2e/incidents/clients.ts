@@ -99,6 +99,8 @@ export async function fileSink(scene: Scene) {
     topics: scene.name,
     file: path.join(scene.directory, 'out.txt'),
   };
+  // A worker without passwords uses only the temporary files that every user may read.
+  fs.chmodSync(scene.directory, 0o755);
   await until(() => put('config', config));
   const taskIs = async (state: string) => {
     const { tasks } = (await (await fetch(`${url}/status`)).json()) as { tasks: { state: string }[] };
