@@ -54,7 +54,9 @@ export async function container({ image, port = 9092, say }: ContainerOptions): 
     await kts('topics create large --partitions 20');
     const values = Array.from({ length: RECORDS_EACH }, () => randomBytes(675_000).toString('base64'));
     save('large', values);
-    await times(PRODUCERS, () => kcat('-P', '-t', 'large', '-X', 'enable.idempotence=true', '-l', 'large'));
+    await times(PRODUCERS, () =>
+      kcat('-P', '-t', 'large', '-X', 'acks=all', '-X', 'request.timeout.ms=200000', '-l', 'large'),
+    );
     say(`${PRODUCERS} producers have written ${RECORDS_EACH} records of 900 KB each`);
     await times(READERS, () => kcat('-C', '-t', 'large', '-e', '-c', '60', '-f', '%S\n'));
     const hashOf = (text: string) => createHash('md5').update(text).digest('hex');
