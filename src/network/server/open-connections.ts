@@ -15,6 +15,8 @@ import type { ServerConnection } from './server-connection.ts';
  */
 const MIN_LOGIN_TIMEOUT_MS = 2000;
 const MAKE_ROOM_EVERY_MS = 500;
+/** A check that is this late shows that the node was blocked. It then gets as long to read again. */
+const BLOCKED_MS = 2000;
 /** The part of the budget's connections that is closed when there are too many. */
 const LEAKED_PART = 1 / 50;
 const LEAK_WARNING_INTERVAL_MS = 60_000;
@@ -45,6 +47,7 @@ export class OpenConnections {
   #roomTimer: TimerHandle | null = null;
   #idleTimer: TimerHandle | null = null;
   #leakWarnedMs = Number.NEGATIVE_INFINITY;
+  #blockedMs = Number.NEGATIVE_INFINITY;
   #isStopped = false;
 
   constructor(options: OpenConnectionsOptions) {
@@ -85,10 +88,15 @@ export class OpenConnections {
     if (this.#roomTimer !== null || this.#isStopped) return;
     const isFull = this.#unauthenticated.size > 0 && this.#options.limits.waitingCount > 0;
     if (!isFull && !this.#isCrowded) return;
+    const { clock } = this.#options.runtime;
+    const dueMs = clock.monotonicMs() + MAKE_ROOM_EVERY_MS;
     const check = (): void => {
       this.#roomTimer = null;
       this.#closeUnauthenticated();
-      this.#closeStalledFrames();
+      // After the node itself was blocked, its clients' bytes are still unread.
+      const nowMs = clock.monotonicMs();
+      if (nowMs - dueMs > BLOCKED_MS) this.#blockedMs = nowMs;
+      if (nowMs - this.#blockedMs >= BLOCKED_MS) this.#closeStalledFrames();
       this.makeRoomLater();
     };
     this.#roomTimer = this.#options.runtime.timers.after(MAKE_ROOM_EVERY_MS, check, { unref: true });

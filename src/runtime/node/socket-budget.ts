@@ -75,6 +75,8 @@ export class SocketBuffer {
   #chargedBytes = 0;
   /** The size that the receive buffer would have without its limit, or 0 while the kernel chooses the size. */
   #deniedBytes = 0;
+  /** What the peer may still send on the strength of the size before the buffer was shrunk. */
+  #offeredBytes = 0;
   #isIdle = false;
 
   constructor(socket: Socket, direction: Direction, ofProcess: SocketShare) {
@@ -86,6 +88,7 @@ export class SocketBuffer {
   /** Called after bytes have been read, and before bytes are written. */
   moved(bytes: number): void {
     this.#bytesUntilCheck -= bytes;
+    if (this.#offeredBytes > 0) this.#offeredBytes -= bytes;
     if (this.#bytesUntilCheck > 0) return;
     this.#bytesUntilCheck = CHECK_BYTES;
     this.#isIdle = false;
@@ -130,8 +133,12 @@ export class SocketBuffer {
   #limitReceiveBuffer(descriptor: number, sizeBytes: number, allowedBytes: number): number {
     if (sizeBytes > allowedBytes / 2) {
       this.#deniedBytes = Math.max(this.#deniedBytes, 2 * sizeBytes);
-      if (sizeBytes > allowedBytes) setReceiveBuffer(descriptor, Math.floor(allowedBytes / 2));
-      else lockReceiveBuffer(descriptor, true);
+      if (sizeBytes > allowedBytes) {
+        setReceiveBuffer(descriptor, Math.floor(allowedBytes / 2));
+        this.#offeredBytes = Math.max(this.#offeredBytes, sizeBytes);
+      }
+      // A locked buffer drops what the peer sends into an earlier window, and the peer may then wait for many seconds.
+      lockReceiveBuffer(descriptor, this.#offeredBytes <= 0);
       return sizeBytes;
     }
     if (this.#deniedBytes === 0) return sizeBytes;

@@ -117,6 +117,9 @@ export async function container({ image, port = 9092, say }: ContainerOptions): 
         .then(burst)
         .then(compaction),
     ]);
+  } catch (error) {
+    say(await run('docker', 'logs', '--tail', '20', name));
+    throw error;
   } finally {
     ended.abort();
     await promisify(execFile)('docker', ['rm', '--force', '--volumes', name]);

@@ -91,6 +91,16 @@ it("serves another application at once while one's requests never complete", asy
   expect(idsOf(other.frames())).toEqual([1]);
 });
 
+it('does not take its own pause for a stall of its clients', async () => {
+  await h.serve({ queuedMaxRequestBytes: 10_000_000 });
+  const uploads = freeze(20, () => 'orders');
+  h.time.sleep(30_000);
+  h.time.advance(1000);
+  expect(uploads.some(({ isClosed }) => isClosed)).toBe(false);
+  h.time.advance(2000);
+  expect(uploads.some(({ isClosed }) => isClosed)).toBe(true);
+});
+
 it('charges nothing for a parked request', async () => {
   h.behaviour.produce = (context) => {
     context.park?.({});
