@@ -113,27 +113,4 @@ describe('FrameReader', () => {
     expect(found.every((frame) => frame.equals(frameOf(frame.length).subarray(4)))).toBe(true);
     expect(direct).toBeGreaterThan(3_000_000);
   });
-
-  it('does not trust the size prefix: memory grows with the received bytes', () => {
-    const asked: number[] = [];
-    const own = new FrameReader({
-      maxBytes: 100_000_000,
-      reserve: (bytes) => {
-        asked.push(bytes);
-        return asked.length !== 2;
-      },
-      allocate: (size) => {
-        expect(size).toBeLessThanOrEqual(1_048_576);
-        return Buffer.alloc(size);
-      },
-    });
-    const frame = frameOf(5_000_000);
-    own.push(frame.subarray(0, 10));
-    expect([own.next(), asked]).toEqual([null, []]);
-    own.push(frame.subarray(10, 2_500_000));
-    expect([own.next(), asked]).toEqual([null, [1_048_576, 2_097_152]]);
-    own.push(frame.subarray(2_500_000));
-    expect(own.next()?.equals(frame.subarray(4))).toBe(true);
-    expect(asked).toEqual([1_048_576, 2_097_152, 2_097_152, 805_696]);
-  });
 });

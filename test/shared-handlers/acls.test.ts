@@ -44,10 +44,11 @@ describe('ACL requests', () => {
       isEnforced: { value: true },
       authorizeCluster: { value: () => {} },
     });
-    const { steps } = ask(describeAclsRow({ authorization, acls: () => acls }), {
+    const { start } = ask(describeAclsRow({ authorization, acls: () => acls }), {
       ...FILTER,
       principalFilter: 'User:7',
-    }) as { steps: PureSteps<{ resources: unknown }> };
+    }) as { start: () => PureSteps<{ resources: unknown }> };
+    const steps = start();
     expect(steps.next().done).toBe(false);
     expect(finishSteps(steps).resources).toMatchObject([{ resourceName: 't', acls: [acls[7], acls[507]] }]);
   });

@@ -62,7 +62,8 @@ async function findings(showsClients = true) {
 }
 
 function congest(): void {
-  for (const clientId of ['bulk', 'bulk', 'bulk', 'shop']) requests.reserve(keyOf(clientId), 50, () => {});
+  for (const clientId of ['bulk', 'bulk', 'bulk']) requests.reserve(keyOf(clientId), 50, () => {});
+  requests.reserve(keyOf('shop'), 60, () => {});
 }
 
 it('names an application that keeps creating groups, but not a deployment that creates them at once', async () => {

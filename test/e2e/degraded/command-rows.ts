@@ -288,6 +288,7 @@ export const OTHER_COMMANDS: Readonly<Record<string, readonly string[]>> = {
   'needs two clusters; test/addons/mirror has their failures': ['mirror', 'mirror-maker'],
   'needs a directory of backups; test/addons/backup has their failures': ['backup', 'restore'],
   'needs a store of tiered storage; test/addons/backup/tiered has its failures': ['tiered'],
+  'asks each broker for its own figures; test/commands/clients has the gaps and the denials': ['clients'],
   'runs a test cluster of its own': ['chaos', 'lab'],
   'manages the processes of a cluster that it has created': [
     ...['cluster start', 'cluster stop', 'cluster init', 'cluster restart'],

@@ -274,6 +274,7 @@ export const OTHER_ROUTES: Readonly<Record<string, readonly string[]>> = {
   "reports a job in the dashboard's memory": ['/balance', '/topics/:topic/replays'],
   'reports failures as findings, which the incident tests check': ['/diagnosis'],
   "reads a mirror's state, whose failures the tests of the mirror routes check": ['/mirrors', '/mirrors/:name'],
+  'asks each broker for its own figures; test/commands/clients has the gaps and the denials': ['/clients'],
   'reads a Connect worker': ['/connectors', '/connectors/:name', '/connector-plugins'],
   'reads a schema registry': ['/schemas', '/schemas/:subject', '/topics/:topic/schemas'],
 };
