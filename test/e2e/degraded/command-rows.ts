@@ -109,7 +109,7 @@ export const COMMAND_ROWS: Readonly<Record<string, Row>> = {
     except: {
       ...withoutBroker2(1, 'orders-1', /lag unknown/),
       ...denied(1),
-      'uncommitted partition': { code: 1, says: /audit-0/, has: /15 to 18 records behind[\s\S]*0-3/ },
+      'uncommitted partition': { code: 1, says: /audit-0/, has: /15 to 18 records behind[\s\S]*<=3/ },
     },
   },
   'lag billing': { right: /15 records behind/, except: { ...NO_COORDINATOR, ...denied() } },
