@@ -22,6 +22,11 @@ export async function start(options: HarnessOptions = {}): Promise<void> {
 }
 
 export async function restart(how: 'clean' | 'killed'): Promise<void> {
+  if (how === 'killed') {
+    broker.logs.abandon();
+    // Unlike a real kill, this leaves writes running in threads. A rewrite now changes nothing, but waits for them.
+    await broker.logs.tasks.rewriteCheckpoints();
+  }
   broker = await broker.restart(how, { directories: 2 });
 }
 
