@@ -34,8 +34,9 @@ function problemOf(session: FetchSession, entry: CachedPartition, partition: Par
     }
   }
   if (!session.active.has(entry)) {
-    const { highWatermark, logStartOffset } = partition.log;
-    const knowsOffsets = entry.highWatermark === highWatermark && entry.logStartOffset === logStartOffset;
+    const { highWatermark, logStartOffset, replicatedStart } = partition.log;
+    const start = session.isFollower ? replicatedStart : logStartOffset;
+    const knowsOffsets = entry.highWatermark === highWatermark && entry.logStartOffset === start;
     const isAccepted = partition.checkReplica(entry.request.currentLeaderEpoch) === 0;
     const isInSync = !session.isFollower || (partition.isLeader && partition.isr.includes(session.reader.replicaId));
     if (end !== entry.request.fetchOffset || !knowsOffsets || !isAccepted || !isInSync)
