@@ -1,4 +1,6 @@
 /** `npm run simulate`: see docs/internals/testing.md. */
 import { main } from '../test/simulation/command.ts';
+import { SeedRunner } from '../test/simulation/seed-runner.ts';
 
-process.exitCode = await main(process.argv.slice(2));
+await using runner = new SeedRunner();
+process.exitCode = await main(process.argv.slice(2), runner);

@@ -118,7 +118,9 @@ const CHECKS: Readonly<Record<string, () => unknown>> = {
     const env = { ...process.env, KTS_TEST_NTFS: '1' };
     const files = ['test/storage', ...fs.globSync('test/storage/directories/*.long.test.ts')];
     run(execPath, ['node_modules/vitest/vitest.mjs', 'run', ...files], { env });
-    run(execPath, ['scripts/simulate.ts', '--seed', '1000', '--runs', quick.length > 0 ? '5' : '20'], { env });
+    run(execPath, ['scripts/simulate.ts', 'cluster', '--seed', '1000', '--runs', quick.length > 0 ? '5' : '20'], {
+      env,
+    });
   },
 };
 

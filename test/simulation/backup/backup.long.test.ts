@@ -1,4 +1,4 @@
-/** Fixed seeds of the backups' simulation. `node test/simulation/backup/run.ts 1 500` runs more. */
+/** Fixed seeds of the backups' simulation. `npm run simulate -- backup --runs 500` runs more. */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { PartitionScan } from '../../../src/addons/backup/restore/partition-scan.ts';
 import { outside } from '../../support/sim/outside.ts';
@@ -6,7 +6,7 @@ import { runBackupSeed } from './scenario.ts';
 
 it.each(['1', '16'])('keeps every reported backup, and restores each record once, with seed %s', (seed) =>
   outside(() => {
-    const { failure, ...counts } = runBackupSeed(seed);
+    const { failure, hash: _, ...counts } = runBackupSeed(seed);
     expect(failure).toBeNull();
     expect(Math.min(...Object.values(counts))).toBeGreaterThan(0);
   }),

@@ -168,5 +168,6 @@ class Scenario {
 
 /** Call it outside of promises: see World. */
 export function runBackupSeed(seed: string, { trace }: { readonly trace?: Trace } = {}) {
-  return new Scenario(new World(seed, trace)).run();
+  const world = new World(seed, trace);
+  return { ...new Scenario(world).run(), hash: world.hash };
 }

@@ -1,4 +1,4 @@
-/** Fixed seeds of the collector's simulation. `node test/simulation/collector/run.ts 1 500` runs more. */
+/** Fixed seeds of the collector's simulation. `npm run simulate -- collector --runs 500` runs more. */
 import { expect, it } from 'vitest';
 import { outside } from '../../support/sim/outside.ts';
 import { runCollectorSeed } from './scenario.ts';

@@ -220,6 +220,7 @@ class Scenario {
 }
 
 /** Call it outside of promises: see World. */
-export function runCollectorSeed(seed: string, options: { trace?: Trace; delivery?: Delivery } = {}): CollectorRun {
-  return new Scenario(new World(seed, options.trace), options.delivery).run();
+export function runCollectorSeed(seed: string, options: { trace?: Trace; delivery?: Delivery } = {}) {
+  const world = new World(seed, options.trace);
+  return { ...new Scenario(world, options.delivery).run(), hash: world.hash };
 }

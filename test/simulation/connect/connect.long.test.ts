@@ -1,4 +1,4 @@
-/** Fixed seeds of Connect's simulation. `node test/simulation/connect/run.ts 1 500` runs more. */
+/** Fixed seeds of Connect's simulation. `npm run simulate -- connect --runs 500` runs more. */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { OffsetTable } from '../../../src/addons/connect/tasks/offsets/offset-table.ts';
 import { outside } from '../../support/sim/outside.ts';

@@ -269,5 +269,6 @@ class Scenario {
 
 /** Even seeds use exactly-once delivery. Call it outside of promises: see World. */
 export function runConnectSeed(seed: string, { trace }: { readonly trace?: Trace } = {}) {
-  return new Scenario(new World(seed, trace), Number(seed) % 2 === 0).run();
+  const world = new World(seed, trace);
+  return { ...new Scenario(world, Number(seed) % 2 === 0).run(), hash: world.hash };
 }

@@ -1,4 +1,4 @@
-/** Services that are deployed while records flow; `npm run simulate -- --deployment` has all the other seeds. */
+/** Services that are deployed while records flow; `npm run simulate -- deployment` has all the other seeds. */
 import { expect, test } from 'vitest';
 import { simulateDeployment } from './deployment.ts';
 

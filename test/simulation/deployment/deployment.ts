@@ -24,6 +24,7 @@ const SETTLE_MS = 60_000;
 export interface DeploymentResult {
   readonly seed: string;
   readonly failure: string | null;
+  readonly hash: string;
   readonly counts: Readonly<Record<string, number | string>>;
 }
 
@@ -300,6 +301,7 @@ function runDeployment(seed: string, trace: Trace | null): DeploymentResult {
   return {
     seed,
     failure: world.failure,
+    hash: world.hash,
     counts: {
       handled,
       redelivered,
@@ -311,11 +313,14 @@ function runDeployment(seed: string, trace: Trace | null): DeploymentResult {
 }
 
 /** Runs the seed in its own event-loop turn; see World. */
-export function simulateDeployment(seed: string, trace: Trace | null = null): Promise<DeploymentResult> {
+export function simulateDeployment(
+  seed: string,
+  { trace }: { readonly trace?: Trace } = {},
+): Promise<DeploymentResult> {
   return new Promise((resolve, reject) => {
     setImmediate(() => {
       try {
-        resolve(runDeployment(seed, trace));
+        resolve(runDeployment(seed, trace ?? null));
       } catch (error) {
         reject(error);
       }

@@ -134,7 +134,7 @@ const CANARIES: [name: string, episode: Episode, says: RegExp, plant: () => (() 
 
 it.each(CANARIES)('finds %s', { timeout: SEARCH_TIMEOUT_MS }, async (_name, episode, says, plant) => {
   for (const undo of plant()) onTestFinished(undo);
-  await expectFound(says, async (seed) => (await simulateDurability(seed, null, [episode])).failure);
+  await expectFound(says, async (seed) => (await simulateDurability(seed, { episodes: [episode] })).failure);
 });
 
 it('keeps an absent replica consistent without copying its log again', { timeout: 120_000 }, async () => {
@@ -145,5 +145,5 @@ it('keeps an absent replica consistent without copying its log again', { timeout
     },
   });
   onTestFinished(undo);
-  expect((await simulateDurability('1', null, ['absence'])).failure).toBeNull();
+  expect((await simulateDurability('1', { episodes: ['absence'] })).failure).toBeNull();
 });

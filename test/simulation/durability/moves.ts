@@ -8,7 +8,6 @@ import { alterReplicaLogDirs, deleteRecords } from '../../../src/client/admin/pa
 import { createTopics } from '../../../src/client/admin/topics.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
 import { pause } from '../../../src/runtime/scheduling/deadline.ts';
-import { runSeeds } from '../../support/sim/run-seeds.ts';
 import { SimNetwork } from '../../support/sim/sim-network.ts';
 import { SimNode } from '../../support/sim/sim-node.ts';
 import { type Trace, World } from '../../support/sim/world.ts';
@@ -126,7 +125,5 @@ export function runMovesSeed(seed: string, { trace }: { trace?: Trace } = {}) {
   } catch (error) {
     world.fail((error as Error).message);
   }
-  return { failure: world.failure, acked };
+  return { failure: world.failure, hash: world.hash, acked };
 }
-
-if (import.meta.main) await runSeeds(runMovesSeed);

@@ -294,8 +294,7 @@ class Scenario {
 
 export async function simulateDurability(
   seed: string,
-  trace: Trace | null = null,
-  episodes: readonly Episode[] = EPISODES,
+  { trace, episodes = EPISODES }: { readonly trace?: Trace; readonly episodes?: readonly Episode[] } = {},
 ) {
   const world = new World(seed, trace);
   let counts: Record<string, number> = {};
@@ -310,5 +309,5 @@ export async function simulateDurability(
     watch.stop();
     counts = scenario.counts;
   });
-  return { failure: world.failure, counts };
+  return { failure: world.failure, hash: world.hash, counts };
 }

@@ -1,4 +1,4 @@
-/** Fixed seeds of the memory budget's simulation. `node test/simulation/memory/run.ts 1 500` runs more. */
+/** Fixed seeds of the memory budget's simulation. `npm run simulate -- overload mistakes --runs 500` runs more. */
 import { expect, it } from 'vitest';
 import { FetchPlan } from '../../../src/broker/fetch/plan-fetch.ts';
 import { FairMemory } from '../../../src/network/server/fair-memory.ts';

@@ -22,6 +22,7 @@ const PROPERTIES = {
 
 export interface MemoryResult {
   readonly failure: string | null;
+  readonly hash: string;
   readonly peaks: BudgetWatch['peaks'];
 }
 
@@ -87,5 +88,5 @@ export function runOnStage(
     watch.stop();
     budget.stop();
   }
-  return { failure: world.failure, peaks: budget.peaks };
+  return { failure: world.failure, hash: world.hash, peaks: budget.peaks };
 }

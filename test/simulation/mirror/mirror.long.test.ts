@@ -1,4 +1,4 @@
-/** Fixed seeds of the mirror's simulation. `node test/simulation/mirror/run.ts 1 500` runs more. */
+/** Fixed seeds of the mirror's simulation. `npm run simulate -- mirror --runs 500` runs more. */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { MirroredPartition } from '../../../src/addons/mirror/state/mirrored-partition.ts';
 import { outside } from '../../support/sim/outside.ts';
@@ -8,7 +8,7 @@ const SEEDS = ['1', '2', '3', '4', '5', '6'];
 
 it.each(SEEDS)('copies every record once, and moves every group exactly, with seed %s', (seed) =>
   outside(() => {
-    const { failure, ...counts } = runMirrorSeed(seed);
+    const { failure, hash: _, ...counts } = runMirrorSeed(seed);
     expect(failure).toBeNull();
     expect(Math.min(...Object.values(counts))).toBeGreaterThan(0);
   }),

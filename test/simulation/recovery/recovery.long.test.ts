@@ -1,4 +1,4 @@
-/** Fixed seeds of the recovery simulation. `node test/simulation/recovery/run.ts 1 100` runs more. */
+/** Fixed seeds of the recovery simulation. `npm run simulate -- recovery --runs 100` runs more. */
 import { expect, it } from 'vitest';
 import { outside } from '../../support/sim/outside.ts';
 import { expectFound, SEARCH_TIMEOUT_MS } from '../seed-search.ts';

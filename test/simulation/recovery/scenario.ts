@@ -132,5 +132,5 @@ export function runRecoverySeed(seed: string, { trace, traits, recoveries = RECO
   const history = new History(site, plan, [...copiers]);
   if (attempt('history', () => history.play()) !== 'failed')
     for (const recovery of recoveries) verdicts[recovery] = attempt(recovery, () => recover(site, history, recovery));
-  return { failure: failures.join('\n') || null, verdicts, traits: plan.traits.join(' ') };
+  return { failure: failures.join('\n') || null, hash: site.world.hash, verdicts, traits: plan.traits.join(' ') };
 }

@@ -1,4 +1,4 @@
-/** Fixed seeds of the chain of workers. `node test/simulation/state/run-chain.ts 1 500` runs more. */
+/** Fixed seeds of the chain of workers. `npm run simulate -- chain --runs 500` runs more. */
 import { describe, expect, it } from 'vitest';
 import { outside } from '../../support/sim/outside.ts';
 import { runChainSeed } from './chain.ts';
@@ -13,7 +13,7 @@ describe.each([
 ] as const)('with %s records and %s', (source, first) => {
   it.each(SEEDS)("the final windows equal the model's with seed %s", (seed) =>
     outside(() => {
-      const { failure, ...counts } = runChainSeed(seed, { source, first });
+      const { failure, hash: _, ...counts } = runChainSeed(seed, { source, first });
       expect(failure).toBeNull();
       expect(Math.min(...Object.values(counts))).toBeGreaterThan(0);
     }),

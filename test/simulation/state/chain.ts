@@ -227,5 +227,6 @@ class Chain {
 
 /** Call it outside of promises: see World. */
 export function runChainSeed(seed: string, options: ChainSeedOptions = {}) {
-  return new Chain(new World(seed, options.trace), options).run();
+  const world = new World(seed, options.trace);
+  return { ...new Chain(world, options).run(), hash: world.hash };
 }

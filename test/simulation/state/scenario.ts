@@ -220,9 +220,10 @@ class Scenario {
 
 /** Call it outside of promises: see World. */
 export function runStateSeed(seed: string, options: StateSeedOptions = {}) {
-  const scenario = new Scenario(new World(seed, options.trace), options);
+  const world = new World(seed, options.trace);
+  const scenario = new Scenario(world, options);
   try {
-    return scenario.run();
+    return { ...scenario.run(), hash: world.hash };
   } finally {
     scenario.removeFiles();
   }

@@ -1,4 +1,4 @@
-/** Fixed seeds of the simulation of state. `node test/simulation/state/run.ts 1 500` runs more. */
+/** Fixed seeds of the simulation of state. `npm run simulate -- state --runs 500` runs more. */
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { fetchOffsets } from '../../../src/client/admin/committed-offsets.ts';
 import { Coordinators } from '../../../src/client/cluster/coordinator.ts';
@@ -20,7 +20,7 @@ afterEach(() => vi.restoreAllMocks());
 describe.each([{ topics: ONE }, { topics: TWO }])('with $topics', ({ topics }) => {
   it.each(['1', '2', '3', '4'])("the output equals the model's with seed %s", (seed) =>
     outside(() => {
-      const { failure, ...counts } = runStateSeed(seed, { topics });
+      const { failure, hash: _, ...counts } = runStateSeed(seed, { topics });
       expect(failure).toBeNull();
       expect(Math.min(...Object.values(counts))).toBeGreaterThan(0);
     }),

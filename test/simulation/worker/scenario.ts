@@ -181,5 +181,6 @@ class Scenario {
 
 /** Call it outside of promises: see World. */
 export function runWorkerSeed(seed: string, options: WorkerSeedOptions = {}) {
-  return new Scenario(new World(seed, options.trace), options).run();
+  const world = new World(seed, options.trace);
+  return { ...new Scenario(world, options).run(), hash: world.hash };
 }

@@ -1,4 +1,4 @@
-/** Fixed seeds of the worker's simulation. `node test/simulation/worker/run.ts 1 500` runs more. */
+/** Fixed seeds of the worker's simulation. `npm run simulate -- worker --runs 500` runs more. */
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Producer } from '../../../src/client/producer/producer.ts';
 import { PartitionWork } from '../../../src/client/worker/partition-work.ts';
@@ -22,7 +22,11 @@ const PROMISES = [true, false].flatMap((isOrdered) =>
 describe.each(PROMISES)('with %j', (promises) => {
   it.each(SEEDS)('every record is processed or dead-lettered with seed %s', (seed) =>
     outside(() => {
-      const { failure, ...counts } = runWorkerSeed(seed, {
+      const {
+        failure,
+        hash: _,
+        ...counts
+      } = runWorkerSeed(seed, {
         promises,
         features: FEATURES[SEEDS.indexOf(seed)] as Features,
       });
