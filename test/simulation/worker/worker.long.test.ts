@@ -36,13 +36,6 @@ describe.each(PROMISES)('with %j', (promises) => {
   );
 });
 
-it.each(['96', '101', '161'])('continues after a transaction has timed out in an outage, with seed %s', (seed) =>
-  outside(() => expect(runWorkerSeed(seed, { features: {} }).failure).toBeNull()),
-);
-
-it('blames a record that has been failing since its batch did, with seed 1005', () =>
-  outside(() => expect(runWorkerSeed('1005').failure).toBeNull()));
-
 describe('the checks detect', () => {
   /** The search ends at the first seed that shows the planted bug. */
   const SEARCHED_SEEDS = Array.from({ length: 30 }, (_, index) => String(index + 1));

@@ -1,0 +1,34 @@
+/**
+ * Every seed that has ever failed. `.ci/run` runs them all, so add a seed together with its fix, and never remove or
+ * replace one. `options` is the value of `--options`.
+ */
+import type { OptionsOf, ScenarioName } from './scenarios.ts';
+
+type FailedSeed = {
+  [Name in ScenarioName]: {
+    readonly scenario: Name;
+    readonly seed: number;
+    readonly options?: OptionsOf<Name>;
+    readonly found: string;
+  };
+}[ScenarioName];
+
+const TIMED_OUT = 'the worker stopped after an outage had made its transaction time out';
+
+export const FAILED_SEEDS: readonly FailedSeed[] = [
+  { scenario: 'cluster', seed: 1023, found: 'the check read the end offsets before they were final' },
+  { scenario: 'durability', seed: 1013, found: 'the check expected another start offset than followers receive' },
+  {
+    scenario: 'worker',
+    seed: 2,
+    options: {
+      promises: { isOrdered: false, isExactlyOnce: false },
+      features: { hasRejections: true, probes: 'records' },
+    },
+    found: 'a circuit breaker without a check kept a bad record from the dead-letter topic',
+  },
+  { scenario: 'worker', seed: 96, options: { features: {} }, found: TIMED_OUT },
+  { scenario: 'worker', seed: 101, options: { features: {} }, found: TIMED_OUT },
+  { scenario: 'worker', seed: 161, options: { features: {} }, found: TIMED_OUT },
+  { scenario: 'worker', seed: 1005, found: "the check did not date a record's first failure from that of its batch" },
+];
