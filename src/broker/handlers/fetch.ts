@@ -2,6 +2,20 @@
  * Fetch for consumers and followers, with long polling, sessions (KIP-227) and byte limits. If enough data is in the
  * page cache, the response is sent in the same event-loop turn, or after several slices if it is wide. If there is not
  * enough, a DelayedFetch tries again when its partitions change.
+ *
+ * A request takes these steps in order, and skips those that it does not need:
+ *
+ *   1. `handleFetch` opens the session and makes the first plan.
+ *   2. `replyOncePrefetched` waits for records that are not in the page cache, and plans again.
+ *   3. `replyOrWait` checks whether the plan has enough bytes.
+ *   4. `waitForMore` plans again at each change, until there are enough bytes or `maxWaitMs` has passed.
+ *   5. `reply` sends an incomplete plan to step 6, and responds without records to a consumer that is over its quota.
+ *   6. `replyInSlices` completes a wide plan. It returns to step 2 if the plan needs a prefetch, or else to step 5.
+ *   7. `paced` delays a large response to librdkafka, and builds the response.
+ *
+ * Versions 0 to 3 get message sets, which `handleOldFetch` converts. Version 4 adds the isolation level, 5 the log
+ * start offset, 7 sessions, 9 the current leader epoch, 11 reads from followers, 12 the check for a diverging epoch,
+ * 13 topic ids, 15 the follower's broker epoch, and 16 the new leader's address. The fields of 17 and 18 are not used.
  */
 
 import { getOrCreate } from '../../base/maps.ts';
