@@ -6,7 +6,7 @@ import { Tutorial } from './tutorial.ts';
 
 const isolated = isolation();
 const PAGE = pageText('README.zh-CN.md');
-const TUTORIALS = PAGE.slice(PAGE.indexOf('\n## 沿用现有教程'));
+const TUTORIALS = PAGE.slice(PAGE.indexOf('\n### 沿用现有教程'));
 const INSTALL = 'kts shims --home /opt/module/kafka';
 
 it.skipIf(isolated === undefined)('runs the tutorials of the Chinese README', { timeout: 150_000 }, async () => {
