@@ -31,4 +31,10 @@ export const FAILED_SEEDS: readonly FailedSeed[] = [
   { scenario: 'worker', seed: 101, options: { features: {} }, found: TIMED_OUT },
   { scenario: 'worker', seed: 161, options: { features: {} }, found: TIMED_OUT },
   { scenario: 'worker', seed: 1005, found: "the check did not date a record's first failure from that of its batch" },
+  {
+    scenario: 'recovery',
+    seed: 1,
+    options: { traits: ['growth', 'eventTime'], recoveries: ['until'] },
+    found: 'a restore missed the boundary between two transactions, and raised a false alarm',
+  },
 ];

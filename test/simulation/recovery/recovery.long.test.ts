@@ -21,9 +21,9 @@ it('continues the pipeline on every copy, or names the loss', { timeout: 600_000
   expect((counts['failover exact'] ?? 0) + (counts['failover repeated'] ?? 0)).toBeGreaterThanOrEqual(SEEDS / 2);
 });
 
-it('restores any time exactly if the source keeps its records', { timeout: 120_000 }, () =>
+it.each(['1', '2'])('restores any time exactly if the source keeps its records, with seed %s', (seed) =>
   outside(() => {
-    const result = runRecoverySeed('2', { traits: ['growth', 'eventTime'], recoveries: ['until'] });
+    const result = runRecoverySeed(seed, { traits: ['growth', 'eventTime'], recoveries: ['until'] });
     expect(result).toMatchObject({ failure: null, verdicts: { until: 'exact' } });
   }),
 );

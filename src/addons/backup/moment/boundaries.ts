@@ -54,8 +54,15 @@ export function isTimedBoundary(parts: readonly Part[], index: number): boolean 
   const gapMs = next.atMs - last.atMs;
   if (gapMs < MIN_GAP_MS) return false;
   if (last.log === next.log) return true;
+  const isWrittenInPause = ({ writtenMs }: Part) => writtenMs > last.atMs + CLOCK_SKEW_MS && writtenMs <= next.atMs;
+  if (isWrittenInPause(next)) return true;
+  // A producer writes only between the markers of two transactions. An offset commit shows when it did, even if its
+  // records carry event times.
+  for (let at = index; (parts[at]?.atMs ?? Number.POSITIVE_INFINITY) <= next.atMs + MAX_BURST_GAP_MS; at++) {
+    const part = parts[at] as Part;
+    if (topicOfLog(part.log) === OFFSETS_TOPIC && isWrittenInPause(part)) return true;
+  }
   const burstGapMs = Math.min(gapMs * BURST_SHARE, MAX_BURST_GAP_MS);
-  if (next.writtenMs > last.atMs + CLOCK_SKEW_MS && next.writtenMs <= next.atMs) return true;
   const before = burstAt(parts, index - 1, -1, burstGapMs);
   const after = burstAt(parts, index, 1, burstGapMs);
   if (before === undefined || after === undefined) return false;

@@ -51,6 +51,15 @@ it('does not mistake a delayed marker for the next transaction', () => {
   expect(cutAt(3_000, events, 100).unprovenTopics).toEqual(['a', 'b']);
 });
 
+it('finds a boundary after two quick transactions from the time of the next offset commit', () => {
+  const quick = [part('a-0', 0, 100), part(OFFSETS, 0, 100), part('a-0', 2, 190), part(OFFSETS, 2, 190)];
+  const cutWith = (writtenMs: number) =>
+    cutAt(500, [...quick, part('b-0', 0, 900), part(OFFSETS, 4, 901, { writtenMs })], 200);
+  expect([cutWith(897).firstWithheld('b-0'), cutWith(897).unprovenTopics]).toEqual([0, []]);
+  // The marker in b-0 precedes this commit, so it may be a delayed marker of the previous transaction.
+  expect(cutWith(901).unprovenTopics).toEqual(['a', 'b']);
+});
+
 it('withholds the next stage if it has consumed withheld records', () => {
   const stage = (epoch: number) => ({ producer: 2, epoch, hasOwnEpoch: true });
   const cut = cutAt(202, [
