@@ -1,18 +1,28 @@
-/** A seed always produces the same run. Otherwise no failure could be debugged. */
-import { expect, test } from 'vitest';
-import { simulate } from './scenario.ts';
+/** A seed always produces the same run. Otherwise the command that is printed for a failure could not repeat it. */
+import { afterAll, expect, test } from 'vitest';
+import { type Run, SCENARIO_NAMES } from './scenarios.ts';
+import { SEED_TIMEOUT_MS, SeedRunner } from './seed-runner.ts';
 
-/** Enough for four runs on a heavily loaded machine. */
-const TIMEOUT_MS = 240_000;
+const RUNS: Omit<Run, 'seed'>[] = [
+  ...SCENARIO_NAMES.map((scenario) => ({ scenario })),
+  { scenario: 'cluster', options: { slowWrites: true, slowCpu: true, tiered: true } },
+];
 
-test('a seed determines its run, with or without tracing', { timeout: TIMEOUT_MS }, async () => {
-  const first = await simulate('1', { tiered: false });
-  const second = await simulate('2', { tiered: false, slowWrites: true, slowCpu: true });
-  expect(first.events).toBeGreaterThan(1_000);
-  expect(second.hash).not.toBe(first.hash);
+const usedRunner = new SeedRunner();
+afterAll(() => usedRunner[Symbol.asyncDispose]());
 
-  const lines: string[] = [];
-  expect(await simulate('1', { tiered: false, trace: (line) => lines.push(line) })).toEqual(first);
-  expect(lines.length).toBeGreaterThan(first.events);
-  expect(await simulate('2', { tiered: false, slowWrites: true, slowCpu: true })).toEqual(second);
-});
+test.each(RUNS)(
+  'neither a trace nor earlier seeds change a run of %j',
+  { timeout: 3 * SEED_TIMEOUT_MS },
+  async (run) => {
+    const earlier = await usedRunner.run({ ...run, seed: 2 });
+    const untraced = await usedRunner.run({ ...run, seed: 1 });
+    expect([earlier.failure, untraced.failure]).toEqual([null, null]);
+    expect(untraced.hash).not.toBe(earlier.hash);
+
+    await using newRunner = new SeedRunner();
+    let lines = 0;
+    expect(await newRunner.run({ ...run, seed: 1 }, () => lines++)).toEqual(untraced);
+    expect(lines).toBeGreaterThan(100);
+  },
+);

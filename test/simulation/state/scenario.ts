@@ -70,6 +70,7 @@ class Scenario {
     const { random } = world;
     this.#world = world;
     this.#group = new WorkerGroup(world, (process) => this.#configOf(process));
+    world.realDirectory = this.#directory;
     this.#topics = topics ?? random.pick([['in'], ['in', 'other']]);
     this.#rules = chooseRules(random, this.#topics.length === 1);
     this.#options = chooseOptions(random);

@@ -65,6 +65,8 @@ export class World {
   isVoid = false;
   /** The first failure found in this run. */
   failure: string | null = null;
+  /** A temporary directory of the real machine. Its name is random, so the hash leaves it out. */
+  realDirectory: string | null = null;
   #queue: Event[] = [];
   readonly #cancelled: Count = { value: 0 };
   readonly #behind: (() => void)[] = [];
@@ -93,7 +95,7 @@ export class World {
     this.#mix(this.nowMs * 1000);
     this.#mixText(owner.name);
     this.#mixText(kind);
-    this.#mixText(text);
+    this.#mixText(this.realDirectory === null ? text : text.replace(this.realDirectory, ''));
     this.#mix(a);
     this.#mix(b);
     if (this.trace !== null) {
