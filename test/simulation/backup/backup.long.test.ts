@@ -2,14 +2,11 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { PartitionScan } from '../../../src/addons/backup/restore/partition-scan.ts';
 import { outside } from '../../support/sim/outside.ts';
+import { expectSeedsToPass, SEEDS_TIMEOUT_MS } from '../expect-seeds.ts';
 import { runBackupSeed } from './scenario.ts';
 
-it.each(['1', '16'])('keeps every reported backup, and restores each record once, with seed %s', (seed) =>
-  outside(() => {
-    const { failure, hash: _, ...counts } = runBackupSeed(seed);
-    expect(failure).toBeNull();
-    expect(Math.min(...Object.values(counts))).toBeGreaterThan(0);
-  }),
+it('keeps every reported backup, and restores each record once', { timeout: SEEDS_TIMEOUT_MS }, () =>
+  expectSeedsToPass(['1', '2', '15', '16'], runBackupSeed),
 );
 
 it('detects offsets that are not translated', () => {

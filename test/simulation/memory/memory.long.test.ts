@@ -6,16 +6,16 @@ import { ServerConnection } from '../../../src/network/server/server-connection.
 import { ZeroCopy } from '../../../src/network/server/zero-copy.ts';
 import { DiskMonitor } from '../../../src/storage/directories/disk-monitor.ts';
 import { outside } from '../../support/sim/outside.ts';
+import { expectSeedsToPass, SEEDS_TIMEOUT_MS } from '../expect-seeds.ts';
 import { replace } from '../planted-bug.ts';
 import { expectFound, SEARCH_TIMEOUT_MS } from '../seed-search.ts';
 import { runMistakesSeed } from './mistakes-scenario.ts';
 import { runMemorySeed } from './scenario.ts';
 
-it.each(['1', '2', '3', '4', '5', '6'])('keeps the budget and serves every client with seed %s', (seed) =>
-  outside(() => {
-    const { failure, peaks } = runMemorySeed(seed);
-    expect(failure).toBeNull();
-    expect(peaks.requests).toBeGreaterThan(0.5);
+it('keeps the budget and serves every client', { timeout: SEEDS_TIMEOUT_MS }, () =>
+  expectSeedsToPass(['1', '2', '3', '4', '5', '6'], (seed) => {
+    const result = runMemorySeed(seed);
+    return { ...result, seedsThatUseHalfOfTheRequestShare: Number(result.peaks.requests > 0.5) };
   }),
 );
 

@@ -2,16 +2,13 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { MirroredPartition } from '../../../src/addons/mirror/state/mirrored-partition.ts';
 import { outside } from '../../support/sim/outside.ts';
+import { expectSeedsToPass, SEEDS_TIMEOUT_MS } from '../expect-seeds.ts';
 import { runMirrorSeed } from './scenario.ts';
 
 const SEEDS = ['1', '2', '3', '4', '5', '6'];
 
-it.each(SEEDS)('copies every record once, and moves every group exactly, with seed %s', (seed) =>
-  outside(() => {
-    const { failure, hash: _, ...counts } = runMirrorSeed(seed);
-    expect(failure).toBeNull();
-    expect(Math.min(...Object.values(counts))).toBeGreaterThan(0);
-  }),
+it('copies every record once, and moves every group exactly', { timeout: SEEDS_TIMEOUT_MS }, () =>
+  expectSeedsToPass(SEEDS, runMirrorSeed),
 );
 
 it('detects offsets that are not translated', () => {

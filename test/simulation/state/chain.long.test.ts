@@ -1,6 +1,7 @@
 /** Fixed seeds of the chain of workers. `npm run simulate -- chain --runs 500` runs more. */
 import { describe, expect, it } from 'vitest';
 import { outside } from '../../support/sim/outside.ts';
+import { expectSeedsToPass, SEEDS_TIMEOUT_MS } from '../expect-seeds.ts';
 import { runChainSeed } from './chain.ts';
 
 const SEEDS = ['1', '2', '3'];
@@ -11,12 +12,8 @@ describe.each([
   ['history', 'totals'],
   ['history', 'retry topics'],
 ] as const)('with %s records and %s', (source, first) => {
-  it.each(SEEDS)("the final windows equal the model's with seed %s", (seed) =>
-    outside(() => {
-      const { failure, hash: _, ...counts } = runChainSeed(seed, { source, first });
-      expect(failure).toBeNull();
-      expect(Math.min(...Object.values(counts))).toBeGreaterThan(0);
-    }),
+  it("the final windows equal the model's", { timeout: SEEDS_TIMEOUT_MS }, () =>
+    expectSeedsToPass(SEEDS, (seed) => runChainSeed(seed, { source, first })),
   );
 
   it('the comparison fails if progress is not passed on', () =>

@@ -8,6 +8,7 @@ import { Restorer } from '../../../src/client/state/restorer.ts';
 import { TaskWork } from '../../../src/client/state/task-work.ts';
 import { PartitionWork } from '../../../src/client/worker/partition-work.ts';
 import { outside } from '../../support/sim/outside.ts';
+import { expectSeedsToPass, SEEDS_TIMEOUT_MS } from '../expect-seeds.ts';
 import { SEARCH_TIMEOUT_MS } from '../seed-search.ts';
 import { runStateSeed } from './scenario.ts';
 
@@ -17,15 +18,11 @@ const SEARCHED_SEEDS = Array.from({ length: 40 }, (_, index) => String(index + 1
 
 afterEach(() => vi.restoreAllMocks());
 
-describe.each([{ topics: ONE }, { topics: TWO }])('with $topics', ({ topics }) => {
-  it.each(['1', '2', '3', '4'])("the output equals the model's with seed %s", (seed) =>
-    outside(() => {
-      const { failure, hash: _, ...counts } = runStateSeed(seed, { topics });
-      expect(failure).toBeNull();
-      expect(Math.min(...Object.values(counts))).toBeGreaterThan(0);
-    }),
-  );
-});
+it.each([{ topics: ONE }, { topics: TWO }])(
+  "the output equals the model's with $topics",
+  { timeout: SEEDS_TIMEOUT_MS },
+  ({ topics }) => expectSeedsToPass(['1', '2', '3', '4'], (seed) => runStateSeed(seed, { topics })),
+);
 
 describe('the comparison detects', { timeout: SEARCH_TIMEOUT_MS }, () => {
   const expectFailure = (topics: readonly string[]) =>

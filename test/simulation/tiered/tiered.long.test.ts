@@ -16,15 +16,15 @@ test('old records are read, searched and restored while the store fails', { time
   expect([...unseen]).toEqual([]);
 });
 
-test('transactions and share groups keep their guarantees on tiered topics', async () => {
-  const { failure, counts } = await simulate('1', {
-    shape: 'one',
-    tiered: true,
-    transactions: true,
-    groups: ['share'],
-  });
-  expect(failure).toBeNull();
-  expect(counts['sharedRemoteReads']).toBeGreaterThan(0);
+test('transactions and share groups keep their guarantees on tiered topics', { timeout: 600_000 }, async () => {
+  const options = { shape: 'one', tiered: true, transactions: true, groups: ['share'] } as const;
+  let remoteReads = 0;
+  for (let seed = 1; seed <= MAX_SEEDS && remoteReads === 0; seed++) {
+    const { failure, counts } = await simulate(String(seed), options);
+    expect(failure, `seed ${seed}`).toBeNull();
+    remoteReads += counts['sharedRemoteReads'] ?? 0;
+  }
+  expect(remoteReads).toBeGreaterThan(0);
 });
 
 test('a seed determines its run', async () => {

@@ -3,6 +3,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Producer } from '../../../src/client/producer/producer.ts';
 import { PartitionWork } from '../../../src/client/worker/partition-work.ts';
 import { outside } from '../../support/sim/outside.ts';
+import { expectSeedsToPass, SEEDS_TIMEOUT_MS } from '../expect-seeds.ts';
 import { runWorkerSeed, type WorkerSeedOptions } from './scenario.ts';
 import type { Features } from './service.ts';
 
@@ -19,22 +20,11 @@ const PROMISES = [true, false].flatMap((isOrdered) =>
   [true, false].map((isExactlyOnce) => ({ isOrdered, isExactlyOnce })),
 );
 
-describe.each(PROMISES)('with %j', (promises) => {
-  it.each(SEEDS)('every record is processed or dead-lettered with seed %s', (seed) =>
-    outside(() => {
-      const {
-        failure,
-        hash: _,
-        ...counts
-      } = runWorkerSeed(seed, {
-        promises,
-        features: FEATURES[SEEDS.indexOf(seed)] as Features,
-      });
-      expect(failure).toBeNull();
-      expect(Math.min(...Object.values(counts))).toBeGreaterThan(0);
-    }),
-  );
-});
+it.each(PROMISES)('every record is processed or dead-lettered with %j', { timeout: SEEDS_TIMEOUT_MS }, (promises) =>
+  expectSeedsToPass(SEEDS, (seed) =>
+    runWorkerSeed(seed, { promises, features: FEATURES[SEEDS.indexOf(seed)] as Features }),
+  ),
+);
 
 describe('the checks detect', () => {
   /** The search ends at the first seed that shows the planted bug. */
