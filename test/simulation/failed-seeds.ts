@@ -17,6 +17,11 @@ const TIMED_OUT = 'the worker stopped after an outage had made its transaction t
 
 export const FAILED_SEEDS: readonly FailedSeed[] = [
   { scenario: 'cluster', seed: 1023, found: 'the check read the end offsets before they were final' },
+  {
+    scenario: 'deployment',
+    seed: 564103534,
+    found: 'a static leader missed a topic that was created while it restarted',
+  },
   { scenario: 'durability', seed: 1013, found: 'the check expected another start offset than followers receive' },
   {
     scenario: 'worker',

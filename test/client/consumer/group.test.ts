@@ -288,6 +288,25 @@ describe('a group', () => {
     expect(rounds).toBe(before);
   });
 
+  it('assigns the partitions that were added while its static leader restarted', async () => {
+    const topic = await newTopic();
+    const restart = async (previous: Consumer | null, partitions: number) => {
+      await previous?.close();
+      if (partitions > 4) await createPartitions(cluster, [{ name: topic, count: partitions }]);
+      while ((await cluster.refresh([topic])).topics[0]?.partitions.length !== partitions);
+      const leader = member(topic, { groupInstanceId: 'one' });
+      leader.subscribe([topic]);
+      await pollUntil([leader], () => leader.assignment.length === partitions);
+      return leader;
+    };
+    const first = await restart(null, 4);
+    const { generation } = groupMetadata(first);
+    const second = await restart(first, 4);
+    await second.poll(50);
+    expect(groupMetadata(second).generation).toBe(generation);
+    await restart(second, 6);
+  });
+
   it('fences a static member that was replaced', async () => {
     const topic = await newTopic();
     const settings = { groupInstanceId: 'one' };

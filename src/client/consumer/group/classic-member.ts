@@ -9,6 +9,7 @@ import { allInOrder } from '../../../base/map-concurrently.ts';
 import { api } from '../../../network/api.ts';
 import { ErrorCode, errorRow, isCoordinatorGone } from '../../../protocol/error-codes.ts';
 import { about } from '../../../protocol/kafka-error.ts';
+import { describeGroupsRequest, describeGroupsResponse } from '../../../protocol/messages/describe-groups.ts';
 import { heartbeatRequest, heartbeatResponse } from '../../../protocol/messages/heartbeat.ts';
 import { type JoinGroupResponse, joinGroupRequest, joinGroupResponse } from '../../../protocol/messages/join-group.ts';
 import { leaveGroupRequest, leaveGroupResponse } from '../../../protocol/messages/leave-group.ts';
@@ -28,6 +29,7 @@ const JOIN_GROUP = api(joinGroupRequest, joinGroupResponse);
 const SYNC_GROUP = api(syncGroupRequest, syncGroupResponse);
 const HEARTBEAT = api(heartbeatRequest, heartbeatResponse);
 const LEAVE_GROUP = api(leaveGroupRequest, leaveGroupResponse);
+const DESCRIBE_GROUPS = api(describeGroupsRequest, describeGroupsResponse);
 const LEAVE_TIMEOUT_MS = 3_000;
 /** The additional time that the coordinator gets beyond the rebalance timeout. */
 const SLACK_MS = 5_000;
@@ -371,11 +373,29 @@ export class ClassicMember implements Membership {
     if (!isKnown) await cluster.refresh(topics);
     const counts = new Map(topics.map((topic) => [topic, cluster.metadata.topic(topic)?.partitions.length ?? 0]));
     this.#counts = counts;
-    if (joined.skipAssignment) return [];
+    if (joined.skipAssignment) {
+      if (await this.#hasUnassignedPartitions(counts)) this.#needsJoin = true;
+      return [];
+    }
     if (assignor.encoded !== undefined) return assignor.encoded.assign(joined.members);
     return [...assignor.assign(members, counts)].map(([memberId, partitions]) => {
       return { memberId, assignment: encodeAssignment(partitions) };
     });
+  }
+
+  /** Nobody else notices a topic or partition that was added while the static leader restarted. */
+  async #hasUnassignedPartitions(counts: ReadonlyMap<string, number>): Promise<boolean> {
+    if (counts.size === 0) return false;
+    const { groupId, coordinators } = this.#options;
+    const { groups } = await coordinators.call(
+      groupId,
+      DESCRIBE_GROUPS,
+      { groups: [groupId] },
+      { codeOf: (r) => r.groups[0]?.errorCode ?? 0, purpose: this.#purpose, operation: 'describeGroups', once: true },
+    );
+    const assigned = groups[0]?.members.flatMap(({ memberAssignment }) => decodeAssignment(memberAssignment)) ?? [];
+    const byTopic = Map.groupBy(assigned, ({ topic }) => topic);
+    return counts.entries().some(([topic, count]) => (byTopic.get(topic)?.length ?? 0) < count);
   }
 
   // ---- heartbeats ----
