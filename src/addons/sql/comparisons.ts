@@ -2,7 +2,7 @@
  * Translates the comparisons of a statement to calls of the comparison that filters use. Each method returns undefined
  * if SQLite's own comparison gives the same result. As always in SQL, a comparison with null is null.
  */
-import { DATE_TIME_FORMS, parseTime } from '../../admin/records/time.ts';
+import { DATE_TIME_FORMS, parseTime, rejectWholeDay } from '../../admin/records/time.ts';
 import {
   type Incomparable,
   isPlainText,
@@ -93,6 +93,7 @@ export class Comparisons {
       );
     }
     if (second.type !== 'text') return undefined;
+    if (relation === '=') rejectWholeDay('timestamp', second.text);
     const { nowMs, zone } = this.#translation.time;
     const ms = second.number ?? parseTime(second.text, nowMs, zone);
     if (ms !== undefined) return `(${this.#text(left)} ${relation} ${ms})`;
@@ -200,6 +201,7 @@ export class Comparisons {
     const kind = this.#translation.kinds.of(subject);
     const build = (all: readonly Operand[]) => builder(all, this.#rejecting(subject));
     if (kind === 'explicit' || this.#operand(subject) !== undefined) return undefined;
+    if (kind === 'date' && isEquality) for (const { text } of operands) rejectWholeDay('date', text);
     const test = build(operands);
     const onField = this.#onField(subject, (values) =>
       values.some(test) ? 1n : values.every((value) => value === null) ? null : 0n,

@@ -5,6 +5,7 @@
 
 import { parseSpan, UNIT_MS } from '../../base/duration.ts';
 import { monthIndex } from '../../base/java/calendar.ts';
+import { EXIT, KtsError } from '../../base/kts-error.ts';
 import { DAY_MS, instantOf, LOCAL_ZONE, MAX_DATE_MS, parseOffset, type TimeZone, UTC } from '../../base/time-zone.ts';
 
 /** The absolute forms that `parseDateTime` accepts, for error messages. */
@@ -127,6 +128,16 @@ export function parseDateTime(input: string, defaultZone: 'local' | 'utc' | Time
   const zone = defaultZone === 'local' ? LOCAL_ZONE : defaultZone === 'utc' ? UTC : defaultZone;
   const ms = time.offsetMs === undefined ? instantOf(time.wallMs, zone) : time.wallMs - time.offsetMs;
   return Math.abs(ms) <= MAX_DATE_MS ? ms : undefined;
+}
+
+/** Rejects `column = text` for a record's time if `text` names a day, because it would match only that midnight. */
+export function rejectWholeDay(column: string, text: string): void {
+  const date = text.includes(':') ? undefined : readDateTime(text);
+  const nextDay = date && new Date(date.wallMs + DAY_MS).toJSON()?.split('T')[0];
+  const end = /^yesterday$/i.test(text) ? 'today' : /^today$/i.test(text) ? 'now' : nextDay;
+  if (end === undefined) return;
+  const range = `${column} >= '${text}' and ${column} < '${end}'`;
+  throw new KtsError(`'${text}' is a whole day; use a range, as in ${range}`, { exitCode: EXIT.usage });
 }
 
 /** Returns the instant of a time of day on the day that is `daysAgo` days before `nowMs`. */

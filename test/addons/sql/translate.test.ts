@@ -136,6 +136,15 @@ it('orders times by their instant', () => {
   expect(cells('select min($v), max($v) from t', times)).toEqual(['2026-03-01T13:00+02:00', 'soon']);
 });
 
+it.each([
+  ["timespan = 'yesterday'", "timestamp >= 'yesterday' and timestamp < 'today'"],
+  ["date = '2026-01-31'", "date >= '2026-01-31' and date < '2026-02-01'"],
+  ["date in ('today')", "date >= 'today' and date < 'now'"],
+])('rejects %s, and shows the range of that day', (condition, range) => {
+  expect(() => cells(`select 1 from t where ${condition}`, [])).toThrow(range);
+  expect(() => cells(`select 1 from t where ${range}`, [])).not.toThrow();
+});
+
 it('rejects a comparison of timespan with something that is not a time', () => {
   expect(() => cells("select 1 from t where timespan > 'soon'", [])).toThrow("'soon' is not a time");
 });

@@ -16,7 +16,7 @@ import { type FieldPath, fieldPath } from '../json-index.ts';
 import { RecordFields } from '../record-fields.ts';
 import type { RecordView } from '../record-view.ts';
 import type { RecordFilter } from '../scan.ts';
-import { DATE_TIME_FORMS, looksLikeEpochSeconds, parseTime } from '../time.ts';
+import { DATE_TIME_FORMS, looksLikeEpochSeconds, parseTime, rejectWholeDay } from '../time.ts';
 import { isPlainText, operandOf, rejecting, type ValueTest } from '../values/compare.ts';
 import type { TimeContext } from '../values/moment.ts';
 import { numberOf } from '../values/number.ts';
@@ -115,12 +115,17 @@ function fieldTest({ name, path }: Field, test: ValueTest, context: Context): Te
 }
 
 /** Converts a time to milliseconds, and rejects a literal that a numeric field can never equal. */
-function checkedLiteral({ name }: Field, literal: Literal, { nowMs, zone }: TimeContext): Literal {
+function checkedLiteral(
+  { field: { name }, operator }: Comparison,
+  literal: Literal,
+  { nowMs, zone }: TimeContext,
+): Literal {
   if (name === 'timestamp' && looksLikeEpochSeconds(Number(literal.text)))
     throw filterError(`${literal.text} looks like seconds, but timestamp is in milliseconds`, 'multiply it by 1000');
   if (!['partition', 'offset', 'size', 'timestamp'].includes(name) || numberOf(literal.text) !== undefined)
     return literal;
   if (name !== 'timestamp') throw filterError(`${name} must be compared with a number, not '${literal.text}'`);
+  if (operator === '=') rejectWholeDay(name, literal.text);
   const ms = parseTime(literal.text, nowMs, zone);
   if (ms === undefined) throw filterError(`'${literal.text}' is not a time`, `use an age (10m), ${DATE_TIME_FORMS}`);
   return { text: String(ms), isQuoted: false };
@@ -168,7 +173,7 @@ function requiredBytes(expression: Expression, context: TimeContext): BytesTest 
 function comparison(expression: Extract<Expression, { kind: 'compare' }>, context: Context): Test {
   const { field, operator } = expression;
   const [first, ...others] = expression.literals;
-  const checked = (literal: Literal) => checkedLiteral(field, literal, context);
+  const checked = (literal: Literal) => checkedLiteral(expression, literal, context);
   const compared: Comparison = { field, operator, literals: [checked(first), ...others.map(checked)] };
   const test = valueTest(compared, context, rejecting(field.written));
   const { name: part, path } = field;
