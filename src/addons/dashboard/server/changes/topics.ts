@@ -10,6 +10,7 @@ import { portableConfigs } from '../../../../admin/records/topic-settings.ts';
 import { deleteRecordsBefore } from '../../../../admin/topics/delete-records.ts';
 import { isInternalTopic } from '../../../../admin/topics/internal-topic.ts';
 import { rejectStateTopics } from '../../../../admin/topics/state-topics.ts';
+import { readTopicTraits } from '../../../../admin/topics/topic-summary.ts';
 import { addPartitions } from '../../../../admin/topics/topics.ts';
 import { newTopicWarnings } from '../../../../admin/warnings/config-warnings.ts';
 import { addPartitionsWarnings } from '../../../../admin/warnings/partition-warnings.ts';
@@ -32,6 +33,7 @@ import type { Cluster } from '../cluster.ts';
 import { checkDeleteToken } from '../cluster-policy.ts';
 import { atLeastSchema, figuresOf, gapsSchema } from '../gaps.ts';
 import { HttpError } from '../http-error.ts';
+import { isMessagesUpperBoundSchema } from '../summaries.ts';
 import { defineChange, type EquivalentCommand, option, throwIfAnyRemain } from './change.ts';
 import { configValues, MAX_PARTITIONS, replicationFactor, topicName } from './fields.ts';
 import { MAX_DELETIONS } from './limits.ts';
@@ -43,6 +45,7 @@ const partitionCount = z.int().min(1).max(MAX_PARTITIONS);
 const lossSchema = z.object({
   partitions: z.number(),
   messages: z.number().nullable(),
+  isMessagesUpperBound: isMessagesUpperBoundSchema,
   sizeBytes: z.number().nullable(),
   remoteBytes: z.number().nullable().optional().describe('Present if the topic has tiered storage'),
   atLeast: atLeastSchema('messages', 'sizeBytes', 'remoteBytes'),
@@ -90,10 +93,24 @@ function currentSnapshot(cluster: Cluster): Promise<Snapshot> {
 }
 
 async function describeLoss(cluster: Cluster, access: Access, topic: TopicDescription) {
-  return lossIn(await currentSnapshot(cluster), cluster, access, topic);
+  return (await readLosses(cluster, access, [topic]))[0] as ReturnType<typeof lossIn>;
 }
 
-function lossIn(snapshot: Snapshot, cluster: Cluster, access: Access, { name, id, partitions }: TopicDescription) {
+async function readLosses(cluster: Cluster, access: Access, topics: readonly TopicDescription[]) {
+  const snapshot = await currentSnapshot(cluster);
+  const known = topics.flatMap(({ name }) => snapshot.topics.get(name) ?? []);
+  const traitsOf = await readTopicTraits(cluster.client, known);
+  const exact = known.filter((topic) => !traitsOf(topic).mayHaveOffsetGaps).map(({ name }) => name);
+  return topics.map((topic) => lossIn(snapshot, cluster, access, topic, !exact.includes(topic.name)));
+}
+
+function lossIn(
+  snapshot: Snapshot,
+  cluster: Cluster,
+  access: Access,
+  { name, id, partitions }: TopicDescription,
+  isMessagesUpperBound: boolean,
+) {
   const { messages = unknown([]), sizeBytes = unknown([]), remoteBytes } = snapshot.topics.get(name) ?? {};
   const visible = [...snapshot.groups.values()].filter(({ id }) => access.can('view', { group: id }));
   const readers = visible.filter((group) => group.partitions.some(({ topic }) => topic === name));
@@ -101,6 +118,7 @@ function lossIn(snapshot: Snapshot, cluster: Cluster, access: Access, { name, id
   const needsToken = cluster.policy.deleteToken !== undefined;
   const details = {
     partitions: partitions.length,
+    isMessagesUpperBound,
     ...figuresOf({ messages, sizeBytes, ...(remoteBytes && { remoteBytes }) }),
     groups: readers.map(({ id }) => id).sort(),
     gaps: summarizeGaps([...gapsOf(messages, sizeBytes, remoteBytes ?? sizeBytes), ...groupGaps]),
@@ -109,7 +127,7 @@ function lossIn(snapshot: Snapshot, cluster: Cluster, access: Access, { name, id
   const logs = snapshot.topics.get(name)?.partitions;
   const ends = partitions.map(({ partition }) => numberOf(logs?.[partition]?.highWatermark) ?? HIGH_WATERMARK);
   // A topic that was shown as empty or unread may have come into use.
-  return { details, ends, state: [id, partitions.length, details.groups, details.messages === 0] };
+  return { topic: name, details, ends, state: [id, partitions.length, details.groups, details.messages === 0] };
 }
 
 /** Fails if the configs cannot be read, so that a copy never loses them silently. */
@@ -271,11 +289,7 @@ export const topicChanges = [
       const topics = [...new Set(named)].sort();
       const descriptions = await mapConcurrently(topics, (topic) => userTopic(cluster, topic));
       await protectState(cluster, topics);
-      const snapshot = await currentSnapshot(cluster);
-      const losses = descriptions.map((description) => ({
-        topic: description.name,
-        ...lossIn(snapshot, cluster, access, description),
-      }));
+      const losses = await readLosses(cluster, access, descriptions);
       return {
         details: losses.map(({ topic, details }) => ({ topic, ...details })),
         state: losses.map(({ state }) => state),

@@ -5,9 +5,9 @@ import { MAX_DELETIONS } from '../../server/changes/limits.ts';
 import { GapNote } from '../components/gaps.tsx';
 import { Note } from '../components/layout.tsx';
 import type { Column } from '../components/table.tsx';
-import { formatAtLeast, formatBytes, formatCount, formatCountOf } from '../format.ts';
+import { formatAtLeast, formatBytes, formatCountOf } from '../format.ts';
 import { defineStrings } from '../language.ts';
-import { csvFigure } from '../pages/status.tsx';
+import { csvFigure, csvMessageCount, MessageCount } from '../pages/status.tsx';
 import { text as pageText } from '../pages/strings.ts';
 import { isAllowed, useSession } from '../session.ts';
 import { common } from '../strings.ts';
@@ -69,8 +69,8 @@ export function DeleteTopicsDialog({ rows, onDone, onGone }: DialogProps<{ name:
               { label: pageText.topic, value: 'topic' },
               {
                 label: pageText.messages,
-                value: ({ messages, atLeast }) => csvFigure(messages, atLeast.messages),
-                cell: ({ messages, atLeast }) => formatAtLeast(formatCount, messages, atLeast.messages),
+                value: csvMessageCount,
+                cell: (loss) => <MessageCount topic={loss} />,
                 isNumeric: true,
               },
               {
@@ -90,7 +90,7 @@ export function DeleteTopicsDialog({ rows, onDone, onGone }: DialogProps<{ name:
           />
           <GapNote gaps={losses.flatMap(({ gaps }) => gaps)} />
           {losses[0]?.needsToken && (
-            <TextField type="password" label={strings.token} value={token} onChange={setToken} />
+            <TextField type="password" name="token" label={strings.token} value={token} onChange={setToken} />
           )}
         </>
       )}

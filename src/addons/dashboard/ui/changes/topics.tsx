@@ -62,8 +62,8 @@ const strings = defineStrings({
     token: 'Delete token',
     delete: 'Delete topic',
     deleted: (topic: string) => `Deleted topic ${topic}.`,
-    loss: ({ messages, sizeBytes, atLeast, partitions }: ChangeDetails<'delete-topic'>) =>
-      `Permanently deletes ${messages === null ? 'all messages' : formatCountOf(messages, 'message')} (${formatAtLeast(formatBytes, sizeBytes, atLeast.sizeBytes)}) in ${formatCountOf(partitions, 'partition')}.`,
+    loss: ({ messages, isMessagesUpperBound, sizeBytes, atLeast, partitions }: ChangeDetails<'delete-topic'>) =>
+      `Permanently deletes ${messages === null ? 'all messages' : `${isMessagesUpperBound && messages > 0 ? 'up to ' : ''}${formatCountOf(messages, 'message')}`} (${formatAtLeast(formatBytes, sizeBytes, atLeast.sizeBytes)}) in ${formatCountOf(partitions, 'partition')}.`,
     remoteLoss: (size: string | null) =>
       `The messages in remote storage${size === null ? '' : ` (${size})`} are deleted too.`,
     readers: (groups: string) => `These groups read the topic: ${groups}`,
@@ -102,8 +102,8 @@ const strings = defineStrings({
     token: '删除令牌',
     delete: '删除主题',
     deleted: (topic) => `已删除主题 ${topic}。`,
-    loss: ({ messages, sizeBytes, atLeast, partitions }) =>
-      `将永久删除 ${partitions} 个分区中的${messages === null ? '所有' : ` ${formatCount(messages)} 条`}消息（${formatAtLeast(formatBytes, sizeBytes, atLeast.sizeBytes)}）。`,
+    loss: ({ messages, isMessagesUpperBound, sizeBytes, atLeast, partitions }) =>
+      `将永久删除 ${partitions} 个分区中的${messages === null ? '所有' : `${isMessagesUpperBound && messages > 0 ? '最多' : ''} ${formatCount(messages)} 条`}消息（${formatAtLeast(formatBytes, sizeBytes, atLeast.sizeBytes)}）。`,
     remoteLoss: (size) => `远程存储中的消息${size === null ? '' : `（${size}）`}也会一并删除。`,
     readers: (groups) => `以下消费者组正在读取该主题：${groups}`,
   },
@@ -244,7 +244,9 @@ function RemovalDialog({ topic, kind }: { topic: string; kind: keyof typeof REMO
         <>
           <Loss loss={loss} />
           {note && <p>{note}</p>}
-          {loss.needsToken && <TextField type="password" label={strings.token} value={token} onChange={setToken} />}
+          {loss.needsToken && (
+            <TextField type="password" name="token" label={strings.token} value={token} onChange={setToken} />
+          )}
         </>
       )}
       submit={strings[kind]}

@@ -64,17 +64,15 @@ export function topicFigure(topic: Topic, field: keyof typeof TOPIC_FORMATS): st
   return formatAtLeast(TOPIC_FORMATS[field], topic[field], topic.atLeast[field]);
 }
 
-export function MessageCount({ topic }: { topic: Topic & { isMessagesUpperBound: boolean } }) {
-  if (!topic.isMessagesUpperBound || topic.messages === 0) return <>{topicFigure(topic, 'messages')}</>;
-  if (topic.messages === null) return <>{text.unknown}</>;
-  return <span title={text.countsOffsets}>≤ {formatCount(topic.messages)}</span>;
+type CountedTopic = Pick<Topic, 'messages' | 'atLeast'> & { isMessagesUpperBound: boolean };
+
+export function MessageCount({ topic: { messages, atLeast, isMessagesUpperBound } }: { topic: CountedTopic }) {
+  if (!isMessagesUpperBound || messages === 0) return <>{formatAtLeast(formatCount, messages, atLeast.messages)}</>;
+  if (messages === null) return <>{text.unknown}</>;
+  return <span title={text.countsOffsets}>≤ {formatCount(messages)}</span>;
 }
 
-export function csvMessageCount({
-  messages,
-  atLeast,
-  isMessagesUpperBound,
-}: Parameters<typeof MessageCount>[0]['topic']) {
+export function csvMessageCount({ messages, atLeast, isMessagesUpperBound }: CountedTopic) {
   if (!isMessagesUpperBound || messages === 0) return csvFigure(messages, atLeast.messages);
   return messages === null ? null : `≤ ${messages}`;
 }

@@ -129,9 +129,10 @@ interface SummaryProps extends Pick<TopicProps, 'isMessagesUpperBound'> {
 function Summary({ list, hasFilter, isLive, isMessagesUpperBound }: SummaryProps) {
   const { messages, remaining, scanned, skipped } = list;
   if (remaining === undefined) return <p class="grow dim">{list.isRunning && strings.searching}</p>;
-  const total = formatCount(remaining.reduce((sum, { start, end }) => sum + end - start, scanned));
+  const count = formatCount(remaining.reduce((sum, { start, end }) => sum + end - start, scanned));
+  const total = isMessagesUpperBound && remaining.length > 0 ? `≤ ${count}` : count;
   const searched = strings.searched(formatCount(scanned), total, formatDuration(list.elapsedMs));
-  const rest = remaining.length > 0 && strings.ofTotal(isMessagesUpperBound ? `≤ ${total}` : total);
+  const rest = remaining.length > 0 && strings.ofTotal(total);
   const liveState = list.isRunning ? <Tag tone="ok">{strings.following}</Tag> : <Tag>{strings.paused}</Tag>;
   return (
     <p class="grow" role={isLive ? undefined : 'status'}>
