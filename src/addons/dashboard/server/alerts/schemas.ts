@@ -1,6 +1,7 @@
 /** Alert rules, silences and channels as the API accepts them and the data file stores them. */
 import { z } from 'zod';
 import { RULE_KINDS, type RuleKind } from './rule-kinds.ts';
+import { MAX_ROWS } from './store.ts';
 
 const line = (maxLength: number) =>
   z
@@ -31,7 +32,7 @@ export const ruleSchema = z
       .describe('The lowest severity that fires a finding rule. The default is warning.'),
     threshold: z.number().min(0).max(Number.MAX_SAFE_INTEGER).default(0),
     forSeconds: z.int().min(0).max(86_400).default(60),
-    channelIds: z.array(z.int()).max(20).default([]),
+    channelIds: z.array(z.int()).max(MAX_ROWS.channels).default([]),
     isEnabled: z.boolean().default(true),
   })
   .refine(({ kind, threshold }) => kind !== 'disk-usage' || threshold < 100, {

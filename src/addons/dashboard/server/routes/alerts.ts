@@ -22,6 +22,7 @@ const measurement = { ruleName: z.string(), kind: ruleKindSchema, subject: z.str
 
 const topics = z.array(z.string()).optional().describe("The topics that count for a group's lag; absent for all");
 const canChange = z.boolean().describe("Whether the sender's roles allow changing it");
+const canEdit = z.boolean().describe('False if the rule counts topics that the sender may not see');
 
 /** `name` is a subject or a rule's pattern. Rules about brokers and disks belong to the whole cluster. */
 function resourceOf(kind: RuleKind, name: string): Resource {
@@ -41,13 +42,17 @@ function canViewTopics(access: Access, patterns: readonly string[]): boolean {
   return patterns.every((topic) => access.can('view', { topic }));
 }
 
+function canViewCountedTopics(access: Access, { kind, topics = ['*'] }: Pick<Rule, 'kind' | 'topics'>): boolean {
+  return RULE_KINDS[kind].selects !== 'group' || canViewTopics(access, topics);
+}
+
 /** An alert about a group adds up topics, so its value is shown only to a user who may see all that it counts. */
 async function alertViewerOf(cluster: Cluster, access: Access) {
   const canView = viewerOf(access);
   const snapshot = canViewTopics(access, ['*']) ? undefined : await cluster.snapshot().catch(() => undefined);
-  return ({ kind, topics = ['*'] }: Pick<Rule, 'kind' | 'topics'>, subject: string): boolean => {
-    if (!canView(kind, subject)) return false;
-    if (RULE_KINDS[kind].selects !== 'group' || canViewTopics(access, topics)) return true;
+  return (rule: Pick<Rule, 'kind' | 'topics'>, subject: string): boolean => {
+    if (!canView(rule.kind, subject)) return false;
+    if (canViewCountedTopics(access, rule)) return true;
     const group = snapshot?.groups.get(subject);
     return group?.positionGaps.length === 0 && mayViewHistory(access, group);
   };
@@ -66,7 +71,7 @@ function editedRule(access: Access, cluster: string, stored: Rule, settings: Rul
   const authorized = authorizedRule(access, cluster, settings);
   if (RULE_KINDS[stored.kind].selects !== 'group') return authorized;
   const { topics } = stored;
-  if (!canViewTopics(access, topics ?? ['*'])) {
+  if (!canViewCountedTopics(access, stored)) {
     throw new HttpError(403, 'the rule counts topics that you may not see', 'create a rule of your own');
   }
   return topics !== undefined && RULE_KINDS[settings.kind].selects === 'group' ? { ...settings, topics } : settings;
@@ -112,7 +117,7 @@ export const alertRoutes = [
           canChange,
         }),
       ),
-      rules: z.array(z.object({ id: z.number(), ...ruleSchema.shape, topics, canChange })),
+      rules: z.array(z.object({ id: z.number(), ...ruleSchema.shape, topics, canChange, canEdit })),
       silences: z.array(
         z.object({
           id: z.number(),
@@ -175,7 +180,11 @@ export const alertRoutes = [
         alerts: alerts.slice(0, MAX_LISTED),
         rules: rules
           .filter(({ kind, pattern, topics = [] }) => canView(kind, pattern) && canViewTopics(access, topics))
-          .map((rule) => ({ ...rule, canChange: access.can('change', resourceOf(rule.kind, rule.pattern)) })),
+          .map((rule) => ({
+            ...rule,
+            canChange: access.can('change', resourceOf(rule.kind, rule.pattern)),
+            canEdit: canViewCountedTopics(access, rule),
+          })),
         silences: silences.flatMap((silence) => {
           const resource = silencedResource(rules, silence.ruleId, silence.subject);
           return access.can('view', resource) ? [{ ...silence, canChange: access.can('change', resource) }] : [];

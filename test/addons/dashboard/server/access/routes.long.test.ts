@@ -155,6 +155,10 @@ it('keeps the topics of an edited lag rule, and rejects an editor who may not se
   expect(await shop.status(`PUT ${rules}/${narrow}`, { ...rule, threshold: 1 })).toBe(200);
   expect(await admin.status(`PUT ${rules}/${narrow}`, { ...rule, threshold: 2 })).toBe(200);
   expect(await shop.status(`PUT ${rules}/${wide}`, { ...rule, threshold: 3 })).toBe(403);
+  expect((await shop.call(`GET ${C}/alerts`)).json.rules.slice(-2)).toMatchObject([
+    { canChange: true, canEdit: true },
+    { canChange: true, canEdit: false },
+  ]);
   const stored = (await admin.call(`GET ${C}/alerts`)).json.rules.slice(-2);
   expect(stored).toMatchObject([
     { id: narrow, threshold: 2, topics: ['shop*'] },

@@ -21,7 +21,8 @@ export function useRequest() {
     );
   };
   const failure = error && <ErrorNote error={error} />;
-  return { isBusy, run, failure };
+  const clearFailure = () => error && setState({});
+  return { isBusy, run, failure, clearFailure };
 }
 
 interface FormProps {
@@ -34,7 +35,7 @@ interface FormProps {
 }
 
 export function FormDialog({ title, action = text.save, submit, onClose, children }: FormProps) {
-  const { isBusy, run, failure } = useRequest();
+  const { isBusy, run, failure, clearFailure } = useRequest();
   const onSubmit = (event: Event) => {
     event.preventDefault();
     const form = new FormData(event.currentTarget as HTMLFormElement);
@@ -42,7 +43,7 @@ export function FormDialog({ title, action = text.save, submit, onClose, childre
   };
   return (
     <Dialog title={title} onClose={onClose}>
-      <form class="card-body alert-form" onSubmit={onSubmit}>
+      <form class="card-body alert-form" onSubmit={onSubmit} onInput={clearFailure}>
         {children}
         {failure}
         <div class="row">
@@ -89,23 +90,26 @@ export function stateColumn<Row>(stateOf: (row: Row) => AlertState): Column<Row>
 }
 
 /** The buttons of alerts, rules or silences, which each report whether the user may change them. */
-export function useActionColumn<Row extends { canChange: boolean }>(
+export function useActionColumn<Row extends { canChange: boolean; canEdit?: boolean }>(
   actions: Readonly<Record<string, (row: Row) => void>>,
   isBusy = false,
 ): Column<Row>[] {
   const isHidden = !useAllowed('change', {});
-  return actionColumn(actions, { isBusy, isHidden, isAllowed: ({ canChange }) => canChange });
+  const isAllowed = ({ canChange, canEdit = true }: Row, label: string) =>
+    canChange && (canEdit || label !== text.edit);
+  return actionColumn(actions, { isBusy, isHidden, isAllowed });
 }
 
 /** Returns the column of buttons, or no column if `isHidden`. */
 export function actionColumn<Row>(
   actions: Readonly<Record<string, (row: Row) => void>>,
-  { isBusy = false, isHidden = false, isAllowed = (_: Row): boolean => true } = {},
+  { isBusy = false, isHidden = false, isAllowed = (_row: Row, _label: string): boolean => true } = {},
 ): Column<Row>[] {
-  const cell = (row: Row) =>
-    isAllowed(row) && (
-      <div class="alert-actions">
-        {Object.entries(actions).map(([label, act]) => (
+  const cell = (row: Row) => (
+    <div class="alert-actions">
+      {Object.entries(actions)
+        .filter(([label]) => isAllowed(row, label))
+        .map(([label, act]) => (
           <button
             key={label}
             type="button"
@@ -116,7 +120,7 @@ export function actionColumn<Row>(
             {label}
           </button>
         ))}
-      </div>
-    );
+    </div>
+  );
   return isHidden ? [] : [{ label: text.actions, isNumeric: true, cell }];
 }

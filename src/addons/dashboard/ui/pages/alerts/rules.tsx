@@ -142,7 +142,7 @@ export function RuleDialog({
 export function NoRules({ channels, reload }: TabProps) {
   const { isBusy, run, failure } = useRequest();
   const addRecommended = async () => {
-    const channelIds = channels.slice(0, 20).map(({ id }) => id);
+    const channelIds = channels.map(({ id }) => id);
     for (const [kind, forSeconds] of Object.entries(RECOMMENDED_FOR_SECONDS) as [RuleKind, number][]) {
       const { defaultThreshold: threshold = 0, [language]: wording } = RULE_KINDS[kind];
       await send(
