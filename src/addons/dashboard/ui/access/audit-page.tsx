@@ -26,7 +26,7 @@ function Description({ action, target, cluster, details, error, outcome, user, a
       <small class="dim audit-compact">
         {user || text.unknownUser} · {formatTime(atMs)}
       </small>
-      {details && <code class="dim">{details}</code>}
+      {details && <code class="dim">{serverText(details)}</code>}
       {error && <small class={outcome === 'failed' ? 'text-bad' : 'dim'}>{serverText(error)}</small>}
       {outcome === 'failed' && <small class="dim">{text.maybePartial}</small>}
     </div>

@@ -64,7 +64,7 @@ const strings = defineStrings({
     progress: (state: string, { finished, partitions }: Run) =>
       `${state}: ${formatCount(finished)} of ${formatCountOf(partitions, 'partition')} finished.`,
     notElected: (count: number) => `The planned leader of ${formatCountOf(count, 'partition')} could not be elected.`,
-    asOf: (time: string) => `As of ${time}.`,
+    asOf: (time: string) => `Last updated at ${time}.`,
     restart: 'Start a new plan for the remaining moves.',
     retrying: 'The progress of the moves is unknown. The dashboard keeps trying to read it.',
     offline: (ids: string) => `Broker ${ids} is offline, and its moves wait for it. Start it, or cancel them.`,
@@ -111,7 +111,7 @@ const strings = defineStrings({
     progress: (state, { finished, partitions }) =>
       `${state}：${formatCount(partitions)} 个分区中已完成 ${formatCount(finished)} 个。`,
     notElected: (count) => `${formatCount(count)} 个分区未能选出计划中的 Leader。`,
-    asOf: (time) => `截至 ${time}。`,
+    asOf: (time) => `最后更新于 ${time}。`,
     restart: '请为剩余的迁移重新生成计划。',
     retrying: '迁移进度未知，控制台正在重试读取。',
     offline: (ids) => `Broker ${ids} 已离线，相关迁移正在等待。请启动它，或取消迁移。`,

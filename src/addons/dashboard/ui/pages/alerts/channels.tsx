@@ -5,6 +5,7 @@ import { EVERYTHING } from '../../../server/permissions.ts';
 import { send } from '../../api.ts';
 import { Field } from '../../components/dialog.tsx';
 import { Card, EmptyState, Note, Tag } from '../../components/layout.tsx';
+import { serverText } from '../../components/loaded.tsx';
 import { Table } from '../../components/table.tsx';
 import { formatTime } from '../../format.ts';
 import { language } from '../../language.ts';
@@ -194,7 +195,7 @@ function Delivery({ lastAttemptMs, lastError, queued }: Channel) {
       {lastError === null ? <Tag tone="ok">{text.delivered}</Tag> : <Tag tone="bad">{text.failed}</Tag>}{' '}
       {queued > 0 && <Tag tone="warn">{text.queued(queued)}</Tag>}{' '}
       <span class="dim optional">{formatTime(lastAttemptMs)}</span>
-      {lastError !== null && <small class="alert-text">{lastError}</small>}
+      {lastError !== null && <small class="alert-text">{serverText(lastError)}</small>}
     </span>
   );
 }

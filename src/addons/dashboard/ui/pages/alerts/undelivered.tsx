@@ -2,6 +2,7 @@
 import { describeMeasurement } from '../../../server/alerts/rule-kinds.ts';
 import { send, useData } from '../../api.ts';
 import { Card, Tag } from '../../components/layout.tsx';
+import { serverText } from '../../components/loaded.tsx';
 import { Table } from '../../components/table.tsx';
 import { language } from '../../language.ts';
 import { useAllowed } from '../../session.ts';
@@ -53,7 +54,7 @@ export function Undelivered() {
             cell: ({ channelName, reason }) => (
               <span class="alert-text">
                 {channelName}
-                {reason !== null && <small class="alert-text">{reason}</small>}
+                {reason !== null && <small class="alert-text">{serverText(reason)}</small>}
               </span>
             ),
           },
