@@ -109,7 +109,7 @@ describe('a drain', () => {
       await startServer(server.port, dataFile);
       await visit('reassignments');
       await shown('The plan was interrupted');
-      await shown('finished. As of ');
+      await shown('finished. Last updated at ');
     }
     await picture('interrupted-en');
     await useLanguage('zh');
@@ -168,6 +168,7 @@ it('accepts a group that stops while the reset dialog is open', async () => {
 
 describe.each(['en', 'zh'] as const)('wrong input in %s', (language) => {
   const CREATE = 'topics?action=create-topic';
+  const REASSIGN = /^(Reassign|重分配)/;
   const LONG = 'x'.repeat(1001);
   /** The page, the button that opens the form, the input, and the message at the last field in each language. */
   const CASES: [string, RegExp | null, Record<string, string>, string, string][] = [
@@ -179,6 +180,11 @@ describe.each(['en', 'zh'] as const)('wrong input in %s', (language) => {
     ['topics/orders?action=retention', null, { value: 'soon' }, 'must be an integer.', '必须是整数。'],
     ['groups/stats?action=reset', null, { topic: 'clicks', partitions: 'a' }, 'Must be a number.', '必须是数字。'],
     ['reassignments?action=balance', null, { throttle: '-1' }, 'Must be 0 or greater.', '不能小于 0。'],
+    ['topics/orders', REASSIGN, { replicationFactor: '9' }, 'needs 9 brokers', '需要 9 个 Broker'],
+    ['topics/orders', REASSIGN, { replicationFactor: '0' }, 'Must be 1 or greater.', '不能小于 1。'],
+    ['topics/orders', REASSIGN, { replicationFactor: '3', throttle: '0' }, 'greater than 0.', '必须大于 0。'],
+    ['topics/orders', /^(Clone|克隆)/, { name: 'clicks' }, 'already exists', '已存在'],
+    ['topics/orders', /^(Add partitions|增加分区)/, { partitions: '2' }, 'not be an increase', '不能减少'],
     ['quotas', /^(Add|添加)/, { producer_byte_rate: '0' }, 'Must be greater than 0.', '必须大于 0。'],
     ['users', /^(Add|添加)/, { user: 'a', iterations: '1' }, 'Must be 4096 or greater.', '不能小于 4096。'],
     [
@@ -193,6 +199,7 @@ describe.each(['en', 'zh'] as const)('wrong input in %s', (language) => {
   it.each(CASES)('is explained at its field: %s %#', async (route, opener, input, en, zh) => {
     await useLanguage(language);
     await visit(route);
+    if (route === 'topics/orders') await dashboard.page.getByRole('button', { name: /^(Manage|管理)/ }).click();
     if (opener) await dashboard.page.getByRole('button', { name: opener }).first().click();
     for (const [name, value] of Object.entries(input)) await control(name).fill(value);
     const name = Object.keys(input).at(-1) as string;
@@ -202,6 +209,23 @@ describe.each(['en', 'zh'] as const)('wrong input in %s', (language) => {
     await picture(`form-${name}-${language}`);
     if (name === 'configs') await expectAccessible(dashboard.page);
   });
+});
+
+it('says that a reassignment needs a broker', async () => {
+  await useLanguage('en');
+  await visit('reassignments?action=reassign');
+  await dashboard.page.getByLabel('orders').check();
+  for (const id of [1, 2, 3]) await dashboard.page.getByLabel(`Broker ${id}`).uncheck();
+  await control('brokers').getByRole('alert').getByText('Must not be empty.').waitFor();
+});
+
+it("marks a compacted topic's message count as an upper bound before a deletion", async () => {
+  await api.kts(['topics', '--create', 'state', '--partitions', '1', '--config', 'cleanup.policy=compact']);
+  await client.producer().send({ topic: 'state', key: 'a', value: 'a' });
+  await visit('topics?q=state');
+  await dashboard.page.getByLabel('Select state').check();
+  await button('Delete 1 topic…').click();
+  await dashboard.page.getByRole('dialog').getByText('≤ 1').waitFor();
 });
 
 it('removes the message when the input is corrected', async () => {

@@ -42,6 +42,11 @@ export class ApiError extends Error {
   }
 }
 
+/** An error that the page finds itself, and that `ErrorNote` shows at the control with this name. */
+export function fieldError(name: string, message: string): ApiError {
+  return new ApiError(400, { error: message, invalid: { path: [name], message } });
+}
+
 /** Fills the path's parameters from `input` and the current cluster. The rest of `input` becomes the query. */
 export function apiUrl(path: AnyRoute['path'], input: Query = {}): string {
   const rest: Record<string, Query[string]> = { ...input };

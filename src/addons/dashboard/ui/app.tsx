@@ -8,6 +8,7 @@ import { Gate, SignInPage, signInFromUrl } from './access/sign-in.tsx';
 import { text as accessText } from './access/strings.ts';
 import { UserMenu } from './access/user-menu.tsx';
 import { type ApiError, SESSION_ENDED, useData } from './api.ts';
+import { showConstraintNotes } from './components/constraint-note.ts';
 import { Card, EmptyState, PageHeader } from './components/layout.tsx';
 import { Loaded } from './components/loaded.tsx';
 import { PAGES } from './features.ts';
@@ -99,5 +100,6 @@ function App({ signInError }: { signInError: ApiError | undefined }) {
 }
 
 document.documentElement.lang = locale;
+showConstraintNotes();
 const start = (error?: ApiError) => render(<App signInError={error} />, document.getElementById('app') as HTMLElement);
 signInFromUrl().then(() => start(), start);

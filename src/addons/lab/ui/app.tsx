@@ -4,6 +4,7 @@ import '../../dashboard/ui/styles/components.css';
 import './lab.css';
 import './views/views.css';
 import { render } from 'preact';
+import { showConstraintNotes } from '../../dashboard/ui/components/constraint-note.ts';
 import { Note } from '../../dashboard/ui/components/layout.tsx';
 import { locale } from '../../dashboard/ui/language.ts';
 import { Clients, Command, Timeline } from './activity.tsx';
@@ -113,4 +114,5 @@ function App({ snapshot, readError, commandError, pendingCommands }: Connection)
 
 document.documentElement.lang = locale;
 document.title = 'kts lab';
+showConstraintNotes();
 connect((connection) => render(<App {...connection} />, document.getElementById('app') as HTMLElement));

@@ -177,4 +177,9 @@ it('shows its errors in Chinese, at their fields', async () => {
   await chinese.page.keyboard.press('Escape');
   await press(chinese.page.getByRole('button', { name: '压实', exact: true }));
   await chinese.page.getByText('此操作要求主题“orders”设置 cleanup.policy=compact。').waitFor();
+  await startLesson(chinese.page, 4);
+  while (!(await chinese.page.locator('.ask fieldset').isVisible())) await playStep(chinese.page);
+  await press(chinese.page.locator('.ask [type=submit]'));
+  await chinese.page.locator('.ask fieldset').getByRole('alert').getByText('请选择一项。').waitFor();
+  if (SCREENSHOTS) await chinese.page.screenshot({ path: `${SCREENSHOTS}/unanswered-zh.png` });
 });

@@ -167,7 +167,7 @@ export const reassignmentChanges = [
     resources: ({ partitions, throttle }) => (throttle === undefined ? partitions : [WHOLE_CLUSTER]),
     body: z.strictObject({
       partitions: z.array(placementSchema).min(1).max(MAX_PARTITIONS),
-      throttle: z.int().min(1).optional().describe('Bytes per second for each broker'),
+      throttle: z.int().positive().optional().describe('Bytes per second for each broker'),
     }),
     details: z.object({
       partitions: z.array(topicPartition.extend({ before: brokerIds, after: brokerIds, copyBytes: figure })),

@@ -1,7 +1,7 @@
 /** The dialogs that create and edit accounts, roles and API tokens. */
 import { useState } from 'preact/hooks';
 import { PERMISSIONS, type Permission } from '../../server/permissions.ts';
-import { ApiError, type Output, send } from '../api.ts';
+import { fieldError, type Output, send } from '../api.ts';
 import { CopyButton } from '../components/command-line.tsx';
 import { Field } from '../components/dialog.tsx';
 import { FormDialog } from '../pages/alerts/form.tsx';
@@ -22,7 +22,7 @@ export function permissionsText({ permissions }: Role): string {
 
 function NameField({ value }: { value?: string | undefined }) {
   return (
-    <Field label={text.name}>
+    <Field label={text.name} hint={value === undefined ? text.nameHint : ''}>
       <input
         class="field"
         name="name"
@@ -43,15 +43,17 @@ function Choices(props: {
   items: readonly (readonly [value: string, label: string, hint: string])[];
 }) {
   return (
-    <fieldset class="access-choices">
+    <fieldset name={props.name}>
       <legend>{props.label}</legend>
-      {props.items.map(([value, label, hint]) => (
-        <label key={value}>
-          <input type="checkbox" name={props.name} value={value} defaultChecked={props.checked.includes(value)} />
-          <b>{label}</b>
-          <span class="dim">{hint}</span>
-        </label>
-      ))}
+      <div class="access-choices">
+        {props.items.map(([value, label, hint]) => (
+          <label key={value}>
+            <input type="checkbox" name={props.name} value={value} defaultChecked={props.checked.includes(value)} />
+            <b>{label}</b>
+            <span class="dim">{hint}</span>
+          </label>
+        ))}
+      </div>
     </fieldset>
   );
 }
@@ -64,13 +66,10 @@ function RoleChoices({
     const topics = role.topics.includes('*') ? '' : ` · ${role.topics.join(', ')}`;
     return [role.name, role.name, `${permissionsText(role)}${topics}`] as const;
   });
-  return <Choices label={text.roles} name="role" checked={checked} items={items} />;
+  return <Choices label={text.roles} name="roles" checked={checked} items={items} />;
 }
 
-function rolesOf(form: FormData): string[] {
-  if (!form.has('role')) throw new ApiError(400, { error: text.chooseRole });
-  return form.getAll('role').map(String);
-}
+const rolesOf = (form: FormData) => form.getAll('roles').map(String);
 
 function TemporaryPassword() {
   const [suggestion] = useState(() => btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(12)))));
@@ -81,6 +80,7 @@ function TemporaryPassword() {
         name="password"
         required
         minLength={8}
+        maxLength={256}
         autocomplete="off"
         spellcheck={false}
         defaultValue={suggestion}
@@ -123,13 +123,14 @@ export function ResetPasswordDialog({ name, onClose }: { name: string; onClose: 
 export function RoleDialog({ role, roles, onClose }: DialogProps & { role?: Role }) {
   const submit = async (field: (name: string) => string, form: FormData) => {
     const name = field('name').trim().toLowerCase();
+    if (name === '') throw fieldError('name', 'is required');
     if (role === undefined && roles.some((other) => other.name === name))
-      throw new ApiError(400, { error: text.roleExists(name) });
+      throw fieldError('name', text.roleExists(name));
     const list = (key: string) =>
       field(key)
         .split(/[,，]/)
         .filter((pattern) => pattern.trim() !== '');
-    const permissions = form.getAll('permission') as Permission[];
+    const permissions = form.getAll('permissions') as Permission[];
     const body = { permissions, clusters: list('clusters'), topics: list('topics'), groups: list('groups') };
     return send('put', '/access/roles/:name', { name }, body);
   };
@@ -139,7 +140,7 @@ export function RoleDialog({ role, roles, onClose }: DialogProps & { role?: Role
   return (
     <FormDialog title={role ? text.editRole : text.create.roles} submit={submit} onClose={onClose}>
       <NameField value={role?.name} />
-      <Choices label={text.permissions} name="permission" checked={role?.permissions ?? ['view']} items={items} />
+      <Choices label={text.permissions} name="permissions" checked={role?.permissions ?? ['view']} items={items} />
       <div class="alert-fields">
         {(['clusters', 'topics', 'groups'] as const).map((key) => (
           <Field key={key} label={text[key]}>

@@ -2,7 +2,7 @@
 import './access.css';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { ApiError, send, useData } from '../api.ts';
+import { ApiError, fieldError, send, useData } from '../api.ts';
 import { Field } from '../components/dialog.tsx';
 import { Note } from '../components/layout.tsx';
 import { errorText, Loaded } from '../components/loaded.tsx';
@@ -58,7 +58,7 @@ export function NewPasswordFields() {
 }
 
 export function newPasswordOf(form: FormData): string {
-  if (form.get('newPassword') !== form.get('repeated')) throw new ApiError(400, { error: text.passwordsDiffer });
+  if (form.get('newPassword') !== form.get('repeated')) throw fieldError('repeated', text.passwordsDiffer);
   return String(form.get('newPassword'));
 }
 
@@ -75,7 +75,7 @@ function FirstPasswordHelp() {
 }
 
 function PasswordForm() {
-  const { isBusy, run, failure } = useRequest();
+  const { isBusy, run, failure, clearFailure } = useRequest();
   const [mustChange, setMustChange] = useState(false);
   const [needsFirstPassword, setNeedsFirstPassword] = useState(false);
   const element = useRef<HTMLFormElement>(null);
@@ -101,7 +101,7 @@ function PasswordForm() {
     run(() => signIn(new FormData(element.current as HTMLFormElement)));
   };
   return (
-    <form ref={element} onSubmit={onSubmit}>
+    <form ref={element} onSubmit={onSubmit} onInput={clearFailure}>
       <Field label={text.username}>
         <input
           class="field"

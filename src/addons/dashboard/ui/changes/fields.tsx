@@ -103,6 +103,7 @@ export function Checkbox(props: {
 }
 
 export function CheckboxGroup<Value extends string | number>(props: {
+  name?: string;
   label: string;
   values: readonly Value[];
   selected: readonly Value[];
@@ -113,7 +114,7 @@ export function CheckboxGroup<Value extends string | number>(props: {
   const toggle = (value: Value, isChecked: boolean) =>
     onChange(isChecked ? [...selected, value] : selected.filter((other) => other !== value));
   return (
-    <fieldset class="change-checks">
+    <fieldset class="change-checks" name={props.name}>
       <legend>{props.label}</legend>
       <div>
         {props.values.map((value) => (

@@ -117,7 +117,7 @@ export function ReassignDialog({ topic }: { topic?: string }) {
   const [rate, setRate] = useState('');
   const brokers = chosenBrokers ?? [...racks.keys()];
   const request = { topics, brokers, replicationFactor: optionalNumber(factor) };
-  const isComplete = topics.length > 0 && brokers.length > 0;
+  const isComplete = topics.length > 0 && choices.data !== undefined;
   const proposal = usePreview<Output<typeof PROPOSAL, 'post'>>(apiUrl(PROPOSAL), isComplete ? request : undefined);
   const partitions = proposal.data?.partitions;
   const throttle = rate === '' ? undefined : Math.round(Number(rate) * MIB);
@@ -135,6 +135,7 @@ export function ReassignDialog({ topic }: { topic?: string }) {
     >
       <TopicPicker names={choices.data?.topics ?? []} selected={topics} onChange={setTopics} />
       <CheckboxGroup
+        name="brokers"
         label={strings.brokers}
         values={[...racks.keys()]}
         selected={brokers}

@@ -42,7 +42,7 @@ export function DurationField({ label, unitMs, initialMs, maxMs = Infinity, name
     setTyped(input.value);
     onChange?.(ms);
   };
-  const { ms, problem = strings.example } = read(typed);
+  const { ms, problem = maxMs < Infinity ? strings.atMost(exactText(maxMs)) : strings.example } = read(typed);
   return (
     <Field label={label} hint={ms === undefined || exactText(ms) === typed ? problem : `= ${exactText(ms)}`}>
       <input class="field" required autocomplete="off" value={typed} onInput={onInput} />

@@ -8,18 +8,31 @@ import { ApiError } from '../api.ts';
 import { Note } from './layout.tsx';
 import { errorText } from './loaded.tsx';
 
-/** The fields that a broker's error can concern, the most likely first. */
-const FIELDS_BY_CODE: Readonly<Record<string, readonly string[]>> = {
-  INVALID_CONFIG: ['configs', 'value'],
-  INVALID_PARTITIONS: ['partitions'],
-  INVALID_REPLICATION_FACTOR: ['replicationFactor'],
-  INVALID_TOPIC_EXCEPTION: ['topic', 'name'],
-  TOPIC_ALREADY_EXISTS: ['topic', 'name'],
-};
+/** The fields that an error without a path can concern, the most likely first, by Kafka's error code or the message. */
+const FIELDS_BY_ERROR: readonly (readonly [RegExp, ...string[]])[] = [
+  [/^INVALID_CONFIG/, 'configs', 'value'],
+  [/^INVALID_PARTITIONS/, 'partitions'],
+  [/^INVALID_REPLICATION_FACTOR|^topic '.*' needs \d+ (?:brokers|hosts)/, 'replicationFactor'],
+  [/^INVALID_TOPIC_EXCEPTION|^TOPIC_ALREADY_EXISTS/, 'topic', 'name'],
+  [/^(?:account|API token|connector) '.*' already exists/, 'name'],
+  [/^the current password|^missing 'password'/, 'password'],
+  [/^a 'password' needs/, 'username'],
+  [/^the new password/, 'newPassword'],
+  [/^missing or wrong delete token/, 'token'],
+  [/^(?:a|the) silence (?:must start|would end)/, 'start'],
+  [/^the reason of a silence/, 'reason'],
+  [/^(?:Subject|Version) .* not found/, 'references'],
+  [/^kts has no connector/, 'config'],
+];
 
-function controlOf(form: HTMLFormElement, { invalid, code = '' }: ApiError): Element | undefined {
-  const names = invalid ? [invalid.path.join('.'), ...invalid.path.toReversed()] : (FIELDS_BY_CODE[code] ?? []);
-  const controls = [...form.querySelectorAll('.labelled [name]')];
+/** A parser can reject these fields for any number of reasons, so they get the other errors of bad input. */
+const PARSED_FIELDS = ['schema', 'config'];
+
+function controlOf(form: HTMLFormElement, { status, invalid, code, message }: ApiError): Element | undefined {
+  const known = FIELDS_BY_ERROR.find(([pattern]) => pattern.test(code ?? '') || pattern.test(message));
+  const fields = known?.slice(1) ?? (status === 400 ? PARSED_FIELDS : []);
+  const names = invalid ? [invalid.path.join('.'), ...invalid.path.toReversed()] : fields;
+  const controls = [...form.querySelectorAll('.labelled [name], fieldset[name]')];
   return names.flatMap((name) => controls.filter((control) => control.getAttribute('name') === name))[0];
 }
 
@@ -29,7 +42,8 @@ function FormError({ error }: { error: ApiError }) {
   useLayoutEffect(() => {
     const form = note.current?.closest('form');
     const control = form ? controlOf(form, error) : undefined;
-    setField(control?.closest('.labelled'));
+    setField(control?.closest('.labelled, fieldset'));
+    control?.closest('details')?.setAttribute('open', '');
     control?.setAttribute('aria-invalid', 'true');
     return () => control?.removeAttribute('aria-invalid');
   }, [error]);

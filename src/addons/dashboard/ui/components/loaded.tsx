@@ -14,7 +14,8 @@ import { TableSource } from './table-export.tsx';
 export function errorText({ status, hint, code, message: original }: ApiError): string {
   const message = plainWording(original);
   if (language === 'zh') return chineseErrorText({ message, hint, code }, common.failures[status] ?? '请求失败');
-  return `${message.charAt(0).toUpperCase()}${message.slice(1).replace(/\.$/, '')}${hint ? `; ${hint}` : ''}.`;
+  const sentence = message.replace(/^(?!kts )./, (first) => first.toUpperCase()).replace(/\.$/, '');
+  return `${sentence}${hint ? `; ${hint}` : ''}.`;
 }
 
 /** For a message of the server that is not the error of a request, such as a stored one. */

@@ -11,6 +11,8 @@ const INPUT_PROBLEMS = {
   'is required': '必须填写',
   'must not be empty': '不能为空',
   'has an invalid format': '格式不正确',
+  'choose one': '请选择一项',
+  'must be a complete date and time': '必须是完整的日期和时间',
   'must be a number': '必须是数字',
   'must be an integer': '必须是整数',
   'must be an integer up to {}': '必须是不超过 {1} 的整数',

@@ -46,6 +46,7 @@ it('has no translation of another error or code that the source has lost', () =>
     'client',
     'base',
     'network/client',
+    'addons/connect',
     'addons/registry',
     'addons/diagnosis',
     'addons/sql',

@@ -32,6 +32,7 @@ function SnapshotDialog({ name, kind }: ChangeBody<'snapshot-connector'>) {
         <Field label={text.tables} hint={text.tablesHint}>
           <textarea
             class="field mono"
+            name="tables"
             rows={3}
             spellcheck={false}
             value={list}

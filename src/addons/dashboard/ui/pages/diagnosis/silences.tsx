@@ -49,7 +49,7 @@ export function SilenceFindingDialog({ target, onClose }: { target: SilenceTarge
             <Field label={text.brokerId}>
               <input class="field" name="broker" type="number" min={0} required />
             </Field>
-            <Field label={text.start} hint={zoneName}>
+            <Field label={text.start} hint={text.startHint(zoneName)}>
               <input class="field" name="start" type="datetime-local" />
             </Field>
           </div>
@@ -63,7 +63,7 @@ export function SilenceFindingDialog({ target, onClose }: { target: SilenceTarge
         </>
       )}
       <Field label={text.reason}>
-        <input class="field" name="reason" maxLength={200} required />
+        <input class="field" name="reason" maxLength={1000} required />
       </Field>
       <Field label={alertText.duration}>
         <select class="field" name="minutes">

@@ -1,11 +1,12 @@
 /** The dialogs that register and delete schemas, and set a compatibility level. */
 import { useState } from 'preact/hooks';
 import { ALL_TOPICS } from '../../../server/subject-access.ts';
-import type { Output } from '../../api.ts';
+import { fieldError, type Output } from '../../api.ts';
 import { type ChangeDetails, ChangeDialog } from '../../changes/change-dialog.tsx';
 import { Checkbox, SelectField, TextField } from '../../changes/fields.tsx';
 import { text as changeText } from '../../changes/strings.ts';
 import { Field } from '../../components/dialog.tsx';
+import { ErrorNote } from '../../components/error-note.tsx';
 import { Note } from '../../components/layout.tsx';
 import { serverText } from '../../components/loaded.tsx';
 import { href, navigate } from '../../router.ts';
@@ -27,6 +28,8 @@ function Verdict(details: ChangeDetails<'register-schema'>) {
   const { existingVersion, isCompatible, problems, compatibility, latestVersion, diff } = details;
   if (existingVersion !== null) return <p>{strings.exists(existingVersion)}</p>;
   if (latestVersion === null && isCompatible) return <p>{strings.newSubject}</p>;
+  // A registry reports an invalid schema as an incompatible one.
+  if (problems[0]?.startsWith('Invalid schema')) return <ErrorNote error={fieldError('schema', problems[0])} />;
   const level = compatibility ?? '–';
   const nearChanges = diff.filter((_, at) =>
     diff.slice(Math.max(0, at - CONTEXT_LINES), at + CONTEXT_LINES + 1).some(({ change }) => change !== 'same'),
@@ -111,7 +114,7 @@ export function RegisterDialog({ base }: { base?: Subject }) {
           onChange={setReferences}
         />
       </details>
-      {invalid !== undefined && <p class="text-bad">{strings.invalidReference(invalid)}</p>}
+      {invalid !== undefined && <ErrorNote error={fieldError('references', strings.invalidReference(invalid))} />}
     </ChangeDialog>
   );
 }
