@@ -169,6 +169,7 @@ it('accepts a group that stops while the reset dialog is open', async () => {
 describe.each(['en', 'zh'] as const)('wrong input in %s', (language) => {
   const CREATE = 'topics?action=create-topic';
   const REASSIGN = /^(Reassign|重分配)/;
+  const REPLAY = /^(Replay all|全部重放)/;
   const LONG = 'x'.repeat(1001);
   /** The page, the button that opens the form, the input, and the message at the last field in each language. */
   const CASES: [string, RegExp | null, Record<string, string>, string, string][] = [
@@ -185,6 +186,17 @@ describe.each(['en', 'zh'] as const)('wrong input in %s', (language) => {
     ['topics/orders', REASSIGN, { replicationFactor: '3', throttle: '0' }, 'greater than 0.', '必须大于 0。'],
     ['topics/orders', /^(Clone|克隆)/, { name: 'clicks' }, 'already exists', '已存在'],
     ['topics/orders', /^(Add partitions|增加分区)/, { partitions: '2' }, 'not be an increase', '不能减少'],
+    [
+      'topics/orders',
+      /^(Edit configuration|编辑配置)/,
+      { value: '1', set: 'retention' },
+      'Unknown config',
+      '未知配置项',
+    ],
+    ['topics/clicks', REPLAY, { target: 'nope' }, 'does not exist', '不存在'],
+    ['topics/clicks', REPLAY, { target: 'clicks' }, 'to itself', '重放到其自身'],
+    ['groups/stats?action=reset', null, { topic: 'nope' }, 'does not exist', '不存在'],
+    ['groups/stats?action=reset', null, { topic: 'clicks', partitions: '9' }, 'does not exist', '不存在'],
     ['quotas', /^(Add|添加)/, { producer_byte_rate: '0' }, 'Must be greater than 0.', '必须大于 0。'],
     ['users', /^(Add|添加)/, { user: 'a', iterations: '1' }, 'Must be 4096 or greater.', '不能小于 4096。'],
     [
