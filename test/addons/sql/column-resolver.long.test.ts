@@ -82,7 +82,7 @@ it('resolves columns by name if those of a table function are unknown', () => {
 it('gives the same result whether generated queries reuse names or not', () => {
   const random = new Seeded('names');
   const value = () => random.pick(['key', 'lower(key)', "JSON(msg, 'n')", 'timespan', 'offset']);
-  const test = () => random.pick(["= 'today'", '> 9', '= true', "> '4m'", "in (9, '10')", 'is not null']);
+  const test = () => random.pick(["= 'now'", '> 9', '= true', "> '4m'", "in (9, '10')", 'is not null']);
   const table = (name: string) =>
     `(select offset o, ${value()} ${name} from ${random.pick(['t', '(select * from t)'])} where try(${value()} ${test()}))`;
   let found = 0;

@@ -243,7 +243,7 @@ describe('filters and SQL', () => {
   const quoted = (content: string) => `'${content.replaceAll("'", "''")}'`;
   const literal = fc.oneof(number, text.map(quoted), fc.constantFrom('true', 'false'));
   const time = fc
-    .constantFrom('2026-03-01T12:00:00Z', '2026-03-01 20:00:00.001 UTC+8', '2026-03-01', '10m', '1772366400000')
+    .constantFrom('2026-03-01T12:00:00Z', '2026-03-01 20:00:00.001 UTC+8', '2026-03-01 00:00', '10m', '1772366400000')
     .map(quoted);
   const position = fc.nat(20).chain((offset) => fc.constantFrom(String(offset), quoted(String(offset))));
   const field = fc.constantFrom('value.a', 'value.n.list', 'value.missing', 'value', 'msg', 'key', 'record.key');
