@@ -23,6 +23,7 @@ export const FAILED_SEEDS: readonly FailedSeed[] = [
     found: 'a static leader missed a topic that was created while it restarted',
   },
   { scenario: 'durability', seed: 1013, found: 'the check expected another start offset than followers receive' },
+  { scenario: 'durability', seed: 399410393, found: 'an election preferred a restored log that had deleted records' },
   {
     scenario: 'worker',
     seed: 2,

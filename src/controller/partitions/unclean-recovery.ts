@@ -100,7 +100,11 @@ function bestCandidate(recovery: Recovery): Candidate | undefined {
   // then have the highest epoch, and must not win.
   const isProven = ({ brokerId }: Candidate) => proof === undefined || proof.provenIsr.includes(brokerId);
   const restores = (other: Candidate, damaged: Candidate) => restoresStart(other, damaged, isProven(other));
-  const undeposed = all.filter((log) => isProven(log) || log.lastEpoch >= (proof?.provenLeaderEpoch ?? -1));
+  const certain = all.filter((log) => isProven(log) || log.lastEpoch >= (proof?.provenLeaderEpoch ?? -1));
+  // A log with the same end has no other records, and may know of a deletion that a restored disk has undone.
+  const undeposed = all.filter(
+    (log) => certain.includes(log) || (hasIntactStart(log) && certain.some((other) => startsLater(log, other))),
+  );
   const restoring = all.filter((other) => undeposed.some((damaged) => restores(other, damaged)));
   const current = all
     .filter((log) => undeposed.includes(log) || restoring.includes(log))
@@ -110,6 +114,12 @@ function bestCandidate(recovery: Recovery): Candidate | undefined {
   return current
     .filter(({ startOffset, endOffset }) => endOffset > deletedEnd || startOffset === deletedEnd)
     .sort((a, b) => b.lastEpoch - a.lastEpoch || b.endOffset - a.endOffset || b.startOffset - a.startOffset)[0];
+}
+
+/** Whether `log` has the same records as `other`, apart from the oldest ones. */
+function startsLater(log: Candidate, other: Candidate): boolean {
+  const hasSameEpoch = log.lastEpoch === other.lastEpoch || log.startOffset === log.endOffset;
+  return hasSameEpoch && log.endOffset === other.endOffset && log.startOffset > other.startOffset;
 }
 
 function hasIntactStart({ damagedCommittedEnd }: Candidate): boolean {
