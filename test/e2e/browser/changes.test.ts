@@ -137,6 +137,9 @@ it('creates and clones a topic, and deletes it once its name and the token are t
   await see('Permanently deletes');
   expect(await page.locator('dialog button[type=submit]').isDisabled()).toBe(true);
   await fill('to confirm', 'refunds');
+  await fill('Delete token', 'wrong');
+  await page.locator('dialog button[type=submit]').click();
+  await page.locator('label:has([name=token])').getByText('Missing or wrong delete token').waitFor();
   await fill('Delete token', 'sesame');
   await submit();
   await see('Deleted topic refunds.');

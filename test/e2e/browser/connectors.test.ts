@@ -60,7 +60,7 @@ it('creates, edits, pauses and deletes a connector, keeps its password, and hand
   await click('Take snapshot');
   await field(/^Tables/).fill('missing');
   await submit('Take snapshot');
-  await page.getByRole('dialog').getByText('no such table').waitFor();
+  await page.locator('label:has([name=tables])').getByText('no such table').waitFor();
   await field(/^Tables/).fill('public.large');
   await submit('Take snapshot');
   await click('Pause snapshot');

@@ -26,6 +26,7 @@ const FIELDS_BY_ERROR: readonly (readonly [RegExp, ...string[]])[] = [
   [/^the reason of a silence/, 'reason'],
   [/^(?:Subject|Version) .* not found/, 'references'],
   [/^kts has no connector/, 'config'],
+  [/^connector '.*' has rejected execute-snapshot/, 'tables'],
 ];
 
 /** A parser can reject these fields for any number of reasons, so they get the other errors of bad input. */

@@ -251,6 +251,9 @@ export const OTHER_ERRORS = {
   "the worker has no connector class '{}'": 'Worker 没有连接器类“{1}”',
   'kts connectors plugins lists the installed classes': '可用 kts connectors plugins 查看已安装的类',
   'kts connectors list shows the connectors': '可用 kts connectors list 查看连接器',
+  "connector '{}' has rejected {}: {}": '连接器“{1}”拒绝了 {2}：{3t}',
+  "'{}' matches no captured table; use SCHEMA.TABLE or DATABASE.TABLE, and check table.include.list":
+    '“{1}”不匹配任何已捕获的表；请使用 SCHEMA.TABLE 或 DATABASE.TABLE，并检查 table.include.list',
   "connector '{}' already exists": '连接器“{1}”已存在',
   'update it, or choose another name': '请更新它，或换一个名称',
   "the connector has two names, '{}' and '{}'": '连接器有两个名称：“{1}”和“{2}”',
