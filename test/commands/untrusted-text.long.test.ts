@@ -90,6 +90,10 @@ describe('topics --delete on a terminal', () => {
       expect(declined).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('  ask-a\n  ask-b\n') });
     }
     expect(await kts('topics --alter ask.* --partitions 2', { terminal })).toMatchObject({ exitCode: 1 });
+    expect((await kts('topics --alter ask-a --partitions 2', { terminal })).stdout).toBe(
+      'Added partitions to topic ask-a.\n',
+    );
+    expect((await kts('topics --alter ask-b --partitions 2')).stdout).toBe('');
     const confirmed = await kts('topics --delete ask.*', { terminal, stdin: 'y\n' });
     expect(confirmed).toMatchObject({ exitCode: 0, stdout: 'Deleted topic ask-a.\nDeleted topic ask-b.\n' });
   });

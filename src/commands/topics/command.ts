@@ -224,8 +224,9 @@ export default class Topics extends Command<TopicsResult> {
     else if (changed?.dryRun) for (const name of changed.names) this.print(`Would ${changed.action} topic ${name}.`);
     else if (changed?.action === 'create') for (const name of changed.names) this.print(`Created topic ${name}.`);
     // Kafka's tool prints nothing here, and scripts may rely on that.
-    else if (changed?.action === 'delete' && !this.strict && this.context.output.outIsTerminal) {
-      for (const name of changed.names) this.print(`Deleted topic ${name}.`);
+    else if (changed !== undefined && !this.strict && this.context.output.outIsTerminal) {
+      const verb = changed.action === 'delete' ? 'Deleted' : 'Added partitions to';
+      for (const name of changed.names) this.print(`${verb} topic ${name}.`);
     }
   }
 
