@@ -192,6 +192,15 @@ function byLeader(cluster: ClusterClient, queries: readonly OffsetQuery[]): Map<
   return Map.groupBy(queries, ({ topic, partition }) => cluster.metadata.partition(topic, partition)?.leader ?? -1);
 }
 
+function requestTopics(list: readonly OffsetQuery[]) {
+  const topics = new Map<string, { partitionIndex: number; currentLeaderEpoch: number; timestamp: bigint }[]>();
+  for (const query of list) {
+    const entry = { partitionIndex: query.partition, currentLeaderEpoch: -1, timestamp: BigInt(query.timestamp) };
+    appendTo(topics, query.topic, entry);
+  }
+  return [...topics].map(([name, partitions]) => ({ name, partitions }));
+}
+
 async function askLeader(
   cluster: ClusterClient,
   leader: number,
@@ -200,15 +209,10 @@ async function askLeader(
   results: Map<string, OffsetResult>,
   again: OffsetQuery[],
 ): Promise<void> {
-  const topics = new Map<string, { partitionIndex: number; currentLeaderEpoch: number; timestamp: bigint }[]>();
-  for (const query of list) {
-    const entry = { partitionIndex: query.partition, currentLeaderEpoch: -1, timestamp: BigInt(query.timestamp) };
-    appendTo(topics, query.topic, entry);
-  }
   const request = {
     replicaId: -1,
     isolationLevel: options.readCommitted ? 1 : 0,
-    topics: [...topics].map(([name, partitions]) => ({ name, partitions })),
+    topics: requestTopics(list),
     timeoutMs: cluster.settings.requestTimeoutMs,
   };
   let response: ListOffsetsResponse;
@@ -235,13 +239,15 @@ async function askLeader(
     return;
   }
   options.silent?.delete(leader);
+  if (cluster.turns) await cluster.turns.take();
   // Use a map, because a broker may lead many thousands of partitions.
   const asked = new Map(list.map((query) => [partitionKey(query.topic, query.partition), query]));
   for (const topic of response.topics) {
     for (const p of topic.partitions) {
-      const query = asked.get(partitionKey(topic.name, p.partitionIndex));
+      const key = partitionKey(topic.name, p.partitionIndex);
+      const query = asked.get(key);
       if (query === undefined) continue;
-      if (p.errorCode !== 0) options.lastCodes?.set(partitionKey(query.topic, query.partition), p.errorCode);
+      if (p.errorCode !== 0) options.lastCodes?.set(key, p.errorCode);
       // Kafka lists CORRUPT_MESSAGE as retriable, but a missing or corrupt segment needs an operator.
       if (p.errorCode !== 0 && p.errorCode !== ErrorCode.CORRUPT_MESSAGE && errorRow(p.errorCode).retriable) {
         if (searchesRecords(query.timestamp) && isUnreadable(p.errorCode)) options.onUnreadable?.(query, p.errorCode);
@@ -249,7 +255,7 @@ async function askLeader(
       } else {
         const { errorCode, offset, timestamp, leaderEpoch } = p;
         const result = { topic: query.topic, partition: query.partition, errorCode, offset, timestamp, leaderEpoch };
-        results.set(partitionKey(query.topic, query.partition), result);
+        results.set(key, result);
       }
     }
   }

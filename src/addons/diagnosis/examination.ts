@@ -96,6 +96,11 @@ export class Examination {
     return this.viewer.isRestricted || this.viewer.mayReadKeys !== undefined ? null : excerpt(text, MAX_DETAIL_LENGTH);
   }
 
+  /** Lets a program with a keyboard read it between two long checks. */
+  async pause(): Promise<void> {
+    await this.#sources.turns?.take();
+  }
+
   /** Lists the checks as checked, unless they are also skipped. */
   ran(...checks: Check[]): void {
     for (const check of checks) this.#ran.add(check);
@@ -122,23 +127,24 @@ export class Examination {
    * Returns the results by `keyOf`. A suspect without a result is missing, and `check` is then reported as skipped,
    * unless it is null. The most important suspects must come first.
    */
-  async lookUp<Name extends keyof Lookups, Suspect extends SuspectOf<Name>, Key>(
+  async lookUp<Name extends keyof Lookups, Suspect extends SuspectOf<Name>, Key extends string | number>(
     name: Name,
     check: SkippedCheck['check'] | null,
     suspects: Iterable<Suspect>,
     keyOf: (suspect: Suspect) => Key,
   ): Promise<Map<Key, ResultOf<Name>>> {
-    await this.#sources.turns?.take();
+    await this.pause();
     const distinct = new Map<Key, Suspect>();
     for (const suspect of suspects) distinct.set(keyOf(suspect), suspect);
     if (distinct.size > MAX_SUSPECTS[name] && check !== null) this.skip(check, 'too-many');
     const keys = [...distinct.keys()].slice(0, MAX_SUSPECTS[name]);
     const outcomes = await this.#sources.cache.get(
+      name,
       this.#sources.lookups[name] as unknown as Lookup<Suspect, ResultOf<Name>>,
       keys.map((key) => distinct.get(key) as Suspect),
-      keys.map((key) => `${name} ${key}`),
+      keys,
     );
-    await this.#sources.turns?.take();
+    await this.pause();
     const results = new Map<Key, ResultOf<Name>>();
     for (const [at, outcome] of outcomes.entries()) {
       if ('result' in outcome) results.set(keys[at] as Key, outcome.result);

@@ -5,6 +5,7 @@
 
 import { causeOfCode } from '../../admin/completeness/gap.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
+import { getOrCreate } from '../../base/maps.ts';
 import { waitAtMost } from '../../client/wait-at-most.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
@@ -47,6 +48,8 @@ interface Entry {
   readonly settled: Promise<void>;
 }
 
+const NO_OUTCOME: Outcome<unknown> = { reason: 'failed' };
+
 function outcomeOf(result: unknown): Outcome<unknown> {
   if (result === undefined) return { reason: 'unsupported' };
   if (!(result instanceof Error)) return { result };
@@ -59,7 +62,8 @@ export class LookupCache {
   readonly #runtime: Pick<Runtime, 'clock' | 'timers'>;
   readonly #freshMs: number;
   readonly #waitMs: number;
-  readonly #entries = new Map<string, Entry>();
+  /** By the lookup's name and the suspect's key. */
+  readonly #entries = new Map<string, Map<unknown, Entry>>();
 
   constructor(runtime: Pick<Runtime, 'clock' | 'timers'>, freshMs: number, waitMs: number) {
     this.#runtime = runtime;
@@ -70,18 +74,24 @@ export class LookupCache {
   /** Forgets the suspects that no diagnosis has asked for lately. */
   prune(): void {
     const beforeMs = this.#runtime.clock.monotonicMs() - KEEP_MS;
-    for (const [key, { expiresAtMs }] of this.#entries) if (expiresAtMs < beforeMs) this.#entries.delete(key);
+    for (const entries of this.#entries.values()) {
+      entries.forEach(({ expiresAtMs }, key) => {
+        if (expiresAtMs < beforeMs) entries.delete(key);
+      });
+    }
   }
 
-  /** `keys` identify the suspects among those of all lookups. */
+  /** `keys` identify the suspects among those of the lookups with this name. */
   async get<Suspect, Result>(
+    name: string,
     lookup: Lookup<Suspect, Result> & Seldom,
     suspects: readonly Suspect[],
-    keys: readonly string[],
+    keys: readonly unknown[],
   ): Promise<Outcome<Result>[]> {
     const { clock, timers } = this.#runtime;
     const nowMs = clock.monotonicMs();
-    const expired = keys.flatMap((key, at) => ((this.#entries.get(key)?.expiresAtMs ?? nowMs) <= nowMs ? [at] : []));
+    const known = getOrCreate(this.#entries, name, () => new Map());
+    const expired = [...keys.keys()].filter((at) => (known.get(keys[at])?.expiresAtMs ?? nowMs) <= nowMs);
     if (expired.length > 0) {
       const done = lookup(expired.map((at) => suspects[at] as Suspect))
         .catch((error: Error) => expired.map(() => error))
@@ -95,14 +105,14 @@ export class LookupCache {
         });
       const settled = waitAtMost(timers, this.#waitMs, done);
       const added = expired.map((at): Entry => {
-        const key = keys[at] as string;
-        const outcome = this.#entries.get(key)?.outcome ?? { reason: 'failed' };
+        const key = keys[at];
+        const outcome = known.get(key)?.outcome ?? NO_OUTCOME;
         const entry = { outcome, expiresAtMs: Number.POSITIVE_INFINITY, settled };
-        this.#entries.set(key, entry);
+        known.set(key, entry);
         return entry;
       });
     }
-    const entries = keys.map((key) => this.#entries.get(key) as Entry);
+    const entries = keys.map((key) => known.get(key) as Entry);
     await Promise.all(new Set(entries.map(({ settled }) => settled)));
     return entries.map(({ outcome }) => outcome as Outcome<Result>);
   }

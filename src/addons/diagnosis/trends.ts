@@ -114,10 +114,10 @@ export class Trends {
       (group) => [group.id, groupTrend(group, topics, this.#groups.get(group.id), step)] as const,
       COSTLY_ITEMS_PER_STEP,
     );
+    yield* this.replicas.add(snapshot, this.#latest);
     if (this.#latest === undefined) this.#firstMs = atMs;
     this.sampleTimesMs = [...this.sampleTimesMs, snapshot.tookMs ?? 0].slice(-TIMED_SAMPLES);
     this.#since = new Map([...states].map((state) => [state, this.#since.get(state) ?? atMs]));
-    this.replicas.add(snapshot, this.#latest);
     for (const kind of ['groups', 'topics'] as const) {
       // The groups of a coordinator that has returned are not new.
       const before = this.#latest?.groupGaps.length === 0 ? this.#latest : snapshot;

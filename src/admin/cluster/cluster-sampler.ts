@@ -2,11 +2,14 @@
  * Samples a cluster for `kts top` and the dashboard: end offsets, sizes, rates, group lag and the quorum. A sample costs
  * a few requests per broker, however many topics and groups exist. A figure that is unavailable has a gap that says why.
  */
+import { keepEqual } from '../../base/keep-equal.ts';
+import { mapInSteps } from '../../base/steps.ts';
 import { describeLogDirs, type LogDirectory } from '../../client/admin/cluster.ts';
 import { listTopics } from '../../client/admin/topics.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import type { PartitionView, TopicView } from '../../client/cluster/metadata.ts';
 import { OffsetSpec, partitionKey } from '../../client/offsets.ts';
+import { runInSlices } from '../../runtime/scheduling/step-queue.ts';
 import { causeOfError, type Gap, type Listing } from '../completeness/gap.ts';
 import { exact, type Measured, measured, sumOf, unknown } from '../completeness/measured.ts';
 import { BRIEF_WAITS, type FoundOffsets, lookUpOffsets } from '../completeness/offset-lookup.ts';
@@ -111,14 +114,15 @@ export class ClusterSampler {
     ]);
     await cluster.turns?.take();
     const sizeOf = sizesOnLeaders(directories);
-    const topics = views.map((topic) => ({
-      ...topic,
-      partitions: topic.partitions.map((view) => ({
+    const sampleOf = (topic: TopicView): TopicSample => {
+      const partitions = topic.partitions.map((view) => ({
         ...view,
         highWatermark: ends.get(partitionKey(topic.name, view.partition)) as number | Gap,
         sizeBytes: sizeOf(topic.name, view),
-      })),
-    }));
+      }));
+      return keepEqual(this.#previous?.topics.get(topic.name), { ...topic, partitions });
+    };
+    const topics = await runInSlices(cluster.runtime, mapInSteps(views, sampleOf));
     const ratesOf = this.#ratesSincePrevious(topics, atMs);
     this.#previous = { atMs, topics: new Map(topics.map((topic) => [topic.name, topic])) };
     const unreachable = [...directories.gaps, ...groups.gaps].filter(({ reason }) => reason === 'unreachable');
@@ -200,13 +204,16 @@ export function sizesOnLeaders({
 /** An offset or a size in two samples. `before` is undefined for a partition that is new. */
 export type Change = readonly [now: number | Gap, before: number | Gap | undefined];
 
+const NO_RATE = unknown([]);
+
 /** Returns the total increase per second. A new partition counts from its second sample on. */
 export function rateOf(changes: readonly Change[], seconds: number | undefined): Measured {
-  const rates = changes.flatMap(([now, before]): Measured[] => {
-    if (typeof now !== 'number') return [unknown([now])];
-    if (seconds === undefined || before === undefined) return [];
+  const rates = changes.map(([now, before]) => {
+    if (typeof now !== 'number') return unknown([now]);
+    if (seconds === undefined || before === undefined) return undefined;
     // Retention shrinks a log, which says nothing about the bytes that were produced.
-    return [typeof before !== 'number' || now < before ? unknown([]) : exact((now - before) / seconds)];
+    return typeof before !== 'number' || now < before ? NO_RATE : exact((now - before) / seconds);
   });
-  return rates.length === 0 && changes.length > 0 ? unknown([]) : sumOf(rates);
+  const known = rates.filter((rate) => rate !== undefined);
+  return known.length === 0 && changes.length > 0 ? NO_RATE : sumOf(known);
 }

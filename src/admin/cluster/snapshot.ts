@@ -3,13 +3,16 @@
  * offline brokers, and the reason why a watched topic or group is missing.
  */
 
+import { keepEqual } from '../../base/keep-equal.ts';
 import { mapTogether } from '../../base/map-concurrently.ts';
+import { forEachInSteps } from '../../base/steps.ts';
 import { type ClusterNode, describeCluster, type LogDirectory } from '../../client/admin/cluster.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { OffsetSpec, partitionKey } from '../../client/offsets.ts';
 import { isUnreachable } from '../../client/unreachable-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { runInSlices } from '../../runtime/scheduling/step-queue.ts';
 import { explainUnlistedGroup } from '../completeness/coordinator-listing.ts';
 import type { Gap } from '../completeness/gap.ts';
 import { type Measured, sumOf } from '../completeness/measured.ts';
@@ -28,6 +31,7 @@ import {
   type PartitionSample,
   type Rates,
   sampleOffsets,
+  type TopicSample,
 } from './cluster-sampler.ts';
 import { directoryGaps } from './log-directories.ts';
 import { controllerGaps, type QuorumSample, quorumLeader } from './quorum-watch.ts';
@@ -107,6 +111,7 @@ export class SnapshotBuilder {
   readonly #sampler: ClusterSampler;
   readonly #tiered: TieredWatch;
   readonly #isShown: (topic: string) => boolean;
+  #previous: Snapshot['topics'] | undefined;
 
   /** `remoteWaitMs` limits how long one snapshot reads the metadata of tiered storage. */
   constructor(client: ClusterClient, hiddenTopics: readonly string[] = [], remoteWaitMs = REMOTE_WAIT_MS) {
@@ -149,7 +154,7 @@ export class SnapshotBuilder {
     const hasNoController = controllerGaps(quorum).length > 0;
     const connectTopics = connectTopicsAmong(sample.topics.map(({ name }) => name));
     const topics = new Map<string, TopicSnapshot>();
-    for (const { name, id, isInternal, partitions: sampled } of sample.topics) {
+    const add = ({ name, id, isInternal, partitions: sampled }: TopicSample) => {
       const partitions = sampled.map((partitionSample) => ({
         ...partitionSample,
         startOffset: starts.get(partitionKey(name, partitionSample.partition)) as number | Gap,
@@ -159,7 +164,7 @@ export class SnapshotBuilder {
       const hasSilentLeader = partitions.some(
         ({ highWatermark: end }) => typeof end === 'object' && end.reason === 'unreachable',
       );
-      topics.set(name, {
+      const topic = {
         name,
         id,
         isInternal: isReservedTopic({ name, isInternal }),
@@ -169,8 +174,11 @@ export class SnapshotBuilder {
         messages: sumOf(partitions.map(({ startOffset, highWatermark }) => offsetCount(startOffset, highWatermark))),
         ...sample.ratesOf(sampled),
         ...(remoteSizes.length > 0 && { remoteBytes: sumOf(remoteSizes) }),
-      });
-    }
+      };
+      topics.set(name, keepEqual(this.#previous?.get(name), topic));
+    };
+    await runInSlices(client.runtime, forEachInSteps(sample.topics, add));
+    this.#previous = topics;
     await client.turns?.take();
     const registered = described?.nodes ?? [];
     const brokers = this.#brokers(registered, sample, await this.#retired(registered, sample, listed));

@@ -13,8 +13,11 @@ export type Measured =
   | { readonly state: 'partial'; readonly atLeast: number; readonly atMost?: number; readonly gaps: readonly Gap[] }
   | { readonly state: 'unknown'; readonly atMost?: number; readonly gaps: readonly Gap[] };
 
+/** Most rates and lags of a large cluster are zero, so they share one object. */
+const ZERO: Measured = { state: 'exact', value: 0 };
+
 export function exact(value: number): Measured {
-  return { state: 'exact', value };
+  return value === 0 ? ZERO : { state: 'exact', value };
 }
 
 export function unknown(gaps: readonly Gap[]): Measured {
@@ -51,8 +54,8 @@ export function rankOf(quantity: Measured): number {
 function combine(terms: readonly Measured[], operator: (a: number, b: number) => number): Measured {
   let atLeast = 0;
   for (const term of terms) atLeast = operator(atLeast, lowerBound(term) ?? 0);
+  if (terms.every(({ state }) => state === 'exact')) return exact(atLeast);
   const inexact = terms.filter((term) => term.state !== 'exact');
-  if (inexact.length === 0) return exact(atLeast);
   const gaps = inexact.flatMap((term) => term.gaps);
   const isBounded = inexact.every(({ atMost }) => atMost !== undefined);
   const bound = isBounded ? { atMost: terms.reduce((all, term) => operator(all, upperBound(term) ?? 0), 0) } : {};

@@ -4,12 +4,14 @@
  */
 
 import { counted } from '../../base/plural.ts';
+import { COSTLY_ITEMS_PER_STEP, mapInSteps } from '../../base/steps.ts';
 import type { GroupMembers, ListedGroup } from '../../client/admin/groups.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { type GroupOffsets, type GroupPosition, offsetsOfGroups } from '../../client/group-offsets.ts';
 import { OffsetSpec, partitionKey, type TopicPartition } from '../../client/offsets.ts';
 import { placeKey, type RecordTimes, timesOfRecords } from '../../client/record-times.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import { runInSlices } from '../../runtime/scheduling/step-queue.ts';
 import { type ListingOptions, listFromCoordinators } from '../completeness/coordinator-listing.ts';
 import { causeOfCode, causeOfReadCode, type Gap, type Listing, numberOf } from '../completeness/gap.ts';
 import { exact, exactValue, gapsOf, type Measured, maxOf, rankOf, sumOf, unknown } from '../completeness/measured.ts';
@@ -129,8 +131,10 @@ export function topicDelays({ partitions }: GroupDelay): (Delay & { readonly top
 function withAllPartitions({ metadata }: ClusterClient, found: GroupOffsets): GroupOffsets {
   if (found.group.type === 'Share') return found;
   const offsets = [...Map.groupBy(found.offsets, ({ topic }) => topic)].flatMap(([topic, own]) => {
+    const all = metadata.topic(topic)?.partitions ?? [];
+    if (own.length === all.length && own.every(({ partition }) => partition < all.length)) return own;
     const known = new Set(own.map(({ partition }) => partition));
-    const others = (metadata.topic(topic)?.partitions ?? []).filter(({ partition }) => !known.has(partition));
+    const others = all.filter(({ partition }) => !known.has(partition));
     return [...own, ...others.map(({ partition }) => ({ topic, partition, offset: undefined }))];
   });
   return { ...found, offsets };
@@ -152,11 +156,12 @@ async function logOffsets(
   const { doubtful = [], usual = [] } = Object.groupBy(partitions, (partition) =>
     silent.has(viewOf(partition)?.leader) ? 'doubtful' : 'usual',
   );
-  const found = await Promise.all([
+  const [found, more] = await Promise.all([
     lookUpOffsets(cluster, usual, timestamp, { what: 'lag', waits }),
     lookUpOffsets(cluster, doubtful, timestamp, { what: 'lag', waits: BRIEF_WAITS, timeoutMs: ELECTION_MS }),
   ]);
-  return new Map(found.flatMap((offsets) => [...offsets]));
+  for (const [key, offset] of more) found.set(key, offset);
+  return found;
 }
 
 function ageOf(group: string, place: TopicPartition & { readonly offset: number }, sample: Sample): Measured {
@@ -186,6 +191,15 @@ function partitionDelay(group: string, position: GroupPosition, sample: Sample):
   };
 }
 
+/** Thousands of groups take too long for one turn of the event loop. */
+function mapGroups<Group, Result>(
+  { runtime }: ClusterClient,
+  groups: readonly Group[],
+  map: (group: Group) => Result,
+): Promise<Result[]> {
+  return runInSlices(runtime, mapInSteps(groups, map, COSTLY_ITEMS_PER_STEP));
+}
+
 export class GroupDelays {
   /** What the current sample is doing, for a progress line. */
   step = '';
@@ -200,14 +214,11 @@ export class GroupDelays {
     );
     const topics = new Set(found.flatMap(({ offsets }) => offsets.map(({ topic }) => topic)));
     if (!options.hasMetadata && topics.size > 0) await cluster.refresh([...topics].filter(topicFilter));
-    await cluster.turns?.take();
-    const groups = found
-      .map((group) => withAllPartitions(cluster, group))
-      .map((group) => ({
-        ...group,
-        offsets: group.offsets.filter(({ topic }) => topicFilter(topic)),
-        vanished: this.#vanishedPositions(group),
-      }));
+    const groups = await mapGroups(cluster, found, (listed) => {
+      const group = withAllPartitions(cluster, listed);
+      const offsets = group.offsets.filter(({ topic }) => topicFilter(topic));
+      return { ...group, offsets, vanished: this.#vanishedPositions(group) };
+    });
     const positions = groups.flatMap(({ offsets, vanished }) => [...offsets, ...vanished]);
     const uncommitted = positions.filter(({ offset }) => offset === undefined);
     this.step = `reading the log ends of ${counted(groups.length, 'group')}`;
@@ -223,9 +234,8 @@ export class GroupDelays {
     });
     this.step = `reading the age of ${counted(unread.length, 'record')}`;
     const times = await timesOfRecords(cluster, unread, this.#previous);
-    await cluster.turns?.take();
     const sample = { ...times, atMs, nowMs: clock.nowMs(), starts, ends };
-    const delays = groups.map((group) => this.#groupDelay(group, group.vanished, sample));
+    const delays = await mapGroups(cluster, groups, (group) => this.#groupDelay(group, group.vanished, sample));
     this.#previous = { ...sample, groups: new Map(delays.map((delay) => [delay.id, delay])) };
     return { found: delays.sort(furthestFirst), gaps };
   }

@@ -106,8 +106,9 @@ export class Metadata {
       if (topic.name === null) continue;
       const old = before.get(topic.name);
       if (old !== undefined && old.id !== topic.topicId) this.#topicNames.delete(old.id);
-      this.#topics.set(topic.name, topicView(topic, topic.name, old));
-      if (topic.topicId !== ZERO_UUID) this.#topicNames.set(topic.topicId, topic.name);
+      const view = topicView(topic, topic.name, old);
+      this.#topics.set(view.name, view);
+      if (view.id !== ZERO_UUID) this.#topicNames.set(view.id, view.name);
     }
   }
 
@@ -127,23 +128,43 @@ export class Metadata {
   }
 }
 
+function haveSameIds(a: readonly number[], b: readonly number[]): boolean {
+  return a.length === b.length && a.every((id, at) => id === b[at]);
+}
+
+function isUnchanged(known: PartitionView, p: TopicMetadata['partitions'][number]): boolean {
+  return (
+    known.leader === p.leaderId &&
+    known.leaderEpoch === p.leaderEpoch &&
+    known.errorCode === p.errorCode &&
+    haveSameIds(known.replicas, p.replicaNodes) &&
+    haveSameIds(known.isr, p.isrNodes) &&
+    haveSameIds(known.offline, p.offlineReplicas)
+  );
+}
+
+/** Reuses what has not changed, because a monitor keeps several samples of all topics. */
 function topicView(topic: TopicMetadata, name: string, old: TopicView | undefined): TopicView {
-  const partitions: PartitionView[] = [];
+  const partitions = new Array<PartitionView>(topic.partitions.length);
   const isSame = old !== undefined && old.id === topic.topicId && topic.topicId !== ZERO_UUID;
   for (const p of topic.partitions) {
     const known = isSame ? old.partitions[p.partitionIndex] : undefined;
     const isStale = known !== undefined && known.leaderEpoch > p.leaderEpoch && p.leaderEpoch >= 0;
-    partitions[p.partitionIndex] = isStale
-      ? known
-      : {
-          partition: p.partitionIndex,
-          leader: p.leaderId,
-          leaderEpoch: p.leaderEpoch,
-          replicas: p.replicaNodes,
-          isr: p.isrNodes,
-          offline: p.offlineReplicas,
-          errorCode: p.errorCode,
-        };
+    partitions[p.partitionIndex] =
+      isStale || (known !== undefined && isUnchanged(known, p))
+        ? known
+        : {
+            partition: p.partitionIndex,
+            leader: p.leaderId,
+            leaderEpoch: p.leaderEpoch,
+            replicas: p.replicaNodes,
+            isr: p.isrNodes,
+            offline: p.offlineReplicas,
+            errorCode: p.errorCode,
+          };
   }
-  return { name, id: topic.topicId, isInternal: topic.isInternal, errorCode: topic.errorCode, partitions };
+  const { isInternal, errorCode } = topic;
+  return isSame
+    ? { ...old, isInternal, errorCode, partitions }
+    : { name, id: topic.topicId, isInternal, errorCode, partitions };
 }

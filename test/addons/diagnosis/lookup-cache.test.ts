@@ -9,7 +9,7 @@ it("serves a slow lookup's result to the next sample of an idle dashboard", asyn
     await time.advance(pauseMs);
     cache.prune();
     const response = Promise.withResolvers<string[]>();
-    const pending = cache.get(() => response.promise, ['a'], ['a']);
+    const pending = cache.get('lookup', () => response.promise, ['a'], ['a']);
     await time.advance(3_000);
     const [outcome] = await pending;
     response.resolve(['late']);

@@ -50,6 +50,7 @@ export async function checkCluster(exam: Examination): Promise<boolean> {
   const lacksInternalTopic = checkInternalTopics(exam, statuses);
   await checkRejections(exam, statuses, lacksInternalTopic || misaddressed.size > 0 || troubles.length > 0);
   if (isSettled(snapshot)) checkIdleThrottles(exam, configs);
+  await exam.pause();
   checkRedundancy(exam, policies);
   checkDiskGrowth(exam, policies);
   checkConfigs(exam, statuses);

@@ -1,6 +1,8 @@
 /** What earlier snapshots say about replicas: how fast logs grow, and whether brokers catch up or keep dropping out. */
-import type { Snapshot } from '../../../admin/cluster/snapshot.ts';
+import type { Snapshot, TopicSnapshot } from '../../../admin/cluster/snapshot.ts';
 import { numberOf } from '../../../admin/completeness/gap.ts';
+import { keepEqual } from '../../../base/keep-equal.ts';
+import { mapInSteps, type PureSteps } from '../../../base/steps.ts';
 import { CAUSES } from '../causes/all.ts';
 
 /** Growth is averaged over one to two such periods, once the samples cover them. */
@@ -21,8 +23,9 @@ class Baseline<Value> {
 
   add(atMs: number, periodMs: number, value: Value): void {
     if (this.#newer !== undefined && atMs - this.#newer.atMs < periodMs) return;
-    this.older = this.#newer ?? { atMs, value };
-    this.#newer = { atMs, value };
+    const mark = { atMs, value };
+    this.older = this.#newer ?? mark;
+    this.#newer = mark;
   }
 }
 
@@ -67,9 +70,11 @@ export class ReplicaTrends {
     this.#graceMs = graceMs;
   }
 
-  add(snapshot: Snapshot, previous: Snapshot | undefined): void {
-    this.#atMs = snapshot.atMs;
-    this.#addGrowth(snapshot);
+  *add(snapshot: Snapshot, previous: Snapshot | undefined): PureSteps<void> {
+    const { atMs, topics } = snapshot;
+    const growth = yield* mapInSteps(topics.values(), (topic) => [topic.id, this.#growthOf(topic, atMs)] as const);
+    this.#growth = new Map(growth);
+    this.#atMs = atMs;
     this.#addDropouts(snapshot, previous);
     const backlogs = new Map<number, Backlog>();
     for (const [id, bytes] of missingBytes(snapshot)) {
@@ -105,24 +110,17 @@ export class ReplicaTrends {
     return (cluster.length > isr.length ? cluster : isr).map(({ atMs }) => atMs);
   }
 
-  #addGrowth({ atMs, topics }: Snapshot): void {
-    const growth = new Map<string, Growth>();
-    for (const { id, partitions } of topics.values()) {
-      const {
-        baseline = new Baseline<readonly number[]>(),
-        sizes: before = [],
-        grewAtMs = [],
-      } = this.#growth.get(id) ?? {};
-      const sizes = partitions.map(({ sizeBytes }) => numberOf(sizeBytes) ?? Number.NaN);
-      const hasGrown = sizes.some((size, at) => size > (before[at] ?? size));
-      if (!sizes.includes(Number.NaN)) baseline.add(atMs, GROWTH_PERIOD_MS, sizes);
-      growth.set(id, {
-        baseline,
-        sizes,
-        grewAtMs: hasGrown ? [...grewAtMs, atMs].slice(-MIN_GROWING_SAMPLES) : grewAtMs,
-      });
-    }
-    this.#growth = growth;
+  #growthOf({ id, partitions }: TopicSnapshot, atMs: number): Growth {
+    const known = this.#growth.get(id);
+    const { baseline = new Baseline<readonly number[]>(), sizes: before = [], grewAtMs = [] } = known ?? {};
+    const sizes = keepEqual(
+      before,
+      partitions.map(({ sizeBytes }) => numberOf(sizeBytes) ?? Number.NaN),
+    );
+    if (!sizes.includes(Number.NaN)) baseline.add(atMs, GROWTH_PERIOD_MS, sizes);
+    if (known?.sizes === sizes) return known;
+    const hasGrown = sizes.some((size, at) => size > (before[at] ?? size));
+    return { baseline, sizes, grewAtMs: hasGrown ? [...grewAtMs, atMs].slice(-MIN_GROWING_SAMPLES) : grewAtMs };
   }
 
   #addDropouts({ atMs, brokers, topics }: Snapshot, previous: Snapshot | undefined): void {

@@ -26,14 +26,18 @@ export async function checkGroups(
   ]);
   const caughtUp = new Set(harmless.map(({ trend }) => trend));
   const unexplained = (explained: readonly OpenPosition[]) => {
+    const groups = new Set(explained.map(({ group }) => group));
     const subjects = new Set(explained.map(subjectOf));
-    return able.filter((position) => !caughtUp.has(position.trend) && !subjects.has(subjectOf(position)));
+    const isExplained = (position: OpenPosition) => groups.has(position.group) && subjects.has(subjectOf(position));
+    return able.filter((position) => !caughtUp.has(position.trend) && !isExplained(position));
   };
   const explained = [...reported, ...(await checkStopped(exam, unexplained(reported)))];
   await checkMembers(exam);
+  await exam.pause();
+  const remaining = unexplained(explained);
   await Promise.all([
-    checkShortCommits(exam, unexplained(explained)),
-    checkPace(exam, unexplained(explained), new Set(explained.map(({ group }) => group))),
+    checkShortCommits(exam, remaining),
+    checkPace(exam, remaining, new Set(explained.map(({ group }) => group))),
     checkRetention(
       exam,
       positions.filter(({ trend, isCommitted }) => isCommitted && !caughtUp.has(trend)),

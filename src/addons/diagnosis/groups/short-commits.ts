@@ -39,9 +39,11 @@ export function reportOneShort(exam: Examination, { subject, evidence }: TopicPo
 
 /** A group that still advances may just be busy with its newest record in every sample. */
 export async function checkShortCommits(exam: Examination, positions: readonly OpenPosition[]): Promise<void> {
-  const suspects = byGroupAndTopic(positions, ({ trend }) => trend.shortCommits).filter(
-    (entry) => isHabit(entry.worst) && isShortEverywhere(entry),
-  );
+  const groups = new Set(positions.filter(isHabit).map(({ group }) => group));
+  const suspects = byGroupAndTopic(
+    positions.filter(({ group }) => groups.has(group)),
+    ({ trend }) => trend.shortCommits,
+  ).filter((entry) => isHabit(entry.worst) && isShortEverywhere(entry));
   const places = suspects.map(({ worst: { topic, partition, offset } }) => ({ topic, partition, offset }));
   const records = await exam.lookUp('nextRecord', null, places, placeKey);
   // After a transaction, the correct offset is that of its marker.

@@ -18,6 +18,7 @@ export async function checkLogs(exam: Examination): Promise<void> {
   if (!exam.isEarly && limits.size === snapshot.topics.size) exam.ran('compaction');
   const topics = new Map([...limits].flatMap(([topic, { log }]) => (log ? [[topic, log] as const] : [])));
   checkStateTopics(exam, topics);
+  await exam.pause();
   const logs = writtenLogs(exam, topics, brokers);
   await Promise.all([
     checkDeletion(exam, logs),

@@ -103,7 +103,7 @@ async function overdue(exam: Examination, logs: readonly Log[]): Promise<Problem
   const newestOf = await lookUpRecords(
     exam,
     'compaction',
-    probes.filter((probe) => duplicates.get(logKey(probe))),
+    probes.filter((probe) => duplicates.get(logKey(probe))).map(({ log }) => log),
     'newest',
   );
   return probes.flatMap(({ log, depthBytes, dueMs, sizeBytes, leader: broker, configs }): Problem[] => {

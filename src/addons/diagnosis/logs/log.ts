@@ -63,7 +63,7 @@ export function logKey({ topic, topicId, partition }: Pick<Log, 'topic' | 'topic
   return `${topicId} ${partitionKey(topic, partition)}`;
 }
 
-/** Returns null if the log has no such record, and undefined if that is unknown. */
+/** Takes one of the logs that were looked up. Returns null if it has no such record, and undefined if that is unknown. */
 export type RecordOf = (log: Log) => FoundRecord | null | undefined;
 
 /** Looks up one record in each log. `retained` is the first record that has not expired. */
@@ -75,12 +75,11 @@ export async function lookUpRecords(
 ): Promise<RecordOf> {
   const atOf = ({ retentionMs }: LogConfigs): RecordQuery['at'] =>
     which === 'first' ? 0 : which === 'retained' ? Math.max(0, exam.snapshot.atMs - retentionMs) : which;
-  const queries = logs.map(({ topic, topicId, partition, configs }) => ({
-    topic,
-    topicId,
-    partition,
-    at: atOf(configs),
-  }));
-  const found = await exam.lookUp('records', check, queries, (query) => `${which} ${logKey(query)}`);
-  return (log) => found.get(`${which} ${logKey(log)}`);
+  const queries = logs.map((log) => {
+    const { topic, topicId, partition, configs } = log;
+    return { topic, topicId, partition, at: atOf(configs), log, key: `${which} ${logKey(log)}` };
+  });
+  const found = await exam.lookUp('records', check, queries, ({ key }) => key);
+  const byLog = new Map(queries.map(({ log, key }) => [log, found.get(key)]));
+  return (log) => byLog.get(log);
 }

@@ -1,6 +1,7 @@
 /** The lookups for retention, compaction and tiered storage. */
 
 import { isDeletedTopic } from '../../../admin/reassignment/throttles.ts';
+import { getOrCreate } from '../../../base/maps.ts';
 import { configValues, ResourceType } from '../../../client/admin/configs.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { CLEANER_KEY, type CleanerStatus } from '../../../config/status-keys.ts';
@@ -31,7 +32,7 @@ const BROKER_KEYS = [
   ...['log.cleaner.enable', 'log.cleaner.threads', 'log.cleaner.backoff.ms', CLEANER_KEY],
 ];
 /** A larger request would occupy a broker for too long. */
-const TOPICS_PER_REQUEST = 2_000;
+const TOPICS_PER_REQUEST = 500;
 
 type Values = ReadonlyMap<string, string | null>;
 
@@ -144,19 +145,17 @@ export const MAX_LOG_SUSPECTS: Readonly<Record<keyof LogLookups, number>> = {
 export function logLookups(cluster: ClusterClient): LogLookups {
   return {
     topicLimits: seldom(5, async (topics) => {
-      const found: (Values | Error)[] = [];
+      const found: (TopicLimits | Error)[] = [];
+      // Most topics have the same configs, and share one result.
+      const distinct = new Map<unknown, TopicLimits | Error>();
       for (let at = 0; at < topics.length; at += TOPICS_PER_REQUEST) {
-        found.push(
-          ...(await configValues(
-            cluster,
-            'any',
-            ResourceType.topic,
-            topics.slice(at, at + TOPICS_PER_REQUEST),
-            TOPIC_KEYS,
-          )),
-        );
+        const some = topics.slice(at, at + TOPICS_PER_REQUEST);
+        for (const values of await configValues(cluster, 'any', ResourceType.topic, some, TOPIC_KEYS)) {
+          const key = values instanceof Error ? values : JSON.stringify(TOPIC_KEYS.map((name) => values.get(name)));
+          found.push(getOrCreate(distinct, key, () => limitsOf(values)));
+        }
       }
-      return found.map(limitsOf);
+      return found;
     }),
     housekeeping: each(async (id: number) => {
       const [values] = await configValues(cluster, id, ResourceType.broker, [String(id)], BROKER_KEYS);

@@ -42,7 +42,7 @@ export class SilenceWatch {
         if (read > this.#known.read) this.#known = { key, read, silences };
         return true;
       });
-      for (const outcome of await this.#cache.get(lookUp, [key], [key])) {
+      for (const outcome of await this.#cache.get('silences', lookUp, [key], [key])) {
         if ('result' in outcome) continue;
         exam.skip('silences', outcome.reason);
         if (outcome.reason === 'denied') this.#deniedUntilMs = atMs + DENIED_PAUSE_MS;

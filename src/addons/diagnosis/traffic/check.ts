@@ -65,7 +65,7 @@ async function checkSchemas(exam: Examination, samples: Samples): Promise<void> 
     offset !== undefined && end !== undefined && mayReadRecords(exam, SCHEMAS_TOPIC)
       ? [{ topic: SCHEMAS_TOPIC, partition: 0, offset, end }]
       : [];
-  const [registered] = (await exam.lookUp('registered', null, ranges, () => end)).values();
+  const [registered] = (await exam.lookUp('registered', null, ranges, (range) => range.end)).values();
   if (!registered) return exam.skip('schema-ids', 'not-covered');
   exam.ran('schema-ids');
   for (const [{ topic, added }, { schemaIds }] of framed) {
