@@ -11,7 +11,7 @@ import { topTable } from './options.ts';
 import { clockText, PageStack, type Place } from './page-stack.ts';
 import { helpPage } from './pages/help.ts';
 import { overviewPage } from './pages/overview.ts';
-import { type Desk, key, type Page, type Question } from './pages/page.ts';
+import { type Desk, key, type Page, type Question, remembered } from './pages/page.ts';
 import { Prompt } from './prompt.ts';
 import type { Binding, Content, Line, Row } from './screen/content.ts';
 import { movedBy, START, stepOf } from './screen/cursor.ts';
@@ -236,9 +236,10 @@ export class LiveTop implements Desk {
   }
 
   async #askForPlace(): Promise<void> {
+    const matching = remembered((typed: string, _snapshot: unknown) => matchingPlaces(this.session, typed));
     const text = await this.ask({
       label: 'Go to',
-      complete: (typed) => matchingPlaces(this.session, typed),
+      complete: (typed) => matching(typed, this.session.monitor.snapshot),
       check: (typed) => destinationOf(this, typed, { isExact: false }),
     });
     if (text) await this.#jump(text, { isExact: false });

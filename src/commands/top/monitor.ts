@@ -7,6 +7,7 @@ import { exactValue, type Measured } from '../../admin/completeness/measured.ts'
 import type { GroupDelay } from '../../admin/groups/group-delays.ts';
 import { isCopyGroup } from '../../admin/records/copy/progress.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
+import { applyHeapLimits } from '../../runtime/process/small-heap.ts';
 import { runInSlices } from '../../runtime/scheduling/step-queue.ts';
 import { TurnQueue } from '../../runtime/scheduling/turn-queue.ts';
 
@@ -39,6 +40,16 @@ class History {
   }
 }
 
+/** The diagnosis is loaded after the first frame, which it must not delay. */
+function loadDiagnosis() {
+  return Promise.all([
+    import('../../addons/diagnosis/diagnoser.ts'),
+    import('../../addons/diagnosis/observe.ts'),
+    import('../../addons/diagnosis/services/readers.ts'),
+    import('../cluster/diagnosis-text.ts'),
+  ]);
+}
+
 export class Monitor {
   snapshot: Snapshot | undefined;
   /** Without the topics and groups that only Kafka and kts themselves use. */
@@ -53,6 +64,7 @@ export class Monitor {
   /** With thousands of topics, the steps of a sample together take longer than a key may wait. */
   readonly #turns: TurnQueue;
   readonly #builder: SnapshotBuilder;
+  #code: Promise<unknown> | undefined;
   #diagnoser: Promise<Diagnoser> | undefined;
   #readers = new Map<string, readonly GroupDelay[]>();
   #sampling: Promise<Snapshot> | undefined;
@@ -83,7 +95,9 @@ export class Monitor {
   }
 
   async #takeSample(): Promise<Snapshot> {
-    const snapshot = await this.#builder.build({ topics: [], groups: [] });
+    // The heap never shrinks from the size that the first sample of a large cluster would give it without limits.
+    this.#code ??= this.#turns.take().then(loadDiagnosis).finally(applyHeapLimits);
+    const [snapshot] = await Promise.all([this.#builder.build({ topics: [], groups: [] }), this.#code]);
     this.#sampledAtMs = this.#cluster.runtime.clock.monotonicMs();
     await this.#turns.take();
     this.snapshot = snapshot;
@@ -100,10 +114,10 @@ export class Monitor {
     await this.#turns.take();
     const diagnoser = await this.#diagnoser;
     if (diagnoser) await runInSlices(this.#cluster.runtime, diagnoser.addInSteps(snapshot));
+    await this.#turns.take();
     return snapshot;
   }
 
-  /** The diagnosis is loaded after the first sample, which it must not delay. */
   async diagnose(snapshot: Snapshot): Promise<void> {
     if (snapshot.atMs - (this.diagnosis?.atMs ?? 0) < DIAGNOSIS_MS_PER_TOPIC * snapshot.topics.size) return;
     await this.#turns.take();
@@ -112,12 +126,7 @@ export class Monitor {
   }
 
   async #startDiagnoser(snapshot: Snapshot): Promise<Diagnoser> {
-    const [{ Diagnoser }, { DEFAULT_DURATION_MS }, { serviceReaders }, { causeText }] = await Promise.all([
-      import('../../addons/diagnosis/diagnoser.ts'),
-      import('../../addons/diagnosis/observe.ts'),
-      import('../../addons/diagnosis/services/readers.ts'),
-      import('../cluster/diagnosis-text.ts'),
-    ]);
+    const [{ Diagnoser }, { DEFAULT_DURATION_MS }, { serviceReaders }, { causeText }] = await loadDiagnosis();
     this.wording = causeText;
     const diagnoser = new Diagnoser(this.#cluster, {
       graceMs: DEFAULT_DURATION_MS,

@@ -35,12 +35,15 @@ function placesOf({ monitor: { snapshot }, context }: Session): string[] {
 /** Returns the places that contain the text, starting with those that it names exactly or begins. */
 export function matchingPlaces(session: Session, text: string): string[] {
   const wanted = text.trim().toLowerCase();
-  const rankOf = (place: string): number => {
-    const forms = [place, place.slice(place.indexOf(' ') + 1)].map((form) => form.toLowerCase());
-    return forms.includes(wanted) ? 0 : forms.some((form) => form.startsWith(wanted)) ? 1 : 2;
+  const rankOf = (place: string) => {
+    const whole = place.toLowerCase();
+    const name = whole.slice(whole.indexOf(' ') + 1);
+    if (whole === wanted || name === wanted) return 'exact';
+    if (whole.startsWith(wanted) || name.startsWith(wanted)) return 'start';
+    return whole.includes(wanted) ? 'part' : 'none';
   };
-  const matches = placesOf(session).filter((place) => place.toLowerCase().includes(wanted));
-  return matches.sort((a, b) => rankOf(a) - rankOf(b)).slice(0, MAX_COMPLETIONS);
+  const { exact = [], start = [], part = [] } = Object.groupBy(placesOf(session), rankOf);
+  return [...exact, ...start, ...part].slice(0, MAX_COMPLETIONS);
 }
 
 /** Returns the pages that lead to a place, or the name of a profile. Unless `isExact`, the best match will do. */

@@ -22,7 +22,15 @@ export function keepHeapMinimal(): void {
   setFlag('--semi-space-growth-factor=1');
 }
 
+const waitingFlags: string[] = [];
+
+/** Ends the wait of the limits that were requested, for a command that has loaded its code and is about to allocate. */
+export function applyHeapLimits(): void {
+  for (const flag of waitingFlags.splice(0)) process.getBuiltinModule('node:v8').setFlagsFromString(flag);
+}
+
 function setFlag(flag: string): void {
   if (process.versions['bun'] !== undefined || process.versions['deno'] !== undefined) return;
-  nodeTimers.after(FLAG_DELAY_MS, () => process.getBuiltinModule('node:v8').setFlagsFromString(flag), { unref: true });
+  waitingFlags.push(flag);
+  nodeTimers.after(FLAG_DELAY_MS, applyHeapLimits, { unref: true });
 }
