@@ -100,20 +100,20 @@ function bestCandidate(recovery: Recovery): Candidate | undefined {
   // then have the highest epoch, and must not win.
   const isProven = ({ brokerId }: Candidate) => proof === undefined || proof.provenIsr.includes(brokerId);
   const restores = (other: Candidate, damaged: Candidate) => restoresStart(other, damaged, isProven(other));
-  const certain = all.filter((log) => isProven(log) || log.lastEpoch >= (proof?.provenLeaderEpoch ?? -1));
-  // A log with the same end has no other records, and may know of a deletion that a restored disk has undone.
-  const undeposed = all.filter(
-    (log) => certain.includes(log) || (hasIntactStart(log) && certain.some((other) => startsLater(log, other))),
-  );
+  const undeposed = all.filter((log) => isProven(log) || log.lastEpoch >= (proof?.provenLeaderEpoch ?? -1));
   const restoring = all.filter((other) => undeposed.some((damaged) => restores(other, damaged)));
   const current = all
     .filter((log) => undeposed.includes(log) || restoring.includes(log))
     .filter((log) => !restoring.some((other) => restores(other, log)));
   // A log whose records have all been deleted has no epoch, but everything below its start was committed.
   const deletedEnd = Math.max(0, ...current.map(({ lastEpoch, startOffset }) => (lastEpoch < 0 ? startOffset : 0)));
-  return current
+  const best = current
     .filter(({ startOffset, endOffset }) => endOffset > deletedEnd || startOffset === deletedEnd)
     .sort((a, b) => b.lastEpoch - a.lastEpoch || b.endOffset - a.endOffset || b.startOffset - a.startOffset)[0];
+  if (best === undefined) return undefined;
+  // A log with the same records and a higher start offset preserves a deletion that a restored disk has lost.
+  const trimmed = all.filter((log) => hasIntactStart(log) && startsLater(log, best));
+  return trimmed.sort((a, b) => b.startOffset - a.startOffset)[0] ?? best;
 }
 
 /** Whether `log` has the same records as `other`, apart from the oldest ones. */

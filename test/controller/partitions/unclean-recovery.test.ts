@@ -59,6 +59,11 @@ describe('recovery', () => {
     ['the same log with a deletion over the proof', recovery(log(1, 9, proof([1])), log(1, 9, { startOffset: 2 })), 2],
     ['an emptied log over the proof', recovery(log(1, 9, proof([1])), log(-1, 9, { startOffset: 9 })), 2],
     ["the proof over a deposed leader's deletion", recovery(log(1, 9, proof([1])), log(2, 9, { startOffset: 2 })), 1],
+    [
+      'an emptied copy of the best log over a diverged one',
+      recovery(log(5, 100, proof([1, 2])), log(3, 110), log(-1, 100, { startOffset: 100 })),
+      3,
+    ],
     ['the proof over a removed start', recovery(log(1, 99, proof([1])), log(1, 99, removedBefore(50))), 1],
     ['a newer log than the one with the proof', recovery(log(3, 10, proof([1])), log(3, 20)), 2],
     ['without a replica that had left the ISR', recovery(log(3, 9, proof([1, 2])), log(3, 10), 'down'), 2],
