@@ -56,21 +56,18 @@ export function isTimedBoundary(parts: readonly Part[], index: number): boolean 
   if (last.log === next.log) return true;
   const isWrittenInPause = ({ writtenMs }: Part) => writtenMs > last.atMs + CLOCK_SKEW_MS && writtenMs <= next.atMs;
   if (isWrittenInPause(next)) return true;
-  // A producer writes only between the markers of two transactions. An offset commit shows when it did, even if its
-  // records carry event times.
-  for (let at = index; (parts[at]?.atMs ?? Number.POSITIVE_INFINITY) <= next.atMs + MAX_BURST_GAP_MS; at++) {
-    const part = parts[at] as Part;
-    if (topicOfLog(part.log) === OFFSETS_TOPIC && isWrittenInPause(part)) return true;
-  }
   const burstGapMs = Math.min(gapMs * BURST_SHARE, MAX_BURST_GAP_MS);
   const before = burstAt(parts, index - 1, -1, burstGapMs);
   const after = burstAt(parts, index, 1, burstGapMs);
-  if (before === undefined || after === undefined) return false;
+  if (after === undefined) return false;
+  // A producer writes only after all markers of its previous transaction. Unlike its records, which may carry event
+  // times, its offset commit always has the broker's time.
+  const commits = [...after.values()].filter(({ log }) => topicOfLog(log) === OFFSETS_TOPIC);
+  if (commits.some(isWrittenInPause)) return true;
+  if (before === undefined) return false;
   const shared = [...after.keys()].filter((log) => before.has(log)).length;
   if (shared === before.size && shared === after.size) return true;
   // A marker that is older than the offset commit of its burst is a delayed marker of the previous transaction.
-  const isDelayed = after
-    .values()
-    .some(({ log, writtenMs }) => topicOfLog(log) === OFFSETS_TOPIC && writtenMs > next.atMs);
+  const isDelayed = commits.some(({ writtenMs }) => writtenMs > next.atMs);
   return shared > 0 && !isDelayed;
 }

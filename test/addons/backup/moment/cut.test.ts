@@ -1,6 +1,6 @@
 /** The choice of a moment, for interleaved producers, several stages and both transaction protocols. */
 import { expect, it } from 'vitest';
-import { showsSkew } from '../../../../src/addons/backup/moment/boundaries.ts';
+import { isTimedBoundary, showsSkew } from '../../../../src/addons/backup/moment/boundaries.ts';
 import { Cut } from '../../../../src/addons/backup/moment/cut.ts';
 import type { Commit, JournalEvent, Part } from '../../../../src/addons/backup/moment/events.ts';
 import { offsetKey, Timeline } from '../../../../src/addons/backup/moment/timeline.ts';
@@ -49,6 +49,12 @@ it('does not mistake a delayed marker for the next transaction', () => {
   const events = [part('a-0', 0, 100), part('b-0', 0, 5_000), part('a-0', 2, 5_010), part('b-0', 2, 5_011)];
   expect(cutAt(3_000, events).firstWithheld('a-0')).toBe(0);
   expect(cutAt(3_000, events, 100).unprovenTopics).toEqual(['a', 'b']);
+});
+
+it("does not take a delayed marker for a boundary if the coordinator's clock is slightly behind", () => {
+  const first = [part(OFFSETS, 0, 1000), part('a-0', 0, 1000), part('b-0', 0, 1500)];
+  const second = [part(OFFSETS, 2, 1510, { writtenMs: 1498 }), part('a-0', 2, 1512), part('b-0', 2, 1515)];
+  expect(isTimedBoundary([...first, ...second], 2)).toBe(false);
 });
 
 it('finds a boundary after two quick transactions from the time of the next offset commit', () => {
