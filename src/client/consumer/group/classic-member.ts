@@ -383,17 +383,23 @@ export class ClassicMember implements Membership {
     });
   }
 
-  /** Nobody else notices a topic or partition that was added while the static leader restarted. */
+  /**
+   * Whether the kept assignment omits a partition, which was then added while the static leader restarted. If the group
+   * cannot be described, the result is true, because a needless rebalance loses nothing.
+   */
   async #hasUnassignedPartitions(counts: ReadonlyMap<string, number>): Promise<boolean> {
     if (counts.size === 0) return false;
     const { groupId, coordinators } = this.#options;
-    const { groups } = await coordinators.call(
-      groupId,
-      DESCRIBE_GROUPS,
-      { groups: [groupId] },
-      { codeOf: (r) => r.groups[0]?.errorCode ?? 0, purpose: this.#purpose, operation: 'describeGroups', once: true },
-    );
-    const assigned = groups[0]?.members.flatMap(({ memberAssignment }) => decodeAssignment(memberAssignment)) ?? [];
+    const described = await coordinators
+      .call(
+        groupId,
+        DESCRIBE_GROUPS,
+        { groups: [groupId] },
+        { codeOf: (r) => r.groups[0]?.errorCode ?? 0, purpose: this.#purpose, operation: 'describeGroups', once: true },
+      )
+      .catch(() => undefined);
+    const assigned =
+      described?.groups[0]?.members.flatMap(({ memberAssignment }) => decodeAssignment(memberAssignment)) ?? [];
     const byTopic = Map.groupBy(assigned, ({ topic }) => topic);
     return counts.entries().some(([topic, count]) => (byTopic.get(topic)?.length ?? 0) < count);
   }
