@@ -14,7 +14,7 @@ function isEqual(a: unknown, b: unknown): boolean {
 }
 
 /**
- * Returns `before` if it has the same contents as `now`, which then becomes garbage while that is still cheap. Only
+ * Returns `before` if it has the same contents as `now`, so that `now` is collected in the young generation. Only
  * arrays and plain objects are compared by their contents.
  */
 export function keepEqual<Value>(before: Value | undefined, now: Value): Value {

@@ -96,7 +96,7 @@ export class Examination {
     return this.viewer.isRestricted || this.viewer.mayReadKeys !== undefined ? null : excerpt(text, MAX_DETAIL_LENGTH);
   }
 
-  /** Lets a program with a keyboard read it between two long checks. */
+  /** Yields to the event loop if the client takes turns, so that `kts top` can handle keys between checks. */
   async pause(): Promise<void> {
     await this.#sources.turns?.take();
   }

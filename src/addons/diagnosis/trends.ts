@@ -101,7 +101,7 @@ export class Trends {
     return this.#groups.get(id);
   }
 
-  /** Only the last step changes the trends, so a diagnosis can run between the steps. */
+  /** A diagnosis can run between the steps, because only the last one changes the trends, apart from hourly baselines. */
   *add(snapshot: Snapshot): PureSteps<void> {
     const { atMs, topics } = snapshot;
     const elapsedMs = Math.max(0, atMs - (this.#latest?.atMs ?? atMs));

@@ -137,7 +137,7 @@ export function rejectWholeDay(column: string, text: string): void {
   const end = /^yesterday$/i.test(text) ? 'today' : /^today$/i.test(text) ? 'now' : nextDay;
   if (end === undefined) return;
   const range = `${column} >= '${text}' and ${column} < '${end}'`;
-  throw new KtsError(`'${text}' is a whole day; use a range, as in ${range}`, { exitCode: EXIT.usage });
+  throw new KtsError(`'${text}' is a whole day; its records are those with ${range}`, { exitCode: EXIT.usage });
 }
 
 /** Returns the instant of a time of day on the day that is `daysAgo` days before `nowMs`. */

@@ -64,7 +64,7 @@ export class Monitor {
   /** With thousands of topics, the steps of a sample together take longer than a key may wait. */
   readonly #turns: TurnQueue;
   readonly #builder: SnapshotBuilder;
-  #code: Promise<unknown> | undefined;
+  #diagnosisLoaded: Promise<unknown> | undefined;
   #diagnoser: Promise<Diagnoser> | undefined;
   #readers = new Map<string, readonly GroupDelay[]>();
   #sampling: Promise<Snapshot> | undefined;
@@ -96,8 +96,8 @@ export class Monitor {
 
   async #takeSample(): Promise<Snapshot> {
     // The heap never shrinks from the size that the first sample of a large cluster would give it without limits.
-    this.#code ??= this.#turns.take().then(loadDiagnosis).finally(applyHeapLimits);
-    const [snapshot] = await Promise.all([this.#builder.build({ topics: [], groups: [] }), this.#code]);
+    this.#diagnosisLoaded ??= this.#turns.take().then(loadDiagnosis).finally(applyHeapLimits);
+    const [snapshot] = await Promise.all([this.#builder.build({ topics: [], groups: [] }), this.#diagnosisLoaded]);
     this.#sampledAtMs = this.#cluster.runtime.clock.monotonicMs();
     await this.#turns.take();
     this.snapshot = snapshot;

@@ -22,15 +22,15 @@ export function keepHeapMinimal(): void {
   setFlag('--semi-space-growth-factor=1');
 }
 
-const waitingFlags: string[] = [];
+const pendingFlags: string[] = [];
 
-/** Ends the wait of the limits that were requested, for a command that has loaded its code and is about to allocate. */
+/** Applies the pending limits now. A command calls it once it has loaded its code, before it allocates much. */
 export function applyHeapLimits(): void {
-  for (const flag of waitingFlags.splice(0)) process.getBuiltinModule('node:v8').setFlagsFromString(flag);
+  for (const flag of pendingFlags.splice(0)) process.getBuiltinModule('node:v8').setFlagsFromString(flag);
 }
 
 function setFlag(flag: string): void {
   if (process.versions['bun'] !== undefined || process.versions['deno'] !== undefined) return;
-  waitingFlags.push(flag);
+  pendingFlags.push(flag);
   nodeTimers.after(FLAG_DELAY_MS, applyHeapLimits, { unref: true });
 }

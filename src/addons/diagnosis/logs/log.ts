@@ -63,7 +63,7 @@ export function logKey({ topic, topicId, partition }: Pick<Log, 'topic' | 'topic
   return `${topicId} ${partitionKey(topic, partition)}`;
 }
 
-/** Takes one of the logs that were looked up. Returns null if it has no such record, and undefined if that is unknown. */
+/** Takes a log that was looked up, and not a copy. Returns null if it has no such record, and undefined if that is unknown. */
 export type RecordOf = (log: Log) => FoundRecord | null | undefined;
 
 /** Looks up one record in each log. `retained` is the first record that has not expired. */

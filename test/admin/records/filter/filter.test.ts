@@ -128,7 +128,7 @@ describe('filters', () => {
     ['("a"', "expected ')'"],
     ['offset > x', 'must be compared with a number'],
     ['timestamp > soon', "'soon' is not a time"],
-    ['timestamp = yesterday', "use a range, as in timestamp >= 'yesterday' and timestamp < 'today'"],
+    ['timestamp = yesterday', "its records are those with timestamp >= 'yesterday' and timestamp < 'today'"],
     ['timestamp != today', "timestamp >= 'today' and timestamp < 'now'"],
     ['timestamp in (2026-01-31)', "timestamp >= '2026-01-31' and timestamp < '2026-02-01'"],
     ['key ~ "(?=a)"', 'not a regular expression'],

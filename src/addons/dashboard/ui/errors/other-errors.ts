@@ -143,7 +143,7 @@ export const OTHER_ERRORS = {
   'only SELECT statements are supported': '仅支持 SELECT 语句',
   'near "{}": syntax error': '“{1}”附近有语法错误',
   "'{}' is not a time": '“{1}”不是有效的时间',
-  "'{}' is a whole day; use a range, as in {}": '“{1}”是一整天；请使用范围，如 {2}',
+  "'{}' is a whole day; its records are those with {}": '“{1}”是一整天；当天的消息满足 {2}',
   'use an age (10m), {}': '请输入时长（10m）或时间（2026-01-31 12:00）',
   'for a time in seconds since 1970, write @{}': '如果这是自 1970 年起的秒数，请写成 @{1}',
   '{} has no partition {}': '{1} 没有分区 {2}',
