@@ -80,7 +80,9 @@ class Scenario {
     config: [],
     start: async (_config, { offset, runtime }) => {
       let count = Number((await offset(SOURCE_PARTITION))?.count ?? 0);
-      if (!this.#isExactlyOnce) count = Math.max(count, this.#committed);
+      // A worker can die between a commit and its report. The stored offset is then the only report.
+      this.#committed = Math.max(this.#committed, count);
+      if (!this.#isExactlyOnce) count = this.#committed;
       const { random } = this.#world;
       const next = () => ({
         ...{ topic: 'numbers', keySchema: null, key: null, valueSchema: null, timestampMs: null, headers: [] },
