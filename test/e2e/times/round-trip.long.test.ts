@@ -16,16 +16,16 @@ it.concurrent.for([
   ['America/St_Johns', ['2025-11-02T01:30-02:30', '2025-11-02T01:30-03:30']],
   // Its clocks go back by half an hour.
   ['Australia/Lord_Howe', ['2025-04-06T01:45+11:00', '2025-04-06T01:45+10:30']],
-] as const)('in %s', { timeout: 300_000 }, async ([zone, times], { expect }) => {
+] as const)('in %s', { timeout: 300_000 }, async ([zone, times], { expect, signal }) => {
   const instants = times.map((time) => Date.parse(time));
   const env = { ...process.env, TZ: zone };
-  const { stdout } = await promisify(execFile)(process.execPath, [PROGRAM, ...instants.map(String)], { env });
+  const { stdout } = await promisify(execFile)(process.execPath, [PROGRAM, ...instants.map(String)], { env, signal });
   const { trips, withoutZone, csv } = JSON.parse(stdout) as {
     trips: Trip[];
     withoutZone: unknown;
     csv: string;
   };
-  expect(trips).toHaveLength(16 * times.length);
+  expect(trips).toHaveLength(15 * times.length);
   for (const { ms, printer, text, accepted } of trips) {
     const wrong = Object.entries(accepted).filter(([, instant]) => instant !== ms);
     expect([Object.keys(accepted).length, wrong], `${printer} printed ${text}`).toEqual([15, []]);

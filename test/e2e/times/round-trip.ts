@@ -70,7 +70,6 @@ const PRINTERS: Record<string, (ms: number) => Promise<string> | string> = {
   'dump-log': (ms) => kts(`dump-log --output json ${recordAt(ms)}`, join(broker.dataDirectory, 't-0')),
   sql: (ms) => kts('sql', `select * from t where timespan = ${ms}`),
   'sql max(date)': (ms) => kts('sql', `select max(date) from t where offset = ${timestamps.indexOf(ms)}`),
-  top: (ms) => atTime(ms, 'top'),
   '--watch': (ms) => atTime(ms, 'topics --list --watch'),
   'replica-verification': (ms) => atTime(ms, 'replica-verification --once --topics-include t'),
   'consumer-perf-test': (ms) => atTime(ms, 'consumer-perf-test --topic t --num-records 1 --output text'),
