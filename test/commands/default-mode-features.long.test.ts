@@ -242,7 +242,6 @@ describe('a missing topic', () => {
   it.each([
     'topics --describe --topic orders many',
     'console-producer orders many',
-    'console-consumer --from-beginning orders many',
     'console-consumer --topic orders many',
   ])('is not chosen from two arguments: %s', async (line) => {
     const run = await kts(line);

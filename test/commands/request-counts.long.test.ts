@@ -54,6 +54,7 @@ const CASES: readonly Case[] = [
   ['balance --dry-run'],
   ['reassign-partitions --list'],
   ['tail t-* -n 1'],
+  ['console-consumer {t-} --from-beginning --to latest'],
   ['grep absent t-*'],
   ['export t-* --file DIR/records.json'],
   ['groups --list'],
@@ -96,6 +97,7 @@ const OTHER_LISTS = [
   'chaos',
   'connect-standalone',
   'streams-groups',
+  'delegation-tokens',
 ];
 
 interface World {
