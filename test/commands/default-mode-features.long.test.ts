@@ -249,6 +249,14 @@ describe('a missing topic', () => {
     expect(run.stderr).toMatch(/^kts: unexpected argument 'many'\n/);
   });
 
+  it('is not missing if console-consumer gets several, which it reads together', async () => {
+    const linesOf = async (topics: string) =>
+      (await kts(`console-consumer ${topics} --from-beginning --to latest`)).stdout.split('\n').filter(Boolean);
+    const separately = [...(await linesOf('orders')), ...(await linesOf('many'))];
+    expect(separately.length).toBeGreaterThan(1);
+    expect((await linesOf('orders many')).sort()).toEqual(separately.sort());
+  });
+
   it('is prompted for on a terminal, and accepted by name, number or prefix', async () => {
     const ask = (stdin: string) => kts('console-consumer --to now --output text', { terminal: TERMINAL, stdin });
     const byNumber = await ask('1\n');
