@@ -17,6 +17,7 @@ const TIMED_OUT = 'the worker stopped after an outage had made its transaction t
 
 export const FAILED_SEEDS: readonly FailedSeed[] = [
   { scenario: 'cluster', seed: 1023, found: 'the check read the end offsets before they were final' },
+  { scenario: 'collector', seed: 232467767, found: 'a log that was truncated during a read passed for a growing one' },
   { scenario: 'connect', seed: 232467717, found: 'the check waited for the report of a commit whose worker had died' },
   {
     scenario: 'deployment',

@@ -189,8 +189,10 @@ export class FileTracker {
     const file = stat && this.#byInode.get(stat.inode);
     // The owner of an alias reports the same change.
     if (file?.log.aliases.has(path)) return;
-    // Growth needs no examination, because every read verifies the content.
-    if (stat === undefined || file?.path !== path || stat.size <= file.size || compressionOf(path) !== undefined) {
+    // Growth needs no examination, because every read verifies the content. But if the reader has already seen a
+    // truncation, the size is below the cursor, and nothing is read.
+    const hasGrown = stat !== undefined && file?.path === path && stat.size > Math.max(file.size, file.cursor.position);
+    if (!hasGrown || compressionOf(path) !== undefined) {
       this.#changed.set(log, 0);
       return;
     }

@@ -63,6 +63,34 @@ it('catches up without a restart when the disk responds again', async () => {
   expect(logs.lines).toEqual(['a', 'b', 'c', 'd']);
 });
 
+it('notices a copytruncate that the reader sees before the next poll', async () => {
+  const logs = new LogDirectory('*.log');
+  let isRotationDue = false;
+  const open = (path: string) => {
+    const file = nodeFollowedFiles.open(path);
+    const stat = file.stat.bind(file);
+    vi.spyOn(file, 'stat').mockImplementation(() => {
+      if (!isRotationDue) return stat();
+      isRotationDue = false;
+      logs.append('pod/0.log.1', fs.readFileSync(path));
+      fs.truncateSync(path);
+      const truncated = stat();
+      logs.append('app.log', 'c\n');
+      return truncated;
+    });
+    return file;
+  };
+  logs.files = { ...nodeFollowedFiles, open, watch: () => () => {} };
+  // The copy is beside the link's target, where no search for new files finds it.
+  logs.append('pod/0.log', 'a long line\n');
+  logs.link('app.log', 'pod/0.log');
+  await using _collector = logs.follow();
+  await vi.waitUntil(() => logs.lines.length > 0, WAIT);
+  isRotationDue = true;
+  logs.append('app.log', 'b\n');
+  await expect.poll(() => logs.lines, WAIT).toEqual(['a long line', 'b', 'c']);
+});
+
 it('keeps the position in an archive that it may not read, until the permission is granted', async () => {
   const { logs, disk } = await rotatedLog();
   logs.compress('app.log.1');
