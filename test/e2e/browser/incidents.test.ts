@@ -130,7 +130,10 @@ afterAll(async () => {
 it('names the worst cause first, and keeps the charts in view', async () => {
   await panel().locator('.finding').first().getByText('A hanging transaction blocks ledger-0').waitFor();
   await page.getByText('Needs attention').waitFor();
-  expect(await finding('A hanging transaction').innerText()).toMatch(/Producer 4711.*1 group is held back audit/s);
+  // The group counts as held back only once it has stalled for the grace period, which may be a sample later.
+  await expect
+    .poll(() => finding('A hanging transaction').innerText())
+    .toMatch(/Producer 4711.*1 group is held back audit/s);
   const chart = await page.locator('.card', { hasText: 'Consumer lag' }).boundingBox();
   expect((chart?.y ?? Infinity) + (chart?.height ?? 0)).toBeLessThan(900);
   await expectAccessible(page);
