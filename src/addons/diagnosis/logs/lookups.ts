@@ -32,7 +32,7 @@ const BROKER_KEYS = [
   ...['log.cleaner.enable', 'log.cleaner.threads', 'log.cleaner.backoff.ms', CLEANER_KEY],
 ];
 /** A larger request would occupy a broker for too long. */
-const TOPICS_PER_REQUEST = 500;
+const TOPICS_PER_REQUEST = 2_000;
 
 type Values = ReadonlyMap<string, string | null>;
 
