@@ -95,7 +95,8 @@ function replaceKafkaJs(manager: Manager): void {
   if (!hasPlugAndPlay) {
     shell(commands);
     expectReplaced();
-    shell('npm pkg delete dependencies.kts; rm -f pnpm-workspace.yaml');
+    // The settings also hold pnpm's exceptions for new releases, without which it rejects its own lock file.
+    shell('npm pkg delete dependencies.kts; rm -f pnpm-workspace.yaml pnpm-lock.yaml');
   }
   const tarball = path.basename(tarballOf('kts-kafkajs'));
   fs.copyFileSync(tarballOf('kts-kafkajs'), path.join(app, tarball));
