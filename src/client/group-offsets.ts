@@ -1,5 +1,6 @@
 /** Fetches the positions of many groups with a few requests per broker, instead of one per group. */
 
+import { chunksOf } from '../base/lists.ts';
 import { api } from '../network/api.ts';
 import { ErrorCode, isCoordinatorGone } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
@@ -72,9 +73,7 @@ export async function offsetsOfGroups(
     const found: Promise<GroupOffsets[]>[] = [];
     for (const [type, list] of Map.groupBy(groups, ({ type }) => type)) {
       const fetch: FetchPositions = type === 'Share' ? sharePositions : consumerPositions;
-      for (let at = 0; at < list.length; at += GROUPS_PER_REQUEST) {
-        found.push(fetch(cluster, list.slice(at, at + GROUPS_PER_REQUEST), options));
-      }
+      for (const some of chunksOf(list, GROUPS_PER_REQUEST)) found.push(fetch(cluster, some, options));
     }
     return (await Promise.all(found)).flat();
   });

@@ -2,19 +2,13 @@
  * Shares equal lists of replicas and directories between partitions. A cluster has few distinct lists, and seven
  * separate arrays would take most of a partition's memory. Sharing is best effort: equal lists may still be distinct.
  */
+import { sameList } from '../base/lists.ts';
 import type { Uuid } from '../base/uuid.ts';
 
 const SLOTS = 1024;
 const EMPTY: readonly never[] = [];
 /** The most recent list with each hash. */
 const recent: (readonly unknown[])[] = new Array(SLOTS).fill(EMPTY);
-
-export function sameList<T>(a: readonly T[], b: readonly T[]): boolean {
-  if (a === b) return true;
-  if (a.length !== b.length) return false;
-  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
-  return true;
-}
 
 function shared<T>(list: readonly T[], hash: number): readonly T[] {
   const slot = hash & (SLOTS - 1);

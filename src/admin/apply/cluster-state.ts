@@ -1,5 +1,6 @@
 /** Reads the parts of a cluster that a cluster file can describe. */
 
+import { chunksOf } from '../../base/lists.ts';
 import { allInOrder } from '../../base/map-concurrently.ts';
 import { compareNames } from '../../base/sorted.ts';
 import { type Acl, describeAcls } from '../../client/admin/acls.ts';
@@ -61,8 +62,8 @@ async function readTopics(cluster: ClusterClient, hasConfigs: (name: string) => 
   });
   const resources = names.filter(hasConfigs).map((name) => ({ type: ResourceType.topic, name }));
   const configs = new Map<string, Configs>();
-  for (let at = 0; at < resources.length; at += TOPICS_PER_REQUEST) {
-    for (const { resource, entries } of await describeConfigs(cluster, resources.slice(at, at + TOPICS_PER_REQUEST))) {
+  for (const some of chunksOf(resources, TOPICS_PER_REQUEST)) {
+    for (const { resource, entries } of await describeConfigs(cluster, some)) {
       configs.set(resource.name, overrides(entries, ConfigSource.topic));
     }
   }

@@ -1,4 +1,5 @@
 /** Reports the progress of a plan's partition reassignments and log directory moves. */
+import { sameList } from '../../base/lists.ts';
 import { describeTopics } from '../../client/admin/topics.ts';
 import type { TopicPartition } from '../../client/offsets.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -59,7 +60,7 @@ async function partitionProgress(client: AdminClient, targets: readonly PlacedPa
     }
     const present = partitionsOf(topic);
     const replicas = present?.find((description) => description.partition === partition)?.replicas ?? [];
-    const isComplete = replicas.length === target.length && replicas.every((id, i) => id === target[i]);
+    const isComplete = sameList(replicas, target);
     const state = isComplete ? 'complete' : 'differs';
     return { topic, partition, state, replicas, target, partitionCount: present?.length };
   });

@@ -2,6 +2,7 @@
  * The cached brokers, topics and partition leaders. A leader is never replaced by one with an older epoch of the same
  * topic.
  */
+import { sameList } from '../../base/lists.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { type Address, addressText } from '../../network/address.ts';
 import type { MetadataResponse } from '../../protocol/messages/metadata.ts';
@@ -128,18 +129,14 @@ export class Metadata {
   }
 }
 
-function haveSameIds(a: readonly number[], b: readonly number[]): boolean {
-  return a.length === b.length && a.every((id, at) => id === b[at]);
-}
-
 function isUnchanged(known: PartitionView, p: TopicMetadata['partitions'][number]): boolean {
   return (
     known.leader === p.leaderId &&
     known.leaderEpoch === p.leaderEpoch &&
     known.errorCode === p.errorCode &&
-    haveSameIds(known.replicas, p.replicaNodes) &&
-    haveSameIds(known.isr, p.isrNodes) &&
-    haveSameIds(known.offline, p.offlineReplicas)
+    sameList(known.replicas, p.replicaNodes) &&
+    sameList(known.isr, p.isrNodes) &&
+    sameList(known.offline, p.offlineReplicas)
   );
 }
 

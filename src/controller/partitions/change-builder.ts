@@ -5,12 +5,12 @@
  */
 import { assert } from '../../base/assert.ts';
 import { inCopiedSetOrder } from '../../base/java/order.ts';
+import { sameList } from '../../base/lists.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import { MV } from '../../metadata/features.ts';
 import { NO_LEADER, type PartitionImage, RECOVERING } from '../../metadata/image.ts';
 import { NO_LEADER_CHANGE } from '../../metadata/partition.ts';
 import { type MetadataRecord, partitionChangeVersion } from '../../metadata/records.ts';
-import { sameList } from '../../metadata/shared-lists.ts';
 import { bestAvailableLeader, expectsReports, type LogReport, recoveredLeader } from './unclean-recovery.ts';
 
 /**

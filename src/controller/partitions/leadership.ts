@@ -1,4 +1,6 @@
 /** Finds the partitions affected when a broker joins or leaves, and builds their changes. */
+
+import { sameList } from '../../base/lists.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import {
   ConfigResourceType,
@@ -15,7 +17,6 @@ import {
 } from '../../metadata/image.ts';
 import { isOnlineDirectory } from '../../metadata/partition.ts';
 import type { MetadataRecord } from '../../metadata/records.ts';
-import { sameList } from '../../metadata/shared-lists.ts';
 import { MIN_INSYNC_REPLICAS } from '../activation.ts';
 import type { ControllerConfig } from '../controller-config.ts';
 import type { OperationContext } from '../operation.ts';

@@ -1,5 +1,7 @@
 /** Finds out how old the records of logs are, and whether compaction has left records that it should have removed. */
+
 import { BRIEF_WAITS } from '../../../admin/completeness/offset-lookup.ts';
+import { chunksOf } from '../../../base/lists.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
 import { ChunkReader } from '../../../client/consumer/fetch/fetched-partition.ts';
 import { toKafkaError } from '../../../client/error-text.ts';
@@ -39,7 +41,6 @@ async function findSome(
     })),
     {
       failFast: true,
-
       retryUntil: cluster.deadline(BRIEF_WAITS.failoverMs),
     },
   );
@@ -57,8 +58,7 @@ export async function findRecords(
   queries: readonly RecordQuery[],
 ): Promise<(FoundRecord | null | Error)[]> {
   const found = [];
-  for (let at = 0; at < queries.length; at += QUERIES_PER_ROUND)
-    found.push(...(await findSome(cluster, queries.slice(at, at + QUERIES_PER_ROUND))));
+  for (const some of chunksOf(queries, QUERIES_PER_ROUND)) found.push(...(await findSome(cluster, some)));
   return found;
 }
 

@@ -3,7 +3,7 @@
  * assignment.
  */
 
-import { sameList } from '../../../metadata/shared-lists.ts';
+import { sameList } from '../../../base/lists.ts';
 import type {
   ConsumerGroupCurrentMemberAssignmentValue,
   ConsumerGroupMemberMetadataValue,

@@ -2,8 +2,9 @@
  * One member of a share group, as an immutable value. Two log records describe it: its subscription and its current
  * assignment.
  */
+
+import { sameList } from '../../../base/lists.ts';
 import type { Uuid } from '../../../base/uuid.ts';
-import { sameList } from '../../../metadata/shared-lists.ts';
 import type {
   ShareGroupCurrentMemberAssignmentValue,
   ShareGroupMemberMetadataValue,
