@@ -29,6 +29,7 @@ const NODE_START_WEIGHT = 6;
 const TABLE = path.join(SOURCE, 'commands', 'table.ts');
 const PAGES = path.join(SOURCE, 'cli', 'oclif', 'pages.ts');
 const FILTER = path.join(SOURCE, 'admin', 'records', 'filter', 'filter.ts');
+const LIVE_TOP = path.join(SOURCE, 'commands', 'top', 'live.ts');
 const NOT_BUNDLED = "Promise.reject(new Error('$1 is not in this bundle'))";
 
 const commandFile = (name: string): string => path.join(SOURCE, 'commands', name, 'command.ts');
@@ -62,6 +63,7 @@ function buildAllCommands(pages: Pages): Promise<string[]> {
       [commandFile('grep'), FILTER],
       [commandFile('tail')],
       [commandFile('lag')],
+      [commandFile('top'), LIVE_TOP],
     ],
     rewrite: (text, file) => rewrite(text, file, pages),
   });

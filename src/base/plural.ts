@@ -7,13 +7,14 @@ export function plural(count: number | null): string {
 
 /** Formats a count with a regular noun, such as `1 record` or `1,234,567 records`. */
 export function counted(count: number, noun: string): string {
-  // The first call of toLocaleString takes about 15 ms.
-  const digits = Number.isSafeInteger(count)
-    ? String(count).replace(/\B(?=(?:\d{3})+$)/g, ',')
-    : count.toLocaleString('en-US');
-  return `${digits} ${noun}${plural(count)}`;
+  return `${withSeparators(count)} ${noun}${plural(count)}`;
 }
 
 export function countText(count: number): string {
-  return Math.round(count).toLocaleString('en-US');
+  return withSeparators(Math.round(count));
+}
+
+/** Avoids toLocaleString for integers, because its first call takes about 15 ms and loads several megabytes. */
+function withSeparators(count: number): string {
+  return Number.isSafeInteger(count) ? String(count).replace(/\B(?=(?:\d{3})+$)/g, ',') : count.toLocaleString('en-US');
 }

@@ -254,6 +254,7 @@ export async function timesOfRecords(
     if (offset === range.end) found.times.set(key, null);
     else searches.push({ ...range, key, offset, attempt: 0, waits: 0, readCommitted: false });
   }
+  await cluster.turns?.take();
   await runSearches(cluster, searches, found);
   const isOutOfRange = ({ topic, partition }: Search) =>
     found.errors.get(partitionKey(topic, partition)) === ErrorCode.OFFSET_OUT_OF_RANGE;

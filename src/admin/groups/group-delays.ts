@@ -228,6 +228,7 @@ export class GroupDelays {
     ]);
     const { clock } = cluster.runtime;
     const atMs = clock.monotonicMs();
+    await cluster.turns?.take();
     const unread = positions.flatMap(({ topic, partition, offset }) => {
       const end = numberOf(ends.get(partitionKey(topic, partition)));
       return offset !== undefined && end !== undefined && offset < end ? [{ topic, partition, offset, end }] : [];

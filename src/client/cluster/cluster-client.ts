@@ -107,7 +107,7 @@ export class ClusterClient {
   readonly explainNoCoordinator: ClusterClientOptions['explainNoCoordinator'];
   /** @internal Set only for the clients of the library's users. */
   tracing: Tracing | undefined;
-  /** @internal Set by a view that must react to keys while it samples a large cluster. Each response then takes a turn. */
+  /** @internal Set by a view that must react to keys while it samples a large cluster. Each request and response then takes a turn. */
   turns: TurnQueue | undefined;
   readonly #connections: ClusterConnections;
   readonly #merger = new RequestMerger();
@@ -258,6 +258,7 @@ export class ClusterClient {
     const timeoutMs = options.timeoutMs ?? this.settings.requestTimeoutMs;
     try {
       return await this.#merger.send(link, { apiKey, version, timeoutMs }, value, async (request) => {
+        if (this.turns) await this.turns.take();
         const response = await link.send(which, version, toOldRequest(apiKey, version, request), timeoutMs);
         this.reporter.measures.answered(apiKey, response);
         this.#onResponse?.(response);

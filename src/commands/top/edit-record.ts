@@ -4,8 +4,6 @@ import { isDeepStrictEqual } from 'node:util';
 import type { PartDecoding, RecordView } from '../../admin/records/record-view.ts';
 import { tryJson } from '../../base/try-json.ts';
 import { usageError } from '../../cli/command-error.ts';
-import { connectRegistry } from '../../cli/connection/registry.ts';
-import { ifFound } from '../../schemas/registry-client.ts';
 import { openWithDryRun } from './pages/change.ts';
 import { changeKey, type Desk } from './pages/page.ts';
 import type { Binding, Line } from './screen/content.ts';
@@ -105,6 +103,8 @@ async function editAndSend(desk: Desk, text: string, sending: Sending): Promise<
 /** A topic whose values have a registered schema gets a value of that schema. */
 export function produceKey(desk: Desk, topic: string): Binding {
   return changeKey('n', 'new record', async () => {
+    const { connectRegistry } = await import('../../cli/connection/registry.ts');
+    const { ifFound } = await import('../../schemas/registry-client.ts');
     const registry = await connectRegistry(desk.session.context);
     const hasSchema = registry !== undefined && (await ifFound(registry.versions(`${topic}-value`))) !== undefined;
     const notes = hasSchema ? [`The value is JSON for the latest schema of ${topic}-value.`] : [];

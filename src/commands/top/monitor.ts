@@ -109,6 +109,7 @@ export class Monitor {
     this.#readers = new Map(
       [...Map.groupBy(reads, ({ topic }) => topic)].map(([topic, own]) => [topic, own.map(({ group }) => group)]),
     );
+    await this.#turns.take();
     this.rates.add(this.topics.map(({ name, messagesPerSecond }) => [name, messagesPerSecond]));
     this.lags.add(this.groups.map(({ id, lag }) => [id, lag]));
     await this.#turns.take();

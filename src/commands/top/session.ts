@@ -1,4 +1,6 @@
 /** The connection of the live view to one cluster, and the commands that it runs against that cluster. */
+import { BRIEF_WAITS } from '../../admin/completeness/offset-lookup.ts';
+import type { BrowserOptions, RecordBrowser } from '../../admin/records/browser.ts';
 import type { RecordDecoder } from '../../admin/records/record-view.ts';
 import { isReadOnly } from '../../base/read-only.ts';
 import { shellQuoted } from '../../base/shell-words.ts';
@@ -85,12 +87,13 @@ export class Session {
     return new Session(name, isReadOnly(properties), cluster, context);
   }
 
-  /** The decoder of the schema registry or the schema files, if there is one. */
-  decoder(): Promise<RecordDecoder | undefined> {
+  /** Reads records with the schema registry or the schema files. The code for that must not delay the first frame. */
+  async browse(options: Omit<BrowserOptions, 'decoder' | 'waits'>): Promise<RecordBrowser> {
+    const { RecordBrowser } = await import('../../admin/records/browser.ts');
     this.#decoder ??= import('../../cli/schemas/decoding.ts').then(({ recordDecoder }) =>
       recordDecoder(this.context, this.options),
     );
-    return this.#decoder;
+    return RecordBrowser.open(this.cluster, { ...options, decoder: await this.#decoder, waits: BRIEF_WAITS });
   }
 
   /** Completes the arguments of a command, which start with its name, so that it reaches the same cluster. */

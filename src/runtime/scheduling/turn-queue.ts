@@ -13,9 +13,10 @@ export class TurnQueue {
     this.#timers = timers;
   }
 
-  /** Resolves in a later turn than the previous call. */
+  /** Resolves after the previous call, once input has been read again. */
   take(): Promise<void> {
-    this.#last = this.#last.then(() => nextTurn(this.#timers));
+    // The turn that follows the handling of a response begins before any further input is read.
+    this.#last = this.#last.then(() => nextTurn(this.#timers)).then(() => nextTurn(this.#timers));
     return this.#last;
   }
 }

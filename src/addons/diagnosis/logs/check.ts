@@ -16,6 +16,7 @@ export async function checkLogs(exam: Examination): Promise<void> {
   if (snapshot.topics.values().some(({ remoteBytes }) => remoteBytes !== undefined))
     exam.skip('tiered-deletion', 'not-covered');
   if (!exam.isEarly && limits.size === snapshot.topics.size) exam.ran('compaction');
+  await exam.pause();
   const topics = new Map([...limits].flatMap(([topic, { log }]) => (log ? [[topic, log] as const] : [])));
   checkStateTopics(exam, topics);
   await exam.pause();

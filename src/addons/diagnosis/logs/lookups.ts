@@ -1,6 +1,8 @@
 /** The lookups for retention, compaction and tiered storage. */
 
 import { isDeletedTopic } from '../../../admin/reassignment/throttles.ts';
+import { chunksOf } from '../../../base/lists.ts';
+import { mapConcurrently } from '../../../base/map-concurrently.ts';
 import { getOrCreate } from '../../../base/maps.ts';
 import { configValues, ResourceType } from '../../../client/admin/configs.ts';
 import type { ClusterClient } from '../../../client/cluster/cluster-client.ts';
@@ -31,8 +33,9 @@ const BROKER_KEYS = [
   ...['log.retention.check.interval.ms', 'log.retention.ms', 'log.retention.minutes', 'log.retention.hours'],
   ...['log.cleaner.enable', 'log.cleaner.threads', 'log.cleaner.backoff.ms', CLEANER_KEY],
 ];
-/** A larger request would occupy a broker for too long. */
-const TOPICS_PER_REQUEST = 2_000;
+/** A response has an entry for each topic and key. A larger one would hold up the broker and the keys of `kts top`. */
+const TOPICS_PER_REQUEST = 200;
+const REQUESTS_IN_FLIGHT = 10;
 
 type Values = ReadonlyMap<string, string | null>;
 
@@ -145,17 +148,18 @@ export const MAX_LOG_SUSPECTS: Readonly<Record<keyof LogLookups, number>> = {
 export function logLookups(cluster: ClusterClient): LogLookups {
   return {
     topicLimits: seldom(5, async (topics) => {
-      const found: (TopicLimits | Error)[] = [];
       // Most topics have the same configs, and share one result.
       const distinct = new Map<unknown, TopicLimits | Error>();
-      for (let at = 0; at < topics.length; at += TOPICS_PER_REQUEST) {
-        const some = topics.slice(at, at + TOPICS_PER_REQUEST);
-        for (const values of await configValues(cluster, 'any', ResourceType.topic, some, TOPIC_KEYS)) {
-          const key = values instanceof Error ? values : JSON.stringify(TOPIC_KEYS.map((name) => values.get(name)));
-          found.push(getOrCreate(distinct, key, () => limitsOf(values)));
-        }
-      }
-      return found;
+      const sharedLimitsOf = (values: Values | Error) => {
+        const key = values instanceof Error ? values : JSON.stringify(TOPIC_KEYS.map((name) => values.get(name)));
+        return getOrCreate(distinct, key, () => limitsOf(values));
+      };
+      const lookUp = async (some: readonly string[]) => {
+        // The client would merge requests that start in the same turn.
+        await cluster.turns?.take();
+        return (await configValues(cluster, 'any', ResourceType.topic, some, TOPIC_KEYS)).map(sharedLimitsOf);
+      };
+      return (await mapConcurrently(chunksOf(topics, TOPICS_PER_REQUEST), lookUp, REQUESTS_IN_FLIGHT)).flat();
     }),
     housekeeping: each(async (id: number) => {
       const [values] = await configValues(cluster, id, ResourceType.broker, [String(id)], BROKER_KEYS);

@@ -4,8 +4,7 @@
  */
 import type { Gap } from '../../../admin/completeness/gap.ts';
 import { summarizeGaps } from '../../../admin/completeness/gap-summary.ts';
-import { BRIEF_WAITS } from '../../../admin/completeness/offset-lookup.ts';
-import { RecordBrowser } from '../../../admin/records/browser.ts';
+import type { RecordBrowser } from '../../../admin/records/browser.ts';
 import type { Filter } from '../../../admin/records/filter/filter.ts';
 import {
   findMessagePage,
@@ -131,13 +130,11 @@ export class RecordList {
     this.#progress = progress;
     const { cluster } = this.#session;
     const { topic, partition, filter } = this.#query;
-    const browser = await RecordBrowser.open(cluster, {
+    const browser = await this.#session.browse({
       topics: [topic],
       partition,
-      decoder: await this.#session.decoder(),
       readsContent: filter?.readsContent,
       settings: { readCommitted: true, fetchMaxWaitMs: 0 },
-      waits: BRIEF_WAITS,
     });
     try {
       do {

@@ -1,8 +1,6 @@
 /** One whole record: its position, key, headers and decoded value. */
 import { isUtf8 } from 'node:buffer';
 import { gapError } from '../../../admin/completeness/gap-summary.ts';
-import { BRIEF_WAITS } from '../../../admin/completeness/offset-lookup.ts';
-import { RecordBrowser } from '../../../admin/records/browser.ts';
 import { decode } from '../../../admin/records/decode.ts';
 import type { PartitionOffset } from '../../../admin/records/range.ts';
 import { copyRecord, type RecordView, seemsToHaveSchema } from '../../../admin/records/record-view.ts';
@@ -19,8 +17,7 @@ import { type Desk, key, type Page } from './page.ts';
 /** Returns the first record at or after the offset, which may point at a transaction marker or a compacted record. */
 async function readRecord(session: Session, { topic, partition, offset }: PartitionOffset): Promise<RecordView> {
   const settings = { fetchMaxWaitMs: 0, readCommitted: false };
-  const options = { topics: [topic], partition, decoder: await session.decoder(), waits: BRIEF_WAITS, settings };
-  const browser = await RecordBrowser.open(session.cluster, options);
+  const browser = await session.browse({ topics: [topic], partition, settings });
   try {
     const range = await browser.plan({ from: { kind: 'offset', offset }, to: { kind: 'latest' } });
     if (range.starts.some((start) => start.offset > offset)) throw new KtsError(`offset ${offset} has been deleted`);
