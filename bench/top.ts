@@ -1,6 +1,6 @@
 /**
  * Measures the live view of `kts top` on a pseudo-terminal: how soon it appears, how soon it reacts to a key, and its
- * peak memory. Run: node bench/top.ts [--only NAME,...] [--seconds N]
+ * peak memory. Run: node bench/top.ts [--only NAME,...] [--seconds N] [--runs N] [--record FILE]
  */
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
@@ -15,17 +15,31 @@ import { type Broker, KTS_BIN, withKtsBroker } from './harness/broker.ts';
 import { DistantLink } from './harness/distant-link.ts';
 import { fillTopics } from './harness/many-topics.ts';
 import { range } from './harness/offsets.ts';
+import { peakMegabytes, settleDisk } from './harness/programs.ts';
+import { checkRecordable, type Figures, medianFigures, recordFigures } from './harness/results.ts';
 
 const KEY_INTERVAL_MS = 50;
 const ROUND_TRIP_MS = 300;
 const RECORDS_PER_SECOND = 50_000;
+const SECONDS = 30;
+const IDLE_CORES = 0.1;
 
-const { values } = parseArgs({ options: { only: { type: 'string' }, seconds: { type: 'string', default: '30' } } });
+type Row = Figures[string];
+
+const { values } = parseArgs({
+  options: {
+    only: { type: 'string' },
+    seconds: { type: 'string' },
+    runs: { type: 'string', default: '3' },
+    record: { type: 'string' },
+  },
+});
+checkRecordable(values, ['seconds']);
 const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-bench-'));
 const topicsOf = (count: number) => range(count).map((index) => `topic-${index}`);
 
 /** Presses `keys` once the first rows have appeared, and then opens and closes the prompt of `:` at intervals. */
-async function measure(broker: Broker, keys: string, options = ''): Promise<object> {
+async function measure(broker: Broker, keys: string, options = ''): Promise<Row> {
   const command = `exec "${process.execPath}" "${KTS_BIN}" top -b ${broker.bootstrap} ${options}`;
   await using terminal = new PseudoTerminal(command, { columns: 120, rows: 40, env: { HOME: os.homedir() } });
   const { screen } = terminal;
@@ -36,7 +50,7 @@ async function measure(broker: Broker, keys: string, options = ''): Promise<obje
   const rowsMs = await msUntil(/^> /m, startMs);
   terminal.type(keys);
   const keyTimes: number[] = [];
-  while (performance.now() - startMs < 1_000 * Number(values.seconds)) {
+  while (performance.now() - startMs < 1_000 * Number(values.seconds ?? SECONDS)) {
     await sleep(KEY_INTERVAL_MS);
     const isOpening = keyTimes.length % 2 === 0;
     terminal.type(isOpening ? ':' : '\u001b');
@@ -44,18 +58,17 @@ async function measure(broker: Broker, keys: string, options = ''): Promise<obje
   }
   keyTimes.sort((a, b) => a - b);
   const keyMs = (share: number) => Math.round(keyTimes[Math.floor(share * (keyTimes.length - 1))] ?? 0);
-  const kilobytes = /^VmHWM:\s+(\d+)/m.exec(fs.readFileSync(`/proc/${terminal.pid}/status`, 'latin1'))?.[1];
   return {
-    'first frame, ms': Math.round(frameMs),
-    'first rows, ms': Math.round(rowsMs),
-    'key median, ms': keyMs(0.5),
-    'key p99, ms': keyMs(0.99),
-    'key max, ms': keyMs(1),
-    'memory, MB': Math.round(Number(kilobytes) / 1024),
+    'frame-ms': Math.round(frameMs),
+    'rows-ms': Math.round(rowsMs),
+    'median-ms': keyMs(0.5),
+    'p99-ms': keyMs(0.99),
+    'max-ms': keyMs(1),
+    megabytes: Math.round(peakMegabytes(terminal.pid)),
   };
 }
 
-async function following(broker: Broker): Promise<object> {
+async function following(broker: Broker): Promise<Row> {
   const load = ['--topic', 'topic-0', '--record-size', '200', '--num-records', '100000000'];
   const argv = [
     KTS_BIN,
@@ -75,14 +88,22 @@ async function following(broker: Broker): Promise<object> {
   }
 }
 
-async function distant(broker: Broker): Promise<object> {
+async function distant(broker: Broker): Promise<Row> {
   const port = await freePort();
   await new DistantLink(ROUND_TRIP_MS).listen(port, Number(broker.bootstrap.split(':').at(-1)));
   return measure(broker, '', `--via ${broker.bootstrap}:127.0.0.1:${port}`);
 }
 
+/** A node that has just got thousands of topics is still writing them, on the cores that the view needs. */
+async function untilIdle(broker: Broker): Promise<void> {
+  settleDisk();
+  for (let before = Number.NEGATIVE_INFINITY; broker.cpuSeconds() - before > IDLE_CORES; await sleep(1_000)) {
+    before = broker.cpuSeconds();
+  }
+}
+
 /** The number of topics and groups, and the measurement. */
-const CASES: Readonly<Record<string, readonly [number, number, (broker: Broker) => Promise<object>]>> = {
+const CASES: Readonly<Record<string, readonly [number, number, (broker: Broker) => Promise<Row>]>> = {
   small: [50, 10, (broker) => measure(broker, '')],
   following: [50, 10, following],
   distant: [50, 10, distant],
@@ -91,15 +112,22 @@ const CASES: Readonly<Record<string, readonly [number, number, (broker: Broker) 
 };
 
 try {
-  const figures: Record<string, object> = {};
+  const figures: Record<string, Row> = {};
   for (const name of values.only?.split(',') ?? Object.keys(CASES)) {
     const [topicCount, groupCount, run] = CASES[name] as (typeof CASES)[string];
-    figures[name] = await withKtsBroker(directory, async (broker) => {
+    figures[`top-${name}`] = await withKtsBroker(directory, async (broker) => {
       await fillTopics(broker, topicsOf(topicCount), groupCount);
-      return run(broker);
+      const runs: Row[] = [];
+      while (runs.length < Number(values.runs)) {
+        await untilIdle(broker);
+        runs.push(await run(broker));
+      }
+      console.log(name, JSON.stringify(runs));
+      return medianFigures(runs);
     });
   }
   console.table(figures);
+  if (values.record !== undefined) recordFigures(values.record, 'npx node bench/top.ts', figures);
 } finally {
   fs.rmSync(directory, { recursive: true, force: true });
 }

@@ -1,13 +1,17 @@
-/** Compares kcat's rates through `kts tunnel` with its direct rates, in alternating runs. Usage: npx node bench/tunnel.ts */
+/**
+ * Compares kcat's rates through `kts tunnel` with its direct rates, in alternating runs.
+ * Run: npx node bench/tunnel.ts [--record FILE]
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
+import { parseArgs } from 'node:util';
 import { KTS_BIN, withKtsBroker } from './harness/broker.ts';
 import { cleanEnvironment, MEGABYTE, peakMegabytes, run } from './harness/programs.ts';
-import { median } from './harness/rows.ts';
+import { type Figures, medianFigures, recordFigures } from './harness/results.ts';
 
 const RECORDS = 500_000;
 const RECORD_BYTES = 1024;
@@ -15,6 +19,7 @@ const RUNS = 5;
 /** With its default limits, kcat pauses for a second whenever its queue is full. */
 const QUEUE_LIMITS = ['-X', 'queued.min.messages=2000000', '-X', 'queued.max.messages.kbytes=2000000'];
 
+const { values } = parseArgs({ options: { record: { type: 'string' } } });
 const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-bench-tunnel-'));
 const input = path.join(directory, 'records.txt');
 const LOADS: Readonly<Record<string, readonly string[]>> = {
@@ -28,19 +33,16 @@ async function megabytesPerSecond(address: string, args: readonly string[]): Pro
   return (RECORDS * RECORD_BYTES) / MEGABYTE / ((performance.now() - startMs) / 1000);
 }
 
-async function compare(direct: string, tunneled: string): Promise<void> {
+async function compare(direct: string, tunneled: string): Promise<Figures> {
+  const figures: Record<string, Figures[string]> = {};
   for (const [name, args] of Object.entries(LOADS)) {
-    const directRates: number[] = [];
-    const tunneledRates: number[] = [];
-    for (let round = 0; round < RUNS; round++) {
-      directRates.push(await megabytesPerSecond(direct, args));
-      tunneledRates.push(await megabytesPerSecond(tunneled, args));
+    const runs: Figures[string][] = [];
+    while (runs.length < RUNS) {
+      runs.push({ direct: await megabytesPerSecond(direct, args), tunneled: await megabytesPerSecond(tunneled, args) });
     }
-    const directRate = Math.round(median(directRates));
-    const tunneledRate = Math.round(median(tunneledRates));
-    const percent = Math.round((100 * tunneledRate) / directRate);
-    console.log(`${name}: ${directRate} MB/s directly, ${tunneledRate} MB/s through the tunnel (${percent}%)`);
+    figures[`tunnel-${name}`] = medianFigures(runs);
   }
+  return figures;
 }
 
 try {
@@ -52,8 +54,10 @@ try {
     const tunnel = spawn(process.execPath, args, { env: cleanEnvironment(), stdio: ['ignore', 'pipe', 'ignore'] });
     try {
       const [line] = await once(tunnel.stdout, 'data');
-      await compare(direct, `127.0.0.1:${/localhost:(\d+)/.exec(String(line))?.[1]}`);
-      console.log(`peak memory of the tunnel: ${Math.round(peakMegabytes(tunnel.pid as number))} MB`);
+      const rates = await compare(direct, `127.0.0.1:${/localhost:(\d+)/.exec(String(line))?.[1]}`);
+      const figures = { ...rates, 'tunnel-memory': { megabytes: peakMegabytes(tunnel.pid as number) } };
+      console.table(figures);
+      if (values.record !== undefined) recordFigures(values.record, 'npx node bench/tunnel.ts', figures);
     } finally {
       tunnel.kill();
     }

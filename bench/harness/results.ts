@@ -5,7 +5,7 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import process from 'node:process';
-import type { Outcome } from './rows.ts';
+import { median, type Outcome } from './rows.ts';
 
 /** Values by row and column, such as `start` and `kts`. */
 export type Figures = Readonly<Record<string, Readonly<Record<string, number>>>>;
@@ -36,6 +36,12 @@ export function figuresOf(outcomes: readonly Outcome[], keyPrefix = ''): Figures
     if (kts !== null) figures[keyPrefix + row.key] = rival === null || ratio === null ? { kts } : { kts, rival, ratio };
   }
   return figures;
+}
+
+/** Returns the median of each column over several runs of one row. */
+export function medianFigures(runs: readonly Figures[string][]): Figures[string] {
+  const columns = Object.keys(runs[0] ?? {});
+  return Object.fromEntries(columns.map((column) => [column, median(runs.map((run) => run[column] as number))]));
 }
 
 /** Adds figures to the result file in place of earlier ones. `program` is this process's command without arguments. */

@@ -285,6 +285,28 @@ export const TABLES: Readonly<Record<string, string>> = {
 | The worker's CPU time | {connect-incremental-cpu.kts} s | {connect-incremental-cpu.rival} s |
 | Peak memory | {connect-incremental-memory.kts} MB | {connect-incremental-memory.rival} MB |
 `,
+  'large-cluster': `
+| Command | Time | CPU time | Peak memory |
+| \`lag\` | {large-cluster-lag.seconds} s | {large-cluster-lag.cpu} s | {large-cluster-lag.memory} MB |
+| \`top\`, including its interval of 1 s | {large-cluster-top.seconds} s | {large-cluster-top.cpu} s | {large-cluster-top.memory} MB |
+| Describe all groups | {large-cluster-describe.seconds} s | {large-cluster-describe.cpu} s | {large-cluster-describe.memory} MB |
+| \`apply\` changes every topic | {large-cluster-apply.seconds} s | {large-cluster-apply.cpu} s | {large-cluster-apply.memory} MB |
+| \`backup create\` | {large-cluster-backup.seconds} s | {large-cluster-backup.cpu} s | {large-cluster-backup.memory} MB |
+`,
+  'live-view': `
+| Cluster and page | First frame | First rows | Key, median | Key, p99 | Key, maximum | Peak memory |
+| 50 topics, overview | {top-small.frame-ms} ms | {top-small.rows-ms} ms | {top-small.median-ms} ms | {top-small.p99-ms} ms | {top-small.max-ms} ms | {top-small.megabytes} MB |
+| Following 50,000 records per second | {top-following.frame-ms} ms | {top-following.rows-ms} ms | {top-following.median-ms} ms | {top-following.p99-ms} ms | {top-following.max-ms} ms | {top-following.megabytes} MB |
+| 300 ms away through \`--via\`, overview | {top-distant.frame-ms} ms | {top-distant.rows-ms} ms | {top-distant.median-ms} ms | {top-distant.p99-ms} ms | {top-distant.max-ms} ms | {top-distant.megabytes} MB |
+| 5,000 topics, their list | {top-many-topics.frame-ms} ms | {top-many-topics.rows-ms} ms | {top-many-topics.median-ms} ms | {top-many-topics.p99-ms} ms | {top-many-topics.max-ms} ms | {top-many-topics.megabytes} MB |
+| 5,000 topics and 1,000 groups, overview | {top-many-groups.frame-ms} ms | {top-many-groups.rows-ms} ms | {top-many-groups.median-ms} ms | {top-many-groups.p99-ms} ms | {top-many-groups.max-ms} ms | {top-many-groups.megabytes} MB |
+`,
+  tunnel: `
+| Measurement | Directly | Through the tunnel |
+| Produce | {tunnel-produce.direct} MB/s | {tunnel-produce.tunneled} MB/s |
+| Consume | {tunnel-consume.direct} MB/s | {tunnel-consume.tunneled} MB/s |
+| The tunnel's peak memory | | {tunnel-memory.megabytes} MB |
+`,
   testing: `
 | Measurement | Median | Slowest |
 | Importing \`kts/testing\` | {testing-import.median} ms | {testing-import.slowest} ms |
