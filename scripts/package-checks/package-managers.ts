@@ -95,7 +95,7 @@ function replaceKafkaJs(manager: Manager): void {
   if (!hasPlugAndPlay) {
     shell(commands);
     expectReplaced();
-    // The settings also hold pnpm's exceptions for new releases, without which it rejects its own lock file.
+    // pnpm-workspace.yaml also holds the exceptions for new releases, without which pnpm rejects its lock file.
     shell('npm pkg delete dependencies.kts; rm -f pnpm-workspace.yaml pnpm-lock.yaml');
   }
   const tarball = path.basename(tarballOf('kts-kafkajs'));

@@ -87,7 +87,7 @@ export class Session {
     return new Session(name, isReadOnly(properties), cluster, context);
   }
 
-  /** Reads records with the schema registry or the schema files. The code for that must not delay the first frame. */
+  /** Opens a browser that decodes with the session's schemas. It is imported late, to keep the first frame early. */
   async browse(options: Omit<BrowserOptions, 'decoder' | 'waits'>): Promise<RecordBrowser> {
     const { RecordBrowser } = await import('../../admin/records/browser.ts');
     this.#decoder ??= import('../../cli/schemas/decoding.ts').then(({ recordDecoder }) =>

@@ -15,7 +15,7 @@ export class TurnQueue {
 
   /** Resolves after the previous call, once input has been read again. */
   take(): Promise<void> {
-    // The turn that follows the handling of a response begins before any further input is read.
+    // Wait for two turns, because the first can begin before the event loop has polled for input.
     this.#last = this.#last.then(() => nextTurn(this.#timers)).then(() => nextTurn(this.#timers));
     return this.#last;
   }

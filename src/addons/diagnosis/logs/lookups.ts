@@ -33,7 +33,7 @@ const BROKER_KEYS = [
   ...['log.retention.check.interval.ms', 'log.retention.ms', 'log.retention.minutes', 'log.retention.hours'],
   ...['log.cleaner.enable', 'log.cleaner.threads', 'log.cleaner.backoff.ms', CLEANER_KEY],
 ];
-/** A response has an entry for each topic and key. A larger one would hold up the broker and the keys of `kts top`. */
+/** A response has an entry for each topic and key. Decoding a larger one would delay a key in `kts top`. */
 const TOPICS_PER_REQUEST = 200;
 const REQUESTS_IN_FLIGHT = 10;
 
@@ -155,7 +155,7 @@ export function logLookups(cluster: ClusterClient): LogLookups {
         return getOrCreate(distinct, key, () => limitsOf(values));
       };
       const lookUp = async (some: readonly string[]) => {
-        // The client would merge requests that start in the same turn.
+        // Without turns, the client merges these requests into larger ones.
         await cluster.turns?.take();
         return (await configValues(cluster, 'any', ResourceType.topic, some, TOPIC_KEYS)).map(sharedLimitsOf);
       };
