@@ -1,4 +1,5 @@
 /** Fills a node with many topics of one partition and a few records, and with groups that are behind in their share of them. */
+import { chunksOf } from '../../src/base/lists.ts';
 import { mapConcurrently } from '../../src/base/map-concurrently.ts';
 import { connect } from '../../src/entry/client.ts';
 import type { Broker } from './broker.ts';
@@ -8,8 +9,8 @@ const RECORDS_PER_TOPIC = 10;
 const TOPICS_PER_REQUEST = 500;
 
 export async function fillTopics(broker: Broker, topics: readonly string[], groupCount: number): Promise<void> {
-  for (let at = 0; at < topics.length; at += TOPICS_PER_REQUEST)
-    await broker.createTopics(topics.slice(at, at + TOPICS_PER_REQUEST).map((name) => ({ name, partitions: 1 })));
+  for (const some of chunksOf(topics, TOPICS_PER_REQUEST))
+    await broker.createTopics(some.map((name) => ({ name, partitions: 1 })));
   await using client = connect({ bootstrapServers: broker.bootstrap });
   const producer = client.producer();
   const records = range(RECORDS_PER_TOPIC).map((index) => ({ value: `record ${index}` }));

@@ -10,6 +10,7 @@
 
 import { assert } from '../base/assert.ts';
 import { Histogram } from '../base/histogram.ts';
+import { chunksOf } from '../base/lists.ts';
 import type { Logger } from '../base/logger.ts';
 import { finishSteps, type PureSteps } from '../base/steps.ts';
 import { MetadataDelta } from '../metadata/delta.ts';
@@ -286,9 +287,7 @@ export class Controller implements RaftListener {
     const { raft } = this.#options;
     if (!isDivisible || values.length <= MAX_RECORDS_PER_BATCH) return raft.scheduleAppend(epoch, values);
     let lastOffset = -1;
-    for (let from = 0; from < values.length; from += MAX_RECORDS_PER_BATCH) {
-      lastOffset = raft.scheduleAppend(epoch, values.slice(from, from + MAX_RECORDS_PER_BATCH));
-    }
+    for (const batch of chunksOf(values, MAX_RECORDS_PER_BATCH)) lastOffset = raft.scheduleAppend(epoch, batch);
     return lastOffset;
   }
 

@@ -2,9 +2,11 @@
  * Parses YAML text into js-yaml's flat list of events. The list takes about 100 bytes per node and cannot be read in
  * parts, so the size of the text and its number of nodes are bounded before it is parsed.
  */
+
 import { EVENT_ID, type Event, parseEvents, YAMLException } from 'js-yaml';
 import { excerpt } from '../../base/excerpt.ts';
 import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { countText } from '../../base/plural.ts';
 import { fileError, type Position } from './file-error.ts';
 
 export const MAX_FILE_BYTES = 8 << 20;
@@ -40,7 +42,7 @@ function checkIndicators(text: string, file: string): void {
   const pattern = new RegExp(INDICATOR);
   for (let count = 0; pattern.test(text); count++) {
     if (count < MAX_INDICATORS) continue;
-    const limit = MAX_INDICATORS.toLocaleString('en-US');
+    const limit = countText(MAX_INDICATORS);
     throw new KtsError(`${file} has more than the limit of ${limit} list items and keys`, {
       exitCode: EXIT.usage,
       hint: SPLIT_HINT,

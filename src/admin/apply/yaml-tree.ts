@@ -2,6 +2,7 @@
  * Parses YAML into a tree of strings with line numbers. Scalars are never converted, so a 64-bit number keeps its digits
  * and a topic may be called `no`. The nesting and the expansion of aliases are bounded.
  */
+
 import {
   type AliasEvent,
   EVENT_ID,
@@ -13,6 +14,7 @@ import {
   type SequenceEvent,
 } from 'js-yaml';
 import { excerpt } from '../../base/excerpt.ts';
+import { countText } from '../../base/plural.ts';
 import { fileError, type Position } from './file-error.ts';
 import { MAX_NESTING, nestingError, parseYamlEvents, type YamlEvents } from './yaml-events.ts';
 
@@ -134,7 +136,7 @@ class TreeBuilder {
     if (this.#length <= MAX_EXPANDED_LENGTH && this.#items <= MAX_EXPANDED_ITEMS) return anchor.node;
     const limit =
       this.#items > MAX_EXPANDED_ITEMS
-        ? `${MAX_EXPANDED_ITEMS.toLocaleString('en-US')} list items and keys`
+        ? `${countText(MAX_EXPANDED_ITEMS)} list items and keys`
         : `${MAX_EXPANDED_LENGTH >> 20} MiB`;
     throw fileError(at, `aliases expand the file beyond the limit of ${limit}`);
   }

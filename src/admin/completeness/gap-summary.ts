@@ -1,5 +1,7 @@
 /** Condenses gaps for display. An outage can affect thousands of partitions, and still takes one line. */
+
 import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { countText } from '../../base/plural.ts';
 import { compareNames } from '../../base/sorted.ts';
 import type { Gap, GapPlace } from './gap.ts';
 
@@ -73,7 +75,7 @@ function inPlaceOrder(a: GapPlace, b: GapPlace): number {
 export function placesText(places: readonly GapPlace[]): string {
   const others = places.length - MAX_PLACES;
   const names = places.slice(0, MAX_PLACES).map(placeText).join(', ');
-  return others <= 0 ? names : `${names} and ${others.toLocaleString('en-US')} more`;
+  return others <= 0 ? names : `${names} and ${countText(others)} more`;
 }
 
 /** Groups gaps by subject and reason, and describes each group in one line. */

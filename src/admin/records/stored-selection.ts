@@ -1,5 +1,7 @@
 /** Selects records by their stored keys and headers, and finds the latest record of each key. */
+
 import { EXIT, KtsError } from '../../base/kts-error.ts';
+import { countText } from '../../base/plural.ts';
 import { partitionKey } from '../../client/offsets.ts';
 import { headerText } from '../../client/worker/spring-headers.ts';
 import type { Offsets } from './range.ts';
@@ -52,7 +54,7 @@ export class LatestPerKey {
     // A key moves to another partition when partitions are added. Only the timestamps order its records then.
     if (known !== undefined && known.partition !== partition && known.timestamp > timestamp) return;
     if (known === undefined && ++this.#count > MAX_KEYS) {
-      throw new KtsError(`there are more than ${MAX_KEYS.toLocaleString('en-US')} keys`, {
+      throw new KtsError(`there are more than ${countText(MAX_KEYS)} keys`, {
         hint: 'select fewer records with --partition, --from or --key',
         exitCode: EXIT.refused,
       });

@@ -1,4 +1,5 @@
 /** Deletes remote segments. The deletion is recorded first, so that any broker can complete it after a failure. */
+import { chunksOf } from '../../base/lists.ts';
 import { SegmentState } from '../../protocol/records/remote-log-events.ts';
 import type { RemoteSegment } from '../../storage/remote/remote-segments.ts';
 import { INDEXES_OBJECT, LOG_OBJECT, objectKey, removeObjects } from '../../storage/remote/segment-objects.ts';
@@ -23,10 +24,8 @@ export async function deleteSegments(
   const isWaiting = (segment: RemoteSegment): boolean =>
     clock.monotonicMs() - (abandoned.get(segment) ?? Number.NEGATIVE_INFINITY) < LATE_REQUEST_MS;
   const due = segments.filter((segment) => !isWaiting(segment));
-  for (let from = 0; from < due.length; from += SEGMENTS_PER_STEP) {
-    const step = due
-      .slice(from, from + SEGMENTS_PER_STEP)
-      .filter(({ state }) => state !== SegmentState.DELETE_FINISHED);
+  for (const some of chunksOf(due, SEGMENTS_PER_STEP)) {
+    const step = some.filter(({ state }) => state !== SegmentState.DELETE_FINISHED);
     const [first] = step;
     if (first === undefined) continue;
     // Another store would report the objects as removed.

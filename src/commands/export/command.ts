@@ -1,7 +1,7 @@
 /** `kts export`: writes the records of topics as JSON lines for `kts import`, or as a table for other programs. */
 import { describeTopicSettings, ExportWriter } from '../../admin/records/export-format.ts';
 import type { TopicSettings } from '../../admin/records/topic-settings.ts';
-import { counted } from '../../base/plural.ts';
+import { counted, countText } from '../../base/plural.ts';
 import { Command } from '../../cli/command.ts';
 import { usageError } from '../../cli/command-error.ts';
 import { BulkOutput } from '../../cli/consumer/bulk-output.ts';
@@ -123,7 +123,7 @@ export default class Export extends Command<void> {
     const { output, runtime } = this.context;
     const records = `${counted(source.progress.count, 'record')} of ${source.topics.join(', ')}`;
     const size = runtime.files.statSync(path)?.size ?? 0;
-    output.err(`kts: wrote ${records} to ${target} (${size.toLocaleString('en-US')} bytes)\n`);
+    output.err(`kts: wrote ${records} to ${target} (${countText(size)} bytes)\n`);
   }
 
   render(): void {}

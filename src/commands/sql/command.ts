@@ -8,7 +8,7 @@ import { BUILT_IN_COLUMNS } from '../../admin/records/columns/built-in-columns.t
 import { NoMatchingTopicError } from '../../admin/records/topic-selection.ts';
 import { parseSpan } from '../../base/duration.ts';
 import { EXIT } from '../../base/kts-error.ts';
-import { counted } from '../../base/plural.ts';
+import { counted, countText } from '../../base/plural.ts';
 import { Command } from '../../cli/command.ts';
 import { usageError } from '../../cli/command-error.ts';
 import { connectAdmin } from '../../cli/connection/connect.ts';
@@ -187,13 +187,11 @@ function uniqueNames(columns: readonly string[]): string[] {
 
 function progressText({ count, total, isEvaluating }: QueryProgress): string {
   if (isEvaluating) return `evaluating the query over ${counted(count, 'record')}`;
-  return total === 0
-    ? 'finding the records'
-    : `${count.toLocaleString('en-US')} of up to ${counted(total, 'record')} read`;
+  return total === 0 ? 'finding the records' : `${countText(count)} of up to ${counted(total, 'record')} read`;
 }
 
 function incompleteText({ topic, scanned, total, stoppedBy }: TopicCoverage): string {
-  const part = `${scanned.toLocaleString('en-US')} of ${counted(total, 'record')} of ${topic}`;
+  const part = `${countText(scanned)} of ${counted(total, 'record')} of ${topic}`;
   const option = stoppedBy === 'time' ? '--max-time' : '--max-records';
   return `the result covers only ${part}; restrict partition, offset or timespan, or raise ${option}`;
 }

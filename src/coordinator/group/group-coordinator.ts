@@ -5,6 +5,7 @@
 
 import { AssertionFailure } from '../../base/assert.ts';
 import type { Histogram } from '../../base/histogram.ts';
+import { chunksOf } from '../../base/lists.ts';
 import type { Logger } from '../../base/logger.ts';
 import { ITEMS_PER_STEP } from '../../base/steps.ts';
 import { tryOr } from '../../base/try-or.ts';
@@ -370,8 +371,7 @@ export class GroupCoordinator implements Coordinator {
     const pacer = new TurnPacer(this.#options.timers, ITEMS_PER_STEP);
     const deletions: Promise<void>[] = [];
     for (const [partition, all] of byPartition) {
-      for (let at = 0; at < all.length; at += ITEMS_PER_STEP) {
-        const ids = all.slice(at, at + ITEMS_PER_STEP);
+      for (const ids of chunksOf(all, ITEMS_PER_STEP)) {
         deletions.push(pacer.start(() => deleteFrom(partition, ids), ids.length));
       }
     }

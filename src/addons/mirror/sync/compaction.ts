@@ -6,9 +6,11 @@
  * whose copied record is gone, and which has no replacement by then, was therefore deleted, unless the source has
  * lost it. Its value is saved for that case.
  */
+
 import { UNMAPPED } from '../../../admin/records/stale-keys.ts';
 import { describeTopicConfigs } from '../../../admin/records/topic-settings.ts';
 import { KtsError } from '../../../base/kts-error.ts';
+import { chunksOf } from '../../../base/lists.ts';
 import { pause } from '../../../runtime/scheduling/deadline.ts';
 import { findDeletedKeys, type StaleKeys } from '../deleted-keys.ts';
 import { blocked, needing, type Problem, reasonOf } from '../problems.ts';
@@ -152,8 +154,8 @@ export class CompactionRepair {
     await needing('target', `Write on ${stored.removedTopic}`, saving);
     await this.#dropReplaced(copy, stale);
     const keys = [...stale.keys.keys()];
-    for (let at = 0; at < keys.length; at += TOMBSTONES_PER_COMMIT) {
-      const part = keys.slice(at, at + TOMBSTONES_PER_COMMIT).map((key) => Buffer.from(key, 'latin1'));
+    for (const some of chunksOf(keys, TOMBSTONES_PER_COMMIT)) {
+      const part = some.map((key) => Buffer.from(key, 'latin1'));
       await this.#copier.deleteKeys(copy, part);
       this.#copier.repairSteps++;
     }

@@ -1,5 +1,5 @@
 /** Writes the report of a chaos run. */
-import { counted } from '../../../base/plural.ts';
+import { counted, countText } from '../../../base/plural.ts';
 import { printable } from '../../../base/printable.ts';
 import type { ChaosEvent, ChaosFinding, ChaosProperty, ChaosRecord, ChaosReport } from '../api/chaos-types.ts';
 import { listText } from '../errors.ts';
@@ -36,10 +36,7 @@ function findingLines({ options, ledger }: Evidence, kind: Kind, { count, exampl
   const shown = examples.slice(0, note === '' ? SHOWN_EXAMPLES : 0).map(({ id, key, partition, offset, sentAtMs }) => {
     return `    ${id} with ${key}, offset ${offset} of ${options.input}-${partition}, sent at ${seconds(sentAtMs)}`;
   });
-  return [
-    `  ${`${kind === 'deadLettered' ? 'dead letters' : kind}: `.padEnd(13)}${count.toLocaleString('en-US')}${note}`,
-    ...shown,
-  ];
+  return [`  ${`${kind === 'deadLettered' ? 'dead letters' : kind}: `.padEnd(13)}${countText(count)}${note}`, ...shown];
 }
 
 /** The events around the record that shows a failure, from the last fault before it was sent. */
@@ -86,7 +83,7 @@ function exitLines(exits: readonly ChaosEvent[]): string[] {
 function totalsLine({ options, ledger: { received, unrecognized, fanOut } }: Evidence, sent: number): string {
   const unknown = unrecognized === 0 ? '' : `, ${unrecognized} of them without an id`;
   const each = fanOut.max === 1 ? '' : ` An input has ${[...new Set([fanOut.min, fanOut.max])].join(' to ')} outputs.`;
-  return `Sent ${counted(sent, 'record')} to ${options.input}, and read ${received.toLocaleString('en-US')} from ${options.output}${unknown}.${each}`;
+  return `Sent ${counted(sent, 'record')} to ${options.input}, and read ${countText(received)} from ${options.output}${unknown}.${each}`;
 }
 
 export function buildReport(evidence: Evidence, seed: number, commandLine?: string): ChaosReport {

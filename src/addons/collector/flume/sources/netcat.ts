@@ -1,4 +1,5 @@
 /** The netcat source: each line on a TCP connection is an event, and gets `OK` once Kafka has acknowledged it. */
+import { chunksOf } from '../../../../base/lists.ts';
 import { causeText } from '../../../../base/logger.ts';
 import type { AgentHost, Source } from '../components.ts';
 import { newEvent } from '../event.ts';
@@ -26,8 +27,8 @@ export function planNetcat(section: Section, host: AgentHost): Source {
         ({ bytes, isCut }) => isCut || (bytes.length >= maxLength && bytes.toString().length >= maxLength),
       );
       const accepted = firstLong < 0 ? lines : lines.slice(0, firstLong);
-      for (let at = 0; at < accepted.length; at += WINDOW_LINES) {
-        const sends = accepted.slice(at, at + WINDOW_LINES).map(({ bytes }) => intake.send([newEvent(bytes)]));
+      for (const window of chunksOf(accepted, WINDOW_LINES)) {
+        const sends = window.map(({ bytes }) => intake.send([newEvent(bytes)]));
         const outcomes = await Promise.allSettled(sends);
         const failure = outcomes.find((outcome) => outcome.status === 'rejected');
         if (failure !== undefined) intake.warn(stream.remoteAddress, failure.reason);
