@@ -1,6 +1,6 @@
 /**
- * Measures `kts mirror` between two kts nodes, and MirrorMaker 2 with its defaults if a directory of its jars is given.
- * Run: node bench/mirror.ts [--mirror-maker DIRECTORY] [--only plain,zstd,partitions,large,idle] [--record FILE]
+ * Measures `kts mirror` between two kts nodes, and MirrorMaker 2 with its defaults, which needs Java and Maven.
+ * Run: node bench/mirror.ts [--only plain,zstd,partitions,large,idle] [--record FILE]
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,6 +9,7 @@ import os from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
+import { fetchMirrorMaker } from '../scripts/foreign-programs.ts';
 import { connect } from '../src/entry/client.ts';
 import { CODEC } from '../src/protocol/compression/compression.ts';
 import { type Broker, KTS_BIN, withKtsBroker } from './harness/broker.ts';
@@ -42,7 +43,7 @@ const LOADS: Readonly<Record<string, Load>> = {
 };
 
 const { values } = parseArgs({
-  options: { 'mirror-maker': { type: 'string' }, only: { type: 'string' }, record: { type: 'string' } },
+  options: { only: { type: 'string' }, record: { type: 'string' } },
 });
 const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'kts-bench-'));
 
@@ -67,7 +68,7 @@ function mirrorMakerArguments(source: Broker, target: Broker): string[] {
     '-Xms256M',
     '-Xmx2G',
     '-cp',
-    `${values['mirror-maker']}/*`,
+    path.join(fetchMirrorMaker(), '*'),
     'org.apache.kafka.connect.mirror.MirrorMaker',
     file,
   ];
@@ -126,10 +127,9 @@ function measureLoad(name: string, load: Load): Promise<Figures> {
       const shape = { topic: 'load', partition, records, recordBytes: RECORD_BYTES, compression, lineAt: jsonLine };
       await fill(source.port, shape, (gigabytes * RECORDS_PER_GB) / partitions);
     }
-    const hasRival = load.hasRival && values['mirror-maker'] !== undefined;
     return {
       [`mirror-${name}`]: await copy(false, source, load),
-      ...(hasRival && { [`mirror-${name}-rival`]: await copy(true, source, load) }),
+      ...(load.hasRival && { [`mirror-${name}-rival`]: await copy(true, source, load) }),
     };
   });
 }

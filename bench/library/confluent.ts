@@ -22,7 +22,9 @@ export function fetchConfluent(): string | null {
     const manifest = { dependencies: { [PACKAGE]: VERSION }, allowScripts: { [PACKAGE]: true } };
     fs.mkdirSync(cwd, { recursive: true });
     fs.writeFileSync(path.join(cwd, 'package.json'), JSON.stringify(manifest));
-    const env = { ...process.env, PATH: path.dirname(process.execPath) + path.delimiter + process.env['PATH'] };
+    const PATH = path.dirname(process.execPath) + path.delimiter + process.env['PATH'];
+    // Without a prebuilt addon, a static build would download the sources of OpenSSL and other libraries.
+    const env = { ...process.env, PATH, CKJS_LINKING: 'dynamic' };
     spawnSync('npm', ['install', NPM_BEFORE], { cwd, env, stdio: ['ignore', 2, 2], timeout: 900_000 });
     return runs(process.execPath, packageIn(cwd));
   });
