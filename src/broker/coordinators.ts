@@ -31,7 +31,14 @@ import { ShareStatePersister } from './share/share-state-persister.ts';
 import { TransactionVerifier } from './transactions/transaction-verifier.ts';
 import { TxnMarkerSender, type TxnMarkerSenderOptions } from './transactions/txn-marker-sender.ts';
 
-export interface CoordinatorsOptions extends Omit<CoordinatorOptions, 'writer' | 'partitionOf'> {
+/** The part of the state pool that a coordinator's idle entries may take before they are packed. */
+const UNPACKED_PART = 1 / 16;
+/** Packing this much of one shard holds the event loop for about 10 ms. */
+const MAX_UNPACKED_BYTES = 2 * 1024 * 1024;
+
+export interface CoordinatorsOptions extends Omit<CoordinatorOptions, 'writer' | 'partitionOf' | 'unpackedBytes'> {
+  /** The size of the broker's state pool. */
+  readonly stateBytes?: number;
   readonly replicas: ReplicaManager;
   /** Returns the current committed metadata. */
   readonly image: () => MetadataImage;
@@ -138,7 +145,7 @@ export class Coordinators implements CoordinatorLeadership {
   }
 
   #start<Started extends Coordinator>(topic: InternalTopic, start: StartCoordinator<Started>): Started {
-    const { replicas, config, timers } = this.#options;
+    const { replicas, config, timers, stateBytes = Number.POSITIVE_INFINITY } = this.#options;
     const { endOffsetOf } = this.#ends;
     const services = { markers: this.#markers, sharePersister: this.sharePersister, endOffsetOf };
     const partitions = new CoordinatorPartitions(topic.name, {
@@ -147,7 +154,11 @@ export class Coordinators implements CoordinatorLeadership {
       loadBytes: () => config()[topic.loadBufferKey],
     });
     const partitionOf = (key: string) => this.#partitionOf(topic, key);
-    const coordinator = start({ ...this.#options, ...services, writer: partitions, partitionOf }, config);
+    const unpackedBytes = Math.min(MAX_UNPACKED_BYTES, (stateBytes * UNPACKED_PART) / config()[topic.partitionsKey]);
+    const coordinator = start(
+      { ...this.#options, ...services, writer: partitions, partitionOf, unpackedBytes },
+      config,
+    );
     this.#byTopic.set(topic.name, { coordinator, partitions });
     return coordinator;
   }

@@ -18,7 +18,6 @@ import type { Authorization } from '../security/authorizer/authorization.ts';
 import type { LogManager } from '../storage/directories/log-manager.ts';
 import type { ClientWatch } from './clients/client-watch.ts';
 import type { FetchSessionCache } from './fetch/fetch-session-cache.ts';
-import type { ProducerLimit } from './leaks/producer-limit.ts';
 import type { ReplicaManager } from './partition/replica-manager.ts';
 import type { AppendBacklog } from './produce/append-backlog.ts';
 import type { PooledValidation } from './produce/pooled-validation.ts';
@@ -27,6 +26,7 @@ import type { WriteBatcher } from './produce/write-batcher.ts';
 import type { DirectoryMoves } from './replication/directory-moves.ts';
 import type { ReplicationQuota } from './replication/replication-quota.ts';
 import type { SharePartitions } from './share/share-partitions.ts';
+import type { StatePool } from './state-pool/state-pool.ts';
 import type { ClientMetricsManager } from './telemetry/client-metrics-manager.ts';
 import type { TransactionVerifier } from './transactions/transaction-verifier.ts';
 import type { TxnMarkers } from './transactions/txn-markers.ts';
@@ -101,9 +101,9 @@ export interface BrokerServices {
   readonly clientQuotas: ClientQuotas;
   /** Null unless the node receives client metrics. */
   readonly clientMetrics: ClientMetricsManager | null;
-  readonly memory: Pick<MemoryShares, 'compressionThreads' | 'remoteCacheBytes' | 'groupBytes' | 'transactionBytes'>;
-  /** Omitted if producers are not limited. */
-  readonly producerLimit?: ProducerLimit;
+  readonly memory: Pick<MemoryShares, 'compressionThreads' | 'remoteCacheBytes' | 'stateBytes' | 'listedEntries'>;
+  /** Omitted if the state that clients create is not limited. */
+  readonly statePool?: StatePool;
   /** Returns the current committed metadata. */
   image(): MetadataImage;
   /**

@@ -1,11 +1,12 @@
 /**
  * Divides a node's memory between its brokers and services, and a broker's part between everything that clients can make
- * grow. Each share is enforced by its owner, which waits or works in smaller steps when the share is used up. Shares are
- * not borrowed from each other, so no kind of load can starve another.
+ * grow. Each share is enforced by its owner, which waits or works in smaller steps when the share is used up.
+ *
+ * Invariant: the shares add up to the broker's part. What the others leave is the pool for the state that clients create.
  */
 import type { BrokerConfig, BrokerNumberKey } from './broker-config.ts';
 import { ConfigError } from './config-error.ts';
-import { BROKERS, COMPRESSION_THREADS, MEMORY_BYTES, REMOTE_READ_CACHE } from './keys/kts-keys.ts';
+import { BROKERS, COMPRESSION_THREADS, MEMORY_BYTES, REMOTE_READ_CACHE, STATE_BYTES } from './keys/kts-keys.ts';
 
 const MIB = 1024 * 1024;
 /** The budget of each broker if neither the key nor a container sets one. */
@@ -17,25 +18,41 @@ const MIN_SHARED_BYTES = 96 * MIB;
 /** The least that the dashboard, the schema registry or Connect needs. */
 const MIN_SERVICE_BYTES = 48 * MIB;
 
-/** A share is a fraction of the memory beyond `FIXED_BYTES`, up to the size from which more memory gains nothing. */
+/** A large cluster may have more state than fits the default budget, which nothing enforces. */
+const DEFAULT_STATE_BYTES = 1024 * MIB;
+
+interface Share {
+  /** Of the memory beyond `FIXED_BYTES`. */
+  readonly fraction: number;
+  /** The size from which more memory gains nothing. */
+  readonly maxBytes?: number;
+  /** The load is rare, so it has no memory of its own, and uses the part of the pool that a healthy cluster leaves empty. */
+  readonly isBorrowed?: true;
+}
+
 const SHARES = {
-  /** Applies twice: to requests that are arriving, and to those that await their response. */
   requests: { fraction: 1 / 16, maxBytes: 64 * MIB },
+  /** The frames that are arriving have the same limit as the requests. */
+  arriving: { fraction: 1 / 16, maxBytes: 64 * MIB },
   responses: { fraction: 1 / 16, maxBytes: 96 * MIB },
+  listings: { fraction: 1 / 16, maxBytes: 96 * MIB },
   sockets: { fraction: 1 / 8, maxBytes: 1024 * MIB },
   replication: { fraction: 1 / 16, maxBytes: 256 * MIB },
   compaction: { fraction: 1 / 8, maxBytes: 128 * MIB },
-  producers: { fraction: 1 / 4, maxBytes: 1024 * MIB },
-  groups: { fraction: 1 / 4, maxBytes: 1024 * MIB },
-  transactions: { fraction: 1 / 16, maxBytes: 256 * MIB },
   remoteCache: { fraction: 1 / 8, maxBytes: 48 * MIB },
-} as const;
+  largestRequest: { fraction: 1 / 4, isBorrowed: true },
+  slowDisk: { fraction: 1 / 4, maxBytes: 256 * MIB, isBorrowed: true },
+  connections: { fraction: 1 / 4, isBorrowed: true },
+} satisfies Record<string, Share>;
+
+type ShareName = keyof typeof SHARES;
 
 /** A broker gets one thread of a kind for each of these amounts beyond `FIXED_BYTES`. A thread takes 10 to 25 MiB. */
 const BYTES_PER_THREAD = { write: 96 * MIB, compression: 96 * MIB, network: 128 * MIB } as const;
 
-/** A broker accepts one connection for each of these amounts beyond `FIXED_BYTES`. An idle one takes about a quarter of it. */
-const BYTES_PER_CONNECTION = 64 * 1024;
+const IDLE_CONNECTION_BYTES = 16 * 1024;
+/** An entry takes a quarter of this while its listing is built, and four listings can be built at once. */
+const BYTES_PER_LISTED_ENTRY = 1000;
 
 export interface MemoryBudget {
   readonly source: 'key' | 'container' | 'default';
@@ -43,6 +60,8 @@ export interface MemoryBudget {
   readonly totalBytes: number;
   /** The smallest total in which this node can keep its budget. */
   readonly minBytes: number;
+  /** The number of brokers and services, which share the memory beyond `minBytes` equally. */
+  readonly parts: number;
   /** For each of the node's brokers, or for a controller on its own. */
   readonly brokerBytes: number;
   /** For each service beside the node. */
@@ -65,6 +84,7 @@ export interface MemoryShares {
   /** For the records that wait for the disk of one log directory. */
   readonly pendingWriteBytes: number;
   readonly responseBytes: number;
+  readonly listingBytes: number;
   /** For the kernel's buffers of all sockets, in the directions for which `socketBuffers` has no size. */
   readonly socketBytes: number;
   readonly socketBuffers: {
@@ -77,10 +97,10 @@ export interface MemoryShares {
   readonly replicationBytes: number;
   readonly compactionBytes: number;
   readonly remoteCacheBytes: number;
-  /** This and the next two limits are for the state that clients create. */
-  readonly producerBytes: number;
-  readonly groupBytes: number;
-  readonly transactionBytes: number;
+  /** The pool for producers, groups and transactional ids. Infinite if its key removes the limit. */
+  readonly stateBytes: number;
+  /** The most groups or transactional ids in one response. */
+  readonly listedEntries: number;
   readonly writeThreads: number;
   /** This and the next limit apply only if no key sets the number of threads. */
   readonly compressionThreads: number;
@@ -103,21 +123,40 @@ export function planMemory(config: BrokerConfig, { limitBytes, services }: Memor
   }
   const source = configured !== null ? 'key' : limitBytes !== null ? 'container' : 'default';
   const totalBytes = configured ?? limitBytes ?? (brokers + services) * DEFAULT_BROKER_BYTES;
-  const spareBytes = Math.floor(Math.max(0, totalBytes - minBytes) / (brokers + services));
+  const parts = brokers + services;
+  const spareBytes = Math.floor(Math.max(0, totalBytes - minBytes) / parts);
   const brokerBytes = source === 'default' ? DEFAULT_BROKER_BYTES : FIXED_BYTES + MIN_SHARED_BYTES + spareBytes;
   const serviceBytes = source === 'default' ? DEFAULT_BROKER_BYTES : MIN_SERVICE_BYTES + spareBytes;
   const maxServiceBytes = MIN_SERVICE_BYTES + Math.max(0, totalBytes - minBytes);
-  return { source, totalBytes, minBytes, brokerBytes, serviceBytes, maxServiceBytes };
+  return { source, totalBytes, minBytes, parts, brokerBytes, serviceBytes, maxServiceBytes };
 }
 
-function shareOf({ brokerBytes }: MemoryBudget, name: keyof typeof SHARES): number {
-  const { fraction, maxBytes } = SHARES[name];
+function shareOf({ brokerBytes }: MemoryBudget, name: ShareName): number {
+  const { fraction, maxBytes = Number.POSITIVE_INFINITY }: Share = SHARES[name];
   return Math.min(maxBytes, Math.floor((brokerBytes - FIXED_BYTES) * fraction));
 }
 
-/** A large cluster may have more state than fits the default budget, which nothing enforces. */
-function stateShareOf(budget: MemoryBudget, name: keyof typeof SHARES): number {
-  return budget.source === 'default' ? SHARES[name].maxBytes : shareOf(budget, name);
+function poolBytesOf(budget: MemoryBudget, config: BrokerConfig): number {
+  if (budget.source === 'default') return DEFAULT_STATE_BYTES;
+  const names = (Object.keys(SHARES) as ShareName[]).filter(
+    (name) => !('isBorrowed' in SHARES[name]) && (name !== 'remoteCache' || config.hasRemoteStorage),
+  );
+  return names.reduce((leftBytes, name) => leftBytes - shareOf(budget, name), budget.brokerBytes - FIXED_BYTES);
+}
+
+/** Says how to give each broker a pool of at least this size. */
+export function poolAdvice(budget: MemoryBudget, config: BrokerConfig, poolBytes: number): string {
+  if (budget.source === 'default' || config[STATE_BYTES] !== null) return raiseKeyText(STATE_BYTES, poolBytes);
+  const growth = poolBytes / poolBytesOf(budget, config) - 1;
+  const totalBytes =
+    Math.max(budget.totalBytes, budget.minBytes) + budget.parts * growth * (budget.brokerBytes - FIXED_BYTES);
+  if (budget.source === 'key') return raiseKeyText(MEMORY_BYTES, totalBytes);
+  return `raise the container's memory limit to ${Math.ceil(totalBytes / MIB)} MiB`;
+}
+
+function raiseKeyText(name: string, bytes: number): string {
+  const roundedBytes = Math.ceil(bytes / MIB) * MIB;
+  return `raise ${name} to ${roundedBytes} (${mebibytesText(roundedBytes)})`;
 }
 
 /** `config` may include dynamic configs. */
@@ -127,15 +166,18 @@ export function memoryShares(budget: MemoryBudget, config: BrokerConfig): Memory
     config.values.given.has(name) && config[name] >= 0 ? config[name] : null;
   const threads = (kind: keyof typeof BYTES_PER_THREAD): number =>
     Math.max(1, Math.floor(sharedBytes / BYTES_PER_THREAD[kind]));
-  const requestBytes = explicit('queued.max.request.bytes') || shareOf(budget, 'requests');
+  const queuedBytes = explicit('queued.max.request.bytes');
   // One such request can arrive while another is written. A permitted batch must fit, with room for the other partitions.
-  const wantedBytes = Math.max(Math.floor(sharedBytes / 4), config['message.max.bytes'] + MIB);
+  const wantedBytes = Math.max(shareOf(budget, 'largestRequest'), config['message.max.bytes'] + MIB);
   const largestRequestBytes = Math.min(config.socketRequestMaxBytes, wantedBytes);
+  const poolBytes = poolBytesOf(budget, config);
+  const stateBytes = config[STATE_BYTES] === -1 ? Number.POSITIVE_INFINITY : (config[STATE_BYTES] ?? poolBytes);
   return {
-    requestBytes,
+    requestBytes: queuedBytes || shareOf(budget, 'requests'),
     largestRequestBytes: explicit('socket.request.max.bytes') ?? largestRequestBytes,
-    pendingWriteBytes: 4 * requestBytes,
+    pendingWriteBytes: queuedBytes ? 4 * queuedBytes : shareOf(budget, 'slowDisk'),
     responseBytes: shareOf(budget, 'responses'),
+    listingBytes: shareOf(budget, 'listings'),
     socketBytes: shareOf(budget, 'sockets'),
     socketBuffers: {
       receiveBufferBytes: explicit('socket.receive.buffer.bytes') ?? undefined,
@@ -144,14 +186,13 @@ export function memoryShares(budget: MemoryBudget, config: BrokerConfig): Memory
     connections:
       budget.source === 'default' || config.values.given.has('max.connections')
         ? Number.POSITIVE_INFINITY
-        : Math.floor(sharedBytes / BYTES_PER_CONNECTION),
+        : Math.floor(shareOf(budget, 'connections') / IDLE_CONNECTION_BYTES),
     replicationBytes:
       explicit('replica.fetch.response.max.bytes') === null ? shareOf(budget, 'replication') : Number.POSITIVE_INFINITY,
     compactionBytes: explicit('log.cleaner.dedupe.buffer.size') ?? shareOf(budget, 'compaction'),
     remoteCacheBytes: explicit(REMOTE_READ_CACHE) ?? shareOf(budget, 'remoteCache'),
-    producerBytes: stateShareOf(budget, 'producers'),
-    groupBytes: stateShareOf(budget, 'groups'),
-    transactionBytes: stateShareOf(budget, 'transactions'),
+    stateBytes,
+    listedEntries: Math.floor(Math.max(poolBytes, stateBytes) / BYTES_PER_LISTED_ENTRY),
     writeThreads: threads('write') + 1,
     compressionThreads: threads('compression'),
     networkThreads: threads('network'),
@@ -166,11 +207,15 @@ const SOURCES: Readonly<Record<MemoryBudget['source'], string>> = {
 
 /** Returns the line for the start-up log. */
 export function describeBudget(budget: MemoryBudget, config: BrokerConfig): string {
-  const { requestBytes, largestRequestBytes, responseBytes, compactionBytes } = memoryShares(budget, config);
+  const { requestBytes, largestRequestBytes, responseBytes, compactionBytes, stateBytes } = memoryShares(
+    budget,
+    config,
+  );
   return (
     `The memory budget is ${mebibytesText(budget.totalBytes)} (${SOURCES[budget.source]}). ` +
-    `Per broker, pending requests get ${mebibytesText(requestBytes)}, responses ${mebibytesText(responseBytes)} and ` +
-    `compaction ${mebibytesText(compactionBytes)}; the largest request is ${mebibytesText(largestRequestBytes)}`
+    `Per broker, pending requests get ${mebibytesText(requestBytes)}, responses ${mebibytesText(responseBytes)}, ` +
+    `compaction ${mebibytesText(compactionBytes)} and client state ${Number.isFinite(stateBytes) ? mebibytesText(stateBytes) : 'no limit'}; ` +
+    `the largest request is ${mebibytesText(largestRequestBytes)}`
   );
 }
 
@@ -204,8 +249,11 @@ function oversizedKeys(budget: MemoryBudget, config: BrokerConfig): string[] {
   const sharedBytes = budget.brokerBytes - FIXED_BYTES;
   const excessBytes: readonly (readonly [BrokerNumberKey, (value: number) => number])[] = [
     ['queued.max.request.bytes', (bytes) => 3 * (bytes - shareOf(budget, 'requests'))],
-    ['socket.request.max.bytes', (bytes) => bytes - sharedBytes / 4],
-    ['message.max.bytes', (bytes) => 2 * (Math.min(bytes, config.socketRequestMaxBytes) - sharedBytes / 4)],
+    ['socket.request.max.bytes', (bytes) => bytes - shareOf(budget, 'largestRequest')],
+    [
+      'message.max.bytes',
+      (bytes) => 2 * (Math.min(bytes, config.socketRequestMaxBytes) - shareOf(budget, 'largestRequest')),
+    ],
     ['replica.fetch.response.max.bytes', (bytes) => bytes - shareOf(budget, 'replication')],
     ['log.cleaner.dedupe.buffer.size', (bytes) => bytes - shareOf(budget, 'compaction')],
     [REMOTE_READ_CACHE, (bytes) => bytes - shareOf(budget, 'remoteCache')],

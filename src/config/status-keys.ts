@@ -183,11 +183,24 @@ export const PRESSURE_KEY: string = 'kts.status.memory';
 export type StateKind = 'producers' | 'groups' | 'transactionalIds';
 
 export interface MemoryUse {
-  readonly use: 'process' | StateKind;
+  /** `state` is the pool that the three kinds share. Each kind has the pool's limit. */
+  readonly use: 'process' | 'state' | StateKind;
   readonly usedBytes: number;
+  /** 0 if there is no limit. */
   readonly limitBytes: number;
-  /** The process is near its limit, or applications that leak this kind of state are rejected. */
+  /** The process or the pool is near its limit. Never set for a kind. */
   readonly isTight: boolean;
+  /** The number of entries of a kind. A producer has one in each partition that it has written to. */
+  readonly count?: number;
+}
+
+/** A user or an exact client id that has created state since the broker's start. */
+export interface StateOwner {
+  readonly owner: string;
+  /** The least that it still holds. */
+  readonly heldBytes: number;
+  /** Whether its new state has to wait. */
+  readonly isDelayed: boolean;
 }
 
 export interface WaitingWriters {
@@ -208,7 +221,6 @@ export interface ClientLeak {
   /** How many the application has created in about the last minute, and since the broker has known it. */
   readonly recent: number;
   readonly total: number;
-  readonly heldBytes: number;
 }
 
 /** A broker's memory, and the applications that strain it. The fields that name one require Describe on the cluster. */
@@ -221,4 +233,6 @@ export interface ClientPressure {
   /** The requests that have stalled while they were arriving. */
   readonly stalls?: readonly { readonly client: ClientIdentity; readonly count: number }[];
   readonly leaks?: readonly ClientLeak[];
+  /** The owners that hold the most state, starting with the largest. */
+  readonly owners?: readonly StateOwner[];
 }

@@ -13,6 +13,7 @@ import { EMPTY_IMAGE, type MetadataImage } from '../metadata/image.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { KafkaError } from '../protocol/kafka-error.ts';
 import type { Clock, Random, Timers } from '../runtime/runtime.ts';
+import { TimeSlicer } from '../runtime/scheduling/time-slicer.ts';
 import { notCoordinator } from './coordinator-error.ts';
 import type {
   CoordinatorResult,
@@ -38,6 +39,8 @@ export interface CoordinatorRuntimeOptions<Shard extends CoordinatorShard<Record
   readonly build: (context: ShardContext<Record>) => Shard;
   /** Selects the operations whose records are encoded and replayed in slices. */
   readonly isWide?: (records: readonly Record[]) => boolean;
+  /** See `ShardContext`. If absent, nothing is packed. */
+  readonly unpackedBytes?: number | undefined;
   /** How long a response waits for its records to be committed. Read on each use. */
   readonly commitTimeoutMs: () => number;
   /** The base sequence written to every batch. It is unused: Kafka writes 0 for groups and -1 for transactions. */
@@ -47,6 +50,16 @@ export interface CoordinatorRuntimeOptions<Shard extends CoordinatorShard<Record
   /** Called when an assertion fails outside of any request. */
   readonly onBug: (failure: AssertionFailure) => void;
 }
+
+/** Work on more entries than one operation can hold. */
+export interface Sweep<Shard, Record, Item, Response> {
+  /** Returns the items to work on, one page at a time. They may have changed by the time of their operation. */
+  pagesOf(shard: Shard): Iterable<readonly Item[]>;
+  operation(shard: Shard, items: readonly Item[]): CoordinatorResult<Record, Response>;
+}
+
+/** A sweep waits for the commit of each operation, so it collects this many items for one. */
+const ITEMS_PER_OPERATION = 256;
 
 export class CoordinatorRuntime<Shard extends CoordinatorShard<Record>, Record> {
   readonly #options: CoordinatorRuntimeOptions<Shard, Record>;
@@ -107,6 +120,45 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard<Record>, Record> 
   /** Runs an internal operation on every loaded shard. Failures are logged. */
   submitToAll(name: string, operation: (shard: Shard) => CoordinatorResult<Record, unknown>): void {
     for (const coordinator of this.#partitions.values()) coordinator.submit(name, operation);
+  }
+
+  /** Runs an internal sweep over every loaded shard. Failures are logged. */
+  submitSweep<Item>(name: string, sweep: Sweep<Shard, Record, Item, unknown>): void {
+    for (const [coordinator, sweeping] of this.#sweep(sweep)) coordinator.logFailure(name, sweeping);
+  }
+
+  /** Resolves with the responses of all operations. Rejects with a KafkaError while a shard is loading. */
+  async sweep<Item, Response>(sweep: Sweep<Shard, Record, Item, Response>): Promise<Response[]> {
+    this.readAll(() => {});
+    return (await Promise.all(this.#sweep(sweep).values())).flat();
+  }
+
+  /** The shards proceed independently, but share one time slice in each turn. */
+  #sweep<Item, Response>({ pagesOf, operation }: Sweep<Shard, Record, Item, Response>) {
+    const slicer = new TimeSlicer(this.#options);
+    let nextSlice: Promise<void> | null = null;
+    const run = async (coordinator: PartitionCoordinator<Shard, Record>): Promise<Response[]> => {
+      const responses: Response[] = [];
+      const items: Item[] = [];
+      const write = async (): Promise<void> => {
+        const taken = items.splice(0, ITEMS_PER_OPERATION);
+        responses.push(await coordinator.write((shard) => operation(shard, taken)));
+      };
+      for (const page of tryOr(() => coordinator.read(pagesOf), [])) {
+        for (const item of page) items.push(item);
+        while (items.length >= ITEMS_PER_OPERATION) await write();
+        while (slicer.shouldYield) {
+          nextSlice ??= slicer.next().then(() => {
+            nextSlice = null;
+          });
+          await nextSlice;
+        }
+        if (this.#isClosed) return responses;
+      }
+      if (items.length > 0) await write();
+      return responses;
+    };
+    return new Map(this.#partitions.values().map((coordinator) => [coordinator, run(coordinator)]));
   }
 
   /** Runs a query over committed state. Throws a KafkaError. */

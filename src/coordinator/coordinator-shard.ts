@@ -87,12 +87,23 @@ export interface CoordinatorShard<Record> {
   onUnloaded(): void;
 }
 
+/** A group without members, or a transactional id without an open transaction. */
+export interface IdleEntry {
+  readonly id: string;
+  /** The wall-clock time of its last use. */
+  readonly idleSinceMs: number;
+}
+
+export type IdleFilter = (id: string, idleSinceMs: number) => boolean;
+
 /** The services that the runtime provides to a shard. */
 export interface ShardContext<Record> {
   readonly partition: number;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  /** The memory that idle entries may take as objects. Beyond it, they are packed. */
+  readonly unpackedBytes: number;
   /** The shard's timers, which are cancelled when it is unloaded. */
   readonly deadlines: DeadlineQueue;
   /** Separates the shard's committed state from state that is appended but not yet committed. */

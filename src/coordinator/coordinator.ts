@@ -20,6 +20,12 @@ export interface Coordinator {
   shutdown(): void;
 }
 
+/** How many groups or transactional ids a coordinator holds, and in how much memory. */
+export interface StateSize {
+  readonly count: number;
+  readonly bytes: number;
+}
+
 /** The dependencies that the broker passes to a coordinator. */
 export interface CoordinatorOptions {
   readonly nodeId: number;
@@ -33,6 +39,10 @@ export interface CoordinatorOptions {
    * Returns the partition that coordinates a key. If the topic does not exist yet, uses its configured partition count.
    */
   readonly partitionOf: (key: string) => number;
+  /** See `ShardContext`. If absent, nothing is packed. */
+  readonly unpackedBytes?: number;
+  /** The most entries in one listing. If absent, there is no limit. */
+  readonly maxListed?: number;
   /** Called when an assertion fails outside of any request. */
   readonly onBug: (failure: AssertionFailure) => void;
 }

@@ -174,8 +174,11 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
 
   /** Runs an internal operation if the shard is active. */
   submit(name: string, operation: (shard: Shard) => OperationOutcome<Record, unknown>): void {
-    if (this.#state !== 'active') return;
-    this.write(operation).catch((error: unknown) => {
+    if (this.#state === 'active') this.logFailure(name, this.write(operation));
+  }
+
+  logFailure(name: string, work: Promise<unknown>): void {
+    work.catch((error: unknown) => {
       if (error instanceof AssertionFailure) this.#options.onBug(error);
       else this.#logger.warn(`${name} in ${this.#name} failed: ${causeText(error)}`);
     });
@@ -363,6 +366,7 @@ export class PartitionCoordinator<Shard extends CoordinatorShard<Record>, Record
       clock,
       random,
       logger: partitionLogger(this.#partition),
+      unpackedBytes: this.#options.unpackedBytes ?? Number.POSITIVE_INFINITY,
       deadlines,
       timeline,
       image: () => this.#pinnedImage ?? this.#image(),

@@ -56,14 +56,18 @@ export class TimelineMap<V> implements TimelineState {
     return write === undefined ? this.#committed.get(key) : (write.value ?? undefined);
   }
 
+  hasPendingWrite(key: string): boolean {
+    return this.#pending.get(key) !== undefined;
+  }
+
   /** Applies the record at `offset`. Null removes the key. */
   set(key: string, value: V | null, offset: number): void {
-    if (offset <= this.#timeline.committedOffset) this.#apply(key, value);
+    if (offset <= this.#timeline.committedOffset) this.setCommitted(key, value);
     else this.#pending.put(key, value, offset);
   }
 
   commit(offset: number): void {
-    this.#pending.commit(offset, (key, value) => this.#apply(key, value));
+    this.#pending.commit(offset, (key, value) => this.setCommitted(key, value));
   }
 
   /** The committed values. */
@@ -78,7 +82,7 @@ export class TimelineMap<V> implements TimelineState {
     return values;
   }
 
-  #apply(key: string, value: V | null): void {
+  setCommitted(key: string, value: V | null): void {
     if (value === null) this.#committed.delete(key);
     else this.#committed.set(key, value);
   }

@@ -292,8 +292,8 @@ export class BrokerHarness {
       memory: {
         compressionThreads: 4,
         remoteCacheBytes: 48 * 1024 * 1024,
-        groupBytes: 2 ** 30,
-        transactionBytes: 2 ** 30,
+        stateBytes: 2 ** 30,
+        listedEntries: 1_000_000,
       },
       responseBytesLeft: () => this.responseBytesLeft,
       autoCreateTopics: (names) => this.controller.autoCreate(names),

@@ -1,6 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { BrokerConfig } from '../../src/config/broker-config.ts';
-import { describeBudget, memoryShares, memoryWarnings, planMemory } from '../../src/config/memory-budget.ts';
+import {
+  describeBudget,
+  memoryShares,
+  memoryWarnings,
+  planMemory,
+  poolAdvice,
+} from '../../src/config/memory-budget.ts';
 
 const MIB = 2 ** 20;
 const NODE = {
@@ -11,13 +17,13 @@ const NODE = {
   'controller.quorum.voters': '1@localhost:9093',
 };
 
-function plan(limitMib: number | null, keys: Readonly<Record<string, number>> = {}, services = 0) {
+function plan(limitMib: number | null, keys: Readonly<Record<string, number | string>> = {}, services = 0) {
   const given = Object.entries({ ...NODE, ...keys }).map(([name, value]) => [name, String(value)] as const);
   const config = BrokerConfig.from(new Map(given));
   const limitBytes = limitMib === null ? null : limitMib * MIB;
   const budget = planMemory(config, { limitBytes, services });
   const warnings = memoryWarnings(budget, config, limitBytes);
-  return { budget, warnings, shares: memoryShares(budget, config), line: describeBudget(budget, config) };
+  return { budget, config, warnings, shares: memoryShares(budget, config), line: describeBudget(budget, config) };
 }
 
 describe('the memory budget', () => {
@@ -39,6 +45,58 @@ describe('the memory budget', () => {
   it("keeps Kafka's defaults in a large container, and its largest request without one", () => {
     expect(plan(8192).shares).toMatchObject({ compactionBytes: 128 * MIB, largestRequestBytes: 100 * MIB });
     expect(plan(null).shares.largestRequestBytes).toBe(100 * MIB);
+  });
+
+  it.each(
+    [192, 256, 512, 1024, 4096, 65_536].flatMap(
+      (mib) =>
+        [
+          [mib, false],
+          [mib, true],
+        ] as const,
+    ),
+  )('divides %d MiB into shares that add up (tiered storage: %s)', (mib, isTiered) => {
+    const { shares } = plan(mib, { 'remote.log.storage.system.enable': String(isTiered) });
+    const buffers = [
+      2 * shares.requestBytes,
+      shares.responseBytes,
+      shares.listingBytes,
+      shares.socketBytes,
+      shares.replicationBytes,
+      shares.compactionBytes,
+      isTiered ? shares.remoteCacheBytes : 0,
+    ];
+    expect(buffers.reduce((sum, bytes) => sum + bytes, shares.stateBytes)).toBe((mib - 96) * MIB);
+    const borrowed = [shares.largestRequestBytes, shares.pendingWriteBytes, shares.connections * 16 * 1024];
+    expect(Math.max(...borrowed)).toBeLessThan(shares.stateBytes);
+  });
+
+  it('lets one key raise or remove the limit of the pool', () => {
+    const pools: Record<string, number>[] = [
+      {},
+      { 'kts.memory.state.bytes': 100 * MIB },
+      { 'kts.memory.state.bytes': -1 },
+    ];
+    expect(pools.map((keys) => plan(256, keys).shares.stateBytes)).toEqual([
+      70 * MIB,
+      100 * MIB,
+      Number.POSITIVE_INFINITY,
+    ]);
+    expect(() => plan(256, { 'kts.memory.state.bytes': 100 })).toThrow('kts.memory.state.bytes');
+  });
+
+  it.each([
+    [128, 0],
+    [256, 0],
+    [512, 3],
+    [2048, 1],
+  ])('advises a limit that gives %d MiB with %d services a larger pool', (mib, services) => {
+    const { budget, config, shares } = plan(mib, {}, services);
+    const wantedBytes = 3 * shares.stateBytes;
+    const advisedMib = Number(
+      /container's memory limit to (\d+) MiB/.exec(poolAdvice(budget, config, wantedBytes))?.[1],
+    );
+    expect(plan(advisedMib, {}, services).shares.stateBytes).toBeGreaterThanOrEqual(wantedBytes - 16);
   });
 
   it('rejects a key that is too small', () => {

@@ -1,26 +1,24 @@
 /** Builds the status keys that say which applications use a broker, and which of them leak state or hold its memory. */
-import type { BrokerClients, ClientLeak, ClientPressure, ClientRecord } from '../../config/status-keys.ts';
+import type { BrokerClients, ClientLeak, ClientPressure, ClientRecord, StateKind } from '../../config/status-keys.ts';
 import type { ClientAccount, ClientTraffic } from '../../network/server/client-traffic.ts';
 import type { ClientWatch } from './client-watch.ts';
 
 /** A deployment creates much at once and then stops, whereas a leak continues in most intervals. */
 const MIN_LEAK_INTERVALS = 4;
 const MIN_LEAKED_PER_MINUTE = 60;
-/** A slow leak shows in the part of the limit that its application has filled. */
-const MIN_LEAKED_PART = 1 / 8;
 const MAX_CULPRITS = 3;
 const MAX_LISTED_TOPICS = 20;
+const MAX_OWNERS = 5;
+const KINDS: readonly StateKind[] = ['producers', 'groups', 'transactionalIds'];
 
-function leaks({ limits, listeners }: ClientWatch): ClientLeak[] {
-  return [...limits].flatMap(([kind, limit]) => {
-    const ofKind = [...listeners.traffic.accounts].flatMap(([application, { identity, counts }]) => {
+function leaks({ listeners }: ClientWatch): ClientLeak[] {
+  return KINDS.flatMap((kind) => {
+    const ofKind = [...listeners.traffic.accounts.values()].flatMap(({ identity, counts }) => {
       const { recent, total, activeIntervals } = counts[kind];
-      const heldBytes = Math.round(limit.ownBytesOf(application));
-      const isFast = recent >= MIN_LEAKED_PER_MINUTE && activeIntervals >= MIN_LEAK_INTERVALS;
-      const isLarge = heldBytes >= MIN_LEAKED_PART * limit.limitBytes && (recent > 0 || limit.isTight);
-      return isFast || isLarge ? { kind, client: identity, recent, total, heldBytes } : [];
+      const isLeaking = recent >= MIN_LEAKED_PER_MINUTE && activeIntervals >= MIN_LEAK_INTERVALS;
+      return isLeaking ? { kind, client: identity, recent, total } : [];
     });
-    return ofKind.sort((a, b) => b.heldBytes - a.heldBytes).slice(0, MAX_CULPRITS);
+    return ofKind.sort((a, b) => b.total - a.total).slice(0, MAX_CULPRITS);
   });
 }
 
@@ -29,7 +27,8 @@ export function clientPressure(watch: ClientWatch, showsClients: boolean): Clien
   const anonymous = { memory: watch.memoryUses(), waiting: watch.waitingWriters() };
   if (!showsClients) return anonymous;
   const { stalls, heaviestWriter } = watch.suspects();
-  return { ...anonymous, heaviestWriter, stalls: stalls.slice(0, MAX_CULPRITS), leaks: leaks(watch) };
+  const owners = watch.pool.describe().owners.slice(0, MAX_OWNERS);
+  return { ...anonymous, heaviestWriter, stalls: stalls.slice(0, MAX_CULPRITS), leaks: leaks(watch), owners };
 }
 
 export interface ClientSelection {

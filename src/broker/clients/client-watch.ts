@@ -9,11 +9,13 @@ import { identityText, quotaArguments } from '../../config/client-identity.ts';
 import type { ClientPressure, HeavyWriter, MemoryUse, StateKind, WaitingWriters } from '../../config/status-keys.ts';
 import { type ClientAccount, INTERVAL_MS, RecentCount } from '../../network/server/client-traffic.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
-import type { StateLimit } from '../leaks/state-limit.ts';
 import type { ListenerStatus } from '../services.ts';
+import type { StatePool } from '../state-pool/state-pool.ts';
 
 /** From this part of its limit on, the process counts as near the limit. */
 const NEAR_LIMIT = 0.9;
+/** State stays for days, so the pool counts as near its limit long before clients have to wait. */
+const POOL_NEAR_LIMIT = 0.75;
 /** A burst makes writers wait for a moment, which is the purpose of the limit. */
 const MIN_WAITING_SAMPLES = 3;
 /** An application that writes less is no burden, and a lower quota would stall requests of the default size. */
@@ -23,6 +25,7 @@ export type WatchedListeners = Pick<ListenerStatus, 'traffic' | 'requestMemory' 
 
 export interface ClientWatchOptions {
   readonly listeners: WatchedListeners;
+  readonly pool: StatePool;
   readonly runtime: Pick<Runtime, 'clock' | 'timers' | 'processMemory'>;
   readonly logger: Logger;
 }
@@ -35,8 +38,7 @@ interface Suspects {
 
 export class ClientWatch {
   readonly listeners: WatchedListeners;
-  /** The coordinators add their limits once their code is loaded. */
-  readonly limits = new Map<StateKind, StateLimit>();
+  readonly pool: StatePool;
   readonly #options: ClientWatchOptions;
   readonly #waitingSamples = new RecentCount();
   /** From the latest sample in which connections waited. */
@@ -47,6 +49,7 @@ export class ClientWatch {
   constructor(options: ClientWatchOptions) {
     this.#options = options;
     this.listeners = options.listeners;
+    this.pool = options.pool;
   }
 
   start(): void {
@@ -65,15 +68,20 @@ export class ClientWatch {
 
   /** The process comes first, if its budget is enforced. */
   memoryUses(): MemoryUse[] {
-    const ofProcess = this.#options.runtime.processMemory?.();
-    const ofState = Array.from(this.limits, ([use, { usedBytes, limitBytes, isTight }]) => {
-      return { use, usedBytes: Math.round(usedBytes), limitBytes, isTight };
+    const pool = this.pool.describe();
+    const limitBytes = Number.isFinite(pool.limitBytes) ? pool.limitBytes : 0;
+    const kinds = Object.entries(pool.kinds).map(([use, { count, bytes }]) => {
+      return { use: use as StateKind, usedBytes: Math.round(bytes), limitBytes, isTight: false, count };
     });
-    if (!ofProcess) return ofState;
-    return [
-      { use: 'process', ...ofProcess, isTight: ofProcess.usedBytes >= NEAR_LIMIT * ofProcess.limitBytes },
-      ...ofState,
-    ];
+    const usedBytes = kinds.reduce((sum, kind) => sum + kind.usedBytes, 0);
+    const isTight = usedBytes >= POOL_NEAR_LIMIT * pool.limitBytes;
+    return [this.#processUse() ?? [], { use: 'state' as const, usedBytes, limitBytes, isTight }, kinds].flat();
+  }
+
+  #processUse(): MemoryUse | undefined {
+    const measured = this.#options.runtime.processMemory?.();
+    if (!measured) return undefined;
+    return { use: 'process', ...measured, isTight: measured.usedBytes >= NEAR_LIMIT * measured.limitBytes };
   }
 
   /** Returns undefined unless connections have kept waiting for request memory. */
@@ -136,12 +144,12 @@ export class ClientWatch {
   #warn(): void {
     const { runtime, logger } = this.#options;
     const waiting = this.waitingWriters();
-    const [first] = this.memoryUses();
-    const isNearLimit = first?.use === 'process' && first.isTight;
+    const use = this.#processUse();
+    const isNearLimit = use?.isTight === true;
     if (waiting === undefined && !isNearLimit) return;
     if (!this.#warnings.permits(runtime.clock.monotonicMs())) return;
     const sentences = [
-      isNearLimit && `The node uses ${sizeText(first.usedBytes)} of its memory budget of ${sizeText(first.limitBytes)}`,
+      isNearLimit && `The node uses ${sizeText(use.usedBytes)} of its memory budget of ${sizeText(use.limitBytes)}`,
       waiting &&
         `Writers keep waiting for request memory, most recently on ${counted(waiting.connections, 'connection')}`,
       this.#culpritText(),

@@ -12,9 +12,9 @@ import { type ProduceRequest, produceRequest, produceResponse } from '../../prot
 import { Operation, ResourceType } from '../../security/authorizer/acl.ts';
 import type { AuthorizedNames } from '../../security/authorizer/authorization.ts';
 import { PRODUCE_BATCHES_SINCE, whenConversionLoaded } from '../message-sets/load-conversion.ts';
-import { hasTransactionalRecords } from '../produce/produce-admission.ts';
 import { ProduceOperation } from '../produce/produce-operation.ts';
 import { type Response, rejectAll, topicName } from '../produce/produce-response.ts';
+import { admitProducers, surveyRequest } from '../produce/request-survey.ts';
 import type { BrokerServices } from '../services.ts';
 
 export function produceRow(services: BrokerServices): ApiRow {
@@ -35,19 +35,21 @@ function handleProduce(
   services: BrokerServices,
   request: ProduceRequest,
   context: RequestContext,
-): HandlerResult<Response> | DeferredResponse<Response> {
+): HandlerResult<Response> | DeferredResponse<Response> | Promise<never> {
   const { acks } = request;
   if (acks < -1 || acks > 1) return rejectAll(request, ErrorCode.INVALID_REQUIRED_ACKS, null);
   const { authorization } = services;
-  if (hasTransactionalRecords(request)) {
+  const { hasTransactionalRecords, newProducerEntries } = surveyRequest(services, request, context.apiVersion);
+  // As in Kafka, one transactional batch requires the permission for the whole request.
+  if (hasTransactionalRecords) {
     const { transactionalId: id } = request;
     if (id === null || !authorization.authorize(context, Operation.WRITE, ResourceType.TRANSACTIONAL_ID, id)) {
       return rejectAll(request, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, null);
     }
   }
   const writable = authorization.isEnforced ? writableTopics(services, request, context) : null;
-  services.producerLimit?.admitProducers(services, request, context);
-  return new ProduceOperation(services, request, context, writable).start();
+  const rejection = newProducerEntries === 0 ? null : admitProducers(services, request, context, newProducerEntries);
+  return rejection ?? new ProduceOperation(services, request, context, writable).start();
 }
 
 function writableTopics(services: BrokerServices, request: ProduceRequest, context: RequestContext): AuthorizedNames {

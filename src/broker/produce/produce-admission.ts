@@ -8,8 +8,6 @@ import {
   BATCH_HEADER_BYTES,
   baseSequenceAt,
   isTransactionalAt,
-  MAGIC_V2,
-  magicAt,
   NO_PRODUCER_ID,
   producerEpochAt,
   producerIdAt,
@@ -70,17 +68,6 @@ export function admitTransactional(
   const report = (all: readonly Admission[]) =>
     new Map(all.map((admission, i) => [data[i] as PartitionData, forClient(admission, support)]));
   return admissions instanceof Promise ? admissions.then(report) : report(admissions);
-}
-
-/** Kafka rejects the whole request if any batch is transactional and the transactional id is not authorized. */
-export function hasTransactionalRecords(request: ProduceRequest): boolean {
-  for (const topic of request.topicData) {
-    for (const { records } of topic.partitionData) {
-      if (records === null || records.length < BATCH_HEADER_BYTES) continue;
-      if (isTransactionalAt(records, 0) && magicAt(records, 0) === MAGIC_V2) return true;
-    }
-  }
-  return false;
 }
 
 function isTransactional(records: Buffer | null): records is Buffer {

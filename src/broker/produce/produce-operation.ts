@@ -177,12 +177,12 @@ export class ProduceOperation implements QueuedRequest, BatchedRequest, WideRequ
         admissions,
         prevalidated: this.#prevalidated,
         pending: this.#pending,
+        acceptedBytes: 0,
       };
       const partitionResponses = mayWait
         ? appendLater(services, this, append, topic.partitionData)
         : appendNow(services, append, topic.partitionData, mode);
-      const bytes = acceptedBytes(topic, partitionResponses);
-      if (bytes > 0) this.#context.account?.wrote(name, bytes);
+      if (append.acceptedBytes > 0) this.#context.account?.wrote(name, append.acceptedBytes);
       return { name: topic.name, topicId: topic.topicId, partitionResponses };
     });
     if (this.waitingBatches > 0) return;
@@ -279,15 +279,6 @@ function hurryWhenBlocked({ validation, backlog }: BrokerServices, context: Requ
 
 function rejectTopic({ name, topicId, partitionData }: TopicData, errorCode: number): Response['responses'][number] {
   return { name, topicId, partitionResponses: partitionData.map(({ index }) => rejection(index, errorCode, null)) };
-}
-
-/** A batch that waits in the backlog has no response yet, and counts as accepted. */
-function acceptedBytes({ partitionData }: TopicData, responses: readonly { readonly errorCode: number }[]): number {
-  let bytes = 0;
-  for (let index = 0; index < partitionData.length; index++) {
-    if (!responses[index]?.errorCode) bytes += partitionData[index]?.records?.length ?? 0;
-  }
-  return bytes;
 }
 
 function needsEndOfTurn({ wasHeld }: PendingAppend): boolean {

@@ -47,6 +47,8 @@ export interface TopicAppend {
   readonly prevalidated: Prevalidated | null;
   /** Receives each append whose response is not final. */
   readonly pending: PendingAppend[];
+  /** The size of the batches that were appended, or have joined the backlog. */
+  acceptedBytes: number;
 }
 
 export function appendPartition(
@@ -98,6 +100,7 @@ export function appendPartition(
     const logStartOffset = reachedLog ? logStartOffsetForError(partition, errorCode) : -1;
     return { ...rejection(index, errorCode, message), recordErrors, logStartOffset };
   }
+  append.acceptedBytes += bytes;
   if (outcome.isRecompressed) services.validation?.recordRecompression();
   const result = {
     index,

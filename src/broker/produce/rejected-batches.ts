@@ -79,7 +79,7 @@ export class RejectedBatches {
   }
 }
 
-export function isIdempotent(records: Buffer | null): records is Buffer {
+function isIdempotent(records: Buffer | null): records is Buffer {
   if (records === null || records.length < BATCH_HEADER_BYTES) return false;
   return magicAt(records, 0) === MAGIC_V2 && producerIdAt(records, 0) >= 0;
 }

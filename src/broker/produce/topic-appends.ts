@@ -56,8 +56,10 @@ export function appendLater(
       responses[position] = rejection(index, services.absentPartitionError(append.name, index), null);
       return;
     }
+    const waiting = new WaitingAppend(topic, partitions[position] as PartitionData, position);
     request.waitingBatches++;
-    services.backlog.add(partition, new WaitingAppend(topic, partitions[position] as PartitionData, position));
+    append.acceptedBytes += waiting.bytes;
+    services.backlog.add(partition, waiting);
   });
   return responses;
 }

@@ -482,6 +482,8 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
     'The store for tiered storage, such as s3://bucket/prefix or file:///mnt/archive. It enables tiered storage, so set it on controllers too. It must not contain credentials.',
   'kts.memory.bytes':
     "The memory budget of the node, including its added brokers and services. If not set, it is the container's limit, or else 512 MiB for each broker and service.",
+  'kts.memory.state.bytes':
+    "Each broker's memory for producers, groups and transactional ids. If not set, it is what the memory budget has left, or 1 GiB if nothing sets that budget. -1 removes the limit.",
   'kts.remote.read.cache.bytes':
     'The memory for chunks of remote segments. At least 8388608 (8 MiB). If not set, the memory budget may lower it.',
   'kts.client.metrics': 'Whether the broker receives the metrics that clients push (KIP-714).',

@@ -92,6 +92,9 @@ export const REMOTE_READ_CACHE = 'kts.remote.read.cache.bytes';
 /** The memory budget of the whole node. If it is not set, the container's limit or a default applies. */
 export const MEMORY_BYTES = 'kts.memory.bytes';
 
+/** Each broker's memory for producers, groups and transactional ids. -1 removes the limit. */
+export const STATE_BYTES = 'kts.memory.state.bytes';
+
 /** The number of brokers that `server-start` runs, and the distance between their ports. */
 export const BROKERS = 'kts.brokers';
 export const PORT_STEP = 'kts.brokers.port.step';
@@ -111,9 +114,14 @@ const stallTimeout: Validator = (name, value, text) => {
   if (value !== -1) atLeast(1000)(name, value, text);
 };
 
+const stateBytes: Validator = (name, value, text) => {
+  if (value !== null && value !== -1) atLeast(131_072)(name, value, text);
+};
+
 const ROWS = [
   key(BROKERS, 'INT', '1', 'MEDIUM', { valid: between(1, MAX_BROKERS_PER_NODE), effect: true, internal: true }),
   key(MEMORY_BYTES, 'LONG', null, 'MEDIUM', { effect: true, internal: true }),
+  key(STATE_BYTES, 'LONG', null, 'MEDIUM', { valid: stateBytes, update: 'cluster-wide', effect: true, internal: true }),
   key(PORT_STEP, 'INT', '100', 'LOW', { valid: atLeast(1), effect: true, internal: true }),
   key(HOST_NODE_ID, 'INT', null, 'LOW', { effect: true, internal: true }),
   key(STALL_TIMEOUT, 'LONG', '10000', 'MEDIUM', { valid: stallTimeout, effect: true, internal: true }),

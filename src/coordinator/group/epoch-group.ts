@@ -64,7 +64,7 @@ export abstract class EpochGroup<Member extends { readonly epoch: number }> {
   /**
    * An empty group's offsets are retained from the time its last member left, which is when its last epoch was written.
    */
-  retentionStart(): (offset: CommittedOffset) => number {
+  retentionStart(): (offset: Pick<CommittedOffset, 'commitTimestampMs'>) => number {
     const emptySinceMs = this.latest.members.size === 0 ? this.latest.epochTimestampMs : 0;
     return (offset) => Math.max(offset.commitTimestampMs, emptySinceMs);
   }

@@ -6,6 +6,7 @@ import type { GroupCoordinatorConfig } from './group-config.ts';
 import type { GroupRecord } from './group-records.ts';
 import { GroupTable } from './group-table.ts';
 import { OffsetStore } from './offsets/offset-store.ts';
+import { PackedGroups } from './packed-groups.ts';
 
 export type GroupResult<Response = void> = CoordinatorResult<GroupRecord, Response>;
 export type GroupOutcome<Response> = OperationOutcome<GroupRecord, Response>;
@@ -20,6 +21,7 @@ export interface GroupContext extends ShardContext<GroupRecord> {
   readonly config: GroupCoordinatorConfig;
   readonly groups: GroupTable;
   readonly offsets: OffsetStore;
+  readonly packed: PackedGroups;
   readonly patterns: TopicPatterns;
   /** Changes to committed state that wait for their offset to be committed. */
   readonly changes: CommittedChanges;
@@ -30,15 +32,22 @@ export function groupContext(
   config: () => GroupCoordinatorConfig,
   patterns: TopicPatterns,
 ): GroupContext {
+  const unpack = (groupId: string): boolean => packed.unpack(groupId);
+  const groups = new GroupTable(context.timeline, unpack);
+  const offsets = new OffsetStore(context.timeline, unpack);
+  const changes = new CommittedChanges(context.timeline);
+  // The timeline commits its parts in the order of their creation, so groups are packed after their changes.
+  const packed = new PackedGroups(context, groups, offsets);
   return {
     ...context,
     get config() {
       return config();
     },
     patterns,
-    groups: new GroupTable(context.timeline),
-    offsets: new OffsetStore(context.timeline),
-    changes: new CommittedChanges(context.timeline),
+    groups,
+    offsets,
+    changes,
+    packed,
   };
 }
 

@@ -7,7 +7,7 @@ import { AssertionFailure } from '../../base/assert.ts';
 import type { Histogram } from '../../base/histogram.ts';
 import { chunksOf } from '../../base/lists.ts';
 import type { Logger } from '../../base/logger.ts';
-import { ITEMS_PER_STEP } from '../../base/steps.ts';
+import { ITEMS_PER_STEP, type PureSteps } from '../../base/steps.ts';
 import { tryOr } from '../../base/try-or.ts';
 import type { MetadataDelta } from '../../metadata/delta.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
@@ -17,11 +17,12 @@ import { ErrorCode, isCoordinatorGone } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
 import { TurnPacer } from '../../runtime/scheduling/turn-pacer.ts';
-import type { Coordinator, CoordinatorOptions, CoordinatorServices } from '../coordinator.ts';
+import type { Coordinator, CoordinatorOptions, CoordinatorServices, StateSize } from '../coordinator.ts';
 import { asCoordinatorError } from '../coordinator-error.ts';
 import { CoordinatorRuntime } from '../coordinator-runtime.ts';
-import type { TransactionalWrite } from '../coordinator-shard.ts';
+import type { IdleFilter, TransactionalWrite } from '../coordinator-shard.ts';
 import { withPrefix } from '../log-prefix.ts';
+import { collectListing } from '../packing/listing.ts';
 import type { EndOfTransaction } from '../partition-coordinator.ts';
 import type { PartitionLoader } from '../partition-writer.ts';
 import { type JoinResult, joinError, type SyncResult, syncError } from './classic/classic-member.ts';
@@ -32,10 +33,11 @@ import { TopicPatterns } from './consumer/topic-patterns.ts';
 import type { FetchingMember } from './group.ts';
 import type { GroupCoordinatorConfig } from './group-config.ts';
 import { type GroupContext, type GroupOutcome, groupContext, groupResult, type Requester } from './group-context.ts';
-import { type GroupGrowth, growthOf, NO_GROWTH, shardBytes } from './group-memory.ts';
+import { growthOf } from './group-memory.ts';
 import type { DescribedGroup, GroupFilter, ListedGroup } from './group-queries.ts';
 import { GROUP_RECORD_SERDE, type GroupRecord } from './group-records.ts';
 import { GroupShard } from './group-shard.ts';
+import { deleteIdleGroups, idleGroups } from './idle-groups.ts';
 import type {
   CommitRequest,
   CommitTopic,
@@ -44,7 +46,8 @@ import type {
   PartitionsResult,
 } from './offsets/group-offsets.ts';
 import { reportHangingOffsets } from './offsets/missing-markers.ts';
-import { expireOffsets } from './offsets/offset-expiration.ts';
+import { expireOffsets, tombstonesOf } from './offsets/offset-expiration.ts';
+import type { StoredGroup } from './packed-groups.ts';
 import { ShareGroups } from './share/share-groups.ts';
 import { StreamsGroups } from './streams/streams-groups.ts';
 import { TopologyDescriptions } from './streams/topology-descriptions.ts';
@@ -52,6 +55,10 @@ import { TopologyDescriptions } from './streams/topology-descriptions.ts';
 /** Classic-protocol members may belong to a consumer group. */
 function membersOf(shard: GroupShard, groupId: string): Pick<Membership, 'sync' | 'heartbeat' | 'leave'> {
   return shard.classicMembers.serves(groupId) ? shard.classicMembers : shard.membership;
+}
+
+function packedIds({ packed }: GroupContext, matches: (stored: StoredGroup) => boolean): Iterable<string[]> {
+  return packed.snapshot().map((page) => page.filter(matches).map(({ group }) => group.groupId));
 }
 
 /** Many offsets, or an assignment or subscription with many topics. */
@@ -133,14 +140,17 @@ export class GroupCoordinator implements Coordinator {
     return this.#runtime.loadTimes;
   }
 
-  get estimatedBytes(): number {
-    return this.#runtime.sum(({ context }) => shardBytes(context));
+  get size(): StateSize {
+    return {
+      count: this.#runtime.sum(({ context }) => context.groups.size + context.packed.size),
+      bytes: this.#runtime.sum(({ context }) => context.packed.shardBytes),
+    };
   }
 
-  /** Returns what joining the group, or committing to it, would add. That is nothing if its partition is not loaded. */
-  growthOf(groupId: string, commits: readonly CommitTopic[]): GroupGrowth {
+  /** Returns what joining the group or committing to it would add. Returns null for ordinary use, or if its partition is not loaded. */
+  growthOf(groupId: string, commits: readonly CommitTopic[]): StateSize | null {
     const partition = this.#options.partitionOf(groupId);
-    return tryOr(() => this.#runtime.read(partition, ({ context }) => growthOf(context, groupId, commits)), NO_GROWTH);
+    return tryOr(() => this.#runtime.read(partition, ({ context }) => growthOf(context, groupId, commits)), null);
   }
 
   // Notifications from the broker.
@@ -160,7 +170,15 @@ export class GroupCoordinator implements Coordinator {
     this.#runtime.onMetadataUpdate(delta, image);
     if (delta.deletedTopics.size === 0) return;
     const topics = [...delta.deletedTopics.values()];
-    this.#runtime.submitToAll('topics-deleted', (shard) => shard.offsets.onTopicsDeleted(topics, delta.isInferred));
+    const operation = (shard: GroupShard, groupIds: Iterable<string>) =>
+      shard.offsets.onTopicsDeleted(topics, delta.isInferred, groupIds);
+    const hasTopic = (names: { has(name: string): boolean }): boolean => topics.some(({ name }) => names.has(name));
+    this.#runtime.submitToAll('topics-deleted', (shard) => operation(shard, shard.context.offsets.groups()));
+    this.#runtime.submitSweep('topics-deleted', {
+      pagesOf: ({ context }) =>
+        hasTopic(context.packed.topics) ? packedIds(context, ({ offsets }) => hasTopic(offsets())) : [],
+      operation,
+    });
     if (delta.isInferred) return;
     const topicIds = new Set(topics.map(({ id }) => id));
     this.#runtime.submitToAll('share-topics-deleted', (shard) => shard.shareOffsets.onTopicsDeleted(topicIds));
@@ -325,9 +343,16 @@ export class GroupCoordinator implements Coordinator {
    * Lists the groups of all partitions that this broker leads. Throws COORDINATOR_LOAD_IN_PROGRESS while any is
    * loading.
    */
-  listGroups(filter: GroupFilter): ListedGroup[] {
+  listGroups(filter: GroupFilter): PureSteps<ListedGroup[]> {
     this.#requireActive();
-    return this.#runtime.readAll((shard) => shard.queries.list(filter)).flat();
+    const shards = this.#runtime.readAll((shard) => shard.queries.list(filter));
+    return collectListing(shards, this.#options.maxListed);
+  }
+
+  /** Offers each group without members to `isSelected`, and resolves with the ids of those that it has deleted. */
+  async deleteIdle(isSelected: IdleFilter): Promise<string[]> {
+    const pagesOf = ({ context }: GroupShard) => idleGroups(context, isSelected);
+    return (await this.#runtime.sweep({ pagesOf, operation: deleteIdleGroups })).flat();
   }
 
   describeGroups(apiVersion: number, groupIds: readonly string[]): DescribedGroup[] {
@@ -424,7 +449,12 @@ export class GroupCoordinator implements Coordinator {
       () => {
         this.#runtime.submitToAll('group-expiration', ({ context }) => {
           reportHangingOffsets(context);
-          return expireOffsets(context);
+          return expireOffsets(context, new Set(Array.from(context.groups.all(), ({ groupId }) => groupId)));
+        });
+        this.#runtime.submitSweep('group-expiration', {
+          pagesOf: ({ context }) =>
+            packedIds(context, ({ group, offsets }) => tombstonesOf(context, group, offsets()).length > 0),
+          operation: ({ context }, groupIds) => expireOffsets(context, groupIds),
         });
         this.#scheduleExpiration();
       },
@@ -447,6 +477,7 @@ export class GroupCoordinator implements Coordinator {
       writer,
       serde: GROUP_RECORD_SERDE,
       isWide,
+      unpackedBytes: this.#options.unpackedBytes,
       build: (context) => new GroupShard(groupContext(context, config, this.#patterns)),
       commitTimeoutMs: () => config().offsetCommitTimeoutMs,
       baseSequence: 0,

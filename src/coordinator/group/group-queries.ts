@@ -2,6 +2,7 @@
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ClassicGroup } from './classic/classic-group.ts';
 import type { ClassicMember } from './classic/classic-member.ts';
+import type { Group } from './group.ts';
 import { type GroupContext, type GroupResult, groupResult } from './group-context.ts';
 import type { GroupRecord } from './group-records.ts';
 import type { GroupOffsets } from './offsets/group-offsets.ts';
@@ -52,15 +53,16 @@ export class GroupQueries {
     this.#offsets = offsets;
   }
 
-  list(filter: GroupFilter): ListedGroup[] {
-    const listed: ListedGroup[] = [];
-    for (const { groupId, protocolType, state, type } of this.#context.groups.committed()) {
-      const isRequested =
-        (filter.states.size === 0 || filter.states.has(state.toLowerCase())) &&
-        (filter.types.size === 0 || filter.types.has(type));
-      if (isRequested) listed.push({ groupId, protocolType: protocolType ?? '', groupState: state, groupType: type });
-    }
-    return listed;
+  /** Returns the matching groups as they are now, one page at a time. */
+  list({ states, types }: GroupFilter): Iterable<ListedGroup[]> {
+    const { groups, packed } = this.#context;
+    const hasState = (state: string): boolean => states.size === 0 || states.has(state.toLowerCase());
+    const listed = ({ groupId, protocolType, state, type }: Group): ListedGroup[] => {
+      const isRequested = hasState(state) && (types.size === 0 || types.has(type));
+      return isRequested ? [{ groupId, protocolType: protocolType ?? '', groupState: state, groupType: type }] : [];
+    };
+    const empty = hasState('Empty') ? packed.snapshot().map((page) => page.flatMap(({ group }) => listed(group))) : [];
+    return Iterator.concat([[...groups.committed()].flatMap(listed)], empty);
   }
 
   describe(apiVersion: number, groupId: string): DescribedGroup {

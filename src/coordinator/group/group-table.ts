@@ -5,27 +5,41 @@ import type { Group } from './group.ts';
 
 export class GroupTable {
   readonly #groups: TimelineMap<Group>;
+  readonly #unpack: (groupId: string) => boolean;
 
-  constructor(timeline: Timeline) {
+  /** See `PackedGroups` for `unpack`. */
+  constructor(timeline: Timeline, unpack: (groupId: string) => boolean) {
     this.#groups = new TimelineMap(timeline);
+    this.#unpack = unpack;
   }
 
+  /** Leaves out the packed groups, as `committed` and `all` do. */
   get size(): number {
     return this.#groups.size;
   }
 
   get(groupId: string, view: View = 'latest'): Group | undefined {
-    return this.#groups.get(groupId, view);
+    return this.#groups.get(groupId, view) ?? (this.#unpack(groupId) ? this.#groups.get(groupId, view) : undefined);
   }
 
   /** Returns undefined if the group does not exist or is of another type. */
   classic(groupId: string, view: View = 'latest'): ClassicGroup | undefined {
-    const group = this.#groups.get(groupId, view);
+    const group = this.get(groupId, view);
     return group instanceof ClassicGroup ? group : undefined;
+  }
+
+  hasPendingWrite(groupId: string): boolean {
+    return this.#groups.hasPendingWrite(groupId);
+  }
+
+  /** Moves a group into or out of the table without a record. */
+  replaceCommitted(groupId: string, group: Group | null): void {
+    this.#groups.setCommitted(groupId, group);
   }
 
   /** Applies the record at `offset`. Null removes the group. */
   put(groupId: string, group: Group | null, offset: number): void {
+    this.#unpack(groupId);
     this.#groups.set(groupId, group, offset);
   }
 

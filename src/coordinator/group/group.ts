@@ -63,7 +63,7 @@ export interface Group {
   /** Offsets of subscribed topics are neither deleted nor expired. */
   isSubscribedTo(topic: string): boolean;
   /** Returns a function that gives the start of an offset's retention period, or null if no offset may expire now. */
-  retentionStart(): ((offset: CommittedOffset) => number) | null;
+  retentionStart(): ((offset: Pick<CommittedOffset, 'commitTimestampMs'>) => number) | null;
   /** Returns the records that delete the group. Its offsets have their own tombstones. */
   tombstones(): GroupRecord[];
 }

@@ -100,6 +100,10 @@ export class LateRequests {
     markUsed(history, connection.connectionId, this.#clock.monotonicMs());
   }
 
+  forget(producerId: number): void {
+    this.#producers.delete(producerId);
+  }
+
   #forgetIdleProducers(): void {
     const idleBeforeMs = this.#clock.monotonicMs() - MAX_IDLE_MS;
     for (const [producerId, { lastUsedAtMs }] of this.#producers) {

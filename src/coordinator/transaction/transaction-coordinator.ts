@@ -5,15 +5,19 @@
 import { AssertionFailure } from '../../base/assert.ts';
 import type { Histogram } from '../../base/histogram.ts';
 import type { Logger } from '../../base/logger.ts';
+import type { PureSteps } from '../../base/steps.ts';
 import { tryOr } from '../../base/try-or.ts';
 import type { MetadataDelta } from '../../metadata/delta.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import type { TimerHandle } from '../../runtime/runtime.ts';
-import type { Coordinator, CoordinatorOptions, CoordinatorServices } from '../coordinator.ts';
-import { CoordinatorRuntime } from '../coordinator-runtime.ts';
+import { expiryTimeMs } from '../../runtime/scheduling/expiry-time.ts';
+import type { Coordinator, CoordinatorOptions, CoordinatorServices, StateSize } from '../coordinator.ts';
+import { CoordinatorRuntime, type Sweep } from '../coordinator-runtime.ts';
+import type { IdleEntry, IdleFilter } from '../coordinator-shard.ts';
 import { withPrefix } from '../log-prefix.ts';
+import { collectListing } from '../packing/listing.ts';
 import type { PartitionLoader } from '../partition-writer.ts';
 import { errorResponse, type ProducerResponse } from './decision.ts';
 import type { EndTransactionRequest } from './end-transaction.ts';
@@ -39,6 +43,10 @@ export interface TransactionCoordinatorOptions
   readonly config: () => TransactionCoordinatorConfig;
 }
 
+function idleSweep(isSelected: IdleFilter): Sweep<TransactionShard, TransactionRecord, IdleEntry, string[]> {
+  return { pagesOf: (shard) => shard.idle(isSelected), operation: (shard, found) => shard.deleteIdle(found) };
+}
+
 export class TransactionCoordinator implements Coordinator {
   readonly #options: TransactionCoordinatorOptions;
   readonly #logger: Logger;
@@ -62,7 +70,7 @@ export class TransactionCoordinator implements Coordinator {
     this.#repeat(
       'transactionalId-expiration',
       () => config().expirationIntervalMs,
-      () => this.#runtime.submitToAll('transactionalId-expiration', (shard) => shard.expire()),
+      () => this.#expire(),
     );
     this.#logger.info('Startup complete.');
   }
@@ -71,14 +79,17 @@ export class TransactionCoordinator implements Coordinator {
     return this.#runtime.loadTimes;
   }
 
-  get estimatedBytes(): number {
-    return this.#runtime.sum((shard) => shard.estimatedBytes);
+  get size(): StateSize {
+    return {
+      count: this.#runtime.sum(({ size }) => size),
+      bytes: this.#runtime.sum(({ estimatedBytes }) => estimatedBytes),
+    };
   }
 
-  /** Returns an estimate of the memory that initializing the id would add. */
-  bytesToAdd(transactionalId: string): number {
+  /** Returns what initializing the id would add, or null if it exists or its partition is not loaded. */
+  growthOf(transactionalId: string): StateSize | null {
     const partition = this.#options.partitionOf(transactionalId);
-    return tryOr(() => this.#runtime.read(partition, (shard) => shard.bytesToAdd(transactionalId)), 0);
+    return tryOr(() => this.#runtime.read(partition, (shard) => shard.growthOf(transactionalId)), null);
   }
 
   // Notifications from the broker.
@@ -185,9 +196,23 @@ export class TransactionCoordinator implements Coordinator {
   }
 
   /** Lists the transactional ids of all partitions that this broker leads. Throws a KafkaError while any is loading. */
-  list(filter: TransactionFilter): ListedTransaction[] {
+  list(filter: TransactionFilter): PureSteps<ListedTransaction[]> {
     if (!this.#isActive) throw new KafkaError(ErrorCode.COORDINATOR_NOT_AVAILABLE, 'The coordinator is not available.');
-    return this.#runtime.readAll((shard) => shard.queries.list(filter)).flat();
+    const shards = this.#runtime.readAll((shard) => shard.queries.list(filter));
+    return collectListing(shards, this.#options.maxListed);
+  }
+
+  /** Offers each id without an open transaction to `isSelected`, and resolves with those that it has deleted. */
+  async deleteIdle(isSelected: IdleFilter): Promise<string[]> {
+    return (await this.#runtime.sweep(idleSweep(isSelected))).flat();
+  }
+
+  #expire(): void {
+    const usedBeforeMs = expiryTimeMs(this.#options.clock) - this.#options.config().idExpirationMs;
+    this.#runtime.submitSweep(
+      'transactionalId-expiration',
+      idleSweep((_id, idleSinceMs) => idleSinceMs <= usedBeforeMs),
+    );
   }
 
   #validate(transactionalId: string): number {
@@ -319,6 +344,7 @@ export class TransactionCoordinator implements Coordinator {
       build: (context) => new TransactionShard(context, config, markers),
       commitTimeoutMs: () => config().commitTimeoutMs,
       baseSequence: -1,
+      unpackedBytes: this.#options.unpackedBytes,
       compressionCodec: () => 0,
       onBug,
     });

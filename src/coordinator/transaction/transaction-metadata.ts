@@ -74,6 +74,11 @@ export function isEnding({ state }: TransactionMetadata): boolean {
   return state === 'PrepareCommit' || state === 'PrepareAbort';
 }
 
+/** Whether the id has no transaction that is open or ending. */
+export function isFinished({ state }: { readonly state: string }): boolean {
+  return state === 'Empty' || state === 'CompleteCommit' || state === 'CompleteAbort';
+}
+
 /** The last epoch is reserved for fencing the producer. */
 export function isEpochExhausted(epoch: number): boolean {
   return epoch >= MAX_EPOCH - 1;

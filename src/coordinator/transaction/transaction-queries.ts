@@ -1,8 +1,12 @@
 /** Transaction queries for clients (KIP-664). They see only committed state. */
+
+import { chunksOf } from '../../base/lists.ts';
+import { ITEMS_PER_STEP } from '../../base/steps.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { Clock } from '../../runtime/runtime.ts';
+import type { Entry } from '../packing/packed-map.ts';
 import type { TransactionCompletion } from './transaction-completion.ts';
-import type { TopicPartitions, TransactionMetadata } from './transaction-metadata.ts';
+import { isFinished, type TopicPartitions, type TransactionMetadata } from './transaction-metadata.ts';
 import type { PartitionsRequest } from './transaction-shard.ts';
 import type { TransactionTable } from './transaction-table.ts';
 
@@ -24,6 +28,7 @@ export interface TransactionFilter {
   readonly producerIds: ReadonlySet<number>;
   /** Matches only transactions that have run for longer than this. A negative value matches all. */
   readonly durationMs: number;
+  readonly matchesId?: (transactionalId: string) => boolean;
 }
 
 export interface ListedTransaction {
@@ -73,16 +78,20 @@ export class TransactionQueries {
     };
   }
 
-  list({ states, producerIds, durationMs }: TransactionFilter): ListedTransaction[] {
+  /** Returns the matching ids as they are now, one page at a time. */
+  list({ states, producerIds, durationMs, matchesId }: TransactionFilter): Iterable<ListedTransaction[]> {
     const now = this.#clock.nowMs();
-    const listed: ListedTransaction[] = [];
-    for (const [transactionalId, { producerId, state, startTimestampMs }] of this.#table.committed()) {
-      if (producerIds.size > 0 && !producerIds.has(producerId)) continue;
-      if (states.size > 0 && !states.has(state)) continue;
-      if (durationMs >= 0 && now - startTimestampMs <= durationMs) continue;
-      listed.push({ transactionalId, producerId, state });
-    }
-    return listed;
+    const listed = ([transactionalId, metadata]: Entry<TransactionMetadata>): ListedTransaction[] => {
+      const { producerId, state, startTimestampMs } = metadata;
+      if (producerIds.size > 0 && !producerIds.has(producerId)) return [];
+      if (states.size > 0 && !states.has(state)) return [];
+      if (durationMs >= 0 && now - startTimestampMs <= durationMs) return [];
+      return matchesId?.(transactionalId) === false ? [] : [{ transactionalId, producerId, state }];
+    };
+    const wantsFinished = states.size === 0 || states.values().some((state) => isFinished({ state }));
+    const pages = wantsFinished ? this.#table.snapshot() : [[...this.#table.objects]].values();
+    // A pattern can take long to match, and the first page can be large.
+    return pages.flatMap((page) => chunksOf(page, ITEMS_PER_STEP)).map((page) => page.flatMap(listed));
   }
 }
 

@@ -6,7 +6,8 @@ import { TRANSACTION_VERSION } from '../../metadata/features.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { expiryTimeMs } from '../../runtime/scheduling/expiry-time.ts';
-import type { CoordinatorResult, CoordinatorShard, ShardContext } from '../coordinator-shard.ts';
+import type { StateSize } from '../coordinator.ts';
+import type { CoordinatorResult, CoordinatorShard, IdleEntry, IdleFilter, ShardContext } from '../coordinator-shard.ts';
 import { Deadline, type DeadlineQueue } from '../deadlines.ts';
 import { type Decision, type KnownTransaction, NEEDS_PRODUCER_ID, type ProducerResponse } from './decision.ts';
 import { decideEnd, decideFence, type EndTransactionRequest } from './end-transaction.ts';
@@ -19,6 +20,7 @@ import {
   completed,
   containsAll,
   isEnding,
+  isFinished,
   type TopicPartitions,
   type TransactionMetadata,
   TWO_PHASE_TIMEOUT_MS,
@@ -26,10 +28,7 @@ import {
 } from './transaction-metadata.ts';
 import { TransactionQueries } from './transaction-queries.ts';
 import type { TransactionRecord } from './transaction-records.ts';
-import { TransactionTable } from './transaction-table.ts';
-
-/** The measured size of an id's metadata and of its history in `LateRequests`. */
-const TRANSACTIONAL_ID_BYTES = 1000;
+import { TRANSACTIONAL_ID_BYTES, TransactionTable } from './transaction-table.ts';
 
 export interface PartitionsRequest extends ProducerRequest {
   readonly partitions: TopicPartitions;
@@ -55,21 +54,28 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
     this.#context = context;
     this.#config = config;
     this.#completion = new TransactionCompletion({ context, markers, complete: (id) => this.#complete(id) });
-    this.#table = new TransactionTable(context.timeline, (transactionalId, metadata) => {
-      if (isEnding(metadata)) this.#completion.start(transactionalId, metadata);
-      else this.#waiters.wake(transactionalId);
+    this.#table = new TransactionTable(context, {
+      committed: (transactionalId, metadata) => {
+        if (isEnding(metadata)) this.#completion.start(transactionalId, metadata);
+        else this.#waiters.wake(transactionalId);
+      },
+      retired: ({ producerId }) => this.#lateRequests.forget(producerId),
     });
     this.#waiters = new TransitionWaiters(context.deadlines);
     this.#lateRequests = new LateRequests(context.clock, context.logger);
     this.queries = new TransactionQueries(context.clock, this.#table, this.#completion);
   }
 
-  get estimatedBytes(): number {
-    return this.#table.committed().size * TRANSACTIONAL_ID_BYTES;
+  get size(): number {
+    return this.#table.size;
   }
 
-  bytesToAdd(transactionalId: string): number {
-    return this.#table.get(transactionalId) === undefined ? TRANSACTIONAL_ID_BYTES : 0;
+  get estimatedBytes(): number {
+    return this.#table.estimatedBytes;
+  }
+
+  growthOf(transactionalId: string): StateSize | null {
+    return this.#table.get(transactionalId) === undefined ? { count: 1, bytes: TRANSACTIONAL_ID_BYTES } : null;
   }
 
   replay(offset: number, _producerId: number, { transactionalId, metadata }: TransactionRecord): void {
@@ -79,7 +85,7 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
   /** Completes transactions that the previous coordinator decided but did not finish. */
   onLoaded(): void {
     const expiredBeforeMs = expiryTimeMs(this.#context.clock) - this.#config().idExpirationMs;
-    for (const [transactionalId, metadata] of this.#table.committed()) {
+    for (const [transactionalId, metadata] of this.#table.objects) {
       // Ending such a transaction again is harmless, because its producer id is never reused.
       if ((isEnding(metadata) || this.#isTimedOut(metadata)) && metadata.lastUpdateTimestampMs <= expiredBeforeMs) {
         this.#context.logger.warn(
@@ -163,22 +169,29 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
 
   timedOut(): string[] {
     const ids: string[] = [];
-    for (const [transactionalId, metadata] of this.#table.committed()) {
+    for (const [transactionalId, metadata] of this.#table.objects) {
       if (this.#isTimedOut(metadata) && !this.#table.hasPendingWrite(transactionalId)) ids.push(transactionalId);
     }
     return ids;
   }
 
-  /** Writes a tombstone for each transactional id that has been idle for longer than the expiration time. */
-  expire(): CoordinatorResult<TransactionRecord, void> {
-    const records: TransactionRecord[] = [];
-    const usedBeforeMs = expiryTimeMs(this.#context.clock) - this.#config().idExpirationMs;
-    for (const [transactionalId, metadata] of this.#table.committed()) {
-      const isIdle =
-        metadata.state !== 'Ongoing' && !isEnding(metadata) && metadata.lastUpdateTimestampMs <= usedBeforeMs;
-      if (isIdle && !this.#table.hasPendingWrite(transactionalId)) records.push(this.#record(transactionalId, null));
-    }
-    return { records, response: undefined, replay: true, isAtomic: false };
+  /** Returns the selected ones among the ids that are finished now, one page at a time. */
+  idle(isSelected: IdleFilter): Iterable<IdleEntry[]> {
+    return this.#table.snapshot().map((page) =>
+      page.flatMap(([id, metadata]) => {
+        const idleSinceMs = metadata.lastUpdateTimestampMs;
+        return isFinished(metadata) && isSelected(id, idleSinceMs) ? { id, idleSinceMs } : [];
+      }),
+    );
+  }
+
+  /** Writes a tombstone for each id that has not been used since it was found, and responds with those ids. */
+  deleteIdle(found: readonly IdleEntry[]): CoordinatorResult<TransactionRecord, string[]> {
+    const ids = found.flatMap(({ id, idleSinceMs }) => {
+      const { metadata, isPending } = this.#known(id);
+      return !isPending && metadata?.lastUpdateTimestampMs === idleSinceMs && isFinished(metadata) ? id : [];
+    });
+    return { records: ids.map((id) => this.#record(id, null)), response: ids, replay: true, isAtomic: false };
   }
 
   #complete(transactionalId: string): CoordinatorResult<TransactionRecord, void> {

@@ -1,5 +1,5 @@
 /** Splits a request that lists many independent items, such as groups, so that other requests are served in between. */
-import { awaitInSteps, COSTLY_ITEMS_PER_STEP, type Steps } from '../../base/steps.ts';
+import { awaitInSteps, COSTLY_ITEMS_PER_STEP, oneStep, type PureSteps, type Steps } from '../../base/steps.ts';
 import { SlicedResponse } from './handler.ts';
 
 type WithList<Field extends string> = { readonly [Name in Field]?: readonly unknown[] | undefined };
@@ -15,17 +15,19 @@ export function respondInParts<Item, Field extends string, Response extends With
   field: Field,
   respond: (part: readonly Item[]) => Response | Promise<Response>,
 ): PartsResult<Response> {
-  return items.length <= COSTLY_ITEMS_PER_STEP ? respond(items) : listInParts(() => items, field, respond);
+  return items.length <= COSTLY_ITEMS_PER_STEP
+    ? respond(items)
+    : listInParts(() => oneStep(() => items), field, respond);
 }
 
 /** Like `respondInParts`, for items from the node's state. A request that has to wait does not keep its list, but calls `list` again. */
 export function listInParts<Item, Field extends string, Response extends WithList<Field>>(
-  list: () => readonly Item[],
+  list: () => PureSteps<readonly Item[]>,
   field: Field,
   respond: (part: readonly Item[]) => Response | Promise<Response>,
 ): SlicedResponse<Response> {
   function* steps(): Steps<Response> {
-    const items = list();
+    const items = yield* list();
     const pending: (Response | Promise<Response>)[] = [];
     for (let at = 0; at === 0 || at < items.length; at += COSTLY_ITEMS_PER_STEP) {
       const response = respond(items.slice(at, at + COSTLY_ITEMS_PER_STEP));

@@ -12,7 +12,6 @@ import { endpointOf } from '../../broker/cluster-nodes.ts';
 import type { Coordinators } from '../../broker/coordinators.ts';
 import { FetchSessionCache } from '../../broker/fetch/fetch-session-cache.ts';
 import { startupRows } from '../../broker/handlers/startup-apis.ts';
-import { ProducerLimit } from '../../broker/leaks/producer-limit.ts';
 import { IsrExpiration } from '../../broker/partition/isr-expiration.ts';
 import { absentPartitionError } from '../../broker/partition/missing-partition-errors.ts';
 import type { PartitionContext } from '../../broker/partition/partition.ts';
@@ -34,6 +33,8 @@ import {
 } from '../../broker/replication/replication-quota.ts';
 import type { BrokerServices, ListenerStatus } from '../../broker/services.ts';
 import type { SharePartitions } from '../../broker/share/share-partitions.ts';
+import { producerSize } from '../../broker/state-pool/sources.ts';
+import { StatePool } from '../../broker/state-pool/state-pool.ts';
 import type { ClientMetricsManager } from '../../broker/telemetry/client-metrics-manager.ts';
 import type { TieredStorage } from '../../broker/tiered/tiered-storage.ts';
 import { AutoTopicCreation } from '../../broker/topics/auto-topic-creation.ts';
@@ -42,7 +43,7 @@ import { ProducerIdGuard } from '../../broker/transactions/producer-id-guard.ts'
 import type { BrokerConfig } from '../../config/broker-config.ts';
 import { withDynamicConfigs } from '../../config/config-layers.ts';
 import { usesEnsemble } from '../../config/keys/controller-keys.ts';
-import { type MemoryBudget, type MemoryShares, memoryShares } from '../../config/memory-budget.ts';
+import { type MemoryBudget, type MemoryShares, memoryShares, poolAdvice } from '../../config/memory-budget.ts';
 import type { ConfigRules } from '../../config/rules/config-rules.ts';
 import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts';
 import { TRANSACTION_STATE } from '../../coordinator/internal-topics.ts';
@@ -302,7 +303,7 @@ export class BrokerNode {
     if (this.#tiered !== null) loader.addPublisher(this.#tiered);
     logs.start();
     this.#isrExpiration.start();
-    this.#services.producerLimit?.start();
+    this.#services.statePool?.start();
     this.#services.clientWatch?.start();
     loader.addPublisher(this.#withdrawals);
     this.#withdrawals.start();
@@ -357,7 +358,7 @@ export class BrokerNode {
     this.#tiered?.stop();
     this.#assignmentsManager?.stop();
     this.#isrExpiration.stop();
-    this.#services.producerLimit?.stop();
+    this.#services.statePool?.stop();
     this.#services.clientWatch?.stop();
     this.#withdrawals.stop();
     this.#alterPartitionManager?.stop();
@@ -393,6 +394,18 @@ export class BrokerNode {
     };
   }
 
+  #makeStatePool(): StatePool {
+    const { budget, runtime, logger, logs } = this.#options;
+    const pool = new StatePool({
+      limitBytes: () => memoryShares(budget, this.#config).stateBytes,
+      adviceFor: (poolBytes) => poolAdvice(budget, this.#config, poolBytes),
+      runtime,
+      logger: logger.named('kafka.server.KafkaApis'),
+    });
+    pool.sources.set('producers', () => producerSize(logs.logs()));
+    return pool;
+  }
+
   #makeServices(replicas: ReplicaManager): BrokerServices {
     const { config, clusterId, runtime, logger, logs, channels, quorum, responseBytes } = this.#options;
     const slots = config['max.incremental.fetch.session.cache.slots'];
@@ -405,15 +418,14 @@ export class BrokerNode {
     const validation = () => this.#validation;
     const clientMetrics = () => this.#clientMetrics;
     const transactions = () => this.#coordinators?.verifier ?? STILL_LOADING;
-    const producerLimit = new ProducerLimit({
-      limitBytes: this.#memory.producerBytes,
-      logs: () => Iterator.from(logs.logs()),
+    const { listeners } = this.#options;
+    const statePool = this.#makeStatePool();
+    const clientWatch = new ClientWatch({
+      listeners,
+      pool: statePool,
       runtime,
       logger: logger.named('kafka.server.KafkaApis'),
     });
-    const { listeners } = this.#options;
-    const clientWatch = new ClientWatch({ listeners, runtime, logger: logger.named('kafka.server.KafkaApis') });
-    clientWatch.limits.set('producers', producerLimit);
     return {
       nodeId: config.nodeId,
       clusterId,
@@ -429,7 +441,7 @@ export class BrokerNode {
       rejectedBatches: new RejectedBatches(),
       minWideCost: this.#options.minWideCost ?? MIN_WIDE_COST,
       memory: this.#memory,
-      producerLimit,
+      statePool,
       clientWatch,
       get validation() {
         return validation();

@@ -7,13 +7,14 @@ import { groupHandlers } from '../../broker/handlers/group/group-handlers.ts';
 import { shareRows } from '../../broker/handlers/share/share-rows.ts';
 import { shareStateRows } from '../../broker/handlers/share/share-state-rows.ts';
 import { transactionHandlers } from '../../broker/handlers/transaction/transaction-handlers.ts';
-import { type CoordinatorLimits, coordinatorLimits } from '../../broker/leaks/coordinator-limits.ts';
 import type { BrokerServices } from '../../broker/services.ts';
 import { DeadLetters } from '../../broker/share/dead-letters.ts';
 import { SharePartitions } from '../../broker/share/share-partitions.ts';
+import { withTakeover } from '../../broker/state-pool/sources.ts';
 import { StreamsTopicCreation } from '../../broker/topics/streams-topic-creation.ts';
 import { OffsetAdmission } from '../../broker/transactions/offset-admission.ts';
 import { writeTxnMarkers } from '../../broker/transactions/txn-markers.ts';
+import { CONSUMER_OFFSETS, TRANSACTION_STATE } from '../../coordinator/internal-topics.ts';
 import type { ApiRow } from '../../network/server/handler.ts';
 
 export { BrokerRequests } from '../../broker/broker-requests.ts';
@@ -26,19 +27,21 @@ export interface CoordinatingBrokerOptions extends Omit<CoordinatorsOptions, 'wr
 export class CoordinatingBroker {
   readonly coordinators: Coordinators;
   readonly shares: SharePartitions;
-  readonly limits: CoordinatorLimits;
   readonly rows: readonly ApiRow[];
 
   constructor(options: CoordinatingBrokerOptions) {
     const { services, image, producerIds } = options;
-    const { authorization } = services;
+    const { authorization, statePool, memory } = services;
     const coordinators = new Coordinators({
       ...options,
+      stateBytes: memory.stateBytes,
+      maxListed: memory.listedEntries,
       writeMarkers: async (marker, partitions) => (await writeTxnMarkers(services, [{ ...marker, partitions }])).flat(),
     });
     this.coordinators = coordinators;
-    this.limits = coordinatorLimits(services, coordinators);
-    services.clientWatch?.limits.set('groups', this.limits.groups).set('transactionalIds', this.limits.transactions);
+    statePool?.sources
+      .set('groups', () => withTakeover(services, CONSUMER_OFFSETS.name, coordinators.group.size))
+      .set('transactionalIds', () => withTakeover(services, TRANSACTION_STATE.name, coordinators.transaction.size));
     const deadLetters = new DeadLetters(options);
     this.shares = new SharePartitions({ ...options, persister: coordinators.sharePersister, deadLetters });
     const streamsTopics = new StreamsTopicCreation({
@@ -52,7 +55,7 @@ export class CoordinatingBroker {
       ...groupHandlers({
         ...options,
         coordinator: coordinators.group,
-        limit: this.limits.groups,
+        statePool,
         authorization,
         createStreamsTopics: (topics, client) => streamsTopics.create(topics, authorization.isEnforced ? client : null),
         rebalanceProtocols: () => options.config()['group.coordinator.rebalance.protocols'],
@@ -60,7 +63,7 @@ export class CoordinatingBroker {
       }),
       ...transactionHandlers({
         coordinator: coordinators.transaction,
-        limit: this.limits.transactions,
+        statePool,
         producerIds,
         image,
         authorization,

@@ -450,7 +450,7 @@ function requestServer(options: NodeListenersOptions & ServerParts): RequestServ
     ...(connectionRates && { connectionRates }),
     socketRequestMaxBytes: options.memory.largestRequestBytes,
     queuedMaxRequestBytes: options.memory.requestBytes,
-    listingBytes: options.memory.responseBytes,
+    listingBytes: options.memory.listingBytes,
     socketBuffers: options.memory.socketBuffers,
     budgetedConnections: options.memory.connections,
     connectionsMaxIdleMs: config['connections.max.idle.ms'],

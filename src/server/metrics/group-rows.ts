@@ -64,10 +64,14 @@ function memberCount(coordinator: GroupCoordinator, { groupId, groupType }: List
 }
 
 export const GROUP_ROWS: readonly Metric<MeasuredGroups>[] = [
-  gauge(`${PREFIX}NumGroups`, 'Groups that this broker coordinates.', ({ listed }) => listed.length),
+  gauge(
+    `${PREFIX}NumGroups`,
+    'Groups that this broker coordinates.',
+    ({ listed, unlistedCount }) => listed.length + unlistedCount,
+  ),
   ...STATES.map((state) =>
-    gauge(`${PREFIX}NumGroups${state}`, `Groups in the ${state} state.`, ({ listed }) => {
-      return listed.filter(({ groupState }) => groupState === state).length;
+    gauge(`${PREFIX}NumGroups${state}`, `Groups in the ${state} state.`, ({ listed, unlistedCount }) => {
+      return listed.filter(({ groupState }) => groupState === state).length + (state === 'Empty' ? unlistedCount : 0);
     }),
   ),
   gauge(

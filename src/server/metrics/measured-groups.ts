@@ -3,21 +3,39 @@ import type { GroupCoordinator } from '../../coordinator/group/group-coordinator
 import type { ListedGroup } from '../../coordinator/group/group-queries.ts';
 import type { FetchedTopic } from '../../coordinator/group/offsets/group-offsets.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
+import { runInSlices } from '../../runtime/scheduling/step-queue.ts';
 import type { TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
 import type { BrokerParts } from '../broker/broker-node.ts';
 import { endKey, type RemoteEndOffsets } from './remote-end-offsets.ts';
 
-const EVERY_GROUP = { states: new Set<string>(), types: new Set<string>() };
+const STATES_WITH_MEMBERS = [
+  'preparingrebalance',
+  'completingrebalance',
+  'assigning',
+  'reconciling',
+  'stable',
+  'notready',
+];
+
+/** Leaves out the empty groups if there are too many to list. */
+async function listMeasured({ groups, services }: BrokerParts): Promise<ListedGroup[]> {
+  const states = new Set(groups.size.count > services.memory.listedEntries ? STATES_WITH_MEMBERS : []);
+  return runInSlices(services.runtime, groups.listGroups({ states, types: new Set() }));
+}
 
 export class MeasuredGroups {
   readonly coordinator: GroupCoordinator;
   readonly listed: readonly ListedGroup[];
+  /** The number of empty groups that `listed` leaves out. */
+  readonly unlistedCount: number;
   readonly #replicas: BrokerParts['services']['replicas'];
   readonly #remoteEnds: ReadonlyMap<string, number>;
 
   private constructor(parts: BrokerParts, listed: readonly ListedGroup[], remoteEnds: ReadonlyMap<string, number>) {
     this.coordinator = parts.groups;
     this.listed = listed;
+    const { count } = parts.groups.size;
+    this.unlistedCount = count > parts.services.memory.listedEntries ? count - listed.length : 0;
     this.#replicas = parts.services.replicas;
     this.#remoteEnds = remoteEnds;
   }
@@ -29,7 +47,7 @@ export class MeasuredGroups {
     slicer: TimeSlicer,
   ): Promise<MeasuredGroups | null> {
     try {
-      const listed = parts.groups.listGroups(EVERY_GROUP);
+      const listed = await listMeasured(parts);
       const topics = new Set<string>();
       for (const { groupId } of listed) {
         for (const { name } of await parts.groups.fetchOffsets(groupId, null, false)) topics.add(name);

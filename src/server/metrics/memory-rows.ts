@@ -32,11 +32,13 @@ const { gauge } = metricsOf<MeasuredMemory>();
 export const MEMORY_ROWS: readonly Metric<MeasuredMemory>[] = [
   gauge(
     'kts_memory_used_bytes{use}',
-    'Memory in use by producers, groups or transactionalIds, and by the whole process with its sockets if a key or a limit sets its budget.',
+    'Memory in use by producers, groups or transactionalIds, by their pool (state), and by the whole process with its sockets if a key or a limit sets its budget.',
     ({ memory }) => memory.map(({ use, usedBytes }) => [usedBytes, use]),
   ),
-  gauge('kts_memory_limit_bytes{use}', 'The limit of each use of memory.', ({ memory }) =>
-    memory.map(({ use, limitBytes }) => [limitBytes, use]),
+  gauge(
+    'kts_memory_limit_bytes{use}',
+    'The limit of each use of memory. The three kinds of state share that of their pool.',
+    ({ memory }) => memory.filter(({ limitBytes }) => limitBytes > 0).map(({ use, limitBytes }) => [limitBytes, use]),
   ),
   gauge(
     'kts_memory_waiting_connections',

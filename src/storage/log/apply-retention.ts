@@ -13,7 +13,6 @@ import type { LogHealth } from './log-health.ts';
 import { planRetention, type RetentionLog } from './log-retention.ts';
 import type { LogStart } from './log-start.ts';
 
-const MAX_FORGOTTEN_PRODUCERS = 100;
 /** Expired producers take memory only while their own log is being loaded. */
 const MAX_EXPIRED_PRODUCERS = 50_000;
 
@@ -33,13 +32,9 @@ interface RetentionParts {
   readonly appender: LogAppender;
 }
 
-/** A recovery replays the active segment, and would bring back all of its forgotten producers at once. */
+/** A recovery replays the active segment, and would bring back all of its expired producers at once. */
 function needsNewSnapshot({ producers, segments }: ExpiringLog): boolean {
-  const { expired, forgotten } = producers.droppedCounts;
-  return (
-    (forgotten >= MAX_FORGOTTEN_PRODUCERS || expired >= MAX_EXPIRED_PRODUCERS) &&
-    (segments.at(-1) as LogSegment).size > 0
-  );
+  return producers.expiredCount >= MAX_EXPIRED_PRODUCERS && (segments.at(-1) as LogSegment).size > 0;
 }
 
 /** Returns the number of deleted segments. */

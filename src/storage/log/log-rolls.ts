@@ -50,7 +50,7 @@ export class LogRolls {
   /** Encodes the current producer state. */
   takeSnapshot(): Buffer {
     const { producers } = this.#parts;
-    producers.droppedCounts = { expired: 0, forgotten: 0 };
+    producers.expiredCount = 0;
     return encodeProducerSnapshot(producers.entries(), producers.size);
   }
 

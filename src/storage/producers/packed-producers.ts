@@ -32,9 +32,9 @@ export class PackedProducers {
     return page !== undefined && isRowOf(page, at, producerId) ? unpack(page, at) : undefined;
   }
 
-  /** The producer must be absent, and its timestamp must be that of its last batch. */
+  /** The producer must be absent. */
   add(entry: ProducerEntry): void {
-    const batches = entry.batches.length === 0 ? [undefined] : entry.batches.toArray();
+    const batches = [...entry.batches.toArray(), ...(hasOwnTimestamp(entry) ? [undefined] : [])];
     const length = lengthOf(entry);
     const page = this.#pageWithRoom(entry.producerId, length);
     let at = positionOf(page, entry.producerId);
@@ -140,8 +140,13 @@ function positionOf({ bytes, end }: Page, producerId: number): number {
   return ENTRY_BYTES * countWhile(end / ENTRY_BYTES, (row) => int64At(bytes, row * ENTRY_BYTES) < producerId);
 }
 
-function lengthOf({ batches }: ProducerEntry): number {
-  return Math.max(1, batches.length) * ENTRY_BYTES;
+/** A transaction marker changes only the entry's timestamp, which then needs a last row without a batch. */
+function hasOwnTimestamp({ batches, lastTimestamp }: ProducerEntry): boolean {
+  return batches.last?.timestamp !== lastTimestamp;
+}
+
+function lengthOf(entry: ProducerEntry): number {
+  return (entry.batches.length + Number(hasOwnTimestamp(entry))) * ENTRY_BYTES;
 }
 
 function isRowOf({ bytes, end }: Page, at: number, producerId: number): boolean {
@@ -152,7 +157,7 @@ function unpack(page: Page, first: number): ProducerEntry {
   const entry = entryAt(page.bytes, first);
   for (let at = first + ENTRY_BYTES; isRowOf(page, at, entry.producerId); at += ENTRY_BYTES) {
     const batch = batchAt(page.bytes, at);
-    entry.batches.add(batch);
+    if (batch.lastOffset >= 0) entry.batches.add(batch);
     entry.lastTimestamp = batch.timestamp;
   }
   return entry;

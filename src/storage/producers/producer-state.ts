@@ -22,6 +22,7 @@ import { readEndTxnMarker, type TransactionMarker } from '../../protocol/batch/c
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { KafkaError } from '../../protocol/kafka-error.ts';
 import { type EndedTransaction, OpenTransactions } from './open-transactions.ts';
+import { ENTRY_BYTES } from './producer-snapshot.ts';
 import { ProducerTable } from './producer-table.ts';
 import { type ProducerBatch, RecentBatches } from './recent-batches.ts';
 import { TransactionVerifications } from './transaction-verifications.ts';
@@ -46,8 +47,8 @@ export interface ProducerEntry {
 export class ProducerState {
   /** Loads the batches that the snapshot omitted. Set if that was deferred, and called when a producer needs them. */
   loadOlderBatches: (() => void) | null = null;
-  /** The numbers of producers that have been dropped since the last snapshot, which a restart would load again. */
-  droppedCounts = { expired: 0, forgotten: 0 };
+  /** The number of producers that have expired since the last snapshot, which a restart would load again. */
+  expiredCount = 0;
   readonly transactions = new OpenTransactions();
   readonly #verifications: TransactionVerifications;
   readonly #entries = new ProducerTable();
@@ -65,6 +66,10 @@ export class ProducerState {
 
   get estimatedBytes(): number {
     return this.#entries.estimatedBytes;
+  }
+
+  get snapshotBytes(): number {
+    return this.size * ENTRY_BYTES;
   }
 
   /** The result may be a copy, so a change takes effect only with `putBack`. */
@@ -230,16 +235,8 @@ export class ProducerState {
   expire(nowMs: number, expirationMs: number): number {
     this.#verifications.expire(nowMs, expirationMs);
     const count = this.#entries.deleteIf((entry) => isExpired(entry, nowMs, expirationMs));
-    this.droppedCounts.expired += count;
+    this.expiredCount += count;
     return count;
-  }
-
-  /** Forgets the producers whose last batch is before `offset`, except transactional ones, whose epoch fences late batches. */
-  forgetBefore(offset: number): void {
-    this.droppedCounts.forgotten += this.#entries.deleteIf(({ batches, coordinatorEpoch, currentTxnFirstOffset }) => {
-      const isTransactional = currentTxnFirstOffset !== NO_OFFSET || coordinatorEpoch >= 0;
-      return !isTransactional && (batches.last?.lastOffset ?? offset) < offset;
-    });
   }
 
   #entryOf(producerId: number, epoch: number): ProducerEntry {
@@ -260,6 +257,7 @@ export class ProducerState {
     const firstOffset = entry.currentTxnFirstOffset;
     if (firstOffset === NO_OFFSET) return null;
     entry.currentTxnFirstOffset = NO_OFFSET;
+    this.#entries.packLater(producerId);
     return this.transactions.end({ producerId, firstOffset, lastOffset: offset, isAborted: !isCommit });
   }
 

@@ -12,7 +12,7 @@ const OBJECT_BYTES = 400;
 
 export class ProducerTable {
   readonly #objects = new Map<number, ProducerEntry>();
-  /** The ids that became objects last, oldest first. */
+  /** The ids that became objects or ended a transaction last, oldest first. */
   #newest: readonly number[] = [];
   #packed: PackedProducers | null = null;
 
@@ -35,6 +35,11 @@ export class ProducerTable {
     const sizeBefore = this.#objects.size;
     if (this.#objects.set(producerId, entry).size === sizeBefore) return;
     this.#packed?.delete(producerId);
+    this.packLater(producerId);
+  }
+
+  /** Makes a producer the newest, so that it is packed if it is quiet when it becomes the oldest. */
+  packLater(producerId: number): void {
     const others = this.#newest.filter((id) => id !== producerId);
     if (others.length === MAX_NEWEST) this.#packIfQuiet(others.shift() as number);
     this.#newest = others.concat(producerId);
@@ -74,9 +79,9 @@ export class ProducerTable {
 
   #packIfQuiet(producerId: number): void {
     const entry = this.#objects.get(producerId);
-    if (entry === undefined || entry.batches.isFull || entry.currentTxnFirstOffset >= 0) return;
-    // A row has one timestamp, but a transaction marker changes only the entry's.
-    if (entry.lastTimestamp !== (entry.batches.last?.timestamp ?? entry.lastTimestamp)) return;
+    if (entry === undefined || entry.currentTxnFirstOffset >= 0) return;
+    // A transactional producer is unpacked at most once per transaction, but any other would be for each batch.
+    if (entry.batches.isFull && entry.coordinatorEpoch < 0) return;
     this.#objects.delete(producerId);
     this.#packed ??= new PackedProducers();
     this.#packed.add(entry);

@@ -2,7 +2,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import { clientPressure } from '../../../src/broker/clients/client-status.ts';
 import { ClientWatch } from '../../../src/broker/clients/client-watch.ts';
-import { StateLimit } from '../../../src/broker/leaks/state-limit.ts';
+import { StatePool } from '../../../src/broker/state-pool/state-pool.ts';
 import { applicationKey } from '../../../src/network/server/application.ts';
 import {
   ClientTraffic,
@@ -19,6 +19,7 @@ import { LineLogger } from '../../storage/support.ts';
 import { ManualTime } from '../../support/manual-time.ts';
 
 const MIB = 2 ** 20;
+const POOL_USES = ['state', 'producers', 'groups', 'transactionalIds'];
 
 let time: ManualTime;
 let logger: LineLogger;
@@ -36,11 +37,9 @@ beforeEach(() => {
   const requestMemory = { requests, arriving: new FairMemory(100), logins: new FairMemory(100) };
   const processMemory = () => ({ usedBytes: processBytes, limitBytes: 256 * MIB });
   const listeners = { traffic, requestMemory, brokerConnections: new Set<never>() };
-  watch = new ClientWatch({ listeners, runtime: { clock: time, timers: time, processMemory }, logger });
-  watch.limits.set(
-    'groups',
-    new StateLimit({ name: 'groups', advice: '', limitBytes: MIB, measure: () => 0, clock: time, logger }),
-  );
+  const runtime = { clock: time, timers: time, processMemory };
+  const pool = new StatePool({ limitBytes: () => MIB, adviceFor: () => '', runtime, logger });
+  watch = new ClientWatch({ listeners, pool, runtime, logger });
   watch.start();
 });
 
@@ -112,14 +111,8 @@ it('reports the memory, the waiting connections and the culprit as metrics', () 
       typeof read === 'object' ? [...(read as Iterable<unknown>)] : read,
     ),
   ).toEqual([
-    [
-      [100 * MIB, 'process'],
-      [0, 'groups'],
-    ],
-    [
-      [256 * MIB, 'process'],
-      [MIB, 'groups'],
-    ],
+    [[100 * MIB, 'process'], ...POOL_USES.map((use) => [0, use])],
+    [[256 * MIB, 'process'], ...POOL_USES.map((use) => [MIB, use])],
     2,
     [[1, 'writes', 'User:ANONYMOUS', 'bulk', '10.0.0.1']],
   ]);
@@ -132,6 +125,19 @@ it('reports a process near its limit, and blames no light writer', async () => {
   forOneMinute();
   expect(logger.matching(/uses 240 MiB of its memory budget of 256 MiB. No client/)).toHaveLength(1);
   expect((await findings())[0]).toMatchObject({ cause: 'memory-near-limit', writer: undefined });
+});
+
+it('reports a pool that is filling up, and names only an owner that holds much of it', async () => {
+  const create = (clientId: string, count: number) =>
+    watch.pool.admit({ principal: ANONYMOUS, clientId }, 'groups', { count, bytes: count * 1024 });
+  create('shop', 1);
+  create('rdkafka', 500);
+  expect(await findings()).toEqual([]);
+  create('rdkafka', 300);
+  expect(await findings()).toMatchObject([{ cause: 'memory-near-limit', use: 'state', owner: undefined }]);
+  create('reports', 300);
+  const [finding] = await findings();
+  expect(finding).toMatchObject({ owner: { owner: 'client id "reports"', heldBytes: 300 * 1024 } });
 });
 
 it('bounds the accounts, and forgets writers last', () => {
@@ -152,13 +158,16 @@ it('bounds the topics, and then claims to know the writers only from that time o
   expect([writer.topics.size, traffic.coveredMs]).toEqual([MAX_WRITTEN_TOPICS, 0]);
 });
 
-it.each([
-  ['OffsetCommit', 'stop-leak'],
-  ['CreateTopics', 'review-client-quota'],
-])('explains THROTTLING_QUOTA_EXCEEDED for %s with %s', async (api, action) => {
-  const rejections = [
-    { api, error: 'THROTTLING_QUOTA_EXCEEDED', count: 50, seconds: 50, firstAgoMs: 50_000, lastAgoMs: 0 },
-  ];
-  const { diagnoseAfter } = setUp({ brokerStatus: always({ ...STATUS, rejections }) });
-  expect((await diagnoseAfter(7, {})).findings).toMatchObject([{ repairs: [{ action }] }]);
+it('explains the retries of clients by the full pool, and not by missing replicas', async () => {
+  const series = { count: 50, seconds: 50, firstAgoMs: 50_000, lastAgoMs: 0 };
+  const rejections = [{ api: 'OffsetCommit', error: 'COORDINATOR_LOAD_IN_PROGRESS', ...series }];
+  const actions = async () => {
+    const { diagnoseAfter } = setUp({
+      brokerStatus: always({ ...STATUS, rejections, pressure: clientPressure(watch, true) }),
+    });
+    return new Set((await diagnoseAfter(7, {})).findings.map(({ repairs }) => repairs[0]?.action));
+  };
+  expect(await actions()).toEqual(new Set(['restore-replicas']));
+  watch.pool.admit({ principal: ANONYMOUS, clientId: '' }, 'groups', { count: 1, bytes: MIB });
+  expect(await actions()).toEqual(new Set(['free-state']));
 });

@@ -5,6 +5,7 @@
 
 import { partitionFor } from '../../../src/base/java/partition-for.ts';
 import { type Logger, SILENT_LOGGER } from '../../../src/base/logger.ts';
+import type { CoordinatorOptions } from '../../../src/coordinator/coordinator.ts';
 import type { JoinResult, SyncResult } from '../../../src/coordinator/group/classic/classic-member.ts';
 import type { JoinRequest } from '../../../src/coordinator/group/classic/join-group.ts';
 import type { GroupCoordinatorConfig } from '../../../src/coordinator/group/group-config.ts';
@@ -244,10 +245,13 @@ export interface Harness {
   config: GroupCoordinatorConfig;
 }
 
+/** By default, a shard packs its idle entries as early as it can. */
+export type Limits = Pick<CoordinatorOptions, 'unpackedBytes' | 'maxListed'> & { readonly shards?: number };
+
 /** A coordinator that leads every partition. */
 export async function startCoordinator(
   overrides: Partial<GroupCoordinatorConfig> = {},
-  from: Partial<Pick<Harness, 'time' | 'logs' | 'persister'>> & { seed?: number } = {},
+  from: Partial<Pick<Harness, 'time' | 'logs' | 'persister'>> & { seed?: number } & Limits = {},
 ): Promise<Harness> {
   const time = from.time ?? new SimulatedTime();
   const logs = from.logs ?? new MemoryLogs();
@@ -272,7 +276,9 @@ export async function startCoordinator(
     writer: logs,
     sharePersister: persister,
     endOffsetOf: async () => harness.endOffset,
-    partitionOf: (groupId) => partitionFor(groupId, PARTITIONS),
+    unpackedBytes: from.unpackedBytes ?? 0,
+    maxListed: from.maxListed ?? Number.POSITIVE_INFINITY,
+    partitionOf: (groupId) => partitionFor(groupId, from.shards ?? PARTITIONS),
     onBug: (failure) => {
       throw failure;
     },

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { partitionFor } from '../../../src/base/java/partition-for.ts';
+import { finishSteps } from '../../../src/base/steps.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { decodeRecord, encodeRecord } from '../../../src/coordinator/group/group-records.ts';
 import { baseTimestampAt } from '../../../src/protocol/batch/batch.ts';
@@ -57,9 +58,11 @@ describe('a log written by Kafka', () => {
 
   it('loads its groups and offsets', async () => {
     const harness = await fromKafka();
-    const listed = harness.coordinator
-      .listGroups(filters)
-      .map(({ groupId, groupState, groupType }) => [groupId, groupState, groupType]);
+    const listed = finishSteps(harness.coordinator.listGroups(filters)).map(({ groupId, groupState, groupType }) => [
+      groupId,
+      groupState,
+      groupType,
+    ]);
     expect(listed.sort()).toEqual([
       ['fix', 'Empty', 'classic'],
       ['fixstatic', 'Empty', 'classic'],
@@ -98,14 +101,16 @@ describe('a log written by Kafka', () => {
       [3, true],
       [2, false],
     ]);
-    expect(harness.coordinator.listGroups({ ...filters, types: new Set(['consumer']) })).toEqual([]);
+    expect(finishSteps(harness.coordinator.listGroups({ ...filters, types: new Set(['consumer']) }))).toEqual([]);
   });
 
   it('allows deleting a consumer group', async () => {
     const harness = await fromKafka();
     expect(await harness.coordinator.deleteGroups(['newproto'])).toEqual(new Map([['newproto', 0]]));
     expect(await offsetOf(harness, 'newproto', 'g1')).toMatchObject({ committedOffset: -1 });
-    expect(harness.coordinator.listGroups(filters).some(({ groupId }) => groupId === 'newproto')).toBe(false);
+    expect(finishSteps(harness.coordinator.listGroups(filters)).some(({ groupId }) => groupId === 'newproto')).toBe(
+      false,
+    );
   });
 });
 
@@ -258,11 +263,11 @@ describe('leadership', () => {
     await expect(harness.coordinator.commitOffsets(9, commitOf(1))).rejects.toMatchObject({ code: 16 });
     expect(harness.coordinator.describeGroups(6, ['g'])).toMatchObject([{ errorCode: 16, groupState: '' }]);
     expect(await harness.coordinator.deleteGroups(['g'])).toEqual(new Map([['g', 16]]));
-    expect(harness.coordinator.listGroups(filters)).toEqual([]);
+    expect(finishSteps(harness.coordinator.listGroups(filters))).toEqual([]);
     harness.logs.of(partition).push(buildBatch([]), buildBatch([]));
     elect(harness, 2);
     expect((await join(harness).done).errorCode).toBe(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
-    expect(() => harness.coordinator.listGroups(filters)).toThrow(expect.objectContaining({ code: 14 }));
+    expect(() => finishSteps(harness.coordinator.listGroups(filters))).toThrow(expect.objectContaining({ code: 14 }));
     const unknown = { groupId: 'g', generationId: 1, memberId: 'm', groupInstanceId: null };
     expect(await harness.coordinator.heartbeat(unknown)).toBe(0);
     await loaded(harness);
@@ -340,13 +345,13 @@ describe('slow or failed commits', () => {
     const told = harness.coordinator.joinGroup(NEWEST, joinRequest());
     expect((await told).errorCode).toBe(ErrorCode.MEMBER_ID_REQUIRED);
     expect(stateOf(harness)).toBe('Dead');
-    expect(harness.coordinator.listGroups(filters)).toEqual([]);
+    expect(finishSteps(harness.coordinator.listGroups(filters))).toEqual([]);
     await harness.logs.release();
     expect(stateOf(harness)).toBe('Empty');
     const deleting = harness.coordinator.deleteGroups(['g']);
     await settled();
     expect(stateOf(harness)).toBe('Empty');
-    expect(harness.coordinator.listGroups(filters)).toHaveLength(1);
+    expect(finishSteps(harness.coordinator.listGroups(filters))).toHaveLength(1);
     await harness.logs.release();
     expect(await deleting).toEqual(new Map([['g', 0]]));
     expect(stateOf(harness)).toBe('Dead');
@@ -530,8 +535,7 @@ describe('describing and listing', () => {
     await stableGroup(harness, 1);
     await harness.coordinator.commitOffsets(9, commitOf(1, { groupId: 'h' }));
     const ids = (states: string[], types: string[] = []) =>
-      harness.coordinator
-        .listGroups({ states: new Set(states), types: new Set(types) })
+      finishSteps(harness.coordinator.listGroups({ states: new Set(states), types: new Set(types) }))
         .map(({ groupId }) => groupId)
         .sort();
     expect(ids([])).toEqual(['g', 'h']);

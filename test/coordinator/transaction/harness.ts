@@ -21,7 +21,7 @@ import {
 } from '../../../src/coordinator/transaction/transaction-records.ts';
 import { MetadataDelta } from '../../../src/metadata/delta.ts';
 import { EMPTY_IMAGE } from '../../../src/metadata/image.ts';
-import { MemoryLogs, SimulatedTime, seededRandom, settled, warningLogger } from '../group/harness.ts';
+import { type Limits, MemoryLogs, SimulatedTime, seededRandom, settled, warningLogger } from '../group/harness.ts';
 
 export const PARTITIONS = 5;
 
@@ -77,7 +77,9 @@ export interface Harness {
   nextProducerId: number;
 }
 
-export interface StartOptions extends Partial<Pick<Harness, 'time' | 'logs' | 'partitions' | 'nextProducerId'>> {
+export interface StartOptions
+  extends Partial<Pick<Harness, 'time' | 'logs' | 'partitions' | 'nextProducerId'>>,
+    Limits {
   readonly warnings?: string[];
   readonly config?: Partial<TransactionCoordinatorConfig>;
   /** The level of `transaction.version`. */
@@ -105,7 +107,9 @@ export async function startCoordinator(options: StartOptions = {}): Promise<Harn
     logger: warningLogger(options.warnings ?? []),
     config: () => config,
     writer: logs,
-    partitionOf: (id) => partitionFor(id, PARTITIONS),
+    unpackedBytes: options.unpackedBytes ?? 0,
+    maxListed: options.maxListed ?? Number.POSITIVE_INFINITY,
+    partitionOf: (id) => partitionFor(id, options.shards ?? PARTITIONS),
     markers: partitions,
     producerIds: { next: async () => harness.nextProducerId++ },
     onBug: (failure) => {

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import { oneStep } from '../../../src/base/steps.ts';
 import { listInParts } from '../../../src/network/server/request-parts.ts';
 import type { MemoryClient } from '../../support/memory-sockets.ts';
 import { EMPTY_LIST, idsOf, listFrame, ServerHarness, settled } from './server-harness.ts';
@@ -35,7 +36,7 @@ describe.each([
     'in parts',
     () =>
       listInParts(
-        () => GROUPS,
+        () => oneStep(() => GROUPS),
         'groups',
         (groups) => ({ errorCode: 0, groups }),
       ),

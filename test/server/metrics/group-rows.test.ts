@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { finishSteps } from '../../../src/base/steps.ts';
 import { GROUP_ROWS } from '../../../src/server/metrics/group-rows.ts';
 import type { MeasuredGroups } from '../../../src/server/metrics/measured-groups.ts';
 import { stableGroup, startCoordinator } from '../../coordinator/group/harness.ts';
@@ -9,7 +10,7 @@ it('counts the members of every group type', async () => {
   const { coordinator } = harness;
   await stableGroup(harness, 1, 'readers');
   for (const id of ['a', 'b']) await new TestStream(harness, id).beat();
-  const listed = coordinator.listGroups({ states: new Set(), types: new Set() });
+  const listed = finishSteps(coordinator.listGroups({ states: new Set(), types: new Set() }));
   const members = GROUP_ROWS.find(({ names }) => names.includes('kafka_consumergroup_members'));
   const samples = members?.read({ coordinator, listed } as unknown as MeasuredGroups) as Iterable<unknown>;
   expect([...samples].sort()).toEqual([

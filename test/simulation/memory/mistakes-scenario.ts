@@ -2,16 +2,14 @@
  * Each seed generates applications with mistakes, beside one that behaves. Its small and large writes must be acknowledged promptly
  * and stored once, its connections must stay open, and it must still be able to create producers, groups and transactional ids.
  */
-import { StateLimit } from '../../../src/broker/leaks/state-limit.ts';
 import { buildBatch } from '../../../src/protocol/batch/batch-builder.ts';
 import { ErrorCode, errorName } from '../../../src/protocol/error-codes.ts';
 import { pause, unlessLate } from '../../../src/runtime/scheduling/deadline.ts';
 import { LIST_OFFSETS, PRODUCE } from '../../e2e/cluster/support/apis.ts';
 import { type Trace, World } from '../../support/sim/world.ts';
-import { replace } from '../planted-bug.ts';
 import type { Topic } from './clients.ts';
 import { freezeUploads, MISTAKES } from './mistakes.ts';
-import { createState, EVENTS, initProducer, open, produceBody, STATE_KINDS } from './requests.ts';
+import { createState, EVENTS, initProducer, open, produceBody, SMALL_POOL, STATE_KINDS } from './requests.ts';
 import { type MemoryResult, runOnStage, type Stage } from './stage.ts';
 
 const CLIENT_ID = 'orders';
@@ -23,14 +21,12 @@ const FROZEN_TWIN = 'frozen uploads with the same client id';
  * for as long again.
  */
 const TWIN_DELAY_MS = 21_000;
-/** Replaces the limit for each kind of state, so that a few hundred requests reach it. */
-const STATE_LIMIT_BYTES = 256 * 1024;
 const PROMPT_MS = 250;
 /** The default of the common clients. */
 const REQUEST_TIMEOUT_MS = 30_000;
 /** The writes continue for this long after the last mistake, while the node closes stalled uploads. */
 const AFTERMATH_MS = 30_000;
-const PROPERTIES = { 'group.initial.rebalance.delay.ms': '3000' };
+const PROPERTIES = { 'group.initial.rebalance.delay.ms': '3000', ...SMALL_POOL };
 
 export interface MistakesResult extends MemoryResult {
   readonly mistakes: readonly string[];
@@ -65,28 +61,23 @@ export function runMistakesSeed(
     { partition: 1, sizes: [100_000, 400_000, 900_000], maxPauseMs: 3_000, mayWait: () => world.nowMs < twinUntilMs },
   ];
   let slowestMs: number[] = [];
-  const undo = replace(StateLimit.prototype, 'limitBytes', { get: () => STATE_LIMIT_BYTES });
-  try {
-    const result = runOnStage(world, PROPERTIES, ({ complete, nodes }) => {
-      complete('the topics were not created', prepare);
-      nodes[0].host.hasSlowCpu = random.chance(0.4);
-      complete('not every application finished', async (stage) => {
-        let isOver = false;
-        const harm = async (): Promise<void> => {
-          await Promise.all(
-            mistakes.map(([, make]) => pause(stage.runtime, random.between(0, 5_000)).then(() => make(stage))),
-          );
-          await createEachState(stage);
-          await pause(stage.runtime, AFTERMATH_MS);
-          isOver = true;
-        };
-        [, ...slowestMs] = await Promise.all([harm(), ...writers.map((writer) => write(stage, writer, () => isOver))]);
-      });
+  const result = runOnStage(world, PROPERTIES, ({ complete, nodes }) => {
+    complete('the topics were not created', prepare);
+    nodes[0].host.hasSlowCpu = random.chance(0.4);
+    complete('not every application finished', async (stage) => {
+      let isOver = false;
+      const harm = async (): Promise<void> => {
+        await Promise.all(
+          mistakes.map(([, make]) => pause(stage.runtime, random.between(0, 5_000)).then(() => make(stage))),
+        );
+        await createEachState(stage);
+        await pause(stage.runtime, AFTERMATH_MS);
+        isOver = true;
+      };
+      [, ...slowestMs] = await Promise.all([harm(), ...writers.map((writer) => write(stage, writer, () => isOver))]);
     });
-    return { ...result, mistakes: mistakes.map(([name]) => name), slowestMs };
-  } finally {
-    undo();
-  }
+  });
+  return { ...result, mistakes: mistakes.map(([name]) => name), slowestMs };
 }
 
 /** Also waits until the coordinators have loaded their topics. */

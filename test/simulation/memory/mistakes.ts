@@ -20,7 +20,7 @@ const JOIN_GROUP = { request: joinGroupRequest, response: joinGroupResponse, ver
 /** The smallest budget has room for 1,536. */
 const LEAKED_CONNECTIONS = 1_700;
 /** Several times as many as fit the limits of this simulation. */
-const MAX_LEAKED_IDS = 1_000;
+const MAX_LEAKED_IDS = 5_000;
 
 function times<Result>(count: number, run: (index: number) => Promise<Result>): Promise<Result[]> {
   return Promise.all(Array.from({ length: count }, (_, index) => run(index)));
@@ -75,8 +75,8 @@ async function leakConnections(stage: Stage): Promise<void> {
 
 async function leakState(stage: Stage, kind: StateKind): Promise<void> {
   for (let index = 0; index < MAX_LEAKED_IDS; index++) {
-    const errorCode = await createState(stage, kind, `leak-${index}`, `random-${index}`);
-    if (errorCode === ErrorCode.THROTTLING_QUOTA_EXCEEDED) return;
+    const errorCode = await createState(stage, kind, 'leak', `random-${index}`);
+    if (errorCode === kind.noRoomCode) return;
     await pause(stage.runtime, stage.random.between(0, 40));
   }
   throw new Error(`the application that leaks a ${kind.name} per request was never rejected`);

@@ -16,6 +16,8 @@ import type { Stage } from './stage.ts';
 /** Only the first node has these partitions. */
 export const EVENTS: Topic = { name: 'events', partitions: 400 };
 const EVENT_PARTITIONS = Array.from({ length: 20 }, (_, index) => index);
+/** A few hundred requests fill this pool. */
+export const SMALL_POOL = { 'kts.memory.state.bytes': String(128 * 1024) };
 export const KeyType = { group: 0, transaction: 1 } as const;
 
 /** Like real clients, it begins with a small request, from which the node learns the client id. */
@@ -46,6 +48,8 @@ export interface StateKind {
   readonly name: string;
   /** Null if the state is on the leader of `EVENTS`. */
   readonly keyType: number | null;
+  /** The error for a request that finds no room. */
+  readonly noRoomCode: number;
   /** Returns the error code. */
   create(connection: BareConnection, id: string, nowMs: number): Promise<number | undefined>;
 }
@@ -55,6 +59,7 @@ export const STATE_KINDS: readonly StateKind[] = [
   {
     name: 'producer',
     keyType: null,
+    noRoomCode: ErrorCode.NOT_ENOUGH_REPLICAS,
     async create(connection, _id, timestamp) {
       const { errorCode, producerId, producerEpoch } = await initProducer(connection);
       if (errorCode !== ErrorCode.NONE) return errorCode;
@@ -66,6 +71,7 @@ export const STATE_KINDS: readonly StateKind[] = [
   {
     name: 'group',
     keyType: KeyType.group,
+    noRoomCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
     async create(connection, groupId) {
       const partitions = [{ partitionIndex: 0, committedOffset: 1, committedMetadata: null }];
       const request = { groupId, memberId: '', topics: [{ name: EVENTS.name, partitions }] };
@@ -75,6 +81,7 @@ export const STATE_KINDS: readonly StateKind[] = [
   {
     name: 'transactional id',
     keyType: KeyType.transaction,
+    noRoomCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
     create: async (connection, id) => (await initProducer(connection, id)).errorCode,
   },
 ];

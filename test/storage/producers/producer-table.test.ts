@@ -47,6 +47,18 @@ it('behaves like a map of entries', async () => {
   );
 });
 
+it('packs a producer after its transaction, although many newer ones began meanwhile', () => {
+  const table = new ProducerTable();
+  for (let producerId = 0; producerId < 1000; producerId++) {
+    table.set({ ...entryOf(producerId, 0), coordinatorEpoch: 0, currentTxnFirstOffset: 1 });
+    const ended = table.get(producerId - 20);
+    if (ended === undefined) continue;
+    ended.currentTxnFirstOffset = -1;
+    table.packLater(ended.producerId);
+  }
+  expect(table.estimatedBytes / table.size).toBeLessThan(64);
+});
+
 it('takes under 64 bytes for each short-lived producer, although three brokers hand out the ids', () => {
   const table = new ProducerTable();
   for (let index = 0; index < 30_000; index++) {

@@ -21,6 +21,8 @@ const METADATA_REFRESH_MS = CAUSES['requests-rejected'].thresholds.refreshMs + 3
 
 /** The consequences of an election, a reassignment or an outage. */
 const UNAVAILABLE = /LEADER|COORDINATOR|NOT_ENOUGH_REPLICAS|TIMED_OUT|STORAGE|NETWORK/;
+/** A broker also responds with these while its pool for client state has no room. */
+const POOL_FULL = /^(?:NOT_ENOUGH_REPLICAS|COORDINATOR_LOAD_IN_PROGRESS)$/;
 /** These may concern a topic that does not exist. */
 const WITHOUT_TOPIC = /^UNKNOWN_TOPIC|^INVALID_TOPIC|AUTHORIZATION|REPLICATION_FACTOR/;
 
@@ -65,8 +67,8 @@ const GROUP_WRITE = /Group|OffsetCommit/;
 function adviceFor({ api, error }: Rejection): RejectionAdvice {
   // As in Kafka, this is the coordinator's error for a record that is too large.
   if (error === 'UNKNOWN_SERVER_ERROR' && GROUP_WRITE.test(api)) return 'fit-group-state';
-  // Only the requests that change topics get this error from a quota.
-  if (error === 'THROTTLING_QUOTA_EXCEEDED' && QUOTAS[api] !== 'controller_mutation_rate') return 'stop-leak';
+  // A broker rejects a listing that is too long for its memory.
+  if (error === 'POLICY_VIOLATION' && api.startsWith('List')) return 'free-state';
   // A reader gets this error for a batch that is already stored.
   if (error === 'CORRUPT_MESSAGE' && api.endsWith('Fetch')) return 'check-log-dirs';
   return ADVICE.find(([errors]) => errors.test(error))?.[1] ?? 'read-client-log';
@@ -174,10 +176,13 @@ function report(exam: Examination, series: Series, severity: Severity, mayLackKe
 export async function checkRejections(exam: Examination, statuses: Statuses, isOutageKnown: boolean): Promise<void> {
   const { snapshot, trends, graceMs } = exam;
   const isChanging = isOutageKnown || snapshot.atMs - trends.replicas.changedAtMs <= graceMs;
-  const all = [...statuses].flatMap(([broker, { rejections }]) => {
+  const all = [...statuses].flatMap(([broker, { rejections, pressure }]) => {
     if (rejections === undefined) exam.skip('rejections', 'unsupported');
     else exam.ran('rejections');
+    // The finding about the pool explains these errors, and the advice to restore replicas would mislead.
+    const isPoolTight = pressure?.memory.some(({ use, isTight }) => use === 'state' && isTight);
     return (rejections ?? [])
+      .filter(({ error }) => !(isPoolTight && POOL_FULL.test(error)))
       .flatMap((rejection) => visiblePart(exam, rejection))
       .filter((rejection) => !isObsolete(exam, rejection) && !(isChanging && UNAVAILABLE.test(rejection.error)))
       .map((rejection): Series => ({ ...rejection, brokers: [broker] }));

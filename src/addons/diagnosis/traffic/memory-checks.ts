@@ -8,6 +8,9 @@ import type { Examination, Report } from '../examination.ts';
 
 const STALLS = CAUSES['uploads-stalled'].thresholds;
 
+const NAMED_OWNER_PART = 1 / 4;
+const FREE_STATE: Report['actions'] = [{ action: 'free-state' }, { action: 'raise-memory' }];
+
 type BrokerLeak = ClientLeak & { readonly broker: number; readonly share: number };
 
 /** Uses the pattern, because a broker that has seen only one instance reports that instance's id. */
@@ -20,7 +23,7 @@ function remedies(writer: HeavyWriter | undefined): Report['actions'] {
 }
 
 function checkBroker(exam: Examination, broker: number, pressure: ClientPressure): void {
-  const { memory, waiting, stalls = [], leaks = [], heaviestWriter } = pressure;
+  const { memory, waiting, stalls = [], owners = [], heaviestWriter } = pressure;
   const link = { to: 'broker', broker } as const;
   for (const { client, count } of stalls) {
     const severity = waiting !== undefined || count >= STALLS.warning ? 'warning' : 'notice';
@@ -40,22 +43,27 @@ function checkBroker(exam: Examination, broker: number, pressure: ClientPressure
       },
     );
   }
-  for (const { isTight, ...figures } of memory) {
-    // The finding of a leak already reports the memory that it has filled.
-    if (!isTight || leaks.some(({ kind }) => kind === figures.use)) continue;
-    const writer = figures.use === 'process' ? heaviestWriter : undefined;
+  for (const { isTight, use, usedBytes, limitBytes } of memory) {
+    if (!isTight) continue;
+    // An owner of a small part would be blamed for the state of others.
+    const owner = owners.find(({ heldBytes }) => heldBytes >= NAMED_OWNER_PART * usedBytes);
+    const cause = use === 'process' ? { writer: heaviestWriter } : { owner };
     exam.report(
-      { cause: 'memory-near-limit', broker, ...figures, writer },
-      { subject: `${broker}:${figures.use}`, severity: 'warning', link, actions: remedies(writer) },
+      { cause: 'memory-near-limit', broker, use, usedBytes, limitBytes, ...cause },
+      {
+        subject: `${broker}:${use}`,
+        severity: 'warning',
+        link,
+        actions: use === 'process' ? remedies(heaviestWriter) : FREE_STATE,
+      },
     );
   }
 }
 
 function leaksOf(broker: number, { leaks = [], memory }: ClientPressure): BrokerLeak[] {
-  return leaks.map((leak) => {
-    const { usedBytes = 0, limitBytes = 1 } = memory.find(({ use }) => use === leak.kind) ?? {};
-    return { ...leak, broker, share: usedBytes / limitBytes };
-  });
+  const pool = memory.find(({ use }) => use === 'state');
+  const share = pool?.limitBytes ? pool.usedBytes / pool.limitBytes : 0;
+  return leaks.map((leak) => ({ ...leak, broker, share }));
 }
 
 function reportLeaks(exam: Examination, leaks: readonly BrokerLeak[]): void {
@@ -65,9 +73,10 @@ function reportLeaks(exam: Examination, leaks: readonly BrokerLeak[]): void {
     const brokers = parts.map(({ broker }) => broker);
     const share = Math.max(...parts.map((part) => part.share));
     const action = kind === 'producers' ? 'reuse-clients' : 'reuse-names';
+    const severity = kind === 'transactionalIds' && share < 1 / 2 ? 'notice' : 'warning';
     exam.report(
       { cause: 'client-leaking', kind, client, brokers, share, recent: sum('recent'), total: sum('total') },
-      { subject, severity: 'warning', link: { to: 'brokers' }, actions: [{ action }] },
+      { subject, severity, link: { to: 'brokers' }, actions: [{ action }] },
     );
   }
 }

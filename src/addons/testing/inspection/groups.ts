@@ -35,16 +35,21 @@ function shardsOf({ brokers, image }: TestNodes): { coordinator: number; context
   );
 }
 
+function groupIdsOf({ groups, packed }: GroupContext): string[] {
+  const empty = [...packed.snapshot()].flat().map(({ group }) => group);
+  return [...new Set([...groups.all(), ...empty].map(({ groupId }) => groupId))];
+}
+
 export function groupNames(nodes: TestNodes): string[] {
   return shardsOf(nodes)
-    .flatMap(({ context }) => Array.from(context.groups.all(), ({ groupId }) => groupId))
+    .flatMap(({ context }) => groupIdsOf(context))
     .sort(compareNames);
 }
 
 export function commitsOf(nodes: TestNodes, { topic, partition }: PartitionName): ReplicasView['commits'] {
-  const commits = shardsOf(nodes).flatMap(({ context: { offsets } }) =>
-    [...offsets.groups()].flatMap((group) => {
-      const offset = offsets.get({ group, topic, partition }, 'committed')?.offset;
+  const commits = shardsOf(nodes).flatMap(({ context }) =>
+    groupIdsOf(context).flatMap((group) => {
+      const offset = context.offsets.get({ group, topic, partition }, 'committed')?.offset;
       return offset === undefined ? [] : [{ group, offset }];
     }),
   );

@@ -31,7 +31,8 @@ export function consumerGroupHeartbeatRow(deps: GroupHandlerDeps): ApiRow {
       requireFeature(deps, GROUP_VERSION, 'Consumer groups');
       authorizeGroup(deps, context, 'READ', request.groupId);
       authorizeTopics(deps, context, request.subscribedTopicNames ?? []);
-      if (request.memberEpoch === 0) admitGroup(deps, context, request.groupId);
+      const rejection = request.memberEpoch === 0 ? admitGroup(deps, context, request.groupId) : null;
+      if (rejection !== null) return rejection;
       const requester = {
         ...requesterOf(context),
         describable: (topics: readonly string[]) =>

@@ -14,7 +14,7 @@ import { KafkaError } from '../../../protocol/kafka-error.ts';
 import { Operation, ResourceType } from '../../../security/authorizer/acl.ts';
 import { allowedTopics } from '../../../security/authorizer/allowed-topics.ts';
 import type { Authorization } from '../../../security/authorizer/authorization.ts';
-import type { StateLimit } from '../../leaks/state-limit.ts';
+import type { StatePool } from '../../state-pool/state-pool.ts';
 import type { CreatableTopic } from '../../topics/create-topics.ts';
 import type { TransactionPartitions } from '../../transactions/transaction-verifier.ts';
 
@@ -23,7 +23,7 @@ export interface GroupHandlerDeps {
   readonly authorization: Authorization;
   readonly coordinator: GroupCoordinator;
   /** Omitted if groups are not limited. */
-  readonly limit?: StateLimit;
+  readonly statePool?: StatePool | undefined;
   /** Returns the current committed metadata. */
   readonly image: () => MetadataImage;
   /** Creates an internal topic. Settles within half a second, whether or not creation has finished. */
@@ -58,17 +58,18 @@ export function authorizeGroup(
   throw new KafkaError(ErrorCode.GROUP_AUTHORIZATION_FAILED, 'Group authorization failed.');
 }
 
-/** Throws THROTTLING_QUOTA_EXCEEDED if the request would add to the state of groups, and its application may not. */
+/** Returns null unless the request would create a group or enlarge one unusually, and must wait. See `StatePool.admit`. */
 export function admitGroup(
-  { limit, coordinator }: GroupHandlerDeps,
+  { statePool, coordinator }: GroupHandlerDeps,
   context: RequestContext,
   groupId: string,
   commits: readonly CommitTopic[] = [],
-): void {
-  const { bytes, isNew, isOrdinary } = coordinator.growthOf(groupId, commits);
-  if (isOrdinary) limit?.charge(context, bytes);
-  else limit?.admit(context, bytes);
-  if (isNew && context.account) context.account.counts.groups.total++;
+): Promise<never> | null {
+  const growth = coordinator.growthOf(groupId, commits);
+  if (growth === null) return null;
+  const rejection = statePool?.admit(context, 'groups', growth) ?? null;
+  if (rejection === null && context.account) context.account.counts.groups.total += growth.count;
+  return rejection;
 }
 
 /** Throws TOPIC_AUTHORIZATION_FAILED unless the client may describe all of the topics. */

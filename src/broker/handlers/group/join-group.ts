@@ -18,8 +18,9 @@ export function joinGroupRow(deps: GroupHandlerDeps): ApiRow {
     handle: (request, context) => {
       const { apiVersion } = context;
       authorizeGroup(deps, context, 'READ', request.groupId);
-      admitGroup(deps, context, request.groupId);
-      const result = deps.coordinator.joinGroup(requesterOf(context), toJoin(request, apiVersion));
+      const result =
+        admitGroup(deps, context, request.groupId) ??
+        deps.coordinator.joinGroup(requesterOf(context), toJoin(request, apiVersion));
       return whileConnected(context, request.groupId, result, (joined) => toResponse(joined, apiVersion));
     },
     errorResponse: (_request, code, _message, context) => toResponse(joinError(code), context.apiVersion),

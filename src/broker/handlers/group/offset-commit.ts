@@ -37,15 +37,16 @@ async function commit(
   if (admitted.length > 0) {
     // Version 0 stores offsets in ZooKeeper. Kafka 3.9 in KRaft mode fails the whole request in the same way.
     if (apiVersion === 0) throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, 'OffsetCommit version 0 needs ZooKeeper');
-    admitGroup(deps, context, request.groupId, admitted);
-    const committing = deps.coordinator.commitOffsets(apiVersion, {
-      groupId: request.groupId,
-      memberId: request.memberId,
-      groupInstanceId: request.groupInstanceId,
-      generationId: request.generationIdOrMemberEpoch,
-      retentionTimeMs: request.retentionTimeMs,
-      topics: admitted,
-    });
+    const committing =
+      admitGroup(deps, context, request.groupId, admitted) ??
+      deps.coordinator.commitOffsets(apiVersion, {
+        groupId: request.groupId,
+        memberId: request.memberId,
+        groupInstanceId: request.groupInstanceId,
+        generationId: request.generationIdOrMemberEpoch,
+        retentionTimeMs: request.retentionTimeMs,
+        topics: admitted,
+      });
     const results = await committed(committing, admitted);
     for (const { name, topicId, partitions } of results) builder.add(name, topicId, partitions);
   }

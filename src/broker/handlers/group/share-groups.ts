@@ -30,7 +30,8 @@ export function shareGroupHeartbeatRow(deps: GroupHandlerDeps): ApiRow {
       requireFeature(deps, SHARE_VERSION, 'Share groups');
       authorizeGroup(deps, context, 'READ', request.groupId);
       authorizeTopics(deps, context, request.subscribedTopicNames ?? []);
-      if (request.memberEpoch === 0) admitGroup(deps, context, request.groupId);
+      const rejection = request.memberEpoch === 0 ? admitGroup(deps, context, request.groupId) : null;
+      if (rejection !== null) return rejection;
       const result = await deps.coordinator.shares.heartbeat(requesterOf(context), request);
       return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, ...result };
     },

@@ -55,7 +55,8 @@ function heartbeatRow(deps: GroupHandlerDeps): ApiRow {
       const topics = namedTopics(request.topology);
       checkNames(topics);
       authorizeTopics(deps, context, topics);
-      if (request.memberEpoch === 0) admitGroup(deps, context, request.groupId);
+      const rejection = request.memberEpoch === 0 ? admitGroup(deps, context, request.groupId) : null;
+      if (rejection !== null) return rejection;
       const result = await deps.coordinator.streams.heartbeat(requesterOf(context), request);
       return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, ...withCreation(deps, context, result) };
     },

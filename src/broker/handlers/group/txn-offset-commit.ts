@@ -51,22 +51,23 @@ async function commit(
   authorizeGroup(deps, context, 'READ', request.groupId);
   const { admitted, builder } = admitCommits(deps, context, request.topics, apiVersion >= TOPIC_IDS_FROM);
   if (admitted.length === 0) return { throttleTimeMs: 0, topics: builder.topics };
-  admitGroup(deps, context, request.groupId, admitted);
   const { transactionalId, producerId, producerEpoch } = request;
   const transaction = { transactionalId, producerId, producerEpoch };
-  const committing = deps.coordinator.commitTransactionalOffsets(
-    apiVersion,
-    {
-      groupId: request.groupId,
-      memberId: request.memberId,
-      groupInstanceId: request.groupInstanceId,
-      generationId: request.generationIdOrMemberEpoch,
-      retentionTimeMs: -1,
-      topics: admitted,
-    },
-    transaction,
-    (partition) => deps.joinTransaction(transaction, partition, context),
-  );
+  const committing =
+    admitGroup(deps, context, request.groupId, admitted) ??
+    deps.coordinator.commitTransactionalOffsets(
+      apiVersion,
+      {
+        groupId: request.groupId,
+        memberId: request.memberId,
+        groupInstanceId: request.groupInstanceId,
+        generationId: request.generationIdOrMemberEpoch,
+        retentionTimeMs: -1,
+        topics: admitted,
+      },
+      transaction,
+      (partition) => deps.joinTransaction(transaction, partition, context),
+    );
   const results = await committed(committing, admitted, (code) => knownError(code, apiVersion));
   for (const { name, topicId, partitions } of results) builder.add(name, topicId, partitions);
   return { throttleTimeMs: 0, topics: builder.topics };

@@ -30,9 +30,10 @@ export function initProducerIdRow(deps: TransactionHandlerDeps): ApiRow {
         if (context.account && !isKnown) context.account.counts.producers.total++;
         return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, producerId, producerEpoch: 0 };
       }
-      const bytes = deps.coordinator.bytesToAdd(request.transactionalId);
-      deps.limit?.admit(context, bytes);
-      if (context.account && bytes > 0) context.account.counts.transactionalIds.total++;
+      const growth = deps.coordinator.growthOf(request.transactionalId);
+      const held = growth && deps.statePool?.admit(context, 'transactionalIds', growth);
+      if (held) return held;
+      if (growth && context.account) context.account.counts.transactionalIds.total++;
       const result = await deps.coordinator.initProducerId({
         ...requested(request, request.transactionalId),
         connection: context,

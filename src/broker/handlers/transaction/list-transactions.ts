@@ -17,13 +17,13 @@ export function listTransactionsRow({ authorization, coordinator }: TransactionH
     request: listTransactionsRequest,
     response: listTransactionsResponse,
     handle: ({ stateFilters, producerIdFilters, durationFilter, transactionalIdPattern }, context) => {
-      const matches = matcher(transactionalIdPattern);
       const isListed = (id: string) =>
-        matches(id) && authorization.authorize(context, Operation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id);
+        authorization.authorize(context, Operation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id);
       const filter = {
         states: new Set(stateFilters),
         producerIds: new Set(producerIdFilters),
         durationMs: durationFilter,
+        matchesId: matcher(transactionalIdPattern),
       };
       const unknownStateFilters = stateFilters.filter((state) => !STATES.has(state));
       const list = () => coordinator.list(filter);

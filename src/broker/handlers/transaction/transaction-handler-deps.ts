@@ -8,13 +8,13 @@ import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { KafkaError } from '../../../protocol/kafka-error.ts';
 import { Operation, ResourceType } from '../../../security/authorizer/acl.ts';
 import type { Authorization } from '../../../security/authorizer/authorization.ts';
-import type { StateLimit } from '../../leaks/state-limit.ts';
+import type { StatePool } from '../../state-pool/state-pool.ts';
 
 export interface TransactionHandlerDeps {
   readonly authorization: Authorization;
   readonly coordinator: TransactionCoordinator;
   /** Omitted if transactional ids are not limited. */
-  readonly limit?: StateLimit;
+  readonly statePool?: StatePool | undefined;
   readonly producerIds: ProducerIdSource;
   /** Returns the current committed metadata. */
   readonly image: () => MetadataImage;

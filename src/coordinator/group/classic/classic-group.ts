@@ -287,7 +287,7 @@ export class ClassicGroup implements Group {
     return [{ kind: 'group-metadata', group: this.groupId, value: null }];
   }
 
-  retentionStart(): ((offset: CommittedOffset) => number) | null {
+  retentionStart(): ((offset: Pick<CommittedOffset, 'commitTimestampMs'>) => number) | null {
     const { stateTimestampMs } = this;
     if (this.protocolType === null) return (offset) => offset.commitTimestampMs;
     if (this.#state === 'Empty') {

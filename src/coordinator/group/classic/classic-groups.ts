@@ -88,7 +88,7 @@ export class ClassicGroups {
 }
 
 /** Builds a group from its record, either empty or with the members of its last generation. */
-function loadGroup(groupId: string, value: GroupMetadataValue): ClassicGroup {
+export function loadGroup(groupId: string, value: GroupMetadataValue): ClassicGroup {
   const group = new ClassicGroup(groupId, 0, {
     state: value.members.length === 0 ? 'Empty' : 'Stable',
     generationId: value.generation,

@@ -266,11 +266,15 @@ export class GroupOffsets {
    * Deletes the offsets of deleted topics, but not those of a newer topic with the same name. If the deletion is only
    * inferred, committed offsets stay. They get their topic's id, so that they never apply to a newer topic.
    */
-  onTopicsDeleted(topics: readonly { readonly id: Uuid; readonly name: string }[], isInferred: boolean): GroupResult {
+  onTopicsDeleted(
+    topics: readonly { readonly id: Uuid; readonly name: string }[],
+    isInferred: boolean,
+    groupIds: Iterable<string>,
+  ): GroupResult {
     const records: GroupRecord[] = [];
     const mustChange = (topicId: Uuid, id: Uuid): boolean => topicId === ZERO_UUID || (topicId === id && !isInferred);
     const { offsets } = this.#context;
-    for (const groupId of offsets.groups()) {
+    for (const groupId of groupIds) {
       const ofGroup = offsets.ofGroup(groupId, 'latest');
       for (const { id, name } of topics) {
         for (const [partition, offset] of ofGroup.get(name) ?? []) {

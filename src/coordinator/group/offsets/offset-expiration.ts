@@ -10,13 +10,15 @@ import { expiryTimeMs } from '../../../runtime/scheduling/expiry-time.ts';
 import type { Group } from '../group.ts';
 import type { GroupContext, GroupResult } from '../group-context.ts';
 import type { GroupRecord } from '../group-records.ts';
+import type { OffsetsByTopic } from './offset-store.ts';
 
-export function expireOffsets(context: GroupContext): GroupResult {
+export function expireOffsets(context: GroupContext, groupIds: Iterable<string>): GroupResult {
   const records: GroupRecord[] = [];
   const startMs = context.clock.monotonicMs();
-  for (const group of context.groups.all()) {
-    if (context.groups.get(group.groupId) !== group) continue;
-    if (expireOffsetsOf(context, group, records) && group.endsWithItsOffsets) records.push(...group.tombstones());
+  for (const groupId of groupIds) {
+    const group = context.groups.get(groupId);
+    if (group === undefined) continue;
+    for (const record of tombstonesOf(context, group, context.offsets.ofGroup(groupId, 'latest'))) records.push(record);
   }
   if (records.length > 0) {
     const tookMs = Math.round(context.clock.monotonicMs() - startMs);
@@ -27,11 +29,17 @@ export function expireOffsets(context: GroupContext): GroupResult {
   return { records, response: undefined, replay: true, isAtomic: false };
 }
 
+/** Returns the records that delete what has expired of a group with these offsets. */
+export function tombstonesOf(context: GroupContext, group: Group, topics: OffsetsByTopic): GroupRecord[] {
+  const records: GroupRecord[] = [];
+  if (expireOffsetsOf(context, group, topics, records) && group.endsWithItsOffsets) records.push(...group.tombstones());
+  return records;
+}
+
 /** Adds tombstones for expired offsets. Returns true if the group has no offsets left. */
-function expireOffsetsOf(context: GroupContext, group: Group, records: GroupRecord[]): boolean {
+function expireOffsetsOf(context: GroupContext, group: Group, topics: OffsetsByTopic, records: GroupRecord[]): boolean {
   const { offsets, config, clock } = context;
   const { groupId } = group;
-  const topics = offsets.ofGroup(groupId, 'latest');
   const hasOpenTransaction = offsets.transactional.isGroupOpen(groupId);
   if (topics.size === 0) return !hasOpenTransaction;
   const startOf = group.retentionStart();

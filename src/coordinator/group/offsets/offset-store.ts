@@ -21,14 +21,17 @@ interface OffsetWrite {
 
 export class OffsetStore implements TimelineState {
   readonly #timeline: Timeline;
+  readonly #unpack: (group: string) => boolean;
   readonly #committed = new Map<string, Map<string, Map<number, CommittedOffset>>>();
   readonly #pending = new PendingWrites<OffsetWrite>();
   readonly transactional = new TransactionalOffsets();
   /** The memory that the committed offsets take. */
   estimatedBytes = 0;
 
-  constructor(timeline: Timeline) {
+  /** See `PackedGroups` for `unpack`. */
+  constructor(timeline: Timeline, unpack: (group: string) => boolean) {
     this.#timeline = timeline;
+    this.#unpack = unpack;
     timeline.register(this);
   }
 
@@ -56,12 +59,12 @@ export class OffsetStore implements TimelineState {
       const write = this.#pending.get(offsetKeyText(key));
       if (write !== undefined) return write.value.value ?? undefined;
     }
-    return this.#committed.get(key.group)?.get(key.topic)?.get(key.partition);
+    return this.#topicsOf(key.group)?.get(key.topic)?.get(key.partition);
   }
 
   /** Returns all offsets of a group, possibly none. The result may be a live view and must be read immediately. */
   ofGroup(group: string, view: View): OffsetsByTopic {
-    const committed = this.#committed.get(group);
+    const committed = this.#topicsOf(group);
     if (view === 'committed' || this.#pending.isEmpty) return committed ?? NONE;
     const merged = new Map<string, Map<number, CommittedOffset>>();
     for (const [topic, partitions] of committed ?? []) merged.set(topic, new Map(partitions));
@@ -71,8 +74,20 @@ export class OffsetStore implements TimelineState {
     return merged;
   }
 
+  /** Leaves out the packed groups. */
   groups(): Iterable<string> {
     return this.#committed.keys();
+  }
+
+  /** Moves a group's offsets into or out of the store without records. */
+  replaceCommitted(group: string, topics: Map<string, Map<number, CommittedOffset>>): void {
+    this.estimatedBytes += bytesOf(topics) - bytesOf(this.#committed.get(group) ?? NONE);
+    if (topics.size === 0) this.#committed.delete(group);
+    else this.#committed.set(group, topics);
+  }
+
+  #topicsOf(group: string): Map<string, Map<number, CommittedOffset>> | undefined {
+    return this.#committed.get(group) ?? (this.#unpack(group) ? this.#committed.get(group) : undefined);
   }
 
   #write(key: OffsetKey, value: CommittedOffset | null, offset: number): void {
@@ -81,7 +96,7 @@ export class OffsetStore implements TimelineState {
   }
 
   #apply(key: OffsetKey, value: CommittedOffset | null): void {
-    let topics = this.#committed.get(key.group);
+    let topics = this.#topicsOf(key.group);
     if (topics === undefined) {
       if (value === null) return;
       topics = new Map();
@@ -92,6 +107,13 @@ export class OffsetStore implements TimelineState {
     applyTo(topics, key, value);
     if (topics.size === 0) this.#committed.delete(key.group);
   }
+}
+
+function bytesOf(topics: OffsetsByTopic): number {
+  let bytes = 0;
+  for (const partitions of topics.values())
+    for (const { metadata } of partitions.values()) bytes += offsetBytes(metadata);
+  return bytes;
 }
 
 function applyTo(

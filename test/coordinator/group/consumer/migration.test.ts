@@ -1,5 +1,6 @@
 /** Online migration between the classic and consumer protocols. */
 import { beforeEach, expect, it } from 'vitest';
+import { finishSteps } from '../../../../src/base/steps.ts';
 import { decodeMessage } from '../../../../src/protocol/codec.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { consumerProtocolAssignment } from '../../../../src/protocol/messages/consumer-protocol.ts';
@@ -54,7 +55,7 @@ class ClassicConsumer {
   }
 }
 
-const typeOf = () => harness.coordinator.listGroups({ states: new Set(), types: new Set() })[0]?.groupType;
+const typeOf = () => finishSteps(harness.coordinator.listGroups({ states: new Set(), types: new Set() }))[0]?.groupType;
 
 async function settled(classic: ClassicConsumer, ...members: TestConsumer[]): Promise<void> {
   for (let round = 0; round < 5; round++) {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { finishSteps } from '../../../../src/base/steps.ts';
 import { ZERO_UUID } from '../../../../src/base/uuid.ts';
 import type { CommitRequest } from '../../../../src/coordinator/group/offsets/group-offsets.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
@@ -70,7 +71,7 @@ describe('committing offsets', () => {
     expect(await harness.coordinator.fetchOffsets('g', null, false)).toMatchObject([
       { name: 't', topicId: ZERO_UUID, partitions: [{ partitionIndex: 0, committedOffset: 5 }] },
     ]);
-    expect(harness.coordinator.listGroups({ states: new Set(), types: new Set() })).toEqual([
+    expect(finishSteps(harness.coordinator.listGroups({ states: new Set(), types: new Set() }))).toEqual([
       { groupId: 'g', protocolType: '', groupState: 'Empty', groupType: 'classic' },
     ]);
     expect(harness.logs.records('g')).toMatchObject([{ value: { topicId: T1, expireTimestampMs: -1 } }]);

@@ -1,5 +1,6 @@
 /** Share group offsets and group deletion. */
 import { describe, expect, it } from 'vitest';
+import { finishSteps } from '../../../../src/base/steps.ts';
 import { partitionsOf } from '../../../../src/coordinator/group/share/partition-results.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { T, Topics, U } from '../consumer/consumers.ts';
@@ -17,7 +18,10 @@ async function withTopics() {
 const BOTH = new Map([[T, new Set([0, 1])]]);
 const partitionRecord = ({ logs }: Harness) => logs.records('g').findLast(({ kind }) => kind === 'share-partitions');
 const names = ({ coordinator }: Harness) =>
-  coordinator.listGroups({ states: new Set(), types: new Set() }).map(({ groupId, groupType }) => [groupId, groupType]);
+  finishSteps(coordinator.listGroups({ states: new Set(), types: new Set() })).map(({ groupId, groupType }) => [
+    groupId,
+    groupType,
+  ]);
 
 /** Simulates a share coordinator that is unavailable on the first attempt. */
 function holdBack({ persister }: Harness, operation: 'initialize' | 'delete'): () => void {

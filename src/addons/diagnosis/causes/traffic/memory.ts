@@ -6,6 +6,7 @@ import type {
   ClientLeak,
   HeavyWriter,
   MemoryUse,
+  StateOwner,
   WaitingWriters,
 } from '../../../../config/status-keys.ts';
 import { brokers } from '../../wording/phrases.ts';
@@ -15,9 +16,6 @@ import { define } from '../definition.ts';
 const STATE = { producers: 'producers', groups: 'groups', transactionalIds: 'transactional ids' } as const;
 const STATE_IN_CHINESE = { producers: '生产者', groups: '消费者组', transactionalIds: '事务 ID' } as const;
 
-/** From this part of a limit on, a broker rejects the applications that leak. */
-const TIGHT_SHARE = 0.5;
-
 type Writer = HeavyWriter | undefined;
 
 const writerText = (writer: Writer, say: Style) =>
@@ -26,24 +24,21 @@ const writerInChinese = (writer: Writer, say: Style) =>
   writer && `写入最多的客户端是 ${identityText(writer.client)}，速率为 ${say.bytes(writer.bytesPerSecond)}/s。`;
 
 export const MEMORY_CAUSES = {
-  /** The counts are sums over `brokers`. `share` is the largest part of a broker's limit that this kind of state takes. */
-  'client-leaking': define<Omit<ClientLeak, 'heldBytes'> & { brokers: readonly number[]; share: number }>(
-    'memory',
-    462,
-  ).as({
+  /** The counts are sums over `brokers`. `share` is the largest part of a broker's pool that is used. */
+  'client-leaking': define<ClientLeak & { brokers: readonly number[]; share: number }>('memory', 462).as({
     title: ['A client leaks state: {name}', '客户端泄漏状态：{name}'],
     en: (finding) => [
-      `client ${identityText(finding.client)} keeps creating ${STATE[finding.kind]}${finding.share >= TIGHT_SHARE ? ', and brokers are short of memory for them' : ''}`,
+      `client ${identityText(finding.client)} keeps creating ${STATE[finding.kind]}`,
       `It has created ${countText(finding.total)} on ${brokers(finding.brokers)}, including ${countText(finding.recent)} in the last minute.`,
-      `Up to ${Math.ceil(100 * finding.share)}% of a broker's memory for ${STATE[finding.kind]} is used. From 50% on, the broker rejects this client's new ones.`,
+      `Up to ${Math.ceil(100 * finding.share)}% of a broker's memory for client state is used. When it is full, new producers, groups and transactional ids must wait.`,
     ],
     zh: (finding) => [
-      `客户端 ${identityText(finding.client)} 不断创建${STATE_IN_CHINESE[finding.kind]}${finding.share >= TIGHT_SHARE ? '，Broker 为此预留的内存已不足' : ''}`,
+      `客户端 ${identityText(finding.client)} 不断创建${STATE_IN_CHINESE[finding.kind]}`,
       `它已在 Broker ${finding.brokers.join('、')} 上创建 ${countText(finding.total)} 个，其中 ${countText(finding.recent)} 个是最近一分钟创建的。`,
-      `Broker 为此预留的内存最多已使用 ${Math.ceil(100 * finding.share)} %。达到 50 % 后，Broker 将拒绝该客户端继续创建。`,
+      `Broker 用于客户端状态的内存最多已使用 ${Math.ceil(100 * finding.share)} %。用满后，新的生产者、消费者组和事务 ID 必须等待。`,
     ],
     reference: [
-      "An application keeps creating producers, groups or transactional ids: 60 a minute on one broker, or until they fill an eighth of that broker's limit.",
+      'An application keeps creating 60 producers, groups or transactional ids a minute on one broker. Some stream processors take a transactional id for each checkpoint, so these are a notice until half of the pool is used.',
     ],
   }),
   /** `waiting` is present if other connections keep waiting for the memory. */
@@ -87,21 +82,30 @@ export const MEMORY_CAUSES = {
       'Connections have waited for request memory in three samples of the last minute. The finding is a notice if only one application waits.',
     ],
   }),
-  'memory-near-limit': define<{ broker: number; writer?: Writer } & Omit<MemoryUse, 'isTight'>>('memory', 468).as({
+  'memory-near-limit': define<
+    { broker: number; writer?: Writer; owner?: StateOwner | undefined } & Pick<
+      MemoryUse,
+      'use' | 'usedBytes' | 'limitBytes'
+    >
+  >('memory', 468).as({
     title: ['Broker {broker} is short of memory ({name})', 'Broker {broker} 内存不足（{name}）'],
-    en: ({ broker, use, usedBytes, limitBytes, writer }, say) => [
-      `broker ${broker} uses ${say.bytes(usedBytes)} of its ${say.bytes(limitBytes)} of memory${use === 'process' ? writerText(writer, say) : ` for ${STATE[use]}`}`,
+    en: ({ broker, use, usedBytes, limitBytes, writer, owner }, say) => [
+      `broker ${broker} uses ${say.bytes(usedBytes)} of its ${say.bytes(limitBytes)} of memory${use === 'process' ? writerText(writer, say) : ' for producers, groups and transactional ids'}`,
       use === 'process'
         ? 'A container that exceeds its limit is killed.'
-        : 'Applications that have created many of them can create no more.',
+        : 'When that memory is full, new ones must wait.',
+      owner &&
+        `At least ${say.bytes(owner.heldBytes)} belong to ${owner.owner}${owner.isDelayed ? ', whose new ones are waiting' : ''}.`,
     ],
-    zh: ({ broker, use, usedBytes, limitBytes, writer }, say) => [
-      `Broker ${broker} ${use === 'process' ? '' : `用于${STATE_IN_CHINESE[use]}`}的内存已使用 ${say.bytes(usedBytes)}，上限为 ${say.bytes(limitBytes)}`,
-      use === 'process' ? '容器超出内存上限后会被终止。' : '已大量创建的应用无法继续创建。',
+    zh: ({ broker, use, usedBytes, limitBytes, writer, owner }, say) => [
+      `Broker ${broker} ${use === 'process' ? '' : '用于生产者、消费者组和事务 ID '}的内存已使用 ${say.bytes(usedBytes)}，上限为 ${say.bytes(limitBytes)}`,
+      use === 'process' ? '容器超出内存上限后会被终止。' : '用满后，新的生产者、消费者组和事务 ID 必须等待。',
       writerInChinese(writer, say),
+      owner &&
+        `其中至少 ${say.bytes(owner.heldBytes)} 属于 ${owner.owner}${owner.isDelayed ? '，其新建请求正在等待' : ''}。`,
     ],
     reference: [
-      'A node uses 90% of an enforced [memory budget](memory.md), or half of its limit for producers, groups or transactional ids without a leak that explains it.',
+      'A node uses 90% of an enforced [memory budget](memory.md), or 75% of its pool for producers, groups and transactional ids.',
     ],
   }),
 };

@@ -69,9 +69,9 @@ export const REJECTION_ADVICE = {
     en: 'Check where the consumer gets its offsets, and whether retention deletes records before it reads them',
     zh: '检查消费者的位移来源，以及消息是否在读取之前就被保留策略删除',
   },
-  'stop-leak': {
-    en: "No quota causes this: the broker's memory for producers, groups or transactional ids is running out. Let the application reuse its producers and ids, or raise the memory budget",
-    zh: '这与配额无关：Broker 用于生产者、消费者组或事务 ID 的内存即将耗尽。请让应用复用生产者和 ID，或调高内存预算',
+  'free-state': {
+    en: "Run kts cluster memory to see what fills the broker's memory for producers, groups and transactional ids, and delete what is no longer used",
+    zh: '运行 kts cluster memory，查看是什么占满了 Broker 用于生产者、消费者组和事务 ID 的内存，并删除不再使用的部分',
   },
   'review-client-quota': {
     en: 'Unless the limit is intended, raise the quota of the user or client id with kts configs',
