@@ -571,10 +571,7 @@ const DEFINITIONS = {
   },
 } as const satisfies Readonly<Record<string, ApiDefinition>>;
 
-/**
- * APIs that only kts has. Their keys are far above Kafka's, and a node advertises them only if configured to. Kafka
- * clients ignore unknown keys.
- */
+/** APIs that only kts has. Their keys are far above Kafka's, and Kafka clients ignore unknown keys. */
 const KTS_DEFINITIONS = {
   DescribeClientMetrics: {
     key: 10_000,
@@ -582,6 +579,20 @@ const KTS_DEFINITIONS = {
     flexible: '0+',
     listeners: BROKER,
     authorization: ['Describe Cluster'],
+  },
+  DeleteIdleState: {
+    // Other vendors number their own APIs from 10,000, and must never take this request for one of theirs.
+    key: 21_587,
+    versions: '0',
+    flexible: '0+',
+    listeners: BROKER,
+    authorization: [
+      'Describe Cluster',
+      'Describe Group',
+      'Delete Group',
+      'Describe TransactionalId',
+      'Write TransactionalId',
+    ],
   },
 } as const satisfies Readonly<Record<string, ApiDefinition>>;
 

@@ -24,7 +24,8 @@ const ALWAYS: readonly Api[] = APIS.filter(
 
 /** Returns every API that this broker serves once all handlers are loaded. */
 export function advertisedApis(config: BrokerConfig): readonly Api[] {
-  return config[CLIENT_METRICS] ? [...ALWAYS, ...TELEMETRY_APIS.map((name) => apiOf(ApiKey[name]) as Api)] : ALWAYS;
+  const others = [...(config[CLIENT_METRICS] ? TELEMETRY_APIS : []), 'DeleteIdleState'] as const;
+  return [...ALWAYS, ...others.map((name) => apiOf(ApiKey[name]) as Api)];
 }
 
 export function startupRows(services: BrokerServices): ApiRow[] {

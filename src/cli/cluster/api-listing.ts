@@ -20,7 +20,9 @@ export function apiLines(nodes: readonly BrokerApis[]): string[] {
   return nodes.map(({ broker, apis }) => {
     const head = `${addressText(broker)} (id: ${broker.id} rack: ${broker.rack} isFenced: false) -> `;
     if (apis instanceof Error) return `${head}ERROR: ${javaText(apis)}`;
-    return `${head}(\n${apis.map((api) => `\t${apiText(api)}`).join(',\n')}\n)`;
+    // The text is compared with that of Kafka's tool, so it omits the API that every kts broker adds.
+    const listed = apis.filter(({ name }) => name !== 'DeleteIdleState');
+    return `${head}(\n${listed.map((api) => `\t${apiText(api)}`).join(',\n')}\n)`;
   });
 }
 

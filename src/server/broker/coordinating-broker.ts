@@ -3,6 +3,7 @@
  * imports add nothing to start-up time.
  */
 import { Coordinators, type CoordinatorsOptions } from '../../broker/coordinators.ts';
+import { deleteIdleStateRow } from '../../broker/handlers/delete-idle-state.ts';
 import { groupHandlers } from '../../broker/handlers/group/group-handlers.ts';
 import { shareRows } from '../../broker/handlers/share/share-rows.ts';
 import { shareStateRows } from '../../broker/handlers/share/share-state-rows.ts';
@@ -68,6 +69,12 @@ export class CoordinatingBroker {
         image,
         authorization,
         groupPartitionOf: (groupId) => coordinators.groupPartitionOf(groupId),
+      }),
+      deleteIdleStateRow({
+        authorization,
+        clock: options.clock,
+        groups: coordinators.group,
+        transactionalIds: coordinators.transaction,
       }),
       ...shareRows(services),
       ...shareStateRows({ coordinator: coordinators.share, authorization }),

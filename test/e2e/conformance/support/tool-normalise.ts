@@ -12,6 +12,8 @@ export interface Surroundings {
 }
 
 const REPLACEMENTS: readonly (readonly [RegExp, string])[] = [
+  // DeleteIdleState, which only kts has, ends the list of APIs.
+  [/,\n\tUNKNOWN\(21587\): 0$/gm, ''],
   // The client number depends on how many tools the shared JVM has run.
   [/\badminclient-\d+/g, 'adminclient-<N>'],
   [/\bproducer-\d+\b/g, 'producer-<N>'],
