@@ -8,6 +8,7 @@ import type { Silence } from '../../client/admin/all-brokers.ts';
 import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import { hasErrorCode, KafkaError } from '../../protocol/kafka-error.ts';
 import { causeOfError, type Gap, type Listing } from './gap.ts';
 import { DEFAULT_WAITS, type Waits } from './offset-lookup.ts';
 
@@ -36,6 +37,10 @@ export async function listFromCoordinators<Item>(
     list({
       retryUntil: cluster.deadline(Math.min(waits.failoverMs, cluster.settings.apiTimeoutMs / 2)),
       leaveOut: (broker, error) => gaps.push({ what, broker, ...causeOfError(error) }),
+    }).catch((cause: unknown) => {
+      if (!hasErrorCode(cause, ErrorCode.POLICY_VIOLATION)) throw cause;
+      const message = `a broker has too many ${what} to list; kts cluster memory shows the commonest and how to delete them`;
+      throw new KafkaError(ErrorCode.POLICY_VIOLATION, message, { cause });
     }),
     hasMetadata ? undefined : cluster.refresh([topic]).then(brokerIds),
   ]);
