@@ -86,6 +86,7 @@ const BY_TOOL: Readonly<Record<string, Groups>> = {
     ['Actions', ['list', 'describe', 'reset-offsets', 'delete', 'delete-offsets', 'validate-regex']],
     ['Group and topic selection', ['group', 'all-groups', 'topic', 'partition', 'all-topics', 'state', 'type']],
     ['Describe', ['offsets', 'members', 'verbose']],
+    ['Deletion', ['older-than', 'force']],
     [
       'Offset reset',
       [

@@ -12,6 +12,7 @@ import {
 } from '../../admin/groups/groups.ts';
 import { isPattern } from '../../base/name-pattern.ts';
 import { counted } from '../../base/plural.ts';
+import type { IdleDeletion } from '../../cli/cluster/delete-idle.ts';
 import { Command, type StrictFailure } from '../../cli/command.ts';
 import { CommandError, MISSING_BOOTSTRAP } from '../../cli/command-error.ts';
 import { connectAdmin } from '../../cli/connection/connect.ts';
@@ -21,13 +22,14 @@ import { reportGaps } from '../../cli/errors/report-gaps.ts';
 import { checkGroupsOptions, type GroupsAction, groupsOf } from '../../cli/groups/check-options.ts';
 import { deleteOffsetsText, deleteText } from '../../cli/groups/delete.ts';
 import { type DescribeGroupsResult, describeGroups, describeGroupsText } from '../../cli/groups/describe.ts';
-import { failureHint, requireGroup } from '../../cli/groups/group-error.ts';
+import { failureHint, noCoordinator, requireGroup } from '../../cli/groups/group-error.ts';
 import { parseTopicArgument, type ResetResult, resetOffsets, resetText } from '../../cli/groups/reset.ts';
 import { groupsFailure } from '../../cli/groups/strict-failure.ts';
 import { withProgress } from '../../cli/progress.ts';
 import { nameFilter } from '../../cli/show/name-filter.ts';
 import type { Shown } from '../../cli/show/shown.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
+import { ErrorCode, isCoordinatorGone } from '../../protocol/error-codes.ts';
 import { type ListResult, list, listText } from './list.ts';
 import { consumerGroupsTable } from './options.ts';
 
@@ -40,6 +42,7 @@ interface GroupsResult {
   readonly described?: DescribeGroupsResult;
   readonly reset?: ResetResult;
   readonly deleted?: DeletedGroups;
+  readonly deletedIdle?: IdleDeletion;
   readonly deletedOffsets?: DeletedOffsets;
 }
 
@@ -55,6 +58,8 @@ export default class ConsumerGroups extends Command<GroupsResult> {
     const client: GroupsClient = { cluster, coordinators: new Coordinators(cluster) };
     try {
       if (action === 'list') return { listed: await this.#list(client) };
+      const deletedIdle = action === 'delete' && !this.strict ? await this.#deleteIdle(client) : undefined;
+      if (deletedIdle !== undefined) return { deletedIdle };
       const groups = await this.#groups(client);
       if (action === 'describe') return { described: await this.#describe(client, groups) };
       if (action === 'reset-offsets') return { reset: await this.#reset(client, groups) };
@@ -97,6 +102,22 @@ export default class ConsumerGroups extends Command<GroupsResult> {
     return withProgress(this.context, label, resetOffsets(client, this.context, this.options, groups));
   }
 
+  /** Returns undefined if the command only names groups. The id of an existing group is a name, even if it has a star. */
+  async #deleteIdle(client: GroupsClient): Promise<IdleDeletion | undefined> {
+    const { context, options } = this;
+    const starred = options.has('group') ? [] : options.words.filter((word) => word.includes('*'));
+    const { failed } = await deleteConsumerGroups(client, starred, { validateOnly: true });
+    const unknown = failed.filter(({ error }) => error.code !== ErrorCode.NON_EMPTY_GROUP);
+    const undecided = unknown.find(({ error }) => isCoordinatorGone(error.code));
+    if (undecided !== undefined) throw noCoordinator(undecided.group, undecided.error);
+    const patterns = unknown.map(({ group }) => group);
+    if (patterns.length === 0 && !options.has('older-than')) return undefined;
+    const names = groupsOf(context, options).filter((word) => !patterns.includes(word));
+    if (options.has('all-groups')) patterns.push('*');
+    const { runIdleDeletion } = await import('../../cli/cluster/delete-idle.ts');
+    return runIdleDeletion(this, client.cluster, { kind: 'groups', names, patterns });
+  }
+
   async #deleteOffsets(client: GroupsClient, group: string): Promise<DeletedOffsets> {
     if (this.#dryRun) await requireGroup(client, group);
     const topics = this.options.values('topic').map(parseTopicArgument);
@@ -118,6 +139,7 @@ export default class ConsumerGroups extends Command<GroupsResult> {
   render(result: GroupsResult): void {
     const { output } = this.context;
     if (result.text !== undefined) this.print(result.text);
+    for (const line of result.deletedIdle?.lines ?? []) this.print(line);
     if (result.listed !== undefined) output.out(listText(result.listed));
     if (result.described !== undefined) {
       for (const { out, err } of describeGroupsText(result.described)) {
@@ -132,6 +154,7 @@ export default class ConsumerGroups extends Command<GroupsResult> {
   }
 
   override async show(result: GroupsResult): Promise<Shown | undefined> {
+    if (result.deletedIdle !== undefined) return { data: result.deletedIdle.data, sheets: [] };
     const show = await import('../../cli/groups/show.ts');
     const { listed, described, reset, deleted, deletedOffsets } = result;
     if (listed !== undefined)

@@ -18,7 +18,7 @@ export const consumerGroupsTable = tool({
   javaClasses: ['org.apache.kafka.tools.consumer.group.ConsumerGroupCommand', 'kafka.admin.ConsumerGroupCommand'],
   word: {
     name: 'GROUP…',
-    help: "same as --group; with --list or --describe, also a pattern such as 'billing-*'",
+    help: "same as --group; with --list, --describe or --delete, also a pattern such as 'billing-*'",
     notWith: ['group', 'all-groups', 'validate-regex'],
   },
   actions: GROUP_ACTIONS,
@@ -28,7 +28,15 @@ export const consumerGroupsTable = tool({
     flag('--list', 'list the consumer groups'),
     flag('--describe', 'show offsets and lag; see also --members and --state'),
     flag('--reset-offsets', 'reset offsets; a dry run unless --execute is given'),
-    flag('--delete', 'delete groups'),
+    flag('--delete', 'delete groups; a pattern selects only groups without members'),
+    value('--older-than', 'TIME', 'with --delete: only groups that have been idle for longer, such as 1d', {
+      ktsOnly: true,
+      onlyWith: ['delete'],
+    }),
+    flag('--force', 'delete by pattern or age without asking; required in a script', {
+      ktsOnly: true,
+      onlyWith: ['delete'],
+    }),
     flag('--delete-offsets', "delete a group's offsets for the given topics"),
     value('--validate-regex', 'REGEX', 'check whether brokers accept this regex in a subscription'),
     value('--group', 'ID', 'the group id; may be repeated', { many: true }),
@@ -102,6 +110,10 @@ export const consumerGroupsTable = tool({
       line: 'kts consumer-groups --reset-offsets --from-group billing --group billing-v2 --execute',
     },
     { what: 'delete a group', line: 'kts consumer-groups --delete billing' },
+    {
+      what: 'delete the old groups without members that match a pattern',
+      line: "kts consumer-groups --delete 'report-*' --older-than 1d",
+    },
     {
       what: "delete a group's offsets for a topic that it no longer reads",
       line: 'kts consumer-groups --delete-offsets --group billing --topic orders',

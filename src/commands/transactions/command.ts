@@ -1,9 +1,10 @@
 /** `kts transactions`: kafka-transactions.sh. */
 import { Command, type StrictFailure } from '../../cli/command.ts';
-import type { CommandError } from '../../cli/command-error.ts';
+import { type CommandError, usageError } from '../../cli/command-error.ts';
 import { connectAdmin } from '../../cli/connection/connect.ts';
 import { OptionError } from '../../cli/parser/option-error.ts';
 import type { Shown } from '../../cli/show/shown.ts';
+import type { ClusterClient } from '../../client/cluster/cluster-client.ts';
 import { Coordinators } from '../../client/cluster/coordinator.ts';
 import { runAbort } from './abort.ts';
 import { describe } from './describe.ts';
@@ -32,6 +33,7 @@ export default class Transactions extends Command<Result> {
     const cluster = await connectAdmin(context, options, 'argument --bootstrap-server is required');
     const client = { cluster, coordinators: new Coordinators(cluster, 'transaction') };
     try {
+      if (options.subcommand === 'delete') return await this.#delete(cluster);
       const table = await describe(client, this);
       if (table !== undefined) return { table, lines: tableLines(table) };
       const mode = { isStrict: this.strict, isDryRun: !this.strict && options.has('dry-run') };
@@ -39,6 +41,21 @@ export default class Transactions extends Command<Result> {
     } finally {
       cluster.close();
     }
+  }
+
+  async #delete(cluster: ClusterClient): Promise<Result> {
+    const { options } = this;
+    const patterns = options.words.filter((word) => word.includes('*'));
+    const names = [...options.values('transactional-id'), ...options.words.filter((word) => !word.includes('*'))];
+    if (names.length + patterns.length === 0) {
+      throw usageError('missing transactional id to delete', "name an id, or a pattern such as 'orders-sink-*'");
+    }
+    if (patterns.length > 0 && !options.has('older-than')) {
+      const hint = 'a running producer is idle between transactions too; pass an age such as 1d, or 0 for any age';
+      throw usageError(`the pattern '${patterns[0]}' requires --older-than`, hint);
+    }
+    const { runIdleDeletion } = await import('../../cli/cluster/delete-idle.ts');
+    return runIdleDeletion(this, cluster, { kind: 'transactionalIds', names, patterns });
   }
 
   render({ lines }: Result): void {

@@ -106,6 +106,24 @@ export const transactionsTable = tool({
       ]),
       ktsOnly: true,
     },
+    {
+      ...command(
+        'delete',
+        'delete ids without an open transaction, as if they had expired',
+        [
+          value('--transactional-id', 'ID', 'exactly this id, even if it contains *; may be repeated', { many: true }),
+          value('--older-than', 'TIME', 'only ids that have been idle for longer, such as 1d; required with a pattern'),
+          flag('--force', 'do not ask; required in a script'),
+          DRY_RUN,
+          SUMMARY_OUTPUT,
+        ],
+        {
+          name: 'PATTERN…',
+          help: 'the ids; * matches any text. An application that still needs a deleted id fails, such as a Flink job that restores an old savepoint',
+        },
+      ),
+      ktsOnly: true,
+    },
   ],
   examples: [
     {
@@ -129,6 +147,10 @@ export const transactionsTable = tool({
     {
       what: 'kill a transaction by its id',
       line: 'kts transactions force-terminate --transactional-id billing',
+    },
+    {
+      what: 'delete the finished transactional ids that a job has left behind',
+      line: "kts transactions delete 'orders-sink-*' --older-than 1d",
     },
   ],
 });
