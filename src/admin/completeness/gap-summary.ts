@@ -28,6 +28,7 @@ const SUBJECTS: Readonly<Record<Gap['what'], (places: string) => string>> = {
   groups: (places) => `the groups of ${places} are not listed`,
   transactions: (places) => `the transactions of ${places} are not listed`,
   clients: (places) => `the clients of ${places} are unknown`,
+  memory: (places) => `the memory figures of ${places} are unknown`,
   quorum: () => 'the state of the metadata quorum is unknown',
   reassignments: () => 'ongoing reassignments are unknown',
 };

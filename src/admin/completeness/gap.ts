@@ -17,6 +17,7 @@ export const GAP_SUBJECTS = [
   'groups',
   'transactions',
   'clients',
+  'memory',
   'quorum',
   'reassignments',
 ] as const;

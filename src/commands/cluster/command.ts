@@ -30,7 +30,7 @@ export default class Cluster extends Command<ClusterResult> {
   async run(): Promise<ClusterResult> {
     const result = await this.#dispatch();
     this.exitCode = result.exitCode ?? 0;
-    if (this.options.subcommand === 'status') reportGaps(this, result.gaps ?? []);
+    if (['status', 'memory'].includes(this.options.subcommand ?? '')) reportGaps(this, result.gaps ?? []);
     return result;
   }
 
@@ -47,6 +47,8 @@ export default class Cluster extends Command<ClusterResult> {
         return apiVersions(context, options);
       case 'list-endpoints':
         return listEndpoints(context, options);
+      case 'memory':
+        return (await import('./memory.ts')).clusterMemory(context, options);
       case 'silence':
       case 'silences':
       case 'unsilence':

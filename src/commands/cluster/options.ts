@@ -186,15 +186,23 @@ const DOCTOR: Subcommand = {
   exclusive: [],
 };
 
-const SILENCE_CONNECTION = [SHORT_HELP, { ...BROKERS, ...KTS_ONLY }, { ...COMMAND_CONFIG, ...KTS_ONLY }];
+const BROKER_CONNECTION = [SHORT_HELP, { ...BROKERS, ...KTS_ONLY }, { ...COMMAND_CONFIG, ...KTS_ONLY }];
 const REQUIRED = { ...KTS_ONLY, required: true } as const;
+
+const MEMORY: Subcommand = {
+  name: 'memory',
+  summary: "show the producers, groups and transactional ids that hold each broker's memory",
+  ktsOnly: true,
+  options: [...BROKER_CONNECTION, OUTPUT, WATCH],
+  exclusive: [],
+};
 
 const SILENCE: Subcommand = {
   name: 'silence',
   summary: 'silence a known finding of doctor and the dashboard, or plan the maintenance of a broker',
   ktsOnly: true,
   options: [
-    ...SILENCE_CONNECTION,
+    ...BROKER_CONNECTION,
     value('--finding', 'ID', 'the id of a finding, or a cause; * matches any text', KTS_ONLY),
     value('--broker', 'ID', 'the node that will be stopped for maintenance', KTS_ONLY),
     value('--duration', 'TIME', 'how long the silence lasts, such as 2h; at most 90d', REQUIRED),
@@ -214,7 +222,7 @@ const SILENCES: Subcommand = {
   summary: 'list the active and planned silences',
   ktsOnly: true,
   word: namePatterns('silences'),
-  options: [...SILENCE_CONNECTION, OUTPUT, WATCH],
+  options: [...BROKER_CONNECTION, OUTPUT, WATCH],
   exclusive: [],
 };
 
@@ -224,7 +232,7 @@ const UNSILENCE: Subcommand = {
   ktsOnly: true,
   word: { name: 'ID', help: 'the same as --id' },
   options: [
-    ...SILENCE_CONNECTION,
+    ...BROKER_CONNECTION,
     value('--id', 'ID', 'the id of the silence', KTS_ONLY),
     value('--finding', 'ID', 'end the silence that was added with this --finding', KTS_ONLY),
     value('--broker', 'ID', 'end the maintenance of this node', KTS_ONLY),
@@ -373,6 +381,7 @@ export const clusterTable = tool({
     LOGS,
     EXEC,
     DOCTOR,
+    MEMORY,
     SILENCE,
     SILENCES,
     UNSILENCE,
@@ -387,6 +396,7 @@ export const clusterTable = tool({
     { what: 'list the brokers and their addresses', line: 'kts cluster list-endpoints' },
     { what: 'show the nodes of any cluster', line: 'kts cluster status --bootstrap-server localhost:9092' },
     { what: 'find out what is wrong with any cluster', line: 'kts cluster doctor --bootstrap-server localhost:9092' },
+    { what: "show what holds the brokers' memory", line: 'kts cluster memory' },
     { what: 'plan the maintenance of broker 2', line: 'kts cluster silence --broker 2 --duration 2h --reason upgrade' },
     { what: 'silence a finding', line: 'kts cluster silence --finding single-rack --duration 3d --reason move' },
     { what: 'end the maintenance early', line: 'kts cluster unsilence --broker 2' },

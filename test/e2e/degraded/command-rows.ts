@@ -240,6 +240,10 @@ export const COMMAND_ROWS: Readonly<Record<string, Row>> = {
       ...denied(6),
     },
   },
+  'cluster memory --output json': {
+    right: /"broker":1,.*"use":"state".*"broker":2,/,
+    except: { ...withoutBroker2(6, '__consumer_offsets-1', /"broker":1,.*"use":"state"/), ...denied() },
+  },
   'delegation-tokens --describe': { right: /Total number of tokens : 1\n.*User:alice/s },
   'cluster cluster-id': { right: /Cluster ID: \S{22}/ },
   'cluster list-endpoints --include-fenced-brokers': {
@@ -265,7 +269,7 @@ export const OTHER_COMMANDS: Readonly<Record<string, readonly string[]>> = {
       'delete-records',
       'balance',
     ],
-    ...['streams-application-reset', 'transactions abort', 'transactions force-terminate'],
+    ...['streams-application-reset', 'transactions abort', 'transactions delete', 'transactions force-terminate'],
     ...[
       'transactions forceTerminateTransaction',
       'metadata-quorum add-controller',
