@@ -21,8 +21,32 @@ type Operation =
   | 'TwoPhaseCommit';
 type Resource = 'Topic' | 'Group' | 'Cluster' | 'TransactionalId' | 'DelegationToken' | 'User';
 
+interface KindTraits {
+  /** A read-only client may send the request. */
+  readonly isReading: boolean;
+  /** The request asks for a description of the cluster's state, which may be large. Its handler may run twice. */
+  readonly isLookup: boolean;
+  /** Who cannot work while the request is rejected. A request that every client needs counts for writers. */
+  readonly neededBy: 'writers' | 'readers' | 'operators';
+}
+
+/** What follows from an API's kind. */
+export const API_KINDS = {
+  produce: { isReading: false, isLookup: false, neededBy: 'writers' },
+  fetch: { isReading: true, isLookup: false, neededBy: 'readers' },
+  /** Joining a group is a change, because it takes partitions from the other members. */
+  consume: { isReading: false, isLookup: false, neededBy: 'readers' },
+  offsets: { isReading: true, isLookup: true, neededBy: 'readers' },
+  discovery: { isReading: true, isLookup: true, neededBy: 'writers' },
+  session: { isReading: true, isLookup: false, neededBy: 'writers' },
+  describe: { isReading: true, isLookup: true, neededBy: 'operators' },
+  admin: { isReading: false, isLookup: false, neededBy: 'operators' },
+  cluster: { isReading: false, isLookup: false, neededBy: 'writers' },
+} as const satisfies Readonly<Record<string, KindTraits>>;
+
 interface ApiDefinition {
   readonly key: number;
+  readonly kind: keyof typeof API_KINDS;
   /** The valid and the flexible versions of the request and response, as in Kafka's message definitions. */
   readonly versions: VersionText;
   readonly flexible: VersionText;
@@ -60,6 +84,7 @@ const NO_PERMISSIONS = [] as const;
 const DEFINITIONS = {
   Produce: {
     key: 0,
+    kind: 'produce',
     versions: '3-13',
     restored: true,
     flexible: '9+',
@@ -70,6 +95,7 @@ const DEFINITIONS = {
   },
   Fetch: {
     key: 1,
+    kind: 'fetch',
     versions: '4-18',
     restored: true,
     flexible: '12+',
@@ -78,6 +104,7 @@ const DEFINITIONS = {
   },
   ListOffsets: {
     key: 2,
+    kind: 'offsets',
     versions: '1-11',
     restored: true,
     flexible: '6+',
@@ -86,6 +113,7 @@ const DEFINITIONS = {
   },
   Metadata: {
     key: 3,
+    kind: 'discovery',
     versions: '0-13',
     flexible: '9+',
     listeners: BROKER,
@@ -93,6 +121,7 @@ const DEFINITIONS = {
   },
   OffsetCommit: {
     key: 8,
+    kind: 'consume',
     versions: '2-10',
     restored: true,
     flexible: '8+',
@@ -101,6 +130,7 @@ const DEFINITIONS = {
   },
   OffsetFetch: {
     key: 9,
+    kind: 'offsets',
     versions: '1-10',
     restored: true,
     flexible: '6+',
@@ -109,27 +139,79 @@ const DEFINITIONS = {
   },
   FindCoordinator: {
     key: 10,
+    kind: 'discovery',
     versions: '0-6',
     flexible: '3+',
     listeners: BROKER,
     authorization: ['Describe Group', 'Describe TransactionalId', 'ClusterAction Cluster'],
   },
-  JoinGroup: { key: 11, versions: '0-9', flexible: '6+', listeners: BROKER, authorization: ['Read Group'] },
-  Heartbeat: { key: 12, versions: '0-4', flexible: '4+', listeners: BROKER, authorization: ['Read Group'] },
-  LeaveGroup: { key: 13, versions: '0-5', flexible: '4+', listeners: BROKER, authorization: ['Read Group'] },
-  SyncGroup: { key: 14, versions: '0-5', flexible: '4+', listeners: BROKER, authorization: ['Read Group'] },
-  DescribeGroups: { key: 15, versions: '0-6', flexible: '5+', listeners: BROKER, authorization: ['Describe Group'] },
+  JoinGroup: {
+    key: 11,
+    kind: 'consume',
+    versions: '0-9',
+    flexible: '6+',
+    listeners: BROKER,
+    authorization: ['Read Group'],
+  },
+  Heartbeat: {
+    key: 12,
+    kind: 'consume',
+    versions: '0-4',
+    flexible: '4+',
+    listeners: BROKER,
+    authorization: ['Read Group'],
+  },
+  LeaveGroup: {
+    key: 13,
+    kind: 'consume',
+    versions: '0-5',
+    flexible: '4+',
+    listeners: BROKER,
+    authorization: ['Read Group'],
+  },
+  SyncGroup: {
+    key: 14,
+    kind: 'consume',
+    versions: '0-5',
+    flexible: '4+',
+    listeners: BROKER,
+    authorization: ['Read Group'],
+  },
+  DescribeGroups: {
+    key: 15,
+    kind: 'describe',
+    versions: '0-6',
+    flexible: '5+',
+    listeners: BROKER,
+    authorization: ['Describe Group'],
+  },
   ListGroups: {
     key: 16,
+    kind: 'describe',
     versions: '0-5',
     flexible: '3+',
     listeners: BROKER,
     authorization: ['Describe Cluster', 'Describe Group'],
   },
-  SaslHandshake: { key: 17, versions: '0-1', flexible: 'none', listeners: BOTH, authorization: NO_PERMISSIONS },
-  ApiVersions: { key: 18, versions: '0-5', flexible: '3+', listeners: BOTH, authorization: NO_PERMISSIONS },
+  SaslHandshake: {
+    key: 17,
+    kind: 'session',
+    versions: '0-1',
+    flexible: 'none',
+    listeners: BOTH,
+    authorization: NO_PERMISSIONS,
+  },
+  ApiVersions: {
+    key: 18,
+    kind: 'discovery',
+    versions: '0-5',
+    flexible: '3+',
+    listeners: BOTH,
+    authorization: NO_PERMISSIONS,
+  },
   CreateTopics: {
     key: 19,
+    kind: 'admin',
     versions: '2-7',
     restored: true,
     flexible: '5+',
@@ -139,6 +221,7 @@ const DEFINITIONS = {
   },
   DeleteTopics: {
     key: 20,
+    kind: 'admin',
     versions: '1-6',
     restored: true,
     flexible: '4+',
@@ -146,9 +229,17 @@ const DEFINITIONS = {
     forwardable: true,
     authorization: ['Delete Cluster', 'Describe Topic', 'Delete Topic'],
   },
-  DeleteRecords: { key: 21, versions: '0-2', flexible: '2+', listeners: BROKER, authorization: ['Delete Topic'] },
+  DeleteRecords: {
+    key: 21,
+    kind: 'admin',
+    versions: '0-2',
+    flexible: '2+',
+    listeners: BROKER,
+    authorization: ['Delete Topic'],
+  },
   InitProducerId: {
     key: 22,
+    kind: 'produce',
     versions: '0-6',
     flexible: '2+',
     listeners: BROKER,
@@ -162,6 +253,7 @@ const DEFINITIONS = {
   },
   OffsetForLeaderEpoch: {
     key: 23,
+    kind: 'fetch',
     versions: '2-4',
     restored: true,
     flexible: '4+',
@@ -170,6 +262,7 @@ const DEFINITIONS = {
   },
   AddPartitionsToTxn: {
     key: 24,
+    kind: 'produce',
     versions: '0-5',
     flexible: '3+',
     listeners: BROKER,
@@ -177,14 +270,23 @@ const DEFINITIONS = {
   },
   AddOffsetsToTxn: {
     key: 25,
+    kind: 'produce',
     versions: '0-4',
     flexible: '3+',
     listeners: BROKER,
     authorization: ['Write TransactionalId', 'Read Group'],
   },
-  EndTxn: { key: 26, versions: '0-5', flexible: '3+', listeners: BROKER, authorization: ['Write TransactionalId'] },
+  EndTxn: {
+    key: 26,
+    kind: 'produce',
+    versions: '0-5',
+    flexible: '3+',
+    listeners: BROKER,
+    authorization: ['Write TransactionalId'],
+  },
   WriteTxnMarkers: {
     key: 27,
+    kind: 'produce',
     versions: '1-2',
     restored: true,
     flexible: '1+',
@@ -193,6 +295,7 @@ const DEFINITIONS = {
   },
   TxnOffsetCommit: {
     key: 28,
+    kind: 'produce',
     versions: '0-6',
     flexible: '3+',
     listeners: BROKER,
@@ -200,6 +303,7 @@ const DEFINITIONS = {
   },
   DescribeAcls: {
     key: 29,
+    kind: 'describe',
     versions: '1-3',
     restored: true,
     flexible: '2+',
@@ -208,6 +312,7 @@ const DEFINITIONS = {
   },
   CreateAcls: {
     key: 30,
+    kind: 'admin',
     versions: '1-3',
     restored: true,
     flexible: '2+',
@@ -217,6 +322,7 @@ const DEFINITIONS = {
   },
   DeleteAcls: {
     key: 31,
+    kind: 'admin',
     versions: '1-3',
     restored: true,
     flexible: '2+',
@@ -226,6 +332,7 @@ const DEFINITIONS = {
   },
   DescribeConfigs: {
     key: 32,
+    kind: 'describe',
     versions: '1-4',
     restored: true,
     flexible: '4+',
@@ -234,6 +341,7 @@ const DEFINITIONS = {
   },
   AlterConfigs: {
     key: 33,
+    kind: 'admin',
     versions: '0-2',
     flexible: '2+',
     listeners: BOTH,
@@ -242,6 +350,7 @@ const DEFINITIONS = {
   },
   AlterReplicaLogDirs: {
     key: 34,
+    kind: 'admin',
     versions: '1-2',
     restored: true,
     flexible: '2+',
@@ -250,15 +359,24 @@ const DEFINITIONS = {
   },
   DescribeLogDirs: {
     key: 35,
+    kind: 'describe',
     versions: '1-5',
     restored: true,
     flexible: '2+',
     listeners: BROKER,
     authorization: ['Describe Cluster'],
   },
-  SaslAuthenticate: { key: 36, versions: '0-2', flexible: '2+', listeners: BOTH, authorization: NO_PERMISSIONS },
+  SaslAuthenticate: {
+    key: 36,
+    kind: 'session',
+    versions: '0-2',
+    flexible: '2+',
+    listeners: BOTH,
+    authorization: NO_PERMISSIONS,
+  },
   CreatePartitions: {
     key: 37,
+    kind: 'admin',
     versions: '0-3',
     flexible: '2+',
     listeners: BOTH,
@@ -267,6 +385,7 @@ const DEFINITIONS = {
   },
   CreateDelegationToken: {
     key: 38,
+    kind: 'admin',
     versions: '1-3',
     restored: true,
     flexible: '2+',
@@ -276,6 +395,7 @@ const DEFINITIONS = {
   },
   RenewDelegationToken: {
     key: 39,
+    kind: 'admin',
     versions: '1-2',
     restored: true,
     flexible: '2+',
@@ -285,6 +405,7 @@ const DEFINITIONS = {
   },
   ExpireDelegationToken: {
     key: 40,
+    kind: 'admin',
     versions: '1-2',
     restored: true,
     flexible: '2+',
@@ -294,15 +415,24 @@ const DEFINITIONS = {
   },
   DescribeDelegationToken: {
     key: 41,
+    kind: 'describe',
     versions: '1-3',
     restored: true,
     flexible: '2+',
     listeners: BOTH,
     authorization: ['Describe DelegationToken', 'DescribeTokens User'],
   },
-  DeleteGroups: { key: 42, versions: '0-3', flexible: '2+', listeners: BROKER, authorization: ['Delete Group'] },
+  DeleteGroups: {
+    key: 42,
+    kind: 'admin',
+    versions: '0-3',
+    flexible: '2+',
+    listeners: BROKER,
+    authorization: ['Delete Group'],
+  },
   ElectLeaders: {
     key: 43,
+    kind: 'admin',
     versions: '0-2',
     flexible: '2+',
     listeners: BOTH,
@@ -311,6 +441,7 @@ const DEFINITIONS = {
   },
   IncrementalAlterConfigs: {
     key: 44,
+    kind: 'admin',
     versions: '0-1',
     flexible: '1+',
     listeners: BOTH,
@@ -319,6 +450,7 @@ const DEFINITIONS = {
   },
   AlterPartitionReassignments: {
     key: 45,
+    kind: 'admin',
     versions: '0-1',
     flexible: '0+',
     listeners: BOTH,
@@ -327,6 +459,7 @@ const DEFINITIONS = {
   },
   ListPartitionReassignments: {
     key: 46,
+    kind: 'describe',
     versions: '0',
     flexible: '0+',
     listeners: BOTH,
@@ -335,6 +468,7 @@ const DEFINITIONS = {
   },
   OffsetDelete: {
     key: 47,
+    kind: 'admin',
     versions: '0',
     flexible: 'none',
     listeners: BROKER,
@@ -342,6 +476,7 @@ const DEFINITIONS = {
   },
   DescribeClientQuotas: {
     key: 48,
+    kind: 'describe',
     versions: '0-1',
     flexible: '1+',
     listeners: BROKER,
@@ -349,6 +484,7 @@ const DEFINITIONS = {
   },
   AlterClientQuotas: {
     key: 49,
+    kind: 'admin',
     versions: '0-1',
     flexible: '1+',
     listeners: BOTH,
@@ -357,6 +493,7 @@ const DEFINITIONS = {
   },
   DescribeUserScramCredentials: {
     key: 50,
+    kind: 'describe',
     versions: '0',
     flexible: '0+',
     listeners: BOTH,
@@ -364,46 +501,107 @@ const DEFINITIONS = {
   },
   AlterUserScramCredentials: {
     key: 51,
+    kind: 'admin',
     versions: '0',
     flexible: '0+',
     listeners: BOTH,
     forwardable: true,
     authorization: ['Alter Cluster'],
   },
-  Vote: { key: 52, versions: '0-2', flexible: '0+', listeners: CONTROLLER, authorization: NODES_ONLY },
-  BeginQuorumEpoch: { key: 53, versions: '0-1', flexible: '1+', listeners: CONTROLLER, authorization: NODES_ONLY },
-  EndQuorumEpoch: { key: 54, versions: '0-1', flexible: '1+', listeners: CONTROLLER, authorization: NODES_ONLY },
+  Vote: { key: 52, kind: 'cluster', versions: '0-2', flexible: '0+', listeners: CONTROLLER, authorization: NODES_ONLY },
+  BeginQuorumEpoch: {
+    key: 53,
+    kind: 'cluster',
+    versions: '0-1',
+    flexible: '1+',
+    listeners: CONTROLLER,
+    authorization: NODES_ONLY,
+  },
+  EndQuorumEpoch: {
+    key: 54,
+    kind: 'cluster',
+    versions: '0-1',
+    flexible: '1+',
+    listeners: CONTROLLER,
+    authorization: NODES_ONLY,
+  },
   DescribeQuorum: {
     key: 55,
+    kind: 'describe',
     versions: '0-2',
     flexible: '0+',
     listeners: BOTH,
     forwardable: true,
     authorization: ['Describe Cluster'],
   },
-  AlterPartition: { key: 56, versions: '2-3', flexible: '0+', listeners: CONTROLLER, authorization: NODES_ONLY },
+  AlterPartition: {
+    key: 56,
+    kind: 'cluster',
+    versions: '2-3',
+    flexible: '0+',
+    listeners: CONTROLLER,
+    authorization: NODES_ONLY,
+  },
   UpdateFeatures: {
     key: 57,
+    kind: 'admin',
     versions: '0-2',
     flexible: '0+',
     listeners: BOTH,
     forwardable: true,
     authorization: ['Alter Cluster'],
   },
-  Envelope: { key: 58, versions: '0', flexible: '0+', listeners: CONTROLLER, authorization: NODES_ONLY },
-  FetchSnapshot: { key: 59, versions: '0-1', flexible: '0+', listeners: CONTROLLER, authorization: NODES_ONLY },
+  Envelope: {
+    key: 58,
+    kind: 'cluster',
+    versions: '0',
+    flexible: '0+',
+    listeners: CONTROLLER,
+    authorization: NODES_ONLY,
+  },
+  FetchSnapshot: {
+    key: 59,
+    kind: 'fetch',
+    versions: '0-1',
+    flexible: '0+',
+    listeners: CONTROLLER,
+    authorization: NODES_ONLY,
+  },
   DescribeCluster: {
     key: 60,
+    kind: 'describe',
     versions: '0-2',
     flexible: '0+',
     listeners: BOTH,
     authorization: ['Describe Cluster', 'Alter Cluster'],
   },
-  DescribeProducers: { key: 61, versions: '0', flexible: '0+', listeners: BROKER, authorization: ['Read Topic'] },
-  BrokerRegistration: { key: 62, versions: '0-4', flexible: '0+', listeners: CONTROLLER, authorization: NODES_ONLY },
-  BrokerHeartbeat: { key: 63, versions: '0-2', flexible: '0+', listeners: CONTROLLER, authorization: NODES_ONLY },
+  DescribeProducers: {
+    key: 61,
+    kind: 'describe',
+    versions: '0',
+    flexible: '0+',
+    listeners: BROKER,
+    authorization: ['Read Topic'],
+  },
+  BrokerRegistration: {
+    key: 62,
+    kind: 'cluster',
+    versions: '0-4',
+    flexible: '0+',
+    listeners: CONTROLLER,
+    authorization: NODES_ONLY,
+  },
+  BrokerHeartbeat: {
+    key: 63,
+    kind: 'cluster',
+    versions: '0-2',
+    flexible: '0+',
+    listeners: CONTROLLER,
+    authorization: NODES_ONLY,
+  },
   UnregisterBroker: {
     key: 64,
+    kind: 'admin',
     versions: '0',
     flexible: '0+',
     listeners: BOTH,
@@ -412,6 +610,7 @@ const DEFINITIONS = {
   },
   DescribeTransactions: {
     key: 65,
+    kind: 'describe',
     versions: '0',
     flexible: '0+',
     listeners: BROKER,
@@ -419,14 +618,23 @@ const DEFINITIONS = {
   },
   ListTransactions: {
     key: 66,
+    kind: 'describe',
     versions: '0-2',
     flexible: '0+',
     listeners: BROKER,
     authorization: ['Describe TransactionalId'],
   },
-  AllocateProducerIds: { key: 67, versions: '0', flexible: '0+', listeners: CONTROLLER, authorization: NODES_ONLY },
+  AllocateProducerIds: {
+    key: 67,
+    kind: 'cluster',
+    versions: '0',
+    flexible: '0+',
+    listeners: CONTROLLER,
+    authorization: NODES_ONLY,
+  },
   ConsumerGroupHeartbeat: {
     key: 68,
+    kind: 'consume',
     versions: '0-1',
     flexible: '0+',
     listeners: BROKER,
@@ -434,23 +642,47 @@ const DEFINITIONS = {
   },
   ConsumerGroupDescribe: {
     key: 69,
+    kind: 'describe',
     versions: '0-1',
     flexible: '0+',
     listeners: BROKER,
     authorization: ['Describe Group', 'Describe Topic'],
   },
-  ControllerRegistration: { key: 70, versions: '0', flexible: '0+', listeners: CONTROLLER, authorization: NODES_ONLY },
+  ControllerRegistration: {
+    key: 70,
+    kind: 'cluster',
+    versions: '0',
+    flexible: '0+',
+    listeners: CONTROLLER,
+    authorization: NODES_ONLY,
+  },
   GetTelemetrySubscriptions: {
     key: 71,
+    kind: 'session',
     versions: '0',
     flexible: '0+',
     listeners: BROKER,
     authorization: NO_PERMISSIONS,
   },
-  PushTelemetry: { key: 72, versions: '0', flexible: '0+', listeners: BROKER, authorization: NO_PERMISSIONS },
-  AssignReplicasToDirs: { key: 73, versions: '0', flexible: '0+', listeners: CONTROLLER, authorization: NODES_ONLY },
+  PushTelemetry: {
+    key: 72,
+    kind: 'session',
+    versions: '0',
+    flexible: '0+',
+    listeners: BROKER,
+    authorization: NO_PERMISSIONS,
+  },
+  AssignReplicasToDirs: {
+    key: 73,
+    kind: 'cluster',
+    versions: '0',
+    flexible: '0+',
+    listeners: CONTROLLER,
+    authorization: NODES_ONLY,
+  },
   ListConfigResources: {
     key: 74,
+    kind: 'describe',
     versions: '0-1',
     flexible: '0+',
     listeners: BROKER,
@@ -458,6 +690,7 @@ const DEFINITIONS = {
   },
   DescribeTopicPartitions: {
     key: 75,
+    kind: 'describe',
     versions: '0',
     flexible: '0+',
     listeners: BROKER,
@@ -465,6 +698,7 @@ const DEFINITIONS = {
   },
   ShareGroupHeartbeat: {
     key: 76,
+    kind: 'consume',
     versions: '1',
     flexible: '0+',
     listeners: BROKER,
@@ -472,6 +706,7 @@ const DEFINITIONS = {
   },
   ShareGroupDescribe: {
     key: 77,
+    kind: 'describe',
     versions: '1',
     flexible: '0+',
     listeners: BROKER,
@@ -479,6 +714,7 @@ const DEFINITIONS = {
   },
   ShareFetch: {
     key: 78,
+    kind: 'consume',
     versions: '1-2',
     flexible: '0+',
     listeners: BROKER,
@@ -486,6 +722,7 @@ const DEFINITIONS = {
   },
   ShareAcknowledge: {
     key: 79,
+    kind: 'consume',
     versions: '1-2',
     flexible: '0+',
     listeners: BROKER,
@@ -493,6 +730,7 @@ const DEFINITIONS = {
   },
   AddRaftVoter: {
     key: 80,
+    kind: 'admin',
     versions: '0-1',
     flexible: '0+',
     listeners: BOTH,
@@ -501,19 +739,56 @@ const DEFINITIONS = {
   },
   RemoveRaftVoter: {
     key: 81,
+    kind: 'admin',
     versions: '0',
     flexible: '0+',
     listeners: BOTH,
     forwardable: true,
     authorization: ['Alter Cluster'],
   },
-  UpdateRaftVoter: { key: 82, versions: '0', flexible: '0+', listeners: CONTROLLER, authorization: NODES_ONLY },
-  InitializeShareGroupState: { key: 83, versions: '0', flexible: '0+', listeners: BROKER, authorization: NODES_ONLY },
-  ReadShareGroupState: { key: 84, versions: '0', flexible: '0+', listeners: BROKER, authorization: NODES_ONLY },
-  WriteShareGroupState: { key: 85, versions: '0-1', flexible: '0+', listeners: BROKER, authorization: NODES_ONLY },
-  DeleteShareGroupState: { key: 86, versions: '0', flexible: '0+', listeners: BROKER, authorization: NODES_ONLY },
+  UpdateRaftVoter: {
+    key: 82,
+    kind: 'cluster',
+    versions: '0',
+    flexible: '0+',
+    listeners: CONTROLLER,
+    authorization: NODES_ONLY,
+  },
+  InitializeShareGroupState: {
+    key: 83,
+    kind: 'consume',
+    versions: '0',
+    flexible: '0+',
+    listeners: BROKER,
+    authorization: NODES_ONLY,
+  },
+  ReadShareGroupState: {
+    key: 84,
+    kind: 'consume',
+    versions: '0',
+    flexible: '0+',
+    listeners: BROKER,
+    authorization: NODES_ONLY,
+  },
+  WriteShareGroupState: {
+    key: 85,
+    kind: 'consume',
+    versions: '0-1',
+    flexible: '0+',
+    listeners: BROKER,
+    authorization: NODES_ONLY,
+  },
+  DeleteShareGroupState: {
+    key: 86,
+    kind: 'admin',
+    versions: '0',
+    flexible: '0+',
+    listeners: BROKER,
+    authorization: NODES_ONLY,
+  },
   ReadShareGroupStateSummary: {
     key: 87,
+    kind: 'consume',
     versions: '0-1',
     flexible: '0+',
     listeners: BROKER,
@@ -521,6 +796,7 @@ const DEFINITIONS = {
   },
   StreamsGroupHeartbeat: {
     key: 88,
+    kind: 'consume',
     versions: '0-1',
     flexible: '0+',
     listeners: BROKER,
@@ -528,6 +804,7 @@ const DEFINITIONS = {
   },
   StreamsGroupDescribe: {
     key: 89,
+    kind: 'describe',
     versions: '0-1',
     flexible: '0+',
     listeners: BROKER,
@@ -535,6 +812,7 @@ const DEFINITIONS = {
   },
   DescribeShareGroupOffsets: {
     key: 90,
+    kind: 'describe',
     versions: '0-1',
     flexible: '0+',
     listeners: BROKER,
@@ -542,6 +820,7 @@ const DEFINITIONS = {
   },
   AlterShareGroupOffsets: {
     key: 91,
+    kind: 'admin',
     versions: '0',
     flexible: '0+',
     listeners: BROKER,
@@ -549,6 +828,7 @@ const DEFINITIONS = {
   },
   DeleteShareGroupOffsets: {
     key: 92,
+    kind: 'admin',
     versions: '0',
     flexible: '0+',
     listeners: BROKER,
@@ -556,6 +836,7 @@ const DEFINITIONS = {
   },
   StreamsGroupTopologyDescriptionUpdate: {
     key: 93,
+    kind: 'consume',
     versions: '0',
     flexible: '0+',
     listeners: BROKER,
@@ -563,6 +844,7 @@ const DEFINITIONS = {
   },
   UnregisterController: {
     key: 94,
+    kind: 'admin',
     versions: '0',
     flexible: '0+',
     listeners: BOTH,
@@ -578,6 +860,7 @@ const DEFINITIONS = {
 const KTS_DEFINITIONS = {
   DescribeClientMetrics: {
     key: 10_000,
+    kind: 'describe',
     versions: '0',
     flexible: '0+',
     listeners: BROKER,

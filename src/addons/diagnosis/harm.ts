@@ -2,6 +2,7 @@
  * The harm that a finding does now. It orders the findings for the doctor, the dashboard, alerts and MCP. The dashboard
  * bundles this file, so it must not import a check or a Node module.
  */
+import { API_KINDS, APIS } from '../../protocol/apis.ts';
 import type { Finding, Severity } from './finding.ts';
 
 /** The worst harm comes first. */
@@ -10,8 +11,13 @@ const HARMS = ['lost-data', 'rejected-writes', 'stopped-readers', 'lag', 'risk']
 export type Harm = (typeof HARMS)[number];
 
 const SEVERITIES: readonly Severity[] = ['critical', 'warning', 'notice'];
-const READ_API = /Fetch|Group|Share|Heartbeat|^(OffsetCommit|ListOffsets|OffsetForLeaderEpoch)$/;
-const ADMIN_API = /^(Create|Delete|Describe|Alter|IncrementalAlter|List(?!Offsets))/;
+const HARM_TO = { writers: 'rejected-writes', readers: 'stopped-readers', operators: 'risk' } as const;
+
+/** A client that fails before its first request, such as in authentication, may be a producer. */
+function harmOfRejection(apiName: string): Harm {
+  const api = APIS.find(({ name }) => name === apiName);
+  return HARM_TO[api === undefined ? 'writers' : API_KINDS[api.kind].neededBy];
+}
 
 function harmOfCause(finding: Finding): Harm {
   switch (finding.cause) {
@@ -29,9 +35,7 @@ function harmOfCause(finding: Finding): Harm {
     case 'internal-topic-missing':
       return finding.topic === '__transaction_state' ? 'rejected-writes' : 'stopped-readers';
     case 'requests-rejected':
-      if (ADMIN_API.test(finding.api)) return 'risk';
-      // A client that fails earlier, such as in Metadata or authentication, may be a producer.
-      return READ_API.test(finding.api) ? 'stopped-readers' : 'rejected-writes';
+      return harmOfRejection(finding.api);
     case 'consumer-stuck':
     case 'consumer-stopped':
     case 'consumer-not-committing':

@@ -3,7 +3,6 @@ import { excerpt } from '../../base/excerpt.ts';
 import type { ClientLoad } from '../../config/status-keys.ts';
 import { clientIdPattern } from './application.ts';
 
-const LOOKUP = /^(?:Metadata|ApiVersions|FindCoordinator|OffsetFetch|List|Describe)/;
 const PAUSE_MS = 1_000;
 const MIN_RUN_MS = 5_000;
 const MAX_RUN_MS = 120_000;
@@ -19,7 +18,6 @@ export class LookupRun {
   lastMs: number = Number.NEGATIVE_INFINITY;
 
   add(api: string, clientId: string | null, nowMs: number): void {
-    if (!LOOKUP.test(api)) return;
     if (nowMs - this.lastMs > PAUSE_MS) {
       this.firstMs = nowMs;
       this.count = 0;

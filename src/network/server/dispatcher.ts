@@ -331,7 +331,7 @@ export class Dispatcher {
     if (result === CLOSE_CONNECTION) return 'close';
     const { row, apiVersion, correlationId, times } = request;
     try {
-      const shared = encodedOnce(result);
+      const shared = row.isLookup ? encodedOnce(result) : undefined;
       const frame =
         shared === undefined
           ? encodeResponseFor(request.frameTarget, row.response, apiVersion, correlationId, result)

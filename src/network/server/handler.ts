@@ -3,7 +3,7 @@
  * row. Its key, versions and ordering come from protocol/apis.ts. Handlers know nothing of sockets or frames.
  */
 import type { Steps } from '../../base/steps.ts';
-import { type Api, advertisedVersions, apiOf } from '../../protocol/apis.ts';
+import { API_KINDS, type Api, advertisedVersions, apiOf } from '../../protocol/apis.ts';
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts';
 import type { Principal } from '../../security/principal.ts';
 import { ApiTable } from './api-table.ts';
@@ -157,6 +157,8 @@ export interface ApiRow<Req extends Message = Message, Res extends Message = Mes
    * request is reused after its response, so decoded views into it must be copied if they are kept.
    */
   readonly ordering: 'serial' | 'pipelined';
+  /** See `API_KINDS`. */
+  readonly isLookup: boolean;
   readonly handle: Handle<Decoded<Req>, Encodable<Res>>;
   /** The name in the metrics, if it depends on the request. Defaults to `name`. */
   readonly measuredAs?: (request: Decoded<Req>) => string;
@@ -179,7 +181,8 @@ export function apiRow<Req extends Message, Res extends Message>(handler: ApiHan
   const api = apiOf(handler.request.apiKey) as Api;
   const { min, max } = advertisedVersions(api);
   const { key, name, ordering = 'serial' } = api;
-  const row: ApiRow<Req, Res> = { apiKey: key, name, minVersion: min, maxVersion: max, ordering, ...handler };
+  const { isLookup } = API_KINDS[api.kind];
+  const row: ApiRow<Req, Res> = { apiKey: key, name, minVersion: min, maxVersion: max, ordering, isLookup, ...handler };
   return row as unknown as ApiRow;
 }
 

@@ -10,8 +10,6 @@ import type { TimerHandle, Timers } from '../../runtime/runtime.ts';
 import { FairMemory } from './fair-memory.ts';
 import type { Outcome, ServerRequest } from './server-request.ts';
 
-/** The APIs that only read. Other responses grow only with their requests or with one group, and Fetch has its own limits. */
-const LISTING_API = /^(?:Metadata|OffsetFetch|List)|Describe/;
 /** A response of this size takes less memory than its socket's buffers. */
 const MAX_PASSING_BYTES = 64 * 1024;
 /** A shared response costs each connection only what its socket holds. */
@@ -35,12 +33,10 @@ export interface ListingConnection {
 type Release = () => void;
 
 /** Returns the buffer that identifies a large listing, and its memory. Returns null for any other outcome. */
-function listingOf({ row }: ServerRequest, outcome: Outcome): { frame: Buffer; bytes: number } | null {
+function listingOf(outcome: Outcome): { frame: Buffer; bytes: number } | null {
   if (typeof outcome === 'string' || 'omissions' in outcome) return null;
-  if (outcome instanceof Uint8Array) {
-    const isListing = outcome.length > MAX_PASSING_BYTES && LISTING_API.test(row.name);
-    return isListing ? { frame: outcome, bytes: outcome.length } : null;
-  }
+  if (outcome instanceof Uint8Array)
+    return outcome.length > MAX_PASSING_BYTES ? { frame: outcome, bytes: outcome.length } : null;
   const [head, body] = outcome;
   return body.length > MAX_PASSING_BYTES ? { frame: head, bytes: SHARED_BYTES } : null;
 }
@@ -58,9 +54,10 @@ export class ListingMemory {
 
   /** Returns false if the outcome was discarded. The request is then restarted later. */
   admit(request: ServerRequest, outcome: Outcome, connection: ListingConnection): boolean {
-    if (request.row.ordering === 'pipelined') return true;
+    // Other responses grow only with their requests or with one group, and Fetch has its own limits.
+    if (!request.row.isLookup) return true;
     const reserved = this.#reservations.get(request);
-    const listing = listingOf(request, outcome);
+    const listing = listingOf(outcome);
     if (listing === null) {
       reserved?.();
       return true;
@@ -73,6 +70,7 @@ export class ListingMemory {
 
   /** Called when the kernel has taken a response. */
   sent(frame: Buffer): void {
+    if (this.#memory.bytes === 0) return;
     this.#reservations.get(frame)?.();
     this.#reservations.delete(frame);
   }

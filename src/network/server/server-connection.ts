@@ -8,7 +8,6 @@
 
 import { causeText } from '../../base/logger.ts';
 import { microtask } from '../../base/microtask.ts';
-import { ApiKey } from '../../protocol/apis.ts';
 import type { FrameTarget } from '../../protocol/frames.ts';
 import { ProtocolError } from '../../protocol/kafka-error.ts';
 import type { Connection } from '../../runtime/runtime.ts';
@@ -436,8 +435,7 @@ export class ServerConnection implements DispatchOrigin {
     }
     request.account = this.account;
     request.account?.received(frame.length, this.lastActiveMs);
-    // Produce and Fetch have the lowest keys.
-    if (request.apiKey > ApiKey.Fetch) this.lookups.add(request.row.name, request.clientId, this.lastActiveMs);
+    if (request.row.isLookup) this.lookups.add(request.row.name, request.clientId, this.lastActiveMs);
     this.#pipeline.requests.add(request);
   }
 

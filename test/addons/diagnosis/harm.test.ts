@@ -11,6 +11,8 @@ it.each([
   [{ cause: 'requests-rejected', api: 'AddOffsetsToTxn' }, 'rejected-writes'],
   [{ cause: 'requests-rejected', api: 'OffsetCommit' }, 'stopped-readers'],
   [{ cause: 'requests-rejected', api: 'DescribeConfigs' }, 'risk'],
+  [{ cause: 'requests-rejected', api: 'ElectLeaders' }, 'risk'],
+  [{ cause: 'requests-rejected', api: 'ListOffsets' }, 'stopped-readers'],
   [{ cause: 'broker-down', symptoms: [{ symptom: 'groups-unavailable' }, { symptom: 'offline' }] }, 'rejected-writes'],
   [{ cause: 'broker-down', symptoms: [{ symptom: 'under-replicated' }] }, 'risk'],
   [{ cause: 'consumer-stuck' }, 'stopped-readers'],

@@ -260,6 +260,7 @@ describe('a request', () => {
       minVersion: 0,
       maxVersion: 0,
       ordering: 'serial' as const,
+      isLookup: false,
       handle: () => {
         if (responses++ > 0) throw new KafkaError(ErrorCode.NOT_CONTROLLER, 'not any more');
         return OK;
