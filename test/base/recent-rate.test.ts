@@ -8,16 +8,16 @@ describe('a recent rate', () => {
     expect(rate.perSecond(40, 21_000)).toBe(2);
   });
 
-  it('is not negative after the total has restarted', () => {
+  it('keeps counting after the total has restarted', () => {
     const rate = new RecentRate(0);
     rate.perSecond(500, 10_000);
-    expect(rate.perSecond(20, 20_000)).toBe(2);
+    expect(rate.perSecond(20, 20_000)).toBe((500 + 20) / 20);
   });
 
   it('ignores growth older than a minute, however rarely it is read', () => {
     const rate = new RecentRate(0);
     for (let seconds = 15; seconds <= 120; seconds += 15) rate.perSecond(seconds * 10, seconds * 1000);
-    expect(rate.perSecond(1200, 135_000)).toBe((1200 - 750) / 60);
+    expect(rate.perSecond(1200, 135_000)).toBe((1200 - 600) / 75);
     expect(rate.perSecond(1200, 400_000)).toBe(0);
   });
 });

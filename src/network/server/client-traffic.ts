@@ -4,15 +4,13 @@
  * Invariant: the accounts and their topics are bounded. Applications beyond the bound share one account.
  */
 import { excerpt } from '../../base/excerpt.ts';
+import { RecentCount } from '../../base/recent-rate.ts';
 import type { ClientIdentity } from '../../config/status-keys.ts';
 import type { Clock } from '../../runtime/runtime.ts';
 import { principalText } from '../../security/principal.ts';
 import { clientIdPattern } from './application.ts';
 import type { RequestOrigin } from './server-request.ts';
 
-export const INTERVAL_MS = 10_000;
-/** The number of complete intervals that count as recent. */
-export const RECENT_INTERVALS = 6;
 export const MAX_ACCOUNTS = 1000;
 /** For the topics of all accounts together. */
 export const MAX_WRITTEN_TOPICS = 10_000;
@@ -21,26 +19,6 @@ const RETENTION_MS = 25 * 3_600_000;
 /** The part of each bound that is kept free for new entries. */
 const FREE_PART = 1 / 4;
 const MAX_NAME_LENGTH = 255;
-
-/** A counter that also knows its growth in the last minute. */
-export class RecentCount {
-  total = 0;
-  /** The total at the start of each interval, oldest first. */
-  readonly #marks = [0];
-
-  get recent(): number {
-    return this.total - (this.#marks[0] as number);
-  }
-
-  /** The number of recent intervals in which the counter grew, including the current one. */
-  get activeIntervals(): number {
-    return this.#marks.filter((mark, index) => (this.#marks[index + 1] ?? this.total) > mark).length;
-  }
-
-  endInterval(): void {
-    if (this.#marks.push(this.total) > RECENT_INTERVALS + 1) this.#marks.shift();
-  }
-}
 
 export interface WrittenTopic {
   readonly bytes: RecentCount;
@@ -101,8 +79,9 @@ export class ClientTraffic {
   /** By `applicationKey`. */
   readonly accounts = new Map<string, ClientAccount>();
   readonly #clock: Pick<Clock, 'monotonicMs'>;
-  /** The start of each recent interval, oldest first. */
-  readonly #startsMs: number[];
+  /** The time up to the end of the latest interval. */
+  readonly #elapsedMs = new RecentCount();
+  readonly #startMs: number;
   #topicCount = 0;
   /** Every write since this time is in an account. */
   #completeSinceMs: number;
@@ -110,7 +89,7 @@ export class ClientTraffic {
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
     this.#clock = clock;
     this.#completeSinceMs = clock.monotonicMs();
-    this.#startsMs = [this.#completeSinceMs];
+    this.#startMs = this.#completeSinceMs;
   }
 
   /** The time for which all writers are known. */
@@ -120,7 +99,8 @@ export class ClientTraffic {
 
   /** Returns the rate of one of the account's counters. */
   perSecond({ createdMs }: ClientAccount, { recent }: RecentCount): number {
-    const spanMs = this.#clock.monotonicMs() - Math.max(createdMs, this.#startsMs[0] as number);
+    const recentSinceMs = this.#startMs + this.#elapsedMs.total - this.#elapsedMs.recent;
+    const spanMs = this.#clock.monotonicMs() - Math.max(createdMs, recentSinceMs);
     return (1000 * recent) / Math.max(1000, spanMs);
   }
 
@@ -153,7 +133,8 @@ export class ClientTraffic {
   /** Must be called every `INTERVAL_MS`. */
   endInterval(): void {
     const nowMs = this.#clock.monotonicMs();
-    if (this.#startsMs.push(nowMs) > RECENT_INTERVALS + 1) this.#startsMs.shift();
+    this.#elapsedMs.total = nowMs - this.#startMs;
+    this.#elapsedMs.endInterval();
     this.#forgetTopics(nowMs);
     this.#forgetAccounts(nowMs);
     for (const { counts, topics } of this.accounts.values()) {

@@ -1,15 +1,11 @@
 /** Follows a broker's evidence from its accounts to its log and to the diagnosis. */
 import { beforeEach, expect, it } from 'vitest';
+import { INTERVAL_MS } from '../../../src/base/recent-rate.ts';
 import { clientPressure } from '../../../src/broker/clients/client-status.ts';
 import { ClientWatch } from '../../../src/broker/clients/client-watch.ts';
 import { StateLimit } from '../../../src/broker/leaks/state-limit.ts';
 import { applicationKey } from '../../../src/network/server/application.ts';
-import {
-  ClientTraffic,
-  INTERVAL_MS,
-  MAX_ACCOUNTS,
-  MAX_WRITTEN_TOPICS,
-} from '../../../src/network/server/client-traffic.ts';
+import { ClientTraffic, MAX_ACCOUNTS, MAX_WRITTEN_TOPICS } from '../../../src/network/server/client-traffic.ts';
 import { FairMemory } from '../../../src/network/server/fair-memory.ts';
 import { ANONYMOUS } from '../../../src/security/principal.ts';
 import { MEMORY_ROWS, measureMemory } from '../../../src/server/metrics/memory-rows.ts';
