@@ -1,6 +1,7 @@
 /** Builds the status keys that say which applications use a broker, and which of them leak state or hold its memory. */
 import type { BrokerClients, ClientLeak, ClientPressure, ClientRecord } from '../../config/status-keys.ts';
-import type { ClientAccount, ClientTraffic } from '../../network/server/client-traffic.ts';
+import type { Application } from '../../network/server/application.ts';
+import type { ClientTraffic } from '../../network/server/client-traffic.ts';
 import type { ClientWatch } from './client-watch.ts';
 
 /** A deployment creates much at once and then stops, whereas a leak continues in most intervals. */
@@ -39,7 +40,7 @@ export interface ClientSelection {
   readonly nowMs: number;
 }
 
-function clientRecord(traffic: ClientTraffic, account: ClientAccount, selection: ClientSelection): ClientRecord {
+function clientRecord(traffic: ClientTraffic, account: Application, selection: ClientSelection): ClientRecord {
   const { counts } = account;
   const { topic: wanted, isVisible, nowMs } = selection;
   const topics = [...account.topics]

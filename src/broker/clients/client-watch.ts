@@ -8,7 +8,7 @@ import { shellQuoted } from '../../base/shell-words.ts';
 import { sizeText } from '../../base/size-text.ts';
 import { identityText, quotaArguments } from '../../config/client-identity.ts';
 import type { ClientPressure, HeavyWriter, MemoryUse, StateKind, WaitingWriters } from '../../config/status-keys.ts';
-import type { ClientAccount } from '../../network/server/client-traffic.ts';
+import type { Application } from '../../network/server/application.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
 import type { StateLimit } from '../leaks/state-limit.ts';
 import type { ListenerStatus } from '../services.ts';
@@ -91,12 +91,12 @@ export class ClientWatch {
   /** Counts each application's connections that are stalled within a request, or were recently closed for that reason. */
   #stalls(): Suspects['stalls'] {
     const nowMs = this.#options.runtime.clock.monotonicMs();
-    const stalls = new Map<ClientAccount, number>();
+    const stalls = new Map<Application, number>();
     for (const account of this.listeners.traffic.accounts.values()) {
       if (account.counts.stalls.recent > 0) stalls.set(account, account.counts.stalls.recent);
     }
     for (const connection of this.listeners.brokerConnections) {
-      const account = connection.isStalled(nowMs) ? connection.account : null;
+      const account = connection.isStalled(nowMs) ? connection.application : null;
       if (account !== null) stalls.set(account, (stalls.get(account) ?? 0) + 1);
     }
     return Array.from(stalls, ([{ identity }, count]) => ({ client: identity, count })).sort(
@@ -124,13 +124,12 @@ export class ClientWatch {
     this.#waitingSamples.endInterval();
     const connections = requests.waitingCount + arriving.waitingCount;
     if (connections === 0) return;
-    const holders = [...requests.holders, ...arriving.holders];
-    const waiters = new Set(holders.filter(({ waiting }) => waiting.size > 0).map(({ client }) => client));
     this.#waitingSamples.total++;
-    this.#waiting = { connections, applications: waiters.size };
-    for (const { client, bytes } of holders) {
-      const account = traffic.accounts.get(client);
-      if (account !== undefined) account.counts.contendedBytes.total += bytes;
+    this.#waiting = { connections, applications: 0 };
+    for (const { holders, counts } of traffic.accounts.values()) {
+      const own = [holders.requests, holders.arriving, holders.slow];
+      if (own.some(({ waiting }) => waiting !== null)) this.#waiting.applications++;
+      for (const { bytes } of own) counts.contendedBytes.total += bytes;
     }
   }
 

@@ -1,5 +1,8 @@
-/** Decides which connections belong to one application, for everything that a node shares fairly between applications. */
+/** The connections that count as one application, for everything that a node counts or shares fairly between applications. */
+import { RecentCount } from '../../base/recent-rate.ts';
+import type { ClientIdentity } from '../../config/status-keys.ts';
 import { type Principal, principalText } from '../../security/principal.ts';
+import { Holder } from './fair-memory.ts';
 
 /** Libraries number their instances, as in `producer-17`, or add a random id. */
 const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/gi;
@@ -19,4 +22,68 @@ export function clientIdPattern(clientId: string | null): string {
 /** Returns a text that is the same for the connections of one user, from one address, with similar client ids. */
 export function applicationKey(principal: Principal, address: string, clientId: string | null): string {
   return `${principalText(principal)} at ${address} with client id ${JSON.stringify(clientIdPattern(clientId))}`;
+}
+
+interface TopicLimit {
+  admitTopic(): boolean;
+}
+
+interface WrittenTopic {
+  readonly bytes: RecentCount;
+  lastMs: number;
+}
+
+/** An application's counters, and the memory that it holds. */
+export class Application {
+  readonly counts = {
+    bytesIn: new RecentCount(),
+    bytesOut: new RecentCount(),
+    requests: new RecentCount(),
+    connections: new RecentCount(),
+    producers: new RecentCount(),
+    groups: new RecentCount(),
+    transactionalIds: new RecentCount(),
+    /** Connections that were closed because they stalled within a request. */
+    stalls: new RecentCount(),
+    /** The request memory that the application held, summed over the samples in which connections waited. */
+    contendedBytes: new RecentCount(),
+  } as const;
+  readonly holders = {
+    requests: new Holder(),
+    arriving: new Holder(),
+    /** Replaces `arriving` for connections that deliver their frames slowly. */
+    slow: new Holder(),
+    logins: new Holder(),
+    listings: new Holder(),
+  } as const;
+  readonly topics = new Map<string, WrittenTopic>();
+  readonly createdMs: number;
+  identity: ClientIdentity;
+  openConnections = 0;
+  lastMs: number;
+  readonly #traffic: TopicLimit;
+
+  constructor(traffic: TopicLimit, identity: ClientIdentity, nowMs: number) {
+    this.#traffic = traffic;
+    this.identity = identity;
+    this.createdMs = nowMs;
+    this.lastMs = nowMs;
+  }
+
+  received(bytes: number, nowMs: number): void {
+    this.counts.requests.total++;
+    this.counts.bytesIn.total += bytes;
+    this.lastMs = nowMs;
+  }
+
+  wrote(topic: string, bytes: number): void {
+    let written = this.topics.get(topic);
+    if (written === undefined) {
+      if (!this.#traffic.admitTopic()) return;
+      written = { bytes: new RecentCount(), lastMs: 0 };
+      this.topics.set(topic, written);
+    }
+    written.bytes.total += bytes;
+    written.lastMs = this.lastMs;
+  }
 }

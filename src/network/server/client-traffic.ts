@@ -1,14 +1,14 @@
 /**
- * Counts a broker's traffic by application. A connection looks up its account once, so a request only adds to a few numbers.
+ * A server's applications and their traffic. A connection looks up its application once, so a request only adds to a few numbers.
  *
- * Invariant: the accounts and their topics are bounded. Applications beyond the bound share one account.
+ * Invariant: the accounts and their topics are bounded. Applications beyond the bound count as one.
  */
 import { excerpt } from '../../base/excerpt.ts';
 import { RecentCount } from '../../base/recent-rate.ts';
 import type { ClientIdentity } from '../../config/status-keys.ts';
 import type { Clock } from '../../runtime/runtime.ts';
 import { principalText } from '../../security/principal.ts';
-import { clientIdPattern } from './application.ts';
+import { Application, applicationKey, clientIdPattern } from './application.ts';
 import type { RequestOrigin } from './server-request.ts';
 
 export const MAX_ACCOUNTS = 1000;
@@ -20,64 +20,13 @@ const RETENTION_MS = 25 * 3_600_000;
 const FREE_PART = 1 / 4;
 const MAX_NAME_LENGTH = 255;
 
-export interface WrittenTopic {
-  readonly bytes: RecentCount;
-  lastMs: number;
-}
-
-export class ClientAccount {
-  readonly counts = {
-    bytesIn: new RecentCount(),
-    bytesOut: new RecentCount(),
-    requests: new RecentCount(),
-    connections: new RecentCount(),
-    producers: new RecentCount(),
-    groups: new RecentCount(),
-    transactionalIds: new RecentCount(),
-    /** Connections that were closed because they stalled within a request. */
-    stalls: new RecentCount(),
-    /** The request memory that the application held, summed over the samples in which connections waited. */
-    contendedBytes: new RecentCount(),
-  } as const;
-  readonly topics = new Map<string, WrittenTopic>();
-  readonly createdMs: number;
-  identity: ClientIdentity;
-  openConnections = 0;
-  lastMs: number;
-  readonly #traffic: ClientTraffic;
-
-  constructor(traffic: ClientTraffic, identity: ClientIdentity, nowMs: number) {
-    this.#traffic = traffic;
-    this.identity = identity;
-    this.createdMs = nowMs;
-    this.lastMs = nowMs;
-  }
-
-  received(bytes: number, nowMs: number): void {
-    this.counts.requests.total++;
-    this.counts.bytesIn.total += bytes;
-    this.lastMs = nowMs;
-  }
-
-  wrote(topic: string, bytes: number): void {
-    let written = this.topics.get(topic);
-    if (written === undefined) {
-      if (!this.#traffic.admitTopic()) return;
-      written = { bytes: new RecentCount(), lastMs: 0 };
-      this.topics.set(topic, written);
-    }
-    written.bytes.total += bytes;
-    written.lastMs = this.lastMs;
-  }
-}
-
-type Origin = Pick<RequestOrigin, 'application' | 'principal' | 'clientAddress'>;
+type Origin = Pick<RequestOrigin, 'principal' | 'clientAddress'>;
 
 const OTHERS: ClientIdentity = { user: '*', address: '*', clientId: '*' };
 
 export class ClientTraffic {
   /** By `applicationKey`. */
-  readonly accounts = new Map<string, ClientAccount>();
+  readonly accounts = new Map<string, Application>();
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   /** The time up to the end of the latest interval. */
   readonly #elapsedMs = new RecentCount();
@@ -98,21 +47,22 @@ export class ClientTraffic {
   }
 
   /** Returns the rate of one of the account's counters. */
-  perSecond({ createdMs }: ClientAccount, { recent }: RecentCount): number {
+  perSecond({ createdMs }: Application, { recent }: RecentCount): number {
     const recentSinceMs = this.#startMs + this.#elapsedMs.total - this.#elapsedMs.recent;
     const spanMs = this.#clock.monotonicMs() - Math.max(createdMs, recentSinceMs);
     return (1000 * recent) / Math.max(1000, spanMs);
   }
 
   /** Adds a connection to its application's account. The caller decrements `openConnections` when the connection leaves. */
-  open({ application, principal, clientAddress: address }: Origin, sentClientId: string | null): ClientAccount {
+  open({ principal, clientAddress: address }: Origin, sentClientId: string | null): Application {
     const clientId = excerpt(sentClientId ?? '', MAX_NAME_LENGTH);
+    const application = applicationKey(principal, address, sentClientId);
     const hasRoom = this.accounts.has(application) || this.accounts.size < MAX_ACCOUNTS;
     const key = hasRoom ? application : '';
     let account = this.accounts.get(key);
     if (account === undefined) {
       const user = excerpt(principalText(principal), MAX_NAME_LENGTH);
-      account = new ClientAccount(this, hasRoom ? { user, address, clientId } : OTHERS, this.#clock.monotonicMs());
+      account = new Application(this, hasRoom ? { user, address, clientId } : OTHERS, this.#clock.monotonicMs());
       this.accounts.set(key, account);
     } else if (hasRoom && account.identity.clientId !== clientId) {
       account.identity = { ...account.identity, clientId: clientIdPattern(sentClientId), latestClientId: clientId };
@@ -154,7 +104,7 @@ export class ClientTraffic {
     }
   }
 
-  #forgetTopic(account: ClientAccount, topic: string, lastMs: number): void {
+  #forgetTopic(account: Application, topic: string, lastMs: number): void {
     account.topics.delete(topic);
     this.#topicCount--;
     this.#completeSinceMs = Math.max(this.#completeSinceMs, lastMs);

@@ -24,13 +24,13 @@ export interface ConnectionShared extends ResponseWriterShared {
   /** The buffer that small requests are read into. It is emptied before the next read on any connection. */
   readonly scratch: Uint8Array;
   readonly rejections: RejectionLog | undefined;
-  readonly traffic: ClientTraffic | undefined;
+  readonly traffic: ClientTraffic;
   readonly clock: Clock;
   readonly yielded: YieldedConnections;
   /** The connection that was read last. */
   lastRead: ServerConnection | null;
   touched(connection: ServerConnection): void;
-  /** Called when a large frame has to wait for memory. */
+  /** Called when a large frame does not fit its application's share. */
   crowded(): void;
   closed(connection: ServerConnection): void;
 }

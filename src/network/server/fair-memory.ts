@@ -1,6 +1,7 @@
 /**
  * An amount of memory that clients share fairly. A client may hold at most as much as it leaves free, so one client gets half
  * of the limit, two get a third each, and a new client finds room: its first reservation may take all that is free, up to half of the limit.
+ * A reservation beyond its client's share may borrow spare memory, which does not count towards any share.
  *
  * Deadlock is impossible, because a reservation is granted whole or not at all, and one reservation at a time may be of any size.
  */
@@ -8,27 +9,31 @@
 /** Called when a reservation that was denied may succeed. It also identifies its connection. */
 export type Retry = () => void;
 
-/** What a reservation is charged to. */
+/** One client's part of one `FairMemory`. */
 export class Holder {
-  readonly client: string;
   bytes = 0;
-  /** Oldest first. */
-  readonly waiting = new Set<Retry>();
+  /** Oldest first. Null while no connection waits. */
+  waiting: Set<Retry> | null = null;
 
-  constructor(client: string) {
-    this.client = client;
+  /** Passes a reservation to another holder of the same memory. */
+  pass(bytes: number, to: Holder): Holder {
+    this.bytes -= bytes;
+    to.bytes += bytes;
+    return to;
   }
 }
 
 export class FairMemory {
   readonly limitBytes: number;
-  /** The clients that hold memory or wait for it. */
-  readonly #holders = new Map<string, Holder>();
+  /** The holders that have waiting connections. */
+  readonly #queued = new Set<Holder>();
   readonly #waiting = new Map<Retry, Holder>();
   /** Holds the one reservation that did not fit. */
-  readonly #overdraft = new Holder('');
-  readonly #exempt = new Holder('');
-  /** The sum over `#holders`. */
+  readonly #overdraft = new Holder();
+  readonly #exempt = new Holder();
+  readonly #borrowed = new Holder();
+  readonly #spareBytes: () => number;
+  /** The sum over the clients' holders. */
   #limitedBytes = 0;
   /** The waiter that is being retried, until it has asked again. */
   #retried: Retry | null = null;
@@ -36,22 +41,28 @@ export class FairMemory {
   #isWaking = false;
   #wasReleased = false;
 
-  constructor(limitBytes: number) {
+  /** `spareBytes` returns the most that may be borrowed in total. */
+  constructor(limitBytes: number, spareBytes: () => number = () => 0) {
     this.limitBytes = limitBytes;
+    this.#spareBytes = spareBytes;
   }
 
   get bytes(): number {
-    return this.#limitedBytes + this.#overdraft.bytes + this.#exempt.bytes;
+    return this.#limitedBytes + this.#overdraft.bytes + this.#exempt.bytes + this.#borrowed.bytes;
+  }
+
+  get borrowedBytes(): number {
+    return this.#borrowed.bytes;
+  }
+
+  /** Whether connections are waiting, or the lender needs its memory back. */
+  get isShort(): boolean {
+    return this.#waiting.size > 0 || this.#borrowed.bytes > this.#spareBytes();
   }
 
   /** The number of connections that are waiting. */
   get waitingCount(): number {
     return this.#waiting.size;
-  }
-
-  /** The clients that hold memory or wait for it. */
-  get holders(): Iterable<Holder> {
-    return this.#holders.values();
   }
 
   /** Charges memory that is bounded for each connection. It never waits, and makes nobody wait. */
@@ -61,60 +72,56 @@ export class FairMemory {
   }
 
   /** Returns null unless the client's fair share has room, and none of its connections is waiting. */
-  tryReserve(client: string, bytes: number): Holder | null {
-    const holder = this.#holders.get(client);
-    return !holder?.waiting.size && this.#fits(holder, bytes) ? this.#charge(holder ?? this.#add(client), bytes) : null;
+  tryReserve(holder: Holder, bytes: number): Holder | null {
+    return holder.waiting === null && this.#fits(holder, bytes) ? this.#charge(holder, bytes) : null;
   }
 
   /** If it returns null, `retry` is called later. A client's connections are served in the order of their arrival. */
-  reserve(client: string, bytes: number, retry: Retry): Holder | null {
-    const holder = this.#holders.get(client) ?? this.#add(client);
-    const isNext = holder.waiting.size === 0 || holder.waiting.values().next().value === retry;
-    const fits = this.#fits(holder, bytes);
-    const isGranted = isNext && (fits || this.#overdraft.bytes === 0);
+  reserve(holder: Holder, bytes: number, retry: Retry, mayBorrow = false): Holder | null {
+    const isNext = holder.waiting === null || holder.waiting.values().next().value === retry;
+    const granted = isNext ? this.#grant(holder, bytes, mayBorrow) : null;
     if (this.#retried === retry) {
       this.#retried = null;
-      this.#wasDenied = !isGranted;
+      this.#wasDenied = granted === null;
     }
-    if (!isGranted) {
+    if (granted === null) {
       if (this.#waiting.get(retry) !== holder) this.#dequeue(retry);
+      holder.waiting ??= new Set();
       holder.waiting.add(retry);
+      this.#queued.add(holder);
       this.#waiting.set(retry, holder);
       return null;
     }
-    if (fits) this.#charge(holder, bytes);
-    else this.#overdraft.bytes = bytes;
     this.#dequeue(retry);
-    this.#forgetIfUnused(holder);
-    return fits ? holder : this.#overdraft;
+    return granted;
   }
 
   release(holder: Holder, bytes: number): void {
     holder.bytes -= bytes;
     if (holder === this.#exempt) return;
-    if (holder !== this.#overdraft) {
-      this.#limitedBytes -= bytes;
-      this.#forgetIfUnused(holder);
-    }
-    this.#wake();
+    if (holder !== this.#overdraft && holder !== this.#borrowed) this.#limitedBytes -= bytes;
+    this.wake();
   }
 
   stopWaiting(retry: Retry): void {
     // The next connection of the client may need less.
-    if (this.#dequeue(retry)) this.#wake();
+    if (this.#dequeue(retry)) this.wake();
   }
 
-  #fits(holder: Holder | undefined, bytes: number): boolean {
+  #grant(holder: Holder, bytes: number, mayBorrow: boolean): Holder | null {
+    if (this.#fits(holder, bytes)) return this.#charge(holder, bytes);
+    const isBorrowed = mayBorrow && this.#borrowed.bytes + bytes <= this.#spareBytes();
+    if (!isBorrowed && this.#overdraft.bytes > 0) return null;
+    const lender = isBorrowed ? this.#borrowed : this.#overdraft;
+    lender.bytes += bytes;
+    return lender;
+  }
+
+  #fits(holder: Holder, bytes: number): boolean {
     const freeBytes = this.limitBytes - this.#limitedBytes - bytes;
-    if (holder !== undefined && holder.bytes > 0) return holder.bytes + bytes <= freeBytes;
+    if (holder.bytes > 0) return holder.bytes + bytes <= freeBytes;
     // What the other clients have left free is meant for a client that holds nothing.
     return freeBytes >= 0 && 2 * bytes <= this.limitBytes;
-  }
-
-  #add(client: string): Holder {
-    const holder = new Holder(client);
-    this.#holders.set(client, holder);
-    return holder;
   }
 
   #charge(holder: Holder, bytes: number): Holder {
@@ -127,40 +134,35 @@ export class FairMemory {
     const holder = this.#waiting.get(retry);
     if (holder === undefined) return false;
     this.#waiting.delete(retry);
-    holder.waiting.delete(retry);
-    this.#forgetIfUnused(holder);
+    holder.waiting?.delete(retry);
+    if (holder.waiting?.size === 0) {
+      holder.waiting = null;
+      this.#queued.delete(holder);
+    }
     return true;
   }
 
-  #forgetIfUnused(holder: Holder): void {
-    if (holder.bytes === 0 && holder.waiting.size === 0) this.#holders.delete(holder.client);
-  }
-
-  /** A retry may itself release memory, in which case the round is repeated. */
-  #wake(): void {
+  /** Retries the waiting connections. A retry may itself release memory, in which case the round is repeated. */
+  wake(): void {
     this.#wasReleased = true;
     if (this.#isWaking) return;
     this.#isWaking = true;
     while (this.#wasReleased && this.#waiting.size > 0) {
       this.#wasReleased = false;
-      const holders = [...this.#holders.values()].filter(({ waiting }) => waiting.size > 0);
-      for (const holder of holders.sort((a, b) => a.bytes - b.bytes)) this.#retryWaiters(holder);
+      for (const holder of [...this.#queued].sort((a, b) => a.bytes - b.bytes)) this.#retryWaiters(holder);
     }
     this.#isWaking = false;
   }
 
   #retryWaiters(holder: Holder): void {
-    for (const retry of holder.waiting) {
+    for (const retry of holder.waiting ?? []) {
       this.#retried = retry;
       retry();
       // A connection that has not asked again is blocked by something else, and asks when that has ended.
       if (this.#retried === retry) this.#dequeue(retry);
       else if (this.#wasDenied) break;
       // Among clients that hold the same amount, the one that was served last comes last.
-      else if (this.#holders.get(holder.client) === holder) {
-        this.#holders.delete(holder.client);
-        this.#holders.set(holder.client, holder);
-      }
+      else if (this.#queued.delete(holder)) this.#queued.add(holder);
     }
     this.#retried = null;
   }

@@ -2,12 +2,15 @@
  * Cuts one connection's bytes into frames, and reserves their memory. All but small frames are charged from before they
  * get their buffer until they become requests, which have their own account. If memory is short, the intake asks to be called again.
  *
+ * A slow upload holds its memory for long, so an application's slow connections have their own holder and queue.
+ *
  * Invariant: a frame that waits for its buffer holds no memory.
  */
 import { ApiKey } from '../../protocol/apis.ts';
 import { int16At } from '../../protocol/batch/batch.ts';
 import type { Connection } from '../../runtime/runtime.ts';
 import { FrameReader, SMALL_FRAME_BYTES } from '../frame-reader.ts';
+import type { Application } from './application.ts';
 import type { ConnectionShared } from './connection-shared.ts';
 import type { FairMemory, Holder } from './fair-memory.ts';
 
@@ -23,14 +26,15 @@ const DIRECT_TLS_BYTES = 1024;
 /** While other frames wait for memory, a client that holds some must send this much of its frame within the timeout. */
 const MIN_PROGRESS_BYTES = 64 * 1024;
 const STALLED_FRAME_TIMEOUT_MS = 10_000;
-/** Stands for all frames that may belong to a process that has frozen. */
-const SUSPECTS = 'suspects';
+/** A connection is slow if its latest large frame has taken this long to arrive, from the moment it had its memory. */
+const SLOW_FRAME_MS = 1000;
 
-type Shared = Pick<ConnectionShared, 'maxRequestBytes' | 'memory' | 'pool' | 'crowded'>;
+export type Pace = 'unknown' | 'fast' | 'slow';
+
+type Shared = Pick<ConnectionShared, 'maxRequestBytes' | 'memory' | 'pool' | 'clock' | 'crowded'>;
 
 export interface IntakeOwner {
-  /** See `applicationKey`. */
-  application(): string;
+  application(): Application;
   /** Called when memory that was denied may have become available. */
   readonly retry: () => void;
 }
@@ -42,7 +46,9 @@ export class FrameIntake {
   /** A complete frame that has not been taken yet. */
   #held: Buffer | null = null;
   #awaitsMemory = false;
-  #isSuspect = false;
+  #pace: Pace = 'unknown';
+  /** When the arriving frame got its memory. Null if the frame is exempt from the limit, or complete. */
+  #grantedMs: number | null = null;
   /** When a frame last began or made progress, and the bytes received since. */
   #progressMs = 0;
   #bytesSinceProgress = 0;
@@ -82,8 +88,8 @@ export class FrameIntake {
     return this.#holder !== null && this.#held === null;
   }
 
-  get isSuspect(): boolean {
-    return this.#isSuspect;
+  get pace(): Pace {
+    return this.#pace;
   }
 
   /** Called for each read, before its bytes are pushed. */
@@ -98,11 +104,17 @@ export class FrameIntake {
     return this.isMidLargeFrame && nowMs - this.#progressMs >= STALLED_FRAME_TIMEOUT_MS;
   }
 
-  /** Moves a waiting frame out of its application's queue, to one that all suspects share. */
-  markSuspect(): void {
-    if (!this.#awaitsMemory || this.#isSuspect) return;
-    this.#isSuspect = true;
-    this.#owner.retry();
+  /** Whether the arriving frame shows that the connection is slower than was known. */
+  hasTurnedSlow(nowMs: number): boolean {
+    return this.#pace !== 'slow' && this.#grantedMs !== null && nowMs - this.#grantedMs >= SLOW_FRAME_MS;
+  }
+
+  /** Moves the frame's reservation, or its place in the queue, to the application's slow uploads. */
+  markSlow(): void {
+    const { arriving, slow } = this.#owner.application().holders;
+    this.#pace = 'slow';
+    if (this.#holder === arriving) this.#holder = arriving.pass(this.#arrivingBytes, slow);
+    else if (this.#awaitsMemory) this.#owner.retry();
   }
 
   /** Applies the limits for a client that has not authenticated. */
@@ -122,12 +134,15 @@ export class FrameIntake {
     this.#awaitsMemory = false;
     const frame = this.reader.next();
     this.#held = frame;
+    if (frame !== null && this.#grantedMs !== null) {
+      this.#pace = this.#shared.clock.monotonicMs() - this.#grantedMs >= SLOW_FRAME_MS ? 'slow' : 'fast';
+      this.#grantedMs = null;
+    }
     return frame;
   }
 
   take(): void {
     this.#held = null;
-    this.#isSuspect = false;
     this.#bytesSinceProgress = MIN_PROGRESS_BYTES;
     this.releaseLarge();
   }
@@ -140,7 +155,7 @@ export class FrameIntake {
   admit(frame: Buffer, isIdle: boolean): Holder | null {
     const { requests } = this.#shared.memory;
     const mayPass = isIdle && (frame.length <= SMALL_FRAME_BYTES || int16At(frame, 0) === ApiKey.Fetch);
-    if (!mayPass) return requests.reserve(this.#owner.application(), frame.length, this.#owner.retry);
+    if (!mayPass) return requests.reserve(this.#owner.application().holders.requests, frame.length, this.#owner.retry);
     requests.stopWaiting(this.#owner.retry);
     return requests.reserveExempt(frame.length);
   }
@@ -161,13 +176,23 @@ export class FrameIntake {
   }
 
   #reserve(frameBytes: number, begun: Buffer | null): boolean {
-    const application = this.#isSuspect ? SUSPECTS : this.#owner.application();
     this.#arrivingBytes = frameBytes;
-    if (this.#mayPass(frameBytes, begun)) this.#holder = this.#arriving.reserveExempt(frameBytes);
-    else if (begun === null) this.#holder = this.#arriving.tryReserve(application, frameBytes);
-    else this.#holder = this.#arriving.reserve(application, frameBytes, this.#owner.retry);
-    this.#awaitsMemory = this.#holder === null && begun !== null;
-    if (this.#awaitsMemory) this.#shared.crowded();
+    if (this.#mayPass(frameBytes, begun)) {
+      this.#holder = this.#arriving.reserveExempt(frameBytes);
+      return true;
+    }
+    const { holders } = this.#owner.application();
+    const isLogin = this.#arriving === this.#shared.memory.logins;
+    const own = isLogin ? holders.logins : this.#pace === 'slow' ? holders.slow : holders.arriving;
+    if (begun === null) this.#holder = this.#arriving.tryReserve(own, frameBytes);
+    else {
+      // While an application's complete requests wait, reading more of its frames gains nothing.
+      const mayBorrow = holders.requests.waiting === null;
+      this.#holder = this.#arriving.reserve(own, frameBytes, this.#owner.retry, mayBorrow);
+      this.#awaitsMemory = this.#holder === null;
+      if (this.#holder !== own) this.#shared.crowded();
+    }
+    if (this.#holder !== null) this.#grantedMs = this.#shared.clock.monotonicMs();
     return this.#holder !== null;
   }
 

@@ -7,7 +7,7 @@ import { API_KINDS, type Api, advertisedVersions, apiOf } from '../../protocol/a
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts';
 import type { Principal } from '../../security/principal.ts';
 import { ApiTable } from './api-table.ts';
-import type { ClientAccount } from './client-traffic.ts';
+import type { Application } from './application.ts';
 
 export interface RequestContext {
   readonly apiKey: number;
@@ -21,8 +21,8 @@ export interface RequestContext {
   readonly listenerName: string;
   readonly clientAddress: string;
   readonly principal: Principal;
-  /** Counts the application's traffic. Null or absent if the request did not come over a broker's listener. */
-  readonly account?: ClientAccount | null;
+  /** Counts the application's traffic. Null or absent if the request did not come over a connection. */
+  readonly account?: Application | null;
   /** Reported by ApiVersions from version 3 on; otherwise `unknown`. */
   readonly clientSoftwareName: string;
   readonly clientSoftwareVersion: string;

@@ -96,28 +96,26 @@ export class OpenConnections {
       // After the node itself was blocked, its clients' bytes are still unread.
       const nowMs = clock.monotonicMs();
       if (nowMs - dueMs > BLOCKED_MS) this.#blockedMs = nowMs;
-      if (nowMs - this.#blockedMs >= BLOCKED_MS) this.#closeStalledFrames();
+      if (nowMs - this.#blockedMs >= BLOCKED_MS) {
+        this.#separateSlowFrames(nowMs);
+        this.#closeStalledFrames(nowMs);
+      }
       this.makeRoomLater();
     };
     this.#roomTimer = this.#options.runtime.timers.after(MAKE_ROOM_EVERY_MS, check, { unref: true });
   }
 
   get #isCrowded(): boolean {
-    return this.#options.memories.some((memory) => memory.waitingCount > 0);
+    return this.#options.memories.some((memory) => memory.waitingCount > 0 || memory.borrowedBytes > 0);
   }
 
   /**
    * A client that disappears within a large frame is noticed late, and until then holds the frame's memory.
    */
-  #closeStalledFrames(): void {
-    if (!this.#isCrowded) return;
-    const nowMs = this.#options.runtime.clock.monotonicMs();
-    const stalled = [...this.#all].filter((connection) => connection.isStalled(nowMs));
-    const frozen = stalled.filter(({ isSuspect }) => !isSuspect).map(({ application }) => application);
-    for (const application of new Set(frozen)) this.#markSuspects(application);
-    for (const connection of stalled) {
-      const { account } = connection;
-      if (account !== null) account.counts.stalls.total++;
+  #closeStalledFrames(nowMs: number): void {
+    if (!this.#options.memories.some((memory) => memory.isShort)) return;
+    for (const connection of [...this.#all].filter((open) => open.isStalled(nowMs))) {
+      connection.application.counts.stalls.total++;
       this.#options.logger.info(
         `About to close ${connection.connectionId}: it stalled in the middle of a request while others wait for memory`,
       );
@@ -126,12 +124,22 @@ export class OpenConnections {
   }
 
   /**
-   * If a process has frozen, its other waiting frames will stall too, one after the other. They must not delay a process that
-   * the node cannot distinguish from it. The frame that began to wait last is the most likely to be alive, so it comes first.
+   * Frees each application's holder for its fast uploads. The frames that wait behind a slow one move with it unless their connections
+   * have proved faster, because a frozen process's frames would otherwise fill the holder again. The frame that began to wait last is
+   * the most likely to be alive, so it comes first.
    */
-  #markSuspects(application: string): void {
-    const siblings = [...this.#all].filter((connection) => connection.application === application);
-    for (const sibling of siblings.reverse().sort((a, b) => b.lastActiveMs - a.lastActiveMs)) sibling.markSuspect();
+  #separateSlowFrames(nowMs: number): void {
+    const slow = [...this.#all].filter(({ intake }) => intake.hasTurnedSlow(nowMs));
+    const applications = new Set(slow.map(({ application }) => application));
+    const slowedDown = new Set(
+      slow.filter(({ intake }) => intake.pace === 'fast').map(({ application }) => application),
+    );
+    const behind = [...this.#all]
+      .filter(({ intake }) => intake.awaitsMemory && intake.pace !== 'slow')
+      .filter(({ intake, application }) => (intake.pace === 'fast' ? slowedDown : applications).has(application));
+    behind.reverse().sort((a, b) => b.lastActiveMs - a.lastActiveMs);
+    for (const { intake } of [...slow, ...behind]) intake.markSlow();
+    for (const memory of this.#options.memories) memory.wake();
   }
 
   /** Clients that connect and never authenticate must not lock out those that would. */
@@ -180,7 +188,7 @@ export class OpenConnections {
       .slice(0, count);
     if (this.#leakWarnings.permits(runtime.clock.monotonicMs())) {
       logger.warn(
-        `The memory budget has room for ${budgetedConnections} connections, and ${leaked.length} come from ${leaked[0]?.application}. ` +
+        `The memory budget has room for ${budgetedConnections} connections, and ${leaked.length} come from ${leaked[0]?.clientAddress}. ` +
           'Closing those that have been idle the longest. Reuse the clients of that application, or raise the budget',
       );
     }

@@ -21,7 +21,7 @@ import type { RequestThrottle } from '../quotas/request-throttle.ts';
 import type { ApiTable } from './api-table.ts';
 import type { FeatureVersions } from './api-versions.ts';
 import type { Authenticator } from './authenticator.ts';
-import type { ClientTraffic } from './client-traffic.ts';
+import { ClientTraffic } from './client-traffic.ts';
 import { type ConnectionLimitOptions, ConnectionLimits, type PendingConnection } from './connection-limits.ts';
 import type { ConnectionShared, RequestMemory } from './connection-shared.ts';
 import { Dispatcher } from './dispatcher.ts';
@@ -48,12 +48,17 @@ const DEFAULT_MEMORY_BYTES = 64 * 1024 * 1024;
  */
 const LOGIN_MEMORY_BYTES = 16 * 1024 * 1024;
 
+/** The rest of the spare memory is left for its owner to grow into. */
+const BORROWED_PART = 1 / 2;
+
 export interface RequestServerOptions {
   readonly runtime: Pick<Runtime, 'clock' | 'timers' | 'sockets'>;
   readonly logger: Logger;
   readonly socketRequestMaxBytes: number;
   /** The memory limit for pending requests across all connections. */
   readonly queuedMaxRequestBytes?: number;
+  /** Returns the memory that the node has no other use for at the moment. Arriving frames may borrow a part of it. */
+  readonly spareBytes?: (() => number) | undefined;
   /** The memory limit for large responses that describe the cluster. */
   readonly listingBytes?: number;
   /** If absent, connections are not limited. */
@@ -74,7 +79,7 @@ export interface RequestServerOptions {
   readonly acceptsOldVersions?: boolean | undefined;
   /** If absent, the clients that send such versions are not recorded. */
   readonly oldClients?: OldClients | undefined;
-  /** If absent, traffic is not counted by application. */
+  /** If absent, the server keeps its applications to itself. */
   readonly traffic?: ClientTraffic | undefined;
   /** If absent, all records are copied. */
   readonly zeroCopy?: ZeroCopy;
@@ -155,7 +160,7 @@ export class RequestServer {
     this.#pool = new FramePool(Math.min(LARGEST, requestBytes));
     this.memory = {
       requests: new FairMemory(requestBytes),
-      arriving: new FairMemory(requestBytes),
+      arriving: new FairMemory(requestBytes, () => (options.spareBytes?.() ?? 0) * BORROWED_PART),
       logins: new FairMemory(Math.min(LOGIN_MEMORY_BYTES, requestBytes / 4)),
     };
     this.#limits = new ConnectionLimits(options.limits ?? NO_LIMITS);
@@ -177,7 +182,7 @@ export class RequestServer {
       metrics: this.metrics,
       logger: options.logger,
       rejections: options.rejections,
-      traffic: options.traffic,
+      traffic: options.traffic ?? new ClientTraffic(options.runtime.clock),
       clock: options.runtime.clock,
       yielded: new YieldedConnections(options.runtime),
       listings: new ListingMemory({

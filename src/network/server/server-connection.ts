@@ -13,10 +13,9 @@ import { ProtocolError } from '../../protocol/kafka-error.ts';
 import type { Connection } from '../../runtime/runtime.ts';
 import { ANONYMOUS, type Principal } from '../../security/principal.ts';
 import { LargeFrameError, TextProtocolError } from '../frame-reader.ts';
-import { applicationKey } from './application.ts';
+import { type Application, applicationKey } from './application.ts';
 import type { Authenticator } from './authenticator.ts';
 import { LookupRun } from './client-load.ts';
-import type { ClientAccount } from './client-traffic.ts';
 import { ConnectionLogin } from './connection-login.ts';
 import type { ConnectionShared } from './connection-shared.ts';
 import type { Dispatcher, DispatchOrigin } from './dispatcher.ts';
@@ -58,7 +57,10 @@ export class ServerConnection implements DispatchOrigin {
   readonly listenerName: string;
   readonly clientAddress: string;
   readonly lookups: LookupRun = new LookupRun();
+  readonly intake: FrameIntake;
   principal: Principal = ANONYMOUS;
+  /** From the latest request. */
+  clientId: string | null = null;
   clientSoftwareName = 'unknown';
   clientSoftwareVersion = 'unknown';
   /** Maintained by the server: the time of the last activity, and the neighbours in its list ordered by that time. */
@@ -71,14 +73,10 @@ export class ServerConnection implements DispatchOrigin {
   readonly #connection: Connection;
   readonly #dispatcher: Dispatcher;
   readonly #shared: ConnectionShared;
-  readonly #intake: FrameIntake;
   readonly #pipeline: RequestPipeline;
   readonly #whenClosed = new Set<() => void>();
   readonly #done = (request: ServerRequest, outcome: Outcome): void => this.#finishLater(request, outcome);
-  /** The client id of the latest request, and the key that follows from it. */
-  #clientId: string | null = null;
-  #application: string | null = null;
-  #account: ClientAccount | null = null;
+  #application: Application | null = null;
   #paused = false;
   #resumedMs = Number.NEGATIVE_INFINITY;
   /** The number of throttles and slow disks that currently mute the connection. */
@@ -111,7 +109,7 @@ export class ServerConnection implements DispatchOrigin {
     this.connectedAtMs = shared.clock.monotonicMs();
     this.listenerName = options.listenerName;
     this.clientAddress = connection.remoteAddress;
-    this.#intake = new FrameIntake(connection, shared, {
+    this.intake = new FrameIntake(connection, shared, {
       application: () => this.application,
       retry: () => this.#proceed(),
     });
@@ -126,7 +124,7 @@ export class ServerConnection implements DispatchOrigin {
     if (connection.onRead === undefined) connection.onData((bytes) => this.#receive(bytes));
     else {
       connection.onRead(
-        () => this.#intake.reader.target(shared.scratch),
+        () => this.intake.reader.target(shared.scratch),
         (bytes) => this.#receive(bytes),
       );
     }
@@ -144,19 +142,13 @@ export class ServerConnection implements DispatchOrigin {
     return this.#pipeline.frameTarget;
   }
 
-  /** See `applicationKey`. */
-  get application(): string {
-    this.#application ??= applicationKey(this.principal, this.clientAddress, this.#clientId);
-    return this.#application;
-  }
-
-  /** Null if the server does not count traffic, or the connection has closed. */
-  get account(): ClientAccount | null {
-    if (this.#account === null && this.#shared.traffic !== undefined && !this.#closed) {
-      this.#account = this.#shared.traffic.open(this, this.#clientId);
-      this.#pipeline.countSentBytesIn(this.#account.counts.bytesOut);
+  /** Must not be read after the connection has closed. */
+  get application(): Application {
+    if (this.#application === null) {
+      this.#application = this.#shared.traffic.open(this, this.clientId);
+      this.#pipeline.countSentBytesIn(this.#application.counts.bytesOut);
     }
-    return this.#account;
+    return this.#application;
   }
 
   /** Complete requests whose handlers have not started. */
@@ -175,7 +167,7 @@ export class ServerConnection implements DispatchOrigin {
    */
   get isBusy(): boolean {
     if (this.#mutes > 0) return this.#pipeline.isRunning;
-    return !this.#pipeline.isEnding && (!this.#pipeline.isIdle || this.#intake.hasFrame);
+    return !this.#pipeline.isEnding && (!this.#pipeline.isIdle || this.intake.hasFrame);
   }
 
   /** Which side must act next in the first authentication. Null if it is complete or not required. */
@@ -186,16 +178,7 @@ export class ServerConnection implements DispatchOrigin {
   /** Whether the connection holds memory for a large frame, and has long been waiting for the client to send or read. */
   isStalled(nowMs: number): boolean {
     const waitsForClient = !this.#paused || this.#pipeline.isPeerSlow;
-    return waitsForClient && nowMs - this.#resumedMs >= RESUMED_GRACE_MS && this.#intake.isStalled(nowMs);
-  }
-
-  get isSuspect(): boolean {
-    return this.#intake.isSuspect;
-  }
-
-  /** See `FrameIntake.markSuspect`. */
-  markSuspect(): void {
-    this.#intake.markSuspect();
+    return waitsForClient && nowMs - this.#resumedMs >= RESUMED_GRACE_MS && this.intake.isStalled(nowMs);
   }
 
   park(request: ServerRequest): void {
@@ -263,8 +246,7 @@ export class ServerConnection implements DispatchOrigin {
   }
 
   #leaveApplication(): void {
-    if (this.#account !== null) this.#account.openConnections--;
-    this.#account = null;
+    if (this.#application !== null) this.#application.openConnections--;
     this.#application = null;
   }
 
@@ -277,7 +259,7 @@ export class ServerConnection implements DispatchOrigin {
     this.#login = new ConnectionLogin(opened, {
       origin: this,
       dispatcher: this.#dispatcher,
-      intake: this.#intake,
+      intake: this.intake,
       pipeline: this.#pipeline,
       setPrincipal: (principal) => {
         this.principal = principal;
@@ -298,11 +280,11 @@ export class ServerConnection implements DispatchOrigin {
     if (this.#closing) return;
     this.#shared.metrics.bytesIn += bytes.length;
     this.#shared.touched(this);
-    this.#intake.noteRead(bytes.length, this.lastActiveMs);
+    this.intake.noteRead(bytes.length, this.lastActiveMs);
     if (this.#fourLetterReply !== undefined && this.#servedFourLetterCommand(bytes)) return;
-    if (this.#intake.reader.push(bytes)) return;
+    if (this.intake.reader.push(bytes)) return;
     this.#proceed();
-    this.#intake.reader.keep();
+    this.intake.reader.keep();
     if (this.#busyMs >= TIME_SLICE_MS) return;
     if (this.#shared.lastRead !== this) this.#busyMs = 0;
     this.#shared.lastRead = this;
@@ -363,7 +345,7 @@ export class ServerConnection implements DispatchOrigin {
    * system calls.
    */
   get #isQuietSlowReader(): boolean {
-    return this.#pipeline.isPeerSlow && this.#pipeline.isIdle && this.#intake.isEmpty && this.#mutes === 0;
+    return this.#pipeline.isPeerSlow && this.#pipeline.isIdle && this.intake.isEmpty && this.#mutes === 0;
   }
 
   /** Returns false if a limit stopped the reading. */
@@ -388,8 +370,8 @@ export class ServerConnection implements DispatchOrigin {
    * reading.
    */
   #readFrame(): boolean | null {
-    const frame = this.#intake.peek();
-    if (frame === null) return !this.#intake.awaitsMemory;
+    const frame = this.intake.peek();
+    if (frame === null) return !this.intake.awaitsMemory;
     const loading = this.#dispatcher.whenLoaded(frame);
     if (loading !== null) {
       void loading.then((isServed) => (isServed ? this.#proceed() : this.finish()));
@@ -397,14 +379,14 @@ export class ServerConnection implements DispatchOrigin {
     }
     if (this.#login?.claims(frame)) {
       if (!this.#pipeline.isIdle) return false;
-      this.#intake.take();
+      this.intake.take();
       void this.#login.evaluate(frame);
       return false;
     }
-    const holder = this.#intake.admit(frame, this.#pipeline.isIdle);
+    const holder = this.intake.admit(frame, this.#pipeline.isIdle);
     if (holder === null) return false;
     this.#enqueue(frame, holder);
-    this.#intake.take();
+    this.intake.take();
     return null;
   }
 
@@ -429,12 +411,12 @@ export class ServerConnection implements DispatchOrigin {
       throw error;
     }
     request.holder = holder;
-    if (request.clientId !== this.#clientId) {
-      this.#clientId = request.clientId;
+    if (request.clientId !== this.clientId) {
+      this.clientId = request.clientId;
       this.#leaveApplication();
     }
-    request.account = this.account;
-    request.account?.received(frame.length, this.lastActiveMs);
+    request.account = this.application;
+    request.account.received(frame.length, this.lastActiveMs);
     if (request.row.isLookup) this.lookups.add(request.row.name, request.clientId, this.lastActiveMs);
     this.#pipeline.requests.add(request);
   }
@@ -499,7 +481,7 @@ export class ServerConnection implements DispatchOrigin {
   #resume(): void {
     if (!this.#paused || this.#busyMs >= TIME_SLICE_MS) return;
     this.#paused = false;
-    if (this.#intake.isMidLargeFrame) this.#resumedMs = this.#shared.clock.monotonicMs();
+    if (this.intake.isMidLargeFrame) this.#resumedMs = this.#shared.clock.monotonicMs();
     this.#connection.resume();
   }
 
@@ -534,12 +516,13 @@ export class ServerConnection implements DispatchOrigin {
   /** Clients reset connections all the time, whereas a lack of buffer space concerns the node's operator. */
   #logFailure(error: NodeJS.ErrnoException): void {
     const level = error.code === 'ENOBUFS' ? 'info' : 'debug';
-    this.#shared.logger[level](`Connection ${this.connectionId} of ${this.application} failed: ${causeText(error)}`);
+    const application = applicationKey(this.principal, this.clientAddress, this.clientId);
+    this.#shared.logger[level](`Connection ${this.connectionId} of ${application} failed: ${causeText(error)}`);
   }
 
   #dropUnstarted(): void {
     this.#pipeline.dropUnstarted();
-    this.#intake.stop();
+    this.intake.stop();
   }
 
   #onClosed(error: Error | undefined): void {
@@ -548,7 +531,7 @@ export class ServerConnection implements DispatchOrigin {
     this.#closing = true;
     this.#login?.close();
     if (error !== undefined) this.#logFailure(error);
-    this.#intake.releaseLarge();
+    this.intake.releaseLarge();
     this.#dropUnstarted();
     this.#pipeline.dropStarted();
     const listeners = [...this.#whenClosed];

@@ -4,7 +4,7 @@
  */
 import type { DecodedRequestHeader, FrameTarget, SplitFrame } from '../../protocol/frames.ts';
 import type { Principal } from '../../security/principal.ts';
-import type { ClientAccount } from './client-traffic.ts';
+import type { Application } from './application.ts';
 import type { Holder } from './fair-memory.ts';
 import type { ApiRow, EndTurn, RequestContext } from './handler.ts';
 import type { RequestTimes } from './request-metrics.ts';
@@ -19,7 +19,6 @@ export interface RequestOrigin {
   readonly principal: Principal;
   readonly clientSoftwareName: string;
   readonly clientSoftwareVersion: string;
-  readonly application: string;
   readonly frameTarget: FrameTarget;
   park(request: ServerRequest): void;
   whenClosed(run: () => void): () => void;
@@ -45,7 +44,8 @@ export class ServerRequest implements RequestContext {
   readonly frameBytes: number;
   /** What the frame's memory is charged to. Null once it has been released. */
   holder: Holder | null = null;
-  account: ClientAccount | null = null;
+  /** Null until the request is queued. */
+  account: Application | null = null;
   readonly row: ApiRow;
   readonly #origin: RequestOrigin;
   /** The decoded body, kept for building an error response. */
@@ -94,10 +94,6 @@ export class ServerRequest implements RequestContext {
 
   get clientSoftwareVersion(): string {
     return this.#origin.clientSoftwareVersion;
-  }
-
-  get application(): string {
-    return this.#origin.application;
   }
 
   get frameTarget(): FrameTarget {

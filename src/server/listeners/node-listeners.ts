@@ -49,6 +49,9 @@ import type { SaslListeners } from './sasl-listeners.ts';
  */
 const BACKLOG = 65_535;
 
+/** Sockets get an eighth of a broker's shared memory, and half of it is spare on a healthy node. */
+const SPARE_PER_SOCKET_BYTE = 4;
+
 const SECURITY_PROTOCOL_CODES: Readonly<Record<Endpoint['securityProtocol'], number>> = {
   PLAINTEXT: 0,
   SSL: 1,
@@ -119,6 +122,8 @@ export class NodeListeners {
   readonly oldClients: OldClients;
   readonly traffic: ClientTraffic;
   readonly zeroCopy: ZeroCopy;
+  /** Returns the memory that the broker has no other use for at the moment. Arriving requests may borrow half of it. */
+  spareBytes: () => number;
   readonly #connectionRates: ConnectionRates | undefined;
   #hostname: string;
   /** The configuration whose limits apply, or will apply once its host names are resolved. */
@@ -129,6 +134,7 @@ export class NodeListeners {
   constructor(options: NodeListenersOptions) {
     this.#options = options;
     this.#hostname = options.hostname;
+    this.spareBytes = () => options.memory.socketBytes * SPARE_PER_SOCKET_BYTE;
     const ownFeatures = () => ({
       ...options.features(),
       identity: { clusterId: options.clusterId(), nodeId: options.config.nodeId },
@@ -164,6 +170,7 @@ export class NodeListeners {
         rejections: this.rejections,
         oldClients: this.oldClients,
         traffic: this.traffic,
+        spareBytes: () => this.spareBytes(),
         acceptsOldVersions: options.config[OLD_REQUEST_VERSIONS],
       }),
     };
@@ -435,6 +442,7 @@ interface ServerParts {
   readonly acceptsOldVersions?: boolean;
   readonly oldClients?: OldClients;
   readonly traffic?: ClientTraffic;
+  readonly spareBytes?: () => number;
   readonly requestMetrics?: RequestMetrics;
   readonly connectionRates: ConnectionRates | undefined;
   readonly descriptors: DescriptorBudget;
@@ -461,6 +469,7 @@ function requestServer(options: NodeListenersOptions & ServerParts): RequestServ
     acceptsOldVersions: options.acceptsOldVersions,
     oldClients: options.oldClients,
     traffic: options.traffic,
+    spareBytes: options.spareBytes,
     intercept: options.intercept,
     features,
     onBug,

@@ -42,7 +42,7 @@ beforeEach(() => {
 
 const keyOf = (clientId: string, address = '10.0.0.1') => applicationKey(ANONYMOUS, address, clientId);
 const open = (clientId: string, clientAddress = '10.0.0.1') =>
-  traffic.open({ application: keyOf(clientId, clientAddress), principal: ANONYMOUS, clientAddress }, clientId);
+  traffic.open({ principal: ANONYMOUS, clientAddress }, clientId);
 
 function forOneMinute(step: () => void = () => {}): void {
   for (let interval = 0; interval < 6; interval++) {
@@ -59,8 +59,8 @@ async function findings(showsClients = true) {
 }
 
 function congest(): void {
-  for (const clientId of ['bulk', 'bulk', 'bulk']) requests.reserve(keyOf(clientId), 50, () => {});
-  requests.reserve(keyOf('shop'), 60, () => {});
+  for (const clientId of ['bulk', 'bulk', 'bulk']) requests.reserve(open(clientId).holders.requests, 50, () => {});
+  requests.reserve(open('shop').holders.requests, 60, () => {});
 }
 
 it('names an application that keeps creating groups, but not a deployment that creates them at once', async () => {

@@ -2,7 +2,7 @@
 
 import { beforeEach, expect, it } from 'vitest';
 import { clientIdPattern } from '../../../src/network/server/application.ts';
-import { FairMemory, type Holder } from '../../../src/network/server/fair-memory.ts';
+import { FairMemory, Holder } from '../../../src/network/server/fair-memory.ts';
 import { fc } from '../../support/fast-check.ts';
 import type { MemoryClient } from '../../support/memory-sockets.ts';
 import { idsOf, listFrame, produceFrame, ServerHarness } from './server-harness.ts';
@@ -82,6 +82,74 @@ it('delays a process that looks like the frozen one only until the first stall i
   expect(frozen.filter(({ isClosed }) => isClosed).length).toBeGreaterThan(90);
 });
 
+/** Each pod sends 100 KB per second. Returns a function that lets one second pass, and returns the bytes acknowledged so far. */
+function slowPods(count: number): () => number {
+  const frame = produceFrame(1, 900_000, 'rdkafka');
+  const pods = Array.from({ length: count }, () => ({ client: connect('rdkafka'), sentBytes: 0 }));
+  let acknowledgedBytes = 0;
+  return () => {
+    for (const pod of pods.filter(({ client }) => !client.server.isPaused)) {
+      pod.client.send(frame.subarray(pod.sentBytes, pod.sentBytes + 100_100));
+      pod.sentBytes += 100_100;
+      if (pod.client.frames().length === 0) continue;
+      acknowledgedBytes += frame.length;
+      pod.sentBytes = 0;
+    }
+    h.time.advance(1000);
+    return acknowledgedBytes;
+  };
+}
+
+it('receives all slow uploads at their full rate while there is spare memory', async () => {
+  await h.serve({ queuedMaxRequestBytes: 4_000_000, spareBytes: () => 80_000_000 });
+  const passSecond = slowPods(40);
+  expect(Array.from({ length: 9 }, passSecond).at(-1)).toBeGreaterThan(40 * 900_000);
+  expect(h.server.memory.arriving.bytes).toBe(0);
+});
+
+it('serves a fast twin at once while slow uploads use up the spare memory', async () => {
+  await h.serve({ queuedMaxRequestBytes: 4_000_000, spareBytes: () => 10_000_000 });
+  const passSecond = slowPods(30);
+  passSecond();
+  const twin = connect('rdkafka');
+  for (let id = 1; id < 30; id++) {
+    upload(twin, id, 'rdkafka');
+    expect(idsOf(twin.frames())).toEqual([id]);
+    passSecond();
+    expect(h.server.memory.arriving.borrowedBytes).toBeLessThanOrEqual(5_000_000);
+  }
+  expect(h.server.memory.arriving.waitingCount).toBeGreaterThan(0);
+});
+
+it('lets a connection that has proved fast overtake new ones that turn out to be slow', async () => {
+  await h.serve({ queuedMaxRequestBytes: 4_000_000 });
+  const twin = connect('rdkafka');
+  upload(twin, 1, 'rdkafka');
+  freeze(10, () => 'rdkafka');
+  upload(twin, 2, 'rdkafka');
+  freeze(10, () => 'rdkafka');
+  h.time.advance(1000);
+  expect(idsOf(twin.frames())).toEqual([1, 2]);
+});
+
+it('closes stalled uploads that hold spare memory only when it is needed elsewhere', async () => {
+  let spareBytes = 100_000_000;
+  await h.serve({ queuedMaxRequestBytes: 4_000_000, spareBytes: () => spareBytes });
+  const frozen = freeze(10, () => 'uploader');
+  h.time.advance(60_000);
+  expect(frozen.some(({ isClosed }) => isClosed)).toBe(false);
+  spareBytes = 0;
+  h.time.advance(500);
+  expect(h.server.memory.arriving.bytes).toBe(0);
+});
+
+it('lends nothing to an application whose complete requests are waiting', async () => {
+  h.behaviour.produce = () => new Promise(() => {});
+  await h.serve({ queuedMaxRequestBytes: 4_000_000, spareBytes: () => 100_000_000 });
+  for (let count = 0; count < 20; count++) upload(connect('bulk'), 1, 'bulk');
+  expect(h.server.memory.arriving.borrowedBytes).toBe(0);
+});
+
 it("serves another application at once while one's requests never complete", async () => {
   h.behaviour.produce = ({ clientId }) => (clientId === 'stuck' ? new Promise(() => {}) : { responses: [] });
   await h.serve({ queuedMaxRequestBytes: 10_000_000 });
@@ -120,7 +188,7 @@ it('closes the oldest connections of the application that leaks them', async () 
   const leaked = Array.from({ length: 300 }, (_, index) => connect(`producer-${index}`));
   expect([other.isClosed, leaked[0]?.isClosed, leaked.at(-1)?.isClosed]).toEqual([false, true, false]);
   expect(h.server.connections.size).toBeLessThanOrEqual(100);
-  expect(h.logger.lines).toEqual([expect.stringContaining('with client id "producer-*"')]);
+  expect(h.logger.lines).toEqual([expect.stringContaining('99 come from')]);
 });
 
 it('keeps its limit, and grants every reservation in the end', async () => {
@@ -128,7 +196,8 @@ it('keeps its limit, and grants every reservation in the end', async () => {
   const step = fc.oneof(wish, fc.nat());
   await fc.assert(
     fc.property(fc.array(step, { size: 'large' }), (steps) => {
-      const memory = new FairMemory(100);
+      const memory = new FairMemory(100, () => 50);
+      const holders = { a: new Holder(), b: new Holder(), c: new Holder() };
       const held: [Holder, number][] = [];
       const release = (index: number): void => {
         for (const [holder, bytes] of held.splice(index % held.length, 1)) memory.release(holder, bytes);
@@ -137,12 +206,12 @@ it('keeps its limit, and grants every reservation in the end', async () => {
         if (typeof next === 'number') release(next);
         else {
           const retry = (): void => {
-            const holder = memory.reserve(next.client, next.bytes, retry);
+            const holder = memory.reserve(holders[next.client], next.bytes, retry, next.client !== 'c');
             if (holder !== null) held.push([holder, next.bytes]);
           };
           retry();
         }
-        expect(memory.bytes - Math.max(0, ...held.map(([, bytes]) => bytes))).toBeLessThanOrEqual(100);
+        expect(memory.bytes - Math.max(0, ...held.map(([, bytes]) => bytes))).toBeLessThanOrEqual(150);
       }
       while (held.length > 0) release(0);
       expect([memory.bytes, memory.waitingCount]).toEqual([0, 0]);

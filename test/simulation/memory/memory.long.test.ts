@@ -1,7 +1,8 @@
 /** Fixed seeds of the memory budget's simulation. `npm run simulate -- overload mistakes --runs 500` runs more. */
 import { expect, it } from 'vitest';
+import { getOrCreate } from '../../../src/base/maps.ts';
 import { FetchPlan } from '../../../src/broker/fetch/plan-fetch.ts';
-import { FairMemory } from '../../../src/network/server/fair-memory.ts';
+import { FairMemory, Holder } from '../../../src/network/server/fair-memory.ts';
 import { ServerConnection } from '../../../src/network/server/server-connection.ts';
 import { ZeroCopy } from '../../../src/network/server/zero-copy.ts';
 import { DiskMonitor } from '../../../src/storage/directories/disk-monitor.ts';
@@ -31,7 +32,7 @@ const PLANTED_BUGS: readonly PlantedBug[] = [
     /requests take/,
     () => [
       replace(FairMemory.prototype, 'tryReserve', {
-        value(this: FairMemory, _client: string, bytes: number) {
+        value(this: FairMemory, _holder: Holder, bytes: number) {
           return this.reserveExempt(bytes);
         },
       }),
@@ -50,8 +51,8 @@ const PLANTED_BUGS: readonly PlantedBug[] = [
     /no progress/,
     () => {
       const { reserve } = FairMemory.prototype;
-      function withoutRetry(this: FairMemory, client: string, bytes: number) {
-        return reserve.call(this, client, bytes, () => {});
+      function withoutRetry(this: FairMemory, holder: Holder, bytes: number) {
+        return reserve.call(this, holder, bytes, () => {});
       }
       return [replace(FairMemory.prototype, 'reserve', { value: withoutRetry })];
     },
@@ -69,15 +70,17 @@ const PLANTED_UNFAIRNESS: readonly PlantedBug[] = [
     /not acknowledged promptly/,
     () => {
       const { reserve, tryReserve } = FairMemory.prototype;
+      const holders = new Map<FairMemory, Holder>();
+      const holderOf = (memory: FairMemory) => getOrCreate(holders, memory, () => new Holder());
       return [
         replace(FairMemory.prototype, 'reserve', {
-          value(this: FairMemory, _client: string, bytes: number, retry: () => void) {
-            return reserve.call(this, 'all', bytes, retry);
+          value(this: FairMemory, _holder: Holder, bytes: number, retry: () => void) {
+            return reserve.call(this, holderOf(this), bytes, retry);
           },
         }),
         replace(FairMemory.prototype, 'tryReserve', {
-          value(this: FairMemory, _client: string, bytes: number) {
-            return tryReserve.call(this, 'all', bytes);
+          value(this: FairMemory, _holder: Holder, bytes: number) {
+            return tryReserve.call(this, holderOf(this), bytes);
           },
         }),
       ];
