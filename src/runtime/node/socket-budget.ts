@@ -8,13 +8,7 @@
 import type { Socket } from 'node:net';
 import type { TimerHandle } from '../runtime.ts';
 import { descriptorOf } from './kernel/sendfile.ts';
-import {
-  canUnlockBuffers,
-  limitUnsentBytes,
-  lockReceiveBuffer,
-  setReceiveBuffer,
-  socketMemory,
-} from './kernel/socket-options.ts';
+import { limitUnsentBytes, lockReceiveBuffer, setReceiveBuffer, socketMemory } from './kernel/socket-options.ts';
 import { nodeTimers } from './node-timers.ts';
 import { resetOverflow } from './socket-overflow.ts';
 
@@ -145,14 +139,15 @@ export class SocketBuffer {
     }
   }
 
-  /** Shrinks the buffer if it has moved little since the last call. It stays charged while it holds more than it should. */
-  shrinkIfIdle(): void {
+  /**
+   * Ends the charge if the buffer has moved little since the last call, unless it holds more than it should. A receive buffer keeps
+   * its size until its next check: shrinking it would free nothing, and net.core.rmem_max may keep it from growing again.
+   */
+  releaseIfIdle(): void {
     const minBytes = this.#minBytes;
     if (this.#isIdle) {
-      // Where a small receive buffer could never grow again, an empty one keeps its size until its next check.
-      const descriptor = descriptorOf(this.socket);
-      const mayShrink = this.#direction === 'send' || canUnlockBuffers(descriptor);
-      const bytes = mayShrink ? this.#limitTo(minBytes) : (socketMemory(descriptor)?.unreadBytes ?? 0);
+      const isSend = this.#direction === 'send';
+      const bytes = isSend ? this.#limitTo(minBytes) : (socketMemory(descriptorOf(this.socket))?.unreadBytes ?? 0);
       this.#charge(bytes > minBytes ? bytes : 0);
       this.#bytesUntilCheck = FIRST_CHECK_BYTES;
     }
@@ -206,19 +201,19 @@ export class SocketBuffer {
       charged.add(this);
       this.socket.on('close', this.#closed);
     }
-    shrinkIdleLater();
+    releaseIdleLater();
     checkOverflowLater(this.#share);
   }
 }
 
-function shrinkIdleLater(): void {
+function releaseIdleLater(): void {
   if (idleTimer !== null || charged.size === 0) return;
-  const shrink = (): void => {
-    for (const buffer of charged) buffer.shrinkIfIdle();
+  const release = (): void => {
+    for (const buffer of charged) buffer.releaseIfIdle();
     idleTimer = null;
-    shrinkIdleLater();
+    releaseIdleLater();
   };
-  idleTimer = nodeTimers.after(IDLE_MS, shrink, { unref: true });
+  idleTimer = nodeTimers.after(IDLE_MS, release, { unref: true });
 }
 
 function possibleBytes({ counters }: SocketShare): number {

@@ -1,9 +1,12 @@
 /** The kernel's buffers of real sockets, as /proc/net/tcp reports them. */
+import { once } from 'node:events';
 import net from 'node:net';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { libc } from '../../../src/runtime/node/kernel/libc.ts';
+import { descriptorOf } from '../../../src/runtime/node/kernel/sendfile.ts';
+import { setReceiveBuffer, socketMemory } from '../../../src/runtime/node/kernel/socket-options.ts';
 import { nodeSockets } from '../../../src/runtime/node/node-sockets.ts';
-import { newSocketShare, useSocketShare } from '../../../src/runtime/node/socket-budget.ts';
+import { newSocketShare, SocketBuffer, useSocketShare } from '../../../src/runtime/node/socket-budget.ts';
 import type { Connection, SocketBufferSizes } from '../../../src/runtime/runtime.ts';
 import { socketQueueBytes } from '../../support/socket-queues.ts';
 
@@ -108,6 +111,24 @@ describe.skipIf(typeof libc() === 'string')('socket buffers', () => {
       expect(closed.length).toBeLessThan(CLIENTS);
     },
   );
+
+  it('keep their size while a connection is idle, and are no longer charged', async () => {
+    const share = newSocketShare(64 * MIB, ['receive']);
+    const server = net.createServer().listen(0, '127.0.0.1');
+    onTestFinished(() => void server.close());
+    await once(server, 'listening');
+    const client = net.connect((server.address() as net.AddressInfo).port, '127.0.0.1');
+    const [socket] = (await once(server, 'connection')) as [net.Socket];
+    onTestFinished(() => void client.destroy());
+    onTestFinished(() => void socket.destroy());
+    setReceiveBuffer(descriptorOf(socket), 200_000);
+    const buffer = new SocketBuffer(socket, 'receive', share);
+    buffer.moved(MIB);
+    expect(share.counters[0]).toBeGreaterThan(0);
+    buffer.releaseIfIdle();
+    buffer.releaseIfIdle();
+    expect([socketMemory(descriptorOf(socket))?.receiveBufferBytes, share.counters[0]]).toEqual([400_000, 0]);
+  });
 
   it('have room for two packets of loopback if they send files', async () => {
     const share = newSocketShare(1, ['send']);

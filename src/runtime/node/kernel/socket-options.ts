@@ -55,10 +55,6 @@ export function setSendBuffer(descriptor: number, bytes: number): void {
   set(descriptor, SO_SNDBUF, bytes);
 }
 
-export function canUnlockBuffers(descriptor: number): boolean {
-  return get(descriptor, SO_BUF_LOCK);
-}
-
 /** Keeps the receive buffer at its current size, or lets the kernel adapt it again. */
 export function lockReceiveBuffer(descriptor: number, isLocked: boolean): void {
   if (!get(descriptor, SO_BUF_LOCK)) return;
