@@ -16,8 +16,8 @@ import type { ServerConnection } from './server-connection.ts';
  */
 const MIN_LOGIN_TIMEOUT_MS = 2000;
 const MAKE_ROOM_EVERY_MS = 500;
-/** A check that is this late shows that the node was blocked. It then gets as long to read again. */
-const BLOCKED_MS = 2000;
+/** A check that is this late shows that the node itself is slow. */
+const BLOCKED_MS = 1000;
 /** The part of the budget's connections that is closed when there are too many. */
 const LEAKED_PART = 1 / 50;
 
@@ -47,7 +47,6 @@ export class OpenConnections {
   #roomTimer: TimerHandle | null = null;
   #idleTimer: TimerHandle | null = null;
   readonly #leakWarnings = new Cooldown();
-  #blockedMs = Number.NEGATIVE_INFINITY;
   #isStopped = false;
 
   constructor(options: OpenConnectionsOptions) {
@@ -93,13 +92,10 @@ export class OpenConnections {
     const check = (): void => {
       this.#roomTimer = null;
       this.#closeUnauthenticated();
-      // After the node itself was blocked, its clients' bytes are still unread.
       const nowMs = clock.monotonicMs();
-      if (nowMs - dueMs > BLOCKED_MS) this.#blockedMs = nowMs;
-      if (nowMs - this.#blockedMs >= BLOCKED_MS) {
-        this.#separateSlowFrames(nowMs);
-        this.#closeStalledFrames(nowMs);
-      }
+      if (nowMs - dueMs > BLOCKED_MS) for (const connection of this.#all) connection.excuse(nowMs);
+      this.#separateSlowFrames(nowMs);
+      this.#closeStalledFrames(nowMs);
       this.makeRoomLater();
     };
     this.#roomTimer = this.#options.runtime.timers.after(MAKE_ROOM_EVERY_MS, check, { unref: true });

@@ -36,8 +36,13 @@ export const MAX_WAITING_BYTES = 16 * 1024 * 1024;
 const CONNECTION_SHARE = 1 / 4;
 /** Node reads a busy socket up to 32 times in a row. After this much work, the other connections are read first. */
 const TIME_SLICE_MS = 2;
-/** A connection that has waited for memory gets this long to deliver the bytes that its client has sent meanwhile. */
-const RESUMED_GRACE_MS = 5000;
+/** TCP's shortest retransmission timeout. A shorter pause makes no sender back off. */
+const BACKOFF_PAUSE_MS = 200;
+/**
+ * While the node does not read, the kernel may drop packets, and the sender doubles its wait each time. So after a delay of the
+ * node's own, silence proves nothing until the default request timeout of the common clients has passed.
+ */
+const EXCUSED_MS = 30_000;
 
 export interface ServerConnectionOptions {
   readonly connection: Connection;
@@ -78,7 +83,8 @@ export class ServerConnection implements DispatchOrigin {
   readonly #done = (request: ServerRequest, outcome: Outcome): void => this.#finishLater(request, outcome);
   #application: Application | null = null;
   #paused = false;
-  #resumedMs = Number.NEGATIVE_INFINITY;
+  #pausedMs = 0;
+  #excusedUntilMs = Number.NEGATIVE_INFINITY;
   /** The number of throttles and slow disks that currently mute the connection. */
   #mutes = 0;
   /**
@@ -178,7 +184,12 @@ export class ServerConnection implements DispatchOrigin {
   /** Whether the connection holds memory for a large frame, and has long been waiting for the client to send or read. */
   isStalled(nowMs: number): boolean {
     const waitsForClient = !this.#paused || this.#pipeline.isPeerSlow;
-    return waitsForClient && nowMs - this.#resumedMs >= RESUMED_GRACE_MS && this.intake.isStalled(nowMs);
+    return waitsForClient && nowMs >= this.#excusedUntilMs && this.intake.isStalled(nowMs);
+  }
+
+  /** Called when the node has kept the client waiting. */
+  excuse(nowMs: number): void {
+    this.#excusedUntilMs = nowMs + EXCUSED_MS;
   }
 
   park(request: ServerRequest): void {
@@ -474,6 +485,7 @@ export class ServerConnection implements DispatchOrigin {
   #pause(isBackpressure = true): void {
     if (this.#paused) return;
     this.#paused = true;
+    this.#pausedMs = this.#shared.clock.monotonicMs();
     if (isBackpressure) this.#shared.metrics.pauses++;
     this.#connection.pause();
   }
@@ -481,7 +493,8 @@ export class ServerConnection implements DispatchOrigin {
   #resume(): void {
     if (!this.#paused || this.#busyMs >= TIME_SLICE_MS) return;
     this.#paused = false;
-    if (this.intake.isMidLargeFrame) this.#resumedMs = this.#shared.clock.monotonicMs();
+    const nowMs = this.#shared.clock.monotonicMs();
+    if (nowMs - this.#pausedMs >= BACKOFF_PAUSE_MS) this.excuse(nowMs);
     this.#connection.resume();
   }
 

@@ -10,7 +10,7 @@ import type { TimerHandle } from '../runtime.ts';
 import { descriptorOf } from './kernel/sendfile.ts';
 import { limitUnsentBytes, lockReceiveBuffer, setReceiveBuffer, socketMemory } from './kernel/socket-options.ts';
 import { nodeTimers } from './node-timers.ts';
-import { resetOverflow } from './socket-overflow.ts';
+import { reclaimableBytes, resetOverflow } from './socket-overflow.ts';
 
 export type Direction = 'receive' | 'send';
 
@@ -227,10 +227,12 @@ function checkOverflowLater(used: SocketShare): void {
   if (awaitingCheck.has(used) || !Number.isFinite(processBytes) || possibleBytes(used) <= bytes) return;
   const check = (): void => {
     for (const buffer of paused) if (buffer.socket.destroyed) paused.delete(buffer);
-    const roomBytes = Math.max(bytes, processBytes * (1 - RESERVE_PART) - process.memoryUsage.rss());
+    const freeBytes = processBytes * (1 - RESERVE_PART) - process.memoryUsage.rss();
+    const roomBytes = Math.max(bytes, freeBytes);
     if (possibleBytes(used) > roomBytes) {
       const stalestFirst = [...charged, ...paused].sort((a, b) => a.movedMs - b.movedMs);
-      resetOverflow(new Set(stalestFirst.map(({ socket }) => socket)), roomBytes);
+      const unreadAllowanceBytes = Math.max(0, freeBytes + reclaimableBytes() - roomBytes);
+      resetOverflow(new Set(stalestFirst.map(({ socket }) => socket)), roomBytes, unreadAllowanceBytes);
     }
     awaitingCheck.delete(used);
     checkOverflowLater(used);

@@ -79,7 +79,7 @@ it('delays a process that looks like the frozen one only until the first stall i
     expect(idsOf(other.frames())).toEqual([id]);
     h.time.advance(1000);
   }
-  expect(frozen.filter(({ isClosed }) => isClosed).length).toBeGreaterThan(90);
+  expect(frozen.filter(({ isClosed }) => isClosed).length).toBeGreaterThan(30);
 });
 
 /** Each pod sends 100 KB per second. Returns a function that lets one second pass, and returns the bytes acknowledged so far. */
@@ -163,10 +163,21 @@ it('does not take its own pause for a stall of its clients', async () => {
   await h.serve({ queuedMaxRequestBytes: 10_000_000 });
   const uploads = freeze(20, () => 'orders');
   h.time.sleep(30_000);
-  h.time.advance(1000);
+  h.time.advance(29_000);
   expect(uploads.some(({ isClosed }) => isClosed)).toBe(false);
   h.time.advance(2000);
   expect(uploads.some(({ isClosed }) => isClosed)).toBe(true);
+});
+
+it('gives a client that it has kept waiting the time to retransmit', async () => {
+  await h.serve({ queuedMaxRequestBytes: 1_000_000 });
+  const uploads = freeze(3, () => 'orders');
+  h.time.advance(7000);
+  uploads[0]?.own.destroy();
+  const resumed = uploads.find(({ server }) => !server.isClosed && !server.isPaused) as MemoryClient;
+  h.time.advance(25_000);
+  resumed.send(produceFrame(1, 900_000, 'orders').subarray(300_000));
+  expect(idsOf(resumed.frames())).toEqual([1]);
 });
 
 it('charges nothing for a parked request', async () => {

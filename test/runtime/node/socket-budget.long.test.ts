@@ -96,7 +96,7 @@ describe.skipIf(typeof libc() === 'string')('socket buffers', () => {
     'are reset if even the smallest ones would exceed the limit of the process (%s, %o)',
     async (direction, serve, use) => {
       const shareBytes = 512 * 1024;
-      useSocketShare(newSocketShare(shareBytes, [direction], process.memoryUsage.rss() / 2));
+      useSocketShare(newSocketShare(shareBytes, [direction], shareBytes));
       const closed: unknown[] = [];
       let count = 0;
       let port = 0;
@@ -111,6 +111,21 @@ describe.skipIf(typeof libc() === 'string')('socket buffers', () => {
       expect(closed.length).toBeLessThan(CLIENTS);
     },
   );
+
+  it('are not reset while they wait for the node, and only its reclaimable pages exceed the limit', async () => {
+    const processBytes = 1024 * MIB;
+    const rss = vi.spyOn(process.memoryUsage, 'rss').mockReturnValue(processBytes * (15 / 16));
+    onTestFinished(() => rss.mockRestore());
+    useSocketShare(newSocketShare(512 * 1024, ['receive'], processBytes));
+    const closed: unknown[] = [];
+    await bufferedBy((connection, stalled) => {
+      connection.onClose((error) => closed.push(error));
+      pauseAtOnce(connection, stalled);
+    }, upload);
+    const checks = rss.mock.calls.length;
+    await vi.waitUntil(() => closed.length > 0 || rss.mock.calls.length > checks + 2, 30_000);
+    expect(closed).toEqual([]);
+  });
 
   it('keep their size while a connection is idle, and are no longer charged', async () => {
     const share = newSocketShare(64 * MIB, ['receive']);
