@@ -408,6 +408,7 @@ class Node implements RunningNode {
     quorum.loader.addPublisher(quotaPublisher(this.#quotas));
     logMisplacedConfigs(quorum, config.nodeId, logger);
     const authorization = roles.authorizer?.openAuthorization({ config, quorum, logger }) ?? ALLOW_ALL;
+    this.#listeners.authorization = authorization;
     const common = { ...shared, authorization };
     if (roles.controller !== null) {
       const brokerIncarnationId = roles.broker === null ? null : incarnationId;

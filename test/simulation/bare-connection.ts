@@ -48,6 +48,14 @@ export class BareConnection {
     return decodeResponseFrame(api.response, api.version, await response.promise).body;
   }
 
+  /** Waits for the response to a request whose last bytes have just been written to the socket. */
+  async responded(): Promise<void> {
+    if (this.isClosed) throw this.#closedError();
+    const response = Promise.withResolvers<Buffer>();
+    this.#waiting.push(response);
+    await response.promise;
+  }
+
   #closedError(): Error {
     return new Error(`a connection of ${this.#clientId} was closed`);
   }

@@ -29,6 +29,8 @@ export interface ConnectionShared extends ResponseWriterShared {
   readonly yielded: YieldedConnections;
   /** The connection that was read last. */
   lastRead: ServerConnection | null;
+  /** Called when a connection's user or client id has changed. */
+  identified(connection: ServerConnection): void;
   touched(connection: ServerConnection): void;
   /** Called when a large frame does not fit its application's share. */
   crowded(): void;

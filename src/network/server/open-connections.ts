@@ -2,9 +2,9 @@
  * A server's open connections, and the rules for closing one that is idle, stalled or in the way of others. One coarse
  * timer finds idle connections in a list ordered by last activity, so there is no timer per connection.
  */
-import { Cooldown } from '../../base/cooldown.ts';
 import { causeText, type Logger } from '../../base/logger.ts';
 import type { Runtime, TimerHandle } from '../../runtime/runtime.ts';
+import { ConnectionBudget, type ConnectionBudgetOptions } from './connection-budget.ts';
 import type { ConnectionLimits } from './connection-limits.ts';
 import type { FairMemory } from './fair-memory.ts';
 import type { NetworkMetrics } from './network-metrics.ts';
@@ -18,10 +18,8 @@ const MIN_LOGIN_TIMEOUT_MS = 2000;
 const MAKE_ROOM_EVERY_MS = 500;
 /** A check that is this late shows that the node itself is slow. */
 const BLOCKED_MS = 1000;
-/** The part of the budget's connections that is closed when there are too many. */
-const LEAKED_PART = 1 / 50;
 
-export interface OpenConnectionsOptions {
+export interface OpenConnectionsOptions extends Pick<ConnectionBudgetOptions, 'isFromNode' | 'limited'> {
   readonly runtime: Pick<Runtime, 'clock' | 'timers'>;
   readonly logger: Logger;
   readonly metrics: NetworkMetrics;
@@ -38,6 +36,7 @@ export interface OpenConnectionsOptions {
 export class OpenConnections {
   /** The listeners whose connections are never closed because of `max.connections`. */
   readonly protectedListeners = new Set<string>();
+  readonly budget: ConnectionBudget;
   readonly #options: OpenConnectionsOptions;
   readonly #all = new Set<ServerConnection>();
   /** Connections that had to authenticate, with their arrival times, oldest first. */
@@ -46,11 +45,17 @@ export class OpenConnections {
   #newest: ServerConnection | null = null;
   #roomTimer: TimerHandle | null = null;
   #idleTimer: TimerHandle | null = null;
-  readonly #leakWarnings = new Cooldown();
   #isStopped = false;
 
   constructor(options: OpenConnectionsOptions) {
     this.#options = options;
+    this.budget = new ConnectionBudget({
+      ...options,
+      limit: options.budgetedConnections,
+      connections: this.#all,
+      clock: options.runtime.clock,
+      close: (connection) => this.#close(connection),
+    });
   }
 
   get all(): ReadonlySet<ServerConnection> {
@@ -60,12 +65,10 @@ export class OpenConnections {
   add(connection: ServerConnection): void {
     this.#all.add(connection);
     this.#append(connection);
-    if (connection.loginTurn !== null) {
-      this.#unauthenticated.set(connection, connection.lastActiveMs);
-      this.makeRoomLater();
-    }
+    if (connection.loginTurn !== null) this.#unauthenticated.set(connection, connection.lastActiveMs);
+    this.budget.added(connection);
     this.closeExcess();
-    if (this.#all.size > this.#options.budgetedConnections) this.#closeLeaked();
+    this.makeRoomLater();
   }
 
   /** Returns false if the connection has already been deleted. */
@@ -73,6 +76,7 @@ export class OpenConnections {
     if (!this.#all.delete(connection)) return false;
     this.#unlink(connection);
     this.#unauthenticated.delete(connection);
+    this.budget.deleted(connection);
     return true;
   }
 
@@ -86,12 +90,13 @@ export class OpenConnections {
   makeRoomLater(): void {
     if (this.#roomTimer !== null || this.#isStopped) return;
     const isFull = this.#unauthenticated.size > 0 && this.#options.limits.waitingCount > 0;
-    if (!isFull && !this.#isCrowded) return;
+    if (!isFull && !this.#isCrowded && this.budget.waitingCount === 0) return;
     const { clock } = this.#options.runtime;
     const dueMs = clock.monotonicMs() + MAKE_ROOM_EVERY_MS;
     const check = (): void => {
       this.#roomTimer = null;
       this.#closeUnauthenticated();
+      this.budget.makeRoom();
       const nowMs = clock.monotonicMs();
       if (nowMs - dueMs > BLOCKED_MS) for (const connection of this.#all) connection.excuse(nowMs);
       this.#separateSlowFrames(nowMs);
@@ -141,7 +146,7 @@ export class OpenConnections {
   /** Clients that connect and never authenticate must not lock out those that would. */
   #closeUnauthenticated(): void {
     const before = this.#options.runtime.clock.monotonicMs() - MIN_LOGIN_TIMEOUT_MS;
-    let wanted = this.#options.limits.waitingCount;
+    let wanted = this.#options.limits.waitingCount + this.budget.waitingCount;
     for (const [connection, arrivedMs] of this.#unauthenticated) {
       if (arrivedMs > before || wanted === 0) return;
       if (connection.loginTurn === null) this.#unauthenticated.delete(connection);
@@ -161,37 +166,21 @@ export class OpenConnections {
   closeExcess(): void {
     while (this.#options.limits.excess > 0) {
       let quietest = this.#oldest;
-      while (quietest !== null && this.protectedListeners.has(quietest.listenerName)) quietest = quietest.newer;
+      while (quietest !== null && this.#isProtected(quietest)) quietest = quietest.newer;
       if (quietest === null) return;
       this.#options.logger.info(`About to close ${quietest.connectionId}: max.connections is exceeded`);
-      quietest.destroy();
-      // Free the slot now instead of waiting for the socket's close event.
-      this.#options.forget(quietest);
+      this.#close(quietest);
     }
   }
 
-  /**
-   * Closes the longest-idle connections of the application that has the most. Clients reconnect when they need to. Closing several at
-   * once keeps the search rare.
-   */
-  #closeLeaked(): void {
-    const { budgetedConnections, logger, runtime, forget } = this.#options;
-    const byApplication = [...Map.groupBy(this.#all, ({ application }) => application).values()];
-    const leaked = byApplication.reduce((most, own) => (own.length > most.length ? own : most), []);
-    const count = Math.ceil(budgetedConnections * LEAKED_PART);
-    const closed = leaked
-      .sort((a, b) => Number(a.isBusy) - Number(b.isBusy) || a.lastActiveMs - b.lastActiveMs)
-      .slice(0, count);
-    if (this.#leakWarnings.permits(runtime.clock.monotonicMs())) {
-      logger.warn(
-        `The memory budget has room for ${budgetedConnections} connections, and ${leaked.length} come from ${leaked[0]?.clientAddress}. ` +
-          'Closing those that have been idle the longest. Reuse the clients of that application, or raise the budget',
-      );
-    }
-    for (const connection of closed) {
-      connection.destroy();
-      forget(connection);
-    }
+  #isProtected(connection: ServerConnection): boolean {
+    return this.protectedListeners.has(connection.listenerName) || this.#options.isFromNode(connection);
+  }
+
+  /** Frees the connection's place now, instead of waiting for the socket's close event. */
+  #close(connection: ServerConnection): void {
+    connection.destroy();
+    this.#options.forget(connection);
   }
 
   touch(connection: ServerConnection): void {

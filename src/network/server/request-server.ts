@@ -67,8 +67,10 @@ export interface RequestServerOptions {
   readonly connectionsMaxIdleMs?: number;
   readonly backlog?: number;
   readonly socketBuffers?: SocketBufferSizes;
-  /** Beyond this number, the idle connections of the application with the most connections are closed. */
+  /** See `ConnectionBudget`. */
   readonly budgetedConnections?: number;
+  /** Called only at a limit of connections, which never closes a connection from another node. */
+  readonly isFromNode?: (connection: ServerConnection) => boolean;
   /** Called for each ApiVersions request. */
   readonly features: () => FeatureVersions;
   /** If absent, request times are not measured. */
@@ -171,6 +173,12 @@ export class RequestServer {
       limits: this.#limits,
       memories: [this.memory.arriving, this.memory.logins],
       budgetedConnections: options.budgetedConnections ?? Number.POSITIVE_INFINITY,
+      isFromNode: options.isFromNode ?? (() => false),
+      limited: ({ listenerName, clientAddress }, isRejected) => {
+        if (isRejected) this.metrics.connectionsRefused++;
+        const reason = 'the memory budget has no room for more connections';
+        options.rejections?.connectionFailed('CONNECTION_LIMIT', listenerName, clientAddress, reason);
+      },
       maxIdleMs: options.connectionsMaxIdleMs ?? -1,
       forget: (connection) => this.#forget(connection),
     });
@@ -195,6 +203,7 @@ export class RequestServer {
       responseBytes: 0,
       splitResponses: 0,
       lastRead: null,
+      identified: (connection) => this.#connections.budget.identified(connection),
       touched: (connection) => this.#connections.touch(connection),
       crowded: () => this.#connections.makeRoomLater(),
       closed: (connection) => this.#forget(connection),

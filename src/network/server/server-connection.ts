@@ -64,8 +64,6 @@ export class ServerConnection implements DispatchOrigin {
   readonly lookups: LookupRun = new LookupRun();
   readonly intake: FrameIntake;
   principal: Principal = ANONYMOUS;
-  /** From the latest request. */
-  clientId: string | null = null;
   clientSoftwareName = 'unknown';
   clientSoftwareVersion = 'unknown';
   /** Maintained by the server: the time of the last activity, and the neighbours in its list ordered by that time. */
@@ -81,11 +79,13 @@ export class ServerConnection implements DispatchOrigin {
   readonly #pipeline: RequestPipeline;
   readonly #whenClosed = new Set<() => void>();
   readonly #done = (request: ServerRequest, outcome: Outcome): void => this.#finishLater(request, outcome);
+  /** From the latest request. Undefined before the first one. */
+  #sentClientId: string | null | undefined;
   #application: Application | null = null;
   #paused = false;
   #pausedMs = 0;
   #excusedUntilMs = Number.NEGATIVE_INFINITY;
-  /** The number of throttles and slow disks that currently mute the connection. */
+  /** The number of throttles, slow disks and connection limits that currently mute the connection. */
   #mutes = 0;
   /**
    * As in Kafka, a client that has been throttled is not read beyond the Produce request being handled. Further
@@ -146,6 +146,10 @@ export class ServerConnection implements DispatchOrigin {
 
   get frameTarget(): FrameTarget {
     return this.#pipeline.frameTarget;
+  }
+
+  get clientId(): string | null {
+    return this.#sentClientId ?? null;
   }
 
   /** Must not be read after the connection has closed. */
@@ -225,7 +229,7 @@ export class ServerConnection implements DispatchOrigin {
 
   /**
    * Stops reading and starting requests until the returned function is called. Started requests still get their
-   * responses. `isThrottled` is false if the reason is a slow disk and not the client's quota.
+   * responses. `isThrottled` is false unless the reason is the client's quota.
    */
   mute(isThrottled = true): () => void {
     this.#mutes++;
@@ -275,6 +279,7 @@ export class ServerConnection implements DispatchOrigin {
       setPrincipal: (principal) => {
         this.principal = principal;
         this.#leaveApplication();
+        this.#shared.identified(this);
       },
       proceed: () => {
         this.#pipeline.flush();
@@ -422,9 +427,10 @@ export class ServerConnection implements DispatchOrigin {
       throw error;
     }
     request.holder = holder;
-    if (request.clientId !== this.clientId) {
-      this.clientId = request.clientId;
+    if (request.clientId !== this.#sentClientId) {
+      this.#sentClientId = request.clientId;
       this.#leaveApplication();
+      this.#shared.identified(this);
     }
     request.account = this.application;
     request.account.received(frame.length, this.lastActiveMs);

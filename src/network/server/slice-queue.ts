@@ -5,11 +5,13 @@
  * Invariant: a job that must wait after its first slice discards that slice's work. So a thousand clients that ask for a large
  * response at once do not have a thousand parts of it in memory.
  */
+
 import { getOrCreate } from '../../base/maps.ts';
 import type { Steps } from '../../base/steps.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { TimeSlicer } from '../../runtime/scheduling/time-slicer.ts';
 import { type ChargedRequest, runCharged } from '../quotas/charged-work.ts';
+import type { Application } from './application.ts';
 
 const MAX_ACTIVE_JOBS = 4;
 const SLICE_MS = 1;
@@ -19,7 +21,7 @@ const TRIAL_SLICE_MS = 0.2;
 export interface SlicedJob {
   /** May be called twice. The steps must not throw. */
   readonly start: () => Steps<void>;
-  readonly context: ChargedRequest & { readonly application: string };
+  readonly context: ChargedRequest & { readonly account: Application | null };
   /** Null unless the job has started. */
   steps: Steps<void> | null;
   /** The number of slices that have ended. */
@@ -32,7 +34,7 @@ export class SliceQueue {
   /** The job whose turn is next comes first. */
   readonly #active = new Set<SlicedJob>();
   /** By application. The application whose turn is next comes first. */
-  readonly #waiting = new Map<string, Set<SlicedJob>>();
+  readonly #waiting = new Map<Application | null, Set<SlicedJob>>();
   #isScheduled = false;
 
   constructor(runtime: Pick<Runtime, 'clock' | 'timers'>) {
@@ -79,7 +81,7 @@ export class SliceQueue {
       job.steps?.return();
       job.steps = null;
     }
-    getOrCreate(this.#waiting, job.context.application, () => new Set()).add(job);
+    getOrCreate(this.#waiting, job.context.account, () => new Set()).add(job);
   }
 
   #schedule(): void {

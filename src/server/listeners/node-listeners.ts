@@ -35,12 +35,14 @@ import type { VoterEndpoint } from '../../raft/voters/voters.ts';
 import { addressesOf, canonicalHostName } from '../../runtime/net/host-names.ts';
 import { ANY_IPV4 } from '../../runtime/net/socket-options.ts';
 import type { Runtime, ServerTls } from '../../runtime/runtime.ts';
+import { ALLOW_ALL, type Authorization } from '../../security/authorizer/authorization.ts';
 import type { FilePool } from '../../storage/file-pool.ts';
 import type { QuorumNode } from '../quorum/quorum-node.ts';
 import { DescriptorBudget } from './descriptor-budget.ts';
 import type { ListenerDeps, ListenerKind } from './listener-kind.ts';
 import type { ListenerSecurity } from './listener-security.ts';
 import type { ListenerThreads } from './listener-threads.ts';
+import { type Peer, peerNodeId } from './node-peers.ts';
 import type { SaslListeners } from './sasl-listeners.ts';
 
 /**
@@ -124,6 +126,8 @@ export class NodeListeners {
   readonly zeroCopy: ZeroCopy;
   /** Returns the memory that the broker has no other use for at the moment. Arriving requests may borrow half of it. */
   spareBytes: () => number;
+  /** Decides who may act as a node. It is replaced once the node has its authorizer. */
+  authorization: Authorization = ALLOW_ALL;
   readonly #connectionRates: ConnectionRates | undefined;
   #hostname: string;
   /** The configuration whose limits apply, or will apply once its host names are resolved. */
@@ -171,12 +175,18 @@ export class NodeListeners {
         oldClients: this.oldClients,
         traffic: this.traffic,
         spareBytes: () => this.spareBytes(),
+        isFromNode: (peer) => this.#isFromBroker(peer),
         acceptsOldVersions: options.config[OLD_REQUEST_VERSIONS],
       }),
     };
     this.#controller = {
       table: this.#controllerTable(),
-      server: requestServer({ ...parts, features: ownFeatures, intercept: options.interceptController }),
+      server: requestServer({
+        ...parts,
+        features: ownFeatures,
+        isFromNode: (peer) => peerNodeId(peer, this.authorization) !== null,
+        intercept: options.interceptController,
+      }),
     };
   }
 
@@ -231,6 +241,12 @@ export class NodeListeners {
     const current = (): BrokerConfig => this.#latestConfig ?? config;
     const maxDefaultThreads = this.#options.memory.networkThreads;
     this.#threads = await openListenerThreads({ runtime, logger, config: current, maxDefaultThreads });
+  }
+
+  /** A device whose client id is a serial number is not taken for a broker. */
+  #isFromBroker(peer: Peer): boolean {
+    const id = peerNodeId(peer, this.authorization);
+    return id !== null && this.#options.quorum()?.loader.image.brokers.has(id) === true;
   }
 
   #sideOf(name: string): Side {
@@ -443,6 +459,7 @@ interface ServerParts {
   readonly oldClients?: OldClients;
   readonly traffic?: ClientTraffic;
   readonly spareBytes?: () => number;
+  readonly isFromNode: (peer: Peer) => boolean;
   readonly requestMetrics?: RequestMetrics;
   readonly connectionRates: ConnectionRates | undefined;
   readonly descriptors: DescriptorBudget;
@@ -461,6 +478,7 @@ function requestServer(options: NodeListenersOptions & ServerParts): RequestServ
     listingBytes: options.memory.responseBytes,
     socketBuffers: options.memory.socketBuffers,
     budgetedConnections: options.memory.connections,
+    isFromNode: options.isFromNode,
     connectionsMaxIdleMs: config['connections.max.idle.ms'],
     backlog: config.values.isDefault('socket.listen.backlog.size') ? BACKLOG : config['socket.listen.backlog.size'],
     hasDescriptor: (isProtected) => options.descriptors.admit(isProtected),

@@ -193,15 +193,6 @@ it('charges nothing for a parked request', async () => {
   expect(h.server.memory.requests.bytes).toBe(0);
 });
 
-it('closes the oldest connections of the application that leaks them', async () => {
-  await h.serve({ budgetedConnections: 100 });
-  const other = connect('orders');
-  const leaked = Array.from({ length: 300 }, (_, index) => connect(`producer-${index}`));
-  expect([other.isClosed, leaked[0]?.isClosed, leaked.at(-1)?.isClosed]).toEqual([false, true, false]);
-  expect(h.server.connections.size).toBeLessThanOrEqual(100);
-  expect(h.logger.lines).toEqual([expect.stringContaining('99 come from')]);
-});
-
 it('keeps its limit, and grants every reservation in the end', async () => {
   const wish = fc.record({ client: fc.constantFrom('a', 'b', 'c'), bytes: fc.integer({ min: 1, max: 150 }) });
   const step = fc.oneof(wish, fc.nat());

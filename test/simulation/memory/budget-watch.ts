@@ -15,6 +15,8 @@ import { replace } from '../planted-bug.ts';
 const PROGRESS_BYTES = LARGE_FRAME_BYTES;
 /** Every reader gets a response of this size, even if the memory for responses is used up. */
 const MIN_RESPONSE_BYTES = 96 * 1024;
+/** A quarter of what the smallest budget shares out. */
+const MAX_BORROWED_BYTES = 24 * 2 ** 20;
 
 export class BudgetWatch {
   /** The highest use of each share, as a fraction of its limit. */
@@ -66,7 +68,9 @@ export class BudgetWatch {
     const added = (frame: Buffer, owner: FrameIntake): void => {
       frames.set(frame, owner);
       const bytes = frames.keys().reduce((sum, { length }) => sum + length, 0);
-      this.#note('requests', bytes, 2 * this.#shares.requestBytes, 2 * PROGRESS_BYTES);
+      const borrowedBytes = this.#servers.values().reduce((sum, { memory }) => sum + memory.arriving.borrowedBytes, 0);
+      if (borrowedBytes > MAX_BORROWED_BYTES) this.#fail(`requests have borrowed ${borrowedBytes} bytes`);
+      this.#note('requests', bytes - borrowedBytes, 2 * this.#shares.requestBytes, 2 * PROGRESS_BYTES);
     };
     return [
       replace(FrameIntake.prototype, 'peek', {

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { getOrCreate } from '../../../src/base/maps.ts';
 import { FetchPlan } from '../../../src/broker/fetch/plan-fetch.ts';
 import { FairMemory, Holder } from '../../../src/network/server/fair-memory.ts';
+import { FrameIntake } from '../../../src/network/server/frame-intake.ts';
 import { ServerConnection } from '../../../src/network/server/server-connection.ts';
 import { ZeroCopy } from '../../../src/network/server/zero-copy.ts';
 import { DiskMonitor } from '../../../src/storage/directories/disk-monitor.ts';
@@ -11,6 +12,7 @@ import { expectSeedsToPass, SEEDS_TIMEOUT_MS } from '../expect-seeds.ts';
 import { replace } from '../planted-bug.ts';
 import { expectFound, SEARCH_TIMEOUT_MS } from '../seed-search.ts';
 import { runMistakesSeed } from './mistakes-scenario.ts';
+import { runNeighboursSeed } from './neighbours-scenario.ts';
 import { runMemorySeed } from './scenario.ts';
 
 it('keeps the budget and serves every client', { timeout: SEEDS_TIMEOUT_MS }, () =>
@@ -22,6 +24,13 @@ it('keeps the budget and serves every client', { timeout: SEEDS_TIMEOUT_MS }, ()
 
 it.each(['2', '36'])('serves a well-behaved application beside mistakes with seed %s', (seed) =>
   outside(() => expect(runMistakesSeed(seed).failure).toBeNull()),
+);
+
+it('serves healthy clients beside slow uploads and at the limit of connections', { timeout: SEEDS_TIMEOUT_MS }, () =>
+  expectSeedsToPass(['1', '2', '3'], (seed) => {
+    const result = runNeighboursSeed(seed);
+    return { ...result, seedsThatUseAQuarterOfTheRequestShare: Number(result.peaks.requests > 0.25) };
+  }),
 );
 
 type PlantedBug = readonly [name: string, says: RegExp, plant: () => (() => void)[]];
@@ -93,6 +102,14 @@ const PLANTED_UNFAIRNESS: readonly PlantedBug[] = [
   ],
 ];
 
+const PLANTED_GUESSES: readonly PlantedBug[] = [
+  [
+    'slow uploads that share a queue with fast ones',
+    /not acknowledged promptly/,
+    () => [replace(FrameIntake.prototype, 'markSlow', { value: () => {} })],
+  ],
+];
+
 function search(run: typeof runMemorySeed, [, says, plant]: PlantedBug): Promise<void> {
   return expectFound(says, async (seed) => {
     const undos = plant();
@@ -109,3 +126,5 @@ function search(run: typeof runMemorySeed, [, says, plant]: PlantedBug): Promise
 it.each(PLANTED_BUGS)('detects %s', { timeout: SEARCH_TIMEOUT_MS }, (...bug) => search(runMemorySeed, bug));
 
 it.each(PLANTED_UNFAIRNESS)('detects %s', { timeout: SEARCH_TIMEOUT_MS }, (...bug) => search(runMistakesSeed, bug));
+
+it.each(PLANTED_GUESSES)('detects %s', { timeout: SEARCH_TIMEOUT_MS }, (...bug) => search(runNeighboursSeed, bug));

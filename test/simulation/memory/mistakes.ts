@@ -4,6 +4,7 @@ import { ErrorCode, errorName } from '../../../src/protocol/error-codes.ts';
 import { joinGroupRequest, joinGroupResponse } from '../../../src/protocol/messages/join-group.ts';
 import { pause } from '../../../src/runtime/scheduling/deadline.ts';
 import { METADATA, PRODUCE } from '../../e2e/cluster/support/apis.ts';
+import type { BareConnection } from '../bare-connection.ts';
 import {
   createState,
   EVENTS,
@@ -45,8 +46,10 @@ async function joinLargeGroup(stage: Stage): Promise<void> {
   const protocols = [{ name: 'range', metadata: Buffer.alloc(stage.random.pick([40_000, 60_000])) }];
   const timeouts = { sessionTimeoutMs: 30_000, rebalanceTimeoutMs: 10_000 };
   const request = { groupId, ...timeouts, memberId: '', protocolType: 'sink', protocols };
-  const generations = await times(170, async (index) => {
-    const member = await open(stage, `member-${index}`, host);
+  // At the limit of connections, a member may have to wait for longer than the group does.
+  const members = await times(170, (index) => open(stage, `member-${index}`, host));
+  const generations = await times(members.length, async (index) => {
+    const member = members[index] as BareConnection;
     const { errorCode, generationId } = await member.call(JOIN_GROUP, request);
     member.socket.destroy();
     if (errorCode !== ErrorCode.NONE) throw new Error(`a JoinGroup failed with ${errorName(errorCode)}`);

@@ -1,0 +1,84 @@
+import { beforeEach, expect, it } from 'vitest';
+import { MAX_EXTRA_CONNECTIONS } from '../../../src/network/server/connection-budget.ts';
+import type { MemoryClient } from '../../support/memory-sockets.ts';
+import { listFrame, produceFrame, ServerHarness } from './server-harness.ts';
+
+const LIMIT = 100;
+const FETCHER = 'broker-2-fetcher-0';
+
+let h: ServerHarness;
+
+beforeEach(async () => {
+  h = new ServerHarness();
+  h.behaviour.produce = () => new Promise(() => {});
+  await h.serve({ budgetedConnections: LIMIT, isFromNode: ({ clientId }) => clientId === FETCHER });
+});
+
+function connect(clientId: string, address?: string): MemoryClient {
+  const client = h.dial(address);
+  client.send(listFrame(0, 0, clientId));
+  return client;
+}
+
+const times = (count: number, open: (index: number) => MemoryClient) =>
+  Array.from({ length: count }, (_, at) => open(at));
+const devices = (count: number, clientId = 'rdkafka') => times(count, (index) => connect(clientId, `device-${index}`));
+const isServed = ({ received }: MemoryClient): boolean => received.length > 0;
+const closedOf = (clients: readonly MemoryClient[]): number => clients.filter(({ isClosed }) => isClosed).length;
+
+it('lets new clients wait, and neither closes nor blames anybody, if nobody has most connections', () => {
+  const open = [...times(6, () => connect('checkout')), ...devices(LIMIT - 6)];
+  const late = devices(2);
+  h.time.advance(60_000);
+  expect([closedOf([...open, ...late]), late.map(isServed)]).toEqual([0, [false, false]]);
+  expect(h.logger.lines.join()).toMatch(/room for 100 connections, so new clients wait/);
+  expect(h.logger.lines.join()).not.toMatch(/checkout|rdkafka/);
+  open[0]?.own.destroy();
+  expect(late.map(isServed)).toEqual([true, false]);
+});
+
+it.each([
+  ['one client id', (index: number) => connect('sensor', `device-${index}`), 'client id "sensor"'],
+  ['one application', (index: number) => connect(`producer-${index}`), 'with client id "producer-*"'],
+])('closes the longest-idle connections if most have %s, and spares its neighbour', (_, open, name) => {
+  const neighbour = connect('orders');
+  const leaked = times(LIMIT - 1, open);
+  h.time.advance(5000);
+  expect(isServed(connect('billing'))).toBe(true);
+  expect([neighbour.isClosed, leaked[0]?.isClosed, leaked.at(-1)?.isClosed]).toEqual([false, true, false]);
+  expect(h.logger.lines).toEqual([expect.stringContaining(name)]);
+});
+
+it('closes only idle connections of the address that has most, and never those of a node', () => {
+  const [fetcher, waiting, uploading, active] = [connect(FETCHER), connect('a'), connect('b'), connect('c')];
+  waiting.send(produceFrame(1, 0, 'a'));
+  uploading.send(produceFrame(1, 1000, 'b').subarray(0, 100));
+  const idle = times(LIMIT - 4, (index) => connect('x'.repeat(index)));
+  const late = connect('billing');
+  h.time.advance(4000);
+  active.send(listFrame(1, 0, 'c'));
+  expect([isServed(late), closedOf(idle)]).toEqual([false, 0]);
+  h.time.advance(1000);
+  expect([isServed(late), closedOf(idle), closedOf([fetcher, waiting, uploading, active])]).toEqual([true, 2, 0]);
+});
+
+it('admits a node at once, however many clients are waiting', () => {
+  const open = devices(LIMIT);
+  const late = devices(2 * MAX_EXTRA_CONNECTIONS);
+  const fetcher = connect(FETCHER);
+  devices(2 * MAX_EXTRA_CONNECTIONS);
+  expect([isServed(fetcher), fetcher.isClosed, closedOf(open), late.some(isServed)]).toEqual([true, false, 0, false]);
+  expect(h.server.connections.size).toBe(LIMIT + MAX_EXTRA_CONNECTIONS);
+});
+
+it('bounds the connections that claim to come from a node', () => {
+  devices(LIMIT);
+  times(2 * MAX_EXTRA_CONNECTIONS, () => connect(FETCHER));
+  expect(h.server.connections.size).toBe(LIMIT + MAX_EXTRA_CONNECTIONS);
+});
+
+it('keeps the connection of a node when max.connections is lowered', () => {
+  const [fetcher, client] = [connect(FETCHER), connect('orders')];
+  h.server.limits = { maxConnections: 1, maxConnectionsPerIp: LIMIT, perIpOverrides: new Map() };
+  expect([fetcher.isClosed, client.isClosed]).toEqual([false, true]);
+});
