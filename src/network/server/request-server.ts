@@ -52,7 +52,7 @@ const LOGIN_MEMORY_BYTES = 16 * 1024 * 1024;
 const BORROWED_PART = 1 / 2;
 
 export interface RequestServerOptions {
-  readonly runtime: Pick<Runtime, 'clock' | 'timers' | 'sockets'>;
+  readonly runtime: Pick<Runtime, 'clock' | 'timers' | 'sockets' | 'processMemory'>;
   readonly logger: Logger;
   readonly socketRequestMaxBytes: number;
   /** The memory limit for pending requests across all connections. */
@@ -162,7 +162,7 @@ export class RequestServer {
     this.#pool = new FramePool(Math.min(LARGEST, requestBytes));
     this.memory = {
       requests: new FairMemory(requestBytes),
-      arriving: new FairMemory(requestBytes, () => (options.spareBytes?.() ?? 0) * BORROWED_PART),
+      arriving: new FairMemory(requestBytes, () => this.#borrowableBytes()),
       logins: new FairMemory(Math.min(LOGIN_MEMORY_BYTES, requestBytes / 4)),
     };
     this.#limits = new ConnectionLimits(options.limits ?? NO_LIMITS);
@@ -305,6 +305,14 @@ export class RequestServer {
         resolve();
       };
     });
+  }
+
+  #borrowableBytes(): number {
+    const { spareBytes, runtime } = this.#options;
+    if (spareBytes === undefined) return 0;
+    const ofProcess = runtime.processMemory?.();
+    const freeBytes = ofProcess ? Math.max(0, ofProcess.limitBytes - ofProcess.usedBytes) : Number.POSITIVE_INFINITY;
+    return BORROWED_PART * Math.min(spareBytes(), freeBytes);
   }
 
   #arrive(connection: Connection, listener: ListenerOptions, dispatcher: Dispatcher): void {

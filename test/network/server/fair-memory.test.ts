@@ -143,6 +143,14 @@ it('closes stalled uploads that hold spare memory only when it is needed elsewhe
   expect(h.server.memory.arriving.bytes).toBe(0);
 });
 
+it('lends no more than half of what the process has left', async () => {
+  const processMemory = () => ({ usedBytes: 96_000_000, limitBytes: 100_000_000 });
+  const runtime = { clock: h.time, timers: h.time, sockets: h.sockets, processMemory };
+  await h.serve({ runtime, queuedMaxRequestBytes: 4_000_000, spareBytes: () => 100_000_000 });
+  freeze(10, () => 'uploader');
+  expect(Math.floor(h.server.memory.arriving.borrowedBytes / 900_000)).toBe(2);
+});
+
 it('lends nothing to an application whose complete requests are waiting', async () => {
   h.behaviour.produce = () => new Promise(() => {});
   await h.serve({ queuedMaxRequestBytes: 4_000_000, spareBytes: () => 100_000_000 });
